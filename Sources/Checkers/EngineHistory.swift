@@ -18,7 +18,7 @@ extension History {
         processes.append(
           roster.name(operation.client) + (clientLaneCount > 0 ? " (\(clientLaneCount + 1))" : ""))
       }
-      lanes[call.process].busyUntil = operation.ended.map { 2 * $0 + 1 } ?? .max
+      lanes[call.process].busyUntil = operation.endTraceIndex.map { 2 * $0 + 1 } ?? .max
       calls.append(call)
     }
   }
@@ -31,13 +31,13 @@ extension History {
     guard world.schema.keepsOnlyLastWrite else { return }
     var keys: [String] = []
     for operation in operations {
-      if let key = operation.key, !keys.contains(key), world.initial(of: key) != .none {
+      if let key = operation.key, !keys.contains(key), world.initialValue(of: key) != .none {
         keys.append(key)
       }
     }
     let initialWrites = keys.enumerated().map { index, key in
       Call(
-        process: processes.count, "write", key: .text(key), input: world.initial(of: key),
+        process: processes.count, "write", key: .text(key), input: world.initialValue(of: key),
         invoked: 2 * (index - keys.count), returned: 2 * (index - keys.count) + 1)
     }
     if !initialWrites.isEmpty { processes.append("start") }
@@ -70,7 +70,8 @@ extension Call {
       process: 0, isRead ? "read" : "write", key: operation.key.map(Value.text),
       input: isRead ? .none : operation.input ?? .none,
       output: isRead && outcome == .ok ? operation.output ?? .none : .none, outcome: outcome,
-      invoked: 2 * operation.begun, returned: outcome == .unknown ? nil : operation.ended.map { 2 * $0 + 1 })
+      invoked: 2 * operation.startTraceIndex,
+      returned: outcome == .unknown ? nil : operation.endTraceIndex.map { 2 * $0 + 1 })
     invokedTime = operation.invoked.microseconds * 1_000
     returnedTime = operation.returned.map { $0.microseconds * 1_000 }
   }
@@ -92,10 +93,10 @@ package struct OnlineChecker: Equatable, Sendable {
   private var frontier: Frontier<Register>
 
   /// The number of operations processed so far.
-  private var seen = 0
+  private var processedCount = 0
 
   /// The numbers of the processed operations that were still pending at the last update.
-  private var open: [Int] = []
+  private var pending: [Int] = []
 
   /// - Parameter initial: The key's value before the first write. Ignored for a log.
   package init(key: String, keepsOnlyLastWrite: Bool, initial: Value) {
@@ -105,7 +106,8 @@ package struct OnlineChecker: Equatable, Sendable {
 
   /// Creates a checker that takes the key's semantics and initial value from `world`.
   package init(key: String, of world: any World) {
-    self.init(key: key, keepsOnlyLastWrite: world.schema.keepsOnlyLastWrite, initial: world.initial(of: key))
+    self.init(
+      key: key, keepsOnlyLastWrite: world.schema.keepsOnlyLastWrite, initial: world.initialValue(of: key))
   }
 
   /// The verdict for the operations processed so far.
@@ -116,51 +118,51 @@ package struct OnlineChecker: Equatable, Sendable {
   /// - Parameters:
   ///   - operations: All operations so far. This must extend the collection passed to the previous update.
   ///   - end: The trace index to stop at. Events at or after it are treated as not having happened yet.
-  package mutating func follow(
-    _ operations: some RandomAccessCollection<Operation>, upTo end: Int = .max
+  package mutating func update(
+    with operations: some RandomAccessCollection<Operation>, upTo end: Int = .max
   ) {
     guard verdict == .ok else { return }
     var events: [(position: Int, isResponse: Bool, number: Int)] = []
     var stillPending: [Int] = []
     func addResponse(_ operation: Operation) {
-      let finishesLater = if let endIndex = operation.ended { endIndex >= end } else { false }
+      let finishesLater = if let endIndex = operation.endTraceIndex { endIndex >= end } else { false }
       if operation.status == .pending || finishesLater {
         stillPending.append(operation.number)
       } else {
-        events.append((operation.ended ?? .max, true, operation.number))
+        events.append((operation.endTraceIndex ?? .max, true, operation.number))
       }
     }
     let start = operations.startIndex
-    for number in open { addResponse(operations[operations.index(start, offsetBy: number)]) }
-    for operation in operations.dropFirst(seen) {
-      guard operation.begun < end else { break }
-      seen += 1
+    for number in pending { addResponse(operations[operations.index(start, offsetBy: number)]) }
+    for operation in operations.dropFirst(processedCount) {
+      guard operation.startTraceIndex < end else { break }
+      processedCount += 1
       guard operation.key == key, operation.effect != .none else { continue }
-      events.append((operation.begun, false, operation.number))
+      events.append((operation.startTraceIndex, false, operation.number))
       addResponse(operation)
     }
-    open = stillPending
+    pending = stillPending
     events.sort { a, b in
       (a.position, a.isResponse ? 1 : 0, a.number) < (b.position, b.isResponse ? 1 : 0, b.number)
     }
     for event in events {
       let operation = operations[operations.index(start, offsetBy: event.number)]
-      if event.isResponse { close(operation) } else { begin(operation) }
+      if event.isResponse { recordCompletion(operation) } else { recordInvocation(operation) }
     }
   }
 
-  private mutating func begin(_ operation: Operation) {
+  private mutating func recordInvocation(_ operation: Operation) {
     let value = operation.input ?? .none
     let write: Register.Action = frontier.model.name == .log ? .append(value) : .write(value)
-    frontier.begin(operation.number, operation.effect == .write ? write : nil, isKnown: true)
+    frontier.recordInvocation(operation.number, operation.effect == .write ? write : nil, isResultKnown: true)
   }
 
-  private mutating func close(_ operation: Operation) {
+  private mutating func recordCompletion(_ operation: Operation) {
     let call = Call(operation)
     switch call.outcome {
-    case .ok: frontier.end(operation.number, try? frontier.model.action(of: call))
-    case .fail: frontier.fail(operation.number)
-    case .unknown: frontier.lose(operation.number)
+    case .ok: frontier.recordResponse(operation.number, try? frontier.model.action(of: call))
+    case .fail: frontier.recordFailure(operation.number)
+    case .unknown: frontier.recordTimeout(operation.number)
     }
   }
 }
@@ -180,13 +182,13 @@ extension Linearizability {
     let history = History(relevantOperations, roster: world.roster)
     let initial: (Value?) -> Value = { key in
       guard case .text(let name)? = key else { return .none }
-      return world.initial(of: name)
+      return world.initialValue(of: name)
     }
     do {
       let model: ModelName = keepsOnlyLastWrite ? .register : .log
       return (history, try check(history, model: model, within: bounds, initial: initial))
     } catch {
-      return (history, Report(.unknown, obstacle: error.description))
+      return (history, Report(.unknown, unknownReason: error.description))
     }
   }
 }

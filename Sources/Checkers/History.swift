@@ -84,11 +84,13 @@ package struct Call: Equatable, Sendable {
 
 extension Call {
   /// The names of the operations that are meaningless without an argument.
-  package static let needArgument = ["write", "put", "append", "enqueue", "add", "remove", "cas", "txn"]
+  package static let functionsRequiringArgument = [
+    "write", "put", "append", "enqueue", "add", "remove", "cas", "txn",
+  ]
 
   /// Whether the argument is missing because it would have been recorded with a response that never came.
   package var hasUnknownArgument: Bool {
-    outcome == .unknown && input == .none && Self.needArgument.contains(function)
+    outcome == .unknown && input == .none && Self.functionsRequiringArgument.contains(function)
   }
 
   /// Returns whether this operation completed before `other` was invoked, so it must be linearized first.
@@ -98,12 +100,12 @@ extension Call {
   }
 
   /// A short description without the process, such as `write x 2`, `read x -> 1` or `cas x [1 2] failed`.
-  package var words: String {
+  package var summary: String {
     var parts = [function]
-    if let key { parts.append(key.inHistory) }
-    if input != .none { parts.append(input.inHistory) }
+    if let key { parts.append(key.reportText) }
+    if input != .none { parts.append(input.reportText) }
     switch outcome {
-    case .ok: if output != .none || input == .none { parts += ["->", output.inHistory] }
+    case .ok: if output != .none || input == .none { parts += ["->", output.reportText] }
     case .fail: parts.append("failed")
     case .unknown: break
     }
@@ -114,24 +116,24 @@ extension Call {
 extension Value {
   /// The value formatted for a report. `.none` appears as `nil`, strings are quoted if they're empty or
   /// contain spaces, and long values are truncated in the middle.
-  package var inHistory: String {
+  package var reportText: String {
     switch self {
     case .none: "nil"
     case .text(let text):
-      text.isEmpty || text.contains(" ") ? "\"\(Self.shortened(text))\"" : Self.shortened(text)
-    default: Self.shortened(description)
+      text.isEmpty || text.contains(" ") ? "\"\(Self.truncated(text))\"" : Self.truncated(text)
+    default: Self.truncated(description)
     }
   }
 
   /// Truncates `text` in the middle if it's longer than 48 characters.
-  static func shortened(_ text: String) -> String {
+  static func truncated(_ text: String) -> String {
     text.count <= 48 ? text : "\(text.prefix(22))...\(text.suffix(22))"
   }
 }
 
 extension History {
   /// Describes the call at the given index along with its process, as in `write x 2 by c1`.
-  package func words(of index: Int) -> String {
-    "\(calls[index].words) by \(processes[calls[index].process])"
+  package func summary(of index: Int) -> String {
+    "\(calls[index].summary) by \(processes[calls[index].process])"
   }
 }

@@ -2,7 +2,7 @@
 ///
 /// The type is inlinable so that `HistoryAnalysis` can specialize it.
 @frozen public struct Interner<Element: Hashable> {
-  @usableFromInline var all: [Element] = []
+  @usableFromInline var storage: [Element] = []
   @usableFromInline var numbers: [Element: Int] = [:]
 
   @inlinable public init(_ elements: [Element] = []) {
@@ -10,7 +10,7 @@
   }
 
   /// The distinct elements, indexed by their numbers.
-  @inlinable public var elements: [Element] { all }
+  @inlinable public var elements: [Element] { storage }
 
   /// Returns the element's number, or nil if it hasn't been interned.
   @inlinable public func find(_ element: Element) -> Int? { numbers[element] }
@@ -19,14 +19,14 @@
   @inlinable @discardableResult
   public mutating func number(of element: Element) -> Int {
     if let number = numbers[element] { return number }
-    numbers[element] = all.count
-    all.append(element)
-    return all.count - 1
+    numbers[element] = storage.count
+    storage.append(element)
+    return storage.count - 1
   }
 
   /// Interns the element and returns whether it was new.
   @inlinable public mutating func insert(_ element: Element) -> Bool {
-    let count = all.count
+    let count = storage.count
     return number(of: element) == count
   }
 }

@@ -19,7 +19,7 @@ package struct Report: Equatable, Sendable {
   package var findings: [Finding]
 
   /// A sentence explaining why the verdict is `unknown`, or nil for any other verdict.
-  package var obstacle: String?
+  package var unknownReason: String?
 
   /// The number of search steps taken, in the same units as `Bounds.steps`.
   package var steps: Int
@@ -38,10 +38,10 @@ package struct Report: Equatable, Sendable {
     }
   }
 
-  package init(_ verdict: Verdict, _ findings: [Finding] = [], obstacle: String? = nil, steps: Int = 0) {
+  package init(_ verdict: Verdict, _ findings: [Finding] = [], unknownReason: String? = nil, steps: Int = 0) {
     self.verdict = verdict
     self.findings = findings
-    self.obstacle = obstacle
+    self.unknownReason = unknownReason
     self.steps = steps
   }
 }
@@ -57,7 +57,7 @@ package struct Finding: Equatable, Sendable {
   package var calls: [Int]
 
   /// A one-sentence explanation for the learner.
-  package var sentence: String
+  package var explanation: String
 
   /// Where the search for a valid order got stuck, if the checker has that information.
   package var linearization: StuckLinearization?
@@ -76,7 +76,7 @@ package struct Finding: Equatable, Sendable {
     self.name = name
     self.key = key
     self.calls = calls
-    self.sentence = explanation
+    self.explanation = explanation
     self.linearization = linearization
     self.cycle = cycle
   }
@@ -88,7 +88,7 @@ package struct StuckLinearization: Equatable, Sendable {
   package var order: [Step]
 
   /// The first operation whose result rules out every order, as an index into `History.calls`.
-  package var stuck: Int
+  package var stuckCall: Int
 
   /// An operation, as an index into `History.calls`, and a description of the state it leaves behind.
   package struct Step: Hashable, Sendable {
@@ -101,9 +101,9 @@ package struct StuckLinearization: Equatable, Sendable {
     }
   }
 
-  package init(order: [Step], stuck: Int) {
+  package init(order: [Step], stuckCall: Int) {
     self.order = order
-    self.stuck = stuck
+    self.stuckCall = stuckCall
   }
 }
 
@@ -154,18 +154,18 @@ package struct Bounds: Sendable {
   package var memory: Int
 
   /// Returns whether the time limit has passed. This module has no clock, so searches poll this closure.
-  package var isTimeOver: @Sendable () -> Bool
+  package var hasTimedOut: @Sendable () -> Bool
 
   package init(
-    steps: Int = .max, memory: Int = 1 << 30, isTimeOver: @escaping @Sendable () -> Bool = { false }
+    steps: Int = .max, memory: Int = 1 << 30, hasTimedOut: @escaping @Sendable () -> Bool = { false }
   ) {
     self.steps = steps
     self.memory = memory
-    self.isTimeOver = isTimeOver
+    self.hasTimedOut = hasTimedOut
   }
 }
 
 /// Calls `report` for each index in `0..<count` and returns the results in index order.
 ///
 /// The calls are independent. This module is single-threaded, but a caller can supply a parallel runner.
-package typealias PartRunner = (_ count: Int, _ report: @Sendable (Int) -> Report) -> [Report]
+package typealias BatchRunner = (_ count: Int, _ report: @Sendable (Int) -> Report) -> [Report]

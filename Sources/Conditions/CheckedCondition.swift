@@ -5,28 +5,28 @@ import Engine
 package struct CheckedCondition: Hashable, Sendable {
   /// The source text, in canonical form.
   package let text: String
-  package let place: SourceLocation
+  package let location: SourceLocation
   package let type: ValueType
   let root: Term
   /// The terms whose values depend on earlier events. Inner terms come first, because outer ones read their
   /// state.
-  let traced: [Traced]
+  let temporalTerms: [TemporalTerm]
   /// The names of the tables that it reads.
   package let tables: [String]
   /// The columns that it reads from each table, parallel to `tables`.
-  let columns: [Columns]
+  let columns: [ColumnSet]
   /// The names of the runs that it reads with `in_run`.
   package let runs: [String]
   /// Whether it reads other runs, through either `in_run` or the `runs` table.
-  package let asksRuns: Bool
+  package let readsOtherRuns: Bool
   /// Whether it ranges over pairs of events, which takes quadratic time.
   package let comparesEvents: Bool
 
   /// Whether its evaluator must observe the world after every event.
-  package var needsTrace: Bool { !traced.isEmpty }
+  package var needsTrace: Bool { !temporalTerms.isEmpty }
 
   /// Whether it reads `LearnerState`. If so, its value can change even when no event occurs.
-  package let readsEvidence: Bool
+  package let readsLearnerState: Bool
 }
 
 /// An expression with its names resolved, ready to evaluate.
@@ -43,24 +43,24 @@ indirect enum Term: Hashable, Sendable {
   case now, seed
   case did(String), answered(String), answer(String), goal(String), tries, idle
   case list([Term])
-  case either([Term]), all([Term]), not(Term), negative(Term), magnitude(Term)
+  case or([Term]), and([Term]), not(Term), negative(Term), magnitude(Term)
   case isNil(Term)
   case binary(Operator, Term, Term)
   /// Causal comparisons of two vector timestamps.
   case happenedBefore(Term, Term), concurrent(Term, Term)
-  case query(Quantifier, Rows)
+  case query(Quantifier, RowSelection)
   /// `zero` is the result of a sum over no rows.
-  case aggregate(Aggregate, Term, Rows, zero: Value)
+  case aggregate(Aggregate, Term, RowSelection, zero: Value)
   /// Queries over the bookmarked runs. The inner conditions are evaluated in each run.
   case queryRuns(Quantifier, filter: CheckedCondition?)
   case aggregateRuns(Aggregate, CheckedCondition, filter: CheckedCondition?, zero: Value)
   /// The value of a temporal term, by its index in `CheckedCondition.temporalTerms`.
-  case traced(Int)
+  case temporal(Int)
   case inRun(String, CheckedCondition)
 }
 
 /// The rows that a query ranges over; the resolved form of `QuerySource`.
-struct Rows: Hashable, Sendable {
+struct RowSelection: Hashable, Sendable {
   /// An index into `CheckedCondition.tables`.
   let table: Int
   let isPair: Bool
@@ -68,17 +68,17 @@ struct Rows: Hashable, Sendable {
   let level: Int
   let filter: Term?
   /// The index of the column that marks unfinished operations as `pending`, if the table has one.
-  let status: Int?
+  let statusColumn: Int?
 }
 
 /// A term whose value depends on earlier events, so it has to be updated after every event.
-struct Traced: Hashable, Sendable {
+struct TemporalTerm: Hashable, Sendable {
   enum Kind: Hashable, Sendable {
     case ever, always, never, first, held(Duration), before(Term)
     /// The value that the inner condition had at the given simulated time.
     case at(Duration)
     /// A query over the `events` table. That table is append-only, so each update examines only the new rows.
-    case events(Quantifier, Rows)
+    case events(Quantifier, RowSelection)
     /// Whether the operations on the key are linearizable so far.
     case linearizable(key: String)
   }

@@ -2,9 +2,9 @@ import Engine
 
 /// Checks the two-argument functions: `happened_before`, `concurrent`, `link` and `reachable`.
 extension ConditionChecker {
-  mutating func callOfTwo(
+  mutating func binaryCall(
     _ name: String, _ arguments: [Expression], at location: SourceLocation
-  ) throws(Diagnostic) -> Typed {
+  ) throws(Diagnostic) -> TypedTerm {
     guard arguments.count == 2 else {
       throw error(location, "\"\(name)\" takes two arguments, found \(arguments.count)")
     }
@@ -14,18 +14,18 @@ extension ConditionChecker {
       let a = try node(arguments[0], of: name)
       let b = try node(arguments[1], of: name)
       let isCut = try linkField(a, b, "cut", at: location)
-      return Typed(.all([try isUp(a, at: location), try isUp(b, at: location), .not(isCut.term)]), .bool)
+      return TypedTerm(.and([try isUp(a, at: location), try isUp(b, at: location), .not(isCut.term)]), .bool)
     default:
-      let a = try stamp(arguments[0], of: name)
-      let b = try stamp(arguments[1], of: name)
-      return Typed(name == "concurrent" ? .concurrent(a, b) : .happenedBefore(a, b), .bool)
+      let a = try vectorTimestamp(arguments[0], of: name)
+      let b = try vectorTimestamp(arguments[1], of: name)
+      return TypedTerm(name == "concurrent" ? .concurrent(a, b) : .happenedBefore(a, b), .bool)
     }
   }
 
   /// Checks `link(a, b).field`. `start` is the location of `link`, and `location` is that of the field.
   mutating func link(
     _ endpoints: [Expression], _ field: String, _ start: SourceLocation, at location: SourceLocation
-  ) throws(Diagnostic) -> Typed {
+  ) throws(Diagnostic) -> TypedTerm {
     guard endpoints.count == 2 else {
       throw error(start, "\"link\" takes two nodes, found \(endpoints.count): link(n1, n2).\(field)")
     }
@@ -35,12 +35,12 @@ extension ConditionChecker {
 
   private mutating func linkField(
     _ a: Term, _ b: Term, _ field: String, at location: SourceLocation
-  ) throws(Diagnostic) -> Typed {
+  ) throws(Diagnostic) -> TypedTerm {
     guard let links = scope.table(named: "links") else { throw error(location, "this system has no links") }
     let index = try fieldIndex(field, of: links, at: location)
     // The first two columns are the link's endpoints.
-    let table = slot("links", reading: [0, 1, index])
-    return Typed(.linkField(a, b, table: table, field: index), links.fields[index].type)
+    let table = registerTable("links", reading: [0, 1, index])
+    return TypedTerm(.linkField(a, b, table: table, field: index), links.fields[index].type)
   }
 
   private mutating func isUp(_ node: Term, at location: SourceLocation) throws(Diagnostic) -> Term {
@@ -49,35 +49,39 @@ extension ConditionChecker {
     }
     let upColumn = try fieldIndex("up", of: nodes, at: location)
     return .nodeField(
-      node, table: slot("nodes", reading: [nameColumn, upColumn]), name: nameColumn, field: upColumn)
+      node, table: registerTable("nodes", reading: [nameColumn, upColumn]), name: nameColumn, field: upColumn)
   }
 
   private mutating func node(_ argument: Expression, of name: String) throws(Diagnostic) -> Term {
     let value = try check(argument, expecting: .node)
     guard value.type == .node else {
-      throw error(argument.place, "\"\(name)\" takes two nodes, found \(value.type.described)")
+      throw error(argument.location, "\"\(name)\" takes two nodes, found \(value.type.diagnosticName)")
     }
     if case .constant(.text(let client)) = value.term,
       scope.roster.clients.contains(where: { $0.name == client })
     {
-      throw error(argument.place, "\(client) is a client; the table of links is about nodes")
+      throw error(argument.location, "\(client) is a client; the table of links is about nodes")
     }
     return value.term
   }
 
   /// Resolves an argument to a vector timestamp. A row variable stands for its `vector` field.
-  private mutating func stamp(_ argument: Expression, of name: String) throws(Diagnostic) -> Term {
-    if case .name(let row, nil) = argument.form, let frame = frames.last(where: { $0.names.contains(row) }) {
+  private mutating func vectorTimestamp(_ argument: Expression, of name: String) throws(Diagnostic) -> Term {
+    if case .name(let row, nil) = argument.form,
+      let frame = frames.last(where: { $0.variables.contains(row) })
+    {
       guard let index = frame.table.index(of: "vector"), frame.table.fields[index].type == .clock else {
         throw error(
-          argument.place, "\"\(name)\" compares vector timestamps, and a row of \(frame.table.name) has none")
+          argument.location,
+          "\"\(name)\" compares vector timestamps, and a row of \(frame.table.name) has none")
       }
       return field(index, of: frame, row: row)
     }
     let value = try check(argument, expecting: .clock)
     guard value.type == .clock else {
       throw error(
-        argument.place, "\"\(name)\" takes two events or two timestamps; found \(value.type.described)")
+        argument.location,
+        "\"\(name)\" takes two events or two timestamps; found \(value.type.diagnosticName)")
     }
     return value.term
   }
@@ -86,13 +90,14 @@ extension ConditionChecker {
 extension Term {
   /// Whether the term depends only on constants and bound rows, so that its value for a given row never
   /// changes.
-  var isOfRowsOnly: Bool {
+  var dependsOnlyOnRows: Bool {
     switch self {
     case .constant, .field, .seed: true
-    case .list(let items), .either(let items), .all(let items): items.allSatisfy(\.isOfRowsOnly)
-    case .not(let inner), .negative(let inner), .magnitude(let inner), .isNil(let inner): inner.isOfRowsOnly
+    case .list(let items), .or(let items), .and(let items): items.allSatisfy(\.dependsOnlyOnRows)
+    case .not(let inner), .negative(let inner), .magnitude(let inner), .isNil(let inner):
+      inner.dependsOnlyOnRows
     case .binary(_, let a, let b), .happenedBefore(let a, let b), .concurrent(let a, let b):
-      a.isOfRowsOnly && b.isOfRowsOnly
+      a.dependsOnlyOnRows && b.dependsOnlyOnRows
     default: false
     }
   }
@@ -115,46 +120,46 @@ extension Value {
 /// it has no value.
 struct EventSearch: Equatable, Sendable {
   private var log = EventLog()
-  private var seen = 0
-  private var matches = 0
+  private var examinedCount = 0
+  private var matchCount = 0
 
-  func isSettled(_ quantifier: Quantifier) -> Bool { quantifier != .count && matches > 0 }
+  func isSettled(_ quantifier: Quantifier) -> Bool { quantifier != .count && matchCount > 0 }
 
   /// Examines the events added since the last call, and returns the evaluation's updated step count.
-  mutating func follow(_ rows: Rows, until quantifier: Quantifier, _ evaluation: Reading) -> Int {
+  mutating func update(over rows: RowSelection, for quantifier: Quantifier, _ evaluation: Evaluation) -> Int {
     guard !isSettled(quantifier) else { return evaluation.steps }
-    log.follow(evaluation.world)
+    log.update(from: evaluation.world)
     var evaluation = evaluation
-    while seen < log.rows.count, !isSettled(quantifier), !evaluation.isCut,
-      !rows.isPair || seen <= ConditionLimits.pairedEvents
+    while examinedCount < log.rows.count, !isSettled(quantifier), !evaluation.isOverBudget,
+      !rows.isPair || examinedCount <= ConditionLimits.maxPairedEvents
     {
-      let row = log.rows[seen]
+      let row = log.rows[examinedCount]
       if rows.isPair {
-        for other in log.rows[..<seen] {
-          if evaluation.passes(rows.filter, [other, row]) { matches += 1 }
-          if evaluation.passes(rows.filter, [row, other]) { matches += 1 }
-          if isSettled(quantifier) || evaluation.isCut { break }
+        for other in log.rows[..<examinedCount] {
+          if evaluation.passes(rows.filter, [other, row]) { matchCount += 1 }
+          if evaluation.passes(rows.filter, [row, other]) { matchCount += 1 }
+          if isSettled(quantifier) || evaluation.isOverBudget { break }
         }
       } else if evaluation.passes(rows.filter, [row]) {
-        matches += 1
+        matchCount += 1
       }
-      seen += 1
+      examinedCount += 1
     }
     return evaluation.steps
   }
 
   func value(of quantifier: Quantifier) -> Value {
     if isSettled(quantifier) { return .bool(quantifier == .any) }
-    guard seen == log.rows.count else { return .none }
+    guard examinedCount == log.rows.count else { return .none }
     switch quantifier {
-    case .any: return .bool(matches > 0)
-    case .no: return .bool(matches == 0)
-    case .count, .share: return .int(matches)
+    case .any: return .bool(matchCount > 0)
+    case .no: return .bool(matchCount == 0)
+    case .count, .share: return .int(matchCount)
     }
   }
 }
 
-extension Reading {
+extension Evaluation {
   fileprivate mutating func passes(_ filter: Term?, _ boundRows: [[Value]]) -> Bool {
     guard let filter else { return true }
     rows = boundRows

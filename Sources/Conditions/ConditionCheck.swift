@@ -10,7 +10,7 @@ package enum ConditionCheck {
     _ expression: Expression, as expected: ValueType? = .bool, in scope: ConditionScope
   ) throws(Diagnostic) -> CheckedCondition {
     var checker = ConditionChecker(scope)
-    return try checker.whole(expression, as: expected)
+    return try checker.checkRoot(expression, as: expected)
   }
 
   /// Checks a column of the runs table. A column can have any type, but can't query other runs.
@@ -18,14 +18,14 @@ package enum ConditionCheck {
     -> CheckedCondition
   {
     var checker = ConditionChecker(scope)
-    checker.isInRun = true
-    checker.isColumn = true
-    return try checker.whole(expression, as: nil)
+    checker.isInOtherRun = true
+    checker.isInRunColumn = true
+    return try checker.checkRoot(expression, as: nil)
   }
 }
 
 /// A resolved expression and its type.
-package struct Typed {
+package struct TypedTerm {
   var term: Term
   var type: ValueType
 
@@ -40,43 +40,46 @@ package struct Typed {
 package struct ConditionChecker {
   /// The table and row variables that an enclosing query binds.
   struct Frame {
-    let names: [String]
+    let variables: [String]
     let table: TableSchema
     let level: Int
-    var isPair: Bool { names.count == 2 }
+    var isPair: Bool { variables.count == 2 }
   }
 
   let scope: ConditionScope
   /// Whether the checker is inside `in_run` or a query over `runs`, where the learner's state is unavailable.
-  var isInRun = false
+  var isInOtherRun = false
   /// Whether the checker is inside a column of the runs table, which can't query other runs.
-  var isColumn = false
+  var isInRunColumn = false
   /// The name of the innermost enclosing temporal operator, such as `ever`.
-  var tracing: String?
+  var enclosingTemporalOperator: String?
   /// The enclosing queries, outermost first.
   var frames: [Frame] = []
-  var traced: [Traced] = []
+  var temporalTerms: [TemporalTerm] = []
   var tables: [String] = []
-  var columns: [Columns] = []
+  var columns: [ColumnSet] = []
   var runs: [String] = []
-  var asksRuns = false
-  var readsEvidence = false
+  var readsOtherRuns = false
+  var readsLearnerState = false
   var comparesEvents = false
 
   package init(_ scope: ConditionScope) { self.scope = scope }
 
   /// Checks a top-level expression and combines it with everything collected along the way.
-  mutating func whole(
+  mutating func checkRoot(
     _ expression: Expression, as expected: ValueType?
   ) throws(Diagnostic) -> CheckedCondition {
     let root = try check(expression, expecting: expected)
     if let expected, !root.type.isComparable(to: expected) {
-      throw error(expression.place, "this is \(root.type.described), expected \(expected.described)")
+      throw error(
+        expression.location, "this is \(root.type.diagnosticName), expected \(expected.diagnosticName)")
     }
     return CheckedCondition(
-      text: expression.text, place: expression.place, type: root.type, root: root.term, traced: traced,
-      tables: tables, columns: columns, runs: runs, asksRuns: asksRuns, comparesEvents: comparesEvents,
-      readsEvidence: readsEvidence)
+      text: expression.text, location: expression.location, type: root.type, root: root.term,
+      temporalTerms: temporalTerms,
+      tables: tables, columns: columns, runs: runs, readsOtherRuns: readsOtherRuns,
+      comparesEvents: comparesEvents,
+      readsLearnerState: readsLearnerState)
   }
 
   func error(_ location: SourceLocation, _ message: String) -> Diagnostic {
@@ -85,73 +88,75 @@ package struct ConditionChecker {
 
   mutating func check(
     _ expression: Expression, expecting expected: ValueType? = nil
-  ) throws(Diagnostic) -> Typed {
-    let location = expression.place
+  ) throws(Diagnostic) -> TypedTerm {
+    let location = expression.location
     switch expression.form {
     case .literal(let value): return try literal(value, expecting: expected, at: location)
     case .list(let items): return try list(items, expecting: expected)
-    case .name(let name, nil): return try bare(name, at: location, expecting: expected)
+    case .name(let name, nil): return try resolveName(name, at: location, expecting: expected)
     case .name(let name, let arguments?): return try call(name, arguments, at: location)
     case .member(let base, let name, let arguments):
       return try member(base, name, arguments, at: location)
-    case .either(let items): return Typed(.either(try conditions(items)), .bool)
-    case .all(let items): return Typed(.all(try conditions(items)), .bool)
-    case .not(let inner): return Typed(.not(try condition(inner)), .bool)
+    case .or(let items): return TypedTerm(.or(try conditions(items)), .bool)
+    case .and(let items): return TypedTerm(.and(try conditions(items)), .bool)
+    case .not(let inner): return TypedTerm(.not(try condition(inner)), .bool)
     case .negative(let inner):
       let value = try check(inner)
       guard value.type.isOrdered else {
-        throw error(location, "\"-\" must be followed by a number, found \(value.type.described)")
+        throw error(location, "\"-\" must be followed by a number, found \(value.type.diagnosticName)")
       }
-      return Typed(.negative(value.term), value.type)
+      return TypedTerm(.negative(value.term), value.type)
     case .binary(let op, let left, let right):
       return op.isComparison
         ? try comparison(op, left, right, at: location) : try arithmetic(op, left, right, at: location)
     case .query(let quantifier, let source): return try query(quantifier, source)
     case .aggregate(let aggregate, let value, let source):
       return try self.aggregate(aggregate, value, source, at: location)
-    case .trace(let op, let inner): return try trace(op, inner, at: location)
+    case .temporal(let op, let inner): return try temporal(op, inner, at: location)
     case .held(let inner, let span):
       guard case .time(let duration) = span else { throw error(location, "\"held\" needs a time such as 2s") }
-      return try follow("held", inner, at: location) { .held(duration) }
+      return try addTemporalTerm("held", inner, at: location) { .held(duration) }
     case .before(let first, let second):
-      let other = try self.inner(of: "before", second, at: location)
-      return try follow("before", first, at: location) { .before(other) }
+      let other = try self.temporalOperand(of: "before", second, at: location)
+      return try addTemporalTerm("before", first, at: location) { .before(other) }
     case .at(let time, let inner):
       guard case .time(let instant) = time else { throw error(location, "\"at\" needs a time such as 4s") }
-      return try follow("at", inner, at: location) { .at(instant) }
+      return try addTemporalTerm("at", inner, at: location) { .at(instant) }
     case .inRun(let run, let inner): return try inRun(run, inner, at: location)
     }
   }
 
   private func literal(
     _ value: Value, expecting expected: ValueType?, at location: SourceLocation
-  ) throws(Diagnostic) -> Typed {
+  ) throws(Diagnostic) -> TypedTerm {
     switch value {
-    case .bool: return Typed(.constant(value), .bool)
-    case .int: return Typed(.constant(value), .int)
-    case .number: return Typed(.constant(value), .number)
-    case .time: return Typed(.constant(value), .time)
-    case .percent: return Typed(.constant(value), .percent)
+    case .bool: return TypedTerm(.constant(value), .bool)
+    case .int: return TypedTerm(.constant(value), .int)
+    case .number: return TypedTerm(.constant(value), .number)
+    case .time: return TypedTerm(.constant(value), .time)
+    case .percent: return TypedTerm(.constant(value), .percent)
     case .text(let text):
       if case .symbol(let words) = expected, !words.contains(text) {
-        throw unknownWord(text, words, at: location)
+        throw unknownSymbolError(text, words, at: location)
       }
       // Tables store message names in canonical form, so normalize the literal to match.
       let commandText = CommandText(roster: scope.roster)
-      guard let message = try? commandText.parseMessage(text) else { return Typed(.constant(value), .text) }
-      return Typed(.constant(.text(commandText.print(message))), .text)
-    default: return Typed(.constant(.none), .any)
+      guard let message = try? commandText.parseMessage(text) else {
+        return TypedTerm(.constant(value), .text)
+      }
+      return TypedTerm(.constant(.text(commandText.print(message))), .text)
+    default: return TypedTerm(.constant(.none), .any)
     }
   }
 
-  func unknownWord(_ word: String, _ words: [String], at location: SourceLocation) -> Diagnostic {
+  func unknownSymbolError(_ word: String, _ words: [String], at location: SourceLocation) -> Diagnostic {
     let list = words.joined(separator: ", ")
     return error(
       location, "\(quotedForMessage(word)) is not one of: \(list)\(didYouMean(word, among: words))")
   }
 
   private mutating func list(_ items: [Expression], expecting expected: ValueType?) throws(Diagnostic)
-    -> Typed
+    -> TypedTerm
   {
     var elementType: ValueType?
     if case .list(let item) = expected { elementType = item }
@@ -164,13 +169,13 @@ package struct ConditionChecker {
         type = value.type
       } else if !value.type.isComparable(to: type) {
         throw error(
-          item.place,
-          "list entries must have the same type: found \(value.type.described) after \(type.described)"
+          item.location,
+          "list entries must have the same type: found \(value.type.diagnosticName) after \(type.diagnosticName)"
         )
       }
       terms.append(value.term)
     }
-    return Typed(.list(terms), .list(type))
+    return TypedTerm(.list(terms), .list(type))
   }
 
   private mutating func conditions(_ items: [Expression]) throws(Diagnostic) -> [Term] {
@@ -182,7 +187,9 @@ package struct ConditionChecker {
   mutating func condition(_ expression: Expression) throws(Diagnostic) -> Term {
     let value = try check(expression, expecting: .bool)
     guard value.type.isComparable(to: .bool) else {
-      throw error(expression.place, "this is \(value.type.described), expected \(ValueType.bool.described)")
+      throw error(
+        expression.location, "this is \(value.type.diagnosticName), expected \(ValueType.bool.diagnosticName)"
+      )
     }
     return value.term
   }
@@ -191,30 +198,32 @@ package struct ConditionChecker {
 
   private mutating func comparison(
     _ op: Operator, _ left: Expression, _ right: Expression, at location: SourceLocation
-  ) throws(Diagnostic) -> Typed {
+  ) throws(Diagnostic) -> TypedTerm {
     if op == .isIn { return try membership(item: left, list: right, op, at: location) }
     if op == .contains { return try membership(item: right, list: left, op, at: location) }
-    let (a, b) = try pair(left, right)
+    let (a, b) = try checkOperands(left, right)
     guard a.type.isComparable(to: b.type) else {
-      let types = "\(a.type.described) and \(b.type.described)"
+      let types = "\(a.type.diagnosticName) and \(b.type.diagnosticName)"
       throw error(location, "\"\(op.rawValue)\" cannot compare \(types)")
     }
     let isEquality = op == .equal || op == .notEqual
     guard isEquality || (a.type.isOrdered && b.type.isOrdered) else {
       let type = a.type.isOrdered ? b.type : a.type
-      throw error(location, "\"\(op.rawValue)\" can't be applied to \(type.described)")
+      throw error(location, "\"\(op.rawValue)\" can't be applied to \(type.diagnosticName)")
     }
     if isEquality, a.term == .constant(.none) || b.term == .constant(.none) {
       let other = a.term == .constant(.none) ? b : a
-      return Typed(op == .equal ? .isNil(other.term) : .not(.isNil(other.term)), .bool)
+      return TypedTerm(op == .equal ? .isNil(other.term) : .not(.isNil(other.term)), .bool)
     }
-    return Typed(.binary(op, a.term, b.term), .bool)
+    return TypedTerm(.binary(op, a.term, b.term), .bool)
   }
 
   /// Checks both operands, starting with the one whose type is known, because the other may be a symbol of
   /// that type.
-  private mutating func pair(_ left: Expression, _ right: Expression) throws(Diagnostic) -> (Typed, Typed) {
-    if !standsAlone(left), standsAlone(right) {
+  private mutating func checkOperands(_ left: Expression, _ right: Expression) throws(Diagnostic) -> (
+    TypedTerm, TypedTerm
+  ) {
+    if !hasInferableType(left), hasInferableType(right) {
       let b = try check(right)
       return (try check(left, expecting: b.type), b)
     }
@@ -224,7 +233,7 @@ package struct ConditionChecker {
 
   /// Whether the type can be inferred without context. Lists, strings and unresolved names need an expected
   /// type.
-  private func standsAlone(_ expression: Expression) -> Bool {
+  private func hasInferableType(_ expression: Expression) -> Bool {
     switch expression.form {
     case .name(let name, nil): !candidates(name).isEmpty
     case .list, .literal(.text): false
@@ -234,9 +243,9 @@ package struct ConditionChecker {
 
   private mutating func membership(
     item: Expression, list: Expression, _ op: Operator, at location: SourceLocation
-  ) throws(Diagnostic) -> Typed {
-    let element: Typed
-    let collection: Typed
+  ) throws(Diagnostic) -> TypedTerm {
+    let element: TypedTerm
+    let collection: TypedTerm
     if case .list = list.form {
       element = try check(item)
       collection = try check(list, expecting: .list(element.type))
@@ -259,20 +268,21 @@ package struct ConditionChecker {
     guard isCompatible else {
       throw error(
         location,
-        "\"\(op.rawValue)\" cannot look for \(element.type.described) in \(collection.type.described)")
+        "\"\(op.rawValue)\" cannot look for \(element.type.diagnosticName) in \(collection.type.diagnosticName)"
+      )
     }
-    return Typed(.binary(.contains, collection.term, element.term), .bool)
+    return TypedTerm(.binary(.contains, collection.term, element.term), .bool)
   }
 
   private mutating func arithmetic(
     _ op: Operator, _ left: Expression, _ right: Expression, at location: SourceLocation
-  ) throws(Diagnostic) -> Typed {
+  ) throws(Diagnostic) -> TypedTerm {
     let a = try check(left)
     let b = try check(right)
-    guard let type = ValueType.result(of: op, a.type, b.type) else {
-      let types = "\(a.type.described) and \(b.type.described)"
+    guard let type = ValueType.resultType(of: op, a.type, b.type) else {
+      let types = "\(a.type.diagnosticName) and \(b.type.diagnosticName)"
       throw error(location, "\"\(op.rawValue)\" cannot combine \(types)")
     }
-    return Typed(.binary(op, a.term, b.term), type)
+    return TypedTerm(.binary(op, a.term, b.term), type)
   }
 }

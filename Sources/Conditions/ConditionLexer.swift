@@ -10,7 +10,7 @@ package enum ConditionToken: Equatable, Sendable {
   case end
 
   /// A description of the token for error messages.
-  var described: String {
+  var diagnosticName: String {
     switch self {
     case .name(let name): quotedForMessage(name)
     case .value(.text(let text)): "the text \(quotedForMessage(text))"
@@ -34,15 +34,15 @@ package struct ConditionLexer {
     self.start = start
   }
 
-  func place(_ offset: Int) -> SourceLocation { SourceLocation(start.line, start.column + offset) }
+  func location(at offset: Int) -> SourceLocation { SourceLocation(start.line, start.column + offset) }
 
   package func error(_ offset: Int, _ message: String) -> Diagnostic {
     Diagnostic(line: start.line, column: start.column + offset, message)
   }
 
-  private static let pairs = ["==", "!=", "<=", ">=", "->"]
+  private static let twoCharacterSymbols = ["==", "!=", "<=", ">=", "->"]
 
-  private static let singles: [Character] = [
+  private static let oneCharacterSymbols: [Character] = [
     "(", ")", "[", "]", ",", ".", "<", ">", "+", "-", "*", "/", "%",
   ]
 
@@ -52,20 +52,20 @@ package struct ConditionLexer {
     let tokenStart = offset
     guard offset < characters.count else { return (.end, tokenStart) }
     let character = characters[offset]
-    if character.isWordStart {
-      while offset < characters.count, characters[offset].isWordPart { offset += 1 }
+    if character.isIdentifierStart {
+      while offset < characters.count, characters[offset].isIdentifierBody { offset += 1 }
       return (.name(String(characters[tokenStart..<offset])), tokenStart)
     }
-    if character.isDigit { return (.value(try number()), tokenStart) }
-    if character == "\"" { return (.value(.text(try text())), tokenStart) }
+    if character.isDigit { return (.value(try scanNumber()), tokenStart) }
+    if character == "\"" { return (.value(.text(try scanString())), tokenStart) }
     if offset + 1 < characters.count {
       let pair = String(characters[offset...(offset + 1)])
-      if Self.pairs.contains(pair) {
+      if Self.twoCharacterSymbols.contains(pair) {
         offset += 2
         return (pair == "->" ? .arrow : .symbol(pair), tokenStart)
       }
     }
-    guard Self.singles.contains(character) else {
+    guard Self.oneCharacterSymbols.contains(character) else {
       let corrections: [Character: String] = ["=": "==", "!": "not", "&": "and", "|": "or"]
       let hint = corrections[character].map { "; did you mean \"\($0)\"?" } ?? ""
       throw error(tokenStart, "\(quotedForMessage(String(character))) is not valid in a condition\(hint)")
@@ -74,7 +74,7 @@ package struct ConditionLexer {
     return (.symbol(String(character)), tokenStart)
   }
 
-  private mutating func text() throws(Diagnostic) -> String {
+  private mutating func scanString() throws(Diagnostic) -> String {
     let tokenStart = offset
     var contents = ""
     offset += 1
@@ -95,19 +95,19 @@ package struct ConditionLexer {
     throw error(tokenStart, "this string has no closing \"")
   }
 
-  private mutating func digits() -> String {
+  private mutating func scanDigits() -> String {
     let tokenStart = offset
     while offset < characters.count, characters[offset].isDigit { offset += 1 }
     return String(characters[tokenStart..<offset])
   }
 
-  private mutating func number() throws(Diagnostic) -> Value {
+  private mutating func scanNumber() throws(Diagnostic) -> Value {
     let tokenStart = offset
-    let integerPart = digits()
+    let integerPart = scanDigits()
     var decimals = ""
     if offset + 1 < characters.count, characters[offset] == ".", characters[offset + 1].isDigit {
       offset += 1
-      decimals = digits()
+      decimals = scanDigits()
     }
     guard integerPart.count + decimals.count <= 15, decimals.count <= 9,
       let mantissa = Int(integerPart + decimals)
@@ -118,7 +118,7 @@ package struct ConditionLexer {
     if offset < characters.count, characters[offset] == "%" {
       offset += 1
     } else {
-      while offset < characters.count, characters[offset].isWordPart { offset += 1 }
+      while offset < characters.count, characters[offset].isIdentifierBody { offset += 1 }
     }
     let unit = String(characters[unitStart..<offset])
     let scale = powerOfTen(decimals.count)
@@ -135,10 +135,10 @@ package struct ConditionLexer {
     let (product, overflow) = mantissa.multipliedReportingOverflow(by: size)
     guard !overflow else { throw error(tokenStart, "this number is too large") }
     guard product % scale == 0 else {
-      let resolution = Self.isTime(unit) ? "1us" : "1ppm"
+      let resolution = Self.isTimeUnit(unit) ? "1us" : "1ppm"
       throw error(tokenStart, "the smallest supported step is \(resolution)")
     }
-    return Self.isTime(unit) ? .time(.microseconds(product / scale)) : .percent(ppm: product / scale)
+    return Self.isTimeUnit(unit) ? .time(.microseconds(product / scale)) : .percent(ppm: product / scale)
   }
 
   /// The size of each unit, in microseconds for times and in parts per million for ratios.
@@ -147,13 +147,13 @@ package struct ConditionLexer {
     ("d", 86_400_000_000), ("%", 10_000), ("ppm", 1),
   ]
 
-  private static func isTime(_ unit: String) -> Bool { unit != "%" && unit != "ppm" }
+  private static func isTimeUnit(_ unit: String) -> Bool { unit != "%" && unit != "ppm" }
 }
 
 extension Character {
   fileprivate var isDigit: Bool { utf8.count == 1 && ("0"..."9").contains(self) }
-  fileprivate var isWordStart: Bool { asciiValue != nil && isLetter }
-  fileprivate var isWordPart: Bool { isWordStart || isDigit || self == "_" }
+  fileprivate var isIdentifierStart: Bool { asciiValue != nil && isLetter }
+  fileprivate var isIdentifierBody: Bool { isIdentifierStart || isDigit || self == "_" }
 }
 
 /// Returns 10 to the power of `exponent`, which must be at most 18 to fit in an `Int`.

@@ -1,18 +1,18 @@
 /// Limits that keep a condition from an untrusted lesson from hanging the program.
 package enum ConditionLimits {
   /// The maximum number of nodes in a syntax tree.
-  package static let size = 2_000
+  package static let maxSize = 2_000
   /// The maximum nesting depth.
-  package static let depth = 64
+  package static let maxDepth = 64
   /// The maximum number of events that a query over pairs of events examines.
-  package static let pairedEvents = 4_000
+  package static let maxPairedEvents = 4_000
   /// The maximum number of row combinations that nested queries may scan, as estimated by the type checker.
-  package static let combinations = 1_000_000
+  package static let maxCombinations = 1_000_000
   /// The size that this estimate assumes for a table that grows during a run.
-  package static let usualRows = 100
+  package static let assumedRowCount = 100
   /// The step budget for one evaluation, where a step evaluates one term for one row. A condition that
   /// exceeds its budget has no value.
-  package static let evaluationSteps = 10_000_000
+  package static let maxStepsPerEvaluation = 10_000_000
   /// The step budget for observing a whole run.
-  package static let runSteps = 400_000_000
+  package static let maxStepsPerRun = 400_000_000
 }

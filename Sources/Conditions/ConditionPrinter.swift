@@ -5,17 +5,17 @@ extension Expression {
   package var text: String { printed(within: .lowest) }
 
   /// Precedence levels, from loosest to tightest.
-  private enum Level: Int {
-    case lowest, conjunct, negation, comparison, sum, product, unary, postfix, primary
+  private enum Precedence: Int {
+    case lowest, conjunction, negation, comparison, sum, product, unary, postfix, primary
   }
 
-  private var level: Level {
+  private var precedence: Precedence {
     switch form {
-    case .either: .lowest
-    case .all: .conjunct
+    case .or: .lowest
+    case .and: .conjunction
     case .not: .negation
-    case .binary(let op, _, _) where op.isSum: .sum
-    case .binary(let op, _, _) where op.isProduct: .product
+    case .binary(let op, _, _) where op.isAdditive: .sum
+    case .binary(let op, _, _) where op.isMultiplicative: .product
     case .binary: .comparison
     case .negative: .unary
     case .member: .postfix
@@ -23,26 +23,26 @@ extension Expression {
     }
   }
 
-  private func printed(within outer: Level) -> String {
-    level.rawValue < outer.rawValue ? "(\(plain))" : plain
+  private func printed(within outer: Precedence) -> String {
+    precedence.rawValue < outer.rawValue ? "(\(unparenthesized))" : unparenthesized
   }
 
-  private var plain: String {
+  private var unparenthesized: String {
     switch form {
     case .literal(let value): Self.literal(value)
-    case .list(let items): "[\(Self.joined(items))]"
+    case .list(let items): "[\(Self.commaSeparated(items))]"
     case .name(let name, let arguments): name + Self.arguments(arguments)
     case .member(let base, let name, let arguments):
       "\(base.printed(within: .postfix)).\(name)\(Self.arguments(arguments))"
-    case .either(let items): items.map { $0.printed(within: .conjunct) }.joined(separator: " or ")
-    case .all(let items): items.map { $0.printed(within: .negation) }.joined(separator: " and ")
+    case .or(let items): items.map { $0.printed(within: .conjunction) }.joined(separator: " or ")
+    case .and(let items): items.map { $0.printed(within: .negation) }.joined(separator: " and ")
     case .not(let inner): "not \(inner.printed(within: .negation))"
     case .negative(let inner): "-\(inner.printed(within: .unary))"
     case .binary(let op, let left, let right): Self.binary(op, left, right)
     case .query(let quantifier, let source): "\(quantifier.rawValue)(\(source.text))"
     case .aggregate(let aggregate, let value, let source):
       "\(aggregate.rawValue)(\(value.printed(within: .sum)) of \(source.text))"
-    case .trace(let op, let inner): "\(op.rawValue)(\(inner.text))"
+    case .temporal(let op, let inner): "\(op.rawValue)(\(inner.text))"
     case .held(let inner, let duration): "held(\(inner.text), \(Self.literal(duration)))"
     case .before(let first, let second): "before(\(first.text), \(second.text))"
     case .at(let time, let inner): "at(\(Self.literal(time)), \(inner.text))"
@@ -51,10 +51,10 @@ extension Expression {
   }
 
   private static func binary(_ op: Operator, _ left: Expression, _ right: Expression) -> String {
-    let context: (left: Level, right: Level) =
-      if op.isSum {
+    let context: (left: Precedence, right: Precedence) =
+      if op.isAdditive {
         (.sum, .product)
-      } else if op.isProduct {
+      } else if op.isMultiplicative {
         (.product, .unary)
       } else {
         (.sum, .sum)
@@ -62,11 +62,13 @@ extension Expression {
     return "\(left.printed(within: context.left)) \(op.rawValue) \(right.printed(within: context.right))"
   }
 
-  private static func joined(_ items: [Expression]) -> String {
+  private static func commaSeparated(_ items: [Expression]) -> String {
     items.map(\.text).joined(separator: ", ")
   }
 
-  private static func arguments(_ items: [Expression]?) -> String { items.map { "(\(joined($0)))" } ?? "" }
+  private static func arguments(_ items: [Expression]?) -> String {
+    items.map { "(\(commaSeparated($0)))" } ?? ""
+  }
 
   private static func literal(_ value: Value) -> String {
     switch value {
@@ -91,10 +93,10 @@ extension Expression {
   }
 }
 
-extension Over {
+extension QuerySource {
   /// The text between the parentheses of a query.
   package var text: String {
-    let head = names.isEmpty ? table : "\(names.joined(separator: ", ")) in \(table)"
+    let head = variables.isEmpty ? table : "\(variables.joined(separator: ", ")) in \(table)"
     return filter.map { "\(head) where \($0.text)" } ?? head
   }
 }

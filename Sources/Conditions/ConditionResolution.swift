@@ -6,67 +6,67 @@ extension ConditionChecker {
   /// enclosing queries shadow all other names.
   ///
   /// - Returns: Each meaning, with a description for error messages such as "a node".
-  package func candidates(_ name: String) -> [(meaning: Typed, kind: String)] {
-    var meanings: [(Typed, String)] = []
-    let anonymousFrames = frames.filter { $0.names.isEmpty && $0.table.index(of: name) != nil }
+  package func candidates(_ name: String) -> [(meaning: TypedTerm, kind: String)] {
+    var meanings: [(TypedTerm, String)] = []
+    let anonymousFrames = frames.filter { $0.variables.isEmpty && $0.table.index(of: name) != nil }
     for frame in anonymousFrames.isEmpty ? frames : anonymousFrames {
       guard let index = frame.table.index(of: name) else { continue }
       let field = frame.table.fields[index]
       meanings.append(
-        (Typed(.field(level: frame.level, index: index), field.type), "a field of \(frame.table.name)"))
+        (TypedTerm(.field(level: frame.level, index: index), field.type), "a field of \(frame.table.name)"))
     }
     if !meanings.isEmpty { return meanings }
     if scope.roster.names.contains(name) {
-      meanings.append((Typed(.constant(.text(name)), .node), "a node"))
+      meanings.append((TypedTerm(.constant(.text(name)), .node), "a node"))
     }
     if let global = scope.schema.globals.first(where: { $0.name == name }) {
-      meanings.append((Typed(.global(name), global.type), "a run-wide metric"))
+      meanings.append((TypedTerm(.global(name), global.type), "a run-wide metric"))
     } else if name == "now" {
-      meanings.append((Typed(.now, .time), "the time"))
+      meanings.append((TypedTerm(.now, .time), "the time"))
     } else if name == "seed" {
-      meanings.append((Typed(.seed, .int), "the seed"))
+      meanings.append((TypedTerm(.seed, .int), "the seed"))
     }
     let parameter = scope.schema.parameters.first { $0.name == name }
     if let parameter, !scope.schema.globals.contains(where: { $0.name == name }) {
-      meanings.append((Typed(.parameter(name), parameter.type), "a setting"))
+      meanings.append((TypedTerm(.parameter(name), parameter.type), "a setting"))
     }
-    if scope.goals.contains(name) { meanings.append((Typed(.goal(name), .bool), "a goal")) }
-    if name == "tries" { meanings.append((Typed(.tries, .int), "the number of tries")) }
-    if name == "idle" { meanings.append((Typed(.idle, .time), "the idle time")) }
+    if scope.goals.contains(name) { meanings.append((TypedTerm(.goal(name), .bool), "a goal")) }
+    if name == "tries" { meanings.append((TypedTerm(.tries, .int), "the number of tries")) }
+    if name == "idle" { meanings.append((TypedTerm(.idle, .time), "the idle time")) }
     return meanings
   }
 
   /// Resolves a bare name. Throws if the name is unknown or ambiguous.
-  mutating func bare(
+  mutating func resolveName(
     _ name: String, at location: SourceLocation, expecting expected: ValueType?
-  ) throws(Diagnostic) -> Typed {
-    if frames.contains(where: { $0.names.contains(name) }) {
+  ) throws(Diagnostic) -> TypedTerm {
+    if frames.contains(where: { $0.variables.contains(name) }) {
       throw error(location, "\"\(name)\" is a row; write \(name). and a field")
     }
     var meanings = candidates(name)
     if case .symbol(let words) = expected, words.contains(name) {
-      meanings.append((Typed(.constant(.text(name)), .symbol(words)), "a word"))
+      meanings.append((TypedTerm(.constant(.text(name)), .symbol(words)), "a word"))
     }
     if let expected {
       let compatibleMeanings = meanings.filter { $0.meaning.type.isComparable(to: expected) }
       if !compatibleMeanings.isEmpty { meanings = compatibleMeanings }
     }
-    guard let first = meanings.first else { throw unknown(name, at: location, expecting: expected) }
-    guard meanings.count == 1 else { throw ambiguous(name, meanings, at: location) }
+    guard let first = meanings.first else { throw unknownNameError(name, at: location, expecting: expected) }
+    guard meanings.count == 1 else { throw ambiguousNameError(name, meanings, at: location) }
     if case .field(let level, let index) = first.meaning.term,
       let frame = frames.first(where: { $0.level == level })
     {
-      guard frame.isPair else { return Typed(field(index, of: frame), first.meaning.type) }
-      let a = frame.names[0]
-      let b = frame.names[1]
+      guard frame.isPair else { return TypedTerm(field(index, of: frame), first.meaning.type) }
+      let a = frame.variables[0]
+      let b = frame.variables[1]
       throw error(location, "\"\(name)\" is ambiguous; write \(a).\(name) or \(b).\(name)")
     }
-    try noteEvidence(first.meaning.term, name, at: location)
+    try recordLearnerAccess(first.meaning.term, name, at: location)
     return first.meaning
   }
 
-  private func ambiguous(
-    _ name: String, _ meanings: [(meaning: Typed, kind: String)], at location: SourceLocation
+  private func ambiguousNameError(
+    _ name: String, _ meanings: [(meaning: TypedTerm, kind: String)], at location: SourceLocation
   ) -> Diagnostic {
     let problem = "\"\(name)\" may be \(meanings.map(\.kind).joined(separator: " or "))"
     let includesSymbol = meanings.contains { meaning, _ in
@@ -80,10 +80,10 @@ extension ConditionChecker {
     return error(location, "\(problem); rename one of them")
   }
 
-  private func unknown(_ name: String, at location: SourceLocation, expecting expected: ValueType?)
+  private func unknownNameError(_ name: String, at location: SourceLocation, expecting expected: ValueType?)
     -> Diagnostic
   {
-    if case .symbol(let words) = expected { return unknownWord(name, words, at: location) }
+    if case .symbol(let words) = expected { return unknownSymbolError(name, words, at: location) }
     var knownNames = frames.reversed().flatMap { $0.table.fields.map(\.name) } + scope.roster.names
     knownNames += scope.schema.globals.map(\.name) + scope.schema.parameters.map(\.name) + scope.goals
     knownNames += ["now", "seed", "tries", "idle"]
@@ -95,15 +95,17 @@ extension ConditionChecker {
   }
 
   /// Records that the condition reads the learner's state, if `term` does. That's an error inside `in_run`.
-  mutating func noteEvidence(_ term: Term, _ name: String, at location: SourceLocation) throws(Diagnostic) {
+  mutating func recordLearnerAccess(_ term: Term, _ name: String, at location: SourceLocation)
+    throws(Diagnostic)
+  {
     switch term {
     case .did, .answered, .answer, .goal, .tries, .idle: break
     default: return
     }
-    guard !isInRun else {
+    guard !isInOtherRun else {
       throw error(location, "\"\(name)\" is about the learner and can't be used inside in_run")
     }
-    readsEvidence = true
+    readsLearnerState = true
   }
 
   // MARK: Fields of rows and nodes
@@ -111,18 +113,19 @@ extension ConditionChecker {
   /// Resolves `base.name`, where `base` is a row variable, a node or `link(a, b)`.
   mutating func member(
     _ base: Expression, _ name: String, _ arguments: [Expression]?, at location: SourceLocation
-  ) throws(Diagnostic) -> Typed {
+  ) throws(Diagnostic) -> TypedTerm {
     guard arguments == nil else { throw error(location, "fields don't take arguments; write .\(name)") }
-    if case .name(let row, nil) = base.form, let frame = frames.last(where: { $0.names.contains(row) }) {
+    if case .name(let row, nil) = base.form, let frame = frames.last(where: { $0.variables.contains(row) }) {
       let index = try fieldIndex(name, of: frame.table, at: location)
-      return Typed(field(index, of: frame, row: row), frame.table.fields[index].type)
+      return TypedTerm(field(index, of: frame, row: row), frame.table.fields[index].type)
     }
     if case .name("link", let endpoints?) = base.form {
-      return try link(endpoints, name, base.place, at: location)
+      return try link(endpoints, name, base.location, at: location)
     }
     let value = try check(base, expecting: .node)
     guard value.type == .node else {
-      throw error(location, "expected a node or a row before \".\(name)\", found \(value.type.described)")
+      throw error(
+        location, "expected a node or a row before \".\(name)\", found \(value.type.diagnosticName)")
     }
     guard let nodes = scope.table(named: "nodes"), let nameColumn = nodes.index(of: "name") else {
       throw error(location, "this system has no table of nodes")
@@ -130,12 +133,12 @@ extension ConditionChecker {
     if case .constant(.text(let client)) = value.term,
       scope.roster.clients.contains(where: { $0.name == client })
     {
-      throw error(base.place, "\(client) is a client; only nodes have fields")
+      throw error(base.location, "\(client) is a client; only nodes have fields")
     }
     let index = try fieldIndex(name, of: nodes, at: location)
     let term = Term.nodeField(
-      value.term, table: slot("nodes", reading: [nameColumn, index]), name: nameColumn, field: index)
-    return Typed(term, nodes.fields[index].type)
+      value.term, table: registerTable("nodes", reading: [nameColumn, index]), name: nameColumn, field: index)
+    return TypedTerm(term, nodes.fields[index].type)
   }
 
   func fieldIndex(
@@ -148,12 +151,12 @@ extension ConditionChecker {
 
   /// Returns the term for a field of a query's current row. `row` is the row variable, if one was written.
   mutating func field(_ index: Int, of frame: Frame, row: String? = nil) -> Term {
-    _ = slot(frame.table.name, reading: [index])
-    return .field(level: frame.level + (row.flatMap(frame.names.firstIndex) ?? 0), index: index)
+    _ = registerTable(frame.table.name, reading: [index])
+    return .field(level: frame.level + (row.flatMap(frame.variables.firstIndex) ?? 0), index: index)
   }
 
   /// Records that the condition reads the given columns, and returns the table's index in `tables`.
-  mutating func slot(_ table: String, reading columnIndices: [Int]) -> Int {
+  mutating func registerTable(_ table: String, reading columnIndices: [Int]) -> Int {
     let index = tables.firstIndex(of: table) ?? tables.count
     if index == tables.count {
       tables.append(table)
@@ -167,15 +170,15 @@ extension ConditionChecker {
 
   mutating func call(_ name: String, _ arguments: [Expression], at location: SourceLocation)
     throws(Diagnostic)
-    -> Typed
+    -> TypedTerm
   {
-    guard ConditionWord.functions.contains(name) else {
-      let suggestion = didYouMean(name, among: ConditionWord.calls)
-      let functionList = "functions are \(ConditionWord.functions.joined(separator: ", "))"
+    guard ConditionKeyword.functionNames.contains(name) else {
+      let suggestion = didYouMean(name, among: ConditionKeyword.callNames)
+      let functionList = "functions are \(ConditionKeyword.functionNames.joined(separator: ", "))"
       throw error(location, "\"\(name)(...)\" is not known; \(functionList)\(suggestion)")
     }
     if ["happened_before", "concurrent", "link", "reachable"].contains(name) {
-      return try callOfTwo(name, arguments, at: location)
+      return try binaryCall(name, arguments, at: location)
     }
     guard let argument = arguments.first, arguments.count == 1 else {
       throw error(location, "\"\(name)\" takes one argument, found \(arguments.count)")
@@ -183,119 +186,126 @@ extension ConditionChecker {
     if name == "abs" {
       let value = try check(argument)
       guard value.type.isOrdered else {
-        throw error(argument.place, "\"abs\" takes a number, found \(value.type.described)")
+        throw error(argument.location, "\"abs\" takes a number, found \(value.type.diagnosticName)")
       }
-      return Typed(.magnitude(value.term), value.type)
+      return TypedTerm(.magnitude(value.term), value.type)
     }
     if name == "linearizable" { return try linearizable(argument) }
-    let result: Typed
+    let result: TypedTerm
     if name == "did" {
       guard case .name(let commandName, nil) = argument.form else {
-        throw error(argument.place, "\"did\" takes the name of a command, such as crash")
+        throw error(argument.location, "\"did\" takes the name of a command, such as crash")
       }
-      guard Verbs.noted.contains(commandName) else {
-        let suggestion = didYouMean(commandName, among: Verbs.noted)
+      guard CommandNames.tracked.contains(commandName) else {
+        let suggestion = didYouMean(commandName, among: CommandNames.tracked)
         let problem =
-          Verbs.all.contains(commandName) ? "is a command that lessons don't track" : "is not a command"
-        throw error(argument.place, "\"\(commandName)\" \(problem)\(suggestion)")
+          CommandNames.all.contains(commandName)
+          ? "is a command that lessons don't track" : "is not a command"
+        throw error(argument.location, "\"\(commandName)\" \(problem)\(suggestion)")
       }
-      result = Typed(.did(commandName), .bool)
+      result = TypedTerm(.did(commandName), .bool)
     } else {
       guard case .literal(.text(let id)) = argument.form else {
-        throw error(argument.place, "\"\(name)\" takes a question id in quotes")
+        throw error(argument.location, "\"\(name)\" takes a question id in quotes")
       }
       guard scope.questions.contains(id) else {
         let suggestion = didYouMean(id, among: scope.questions)
-        throw error(argument.place, "this lesson has no question \(quotedForMessage(id))\(suggestion)")
+        throw error(argument.location, "this lesson has no question \(quotedForMessage(id))\(suggestion)")
       }
-      result = name == "answered" ? Typed(.answered(id), .bool) : Typed(.answer(id), .any)
+      result = name == "answered" ? TypedTerm(.answered(id), .bool) : TypedTerm(.answer(id), .any)
     }
-    try noteEvidence(result.term, name, at: location)
+    try recordLearnerAccess(result.term, name, at: location)
     return result
   }
 
   /// Checks `linearizable("x")`, whose value is updated with each operation on that key.
-  private mutating func linearizable(_ argument: Expression) throws(Diagnostic) -> Typed {
+  private mutating func linearizable(_ argument: Expression) throws(Diagnostic) -> TypedTerm {
     guard case .literal(.text(let key)) = argument.form else {
-      throw error(argument.place, "\"linearizable\" takes a key in quotes, such as \"x\"")
+      throw error(argument.location, "\"linearizable\" takes a key in quotes, such as \"x\"")
     }
     guard !scope.schema.requests.isEmpty else {
-      throw error(argument.place, "\(scope.schema.description.name) has no client operations")
+      throw error(argument.location, "\(scope.schema.description.name) has no client operations")
     }
-    traced.append(Traced(kind: .linearizable(key: key), inner: .constant(.bool(true))))
-    return Typed(.traced(traced.count - 1), .bool)
+    temporalTerms.append(TemporalTerm(kind: .linearizable(key: key), inner: .constant(.bool(true))))
+    return TypedTerm(.temporal(temporalTerms.count - 1), .bool)
   }
 
   // MARK: Queries
 
-  mutating func query(_ quantifier: Quantifier, _ source: Over) throws(Diagnostic) -> Typed {
+  mutating func query(_ quantifier: Quantifier, _ source: QuerySource) throws(Diagnostic) -> TypedTerm {
     let type: ValueType =
       switch quantifier {
       case .count: .int
       case .share: .number
       case .any, .no: .bool
       }
-    if source.table == ConditionScope.runsName {
-      let (_, filter) = try overRuns(nil, source)
-      return Typed(.queryRuns(quantifier, filter: filter), type)
+    if source.table == ConditionScope.runsTableName {
+      let (_, filter) = try bindRuns(nil, source)
+      return TypedTerm(.queryRuns(quantifier, filter: filter), type)
     }
     let (rows, _) = try bind(source, value: nil)
     // The events table is append-only, so a filter that reads nothing else can be evaluated incrementally.
-    if source.table == "events", frames.isEmpty, quantifier != .share, rows.filter?.isOfRowsOnly ?? true {
-      traced.append(Traced(kind: .events(quantifier, rows), inner: .constant(.bool(true))))
-      return Typed(.traced(traced.count - 1), type)
+    if source.table == "events", frames.isEmpty, quantifier != .share, rows.filter?.dependsOnlyOnRows ?? true
+    {
+      temporalTerms.append(TemporalTerm(kind: .events(quantifier, rows), inner: .constant(.bool(true))))
+      return TypedTerm(.temporal(temporalTerms.count - 1), type)
     }
-    return Typed(.query(quantifier, rows), type)
+    return TypedTerm(.query(quantifier, rows), type)
   }
 
   mutating func aggregate(
-    _ aggregate: Aggregate, _ value: Expression, _ source: Over, at location: SourceLocation
-  ) throws(Diagnostic) -> Typed {
+    _ aggregate: Aggregate, _ value: Expression, _ source: QuerySource, at location: SourceLocation
+  ) throws(Diagnostic) -> TypedTerm {
     let typeError = { (type: ValueType) in
       Diagnostic(
-        line: value.place.line, column: value.place.column,
-        "\"\(aggregate.rawValue)\" needs numbers, found \(type.described)")
+        line: value.location.line, column: value.location.column,
+        "\"\(aggregate.rawValue)\" needs numbers, found \(type.diagnosticName)")
     }
-    if source.table == ConditionScope.runsName {
-      let (runValue, filter) = try overRuns(value, source)
+    if source.table == ConditionScope.runsTableName {
+      let (runValue, filter) = try bindRuns(value, source)
       guard let runValue else { throw error(location, "nothing is asked of the runs") }
-      guard let type = runValue.type.result(of: aggregate) else { throw typeError(runValue.type) }
-      return Typed(.aggregateRuns(aggregate, runValue, filter: filter, zero: runValue.type.zero), type)
+      guard let type = runValue.type.resultType(of: aggregate) else { throw typeError(runValue.type) }
+      return TypedTerm(.aggregateRuns(aggregate, runValue, filter: filter, zero: runValue.type.zero), type)
     }
     let (rows, inner) = try bind(source, value: value)
-    guard let inner, let type = inner.type.result(of: aggregate) else { throw typeError(inner?.type ?? .any) }
-    return Typed(.aggregate(aggregate, inner.term, rows, zero: inner.type.zero), type)
+    guard let inner, let type = inner.type.resultType(of: aggregate) else {
+      throw typeError(inner?.type ?? .any)
+    }
+    return TypedTerm(.aggregate(aggregate, inner.term, rows, zero: inner.type.zero), type)
   }
 
   /// Checks a query's filter and aggregated value, if any, with the query's rows in scope.
-  private mutating func bind(_ source: Over, value: Expression?) throws(Diagnostic) -> (Rows, Typed?) {
+  private mutating func bind(_ source: QuerySource, value: Expression?) throws(Diagnostic) -> (
+    RowSelection, TypedTerm?
+  ) {
     guard let table = scope.table(named: source.table) else {
       let suggestion = didYouMean(source.table, among: scope.tableNames)
-      throw error(source.place, "this system has no table \"\(source.table)\"\(suggestion)")
+      throw error(source.location, "this system has no table \"\(source.table)\"\(suggestion)")
     }
-    for name in source.names where frames.contains(where: { $0.names.contains(name) }) {
-      throw error(source.place, "the name \"\(name)\" is taken by an outer row")
+    for name in source.variables where frames.contains(where: { $0.variables.contains(name) }) {
+      throw error(source.location, "the name \"\(name)\" is taken by an outer row")
     }
-    if ConditionScope.isAboutLearner(table.name) {
-      guard !isInRun else {
-        throw error(source.place, "\"\(table.name)\" is about the learner and can't be used inside in_run")
+    if ConditionScope.isClaimTable(table.name) {
+      guard !isInOtherRun else {
+        throw error(source.location, "\"\(table.name)\" is about the learner and can't be used inside in_run")
       }
-      readsEvidence = true
+      readsLearnerState = true
     }
-    if source.names.count == 2, table.name == "events" { comparesEvents = true }
+    if source.variables.count == 2, table.name == "events" { comparesEvents = true }
     let level = frames.last.map { $0.level + ($0.isPair ? 2 : 1) } ?? 0
-    frames.append(Frame(names: source.names, table: table, level: level))
+    frames.append(Frame(variables: source.variables, table: table, level: level))
     defer { frames.removeLast() }
-    try checkCombinations(at: source.place)
+    try checkCombinations(at: source.location)
     let inner = try value.map { (value) throws(Diagnostic) in try check(value) }
     let filter = try source.filter.map { (filter) throws(Diagnostic) in try condition(filter) }
     let statusColumn = table.fields.firstIndex { field in
       if case .symbol(let words) = field.type { return field.name == "status" && words.contains("pending") }
       return false
     }
-    let rows = Rows(
-      table: slot(table.name, reading: statusColumn.map { [$0] } ?? []), isPair: source.names.count == 2,
-      level: level, filter: filter, status: statusColumn)
+    let rows = RowSelection(
+      table: registerTable(table.name, reading: statusColumn.map { [$0] } ?? []),
+      isPair: source.variables.count == 2,
+      level: level, filter: filter, statusColumn: statusColumn)
     return (rows, inner)
   }
 
@@ -307,11 +317,11 @@ extension ConditionChecker {
         switch frame.table.name {
         case "nodes": nodeCount
         case "links": nodeCount * nodeCount
-        default: Double(ConditionLimits.usualRows)
+        default: Double(ConditionLimits.assumedRowCount)
         }
       return product * (frame.isPair ? rowCount * rowCount : rowCount)
     }
-    guard count > Double(ConditionLimits.combinations) else { return }
+    guard count > Double(ConditionLimits.maxCombinations) else { return }
     let tables = frames.map { $0.isPair ? "pairs of \($0.table.name)" : $0.table.name }
     throw error(
       location,
@@ -321,10 +331,10 @@ extension ConditionChecker {
 
   // MARK: Temporal operators and other runs
 
-  mutating func trace(_ op: TemporalOperator, _ inner: Expression, at location: SourceLocation)
-    throws(Diagnostic) -> Typed
+  mutating func temporal(_ op: TemporalOperator, _ inner: Expression, at location: SourceLocation)
+    throws(Diagnostic) -> TypedTerm
   {
-    try follow(op.rawValue, inner, at: location) {
+    try addTemporalTerm(op.rawValue, inner, at: location) {
       switch op {
       case .ever: .ever
       case .always: .always
@@ -335,68 +345,74 @@ extension ConditionChecker {
   }
 
   /// Checks the operand of a temporal operator such as `ever`.
-  mutating func inner(of keyword: String, _ inner: Expression, at location: SourceLocation) throws(Diagnostic)
+  mutating func temporalOperand(of keyword: String, _ inner: Expression, at location: SourceLocation)
+    throws(Diagnostic)
     -> Term
   {
     guard frames.isEmpty else {
       throw error(
         location, "\"\(keyword)\" can't be used inside \"where\"; write \(keyword)(any(... where ...))")
     }
-    let outer = tracing
-    tracing = keyword
-    defer { tracing = outer }
+    let outer = enclosingTemporalOperator
+    enclosingTemporalOperator = keyword
+    defer { enclosingTemporalOperator = outer }
     return try condition(inner)
   }
 
   /// Checks the operand, appends a temporal term for it, and returns a reference to that term.
-  mutating func follow(
-    _ keyword: String, _ inner: Expression, at location: SourceLocation, kind: () -> Traced.Kind
-  ) throws(Diagnostic) -> Typed {
-    let term = try self.inner(of: keyword, inner, at: location)
-    traced.append(Traced(kind: kind(), inner: term))
-    return Typed(.traced(traced.count - 1), keyword == "first" ? .time : .bool)
+  mutating func addTemporalTerm(
+    _ keyword: String, _ inner: Expression, at location: SourceLocation, kind: () -> TemporalTerm.Kind
+  ) throws(Diagnostic) -> TypedTerm {
+    let term = try self.temporalOperand(of: keyword, inner, at: location)
+    temporalTerms.append(TemporalTerm(kind: kind(), inner: term))
+    return TypedTerm(.temporal(temporalTerms.count - 1), keyword == "first" ? .time : .bool)
   }
 
   mutating func inRun(_ run: String, _ inner: Expression, at location: SourceLocation) throws(Diagnostic)
-    -> Typed
+    -> TypedTerm
   {
-    if let tracing {
+    if let tracing = enclosingTemporalOperator {
       throw error(location, "\"in_run\" can't be used inside \"\(tracing)\"; reverse the nesting")
     }
-    if isColumn { throw error(location, Self.oneRun) }
+    if isInRunColumn { throw error(location, Self.nestedRunsMessage) }
     guard scope.runs.contains(run) else {
       let suggestion = didYouMean(run, among: scope.runs)
       throw error(location, "no run \"\(run)\" is defined before this line\(suggestion)")
     }
-    let runCondition = try apart(inner, as: nil)
+    let runCondition = try checkInOtherRun(inner, as: nil)
     if !runs.contains(run) { runs.append(run) }
-    return Typed(.inRun(run, runCondition), runCondition.type)
+    return TypedTerm(.inRun(run, runCondition), runCondition.type)
   }
 
-  private static let oneRun = "a column in the table of runs can't query other runs"
+  private static let nestedRunsMessage = "a column in the table of runs can't query other runs"
 
   /// Checks an expression about another run. It uses a fresh checker, because the rows bound here aren't
   /// visible there.
-  private mutating func apart(
+  private mutating func checkInOtherRun(
     _ inner: Expression, as type: ValueType?
   ) throws(Diagnostic) -> CheckedCondition {
     var checker = ConditionChecker(scope)
-    checker.isInRun = true
-    asksRuns = true
-    let result = try checker.whole(inner, as: type)
+    checker.isInOtherRun = true
+    readsOtherRuns = true
+    let result = try checker.checkRoot(inner, as: type)
     for run in result.runs where !runs.contains(run) { runs.append(run) }
     return result
   }
 
-  private mutating func overRuns(
-    _ value: Expression?, _ source: Over
+  private mutating func bindRuns(
+    _ value: Expression?, _ source: QuerySource
   ) throws(Diagnostic) -> (value: CheckedCondition?, filter: CheckedCondition?) {
-    if isColumn { throw error(source.place, Self.oneRun) }
-    guard source.names.isEmpty else { throw error(source.place, "runs cannot be named; write only \"runs\"") }
-    if let tracing { throw error(source.place, "\"runs\" can't be used inside \"\(tracing)\"") }
-    asksRuns = true
-    let runValue = try value.map { (value) throws(Diagnostic) in try apart(value, as: nil) }
-    let filter = try source.filter.map { (filter) throws(Diagnostic) in try apart(filter, as: .bool) }
+    if isInRunColumn { throw error(source.location, Self.nestedRunsMessage) }
+    guard source.variables.isEmpty else {
+      throw error(source.location, "runs cannot be named; write only \"runs\"")
+    }
+    if let tracing = enclosingTemporalOperator {
+      throw error(source.location, "\"runs\" can't be used inside \"\(tracing)\"")
+    }
+    readsOtherRuns = true
+    let runValue = try value.map { (value) throws(Diagnostic) in try checkInOtherRun(value, as: nil) }
+    let filter = try source.filter.map { (filter) throws(Diagnostic) in try checkInOtherRun(filter, as: .bool)
+    }
     return (runValue, filter)
   }
 }

@@ -23,16 +23,16 @@ package struct ConditionScope: Sendable {
     self.goals = goals
     self.questions = questions
     self.runs = runs
-    tables = schema.tables.map { Self.withWords($0, schema) } + Self.claims
+    tables = schema.tables.map { Self.addingSymbolTypes($0, schema) } + Self.claimTables
   }
 
   /// The tables of the learner's claims about a run, with one row per claim. See `JudgedClaim.row`.
-  private static let claims = [
+  private static let claimTables = [
     TableSchema(
       "labels", "The labels that the learner gave to pairs of events.",
       [
         FieldSchema("correct", .bool, "Whether the label is right."),
-        FieldSchema("said", .symbol(CausalOrder.words), "How the learner related the two events."),
+        FieldSchema("said", .symbol(CausalOrder.names), "How the learner related the two events."),
         FieldSchema("pair", .text, "The two events, sorted by node and number: n1 3 n2 5."),
       ]),
     TableSchema(
@@ -57,37 +57,38 @@ package struct ConditionScope: Sendable {
   ]
 
   /// Whether the table holds the learner's claims rather than simulation state.
-  static func isAboutLearner(_ table: String) -> Bool { claims.contains { $0.name == table } }
+  static func isClaimTable(_ table: String) -> Bool { claimTables.contains { $0.name == table } }
 
   /// The name of the table of bookmarked runs. Any expression about a run can serve as one of its fields.
-  static let runsName = "runs"
+  static let runsTableName = "runs"
 
   package func table(named name: String) -> TableSchema? { tables.first { $0.name == name } }
-  var tableNames: [String] { tables.map(\.name) + [Self.runsName] }
+  var tableNames: [String] { tables.map(\.name) + [Self.runsTableName] }
 
   /// Narrows text fields that have a fixed vocabulary to a symbol type, so the checker can catch typos.
-  private static func withWords(_ table: TableSchema, _ schema: Schema) -> TableSchema {
+  private static func addingSymbolTypes(_ table: TableSchema, _ schema: Schema) -> TableSchema {
     let vocabulary: (field: String, words: [String])
     switch table.name {
     case "ops", "lost_acked", "stale_reads": vocabulary = ("kind", schema.requests.map(\.kind))
     case "messages": vocabulary = ("kind", schema.allMessageKinds)
-    case "faults": vocabulary = ("verb", Verbs.world)
+    case "faults": vocabulary = ("verb", CommandNames.world)
     default: return table
     }
     let fields = table.fields.map { field in
       guard field.name == vocabulary.field, field.type == .text, !vocabulary.words.isEmpty else {
         return field
       }
-      return FieldSchema(field.name, .symbol(vocabulary.words), field.sentence, god: field.needsGlobalView)
+      return FieldSchema(
+        field.name, .symbol(vocabulary.words), field.summary, needsGlobalView: field.needsGlobalView)
     }
-    return TableSchema(table.name, table.sentence, fields)
+    return TableSchema(table.name, table.summary, fields)
   }
 }
 
 /// What the learner has done in the lesson so far, as conditions see it.
 package struct LearnerState: Equatable, Sendable {
   /// The names of the commands that the learner has used in this step.
-  package var verbs: [String]
+  package var commandNames: [String]
 
   /// The learner's answers, by question id. Each value is the chosen option's number or the text they typed.
   package var answers: [(id: String, value: Value)] {
@@ -101,7 +102,7 @@ package struct LearnerState: Equatable, Sendable {
   private var answerIDs: [String]
   private var answerValues: [Value]
   /// The claims that the learner has made about the run in this step.
-  package var claims: [JudgedClaim]
+  package var claims: [CheckedClaim]
   /// The ids of the goals reached so far.
   package var goals: [String]
   /// How many times the learner has restarted this step before reaching its goal.
@@ -110,10 +111,10 @@ package struct LearnerState: Equatable, Sendable {
   package var idle: Duration
 
   package init(
-    verbs: [String] = [], answers: [(id: String, value: Value)] = [], claims: [JudgedClaim] = [],
+    commandNames: [String] = [], answers: [(id: String, value: Value)] = [], claims: [CheckedClaim] = [],
     goals: [String] = [], tries: Int = 0, idle: Duration = .zero
   ) {
-    self.verbs = verbs
+    self.commandNames = commandNames
     answerIDs = answers.map(\.id)
     answerValues = answers.map(\.value)
     self.claims = claims

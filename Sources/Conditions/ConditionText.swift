@@ -37,9 +37,9 @@ package enum ConditionText {
 struct ConditionParser {
   private var lexer: ConditionLexer
   private(set) var token = ConditionToken.end
-  private var begin = 0
-  private var level = 0
-  private var size = 0
+  private var tokenOffset = 0
+  private var depth = 0
+  private var nodeCount = 0
 
   init(_ text: some StringProtocol, at location: SourceLocation) throws(Diagnostic) {
     lexer = ConditionLexer(text, at: location)
@@ -49,96 +49,96 @@ struct ConditionParser {
   /// The text after the current token.
   var rest: String { String(lexer.characters[lexer.offset...]) }
 
-  private var place: SourceLocation { lexer.place(begin) }
+  private var location: SourceLocation { lexer.location(at: tokenOffset) }
 
   private mutating func advance() throws(Diagnostic) {
     let next = try lexer.next()
     token = next.token
-    begin = next.offset
+    tokenOffset = next.offset
   }
 
   func expected(_ what: String) -> Diagnostic {
-    lexer.error(begin, "found \(token.described), expected \(what)")
+    lexer.error(tokenOffset, "found \(token.diagnosticName), expected \(what)")
   }
 
   /// Creates a syntax node, enforcing the limits on size and depth.
-  private mutating func make(_ form: Expression.Form, at location: SourceLocation) throws(Diagnostic)
+  private mutating func makeNode(_ form: Expression.Form, at location: SourceLocation) throws(Diagnostic)
     -> Expression
   {
-    size += 1
+    nodeCount += 1
     let expression = Expression(form, at: location)
-    guard size <= ConditionLimits.size else {
-      let limit = "at most \(ConditionLimits.size) parts are allowed"
+    guard nodeCount <= ConditionLimits.maxSize else {
+      let limit = "at most \(ConditionLimits.maxSize) parts are allowed"
       throw Diagnostic(line: location.line, column: location.column, "this condition is too large: \(limit)")
     }
-    guard expression.depth <= ConditionLimits.depth else { throw tooDeep(location) }
+    guard expression.depth <= ConditionLimits.maxDepth else { throw tooDeep(location) }
     return expression
   }
 
   private func tooDeep(_ location: SourceLocation) -> Diagnostic {
-    let limit = "at most \(ConditionLimits.depth) levels are allowed"
+    let limit = "at most \(ConditionLimits.maxDepth) levels are allowed"
     return Diagnostic(
       line: location.line, column: location.column, "this condition is nested too deeply: \(limit)")
   }
 
-  private func isNext(_ symbol: String) -> Bool { token == .symbol(symbol) }
-  private func isNextName(_ name: String) -> Bool { token == .name(name) }
+  private func isAtSymbol(_ symbol: String) -> Bool { token == .symbol(symbol) }
+  private func isAtName(_ name: String) -> Bool { token == .name(name) }
 
   private mutating func expect(_ symbol: String) throws(Diagnostic) {
-    guard isNext(symbol) else { throw expected("\"\(symbol)\"") }
+    guard isAtSymbol(symbol) else { throw expected("\"\(symbol)\"") }
     try advance()
   }
 
   // condition = conjunction { "or" conjunction }
   mutating func condition() throws(Diagnostic) -> Expression {
-    level += 1
-    defer { level -= 1 }
-    guard level <= ConditionLimits.depth else { throw tooDeep(place) }
-    let start = place
+    depth += 1
+    defer { depth -= 1 }
+    guard depth <= ConditionLimits.maxDepth else { throw tooDeep(location) }
+    let start = location
     var items = [try conjunction()]
-    while isNextName("or") {
+    while isAtName("or") {
       try advance()
       items.append(try conjunction())
     }
-    return items.count == 1 ? items[0] : try make(.either(items), at: start)
+    return items.count == 1 ? items[0] : try makeNode(.or(items), at: start)
   }
 
   // conjunction = negation { "and" negation }
   private mutating func conjunction() throws(Diagnostic) -> Expression {
-    let start = place
+    let start = location
     var items = [try negation()]
-    while isNextName("and") {
+    while isAtName("and") {
       try advance()
       items.append(try negation())
     }
-    return items.count == 1 ? items[0] : try make(.all(items), at: start)
+    return items.count == 1 ? items[0] : try makeNode(.and(items), at: start)
   }
 
   // negation = "not" negation | comparison
   private mutating func negation() throws(Diagnostic) -> Expression {
-    guard isNextName("not") else { return try comparison() }
-    let start = place
+    guard isAtName("not") else { return try comparison() }
+    let start = location
     try advance()
-    level += 1
-    defer { level -= 1 }
-    guard level <= ConditionLimits.depth else { throw tooDeep(start) }
-    return try make(.not(try negation()), at: start)
+    depth += 1
+    defer { depth -= 1 }
+    guard depth <= ConditionLimits.maxDepth else { throw tooDeep(start) }
+    return try makeNode(.not(try negation()), at: start)
   }
 
   // comparison = sum [ operator sum ]
   private mutating func comparison() throws(Diagnostic) -> Expression {
     let left = try sum()
-    guard let op = nextOperator(), op.isComparison else { return left }
-    let start = place
+    guard let op = currentOperator(), op.isComparison else { return left }
+    let start = location
     try advance()
     let right = try sum()
-    if let second = nextOperator(), second.isComparison {
-      throw lexer.error(begin, "comparisons do not chain; join two with \"and\"")
+    if let second = currentOperator(), second.isComparison {
+      throw lexer.error(tokenOffset, "comparisons do not chain; join two with \"and\"")
     }
-    return try make(.binary(op, left, right), at: start)
+    return try makeNode(.binary(op, left, right), at: start)
   }
 
-  private func nextOperator() -> Operator? {
+  private func currentOperator() -> Operator? {
     switch token {
     case .symbol(let symbol): Operator(rawValue: symbol)
     case .name("in"): .isIn
@@ -150,10 +150,10 @@ struct ConditionParser {
   // sum = product { ("+" | "-") product }
   private mutating func sum() throws(Diagnostic) -> Expression {
     var left = try product()
-    while let op = nextOperator(), op.isSum {
-      let start = place
+    while let op = currentOperator(), op.isAdditive {
+      let start = location
       try advance()
-      left = try make(.binary(op, left, try product()), at: start)
+      left = try makeNode(.binary(op, left, try product()), at: start)
     }
     return left
   }
@@ -161,53 +161,53 @@ struct ConditionParser {
   // product = unary { ("*" | "/" | "%") unary }
   private mutating func product() throws(Diagnostic) -> Expression {
     var left = try unary()
-    while let op = nextOperator(), op.isProduct {
-      let start = place
+    while let op = currentOperator(), op.isMultiplicative {
+      let start = location
       try advance()
-      left = try make(.binary(op, left, try unary()), at: start)
+      left = try makeNode(.binary(op, left, try unary()), at: start)
     }
     return left
   }
 
   // unary = "-" unary | postfix
   private mutating func unary() throws(Diagnostic) -> Expression {
-    guard isNext("-") else { return try postfix() }
-    let start = place
+    guard isAtSymbol("-") else { return try postfix() }
+    let start = location
     try advance()
-    level += 1
-    defer { level -= 1 }
-    guard level <= ConditionLimits.depth else { throw tooDeep(start) }
-    return try make(.negative(try unary()), at: start)
+    depth += 1
+    defer { depth -= 1 }
+    guard depth <= ConditionLimits.maxDepth else { throw tooDeep(start) }
+    return try makeNode(.negative(try unary()), at: start)
   }
 
   // postfix = primary { "." name [ arguments ] }
   private mutating func postfix() throws(Diagnostic) -> Expression {
     var base = try primary()
-    while isNext(".") {
+    while isAtSymbol(".") {
       try advance()
       guard case .name(let name) = token else { throw expected("the name of a field") }
-      let start = place
+      let start = location
       try advance()
-      base = try make(.member(base, name, arguments: try arguments()), at: start)
+      base = try makeNode(.member(base, name, arguments: try arguments()), at: start)
     }
     return base
   }
 
   private mutating func arguments() throws(Diagnostic) -> [Expression]? {
-    guard isNext("(") else { return nil }
+    guard isAtSymbol("(") else { return nil }
     try advance()
     return try items(until: ")")
   }
 
   private mutating func items(until closingSymbol: String) throws(Diagnostic) -> [Expression] {
     var elements: [Expression] = []
-    if isNext(closingSymbol) {
+    if isAtSymbol(closingSymbol) {
       try advance()
       return elements
     }
     while true {
       elements.append(try condition())
-      if isNext(",") {
+      if isAtSymbol(",") {
         try advance()
         continue
       }
@@ -218,50 +218,51 @@ struct ConditionParser {
 
   // primary = value | list | "(" condition ")" | query | aggregate | temporal | name [ arguments ]
   private mutating func primary() throws(Diagnostic) -> Expression {
-    let start = place
+    let start = location
     switch token {
     case .value(let value):
       try advance()
-      return try make(.literal(value), at: start)
+      return try makeNode(.literal(value), at: start)
     case .symbol("["):
       try advance()
-      return try make(.list(try items(until: "]")), at: start)
+      return try makeNode(.list(try items(until: "]")), at: start)
     case .symbol("("):
       try advance()
       let inner = try condition()
       try expect(")")
       return inner
     case .name(let name):
-      if ConditionWord.reserved.contains(name) { throw expected("a value") }
+      if ConditionKeyword.reserved.contains(name) { throw expected("a value") }
       try advance()
-      return try named(name, at: start)
+      return try nameOrCall(name, at: start)
     default:
       throw expected("a value")
     }
   }
 
   /// Parses whatever follows a name that was just consumed.
-  private mutating func named(_ name: String, at start: SourceLocation) throws(Diagnostic) -> Expression {
+  private mutating func nameOrCall(_ name: String, at start: SourceLocation) throws(Diagnostic) -> Expression
+  {
     switch name {
-    case "true": return try make(.literal(.bool(true)), at: start)
-    case "false": return try make(.literal(.bool(false)), at: start)
-    case "nil": return try make(.literal(.none), at: start)
+    case "true": return try makeNode(.literal(.bool(true)), at: start)
+    case "false": return try makeNode(.literal(.bool(false)), at: start)
+    case "nil": return try makeNode(.literal(.none), at: start)
     default: break
     }
-    guard isNext("(") else { return try make(.name(name, arguments: nil), at: start) }
-    switch ConditionWord.named(name)?.role {
+    guard isAtSymbol("(") else { return try makeNode(.name(name, arguments: nil), at: start) }
+    switch ConditionKeyword.named(name)?.role {
     case .query(let quantifier): return try query(quantifier, at: start)
     case .aggregate(let aggregate): return try self.aggregate(aggregate, at: start)
-    case .trace(let op):
+    case .temporal(let op):
       try advance()
       let inner = try condition()
       try expect(")")
-      return try make(.trace(op, inner), at: start)
-    case .held: return try held(at: start)
-    case .before: return try before(at: start)
-    case .at: return try at(at: start)
-    case .inRun: return try inRun(at: start)
-    case .function, .syntax, nil: return try make(.name(name, arguments: try arguments()), at: start)
+      return try makeNode(.temporal(op, inner), at: start)
+    case .held: return try heldCall(at: start)
+    case .before: return try beforeCall(at: start)
+    case .at: return try atCall(at: start)
+    case .inRun: return try inRunCall(at: start)
+    case .function, .syntax, nil: return try makeNode(.name(name, arguments: try arguments()), at: start)
     }
   }
 
@@ -269,9 +270,9 @@ struct ConditionParser {
     -> Expression
   {
     try expect("(")
-    let source = try over()
+    let source = try querySource()
     try expect(")")
-    return try make(.query(quantifier, source), at: start)
+    return try makeNode(.query(quantifier, source), at: start)
   }
 
   private mutating func aggregate(_ aggregate: Aggregate, at start: SourceLocation) throws(Diagnostic)
@@ -279,84 +280,86 @@ struct ConditionParser {
   {
     try expect("(")
     let value = try sum()
-    guard isNextName("of") else { throw expected("\"of\" and a table") }
+    guard isAtName("of") else { throw expected("\"of\" and a table") }
     try advance()
-    let source = try over()
+    let source = try querySource()
     try expect(")")
-    return try make(.aggregate(aggregate, value, source), at: start)
+    return try makeNode(.aggregate(aggregate, value, source), at: start)
   }
 
   // source = [ name [ "," name ] "in" ] table [ "where" condition ]
-  private mutating func over() throws(Diagnostic) -> Over {
+  private mutating func querySource() throws(Diagnostic) -> QuerySource {
     var names: [String] = []
-    var table = try plainName("the name of a table")
+    var table = try identifier("the name of a table")
     var start = table.location
-    if isNext(",") {
+    if isAtSymbol(",") {
       try advance()
-      let second = try plainName("a second name")
+      let second = try identifier("a second name")
       guard second.name != table.name else {
         throw Diagnostic(
           line: second.location.line, column: second.location.column, "the two names of a pair must differ")
       }
       names = [table.name, second.name]
-      guard isNextName("in") else { throw expected("\"in\" and a table") }
-    } else if isNextName("in") {
+      guard isAtName("in") else { throw expected("\"in\" and a table") }
+    } else if isAtName("in") {
       names = [table.name]
     }
     if !names.isEmpty {
       try advance()
-      table = try plainName("the name of a table")
+      table = try identifier("the name of a table")
       start = table.location
     }
-    guard isNextName("where") else { return Over(names, in: table.name, at: start) }
+    guard isAtName("where") else { return QuerySource(names, in: table.name, at: start) }
     try advance()
-    return Over(names, in: table.name, where: try condition(), at: start)
+    return QuerySource(names, in: table.name, where: try condition(), at: start)
   }
 
-  private mutating func plainName(_ what: String) throws(Diagnostic) -> (
+  private mutating func identifier(_ what: String) throws(Diagnostic) -> (
     name: String, location: SourceLocation
   ) {
-    guard case .name(let name) = token, !ConditionWord.reserved.contains(name) else { throw expected(what) }
-    let start = place
+    guard case .name(let name) = token, !ConditionKeyword.reserved.contains(name) else {
+      throw expected(what)
+    }
+    let start = location
     try advance()
     return (name, start)
   }
 
-  private mutating func held(at start: SourceLocation) throws(Diagnostic) -> Expression {
+  private mutating func heldCall(at start: SourceLocation) throws(Diagnostic) -> Expression {
     try expect("(")
     let inner = try condition()
     try expect(",")
     guard case .value(let value) = token, case .time = value else { throw expected("a time such as 2s") }
     try advance()
     try expect(")")
-    return try make(.held(inner, for: value), at: start)
+    return try makeNode(.held(inner, for: value), at: start)
   }
 
-  private mutating func before(at start: SourceLocation) throws(Diagnostic) -> Expression {
+  private mutating func beforeCall(at start: SourceLocation) throws(Diagnostic) -> Expression {
     try expect("(")
     let first = try condition()
     try expect(",")
     let second = try condition()
     try expect(")")
-    return try make(.before(first, second), at: start)
+    return try makeNode(.before(first, second), at: start)
   }
 
-  private mutating func at(at start: SourceLocation) throws(Diagnostic) -> Expression {
+  private mutating func atCall(at start: SourceLocation) throws(Diagnostic) -> Expression {
     try expect("(")
     guard case .value(let value) = token, case .time = value else { throw expected("a time such as 4s") }
     try advance()
     try expect(",")
     let inner = try condition()
     try expect(")")
-    return try make(.at(value, inner), at: start)
+    return try makeNode(.at(value, inner), at: start)
   }
 
-  private mutating func inRun(at start: SourceLocation) throws(Diagnostic) -> Expression {
+  private mutating func inRunCall(at start: SourceLocation) throws(Diagnostic) -> Expression {
     try expect("(")
-    let run = try plainName("the name of a run")
+    let run = try identifier("the name of a run")
     try expect(",")
     let inner = try condition()
     try expect(")")
-    return try make(.inRun(run.name, inner), at: start)
+    return try makeNode(.inRun(run.name, inner), at: start)
   }
 }

@@ -2,7 +2,7 @@ import Engine
 
 extension ValueType {
   /// A description of the type for error messages.
-  var described: String {
+  var diagnosticName: String {
     switch self {
     case .bool: "a condition (true or false)"
     case .int: "a whole number"
@@ -14,7 +14,7 @@ extension ValueType {
     case .clock: "a vector clock"
     case .any: "a value"
     case .symbol(let words): "one of \(words.prefix(8).joined(separator: ", "))"
-    case .list(let item): item == .any ? "a list" : "a list (each entry \(item.described))"
+    case .list(let item): item == .any ? "a list" : "a list (each entry \(item.diagnosticName))"
     }
   }
 
@@ -53,7 +53,7 @@ extension ValueType {
   }
 
   /// Returns the type of `a op b`, or nil if the operator doesn't accept these types.
-  static func result(of op: Operator, _ a: ValueType, _ b: ValueType) -> ValueType? {
+  static func resultType(of op: Operator, _ a: ValueType, _ b: ValueType) -> ValueType? {
     let isUnitless = { (type: ValueType) in type == .int || type == .number || type == .any }
     if a == .any && b == .any { return .any }
     switch op {
@@ -79,7 +79,7 @@ extension ValueType {
   }
 
   /// Returns the type of an aggregate over this type, or nil if the aggregate doesn't accept it.
-  func result(of aggregate: Aggregate) -> ValueType? {
+  func resultType(of aggregate: Aggregate) -> ValueType? {
     switch aggregate {
     case .distinct: .int
     case .avg where self == .int: .number

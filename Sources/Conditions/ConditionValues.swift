@@ -4,14 +4,14 @@ import Engine
 extension Value {
   /// A numeric value. Times are in microseconds, and ratios are in parts per million.
   private enum Quantity {
-    case count(Int), time(Int), share(Int), number(Double)
+    case integer(Int), time(Int), ratio(Int), number(Double)
   }
 
   private var quantity: Quantity? {
     switch self {
-    case .int(let value): .count(value)
+    case .int(let value): .integer(value)
     case .time(let value): .time(Int(value.inMicroseconds))
-    case .percent(let ppm): .share(ppm)
+    case .percent(let ppm): .ratio(ppm)
     case .number(let value): .number(value)
     default: nil
     }
@@ -28,39 +28,39 @@ extension Value {
   }
 
   /// Returns `self op other`. Every comparison with a missing value is false, even `!=`.
-  func joined(_ op: Operator, with other: Value) -> Value {
+  func applying(_ op: Operator, with other: Value) -> Value {
     switch op {
-    case .equal: return .bool(isPresent && other.isPresent && isSame(as: other))
-    case .notEqual: return .bool(isPresent && other.isPresent && !isSame(as: other))
-    case .less: return .bool(order(to: other) == -1)
-    case .more: return .bool(order(to: other) == 1)
-    case .atMost: return .bool(order(to: other).map { $0 <= 0 } ?? false)
-    case .atLeast: return .bool(order(to: other).map { $0 >= 0 } ?? false)
-    case .contains, .isIn: return .bool(holds(other))
-    case .plus, .minus, .times, .divided, .remainder: return computed(op, other)
+    case .equal: return .bool(isPresent && other.isPresent && isEquivalent(to: other))
+    case .notEqual: return .bool(isPresent && other.isPresent && !isEquivalent(to: other))
+    case .less: return .bool(compare(to: other) == -1)
+    case .greater: return .bool(compare(to: other) == 1)
+    case .lessOrEqual: return .bool(compare(to: other).map { $0 <= 0 } ?? false)
+    case .greaterOrEqual: return .bool(compare(to: other).map { $0 >= 0 } ?? false)
+    case .contains, .isIn: return .bool(contains(other))
+    case .plus, .minus, .times, .divided, .remainder: return arithmetic(op, other)
     }
   }
 
   private var isPresent: Bool { self != .none }
 
   /// Whether the values are equal, allowing an integer to equal a decimal and a vector clock to equal a list.
-  func isSame(as other: Value) -> Bool {
+  func isEquivalent(to other: Value) -> Bool {
     switch (self, other) {
     case (.list(let a), .list(let b)):
-      return a.count == b.count && zip(a, b).allSatisfy { $0.isSame(as: $1) }
+      return a.count == b.count && zip(a, b).allSatisfy { $0.isEquivalent(to: $1) }
     case (.clock(let a), .list(let b)), (.list(let b), .clock(let a)):
-      return a.count == b.count && zip(a, b).allSatisfy { Value.int($0).isSame(as: $1) }
-    default: return self == other || order(to: other) == 0
+      return a.count == b.count && zip(a, b).allSatisfy { Value.int($0).isEquivalent(to: $1) }
+    default: return self == other || compare(to: other) == 0
     }
   }
 
   /// Returns -1, 0 or 1 if this value is less than, equal to or greater than `other`, or nil if they're not
   /// comparable.
-  private func order(to other: Value) -> Int? {
+  private func compare(to other: Value) -> Int? {
     switch (quantity, other.quantity) {
-    case (.count(let a), .count(let b)), (.time(let a), .time(let b)), (.share(let a), .share(let b)):
+    case (.integer(let a), .integer(let b)), (.time(let a), .time(let b)), (.ratio(let a), .ratio(let b)):
       return Self.threeWayCompare(a, b)
-    case (.time, _), (_, .time), (.count, .share), (.share, .count), (nil, _), (_, nil): return nil
+    case (.time, _), (_, .time), (.integer, .ratio), (.ratio, .integer), (nil, _), (_, nil): return nil
     default:
       guard let a = asDouble, let b = other.asDouble, !a.isNaN, !b.isNaN else { return nil }
       return Self.threeWayCompare(a, b)
@@ -73,14 +73,14 @@ extension Value {
   }
 
   /// Whether this list or vector clock contains the item, or this string contains it as a substring.
-  private func holds(_ item: Value) -> Bool {
+  private func contains(_ item: Value) -> Bool {
     guard item.isPresent else { return false }
     switch self {
-    case .list(let items): return items.contains { $0.isSame(as: item) }
-    case .clock(let entries): return entries.contains { Value.int($0).isSame(as: item) }
+    case .list(let items): return items.contains { $0.isEquivalent(to: item) }
+    case .clock(let entries): return entries.contains { Value.int($0).isEquivalent(to: item) }
     case .text(let text):
       guard case .text(let part) = item else { return false }
-      return text.hasPart(part)
+      return text.hasSubstring(part)
     default: return false
     }
   }
@@ -93,46 +93,48 @@ extension Value {
   }
 
   private static func time(_ microseconds: Int) -> Value { .time(.microseconds(Int64(microseconds))) }
-  private static func share(_ ppm: Int) -> Value { .percent(ppm: ppm) }
+  private static func ratio(_ ppm: Int) -> Value { .percent(ppm: ppm) }
 
-  private func computed(_ op: Operator, _ other: Value) -> Value {
+  private func arithmetic(_ op: Operator, _ other: Value) -> Value {
     guard let a = quantity, let b = other.quantity else { return .none }
     switch (a, b) {
-    case (.count(let a), .count(let b)): return Self.counted(op, a, b)
-    case (.time(let a), .time(let b)): return Self.likes(op, a, b, Self.time)
-    case (.share(let a), .share(let b)): return Self.likes(op, a, b, Self.share)
+    case (.integer(let a), .integer(let b)): return Self.integerArithmetic(op, a, b)
+    case (.time(let a), .time(let b)): return Self.sameUnitArithmetic(op, a, b, Self.time)
+    case (.ratio(let a), .ratio(let b)): return Self.sameUnitArithmetic(op, a, b, Self.ratio)
     case (.time(let a), _):
       return Self.scaled(op, a, other, Self.time)
     case (_, .time(let b)) where op == .times:
       return Self.scaled(.times, b, self, Self.time)
-    case (.share(let a), .count), (.share(let a), .number):
-      return Self.scaled(op, a, other, Self.share)
-    case (.count, .share(let b)), (.number, .share(let b)):
+    case (.ratio(let a), .integer), (.ratio(let a), .number):
+      return Self.scaled(op, a, other, Self.ratio)
+    case (.integer, .ratio(let b)), (.number, .ratio(let b)):
       guard op == .times else { return .none }
-      return Self.scaled(.times, b, self, Self.share)
+      return Self.scaled(.times, b, self, Self.ratio)
     default:
       guard let a = asDouble, let b = other.asDouble else { return .none }
-      return Self.decimal(op, a, b)
+      return Self.decimalArithmetic(op, a, b)
     }
   }
 
-  private static func counted(_ op: Operator, _ a: Int, _ b: Int) -> Value {
+  private static func integerArithmetic(_ op: Operator, _ a: Int, _ b: Int) -> Value {
     switch op {
     case .plus: exact(a.addingReportingOverflow(b), Value.int)
     case .minus: exact(a.subtractingReportingOverflow(b), Value.int)
     case .times: exact(a.multipliedReportingOverflow(by: b), Value.int)
-    case .divided: decimal(.divided, Double(a), Double(b))
+    case .divided: decimalArithmetic(.divided, Double(a), Double(b))
     case .remainder: b == 0 ? .none : exact(a.remainderReportingOverflow(dividingBy: b), Value.int)
     default: .none
     }
   }
 
   /// Adds, subtracts or divides two quantities of the same unit.
-  private static func likes(_ op: Operator, _ a: Int, _ b: Int, _ makeValue: (Int) -> Value) -> Value {
+  private static func sameUnitArithmetic(_ op: Operator, _ a: Int, _ b: Int, _ makeValue: (Int) -> Value)
+    -> Value
+  {
     switch op {
     case .plus: exact(a.addingReportingOverflow(b), makeValue)
     case .minus: exact(a.subtractingReportingOverflow(b), makeValue)
-    case .divided: decimal(.divided, Double(a), Double(b))
+    case .divided: decimalArithmetic(.divided, Double(a), Double(b))
     default: .none
     }
   }
@@ -153,7 +155,7 @@ extension Value {
     Int(exactly: value.rounded()).map(makeValue) ?? .none
   }
 
-  private static func decimal(_ op: Operator, _ a: Double, _ b: Double) -> Value {
+  private static func decimalArithmetic(_ op: Operator, _ a: Double, _ b: Double) -> Value {
     let result: Double
     switch op {
     case .plus: result = a + b
@@ -167,9 +169,9 @@ extension Value {
 
   var negated: Value {
     switch quantity {
-    case .count(let value): Self.exact(0.subtractingReportingOverflow(value), Value.int)
+    case .integer(let value): Self.exact(0.subtractingReportingOverflow(value), Value.int)
     case .time(let value): Self.exact(0.subtractingReportingOverflow(value), Self.time)
-    case .share(let value): Self.exact(0.subtractingReportingOverflow(value), Self.share)
+    case .ratio(let value): Self.exact(0.subtractingReportingOverflow(value), Self.ratio)
     case .number(let value): .number(-value)
     case nil: .none
     }
@@ -177,14 +179,14 @@ extension Value {
 
   var magnitude: Value {
     switch quantity {
-    case .count(let value), .time(let value), .share(let value): value < 0 ? negated : self
+    case .integer(let value), .time(let value), .ratio(let value): value < 0 ? negated : self
     case .number(let value): .number(abs(value))
     case nil: .none
     }
   }
 
   /// Returns `self < other`, for sorting values of the same type.
-  func isBelow(_ other: Value) -> Bool { order(to: other) == -1 }
+  func isLess(than other: Value) -> Bool { compare(to: other) == -1 }
 }
 
 extension Aggregate {
@@ -195,18 +197,18 @@ extension Aggregate {
     switch self {
     case .sum:
       guard let first = operands.first else { return zero }
-      return operands.dropFirst().reduce(first) { $0.joined(.plus, with: $1) }
-    case .min: return operands.dropFirst().reduce(operands.first ?? .none) { $1.isBelow($0) ? $1 : $0 }
-    case .max: return operands.dropFirst().reduce(operands.first ?? .none) { $0.isBelow($1) ? $1 : $0 }
+      return operands.dropFirst().reduce(first) { $0.applying(.plus, with: $1) }
+    case .min: return operands.dropFirst().reduce(operands.first ?? .none) { $1.isLess(than: $0) ? $1 : $0 }
+    case .max: return operands.dropFirst().reduce(operands.first ?? .none) { $0.isLess(than: $1) ? $1 : $0 }
     case .avg:
       guard !operands.isEmpty else { return .none }
-      return Aggregate.sum.result(of: operands, zero: zero).joined(.divided, with: .int(operands.count))
+      return Aggregate.sum.result(of: operands, zero: zero).applying(.divided, with: .int(operands.count))
     case .p50: return Self.percentile(50, of: operands)
     case .p90: return Self.percentile(90, of: operands)
     case .p99: return Self.percentile(99, of: operands)
     case .distinct:
       var distinctValues: [Value] = []
-      for value in operands where !distinctValues.contains(where: { $0.isSame(as: value) }) {
+      for value in operands where !distinctValues.contains(where: { $0.isEquivalent(to: value) }) {
         distinctValues.append(value)
       }
       return .int(distinctValues.count)
@@ -216,14 +218,14 @@ extension Aggregate {
   /// Returns the percentile by the nearest-rank method.
   private static func percentile(_ percent: Int, of values: [Value]) -> Value {
     guard !values.isEmpty else { return .none }
-    let sorted = values.sorted { $0.isBelow($1) }
+    let sorted = values.sorted { $0.isLess(than: $1) }
     return sorted[(values.count * percent + 99) / 100 - 1]
   }
 }
 
 extension String {
   /// Whether `part` occurs in this string, comparing Unicode scalars. The empty string always does.
-  fileprivate func hasPart(_ part: String) -> Bool {
+  fileprivate func hasSubstring(_ part: String) -> Bool {
     let haystack = Array(unicodeScalars)
     let needle = Array(part.unicodeScalars)
     guard needle.count <= haystack.count else { return false }

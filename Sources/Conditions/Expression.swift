@@ -26,14 +26,14 @@ package struct Expression: Sendable {
     /// A bare name if `arguments` is nil, and otherwise a function call.
     case name(String, arguments: [Expression]?)
     case member(Expression, String, arguments: [Expression]?)
-    case either([Expression])
-    case all([Expression])
+    case or([Expression])
+    case and([Expression])
     case not(Expression)
     case negative(Expression)
     case binary(Operator, Expression, Expression)
-    case query(Quantifier, Over)
-    case aggregate(Aggregate, Expression, Over)
-    case trace(TemporalOperator, Expression)
+    case query(Quantifier, QuerySource)
+    case aggregate(Aggregate, Expression, QuerySource)
+    case temporal(TemporalOperator, Expression)
     case held(Expression, for: Value)
     case before(Expression, Expression)
     case at(Value, Expression)
@@ -41,7 +41,7 @@ package struct Expression: Sendable {
   }
 
   package let form: Form
-  package let place: SourceLocation
+  package let location: SourceLocation
   /// The number of nodes in this subtree.
   package let size: Int
   /// The height of this subtree; 1 for a leaf.
@@ -49,7 +49,7 @@ package struct Expression: Sendable {
 
   package init(_ form: Form, at location: SourceLocation) {
     self.form = form
-    self.place = location
+    self.location = location
     let children = form.children
     size = children.reduce(1) { $0 + $1.size }
     depth = children.reduce(0) { max($0, $1.depth) } + 1
@@ -65,10 +65,10 @@ extension Expression.Form {
   var children: [Expression] {
     switch self {
     case .literal: []
-    case .list(let items), .either(let items), .all(let items): items
+    case .list(let items), .or(let items), .and(let items): items
     case .name(_, let arguments): arguments ?? []
     case .member(let base, _, let arguments): [base] + (arguments ?? [])
-    case .not(let inner), .negative(let inner), .trace(_, let inner), .held(let inner, _),
+    case .not(let inner), .negative(let inner), .temporal(_, let inner), .held(let inner, _),
       .at(_, let inner), .inRun(_, let inner):
       [inner]
     case .binary(_, let left, let right), .before(let left, let right): [left, right]
@@ -79,29 +79,29 @@ extension Expression.Form {
 }
 
 /// The rows that a query ranges over, as written: `a, b in nodes where a.term == b.term`.
-package struct Over: Hashable, Sendable {
+package struct QuerySource: Hashable, Sendable {
   /// The row variables. With two, the query ranges over all ordered pairs of distinct rows.
-  package let names: [String]
+  package let variables: [String]
   package let table: String
   package let filter: Expression?
   /// The location of the table's name.
-  package let place: SourceLocation
+  package let location: SourceLocation
 
   package init(
     _ names: [String] = [], in table: String, where filter: Expression? = nil, at location: SourceLocation
   ) {
-    self.names = names
+    self.variables = names
     self.table = table
     self.filter = filter
-    self.place = location
+    self.location = location
   }
 
-  package static func == (a: Over, b: Over) -> Bool {
-    a.names == b.names && a.table == b.table && a.filter == b.filter
+  package static func == (a: QuerySource, b: QuerySource) -> Bool {
+    a.variables == b.variables && a.table == b.table && a.filter == b.filter
   }
 
   package func hash(into hasher: inout Hasher) {
-    hasher.combine(names)
+    hasher.combine(variables)
     hasher.combine(table)
     hasher.combine(filter)
   }
@@ -109,13 +109,13 @@ package struct Over: Hashable, Sendable {
 
 /// A binary operator in a condition.
 package enum Operator: String, Hashable, Sendable, CaseIterable {
-  case equal = "==", notEqual = "!=", less = "<", atMost = "<=", more = ">", atLeast = ">="
+  case equal = "==", notEqual = "!=", less = "<", lessOrEqual = "<=", greater = ">", greaterOrEqual = ">="
   case isIn = "in", contains = "contains"
   case plus = "+", minus = "-", times = "*", divided = "/", remainder = "%"
 
-  var isComparison: Bool { !isSum && !isProduct }
-  var isSum: Bool { self == .plus || self == .minus }
-  var isProduct: Bool { self == .times || self == .divided || self == .remainder }
+  var isComparison: Bool { !isAdditive && !isMultiplicative }
+  var isAdditive: Bool { self == .plus || self == .minus }
+  var isMultiplicative: Bool { self == .times || self == .divided || self == .remainder }
 }
 
 /// What a query computes from the rows that match its filter.

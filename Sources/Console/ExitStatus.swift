@@ -13,7 +13,7 @@ package enum ExitStatus: Int32, CaseIterable {
   case internalError = 70
 
   /// What the status means, as shown by `netsplit help commands`.
-  package var sentence: String {
+  package var summary: String {
     switch self {
     case .checkFailed: "a check failed, or a guarantee was violated"
     case .unknown: "inconclusive: the check was incomplete, but found nothing wrong"
@@ -27,14 +27,14 @@ package enum ExitStatus: Int32, CaseIterable {
 
   /// Prints the message to standard error, and returns an error to throw in order to exit with this status.
   package func error(_ message: String) -> any Error {
-    warn("netsplit: \(message)")
+    printError("netsplit: \(message)")
     return ExitCode(rawValue)
   }
 
   /// Like `error(_:)`, but omits the `netsplit:` prefix so that editors can parse a message of the form
   /// `file:line:column: message`.
-  package func error(at message: String) -> any Error {
-    warn(message)
+  package func error(withLocation message: String) -> any Error {
+    printError(message)
     return ExitCode(rawValue)
   }
 }
@@ -44,11 +44,11 @@ package enum ExitStatus: Int32, CaseIterable {
 /// - Parameter mayBeTruncated: Whether the file may end in the middle of a character, as an append-only file
 ///   can.
 /// - Throws: Exit code 66 if the file can't be opened, or 65 if it isn't valid text.
-package func open(_ path: String, mayBeCut mayBeTruncated: Bool = false) throws -> TextFile {
+package func readTextFile(_ path: String, mayBeTruncated: Bool = false) throws -> TextFile {
   do {
-    return try TextFile(reading: path, mayBeCut: mayBeTruncated)
+    return try TextFile(reading: path, allowsPartialLastLine: mayBeTruncated)
   } catch {
-    if case .cannotOpen = error { throw ExitStatus.cannotOpen.error(at: error.description) }
-    throw ExitStatus.badInput.error(at: error.description)
+    if case .cannotOpen = error { throw ExitStatus.cannotOpen.error(withLocation: error.description) }
+    throw ExitStatus.badInput.error(withLocation: error.description)
   }
 }

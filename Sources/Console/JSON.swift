@@ -7,7 +7,8 @@ package func printJSON(_ content: some Encodable) throws {
   let encoder = JSONEncoder()
   encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
   // The encoder escapes only the first 32 control characters, but terminals interpret others too.
-  say(escapingControls(String(decoding: try encoder.encode(content), as: UTF8.self), keepsNewlines: true))
+  printLine(
+    escapingControls(String(decoding: try encoder.encode(content), as: UTF8.self), keepsNewlines: true))
 }
 
 /// Encodes a simulation `Value` as JSON. Times are in microseconds, percentages are in parts per million, and

@@ -17,7 +17,7 @@ package func prepareStreams() {
 
 /// Writes a line to standard output without buffering, so that redirected output can be followed live. Exits
 /// if the write fails, rather than continue with incomplete output.
-package func say(_ line: String = "", ending terminator: String = "\n") {
+package func printLine(_ line: String = "", terminator: String = "\n") {
   do {
     try FileDescriptor.standardOutput.writeAllBlocking(line + terminator)
   } catch {
@@ -28,7 +28,7 @@ package func say(_ line: String = "", ending terminator: String = "\n") {
 
 /// Prints a message to standard error. Control characters are escaped, because the message may quote
 /// arguments, file names or environment variables.
-package func warn(_ message: String) { writeToStandardError(printable(message) + "\n") }
+package func printError(_ message: String) { writeToStandardError(sanitizedForTerminal(message) + "\n") }
 
 /// Writes to standard error without removing escape sequences. Use it only for the program's own text.
 package func writeToStandardError(_ text: String) {
@@ -36,13 +36,13 @@ package func writeToStandardError(_ text: String) {
 }
 
 /// Escapes every character that a terminal might interpret, except for newlines.
-package func printable(_ text: String) -> String {
-  text.split(separator: "\n", omittingEmptySubsequences: false).map { shownPath(String($0)) }
+package func sanitizedForTerminal(_ text: String) -> String {
+  text.split(separator: "\n", omittingEmptySubsequences: false).map { printablePath(String($0)) }
     .joined(separator: "\n")
 }
 
 /// Flushes any output that `print` has buffered. Call this before exiting.
-package func finishOutput() {
+package func flushStandardOutput() {
   do {
     try CurrentProcess.flushOutput()
   } catch {
@@ -54,6 +54,6 @@ package func finishOutput() {
 private func exitAfterOutputFailure(_ error: any Error) -> Never {
   // The reader closed the pipe, as `head` does. Exit quietly with SIGPIPE, even if our parent ignored it.
   if error as? Errno == .brokenPipe { Signal.brokenPipe.raiseWithDefaultAction() }
-  warn("netsplit: can't write to standard output: \(error)")
+  printError("netsplit: can't write to standard output: \(error)")
   CurrentProcess.exitImmediately(status: ExitStatus.cannotOpen.rawValue)
 }

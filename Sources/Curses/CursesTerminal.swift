@@ -3,7 +3,7 @@ import CTerminal
 import TUI
 
 /// An error that prevents the screen from opening.
-package enum OpenFailure: Error, Hashable, Sendable, CustomStringConvertible {
+package enum TerminalOpenError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Standard input or output is a pipe or a file.
   case notATerminal
   /// There's no terminfo entry for `TERM`. The name is empty if `TERM` is unset. The second value is a
@@ -36,18 +36,18 @@ package enum OpenFailure: Error, Hashable, Sendable, CustomStringConvertible {
 package struct CursesTerminal: Terminal {
   package let capabilities: Capabilities
   /// The terminal's background color as 0xRRGGBB, or nil if it didn't report one.
-  package let background: Int?
+  package let backgroundColor: Int?
   /// A message to show the user after the screen closes, if any.
   package let notice: String?
   /// The cells currently on screen. Only valid while `displayedSize` is set.
-  private var shown: [Cell] = []
+  private var displayedCells: [Cell] = []
   /// The size of the canvas on screen, or nil if the next frame has to redraw everything.
-  private var shownSize: Size?
+  private var displayedSize: Size?
   /// Whether the previous frame was dropped because the terminal wasn't ready for output.
-  private var hasMissed = false
+  private var didDropFrame = false
   private let kind: TerminalKind
   /// Scratch space for passing cells to ncurses.
-  private var span: [ct_cell] = []
+  private var rowBuffer: [ct_cell] = []
 
   /// Opens the screen.
   ///
@@ -58,16 +58,16 @@ package struct CursesTerminal: Terminal {
   ///   - overrides: Capabilities to use instead of the detected ones.
   package init(
     log: String? = nil, environment: [String: String], overrides: Capabilities.Overrides = .init()
-  ) throws(OpenFailure) {
+  ) throws(TerminalOpenError) {
     // Detect the capabilities twice: optimistically to decide how to open the terminal, and then again once
     // we know what it really supports.
-    let assumed = Capabilities(environment: environment, terminalColours: 256, overrides: overrides)
+    let assumed = Capabilities(environment: environment, terminfoColorCount: 256, overrides: overrides)
     var options = ct_options()
-    options.monochrome = assumed.colours == .none
+    options.monochrome = assumed.colors == .none
     options.unicode = assumed.glyphs != .ascii
     kind = TerminalKind(environment: environment)
-    options.is_xterm_like = kind.isLikeXterm
-    options.query_modes = kind.answersModes
+    options.is_xterm_like = kind.isXtermLike
+    options.query_modes = kind.supportsModeQueries
     let result =
       if let log {
         log.withCString { path in
@@ -87,14 +87,14 @@ package struct CursesTerminal: Terminal {
     default: throw .outOfResources
     }
     var detected = Capabilities(
-      environment: environment, terminalColours: Int(ct_color_count()), overrides: overrides)
+      environment: environment, terminfoColorCount: Int(ct_color_count()), overrides: overrides)
     // Double-width box-drawing characters would break the layout.
     if !ct_supports_unicode() || (ct_has_wide_box_characters() && overrides.glyphs == nil) {
       detected.glyphs = .ascii
     }
     capabilities = detected
     let rgb = ct_background_color()
-    background = rgb >= 0 ? Int(rgb) : nil
+    backgroundColor = rgb >= 0 ? Int(rgb) : nil
     notice = ct_fallback_term().map { fallback in
       "The terminal type '\(name)' is unknown here; it was used as '\(String(cString: fallback))'."
     }
@@ -109,12 +109,12 @@ package struct CursesTerminal: Terminal {
 
   /// Restores the terminal, and prints anything written to standard error while the screen was open.
   package mutating func close() {
-    shownSize = nil
+    displayedSize = nil
     ct_close()
   }
 
   /// Running totals of nonempty frames, write(2) calls and bytes sent.
-  package var traffic: (frames: Int, writes: Int, bytes: Int) {
+  package var outputStats: (frames: Int, writes: Int, bytes: Int) {
     let stats = ct_get_output_stats()
     return (Int(stats.frames), Int(stats.writes), Int(stats.bytes))
   }
@@ -132,13 +132,13 @@ package struct CursesTerminal: Terminal {
     case CT_KEY:
       return Self.key(event.code)
     case CT_MOUSE:
-      guard let action = Self.mouse(event.code) else { return nil }
+      guard let action = Self.mouseAction(event.code) else { return nil }
       return .mouse(Mouse(action, Point(Int(event.column), Int(event.row))))
     case CT_PASTE:
       let scalars = UnsafeBufferPointer(start: ct_pasted_text(), count: Int(event.code))
       return .paste(String(String.UnicodeScalarView(scalars.compactMap { Unicode.Scalar($0) })))
     case CT_RESIZED:
-      shownSize = nil
+      displayedSize = nil
       return .resize(size)
     case CT_SIGNAL:
       return .terminated(Int32(event.code))
@@ -177,7 +177,7 @@ package struct CursesTerminal: Terminal {
     }
   }
 
-  private static func mouse(_ code: UInt32) -> Mouse.Action? {
+  private static func mouseAction(_ code: UInt32) -> Mouse.Action? {
     switch ct_mouse_action(code) {
     case CT_PRESS: .press
     case CT_DRAG: .drag
@@ -195,21 +195,21 @@ package struct CursesTerminal: Terminal {
   @discardableResult
   package mutating func show(_ canvas: Canvas) -> Bool {
     guard ct_is_writable() else {
-      hasMissed = true
+      didDropFrame = true
       return false
     }
-    let needsFullRedraw = shownSize != canvas.size
+    let needsFullRedraw = displayedSize != canvas.size
     if needsFullRedraw {
       ct_erase()
-      shown = Array(repeating: .blank, count: canvas.cells.count)
-      span = Array(repeating: ct_cell(), count: canvas.size.width)
-      shownSize = canvas.size
+      displayedCells = Array(repeating: .blank, count: canvas.cells.count)
+      rowBuffer = Array(repeating: ct_cell(), count: canvas.size.width)
+      displayedSize = canvas.size
     }
     let visible = Rect(size).intersection(Rect(canvas.size))
-    for row in 0..<visible.height where needsFullRedraw || hasMissed || canvas.dirtyRows.contains(row) {
-      put(row, of: canvas, width: visible.width)
+    for row in 0..<visible.height where needsFullRedraw || didDropFrame || canvas.dirtyRows.contains(row) {
+      updateRow(row, of: canvas, width: visible.width)
     }
-    hasMissed = false
+    didDropFrame = false
     let cursor = canvas.cursor.flatMap { visible.contains($0) ? $0 : nil }
     ct_set_cursor(Int32(cursor?.x ?? 0), Int32(cursor?.y ?? 0), cursor != nil)
     ct_present()
@@ -217,11 +217,11 @@ package struct CursesTerminal: Terminal {
   }
 
   /// Passes the changed cells of a row to ncurses.
-  private mutating func put(_ row: Int, of canvas: Canvas, width: Int) {
+  private mutating func updateRow(_ row: Int, of canvas: Canvas, width: Int) {
     let start = row * canvas.size.width
     canvas.cells.withUnsafeBufferPointer { new in
-      shown.withUnsafeMutableBufferPointer { old in
-        span.withUnsafeMutableBufferPointer { buffer in
+      displayedCells.withUnsafeMutableBufferPointer { old in
+        rowBuffer.withUnsafeMutableBufferPointer { buffer in
           guard let newBase = new.baseAddress, let oldBase = old.baseAddress, width > 0 else { return }
           var index = start
           let end = start + width
@@ -238,7 +238,7 @@ package struct CursesTerminal: Terminal {
             }
             let runStart = index
             while index < end, new[index].bits != old[index].bits {
-              buffer[index - runStart] = Self.cell(new[index])
+              buffer[index - runStart] = Self.cursesCell(new[index])
               old[index] = new[index]
               index += 1
             }
@@ -249,7 +249,7 @@ package struct CursesTerminal: Terminal {
     }
   }
 
-  private static func cell(_ cell: Cell) -> ct_cell {
+  private static func cursesCell(_ cell: Cell) -> ct_cell {
     let style = cell.style
     let styleAttributes = style.attributes
     var attributes: Int32 = 0
@@ -263,20 +263,20 @@ package struct CursesTerminal: Terminal {
   }
 
   package mutating func repaint() {
-    shownSize = nil
+    displayedSize = nil
     ct_repaint()
   }
 
   @discardableResult
-  package mutating func setMouse(_ isOn: Bool) -> Bool {
-    guard kind.hasMouse(isDescribed: ct_terminfo_has_mouse()) else { return false }
+  package mutating func setMouseReporting(_ isOn: Bool) -> Bool {
+    guard kind.supportsMouse(inTerminfo: ct_terminfo_has_mouse()) else { return false }
     ct_set_mouse_reporting(isOn)
     return true
   }
 
   @discardableResult
   package mutating func copy(_ text: String) -> Bool {
-    guard kind.isLikeXterm, let sequence = Clipboard.command(text) else { return false }
+    guard kind.isXtermLike, let sequence = Clipboard.escapeSequence(copying: text) else { return false }
     sequence.withUnsafeBytes { bytes in
       if let start = bytes.baseAddress { ct_queue_sequence(start, bytes.count) }
     }
@@ -285,6 +285,6 @@ package struct CursesTerminal: Terminal {
 
   package mutating func suspend() {
     ct_suspend()
-    shownSize = nil
+    displayedSize = nil
   }
 }

@@ -39,7 +39,7 @@ package struct StopSignal: Sendable {
   }
 
   /// If a signal was caught, terminates the process with it.
-  package func passOn() {
+  package func exitIfReceived() {
     if let received { CurrentProcess.exit(by: received) }
   }
 }

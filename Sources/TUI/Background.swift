@@ -14,7 +14,7 @@ package enum Background: Hashable, Sendable {
 
   /// Uses the 0xRRGGBB color that the terminal reported, if any, and otherwise `COLORFGBG` (where `0;15`
   /// means black on white). Defaults to dark.
-  package init(answer rgb: Int?, environment: [String: String]) {
+  package init(reportedColor rgb: Int?, environment: [String: String]) {
     if let rgb {
       self.init(rgb: rgb)
       return

@@ -32,21 +32,21 @@ package struct Cell: Hashable, Sendable {
   }
 
   /// What's drawn in place of this cell if its scalar isn't one column wide.
-  fileprivate var refused: Cell { Cell("?", style) }
+  fileprivate var placeholder: Cell { Cell("?", style) }
   package static let blank = Cell(" ")
 }
 
 /// A cell and the point where it should be drawn.
 package struct PlacedCell: Sendable {
-  package let place: Point
+  package let point: Point
   package let cell: Cell
   /// Whether to draw the cell only if the canvas is blank at that point.
-  package let isUnder: Bool
+  package let isUnderlay: Bool
 
-  package init(_ cell: Cell, at point: Point, isUnder: Bool) {
+  package init(_ cell: Cell, at point: Point, isUnderlay: Bool) {
     self.cell = cell
-    self.place = point
-    self.isUnder = isUnder
+    self.point = point
+    self.isUnderlay = isUnderlay
   }
 }
 
@@ -71,9 +71,9 @@ package struct Canvas: Equatable, Sendable {
   /// The cells in row-major order.
   package private(set) var cells: [Cell]
   /// The area that drawing is restricted to. Initially the whole canvas.
-  package var clip: Rect { didSet { open = clip.intersection(Rect(size)) } }
+  package var clip: Rect { didSet { effectiveClip = clip.intersection(Rect(size)) } }
   /// The part of `clip` that lies on the canvas.
-  private var open: Rect
+  private var effectiveClip: Rect
   /// Where to put the terminal's cursor, such as on the selected item or in the prompt. Screen readers and
   /// magnifiers follow it.
   package var cursor: Point?
@@ -84,7 +84,7 @@ package struct Canvas: Equatable, Sendable {
     self.size = size
     cells = Array(repeating: .blank, count: size.width * size.height)
     clip = Rect(size)
-    open = clip
+    effectiveClip = clip
   }
 
   /// Ignores `dirtyRows`.
@@ -96,16 +96,16 @@ package struct Canvas: Equatable, Sendable {
   package subscript(point: Point) -> Cell {
     get { Rect(size).contains(point) ? cells[point.y * size.width + point.x] : .blank }
     set {
-      guard open.contains(point) else { return }
+      guard effectiveClip.contains(point) else { return }
       dirtyRows.insert(point.y)
-      cells[point.y * size.width + point.x] = newValue.scalar.isOneColumn ? newValue : newValue.refused
+      cells[point.y * size.width + point.x] = newValue.scalar.isOneColumn ? newValue : newValue.placeholder
     }
   }
 
   /// Writes `text` starting at `point`, one scalar per cell, and returns the column just past its end.
   @discardableResult
   package mutating func write(_ text: String, at point: Point, style: Style = .plain) -> Int {
-    let bounds = open
+    let bounds = effectiveClip
     let blank = Cell(" ", style)
     var x = point.x
     guard point.y >= bounds.y, point.y < bounds.maxY else { return x + text.columns }
@@ -139,8 +139,8 @@ package struct Canvas: Equatable, Sendable {
   }
 
   package mutating func fill(_ rect: Rect, with cell: Cell = .blank) {
-    let rect = rect.intersection(open)
-    let cell = cell.scalar.isOneColumn ? cell : cell.refused
+    let rect = rect.intersection(effectiveClip)
+    let cell = cell.scalar.isOneColumn ? cell : cell.placeholder
     guard rect.width > 0 else { return }
     let width = size.width
     for y in rect.y..<rect.maxY { dirtyRows.insert(y) }
@@ -152,7 +152,7 @@ package struct Canvas: Equatable, Sendable {
   }
 
   /// Returns a copy of `rect` as a new canvas. Any part outside this canvas is blank.
-  package func part(_ rect: Rect) -> Canvas {
+  package func cropped(to rect: Rect) -> Canvas {
     var result = Canvas(Size(rect.width, rect.height))
     let overlap = rect.intersection(Rect(size))
     for y in overlap.y..<overlap.maxY {
@@ -169,7 +169,7 @@ package struct Canvas: Equatable, Sendable {
   /// - Parameter rows: The rows of this canvas to update. All others are skipped.
   package mutating func put(_ other: Canvas, at origin: Point, rows: RowSet = .all) {
     let target = Rect(x: origin.x, y: origin.y, width: other.size.width, height: other.size.height)
-    let overlap = target.intersection(open)
+    let overlap = target.intersection(effectiveClip)
     for y in overlap.y..<overlap.maxY where rows.contains(y) {
       dirtyRows.insert(y)
       let source = (y - origin.y) * other.size.width + overlap.x - origin.x
@@ -181,14 +181,14 @@ package struct Canvas: Equatable, Sendable {
 
   /// Draws each cell at its point. Unlike the other drawing methods, this doesn't check the scalars' widths.
   package mutating func put(_ placedCells: [PlacedCell]) {
-    let bounds = open
+    let bounds = effectiveClip
     let width = size.width
     var dirtyRows = dirtyRows
     cells.withUnsafeMutableBufferPointer { cells in
-      for index in placedCells.indices where bounds.contains(placedCells[index].place) {
-        let point = placedCells[index].place
+      for index in placedCells.indices where bounds.contains(placedCells[index].point) {
+        let point = placedCells[index].point
         let rowStart = point.y * width
-        if placedCells[index].isUnder, cells[rowStart + point.x].scalar != " " { continue }
+        if placedCells[index].isUnderlay, cells[rowStart + point.x].scalar != " " { continue }
         cells[rowStart + point.x] = placedCells[index].cell
         dirtyRows.insert(point.y)
       }

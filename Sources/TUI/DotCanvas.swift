@@ -20,9 +20,9 @@ package struct DotCanvas: Hashable, Sendable {
   }
 
   /// The dot in the middle of a cell.
-  package static func centre(of cell: Point) -> Point { Point(cell.x * 2, cell.y * 4 + 2) }
+  package static func center(of cell: Point) -> Point { Point(cell.x * 2, cell.y * 4 + 2) }
 
-  package mutating func dot(_ point: Point) {
+  package mutating func plot(_ point: Point) {
     let (column, dotColumn) = point.x.floorDivided(by: 2)
     let (row, dotRow) = point.y.floorDivided(by: 4)
     guard rect.contains(Point(column, row)) else { return }
@@ -32,14 +32,14 @@ package struct DotCanvas: Hashable, Sendable {
   }
 
   /// Draws a line between two dots, including both endpoints.
-  package mutating func line(from start: Point, to end: Point) {
+  package mutating func addLine(from start: Point, to end: Point) {
     let bounds = Rect(x: rect.x * 2, y: rect.y * 4, width: rect.width * 2, height: rect.height * 4)
     guard let (first, last) = Self.clip(start, end, to: bounds) else { return }
     if level == .braille {
-      for point in Self.steps(from: first, to: last) { dot(point) }
+      for point in Self.rasterize(from: first, to: last) { plot(point) }
     } else {
-      let cells = Self.steps(from: Self.cell(of: first), to: Self.cell(of: last))
-      for (index, cell) in cells.enumerated() where index % 2 == 0 { dot(Self.centre(of: cell)) }
+      let cells = Self.rasterize(from: Self.cell(containing: first), to: Self.cell(containing: last))
+      for (index, cell) in cells.enumerated() where index % 2 == 0 { plot(Self.center(of: cell)) }
     }
   }
 
@@ -49,7 +49,7 @@ package struct DotCanvas: Hashable, Sendable {
   /// lines stay readable. Any other nonblank cell is left alone.
   ///
   /// - Parameter overwriting: Whether to replace existing styles and nonblank cells too.
-  package func draw(on canvas: inout Canvas, style: Style, over shouldOverwrite: Bool = false) {
+  package func draw(on canvas: inout Canvas, style: Style, overwriting shouldOverwrite: Bool = false) {
     for row in 0..<rect.height {
       for column in 0..<rect.width {
         let pattern = patterns[row * rect.width + column]
@@ -59,20 +59,20 @@ package struct DotCanvas: Hashable, Sendable {
         let existingDots = existing.scalar.value &- Self.brailleBase
         if level == .braille, existingDots <= 0xFF {
           canvas[point] = Cell(
-            Self.sign(pattern | UInt8(existingDots)), shouldOverwrite ? style : existing.style)
+            Self.brailleScalar(pattern | UInt8(existingDots)), shouldOverwrite ? style : existing.style)
         } else if shouldOverwrite || existing.scalar == " " {
-          let scalar = level == .braille ? Self.sign(pattern) : Glyph.heartbeat.at(level)
+          let scalar = level == .braille ? Self.brailleScalar(pattern) : Glyph.heartbeat.scalar(for: level)
           canvas[point] = Cell(scalar, style)
         }
       }
     }
   }
 
-  private static func sign(_ pattern: UInt8) -> Unicode.Scalar {
+  private static func brailleScalar(_ pattern: UInt8) -> Unicode.Scalar {
     Unicode.Scalar(brailleBase + UInt32(pattern)) ?? " "
   }
 
-  private static func cell(of dot: Point) -> Point {
+  private static func cell(containing dot: Point) -> Point {
     Point(dot.x.floorDivided(by: 2).quotient, dot.y.floorDivided(by: 4).quotient)
   }
 
@@ -110,7 +110,7 @@ package struct DotCanvas: Hashable, Sendable {
   }
 
   /// The points along a line, including both endpoints (Bresenham 1965).
-  private static func steps(from start: Point, to end: Point) -> [Point] {
+  private static func rasterize(from start: Point, to end: Point) -> [Point] {
     let dx = abs(end.x - start.x)
     let dy = abs(end.y - start.y)
     let stepX = start.x < end.x ? 1 : -1

@@ -19,15 +19,15 @@ package struct Frame: Hashable, Sendable {
   package var titleStyle: Style
   package var noteStyle: Style
   /// The style of the right title, or nil to use `titleStyle`.
-  package var rightStyle: Style?
+  package var rightTitleStyle: Style?
   /// Whether drawing the frame also clears its interior.
-  package var clears: Bool
+  package var clearsInterior: Bool
 
   /// Creates a frame. `titleStyle` and `noteStyle` default to the style of the border.
   package init(
     _ title: String = "", right rightTitle: String = "", note: String = "", rightNote: String = "",
     kind: BorderKind = .rounded, style: Style = .plain, titleStyle: Style? = nil, noteStyle: Style? = nil,
-    clears: Bool = true
+    clearsInterior: Bool = true
   ) {
     self.title = title
     self.rightTitle = rightTitle
@@ -35,7 +35,7 @@ package struct Frame: Hashable, Sendable {
     self.rightNote = rightNote
     self.kind = kind
     self.style = style
-    self.clears = clears
+    self.clearsInterior = clearsInterior
     self.titleStyle = titleStyle ?? style
     self.noteStyle = noteStyle ?? style
   }
@@ -60,18 +60,18 @@ package struct Frame: Hashable, Sendable {
     canvas[Point(right, rect.y)] = Cell(border.topRight, style)
     canvas[Point(rect.x, bottom)] = Cell(border.bottomLeft, style)
     canvas[Point(right, bottom)] = Cell(border.bottomRight, style)
-    if clears { canvas.fill(interior) }
-    let ellipsis = Glyph.ellipsis.at(level)
+    if clearsInterior { canvas.fill(interior) }
+    let ellipsis = Glyph.ellipsis.scalar(for: level)
     let topEdge = Rect(x: rect.x, y: rect.y, width: rect.width, height: 1)
     let bottomEdge = Rect(x: rect.x, y: bottom, width: rect.width, height: 1)
-    words(title, rightTitle, in: topEdge, (titleStyle, rightStyle ?? titleStyle), ellipsis, &canvas)
-    words(note, rightNote, in: bottomEdge, (noteStyle, noteStyle), ellipsis, &canvas)
+    drawLabels(title, rightTitle, in: topEdge, (titleStyle, rightTitleStyle ?? titleStyle), ellipsis, &canvas)
+    drawLabels(note, rightNote, in: bottomEdge, (noteStyle, noteStyle), ellipsis, &canvas)
     return interior
   }
 
   /// Draws two labels in an edge, leaving at least one border cell between them and next to each corner. If
   /// they don't both fit, draws only the left one, truncated if necessary.
-  private func words(
+  private func drawLabels(
     _ left: String, _ right: String, in edge: Rect, _ styles: (left: Style, right: Style),
     _ ellipsis: Unicode.Scalar,
     _ canvas: inout Canvas
@@ -80,16 +80,16 @@ package struct Frame: Hashable, Sendable {
     guard availableWidth >= 3 else { return }
     let leftWidth = left.isEmpty ? 0 : left.columns + 2
     if !left.isEmpty {
-      let label = left.fitted(to: availableWidth - 2, ellipsis: ellipsis)
-      write(label, at: Point(edge.x + 2, edge.y), styles.left, &canvas)
+      let label = left.truncated(to: availableWidth - 2, ellipsis: ellipsis)
+      writePadded(label, at: Point(edge.x + 2, edge.y), styles.left, &canvas)
     }
     let rightWidth = right.columns + 2
     guard !right.isEmpty, leftWidth + rightWidth + (left.isEmpty ? 0 : 1) <= availableWidth else { return }
-    write(right, at: Point(edge.maxX - 2 - rightWidth, edge.y), styles.right, &canvas)
+    writePadded(right, at: Point(edge.maxX - 2 - rightWidth, edge.y), styles.right, &canvas)
   }
 
   /// Writes `text` with a space on each side.
-  private func write(_ text: String, at point: Point, _ style: Style, _ canvas: inout Canvas) {
+  private func writePadded(_ text: String, at point: Point, _ style: Style, _ canvas: inout Canvas) {
     canvas[point] = Cell(" ", style)
     let end = canvas.write(text, at: Point(point.x + 1, point.y), style: style)
     canvas[Point(end, point.y)] = Cell(" ", style)

@@ -8,7 +8,7 @@ package enum GlyphLevel: String, Hashable, CaseIterable, Sendable {
 package enum Glyph: Hashable, CaseIterable, Sendable {
   case arrowLeft, arrowRight, arrowUp, arrowDown
   /// An arrow within text, as in `n1 → n2`.
-  case to
+  case inlineArrow
   /// An in-flight message.
   case message
   /// An in-flight message of a kind that is too frequent to label.
@@ -16,7 +16,7 @@ package enum Glyph: Hashable, CaseIterable, Sendable {
   /// A message that was dropped.
   case lost
   /// The boundary between the sides of a network partition.
-  case wall
+  case partition
   /// A link that drops only some kinds of messages.
   case partialCut
   /// A link that is holding back all messages, or a message stuck on one.
@@ -24,29 +24,31 @@ package enum Glyph: Hashable, CaseIterable, Sendable {
   /// A lesson step that has been completed.
   case done
   /// A lesson step that hasn't been completed yet.
-  case open
+  case pending
   case ellipsis, playhead, selection, held, cursor, separator
 
   /// The character that represents this glyph at `level`.
-  package func at(_ level: GlyphLevel) -> Unicode.Scalar { level == .ascii ? table.ascii : table.unicode }
+  package func scalar(for level: GlyphLevel) -> Unicode.Scalar {
+    level == .ascii ? variants.ascii : variants.unicode
+  }
 
   /// DejaVu, Hack, JetBrains Mono, Fira and Noto have all of these characters. There's no check mark, because
   /// they don't have one in common.
-  private var table: (unicode: Unicode.Scalar, ascii: Unicode.Scalar) {
+  private var variants: (unicode: Unicode.Scalar, ascii: Unicode.Scalar) {
     switch self {
     case .arrowLeft: ("◄", "<")
     case .arrowRight: ("►", ">")
     case .arrowUp: ("▲", "^")
     case .arrowDown: ("▼", "v")
-    case .to: ("→", ">")
+    case .inlineArrow: ("→", ">")
     case .message: ("●", "*")
     case .heartbeat: ("·", ".")
     case .lost: ("×", "x")
-    case .wall: ("╳", "X")
+    case .partition: ("╳", "X")
     case .partialCut: ("╱", "/")
     case .clog: ("▒", "&")
     case .done: ("■", "#")
-    case .open: ("□", "-")
+    case .pending: ("□", "-")
     case .ellipsis: ("…", "~")
     case .playhead: ("▲", "^")
     case .selection: ("►", ">")
@@ -57,7 +59,7 @@ package enum Glyph: Hashable, CaseIterable, Sendable {
   }
 
   /// The eight bars of a sparkline, from shortest to tallest.
-  package static func steps(_ level: GlyphLevel) -> [Unicode.Scalar] {
+  package static func sparklineBars(for level: GlyphLevel) -> [Unicode.Scalar] {
     Array((level == .ascii ? "_.-:=+*#" : "▁▂▃▄▅▆▇█").unicodeScalars)
   }
 }

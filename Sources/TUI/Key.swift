@@ -84,7 +84,7 @@ extension Key: CustomStringConvertible {
     let name = text.lowercased()
     if let entry = Key.names.first(where: { $0.names.contains(name) }) {
       self = entry.key
-    } else if let key = Key.control(named: name) ?? Key.numbered(name) {
+    } else if let key = Key.control(named: name) ?? Key.parseNumbered(name) {
       self = key
     } else if let mouse = Mouse(name) {
       self = .mouse(mouse)
@@ -112,7 +112,7 @@ extension Key: CustomStringConvertible {
   }
 
   /// Parses the names that contain numbers: `f1`, `signal-15` and `resize-80x24`.
-  private static func numbered(_ name: String) -> Key? {
+  private static func parseNumbered(_ name: String) -> Key? {
     if name.hasPrefix("f"), let number = Int(name.dropFirst()), (1...12).contains(number) {
       return .f(number)
     }

@@ -4,27 +4,27 @@
 /// becomes `c`. Full-width characters from East Asian input methods map to their ASCII equivalents.
 package struct Keyboard: Hashable, Sendable {
   /// Whether the last letter typed was Greek. The Greek layout has `;` where a US keyboard has `q`.
-  private var isGreek = false
+  private var isGreekLayout = false
 
   package init() {}
 
   /// Returns the equivalent key on a US keyboard, or nil for a letter from an unsupported layout.
-  package mutating func latin(_ key: Key) -> Key? {
+  package mutating func translate(_ key: Key) -> Key? {
     guard case .character(let scalar) = key else { return key }
-    if scalar == ";", isGreek { return .character("q") }
+    if scalar == ";", isGreekLayout { return .character("q") }
     if scalar.isASCII {
-      if scalar.properties.isAlphabetic { isGreek = false }
+      if scalar.properties.isAlphabetic { isGreekLayout = false }
       return key
     }
-    if let latin = Self.keys[scalar] {
-      isGreek = (0x370...0x3FF).contains(scalar.value)
+    if let latin = Self.latinEquivalents[scalar] {
+      isGreekLayout = (0x370...0x3FF).contains(scalar.value)
       return .character(latin)
     }
     let isLatin = scalar.value < 0x250 || (0x1E00...0x1EFF).contains(scalar.value)
     return isLatin || !scalar.properties.isAlphabetic ? key : nil
   }
 
-  private static let keys: [Unicode.Scalar: Unicode.Scalar] = {
+  private static let latinEquivalents: [Unicode.Scalar: Unicode.Scalar] = {
     var table: [Unicode.Scalar: Unicode.Scalar] = [:]
     for layout in layouts {
       for (typed, latin) in zip(layout.typed.unicodeScalars, layout.latin.unicodeScalars) {

@@ -3,13 +3,13 @@ package struct MemoryTerminal: Terminal, Sendable {
   package private(set) var size: Size
   package let capabilities: Capabilities
   package private(set) var frames: [Canvas] = []
-  package private(set) var repaints = 0
-  package private(set) var suspensions = 0
-  package private(set) var hasMouse = false
+  package private(set) var repaintCount = 0
+  package private(set) var suspendCount = 0
+  package private(set) var isMouseEnabled = false
   /// Everything copied to the clipboard, in order.
-  package private(set) var copies: [String] = []
+  package private(set) var copiedTexts: [String] = []
   /// The timeout passed to each call of `nextKey`.
-  package private(set) var limits: [Duration?] = []
+  package private(set) var timeouts: [Duration?] = []
   /// Set this to false to simulate a stalled terminal, which makes `show` drop frames.
   package var isWritable = true
   /// The remaining input, in reverse order.
@@ -28,7 +28,7 @@ package struct MemoryTerminal: Terminal, Sendable {
   /// Returns the next scripted key. Once the script runs out, this times out, or reports a hangup if there's
   /// no timeout, so that a test can't wait forever.
   package mutating func nextKey(within timeout: Duration?) -> Key? {
-    limits.append(timeout)
+    timeouts.append(timeout)
     if let next = input.popLast() {
       if case .resize(let size) = next { self.size = size }
       if next != nil || timeout != nil { return next }
@@ -42,17 +42,17 @@ package struct MemoryTerminal: Terminal, Sendable {
     return isWritable
   }
 
-  package mutating func repaint() { repaints += 1 }
+  package mutating func repaint() { repaintCount += 1 }
 
-  package mutating func setMouse(_ isOn: Bool) -> Bool {
-    hasMouse = isOn
+  package mutating func setMouseReporting(_ isOn: Bool) -> Bool {
+    isMouseEnabled = isOn
     return true
   }
 
   package mutating func copy(_ text: String) -> Bool {
-    copies.append(text)
+    copiedTexts.append(text)
     return true
   }
 
-  package mutating func suspend() { suspensions += 1 }
+  package mutating func suspend() { suspendCount += 1 }
 }

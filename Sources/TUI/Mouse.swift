@@ -10,18 +10,18 @@ package struct Mouse: Hashable, Sendable {
     case wheelDown = "wheel-down"
   }
 
-  package var what: Action
+  package var action: Action
   package var point: Point
 
   package init(_ action: Action, _ point: Point) {
-    self.what = action
+    self.action = action
     self.point = point
   }
 }
 
 extension Mouse: CustomStringConvertible {
   /// The text form, `ACTION-COLUMN-ROW`, which `init(_:)` parses: `click-10-5`, `wheel-up-0-23`.
-  package var description: String { "\(what.rawValue)-\(point.x)-\(point.y)" }
+  package var description: String { "\(action.rawValue)-\(point.x)-\(point.y)" }
 
   package init?(_ text: String) {
     let components = text.split(separator: "-", omittingEmptySubsequences: false)

@@ -15,7 +15,7 @@ package protocol Terminal {
   /// Turns mouse reporting on or off, starting with the next `show`. It's off by default. Returns false if
   /// the terminal doesn't support it.
   @discardableResult
-  mutating func setMouse(_ isOn: Bool) -> Bool
+  mutating func setMouseReporting(_ isOn: Bool) -> Bool
 
   /// Copies `text` to the clipboard during the next `show`. Returns false if the terminal doesn't support
   /// that, or the text is too long.

@@ -9,19 +9,19 @@ package struct TerminalKind: Hashable, Sendable {
   }
 
   /// Whether this is the Linux console or a hardware terminal, whose fonts have little beyond ASCII.
-  package var isOld: Bool {
+  package var isLegacy: Bool {
     if name.hasPrefix("vt") { return name.dropFirst(2).first?.isNumber ?? false }
     return ["linux", "ansi", "sun"].contains { name.hasPrefix($0) }
   }
 
   /// Whether it follows xterm's conventions: it accepts private modes, responds to queries or ignores them,
   /// and lets programs set the clipboard (OSC 52) if the user allows it.
-  package var isLikeXterm: Bool {
-    !isOld && !["dumb", "cons", "wsvt", "pcansi", "mach", "hurd"].contains { name.hasPrefix($0) }
+  package var isXtermLike: Bool {
+    !isLegacy && !["dumb", "cons", "wsvt", "pcansi", "mach", "hurd"].contains { name.hasPrefix($0) }
   }
 
   /// Whether it's safe to query the state of a mode (DECRQM). Apple's Terminal would print the query.
-  package var answersModes: Bool { isLikeXterm && !isAppleTerminal && !isMultiplexer }
+  package var supportsModeQueries: Bool { isXtermLike && !isAppleTerminal && !isMultiplexer }
   /// Whether this is tmux or screen, which sit in front of the real terminal and redraw on their own
   /// schedule.
   package var isMultiplexer: Bool { name.hasPrefix("tmux") || name.hasPrefix("screen") }
@@ -29,7 +29,7 @@ package struct TerminalKind: Hashable, Sendable {
   /// Whether it supports mouse reporting.
   ///
   /// - Parameter inTerminfo: Whether the terminfo entry defines the mouse report prefix, `kmous`.
-  package func hasMouse(isDescribed isInTerminfo: Bool) -> Bool {
-    isLikeXterm && (isInTerminfo || isMultiplexer || name.hasPrefix("xterm"))
+  package func supportsMouse(inTerminfo isInTerminfo: Bool) -> Bool {
+    isXtermLike && (isInTerminfo || isMultiplexer || name.hasPrefix("xterm"))
   }
 }

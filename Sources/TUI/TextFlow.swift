@@ -10,7 +10,7 @@ extension String {
   }
 
   /// Truncates the string to `width` columns, ending with `ellipsis` if anything was removed.
-  package func fitted(to width: Int, ellipsis: Unicode.Scalar = "…") -> String {
+  package func truncated(to width: Int, ellipsis: Unicode.Scalar = "…") -> String {
     if columns <= width { return self }
     guard width > 0 else { return "" }
     var scalars = String.UnicodeScalarView(unicodeScalars.prefix(width - 1))
@@ -81,18 +81,18 @@ package struct TextFlow: Hashable, Sendable {
   }
 
   /// A scalar and its emphasis.
-  private struct Piece {
+  private struct StyledScalar {
     var scalar: Unicode.Scalar
     var emphasis: Emphasis
   }
 
   private static func lines(of paragraph: String, width: Int) -> [Line] {
     if isPlain(paragraph), paragraph.columns <= width { return [Line(runs: [Run(paragraph)])] }
-    let preferredIndent = hang(of: paragraph)
+    let preferredIndent = hangingIndent(of: paragraph)
     let indent = preferredIndent < width ? preferredIndent : 0  // drop an indent that leaves no room for text
     var result: [Line] = []
-    var currentLine: [Piece] = []
-    for (index, word) in words(pieces(of: paragraph)).enumerated() {
+    var currentLine: [StyledScalar] = []
+    for (index, word) in splitIntoWords(parseMarkup(in: paragraph)).enumerated() {
       if index == 0, word.first?.scalar == " " {  // the paragraph's leading spaces
         currentLine = Array(word.prefix(width - 1))
         continue
@@ -100,24 +100,24 @@ package struct TextFlow: Hashable, Sendable {
       var remainder = word[...]
       let needsSpace = currentLine.contains { $0.scalar != " " }
       if needsSpace, currentLine.count + 1 + remainder.count > width {
-        result.append(line(currentLine))
+        result.append(makeLine(currentLine))
         currentLine = blanks(indent)
       } else if needsSpace {
         // A space inherits the emphasis that its neighbors share, except between two key caps.
         let nextEmphasis = remainder.first?.emphasis ?? .none
         let spaceEmphasis =
           currentLine.last?.emphasis == nextEmphasis && nextEmphasis != .key ? nextEmphasis : .none
-        currentLine.append(Piece(scalar: " ", emphasis: spaceEmphasis))
+        currentLine.append(StyledScalar(scalar: " ", emphasis: spaceEmphasis))
       }
       while currentLine.count + remainder.count > width {  // break a word that's too long for one line
         let prefixLength = max(1, width - currentLine.count)
-        result.append(line(currentLine + remainder.prefix(prefixLength)))
+        result.append(makeLine(currentLine + remainder.prefix(prefixLength)))
         remainder = remainder.dropFirst(prefixLength)
         currentLine = blanks(indent)
       }
       currentLine += remainder
     }
-    result.append(line(currentLine))
+    result.append(makeLine(currentLine))
     return result
   }
 
@@ -134,12 +134,12 @@ package struct TextFlow: Hashable, Sendable {
     return previous != UInt8(ascii: " ")
   }
 
-  private static func blanks(_ count: Int) -> [Piece] {
-    Array(repeating: Piece(scalar: " ", emphasis: .none), count: count)
+  private static func blanks(_ count: Int) -> [StyledScalar] {
+    Array(repeating: StyledScalar(scalar: " ", emphasis: .none), count: count)
   }
 
   /// Groups consecutive scalars with the same emphasis into runs.
-  private static func line(_ scalars: [Piece]) -> Line {
+  private static func makeLine(_ scalars: [StyledScalar]) -> Line {
     var line = Line()
     for element in scalars {
       if line.runs.last?.emphasis == element.emphasis {
@@ -152,7 +152,7 @@ package struct TextFlow: Hashable, Sendable {
   }
 
   /// The column where a paragraph's text starts, after any leading spaces and list marker.
-  private static func hang(of paragraph: String) -> Int {
+  private static func hangingIndent(of paragraph: String) -> Int {
     let scalars = Array(paragraph.unicodeScalars)
     let start = scalars.prefix { $0 == " " }.count
     var end = start
@@ -169,9 +169,9 @@ package struct TextFlow: Hashable, Sendable {
 
   /// Strips the markup, and returns each remaining scalar with its emphasis. An unclosed marker is literal
   /// text.
-  private static func pieces(of text: String) -> [Piece] {
+  private static func parseMarkup(in text: String) -> [StyledScalar] {
     let scalars = Array(text.unicodeScalars)
-    var result: [Piece] = []
+    var result: [StyledScalar] = []
     var index = 0
     var inStrong = false
     var inCode = false
@@ -203,7 +203,7 @@ package struct TextFlow: Hashable, Sendable {
           case (_, _, true): .strong
           default: .none
           }
-        result.append(Piece(scalar: scalars[index], emphasis: emphasis))
+        result.append(StyledScalar(scalar: scalars[index], emphasis: emphasis))
         index += 1
       }
     }
@@ -211,10 +211,10 @@ package struct TextFlow: Hashable, Sendable {
   }
 
   /// Splits at spaces, except inside code spans. Any leading spaces are returned as the first element.
-  private static func words(_ scalars: [Piece]) -> [[Piece]] {
+  private static func splitIntoWords(_ scalars: [StyledScalar]) -> [[StyledScalar]] {
     let indent = scalars.prefix { $0.scalar == " " }
     var result = indent.isEmpty ? [] : [Array(indent)]
-    var word: [Piece] = []
+    var word: [StyledScalar] = []
     for element in scalars.dropFirst(indent.count) {
       if element.scalar == " ", element.emphasis != .code {
         if !word.isEmpty { result.append(word) }
@@ -224,24 +224,24 @@ package struct TextFlow: Hashable, Sendable {
       }
     }
     if !word.isEmpty { result.append(word) }
-    return joined(result)
+    return attachingUnits(result)
   }
 
   /// Joins each number with its unit, as in `300 ms`, so that a line break can't separate them.
-  private static func joined(_ words: [[Piece]]) -> [[Piece]] {
-    var result: [[Piece]] = []
+  private static func attachingUnits(_ words: [[StyledScalar]]) -> [[StyledScalar]] {
+    var result: [[StyledScalar]] = []
     for word in words {
       guard let last = result.last?.last, isUnit(word), ("0"..."9").contains(last.scalar) else {
         result.append(word)
         continue
       }
       let spaceEmphasis = last.emphasis == word.first?.emphasis ? last.emphasis : .none
-      result[result.count - 1] += [Piece(scalar: " ", emphasis: spaceEmphasis)] + word
+      result[result.count - 1] += [StyledScalar(scalar: " ", emphasis: spaceEmphasis)] + word
     }
     return result
   }
 
-  private static func isUnit(_ word: [Piece]) -> Bool {
+  private static func isUnit(_ word: [StyledScalar]) -> Bool {
     var text = String.UnicodeScalarView(word.map(\.scalar))
     while let last = text.last, ".,;:?!)".unicodeScalars.contains(last) { text.removeLast() }
     return ["s", "ms", "us", "min", "h"].contains(String(text))

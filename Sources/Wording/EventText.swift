@@ -6,30 +6,30 @@ extension TraceView {
   package var text: String { text { $0.description } }
 
   /// Like `text`, but with rounded durations: `answer t1=1.5 s`.
-  package var words: String { text(readable) }
+  package var roundedText: String { text(readableText) }
 
   /// A full sentence for the status line, such as `n2 receives from n1: vote epoch=2.`
   package var sentence: String {
     let name = node.map(roster.name) ?? ""
-    let peerName = other.map(roster.name) ?? ""
+    let peerName = peer.map(roster.name) ?? ""
     return switch kind {
-    case .send: "\(name) sends to \(peerName): \(words)."
-    case .receive: "\(name) receives from \(peerName): \(words)."
-    case .lost: "\(name) to \(peerName): \(words)."
+    case .send: "\(name) sends to \(peerName): \(roundedText)."
+    case .receive: "\(name) receives from \(peerName): \(roundedText)."
+    case .lost: "\(name) to \(peerName): \(roundedText)."
     case .command: "Command: \(text)."
     case .timer: "\(name): \(text) fires."
-    default: name.isEmpty ? "\(words)." : "\(name) \(words)."
+    default: name.isEmpty ? "\(roundedText)." : "\(name) \(roundedText)."
     }
   }
 
   private func text(_ format: (Value) -> String) -> String {
     switch content {
     case .command(let command): CommandText(roster: roster).print(command)
-    case .refusal(let error, let command): error.sentence(in: roster, of: command)
+    case .refusal(let error, let command): error.message(in: roster, of: command)
     case .boot: "starts"
     case .message(let payload): payload.text(format)
     case .loss(let payload, let reason): "\(payload.text(format)) is lost: \(text(reason))"
-    case .damage(let name, let old, let new):
+    case .corruption(let name, let old, let new):
       "\(CommandText(roster: roster).print(name)) is corrupted: "
         + "\(old.text(format)) became \(new.text(format))"
     case .timer(let name): "timer \(name)"
@@ -58,20 +58,20 @@ extension TraceView {
   }
 
   /// Why the message was lost, such as `partition between n2 and n1`, or nil if this isn't a loss record.
-  package var lossText: String? { loss.map(text) }
+  package var lossText: String? { lossReason.map(text) }
 
   private func text(_ reason: LossReason) -> String {
     let from = node.map(roster.name) ?? "?"
-    let to = other.map(roster.name) ?? "?"
+    let to = peer.map(roster.name) ?? "?"
     return switch reason {
-    case .chance: "the network lost it"
+    case .random: "the network lost it"
     case .cut: "the link \(from)>\(to) is cut"
     case .kindCut: "the link \(from)>\(to) is cut for \(message?.kind ?? "it")"
     case .partition: "partition between \(from) and \(to)"
     case .receiverDown: "\(to) is down"
     case .receiverCrashed: "\(to) crashed before handling it"
     case .dropped: "it was dropped"
-    case .damaged: "\(to) detected corruption"
+    case .corrupted: "\(to) detected corruption"
     }
   }
 }
@@ -80,26 +80,26 @@ extension LossReason {
   /// The reason in one or two words, for labels.
   package var label: String {
     switch self {
-    case .chance: "at random"
+    case .random: "at random"
     case .cut, .kindCut: "cut"
     case .partition: "partition"
     case .receiverDown: "down"
     case .receiverCrashed: "crashed"
     case .dropped: "dropped"
-    case .damaged: "corrupt"
+    case .corrupted: "corrupt"
     }
   }
 }
 
 extension Payload {
   /// The payload as text, with rounded durations.
-  package var words: String { text(readable) }
+  package var roundedText: String { text(readableText) }
 }
 
 extension Payload.Part {
   /// The value as text, with rounded durations.
-  package var words: String {
-    if case .bool(let flag) = value { flag ? "yes" : "no" } else { readable(value) }
+  package var roundedText: String {
+    if case .bool(let flag) = value { flag ? "yes" : "no" } else { readableText(value) }
   }
 }
 
@@ -116,10 +116,10 @@ extension Note {
 }
 
 /// Formats a value for use in a sentence. Durations are rounded, but keep enough digits to be compared.
-private func readable(_ value: Value) -> String {
+private func readableText(_ value: Value) -> String {
   switch value {
-  case .time(let time): precise(time)
-  case .list(let values): "[" + values.map(readable).joined(separator: " ") + "]"
+  case .time(let time): preciseText(time)
+  case .list(let values): "[" + values.map(readableText).joined(separator: " ") + "]"
   default: value.description
   }
 }

@@ -4,37 +4,38 @@ import Sessions
 /// Descriptions of how a run violated one of its system's guarantees.
 extension Violation {
   /// A full sentence, such as `at 5.2s, as n2 received n1>n2 syncLog#3: guarantee violated: ...`.
-  package var sentence: String { "\(circumstances): guarantee violated: \(promise)" }
+  package var sentence: String { "\(circumstances): guarantee violated: \(guarantee)" }
 
   private var circumstances: String {
-    if case .stopped(let gap, let healTime) = cause {
-      return "from \(time.inSeconds) on, \(whole(since: healTime)), not once in \(gap.text)"
+    if case .stalled(let gap, let healTime) = cause {
+      return "from \(time.inSeconds) on, \(faultFreePeriod(since: healTime)), not once in \(gap.text)"
     }
     return "at \(time.inSeconds)" + details
   }
 
   private var details: String {
     switch cause {
-    case .event(let event): event.flatMap(text).map { ", as \($0)" } ?? ""
-    case .storm(let count): ", after \(count) events"
+    case .event(let event): event.flatMap(describe).map { ", as \($0)" } ?? ""
+    case .messageStorm(let count): ", after \(count) events"
     case .lostWrite(let write, let otherCount):
-      ", \(acknowledgement(of: write)), can no longer be read\(more(otherCount))"
+      ", \(acknowledgment(of: write)), can no longer be read\(andMore(otherCount))"
     case .staleRead(let read, let missedWrite, let otherCount):
-      ", " + text(read, missedWrite) + more(otherCount)
-    case .disorder(let finding): ", \(finding)"
-    case .unmet(let healTime), .stopped(_, let healTime): ", \(whole(since: healTime))"
+      ", " + describe(read, missedWrite) + andMore(otherCount)
+    case .notLinearizable(let finding): ", \(finding)"
+    case .unmetEventualInvariant(let healTime), .stalled(_, let healTime):
+      ", \(faultFreePeriod(since: healTime))"
     case .unanswered(let operation, let otherCount, let healTime):
-      ", \(text(operation)), started at \(operation.invoked.inSeconds), "
+      ", \(describe(operation)), started at \(operation.invoked.inSeconds), "
         + (operation.status == .pending ? "is still pending" : "ended with \(operation.status.text)")
-        + "\(more(otherCount)), \(whole(since: healTime))"
+        + "\(andMore(otherCount)), \(faultFreePeriod(since: healTime))"
     case .refused(let lastOperation, let settleTime, let healTime):
       ", each \(lastOperation.kind) since \(settleTime.inSeconds) was refused, "
-        + "most recently \(text(lastOperation)), \(whole(since: healTime))"
+        + "most recently \(describe(lastOperation)), \(faultFreePeriod(since: healTime))"
     }
   }
 
   /// Describes an event, such as `n2 received n1>n2 syncLog#3`. Returns nil if it didn't invoke a handler.
-  private func text(_ event: TraceView) -> String? {
+  private func describe(_ event: TraceView) -> String? {
     guard let node = event.node.map(roster.name) else { return nil }
     switch event.content {
     case .boot: return "\(node) started"
@@ -50,30 +51,32 @@ extension Violation {
   }
 
   /// Describes a stale read and, if known, the write that it missed.
-  private func text(_ read: Engine.Operation, _ missedWrite: Engine.Operation?) -> String {
+  private func describe(_ read: Engine.Operation, _ missedWrite: Engine.Operation?) -> String {
     let response = read.output.map { $0 == .none ? "nothing" : $0.description } ?? "nothing"
-    let request = "\(text(read)), started at \(read.invoked.inSeconds),"
+    let request = "\(describe(read)), started at \(read.invoked.inSeconds),"
     return "\(request) got \(response) from \(roster.name(read.node))"
-      + (missedWrite.map { " and missed \(acknowledgement(of: $0))" } ?? "")
+      + (missedWrite.map { " and missed \(acknowledgment(of: $0))" } ?? "")
   }
 
   /// Describes an acknowledged write, such as `write k v3 by east, acknowledged at 3.2s by n2`.
-  private func acknowledgement(of operation: Engine.Operation) -> String {
+  private func acknowledgment(of operation: Engine.Operation) -> String {
     let time = operation.returned.map { " at \($0.inSeconds)" } ?? ""
-    return "\(text(operation)), acknowledged\(time) by \(roster.name(operation.node))"
+    return "\(describe(operation)), acknowledged\(time) by \(roster.name(operation.node))"
   }
 
-  private func text(_ operation: Engine.Operation) -> String {
+  private func describe(_ operation: Engine.Operation) -> String {
     let request = operation.words.map(CommandText(roster: roster).print).joined(separator: " ")
     let caller = roster.name(operation.client)
     return roster.isClient(operation.client) ? "\(request) by \(caller)" : "\(request) at \(caller)"
   }
 
-  private func whole(since healTime: Instant) -> String { "with no faults since \(healTime.inSeconds)" }
-  private func more(_ count: Int) -> String { count > 0 ? " (and \(count) more)" : "" }
+  private func faultFreePeriod(since healTime: Instant) -> String {
+    "with no faults since \(healTime.inSeconds)"
+  }
+  private func andMore(_ count: Int) -> String { count > 0 ? " (and \(count) more)" : "" }
 }
 
 extension Instant {
   /// The instant in script syntax, such as `5.2s`.
-  fileprivate var inSeconds: String { (self - Instant.zero).inSeconds }
+  fileprivate var inSeconds: String { (self - Instant.zero).exactSecondsText }
 }

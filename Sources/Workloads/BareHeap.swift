@@ -12,13 +12,13 @@ package enum BareHeap {
   }
 
   /// The number of events in a run.
-  package static let events = 300_000
+  package static let eventCount = 300_000
 
   /// Processes `eventCount` events.
   package static func run() {
     var random = Random(seed: 42, stream: "bare heap")
     var heap = (0..<100).map { Event(time: Int64($0), order: UInt64($0), node: UInt32($0)) }
-    for order in heap.count..<heap.count + events {
+    for order in heap.count..<heap.count + eventCount {
       heap[0].time += random.microseconds(1_000, through: 10_000)
       heap[0].order = UInt64(order)
       siftDown(&heap)

@@ -9,7 +9,7 @@ struct Gossip: System {
     name: "gossip-thousand", version: 1, title: "A thousand nodes that tell three others", nodes: 1_000)
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Member {
-    Member(count: nodes.count)
+    Member(nodeCount: nodes.count)
   }
 
   /// A node that increments its number in each round and gossips it.
@@ -20,7 +20,7 @@ struct Gossip: System {
 
     enum Timer: String, CaseIterable, NamedKinds { case round }
 
-    let count: Int
+    let nodeCount: Int
     var value = 0
 
     mutating func start(_ io: inout Effects<Self>) {
@@ -30,7 +30,7 @@ struct Gossip: System {
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       value += 1
       for _ in 0..<3 {
-        let other = Int(io.random.below(Int64(count - 1)))
+        let other = Int(io.random.below(Int64(nodeCount - 1)))
         io.send(.rumor(value), to: NodeID(other >= io.id.index ? other + 1 : other))
       }
       io.setTimer(.round, after: .microseconds(io.random.microseconds(90_000, through: 110_000)))

@@ -9,7 +9,7 @@ struct TimerChurn: System {
     name: "timer-churn", version: 1, title: "Heartbeats that set timers anew", nodes: 1_000)
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> GroupMember {
-    GroupMember(leader: NodeID(id.index / 5 * 5), startsWithin: 50_000, answers: false)
+    GroupMember(leader: NodeID(id.index / 5 * 5), maxStartDelay: 50_000, respondsToHeartbeats: false)
   }
 }
 
@@ -22,7 +22,7 @@ struct RaftShaped: System {
     name: "raft-shaped", version: 1, title: "Five nodes with heartbeats and answers", nodes: 5)
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> GroupMember {
-    GroupMember(leader: NodeID(0), startsWithin: 0, answers: true)
+    GroupMember(leader: NodeID(0), maxStartDelay: 0, respondsToHeartbeats: true)
   }
 }
 
@@ -36,21 +36,21 @@ struct GroupMember: WorkloadNode {
 
   let leader: NodeID
   /// The maximum delay before the leader's first heartbeat, in microseconds.
-  let startsWithin: Int64
-  let answers: Bool
-  var count = 0
+  let maxStartDelay: Int64
+  let respondsToHeartbeats: Bool
+  var messagesReceived = 0
 
   mutating func start(_ io: inout Effects<Self>) {
     if io.id == leader {
-      io.setTimer(.heartbeat, after: .microseconds(io.random.microseconds(0, through: startsWithin)))
+      io.setTimer(.heartbeat, after: .microseconds(io.random.microseconds(0, through: maxStartDelay)))
     } else {
-      waitForLeader(&io)
+      resetElectionTimer(&io)
     }
   }
 
   mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
     guard timer == .heartbeat else {
-      waitForLeader(&io)
+      resetElectionTimer(&io)
       return
     }
     for follower in 1..<5 { io.send(.heartbeat, to: NodeID(leader.index + follower)) }
@@ -58,13 +58,13 @@ struct GroupMember: WorkloadNode {
   }
 
   mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-    count += 1
+    messagesReceived += 1
     guard message == .heartbeat else { return }
-    waitForLeader(&io)
-    if answers { io.send(.answer, to: sender) }
+    resetElectionTimer(&io)
+    if respondsToHeartbeats { io.send(.answer, to: sender) }
   }
 
-  private func waitForLeader(_ io: inout Effects<Self>) {
+  private func resetElectionTimer(_ io: inout Effects<Self>) {
     io.setTimer(.election, after: .microseconds(io.random.microseconds(150_000, through: 300_000)))
   }
 }

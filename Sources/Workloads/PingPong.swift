@@ -8,7 +8,7 @@ struct PingPong: System {
     name: "ping-pong", version: 1, title: "Pairs that pass a ball to and fro", nodes: 200)
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Player {
-    Player(partner: NodeID(id.index ^ 1), serves: id.index % 2 == 0)
+    Player(partner: NodeID(id.index ^ 1), servesFirst: id.index % 2 == 0)
   }
 
   /// A node that returns every ball it receives.
@@ -20,16 +20,16 @@ struct PingPong: System {
     enum Timer: String, CaseIterable, NamedKinds { case none }
 
     let partner: NodeID
-    let serves: Bool
-    var count = 0
+    let servesFirst: Bool
+    var messagesReceived = 0
 
     mutating func start(_ io: inout Effects<Self>) {
-      if serves { io.send(.ball(0), to: partner) }
+      if servesFirst { io.send(.ball(0), to: partner) }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       guard case .ball(let number) = message else { return }
-      count += 1
+      messagesReceived += 1
       io.send(.ball(number + 1), to: sender)
     }
   }

@@ -26,7 +26,7 @@ package enum Workload: String, CaseIterable, Sendable {
 
   /// The number of events in a benchmark run: startup, then two million deliveries (for W3, two million
   /// events).
-  package var events: Int {
+  package var eventCount: Int {
     switch self {
     case .pingPong: 2_000_200
     case .gossip: 2_674_700
@@ -44,14 +44,14 @@ extension WorkloadNode {
 }
 
 extension System where Process: WorkloadNode {
-  func adjust(_ node: inout Process) {}
+  func reconfigure(_ node: inout Process) {}
 }
 
 extension SystemDescription {
   /// Returns a minimal description for a workload whose nodes are named `n1`, `n2` and so on.
   static func workload(name: String, version: Int, title: String, nodes: Int) -> SystemDescription {
     SystemDescription(
-      name: name, version: version, title: title, summary: title, sources: [], leftOut: "", shape: .row,
+      name: name, version: version, title: title, summary: title, sources: [], omissions: "", shape: .row,
       nodes: (1...nodes).map { "n\($0)" })
   }
 }

@@ -23,21 +23,21 @@ struct CheckerBenchmark: ParsableCommand {
     _ = try measure(histories)
     for _ in 0..<runs.count {
       ownTimes.append(try measure(histories).microseconds)
-      if let peer { peerTimes.append(try run(peer)) }
+      if let peer { peerTimes.append(try runPeer(peer)) }
     }
     let steps = try measure(histories).steps
     print("total_us=\(median(ownTimes)) steps=\(steps)", terminator: peerTimes.isEmpty ? "\n" : " ")
     guard !peerTimes.isEmpty else { return }
     let ratios = zip(peerTimes, ownTimes).map { Double($0) / Double(max(1, $1)) }
-    print("peer_us=\(median(peerTimes)) times_as_fast=\(decimals(1, of: median(ratios)))")
+    print("peer_us=\(median(peerTimes)) times_as_fast=\(formatDecimals(1, of: median(ratios)))")
   }
 
   private func read(_ path: String) throws -> History {
-    let text = try open(path).text
+    let text = try readTextFile(path).text
     do {
       return try HistoryText.read(text)
     } catch {
-      throw ExitStatus.badInput.error(at: located(path, error))
+      throw ExitStatus.badInput.error(withLocation: locatedMessage(path, error))
     }
   }
 
@@ -52,16 +52,16 @@ struct CheckerBenchmark: ParsableCommand {
   }
 
   /// Runs the peer program on the same files, and returns the time it reports in microseconds.
-  private func run(_ peer: String) throws -> Int {
+  private func runPeer(_ peer: String) throws -> Int {
     let quotedArguments = ([peer] + files).map { "'" + $0.replacing("'", with: #"'\''"#) + "'" }
     let command = (peer.contains("/") ? "" : "./") + quotedArguments.joined(separator: " ")
     guard FileManager.default.isExecutableFile(atPath: peer), let text = try? output(ofShellCommand: command)
     else {
-      throw ExitStatus.cannotOpen.error("--peer \(shownPath(peer)): can't be run")
+      throw ExitStatus.cannotOpen.error("--peer \(printablePath(peer)): can't be run")
     }
     let field = text.split(whereSeparator: \.isWhitespace).first { $0.hasPrefix("total_us=") }
     guard let microseconds = field.flatMap({ Int($0.dropFirst("total_us=".count)) }) else {
-      throw ExitStatus.badInput.error("--peer \(shownPath(peer)): expected total_us=N in its output")
+      throw ExitStatus.badInput.error("--peer \(printablePath(peer)): expected total_us=N in its output")
     }
     return microseconds
   }

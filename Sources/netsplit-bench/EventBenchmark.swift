@@ -18,7 +18,9 @@ struct EventBenchmark: ParsableCommand {
     var counts = ""
     let speeds = (0...runs.count).map { iteration in
       var world = Playback(workload.scenario).world
-      let time = ContinuousClock().measure { _ = world.run(until: .distant, mostEvents: workload.events) }
+      let time = ContinuousClock().measure {
+        _ = world.run(until: .distantFuture, maxEvents: workload.eventCount)
+      }
       if iteration == runs.count {
         let deliveries = (0..<world.traceCount).count { world.traceKind($0) == .receive }
         counts = "deliveries=\(deliveries) trace_bytes=\(world.traceBytes)"
@@ -45,13 +47,13 @@ struct SpecializationCheck: ParsableCommand {
     var slowWorkloads: [String] = []
     for workload in Workload.allCases {
       let ratios = (0..<3).map { _ in
-        let heapSpeed = Double(BareHeap.events) / seconds(ContinuousClock().measure(BareHeap.run))
+        let heapSpeed = Double(BareHeap.eventCount) / seconds(ContinuousClock().measure(BareHeap.run))
         var world = Playback(workload.scenario).world
-        let time = ContinuousClock().measure { _ = world.run(until: .distant, mostEvents: 200_000) }
+        let time = ContinuousClock().measure { _ = world.run(until: .distantFuture, maxEvents: 200_000) }
         return Double(world.eventCount) / seconds(time) / heapSpeed
       }
       let bestRatio = ratios.max() ?? 0
-      print("\(workload.rawValue) ratio_to_bare_heap=\(decimals(2, of: bestRatio))")
+      print("\(workload.rawValue) ratio_to_bare_heap=\(formatDecimals(2, of: bestRatio))")
       if bestRatio < Self.minimumRatio { slowWorkloads.append(workload.rawValue) }
     }
     guard slowWorkloads.isEmpty else {
@@ -76,5 +78,5 @@ extension Workload {
 
 extension Instant {
   /// An instant later than any event.
-  static let distant = Instant(microseconds: 1_000 * 86_400_000_000)
+  static let distantFuture = Instant(microseconds: 1_000 * 86_400_000_000)
 }

@@ -18,16 +18,16 @@ struct KeyBenchmark: ParsableCommand {
   private struct Timing {
     let name: String
     /// The CPU time to handle the key, which the app spends in the background.
-    let work: Duration
+    let handlingTime: Duration
     /// The CPU time to draw the next frame.
-    let frame: Duration
+    let frameTime: Duration
   }
 
   private static let size = Size(120, 36)
   /// The keys that quit, suspend or repaint, which need a real terminal.
   private static let skippedKeys: [Key] = [.control("c"), .control("z"), .control("l")]
 
-  private static let lines = [
+  private static let commandLines = [
     "find no such text", "why", "bookmark a", "replay a as b with set rule majority", "compare a b",
     "seek start",
     "seek end", "seek 30m", "view runs", "view charts", "filter text vote",
@@ -40,36 +40,36 @@ struct KeyBenchmark: ParsableCommand {
   /// Simulates a run of this many seconds, then prints the slowest key presses and frames at its end.
   static func printSlowestKeys(afterSeconds length: Int) throws {
     var app = App(
-      files: PersonalFiles(environment: [:]),
-      shelf: LessonShelf(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
+      files: UserFiles(environment: [:]),
+      shelf: LessonLibrary(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
       theme: Theme())
     app.resize(to: Self.size)
     try app.open(system: "heartbeat-failover")
-    Self.type("seek \(length)s", into: &app)
+    Self.enterCommand("seek \(length)s", into: &app)
     while app.isWorking { app.work() }
     var timings: [Timing] = []
     for panel in PanelID.allCases where !PanelID.bars.contains(panel) {
       var focusedApp = app
-      Self.type("view \(panel.rawValue)", into: &focusedApp)
-      Self.type("focus \(panel.rawValue)", into: &focusedApp)
+      Self.enterCommand("view \(panel.rawValue)", into: &focusedApp)
+      Self.enterCommand("focus \(panel.rawValue)", into: &focusedApp)
       for binding in CommandTable.bindings where binding.panel == nil || binding.panel == panel {
         guard let key = binding.keys.first, !Self.skippedKeys.contains(key) else { continue }
         timings.append(Self.measure("\(panel.rawValue) \(key)", focusedApp) { _ = $0.update(key) })
       }
     }
     var commandApp = app
-    for line in Self.lines {
-      timings.append(Self.measure(":\(line)", commandApp) { Self.type(line, into: &$0) })
-      Self.type(line, into: &commandApp)
+    for line in Self.commandLines {
+      timings.append(Self.measure(":\(line)", commandApp) { Self.enterCommand(line, into: &$0) })
+      Self.enterCommand(line, into: &commandApp)
     }
-    func milliseconds(_ time: Duration) -> String { decimals(1, of: seconds(time) * 1_000) }
+    func milliseconds(_ time: Duration) -> String { formatDecimals(1, of: seconds(time) * 1_000) }
     print("keys=\(timings.count) slowest, in ms of background CPU time:")
-    for timing in Self.slowest(timings, by: \.work).prefix(12) {
-      print("  \(milliseconds(timing.work))  \(timing.name)")
+    for timing in Self.slowest(timings, by: \.handlingTime).prefix(12) {
+      print("  \(milliseconds(timing.handlingTime))  \(timing.name)")
     }
     print("slowest frames, in ms:")
-    for timing in Self.slowest(timings, by: \.frame).prefix(4) {
-      print("  \(milliseconds(timing.frame))  \(timing.name)")
+    for timing in Self.slowest(timings, by: \.frameTime).prefix(4) {
+      print("  \(milliseconds(timing.frameTime))  \(timing.name)")
     }
   }
 
@@ -83,7 +83,7 @@ struct KeyBenchmark: ParsableCommand {
   }
 
   /// Enters a command at the `:` prompt.
-  private static func type(_ line: String, into app: inout App) {
+  private static func enterCommand(_ line: String, into app: inout App) {
     for key in [.character(":")] + line.unicodeScalars.map(Key.character) + [.enter] { _ = app.update(key) }
   }
 
@@ -93,6 +93,6 @@ struct KeyBenchmark: ParsableCommand {
     action(&app)
     let workEnd = CurrentProcess.cpuTime
     _ = app.frame(size)
-    return Timing(name: name, work: workEnd - start, frame: CurrentProcess.cpuTime - workEnd)
+    return Timing(name: name, handlingTime: workEnd - start, frameTime: CurrentProcess.cpuTime - workEnd)
   }
 }

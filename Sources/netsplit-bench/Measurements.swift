@@ -5,7 +5,7 @@ func seconds(_ time: Duration) -> Double {
 }
 
 /// Formats a number with the given number of decimal places.
-func decimals(_ digits: Int, of number: Double) -> String {
+func formatDecimals(_ digits: Int, of number: Double) -> String {
   guard number.magnitude < 1e12 else { return "\(number)" }
   let scale = (0..<digits).reduce(1) { scale, _ in scale * 10 }
   let scaledValue = Int((number.magnitude * Double(scale)).rounded())

@@ -24,7 +24,7 @@ struct ScreenBenchmark: ParsableCommand {
   var peer: String?
 
   private static let size = Size(120, 36)
-  private static let keys = 400
+  private static let keyPressCount = 400
   private static let controlC = "\u{3}"
 
   func run() throws {
@@ -32,41 +32,42 @@ struct ScreenBenchmark: ParsableCommand {
     try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: folder) }
     let reportPath = folder + "/report"
-    guard FileManager.default.isExecutableFile(atPath: netsplit) else {
-      throw ExitStatus.cannotOpen.error("\(shownPath(netsplit)) is missing; run `swift build -c release`")
+    guard FileManager.default.isExecutableFile(atPath: netsplitPath) else {
+      throw ExitStatus.cannotOpen.error(
+        "\(printablePath(netsplitPath)) is missing; run `swift build -c release`")
     }
-    let startupTimes = try (0..<9).map { _ in try firstFrame(folder) }
+    let startupTimes = try (0..<9).map { _ in try timeToFirstFrame(stateDirectory: folder) }
     var screen = try BenchTerminal(
-      program, ["screen-child", reportPath], size: Self.size, state: folder)
+      benchmarkPath, ["screen-child", reportPath], size: Self.size, stateDirectory: folder)
     screen.read(for: .seconds(max(1, length)))
     // Pause the run, so that only the keys change the picture.
     screen.type(" ")
     screen.read(for: .milliseconds(300))
-    let latencies = (0..<Self.keys).map { screen.latency(of: String($0 % 5 + 1)) }.sorted()
-    let idleStart = screen.processorTime
+    let latencies = (0..<Self.keyPressCount).map { screen.latency(of: String($0 % 5 + 1)) }.sorted()
+    let idleStart = screen.cpuTime
     screen.read(for: .seconds(1))
-    let idleCPUTime = screen.processorTime - idleStart
+    let idleCPUTime = screen.cpuTime - idleStart
     screen.type(Self.controlC)
-    screen.waitForEnd()
+    screen.waitForExit()
     guard let report = try? String(contentsOfFile: reportPath, encoding: .utf8) else {
       throw ExitStatus.internalError.error("the child process didn't write a report")
     }
-    func milliseconds(_ time: Duration) -> String { decimals(3, of: seconds(time) * 1_000) }
+    func milliseconds(_ time: Duration) -> String { formatDecimals(3, of: seconds(time) * 1_000) }
     print(report.filter { !$0.isNewline }, terminator: " ")
-    print("key_ms_p50=\(milliseconds(latencies[Self.keys / 2]))", terminator: " ")
-    print("key_ms_p99=\(milliseconds(latencies[Self.keys * 99 / 100]))", terminator: " ")
+    print("key_ms_p50=\(milliseconds(latencies[Self.keyPressCount / 2]))", terminator: " ")
+    print("key_ms_p99=\(milliseconds(latencies[Self.keyPressCount * 99 / 100]))", terminator: " ")
     print(
       "first_frame_ms=\(milliseconds(median(startupTimes))) still_cpu_ms_per_s=\(milliseconds(idleCPUTime))",
       terminator: "")
-    print(try peer.map { try comparison($0, report) } ?? "")
+    print(try peer.map { try compare(with: $0, report: report) } ?? "")
   }
 
   /// Runs the peer and formats its frame costs and their ratios to ours, both back to back and at thirty
   /// frames per second.
-  private func comparison(_ peer: String, _ report: String) throws -> String {
+  private func compare(with peer: String, report: String) throws -> String {
     var screen = try BenchTerminal(
-      "/bin/sh", ["-c", peer], size: Self.size, state: FileManager.default.temporaryDirectory.path)
-    screen.waitForEnd()
+      "/bin/sh", ["-c", peer], size: Self.size, stateDirectory: FileManager.default.temporaryDirectory.path)
+    screen.waitForExit()
     func metric(_ name: String, in text: String) -> Double? {
       let field = text.split(whereSeparator: \.isWhitespace).last { $0.hasPrefix(name) }
       return field.flatMap { Double($0.dropFirst(name.count)) }
@@ -77,30 +78,30 @@ struct ScreenBenchmark: ParsableCommand {
           "--peer \(peer): expected \(name)N at the end of its output, "
             + "found \(quotedForMessage(screen.outputTail))")
       }
-      return " peer_\(name)\(decimals(3, of: peerCost))"
-        + " \(prefix)times_less=\(decimals(1, of: peerCost / ownCost))"
+      return " peer_\(name)\(formatDecimals(3, of: peerCost))"
+        + " \(prefix)times_less=\(formatDecimals(1, of: peerCost / ownCost))"
     }.joined()
   }
 
-  private var program: String { CurrentProcess.executable?.string ?? CommandLine.arguments[0] }
+  private var benchmarkPath: String { CurrentProcess.executable?.string ?? CommandLine.arguments[0] }
 
   /// The `netsplit` executable from the same build.
-  private var netsplit: String {
-    URL(filePath: program).resolvingSymlinksInPath().deletingLastPathComponent().path + "/netsplit"
+  private var netsplitPath: String {
+    URL(filePath: benchmarkPath).resolvingSymlinksInPath().deletingLastPathComponent().path + "/netsplit"
   }
 
   /// The time from launching netsplit to its first frame.
-  private func firstFrame(_ folder: String) throws -> Duration {
+  private func timeToFirstFrame(stateDirectory folder: String) throws -> Duration {
     let clock = ContinuousClock()
     let start = clock.now
     var screen = try BenchTerminal(
-      netsplit, ["learn", "what-is-a-distributed-system"], size: Self.size, state: folder)
+      netsplitPath, ["learn", "what-is-a-distributed-system"], size: Self.size, stateDirectory: folder)
     // The frame arrives in a single write, and the terminal queries that precede it total fewer bytes than
     // this.
     screen.read(atLeast: 1_500)
     let time = clock.now - start
     screen.type(Self.controlC)
-    screen.waitForEnd()
+    screen.waitForExit()
     return time
   }
 }
@@ -113,38 +114,38 @@ struct ScreenBenchmarkChild: ParsableCommand {
 
   func run() throws {
     let environment = ProcessInfo.processInfo.environment
-    let files = PersonalFiles(environment: environment)
+    let files = UserFiles(environment: environment)
     var app = App(
       files: files,
-      shelf: LessonShelf(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
+      shelf: LessonLibrary(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
       theme: Theme())
     let system = try Catalog.netsplit.entry(named: "heartbeat-failover")
     app.open(Self.scenario(system), named: "bench")
-    var terminal = MeasuredTerminal(try CursesTerminal(log: files.log, environment: environment))
+    var terminal = MeasuredTerminal(try CursesTerminal(log: files.logPath, environment: environment))
     app.setTerminalTheme(Theme(terminal.capabilities, isLight: false))
     _ = app.update(.character(" "))
     // Play until messages fill the links.
     for _ in 0..<60 { try show(&app, on: &terminal) }
-    terminal.begin()
-    for _ in 0..<Self.frames { try show(&app, on: &terminal) }
-    let backToBackTime = terminal.processorTime
+    terminal.startMeasuring()
+    for _ in 0..<Self.frameCount { try show(&app, on: &terminal) }
+    let backToBackTime = terminal.cpuTime
     let traffic = terminal.traffic
-    terminal.begin()
+    terminal.startMeasuring()
     _ = EventLoop.run(&app, on: &terminal)
     terminal.terminal.close()
     func perFrame(_ time: Duration, _ frames: Int) -> String {
-      decimals(3, of: seconds(time) * 1_000 / Double(max(1, frames)))
+      formatDecimals(3, of: seconds(time) * 1_000 / Double(max(1, frames)))
     }
     let metrics = [
-      "cpu_ms_per_frame=" + perFrame(backToBackTime, Self.frames),
-      "bytes_per_frame=\(traffic.bytes / Self.frames)",
-      "writes_per_frame=" + decimals(2, of: Double(traffic.writes) / Double(Self.frames)),
-      "live_cpu_ms_per_frame=" + perFrame(terminal.processorTime, terminal.frames),
+      "cpu_ms_per_frame=" + perFrame(backToBackTime, Self.frameCount),
+      "bytes_per_frame=\(traffic.bytes / Self.frameCount)",
+      "writes_per_frame=" + formatDecimals(2, of: Double(traffic.writes) / Double(Self.frameCount)),
+      "live_cpu_ms_per_frame=" + perFrame(terminal.cpuTime, terminal.frameCount),
     ]
     try metrics.joined(separator: " ").write(toFile: report, atomically: true, encoding: .utf8)
   }
 
-  private static let frames = 600
+  private static let frameCount = 600
 
   /// Advances by a thirtieth of a second, and shows the next frame as soon as the terminal accepts it.
   private func show(_ app: inout App, on terminal: inout MeasuredTerminal) throws {
@@ -169,16 +170,16 @@ struct ScreenBenchmarkChild: ParsableCommand {
 /// A terminal wrapper that measures the cost of drawing frames until the first key press.
 private struct MeasuredTerminal: Terminal {
   var terminal: CursesTerminal
-  private(set) var frames = 0
-  private(set) var processorTime = Duration.zero
+  private(set) var frameCount = 0
+  private(set) var cpuTime = Duration.zero
   private(set) var traffic = (writes: 0, bytes: 0)
   private var start: (time: Duration, writes: Int, bytes: Int) = (.zero, 0, 0)
-  private var isOver = false
+  private var hasReceivedKey = false
 
   /// Starts a new measurement.
-  mutating func begin() {
-    frames = 0
-    start = (CurrentProcess.cpuTime, terminal.traffic.writes, terminal.traffic.bytes)
+  mutating func startMeasuring() {
+    frameCount = 0
+    start = (CurrentProcess.cpuTime, terminal.outputStats.writes, terminal.outputStats.bytes)
   }
 
   init(_ terminal: CursesTerminal) { self.terminal = terminal }
@@ -188,21 +189,21 @@ private struct MeasuredTerminal: Terminal {
 
   mutating func show(_ canvas: Canvas) -> Bool {
     let isShown = terminal.show(canvas)
-    guard isShown, !isOver else { return isShown }
-    frames += 1
-    processorTime = CurrentProcess.cpuTime - start.time
-    traffic = (terminal.traffic.writes - start.writes, terminal.traffic.bytes - start.bytes)
+    guard isShown, !hasReceivedKey else { return isShown }
+    frameCount += 1
+    cpuTime = CurrentProcess.cpuTime - start.time
+    traffic = (terminal.outputStats.writes - start.writes, terminal.outputStats.bytes - start.bytes)
     return true
   }
 
   mutating func nextKey(within limit: Duration?) -> Key? {
     let key = terminal.nextKey(within: limit)
-    if key != nil { isOver = true }
+    if key != nil { hasReceivedKey = true }
     return key
   }
 
   mutating func repaint() { terminal.repaint() }
-  mutating func setMouse(_ isOn: Bool) -> Bool { terminal.setMouse(isOn) }
+  mutating func setMouseReporting(_ isOn: Bool) -> Bool { terminal.setMouseReporting(isOn) }
   mutating func copy(_ text: String) -> Bool { terminal.copy(text) }
   mutating func suspend() { terminal.suspend() }
 }
@@ -210,11 +211,11 @@ private struct MeasuredTerminal: Terminal {
 /// Runs a program on a pseudo-terminal, draining its output and answering its queries as xterm would.
 private struct BenchTerminal {
   private let process: TerminalProcess
-  private var received = 0
+  private var bytesReceived = 0
   /// The last 160 characters of the most recently read output.
   private(set) var outputTail = ""
 
-  init(_ path: String, _ arguments: [String], size: Size, state stateDirectory: String) throws {
+  init(_ path: String, _ arguments: [String], size: Size, stateDirectory: String) throws {
     let environment = [
       "TERM": "xterm-256color", "LANG": "C.UTF-8", "PATH": "/usr/bin:/bin", "XDG_STATE_HOME": stateDirectory,
       "XDG_CONFIG_HOME": stateDirectory,
@@ -234,29 +235,29 @@ private struct BenchTerminal {
     let clock = ContinuousClock()
     let start = clock.now
     type(key)
-    take(within: .seconds(1))
+    readChunk(within: .seconds(1))
     let time = clock.now - start
-    while take(within: .milliseconds(2)) {}
+    while readChunk(within: .milliseconds(2)) {}
     return time
   }
 
   mutating func read(for duration: Duration) {
     let clock = ContinuousClock()
     let end = clock.now + duration
-    while clock.now < end { take(within: end - clock.now) }
+    while clock.now < end { readChunk(within: end - clock.now) }
   }
 
   mutating func read(atLeast count: Int) {
-    while received < count, take(within: .seconds(5)) {}
+    while bytesReceived < count, readChunk(within: .seconds(5)) {}
   }
 
   /// Reads one chunk of output. Returns false on timeout or at the end of the output.
   @discardableResult
-  private mutating func take(within timeout: Duration) -> Bool {
+  private mutating func readChunk(within timeout: Duration) -> Bool {
     guard process.terminal.isReadable(within: timeout),
       let chunk = try? process.terminal.read(upTo: 65_536), !chunk.isEmpty
     else { return false }
-    received += chunk.count
+    bytesReceived += chunk.count
     outputTail = String(String(decoding: chunk, as: UTF8.self).suffix(160))
     // Programs ask for the terminal type before they draw, and would stall without an answer.
     if String(decoding: chunk, as: UTF8.self).contains("\u{1B}[c") { type("\u{1B}[?62;22c") }
@@ -264,10 +265,10 @@ private struct BenchTerminal {
   }
 
   /// The CPU time that the program has used so far.
-  var processorTime: Duration { process.cpuTime ?? .zero }
+  var cpuTime: Duration { process.cpuTime ?? .zero }
 
-  mutating func waitForEnd() {
-    while take(within: .seconds(2)) {}
+  mutating func waitForExit() {
+    while readChunk(within: .seconds(2)) {}
     process.waitUntilExit()
     try? process.terminal.close()
   }

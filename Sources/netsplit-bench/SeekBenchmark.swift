@@ -42,12 +42,12 @@ struct SeekBenchmark: ParsableCommand {
       let time = try ContinuousClock().measure { try action() }
       return "\(name)=\(format(seconds(time) * 1_000))"
     }
-    func format(_ number: Double) -> String { decimals(3, of: number) }
+    func format(_ number: Double) -> String { formatDecimals(3, of: number) }
     print(
       "p50_ms=\(format(seekTimes[499])) p99_ms=\(format(seekTimes[989])) max_ms=\(format(seekTimes[999]))",
       terminator: " ")
     print(
-      "recording_mb=\(megabytes) snapshots_slow_by=\(decimals(1, of: snapshotOverhead * 100))%",
+      "recording_mb=\(megabytes) snapshots_slow_by=\(formatDecimals(1, of: snapshotOverhead * 100))%",
       terminator: " ")
     print(actionTimes.joined(separator: " "))
     try KeyBenchmark.printSlowestKeys(afterSeconds: 3_600 * hours)

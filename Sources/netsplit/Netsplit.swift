@@ -28,20 +28,20 @@ struct Netsplit: ParsableCommand {
     do {
       let arguments = Array(CommandLine.arguments.dropFirst())
       let subcommands = configuration.subcommands.compactMap { $0.configuration.commandName } + ["help"]
-      if let topic = try HelpTopic.asked(for: arguments, subcommands: subcommands) {
-        say(topic.text, ending: "")
+      if let topic = try HelpTopic.requested(by: arguments, subcommands: subcommands) {
+        printLine(topic.text, terminator: "")
         return
       }
       var command = try parseAsRoot()
       try command.run()
-      finishOutput()
+      flushStandardOutput()
     } catch {
       let status = exitCode(for: error)
       let message = fullMessage(for: error)
       if !message.isEmpty {
-        if status.isSuccess { say(printable(message)) } else { warn(message) }
+        if status.isSuccess { printLine(sanitizedForTerminal(message)) } else { printError(message) }
       }
-      finishOutput()
+      flushStandardOutput()
       exit(withError: ExitCode(status.rawValue))
     }
   }

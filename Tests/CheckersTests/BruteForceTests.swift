@@ -6,7 +6,7 @@ import Testing
 
 /// Checks linearizability straight from the definition: some order of all completed calls, plus any of the
 /// incomplete ones, respects real time and is legal for the model.
-private func hasOrder<M: Model>(_ history: History, _ model: M) throws -> Bool {
+private func isLinearizable<M: Model>(_ history: History, _ model: M) throws -> Bool {
   let calls = try history.calls.compactMap { call in
     try model.action(of: call).map { (call: call, action: $0) }
   }
@@ -26,7 +26,7 @@ private func hasOrder<M: Model>(_ history: History, _ model: M) throws -> Bool {
 }
 
 /// Checks linearizability by feeding the history to a `Frontier`, one event at a time.
-private func follows<M: Model>(_ history: History, _ model: M) throws -> Verdict {
+private func frontierVerdict<M: Model>(_ history: History, _ model: M) throws -> Verdict {
   var frontier = Frontier(model)
   var events: [(position: Int, isResponse: Bool, call: Int)] = []
   for (index, call) in history.calls.enumerated() {
@@ -43,11 +43,11 @@ private func follows<M: Model>(_ history: History, _ model: M) throws -> Verdict
     pendingCall.returned = nil
     if !event.isResponse {
       let action = try model.action(of: pendingCall)
-      frontier.begin(event.call, action, isKnown: try model.action(of: call) == action)
+      frontier.recordInvocation(event.call, action, isResultKnown: try model.action(of: call) == action)
     } else if call.outcome == .fail, try model.action(of: call) == nil {
-      frontier.fail(event.call)
+      frontier.recordFailure(event.call)
     } else {
-      frontier.end(event.call, try model.action(of: call))
+      frontier.recordResponse(event.call, try model.action(of: call))
     }
   }
   return frontier.verdict
@@ -62,13 +62,13 @@ private func compare<M: Model>(_ name: ModelName, _ model: M) throws {
   var violationCount = 0
   func compare(_ history: History) throws {
     historyCount += 1
-    let expectedVerdict = try hasOrder(history, model) ? Verdict.ok : .notOk
+    let expectedVerdict = try isLinearizable(history, model) ? Verdict.ok : .notOk
     let report = try Linearizability.check(history, model: name)
     if expectedVerdict == .notOk { violationCount += 1 }
     if report.verdict != expectedVerdict {
       Issue.record("\(name.rawValue): \(report.verdict), by definition \(expectedVerdict): \(history)")
     }
-    let onlineVerdict = try follows(history, model)
+    let onlineVerdict = try frontierVerdict(history, model)
     if onlineVerdict != expectedVerdict {
       Issue.record("\(name.rawValue), online: \(onlineVerdict), by definition \(expectedVerdict): \(history)")
     }
@@ -111,15 +111,15 @@ private func checkLinearization<M: Model>(_ report: Report, _ history: History, 
   for step in linearization.order {
     let action = (try? model.action(of: history.calls[step.call])) ?? nil
     guard let action, let newState = model.step(state, action) else {
-      Issue.record("\(history.words(of: step.call)) is illegal at its position in the order: \(history)")
+      Issue.record("\(history.summary(of: step.call)) is illegal at its position in the order: \(history)")
       return
     }
     state = newState
-    #expect(model.words(state) == step.state)
+    #expect(model.describe(state) == step.state)
   }
-  let predecessors = history.calls.filter { $0.precedes(history.calls[linearization.stuck]) }
+  let predecessors = history.calls.filter { $0.precedes(history.calls[linearization.stuckCall]) }
   #expect(predecessors.count <= linearization.order.count + history.calls.count { $0.outcome == .fail })
-  #expect(finding.calls.last == linearization.stuck)
+  #expect(finding.calls.last == linearization.stuckCall)
 }
 
 @Suite struct BruteForceTests {

@@ -6,7 +6,7 @@ import Testing
 /// The checker reaches its verdict by the cheapest means available.
 @Suite struct CheapestProofTests {
   /// Forty timed-out additions and a read that matches no subset of them, leaving 2⁴⁰ sums to try.
-  private static let endless: [Call] =
+  private static let intractableCalls: [Call] =
     (0..<40).map { index in
       Call(
         process: index, "add", key: .text("endless"), input: .int(1 << (index + 1)), outcome: .unknown,
@@ -22,7 +22,7 @@ import Testing
       Call(process: 41, "add", key: .text("lost"), input: .int(1), invoked: 42, returned: 43),
       Call(process: 42, "read", key: .text("lost"), output: .int(0), invoked: 44, returned: 45),
     ]
-    let report = try Linearizability.check(Self.history(Self.endless + lostUpdate), model: .counter)
+    let report = try Linearizability.check(Self.history(Self.intractableCalls + lostUpdate), model: .counter)
     #expect(report.verdict == .notOk && report.findings.map(\.key) == [.text("lost")])
     #expect(report.steps < 100_000)
   }
@@ -41,7 +41,7 @@ import Testing
     let forwardReport = try Linearizability.check(history, model: .counter)
     let backwardReport = try Linearizability.check(
       history, model: .counter,
-      runParts: { count, report in
+      runBatch: { count, report in
         (0..<count).reversed().map(report).reversed()
       })
     #expect(forwardReport == backwardReport && forwardReport.findings.count == 5)
@@ -50,12 +50,12 @@ import Testing
   @Test func `the step bound applies to a check of several keys`() throws {
     let validCall = Call(process: 41, "add", key: .text("ok"), input: .int(1), invoked: 42, returned: 43)
     let report = try Linearizability.check(
-      Self.history(Self.endless + [validCall]), model: .counter, within: Bounds(steps: 100_000))
-    #expect(report.verdict == .unknown && report.obstacle?.hasPrefix("key endless: ") == true)
+      Self.history(Self.intractableCalls + [validCall]), model: .counter, within: Bounds(steps: 100_000))
+    #expect(report.verdict == .unknown && report.unknownReason?.hasPrefix("key endless: ") == true)
   }
 
   /// Prepends enough timed-out writes that a full search would take hours, and returns the first finding.
-  private func crowded(_ lines: String) throws -> Finding {
+  private func findingAfterTimeouts(_ lines: String) throws -> Finding {
     let timeouts = (0..<30).map { "\($0) :invoke :write \($0)\n\($0) :info :write \($0)\n" }.joined()
     let report = try Linearizability.check(try HistoryText.read(timeouts + lines), model: .casRegister)
     #expect(report.verdict == .notOk && report.steps < 100_000)
@@ -63,15 +63,15 @@ import Testing
   }
 
   @Test func `a thin-air read is detected without a full search`() throws {
-    let finding = try crowded("50 :invoke :read nil\n50 :ok :read 777\n")
+    let finding = try findingAfterTimeouts("50 :invoke :read nil\n50 :ok :read 777\n")
     #expect(finding.name == "thin-air read")
-    #expect(finding.sentence == "read -> 777 by process 50 saw a value that nobody wrote")
-    let typeMismatch = try crowded("50 :invoke :read nil\n50 :ok :read \"7\"\n")
-    #expect(typeMismatch.sentence.hasSuffix("; 7 was written with a different type (number vs. string)"))
+    #expect(finding.explanation == "read -> 777 by process 50 saw a value that nobody wrote")
+    let typeMismatch = try findingAfterTimeouts("50 :invoke :read nil\n50 :ok :read \"7\"\n")
+    #expect(typeMismatch.explanation.hasSuffix("; 7 was written with a different type (number vs. string)"))
   }
 
   @Test func `a client that misses its own write is detected without a full search`() throws {
-    let finding = try crowded(
+    let finding = try findingAfterTimeouts(
       """
       50 :invoke :write 100
       50 :ok :write 100
@@ -81,14 +81,14 @@ import Testing
       50 :ok :read 100
       """)
     #expect(finding.name == "read your writes")
-    #expect(finding.linearization?.stuck == finding.calls.last)
+    #expect(finding.linearization?.stuckCall == finding.calls.last)
   }
 
   @Test func `future reads and non-monotonic reads are reported by name`() throws {
-    let futureRead = try crowded(
+    let futureRead = try findingAfterTimeouts(
       "50 :invoke :read nil\n50 :ok :read 100\n50 :invoke :write 100\n50 :ok :write 100\n")
     #expect(futureRead.name == "future read")
-    let nonMonotonicRead = try crowded(
+    let nonMonotonicRead = try findingAfterTimeouts(
       """
       50 :invoke :write 100
       50 :ok :write 100

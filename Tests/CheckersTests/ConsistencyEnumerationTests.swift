@@ -4,7 +4,7 @@ import Engine
 import Sampling
 import Testing
 
-private let guarantees: [Consistency] = [
+private let sessionGuarantees: [Consistency] = [
   .readYourWrites, .monotonicReads, .monotonicWrites, .writesFollowReads,
 ]
 
@@ -13,8 +13,8 @@ private let guarantees: [Consistency] = [
 ///
 /// - Parameter passCounts: The number of histories that each model has accepted so far.
 /// - Returns: A description of the first discrepancy, or nil if there is none.
-private func compare(_ history: History, _ passCounts: inout [Consistency: Int]) throws -> String? {
-  let bruteForce = BruteForce(history)
+private func firstDiscrepancy(_ history: History, _ passCounts: inout [Consistency: Int]) throws -> String? {
+  let bruteForce = BruteForceChecker(history)
   var verdicts: [Consistency: Verdict] = [:]
   for consistency in Consistency.allCases {
     let report = try consistency.check(history)
@@ -32,17 +32,17 @@ private func compare(_ history: History, _ passCounts: inout [Consistency: Int])
   func disagrees(_ consistency: Consistency, _ expected: Bool) -> Bool {
     verdicts[consistency] != (expected ? .ok : .notOk)
   }
-  let hasSources = !bruteForce.sources.isEmpty
+  let hasSources = !bruteForce.readsFromRelations.isEmpty
   if disagrees(.sequential, bruteForce.isSequential) { return "sequential" }
   if disagrees(.causal, hasSources && bruteForce.isCausal) { return "causal" }
   let writesFollowReadsInRealTime =
     try Consistency.writesFollowReads.check(history, versions: .realtime).verdict == .ok
-  for guarantee in guarantees {
-    if disagrees(guarantee, hasSources && bruteForce.keeps(guarantee, .sessions)) {
+  for guarantee in sessionGuarantees {
+    if disagrees(guarantee, hasSources && bruteForce.satisfies(guarantee, .sessions)) {
       return guarantee.rawValue
     }
     let realTimeVerdict = try guarantee.check(history, versions: .realtime).verdict
-    if (realTimeVerdict == .ok) != (hasSources && bruteForce.keeps(guarantee, .realtime)) {
+    if (realTimeVerdict == .ok) != (hasSources && bruteForce.satisfies(guarantee, .realtime)) {
       return "\(guarantee), real time"
     }
     if verdicts[.causal] == .ok, verdicts[guarantee] != .ok { return "causal, but not \(guarantee)" }
@@ -84,7 +84,7 @@ private func compare(_ history: History, _ passCounts: inout [Consistency: Int])
         digits /= operations.count
       }
       let timeline = Timeline(calls.reversed().joined(separator: ", "))
-      if let problem = try compare(timeline.history, &passCounts) {
+      if let problem = try firstDiscrepancy(timeline.history, &passCounts) {
         Issue.record("\(problem): Timeline(\"\(timeline)\")")
         return
       }
@@ -93,7 +93,7 @@ private func compare(_ history: History, _ passCounts: inout [Consistency: Int])
   if size == 4 {
     let isCausalStrictlyWeaker = passCounts[.sequential]! < passCounts[.causal]!
     #expect(
-      isCausalStrictlyWeaker && guarantees.allSatisfy { passCounts[.causal]! < passCounts[$0]! },
+      isCausalStrictlyWeaker && sessionGuarantees.allSatisfy { passCounts[.causal]! < passCounts[$0]! },
       "\(passCounts)")
   }
 }
@@ -133,8 +133,8 @@ private func randomHistory(_ seed: UInt64) -> History {
   let count = isSweep ? 6_000 : 1_500
   for seed in 1...UInt64(count) {
     let history = randomHistory(seed)
-    if let problem = try compare(history, &passCounts) {
-      Issue.record("\(problem): randomHistory(\(seed)), which is: \(history.story)")
+    if let problem = try firstDiscrepancy(history, &passCounts) {
+      Issue.record("\(problem): randomHistory(\(seed)), which is: \(history.transcript)")
       return
     }
   }

@@ -5,7 +5,9 @@ import Sampling
 import Testing
 
 /// Returns the name of the first finding for each consistency model that the history violates.
-private func broken(_ timeline: String, versions: VersionOrder = .sessions) throws -> [Consistency: String] {
+private func violations(_ timeline: String, versions: VersionOrder = .sessions) throws -> [Consistency:
+  String]
+{
   var names: [Consistency: String] = [:]
   for consistency in Consistency.allCases where consistency != .eventual {
     names[consistency] = try consistency.check(timeline, versions: versions).findings.first?.name
@@ -17,55 +19,55 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
   try #require(try consistency.check(timeline).findings.first, "\(consistency): Timeline(\"\(timeline)\")")
 }
 
-@Suite struct ClassicHistories {
+@Suite struct ClassicHistoryTests {
   /// Lamport 1979, and Attiya & Welch, Sequential Consistency versus Linearizability, TOCS 1994.
   @Test func `a stale read is sequentially consistent but not linearizable`() throws {
     let history = "a wx1, a wx2, b rx1"
-    #expect(try broken(history) == [:])
-    #expect(!BruteForce(Timeline(history).history).isLinearizable)
+    #expect(try violations(history) == [:])
+    #expect(!BruteForceChecker(Timeline(history).history).isLinearizable)
   }
 
   @Test func `store buffering is causally but not sequentially consistent`() throws {
     let history = "a wx1, a ry-, b wy1, b rx-"
-    #expect(try broken(history) == [.sequential: "not sequential"])
+    #expect(try violations(history) == [.sequential: "not sequential"])
     let finding = try finding(.sequential, history)
     #expect(finding.cycle.map(\.kind) == [.rw, .process, .rw, .process])
-    #expect(finding.linearization?.stuck == 1)
+    #expect(finding.linearization?.stuckCall == 1)
     #expect(finding.linearization?.order.map(\.call) == [2, 3, 0])
     #expect(
       finding.linearization?.order.map(\.state) == ["x = nil, y = 1", "x = nil, y = 1", "x = 1, y = 1"])
     #expect(
-      finding.sentence.hasPrefix(
+      finding.explanation.hasPrefix(
         "read y -> nil by a can't be placed: no total order that preserves each process's order lets it see "
           + "nil; after the longest valid order, y is 1"))
   }
 
   @Test func `sequential consistency doesn't compose across keys`() throws {
-    #expect(try broken("a wx1, a ry-, b wy1, b rx-")[.sequential] != nil)
-    #expect(try broken("a wx1, b rx-") == [:])
-    #expect(try broken("a ry-, b wy1") == [:])
+    #expect(try violations("a wx1, a ry-, b wy1, b rx-")[.sequential] != nil)
+    #expect(try violations("a wx1, b rx-") == [:])
+    #expect(try violations("a ry-, b wy1") == [:])
   }
 
   @Test func `readers that disagree on independent writes violate only sequential consistency`() throws {
     let history = "a wx1, b wy1, c rx1, c ry-, d ry1, d rx-"
-    #expect(try broken(history) == [.sequential: "not sequential"])
+    #expect(try violations(history) == [.sequential: "not sequential"])
     #expect(try finding(.sequential, history).cycle.map(\.kind) == [.rw, .wr, .process, .rw, .wr, .process])
   }
 
   /// Ahamad et al. 1995: concurrent writes may be seen in different orders.
   @Test func `causal memory lets readers order concurrent writes differently`() throws {
     #expect(
-      try broken("a wx1, b wx2, c rx1, c rx2, d rx2, d rx1") == [.sequential: "not sequential"])
+      try violations("a wx1, b wx2, c rx1, c rx2, d rx2, d rx1") == [.sequential: "not sequential"])
   }
 
   @Test func `seeing an effect without its cause violates causal consistency`() throws {
     let history = "a wx1, b rx1, b wy1, c ry1, c rx-"
     #expect(
-      try broken(history) == [
+      try violations(history) == [
         .sequential: "not sequential", .causal: "WriteCOInitRead", .writesFollowReads: "writes follow reads",
       ])
     #expect(
-      try finding(.causal, history).sentence
+      try finding(.causal, history).explanation
         == "read x -> nil by c saw the initial value, although write x 1 by a causally precedes "
         + "it: read x -> 1 by b "
         + "saw write x 1 by a, and b issued read x -> 1 by b before write y 1 by b, and read y -> 1 by c "
@@ -73,7 +75,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
   }
 }
 
-@Suite struct PlantedViolations {
+@Suite struct ConsistencyViolationTests {
   /// A history that violates causal consistency, and the finding it should produce.
   struct Pattern {
     let history: String
@@ -99,7 +101,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     throws
   {
     let finding = try finding(.causal, pattern.history)
-    let context: Comment = "Timeline(\"\(pattern.history)\"): \(finding.sentence)"
+    let context: Comment = "Timeline(\"\(pattern.history)\"): \(finding.explanation)"
     #expect(finding.name == pattern.name, context)
     #expect(finding.calls == pattern.calls, context)
     #expect(finding.key == pattern.key.map { .text($0) }, context)
@@ -108,18 +110,18 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
   @Test func `a process that misses its own write violates read your writes`() throws {
     let history = "a wx1, a wx2, a rx1"
     #expect(
-      try broken(history) == [
+      try violations(history) == [
         .sequential: "not sequential", .causal: "WriteCORead", .readYourWrites: "read your writes",
       ])
     let finding = try finding(.readYourWrites, history)
     #expect(
-      finding.sentence
+      finding.explanation
         == "a had issued write x 2, and then read x -> 1 by a saw an older version: a issued write x "
         + "1 by a before write x 2 by a")
     #expect(finding.calls == [1, 2, 0])
     #expect(finding.cycle.map(\.kind) == [.session, .process])
     #expect(
-      try self.sentence(.readYourWrites, "a wx1, a rx-")
+      try self.explanation(.readYourWrites, "a wx1, a rx-")
         == "a had issued write x 1, and then read x -> nil by a saw the initial value, as if nothing had "
         + "been written")
   }
@@ -127,11 +129,11 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
   @Test func `reading an older value violates monotonic reads but not read your writes`() throws {
     let history = "a wx1, b rx1, b wx2, c rx2, c rx1"
     #expect(
-      try broken(history) == [
+      try violations(history) == [
         .sequential: "not sequential", .causal: "WriteCORead", .monotonicReads: "monotonic reads",
       ])
     #expect(
-      try sentence(.monotonicReads, history)
+      try explanation(.monotonicReads, history)
         == "c had seen write x 2 by b, and then read x -> 1 by c saw an older version: b had read 1 before "
         + "write x 2 by b")
   }
@@ -139,15 +141,15 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
   @Test func `seeing a second write without the first violates monotonic writes`() throws {
     let history = "a wx1, a wy1, b ry1, b rx-"
     #expect(
-      try broken(history) == [
+      try violations(history) == [
         .sequential: "not sequential", .causal: "WriteCOInitRead", .monotonicWrites: "monotonic writes",
       ])
     #expect(
-      try sentence(.monotonicWrites, history)
+      try explanation(.monotonicWrites, history)
         == "b had seen write y 1 by a, before which a had issued write x 1, and then read x -> nil by b "
         + "saw the initial value, as if nothing had been written")
     #expect(
-      try sentence(.monotonicWrites, "a wx1, a wx2, b rx2, b rx1")
+      try explanation(.monotonicWrites, "a wx1, a wx2, b rx2, b rx1")
         == "b saw the writes of a in the wrong order: b had seen write x 2 by a, and then read x -> 1 by b "
         + "saw write x 1 by a, and a issued write x 1 by a before write x 2 by a")
   }
@@ -155,33 +157,34 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
   @Test func `seeing a write without what its writer had read violates writes follow reads`() throws {
     let history = "a wx1, b rx1, b wy1, c ry1, c wz1, d rz1, d rx-"
     #expect(
-      try broken(history) == [
+      try violations(history) == [
         .sequential: "not sequential", .causal: "WriteCOInitRead", .writesFollowReads: "writes follow reads",
       ])
     #expect(
-      try sentence(.writesFollowReads, history)
+      try explanation(.writesFollowReads, history)
         == "d had seen write z 1 by c, before which c had seen write y 1 by b, before which b had seen "
         + "write x 1 by a, and then read x -> nil by d saw the initial value, as if nothing had been written")
     #expect(
-      try sentence(.writesFollowReads, "a rx2, a wx1, b rx1, b wx2").hasPrefix(
+      try explanation(.writesFollowReads, "a rx2, a wx1, b rx1, b wx2").hasPrefix(
         "no version order puts every write after what its writer had read: "))
   }
 
-  private func sentence(_ consistency: Consistency, _ history: String) throws -> String {
-    try finding(consistency, history).sentence
+  private func explanation(_ consistency: Consistency, _ history: String) throws -> String {
+    try finding(consistency, history).explanation
   }
 }
 
-@Suite struct WhatIsNotAViolation {
+@Suite struct FalsePositiveTests {
   @Test func `writes by different processes are ordered only under real-time version order`() throws {
     let history = "a wx1, b wx2, c rx2, c rx1"
-    #expect(try broken(history) == [:])
-    #expect(try broken(history, versions: .realtime) == [.monotonicReads: "monotonic reads"])
+    #expect(try violations(history) == [:])
+    #expect(try violations(history, versions: .realtime) == [.monotonicReads: "monotonic reads"])
     let finding = try #require(
       try Consistency.monotonicReads.check(history, versions: .realtime).findings.first)
     #expect(finding.cycle.map(\.kind) == [.session, .realtime])
     #expect(
-      finding.sentence.hasSuffix("saw an older version: write x 1 by a had ended before write x 2 by b began")
+      finding.explanation.hasSuffix(
+        "saw an older version: write x 1 by a had ended before write x 2 by b began")
     )
   }
 
@@ -189,28 +192,28 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     "a wx1?, a rx-, a rx1", "a wx1?, a wx2, b rx2, b rx1", "a wx1!, a rx-", "a wx1, a rx-?",
     "a wx1?, a wy1, b ry1, b rx-", "a wx1, a rx1, a wx1, a rx1",
   ]) func `timed-out, failed and repeated calls don't cause false violations`(_ history: String) throws {
-    #expect(try broken(history) == [:], "Timeline(\"\(history)\")")
+    #expect(try violations(history) == [:], "Timeline(\"\(history)\")")
   }
 
   @Test func `a timed-out write counts once a read has observed it`() throws {
     #expect(
-      try broken("a wx1?, b rx1, b rx-") == [
+      try violations("a wx1?, b rx1, b rx-") == [
         .sequential: "not sequential", .causal: "WriteCOInitRead", .monotonicReads: "monotonic reads",
       ])
   }
 
   @Test func `a value written twice is attributed to whichever write fits`() throws {
-    #expect(try broken("a wx1, a wx2, b wx1, c rx2, c rx1") == [:])
+    #expect(try violations("a wx1, a wx2, b wx1, c rx2, c rx1") == [:])
     let finding = try finding(.monotonicReads, "a wx1, b wx1, c rx1, c rx-")
     #expect(
-      finding.sentence.hasSuffix(
+      finding.explanation.hasSuffix(
         "(assuming that read x -> 1 by c saw write x 1 by a; no other choice works either)"))
   }
 }
 
-@Suite struct Convergence {
+@Suite struct ConvergenceTests {
   private func report(_ timeline: String, settled: Int = 0) throws -> Report {
-    try Consistency.eventual.check(Timeline(timeline).history, settled: settled)
+    try Consistency.eventual.check(Timeline(timeline).history, settledAt: settled)
   }
 
   @Test(arguments: [
@@ -225,13 +228,14 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     #expect(finding.name == "no convergence")
     #expect(finding.calls == [4, 3])
     #expect(
-      finding.sentence == "every write to x had completed, but read x -> 1 by c and read x -> 2 by d differ"
+      finding.explanation
+        == "every write to x had completed, but read x -> 1 by c and read x -> 2 by d differ"
     )
   }
 
   @Test func `agreeing on the initial value after a write isn't convergence`() throws {
     #expect(
-      try report("a wx1, b rx-, c rx-").findings.map(\.sentence) == [
+      try report("a wx1, b rx-, c rx-").findings.map(\.explanation) == [
         "read x -> nil by b saw the initial value, although every write to x had completed, most "
           + "recently write x 1 by a"
       ])
@@ -243,7 +247,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     #expect(try report(history, settled: 4) == Report(.ok))
     #expect(
       try report(history, settled: 6)
-        == Report(.unknown, obstacle: "x was never read after its last write completed"))
+        == Report(.unknown, unknownReason: "x was never read after its last write completed"))
   }
 
   @Test func `a timed-out write only excuses disagreement about its own value`() throws {
@@ -251,31 +255,32 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
       try report("a wx1, b wx2?, c rx1, d rx2")
         == Report(
           .unknown,
-          obstacle:
+          unknownReason:
             "read x -> 1 by c and read x -> 2 by d differ, but write x 2 by b never returned and may have "
             + "taken effect between them"))
     #expect(try report("a wx1, b wx2?, a wx3, c rx1, d rx3").verdict == .notOk)
   }
 }
 
-@Suite struct BoundsOfConsistency {
+@Suite struct ConsistencyLimitTests {
   /// Fifteen writes each of two values, and a reader that sees the value change more often than that allows.
   /// It's ambiguous which write each read saw, so the search has to try every order.
-  private var wide: History {
+  private var ambiguousHistory: History {
     let writes = "abcde".map { "\($0) wx1, \($0) wx2" }
     let reads = Array(repeating: "f rx1, f rx2", count: 16)
     return Timeline((writes + writes + writes + reads).joined(separator: ", ")).history
   }
 
   @Test func `hitting a bound makes the verdict unknown, and the report names the bound`() throws {
-    let stepLimitReport = try Consistency.sequential.check(wide, within: Bounds(steps: 50))
+    let stepLimitReport = try Consistency.sequential.check(ambiguousHistory, within: Bounds(steps: 50))
     #expect(stepLimitReport.verdict == .unknown)
     #expect(stepLimitReport.steps == 50)
-    #expect(stepLimitReport.obstacle == "the check reached its step limit")
-    let timeLimitReport = try Consistency.sequential.check(wide, within: Bounds(isTimeOver: { true }))
-    #expect(timeLimitReport.obstacle == "the check timed out")
-    let memoryLimitReport = try Consistency.sequential.check(wide, within: Bounds(memory: 20_000))
-    #expect(memoryLimitReport.obstacle == "the check reached its memory limit")
+    #expect(stepLimitReport.unknownReason == "the check reached its step limit")
+    let timeLimitReport = try Consistency.sequential.check(
+      ambiguousHistory, within: Bounds(hasTimedOut: { true }))
+    #expect(timeLimitReport.unknownReason == "the check timed out")
+    let memoryLimitReport = try Consistency.sequential.check(ambiguousHistory, within: Bounds(memory: 20_000))
+    #expect(memoryLimitReport.unknownReason == "the check reached its memory limit")
     for consistency in Consistency.allCases where consistency != .eventual {
       let report = try consistency.check(
         Timeline("a wx1, a wx2, a wy1, b ry1, b rx1, b rx2").history, within: Bounds(steps: 0))
@@ -288,7 +293,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     let report = try Consistency.causal.check(history)
     #expect(report.verdict == .unknown)
     #expect(
-      report.obstacle?.hasPrefix(
+      report.unknownReason?.hasPrefix(
         "values were written more than once, such as 1 to x, so it's unclear") == true
     )
     #expect(try Consistency.sequential.check(history).verdict == .ok)
@@ -311,7 +316,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
     }
     for consistency in Consistency.allCases where consistency != .eventual {
       let report = try consistency.check(history, within: Bounds(steps: 2_000_000))
-      #expect(report.verdict == .ok, "\(consistency), seed 7: \(report.obstacle ?? "")")
+      #expect(report.verdict == .ok, "\(consistency), seed 7: \(report.unknownReason ?? "")")
     }
   }
 

@@ -35,7 +35,7 @@ struct EDNGenerator {
   mutating func element(depth: Int) -> EDN {
     let form = random.below(depth > 0 ? 15 : 10)
     switch form {
-    case 0: return EDN(.nothing)
+    case 0: return EDN(.null)
     case 1: return EDN(.bool(random.below(2) == 0))
     case 2: return EDN(.int(Int(truncatingIfNeeded: random.next())))
     case 3: return EDN(.int(pick([0, -1, .min, .max, 7])))
@@ -93,7 +93,7 @@ struct EDNGenerator {
       (1 [2 #{3}] {:a 1, :b nil}) #inst "2020" #jepsen.history.Op{:f :read} #a #b c
       """#
     let expected: [EDN.Form] = [
-      .nothing, .bool(true), .bool(false), .int(12), .int(-3), .int(4), .int(7), .int(31), .int(0), .int(0),
+      .null, .bool(true), .bool(false), .int(12), .int(-3), .int(4), .int(7), .int(31), .int(0), .int(0),
       .float(1.5), .float(-2000), .float(100), .float(0.1), .float(2), .float(.infinity), .float(-.infinity),
       .text("a\n\t\r\u{8}\u{C}\"\\é😀;"), .character("a"), .character("\n"), .character(" "), .character("\t"),
       .character("\r"), .character("\u{C}"), .character("\u{8}"), .character("A"), .character("\\"),
@@ -101,7 +101,7 @@ struct EDNGenerator {
       .symbol("a.b/c"), .symbol("/"), .symbol("-"), .symbol("+"), .symbol(".a"),
       .list([
         EDN(.int(1)), EDN(.vector([EDN(.int(2)), EDN(.set([EDN(.int(3))]))])),
-        EDN(.map([.init(EDN(.keyword("b")), EDN(.nothing)), .init(EDN(.keyword("a")), EDN(.int(1)))])),
+        EDN(.map([.init(EDN(.keyword("b")), EDN(.null)), .init(EDN(.keyword("a")), EDN(.int(1)))])),
       ]),
       .tagged("inst", EDN(.text("2020"))),
       .tagged("jepsen.history.Op", EDN(.map([.init(EDN(.keyword("f")), EDN(.keyword("read")))]))),
@@ -128,7 +128,7 @@ struct EDNGenerator {
     #expect(elements[0] != elements[2] && elements[3] != elements[4])
   }
 
-  private static let refusals: [(String, String)] = [
+  private static let invalidInputs: [(String, String)] = [
     ("[1 2", "1:1: expected \"]\" for this \"[\", found the end"),
     ("\n ]", "2:2: expected an element, found \"]\" with no opening bracket"),
     ("[1\n (2]", "2:4: expected \")\" for the \"(\" on line 2, found \"]\""),
@@ -173,7 +173,7 @@ struct EDNGenerator {
     ("#:a{:b 1}", "1:1: expected {, _ or a tag such as inst after \"#\", found \":a\""),
   ]
 
-  @Test(arguments: refusals) func `invalid input is rejected with its line and column`(
+  @Test(arguments: invalidInputs) func `invalid input is rejected with its line and column`(
     _ text: String, _ message: String
   ) {
     let error = #expect(throws: Diagnostic.self) { try EDNReader.read(text) }

@@ -31,9 +31,9 @@ import Testing
   @Test(arguments: logs) func `a Jepsen log is parsed, skipping lines from other loggers`(
     _ log: String
   ) throws {
-    #expect(try HistoryText.read(log).calls.map(\.words) == ["write 3"])
+    #expect(try HistoryText.read(log).calls.map(\.summary) == ["write 3"])
     let numberedLines = log.split(separator: "\n").enumerated().map { "\($0 + 1)\t\($1)" }
-    #expect(try HistoryText.read(numberedLines.joined(separator: "\n")).calls.map(\.words) == ["write 3"])
+    #expect(try HistoryText.read(numberedLines.joined(separator: "\n")).calls.map(\.summary) == ["write 3"])
   }
 
   @Test func `an error message may span several words and lines`() throws {
@@ -47,7 +47,7 @@ import Testing
       2\t:fail\t:write\t#<lamp.Error "no [
       """
     let history = try HistoryText.read(text)
-    #expect(history.calls.map(\.words) == ["write 3", "read -> 3", "write 4 failed"])
+    #expect(history.calls.map(\.summary) == ["write 3", "read -> 3", "write 4 failed"])
     #expect(try Linearizability.check(history, model: .register).verdict == .ok)
   }
 
@@ -58,7 +58,7 @@ import Testing
   @Test(arguments: ["1 ", "  12\t", "7:", ""])
   func `line numbers are skipped`(_ number: String) throws {
     let history = try HistoryText.read(Self.maps.map { number + $0 }.joined(separator: "\n"))
-    #expect(history.calls.map(\.words) == ["write 5"] && history.processes == ["process 4"])
+    #expect(history.calls.map(\.summary) == ["write 5"] && history.processes == ["process 4"])
     let lines = "\(number)4 :invoke :write 5\n\(number)4 :ok :write 5\n"
     #expect(try HistoryText.read(lines).processes == ["process 4"])
   }
@@ -78,7 +78,7 @@ import Testing
       let read = Value.list([.list([.text("r"), .text("x"), .list([.int(1), .int(2)])])])
       #expect(history.calls[1].output == read)
     }
-    expectRefusal(
+    expectParseError(
       #"{"process": 0, "type": "invoked", "f": "write"}"#,
       "1:24: unknown :type \"invoked\"; did you mean \"invoke\"? (types: invoke, ok, fail, info)")
   }
@@ -109,7 +109,7 @@ import Testing
   @Test(arguments: ["[ 100 ] ", "[7]\t", "[1.25] "])
   func `a log may have a timestamp before each operation`(_ time: String) throws {
     let log = ["0\t:invoke\t:read\tnil", "0\t:ok\t:read\t2"].map { "INFO jepsen.util: \(time)\($0)\n" }
-    #expect(try HistoryText.read(log.joined()).calls.map(\.words) == ["read -> 2"])
+    #expect(try HistoryText.read(log.joined()).calls.map(\.summary) == ["read -> 2"])
   }
 
   @Test(arguments: [
@@ -221,7 +221,8 @@ import Testing
     }
     let history = try HistoryText.read(timeout + read)
     #expect(
-      try Linearizability.check(history, model: .register).obstacle?.contains("write by process 0") == true)
+      try Linearizability.check(history, model: .register).unknownReason?.contains("write by process 0")
+        == true)
     #expect(try Consistency.sequential.check(history).verdict == .unknown)
   }
 
@@ -268,23 +269,24 @@ import Testing
     try Linearizability.check(try HistoryText.read(lines), model: .queue).verdict
   }
 
-  private static let two = "0 :invoke :enqueue 1\n0 :ok :enqueue 1\n0 :invoke :enqueue 2\n0 :ok :enqueue 2\n"
+  private static let twoEnqueues =
+    "0 :invoke :enqueue 1\n0 :ok :enqueue 1\n0 :invoke :enqueue 2\n0 :ok :enqueue 2\n"
 
   @Test func `a drain returns all elements in order`() throws {
-    #expect(try verdict(Self.two + "1 :invoke :drain nil\n1 :ok :drain [1 2]") == .ok)
-    #expect(try verdict(Self.two + "1 :invoke :drain nil\n1 :ok :drain [2 1]") == .notOk)
-    #expect(try verdict(Self.two + "1 :invoke :drain nil\n1 :ok :drain [1]") == .notOk, "2 is lost")
+    #expect(try verdict(Self.twoEnqueues + "1 :invoke :drain nil\n1 :ok :drain [1 2]") == .ok)
+    #expect(try verdict(Self.twoEnqueues + "1 :invoke :drain nil\n1 :ok :drain [2 1]") == .notOk)
+    #expect(try verdict(Self.twoEnqueues + "1 :invoke :drain nil\n1 :ok :drain [1]") == .notOk, "2 is lost")
     #expect(try verdict("1 :invoke :drain nil\n1 :ok :drain []") == .ok)
   }
 
   @Test func `concurrent drains split the elements between them`() throws {
-    let prefix = Self.two + "0 :invoke :drain nil\n1 :invoke :drain nil\n"
+    let prefix = Self.twoEnqueues + "0 :invoke :drain nil\n1 :invoke :drain nil\n"
     #expect(try verdict(prefix + "0 :ok :drain [1]\n1 :ok :drain [2]") == .ok)
     #expect(try verdict(prefix + "0 :ok :drain [1]\n1 :ok :drain [1 2]") == .notOk)
   }
 
   @Test func `a timed-out drain may have removed any number of elements`() throws {
-    let timeout = Self.two + "1 :invoke :drain nil\n1 :info :drain nil\n"
+    let timeout = Self.twoEnqueues + "1 :invoke :drain nil\n1 :info :drain nil\n"
     #expect(try verdict(timeout + "2 :invoke :dequeue nil\n2 :ok :dequeue nil") == .unknown)
     #expect(try verdict(timeout + "2 :invoke :dequeue nil\n2 :ok :dequeue 1") == .ok)
   }

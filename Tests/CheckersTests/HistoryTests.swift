@@ -12,7 +12,7 @@ import Testing
   ]
   let history = History(calls, processes: ["c1", "c2"])
   #expect(
-    calls.indices.map(history.words) == [
+    calls.indices.map(history.summary) == [
       "write x 2 by c1", "read x -> 1 by c2", "read -> nil by c2", "cas [1 2] failed by c1", "write 3 by c1",
     ])
   #expect(calls[0].precedes(calls[1]))

@@ -15,7 +15,7 @@ extension History {
 }
 
 /// Expects parsing `text` to fail with `message`.
-func expectRefusal(_ text: String, independent: Bool = false, _ message: String) {
+func expectParseError(_ text: String, independent: Bool = false, _ message: String) {
   let error = #expect(throws: Diagnostic.self) { try HistoryText.read(text, independent: independent) }
   #expect(error?.description == message)
 }
@@ -98,15 +98,15 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
       """
     let history = try HistoryText.read(text, independent: true)
     #expect(history.calls.map(\.key) == [.int(1), .text("x")])
-    #expect(history.calls.map(\.words) == ["cas 1 [2 3]", "read x -> 5"])
+    #expect(history.calls.map(\.summary) == ["cas 1 [2 3]", "read x -> 5"])
     #expect(try HistoryText.read(history.text).withoutLines == history.withoutLines)
     let unsplitHistory = try HistoryText.read(text)
     #expect(unsplitHistory.calls.map(\.key) == [nil, nil])
-    #expect(unsplitHistory.calls.map(\.words) == ["cas [1 [2 3]]", "read [x -] -> [x 5]"])
-    expectRefusal(
+    #expect(unsplitHistory.calls.map(\.summary) == ["cas [1 [2 3]]", "read [x -] -> [x 5]"])
+    expectParseError(
       "{:process 0, :type :invoke, :f :write, :value 3}", independent: true,
       "1:47: expected [key value], which --independent requires, found \"3\"")
-    expectRefusal(
+    expectParseError(
       "{:process 0, :type :invoke, :f :write, :key 1, :value [1 3]}", independent: true,
       "1:1: the operation has two keys, one in :key and one in its value; omit --independent if the values "
         + "aren't pairs")
@@ -164,7 +164,7 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
 
   private static let write = "{:process 3 :type :invoke :f :write :value 1}\n"
 
-  private static let refusals: [(String, String)] = [
+  private static let invalidInputs: [(String, String)] = [
     (
       "{:process 3 :type :ok :f :read}",
       "1:1: process 3 completes \"read\", but it never invoked anything; every completion needs an earlier "
@@ -242,10 +242,10 @@ func expectRefusal(_ text: String, independent: Bool = false, _ message: String)
     ("0\t:invoke\t:write\t[3", "1:18: expected \"]\" for this \"[\", found the end"),
   ]
 
-  @Test(arguments: refusals) func `an invalid history is rejected with its line and column`(
+  @Test(arguments: invalidInputs) func `an invalid history is rejected with its line and column`(
     _ text: String, _ message: String
   ) {
-    expectRefusal(text, message)
+    expectParseError(text, message)
   }
 
   @Test func `every history survives a round trip through text`() throws {
@@ -291,7 +291,7 @@ struct HistoryGenerator {
       let name = position == 0 ? names[0] : pick(names)
       if let index = pendingCalls[name] {
         pendingCalls[name] = nil
-        end(&history.calls[index], at: &position)
+        complete(&history.calls[index], at: &position)
         if history.calls[index].returned == nil { crashedProcesses.insert(name) }
       } else if !name.hasPrefix("process") || !crashedProcesses.contains(name) {
         let process = processIndices[name] ?? history.processes.count
@@ -311,7 +311,7 @@ struct HistoryGenerator {
     return history
   }
 
-  private mutating func end(_ call: inout Call, at position: inout Int) {
+  private mutating func complete(_ call: inout Call, at position: inout Int) {
     switch random.below(4) {
     case 0: call.outcome = .fail
     case 1: return

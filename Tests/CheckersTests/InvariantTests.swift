@@ -3,7 +3,7 @@ import Checkers
 import Testing
 
 /// Formats a successful operation as two lines of Jepsen's `history.txt`.
-private func done(_ function: String, _ value: String) -> String {
+private func completed(_ function: String, _ value: String) -> String {
   "0 :invoke :\(function) \(function == "read" ? "nil" : value)\n0 :ok :\(function) \(value)\n"
 }
 
@@ -13,80 +13,83 @@ extension Report {
 }
 
 @Suite struct SetFullTests {
-  private let added = done("add", "1") + done("add", "2")
+  private let twoAdds = completed("add", "1") + completed("add", "2")
 
   private func check(_ text: String, isLinearizable: Bool = false) throws -> Report {
     try SetFull(isLinearizable: isLinearizable).check(HistoryText.read(text))
   }
 
   @Test func `elements in the last read are stable, and later ones were never read`() throws {
-    let report = try check(added + done("read", "#{1 2}") + done("add", "3"), isLinearizable: true)
+    let report = try check(
+      twoAdds + completed("read", "#{1 2}") + completed("add", "3"), isLinearizable: true)
     #expect(report.verdict == .ok && report.findings.isEmpty)
     #expect(report["attempted"] == 3 && report["stable"] == 2 && report["never-read"] == 1)
   }
 
   @Test func `an acknowledged element missing from the last read is lost`() throws {
-    let report = try check(added + done("read", "[1 2]") + done("read", "[2]"))
+    let report = try check(twoAdds + completed("read", "[1 2]") + completed("read", "[2]"))
     #expect(report.verdict == .notOk && report.violations == ["lost"] && report["lost"] == 1)
     #expect(report.findings.first?.calls == [0, 3])
   }
 
   @Test func `an add that timed out counts only once a read has seen it`() throws {
-    let start = added + "1 :invoke :add 3\n1 :info :add 3\n"
-    #expect(try check(start + done("read", "[1 2]")).verdict == .ok)
-    #expect(try check(start + done("read", "[1 2 3]") + done("read", "[1 2]")).violations == ["lost"])
+    let start = twoAdds + "1 :invoke :add 3\n1 :info :add 3\n"
+    #expect(try check(start + completed("read", "[1 2]")).verdict == .ok)
+    #expect(
+      try check(start + completed("read", "[1 2 3]") + completed("read", "[1 2]")).violations == ["lost"])
   }
 
   @Test func `a stale read violates only linearizability`() throws {
-    let text = added + done("read", "[1]") + done("read", "[1 2]")
+    let text = twoAdds + completed("read", "[1]") + completed("read", "[1 2]")
     #expect(try check(text).verdict == .ok && check(text)["stale"] == 1)
     #expect(try check(text, isLinearizable: true).violations == ["stale"])
   }
 
   @Test func `a read may miss an add that it overlaps`() throws {
-    let text = added + "1 :invoke :read nil\n" + done("add", "3") + "1 :ok :read [1 2]\n"
+    let text = twoAdds + "1 :invoke :read nil\n" + completed("add", "3") + "1 :ok :read [1 2]\n"
     let report = try check(text, isLinearizable: true)
     #expect(report.verdict == .ok && report["never-read"] == 1)
   }
 
   @Test func `the last read is the one that was invoked last`() throws {
-    let slowRead = added + "1 :invoke :read nil\n"
-    #expect(try check(slowRead + done("read", "[1 2]") + "1 :ok :read [1]").verdict == .ok)
-    #expect(try check(slowRead + done("read", "[1]") + "1 :ok :read [1 2]").violations == ["lost"])
+    let slowRead = twoAdds + "1 :invoke :read nil\n"
+    #expect(try check(slowRead + completed("read", "[1 2]") + "1 :ok :read [1]").verdict == .ok)
+    #expect(try check(slowRead + completed("read", "[1]") + "1 :ok :read [1 2]").violations == ["lost"])
   }
 
   @Test func `duplicates are violations, and elements that nobody added are reported`() throws {
-    #expect(try check(added + done("read", "[1 2 2]")).violations == ["duplicated"])
-    let report = try check(added + done("read", "[1 2 9]"))
+    #expect(try check(twoAdds + completed("read", "[1 2 2]")).violations == ["duplicated"])
+    let report = try check(twoAdds + completed("read", "[1 2 9]"))
     #expect(report.verdict == .ok && report.findings.map(\.name) == ["unexpected"])
   }
 
   @Test func `the verdict is unknown if no element is stable or the check times out`() throws {
-    #expect(try check(added).verdict == .unknown)
-    let history = try HistoryText.read(added + done("read", "[1 2]"))
+    #expect(try check(twoAdds).verdict == .unknown)
+    let history = try HistoryText.read(twoAdds + completed("read", "[1 2]"))
     let timedOutReport = try SetFull(isLinearizable: false).check(
-      history, within: Bounds(isTimeOver: { true }))
+      history, within: Bounds(hasTimedOut: { true }))
     #expect(timedOutReport.verdict == .unknown)
   }
 
   @Test func `each key is a separate set`() throws {
-    let text = done("add", "[7 1]") + done("add", "[8 2]") + "0 :invoke :read [7 nil]\n0 :ok :read [7 [1]]\n"
+    let text =
+      completed("add", "[7 1]") + completed("add", "[8 2]") + "0 :invoke :read [7 nil]\n0 :ok :read [7 [1]]\n"
     let emptyRead = "0 :invoke :read [8 nil]\n0 :ok :read [8 []]"
     let report = try SetFull(isLinearizable: false).check(
       HistoryText.read(text + emptyRead, independent: true))
     #expect(report.violations == ["lost"] && report.findings.first?.key == .int(8) && report["stable"] == 1)
   }
 
-  @Test(arguments: [done("remove", "1"), done("read", "5")])
+  @Test(arguments: [completed("remove", "1"), completed("read", "5")])
   func `anything but adds and reads of lists is an error`(_ text: String) {
-    #expect(throws: ModelError.self) { try check(added + text) }
+    #expect(throws: ModelError.self) { try check(twoAdds + text) }
   }
 }
 
 @Suite struct BankTests {
   private func check(_ balances: String..., as bank: Bank = Bank(accounts: 2)) throws -> Report {
-    let transfer = done("transfer", "{:from 0, :to 1, :amount 5}")
-    return try bank.check(HistoryText.read(transfer + balances.map { done("read", $0) }.joined()))
+    let transfer = completed("transfer", "{:from 0, :to 1, :amount 5}")
+    return try bank.check(HistoryText.read(transfer + balances.map { completed("read", $0) }.joined()))
   }
 
   @Test(arguments: ["{0 95, 1 5}", "[95 5]", #"{"0" 100, "1" 0}"#])
@@ -115,7 +118,7 @@ extension Report {
     #expect(try check().verdict == .unknown)
   }
 
-  @Test(arguments: [done("read", "100"), done("read", #"{0 "100"}"#), done("raed", "[100]")])
+  @Test(arguments: [completed("read", "100"), completed("read", #"{0 "100"}"#), completed("raed", "[100]")])
   func `anything but transfers and reads of balances is an error`(_ text: String) {
     #expect(throws: ModelError.self) { try Bank().check(HistoryText.read(text)) }
   }

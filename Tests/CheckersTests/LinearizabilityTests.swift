@@ -5,7 +5,7 @@ import Testing
 
 /// Checks a history written as `process type f value` lines, expects `verdict`, and returns the explanation
 /// of the first finding, or an empty string if there is none.
-private func sentence(
+private func explanation(
   _ model: ModelName, _ lines: String, verdict: Verdict = .notOk
 ) throws -> String {
   let edn = lines.split(separator: "\n").map { line in
@@ -15,7 +15,7 @@ private func sentence(
   let report = try Linearizability.check(
     try HistoryText.read(edn.joined(separator: "\n") + "\n"), model: model)
   #expect(report.verdict == verdict)
-  return report.findings.first?.sentence ?? ""
+  return report.findings.first?.explanation ?? ""
 }
 
 @Suite struct LinearizabilityTests {
@@ -37,7 +37,7 @@ private func sentence(
   }
 
   @Test func `a stale read is explained by the write it missed`() throws {
-    let message = try sentence(
+    let message = try explanation(
       .register,
       """
       1 invoke write 1
@@ -53,7 +53,7 @@ private func sentence(
   }
 
   @Test func `a non-monotonic read is explained by the read before it`() throws {
-    let message = try sentence(
+    let message = try explanation(
       .register,
       """
       1 invoke write 1
@@ -70,7 +70,7 @@ private func sentence(
   }
 
   @Test func `a read of a value that was never written is reported as such`() throws {
-    let message = try sentence(.register, "1 invoke read nil\n1 ok read 7")
+    let message = try explanation(.register, "1 invoke read nil\n1 ok read 7")
     #expect(
       message == "read -> 7 by process 1 saw a value that nobody wrote")
   }
@@ -84,8 +84,8 @@ private func sentence(
       2 invoke read nil
       2 ok read 1
       """
-    _ = try sentence(.register, lines, verdict: .ok)
-    _ = try sentence(.register, lines + "\n2 invoke read nil\n2 ok read nil")
+    _ = try explanation(.register, lines, verdict: .ok)
+    _ = try explanation(.register, lines + "\n2 invoke read nil\n2 ok read nil")
   }
 
   @Test func `a failed cas is ignored by the Knossos model but constrains the etcd model`() throws {
@@ -95,19 +95,19 @@ private func sentence(
       2 invoke cas [1 2]
       2 fail cas [1 2]
       """
-    _ = try sentence(.casRegister, lines, verdict: .ok)
+    _ = try explanation(.casRegister, lines, verdict: .ok)
     #expect(
-      try sentence(.etcdRegister, lines)
+      try explanation(.etcdRegister, lines)
         == "cas [1 2] failed by process 2 started after write 1 by process 1 was acknowledged; "
         + "no order of the operations lets it fail")
   }
 
   @Test func `the very first operation can be the violation`() throws {
-    _ = try sentence(.casRegister, "1 invoke cas [1 2]\n1 ok cas [1 2]")
+    _ = try explanation(.casRegister, "1 invoke cas [1 2]\n1 ok cas [1 2]")
   }
 
   @Test func `a queue that reorders elements isn't linearizable`() throws {
-    let message = try sentence(
+    let message = try explanation(
       .queue,
       """
       1 invoke enqueue 1
@@ -129,12 +129,12 @@ private func sentence(
       2 invoke acquire nil
       2 ok acquire 2
       """
-    #expect(try sentence(.mutex, lines).contains("lets it get the lock"))
-    #expect(try sentence(.fencedLock, lines).contains("lets it get the lock with 2"))
+    #expect(try explanation(.mutex, lines).contains("lets it get the lock"))
+    #expect(try explanation(.fencedLock, lines).contains("lets it get the lock with 2"))
   }
 
   @Test func `a fencing token that doesn't increase is a violation`() throws {
-    _ = try sentence(
+    _ = try explanation(
       .fencedLock,
       """
       1 invoke acquire nil
@@ -153,7 +153,7 @@ private func sentence(
       2 invoke read nil
       2 ok read #{}
       """
-    #expect(try sentence(.set, set).hasSuffix("no order of the operations lets it see []"))
+    #expect(try explanation(.set, set).hasSuffix("no order of the operations lets it see []"))
     let counter = """
       1 invoke add 1
       2 invoke add 2
@@ -162,7 +162,7 @@ private func sentence(
       3 invoke read nil
       3 ok read 2
       """
-    #expect(try sentence(.counter, counter).hasSuffix("lets it see 2"))
+    #expect(try explanation(.counter, counter).hasSuffix("lets it see 2"))
   }
 
   @Test func `checking keys separately or together gives the same verdict`() throws {
@@ -181,7 +181,7 @@ private func sentence(
       let report = try Linearizability.check(history, model: .register, partitioned: partitioned)
       #expect(report.verdict == .notOk)
       #expect(report.findings.map(\.key) == [.text("y")])
-      #expect(report.findings.first?.linearization?.stuck == 3)
+      #expect(report.findings.first?.linearization?.stuckCall == 3)
     }
   }
 

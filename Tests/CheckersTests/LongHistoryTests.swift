@@ -77,17 +77,17 @@ import Testing
     func unknownReason(_ bounds: Bounds) throws -> String {
       let report = try Linearizability.check(history, model: .counter, within: bounds)
       #expect(report.verdict == .unknown)
-      return report.obstacle ?? ""
+      return report.unknownReason ?? ""
     }
     #expect(try unknownReason(Bounds(steps: 1_000)).contains("1000 steps"))
     #expect(try unknownReason(Bounds(memory: 1 << 20)).contains("1 MB"))
-    #expect(try unknownReason(Bounds(isTimeOver: { true })).contains("time"))
+    #expect(try unknownReason(Bounds(hasTimedOut: { true })).contains("time"))
   }
 
   @Test func `a search over large states respects the time and memory bounds`() throws {
     let history = sequence((1...1_000).map { ("enqueue", .int($0), .none) })
     let timedOutReport = try Linearizability.check(
-      history, model: .queue, within: Bounds(isTimeOver: { true }))
+      history, model: .queue, within: Bounds(hasTimedOut: { true }))
     #expect(timedOutReport.verdict == .unknown && timedOutReport.steps < 100)
     #expect(
       try Linearizability.check(history, model: .queue, within: Bounds(memory: 2 << 20)).verdict == .unknown)
@@ -104,9 +104,10 @@ import Testing
     }
     let lostElement = try finding(reading: (1...count).filter { $0 != count / 2 })
     #expect(
-      lostElement.calls == [count / 2 - 1, count] && lostElement.sentence.hasPrefix("\(count / 2) is missing")
+      lostElement.calls == [count / 2 - 1, count]
+        && lostElement.explanation.hasPrefix("\(count / 2) is missing")
     )
-    #expect(try finding(reading: Array(1...count) + [777]).sentence.contains("contains 777"))
+    #expect(try finding(reading: Array(1...count) + [777]).explanation.contains("contains 777"))
   }
 
   @Test(.long) func `no unrelated operation is blamed when minimization gives up`() throws {
@@ -114,8 +115,8 @@ import Testing
     let dequeues = (1...40).filter { $0 != 20 }.map { ("dequeue", Value.none, Value.int($0)) }
     let history = sequence(enqueues + dequeues)
     let finding = try #require(try Linearizability.check(history, model: .queue).findings.first)
-    #expect(finding.calls.last == 59 && finding.sentence.contains("[20 21 "), "\(finding.sentence)")
-    #expect(!finding.sentence.contains("enqueue 40") && !finding.calls.contains(39))
+    #expect(finding.calls.last == 59 && finding.explanation.contains("[20 21 "), "\(finding.explanation)")
+    #expect(!finding.explanation.contains("enqueue 40") && !finding.calls.contains(39))
   }
 
   @Test func `a set distinguishes elements that have the same description`() throws {

@@ -46,11 +46,11 @@ extension Call.Outcome {
 
 extension History {
   /// Every call with its outcome and timing, so that a test failure can be reproduced.
-  var story: String {
+  var transcript: String {
     calls.indices.map { index in
       let call = calls[index]
       let end = call.returned.map(String.init) ?? "never"
-      return "\(words(of: index)) (\(call.outcome.rawValue), \(call.invoked) to \(end))"
+      return "\(summary(of: index)) (\(call.outcome.rawValue), \(call.invoked) to \(end))"
     }.joined(separator: "; ")
   }
 }

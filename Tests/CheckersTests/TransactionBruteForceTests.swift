@@ -5,17 +5,17 @@ import Sampling
 import Testing
 
 /// Searches by brute force for a serial order of the transactions that explains every read.
-private struct SerialOrders {
+private struct SerialOrderSearch {
   let history: History
   let kind: Transactions.Kind
   let level: IsolationLevel
 
-  var exist: Bool {
+  var hasSerialOrder: Bool {
     let calls = history.calls.indices.filter { history.calls[$0].outcome != .fail }
     return extend([:], calls)
   }
 
-  private func comesFirst(_ one: Int, _ other: Int) -> Bool {
+  private func mustPrecede(_ one: Int, _ other: Int) -> Bool {
     let one = history.calls[one]
     let other = history.calls[other]
     guard one.outcome == .ok, one.precedes(other) else { return false }
@@ -30,7 +30,7 @@ private struct SerialOrders {
     // The remaining transactions all timed out, so they don't have to take effect.
     if !remainingCalls.contains(where: { history.calls[$0].outcome == .ok }) { return true }
     return remainingCalls.contains { next in
-      guard !remainingCalls.contains(where: { comesFirst($0, next) }), let newState = apply(next, to: state)
+      guard !remainingCalls.contains(where: { mustPrecede($0, next) }), let newState = apply(next, to: state)
       else {
         return false
       }
@@ -122,7 +122,7 @@ private func smallHistory(_ kind: Transactions.Kind, _ seed: UInt64) -> History 
   return History(calls, processes: (0..<20).map { "c\($0)" })
 }
 
-@Suite struct TransactionsAgainstAllSerialOrders {
+@Suite struct TransactionBruteForceTests {
   private static let levels: [IsolationLevel] = [
     .serializable, .strongSessionSerializable, .strictSerializable,
   ]
@@ -132,11 +132,12 @@ private func smallHistory(_ kind: Transactions.Kind, _ seed: UInt64) -> History 
     for seed in 1...UInt64(800) {
       let history = smallHistory(.listAppend, seed)
       for level in Self.levels {
-        let report = try Transactions.check(history, as: .listAppend, proscribing: level)
-        let hasSerialOrder = SerialOrders(history: history, kind: .listAppend, level: level).exist
-        let context: Comment = "smallHistory(.listAppend, \(seed)), \(level): \(history.story)"
+        let report = try Transactions.check(history, as: .listAppend, isolation: level)
+        let hasSerialOrder = SerialOrderSearch(history: history, kind: .listAppend, level: level)
+          .hasSerialOrder
+        let context: Comment = "smallHistory(.listAppend, \(seed)), \(level): \(history.transcript)"
         #expect((report.verdict == .notOk) == !hasSerialOrder, context)
-        #expect(report.flaws(in: history) == [], context)
+        #expect(report.inconsistencies(in: history) == [], context)
         counts[report.verdict, default: 0] += 1
       }
     }
@@ -149,11 +150,11 @@ private func smallHistory(_ kind: Transactions.Kind, _ seed: UInt64) -> History 
     for seed in 1...UInt64(800) {
       let history = smallHistory(.register, seed)
       for level in Self.levels {
-        let report = try Transactions.check(history, as: .register, proscribing: level)
-        let hasSerialOrder = SerialOrders(history: history, kind: .register, level: level).exist
-        let context: Comment = "smallHistory(.register, \(seed)), \(level): \(history.story)"
+        let report = try Transactions.check(history, as: .register, isolation: level)
+        let hasSerialOrder = SerialOrderSearch(history: history, kind: .register, level: level).hasSerialOrder
+        let context: Comment = "smallHistory(.register, \(seed)), \(level): \(history.transcript)"
         #expect(report.verdict != .notOk || !hasSerialOrder, context)
-        #expect(report.flaws(in: history) == [], context)
+        #expect(report.inconsistencies(in: history) == [], context)
         if report.verdict == .notOk { detectedCount += 1 } else if !hasSerialOrder { missedCount += 1 }
       }
     }
@@ -171,7 +172,7 @@ private func smallHistory(_ kind: Transactions.Kind, _ seed: UInt64) -> History 
       for kind in Transactions.Kind.allCases {
         let history = smallHistory(kind, seed)
         let failures = try levelsByStrength.map {
-          try Transactions.check(history, as: kind, proscribing: $0).verdict == .notOk
+          try Transactions.check(history, as: kind, isolation: $0).verdict == .notOk
         }
         #expect(failures == failures.sorted { !$0 && $1 }, "smallHistory(.\(kind), \(seed))")
       }

@@ -22,16 +22,16 @@ struct TransactionStore {
   }
 
   /// A transaction in progress.
-  private struct Running {
+  private struct ActiveTransaction {
     var call: Int
     var steps: [(isWrite: Bool, key: Int, value: Value)]
-    var answers: [Value] = []
+    var results: [Value] = []
 
     /// The transaction's private copy of each key, or nil where it reads the shared data.
-    var own: [[Value]?]
+    var privateCopies: [[Value]?]
 
     /// The length of each key's list at the time of the snapshot or the transaction's first write to it.
-    var lengths: [Int?]
+    var baseLengths: [Int?]
   }
 
   private let kind: Transactions.Kind
@@ -39,11 +39,11 @@ struct TransactionStore {
   private var random: Random
   private var data: [[Value]]
   private var locks: [Int?]
-  private var running: [Running?]
+  private var activeTransactions: [ActiveTransaction?]
   private var processes: [Int]
   private var history = History()
-  private var places = 0
-  private var values = 0
+  private var nextPosition = 0
+  private var lastValue = 0
 
   /// Runs a random workload and returns its history. The same seed always gives the same history.
   static func run(
@@ -51,12 +51,13 @@ struct TransactionStore {
     clients: Int = 3
   ) -> History {
     var store = TransactionStore(kind, isolation, seed, keys, clients)
-    while store.history.calls.count < transactions || store.running.contains(where: { $0 != nil }) {
+    while store.history.calls.count < transactions || store.activeTransactions.contains(where: { $0 != nil })
+    {
       let client = Int(store.random.below(Int64(clients)))
-      if store.running[client] != nil {
-        store.proceed(client)
+      if store.activeTransactions[client] != nil {
+        store.advance(client)
       } else if store.history.calls.count < transactions {
-        store.begin(client)
+        store.startTransaction(client)
       }
     }
     return store.history
@@ -69,27 +70,27 @@ struct TransactionStore {
     random = Random(seed: seed, stream: "store")
     data = Array(repeating: [], count: keys)
     locks = Array(repeating: nil, count: keys)
-    running = Array(repeating: nil, count: clients)
+    activeTransactions = Array(repeating: nil, count: clients)
     processes = Array(0..<clients)
     history.processes = processes.map { "c\($0)" }
   }
 
-  private mutating func begin(_ client: Int) {
+  private mutating func startTransaction(_ client: Int) {
     let steps = (0...random.below(4)).map { _ in
-      values += 1
+      lastValue += 1
       return (
-        isWrite: random.below(2) == 0, key: Int(random.below(Int64(data.count))), value: Value.int(values)
+        isWrite: random.below(2) == 0, key: Int(random.below(Int64(data.count))), value: Value.int(lastValue)
       )
     }
     let usesSnapshot = isolation == .snapshot
-    running[client] = Running(
-      call: history.calls.count, steps: steps, own: usesSnapshot ? data : data.map { _ in nil },
-      lengths: data.map { usesSnapshot ? $0.count : nil })
+    activeTransactions[client] = ActiveTransaction(
+      call: history.calls.count, steps: steps, privateCopies: usesSnapshot ? data : data.map { _ in nil },
+      baseLengths: data.map { usesSnapshot ? $0.count : nil })
     history.calls.append(
       Call(
         process: processes[client], "txn", input: .list(steps.map { operation($0, nil) }), outcome: .unknown,
-        invoked: places, returned: nil))
-    places += 1
+        invoked: nextPosition, returned: nil))
+    nextPosition += 1
   }
 
   private func operation(_ step: (isWrite: Bool, key: Int, value: Value), _ readValue: Value?) -> Value {
@@ -101,62 +102,62 @@ struct TransactionStore {
     ])
   }
 
-  private mutating func proceed(_ client: Int) {
-    guard var transaction = running[client] else { return }
+  private mutating func advance(_ client: Int) {
+    guard var transaction = activeTransactions[client] else { return }
     var mustAbort = false
     repeat {
-      guard transaction.answers.count < transaction.steps.count else { break }
-      mustAbort = !take(&transaction, client)
+      guard transaction.results.count < transaction.steps.count else { break }
+      mustAbort = !executeNextStep(&transaction, client)
     } while isolation == .strict && !mustAbort
-    running[client] = transaction
+    activeTransactions[client] = transaction
     if mustAbort {
-      end(client, commits: false)
-    } else if transaction.answers.count == transaction.steps.count,
+      finishTransaction(client, commits: false)
+    } else if transaction.results.count == transaction.steps.count,
       isolation == .strict || random.below(2) == 0
     {
-      end(client, commits: random.below(10) > 0)
+      finishTransaction(client, commits: random.below(10) > 0)
     }
   }
 
   /// Executes the transaction's next operation. Returns false if the transaction has to abort.
-  private mutating func take(_ transaction: inout Running, _ client: Int) -> Bool {
-    let step = transaction.steps[transaction.answers.count]
+  private mutating func executeNextStep(_ transaction: inout ActiveTransaction, _ client: Int) -> Bool {
+    let step = transaction.steps[transaction.results.count]
     let key = step.key
     guard step.isWrite else {
-      let list = transaction.own[key] ?? data[key]
-      transaction.answers.append(operation(step, kind == .listAppend ? .list(list) : list.last ?? .none))
+      let list = transaction.privateCopies[key] ?? data[key]
+      transaction.results.append(operation(step, kind == .listAppend ? .list(list) : list.last ?? .none))
       return true
     }
     if isolation == .committed || isolation == .uncommitted {
       guard locks[key] ?? client == client else { return false }
       locks[key] = client
     }
-    if transaction.lengths[key] == nil { transaction.lengths[key] = data[key].count }
+    if transaction.baseLengths[key] == nil { transaction.baseLengths[key] = data[key].count }
     if isolation == .uncommitted {
       data[key].append(step.value)
     } else {
-      transaction.own[key] = (transaction.own[key] ?? data[key]) + [step.value]
+      transaction.privateCopies[key] = (transaction.privateCopies[key] ?? data[key]) + [step.value]
     }
-    transaction.answers.append(operation(step, nil))
+    transaction.results.append(operation(step, nil))
     return true
   }
 
-  private mutating func end(_ client: Int, commits: Bool) {
-    guard let transaction = running[client] else { return }
+  private mutating func finishTransaction(_ client: Int, commits: Bool) {
+    guard let transaction = activeTransactions[client] else { return }
     let writtenKeys = data.indices.filter { key in
-      transaction.steps.prefix(transaction.answers.count).contains { $0.isWrite && $0.key == key }
+      transaction.steps.prefix(transaction.results.count).contains { $0.isWrite && $0.key == key }
     }
     let commits =
       commits
-      && (isolation != .snapshot || writtenKeys.allSatisfy { data[$0].count == transaction.lengths[$0] })
+      && (isolation != .snapshot || writtenKeys.allSatisfy { data[$0].count == transaction.baseLengths[$0] })
     for key in writtenKeys {
-      if commits, let copy = transaction.own[key] { data[key] = copy }
+      if commits, let copy = transaction.privateCopies[key] { data[key] = copy }
       if !commits, isolation == .uncommitted {
-        data[key].removeLast(data[key].count - (transaction.lengths[key] ?? 0))
+        data[key].removeLast(data[key].count - (transaction.baseLengths[key] ?? 0))
       }
     }
     for key in data.indices where locks[key] == client { locks[key] = nil }
-    running[client] = nil
+    activeTransactions[client] = nil
     // Sometimes drop the response, but never for an abort under dirty reads: the checker couldn't tell that
     // the transaction had failed.
     if random.below(8) == 0, commits || isolation != .uncommitted {
@@ -165,8 +166,8 @@ struct TransactionStore {
       return
     }
     history.calls[transaction.call].outcome = commits ? .ok : .fail
-    history.calls[transaction.call].output = commits ? .list(transaction.answers) : .none
-    history.calls[transaction.call].returned = places
-    places += 1
+    history.calls[transaction.call].output = commits ? .list(transaction.results) : .none
+    history.calls[transaction.call].returned = nextPosition
+    nextPosition += 1
   }
 }

@@ -53,19 +53,19 @@ struct TransactionTimeline {
   }
 
   func check(_ level: IsolationLevel = .strictSerializable) throws -> Report {
-    try Transactions.check(history, as: kind, proscribing: level)
+    try Transactions.check(history, as: kind, isolation: level)
   }
 }
 
 extension Report {
   /// Returns the ways in which the report is inconsistent, such as a cycle that doesn't close or whose edges
   /// don't match its anomaly. A correct checker produces none, whatever the history.
-  func flaws(in history: History) -> [String] {
+  func inconsistencies(in history: History) -> [String] {
     var flaws: [String] = []
     if (verdict == .notOk) != findings.contains(where: { !$0.isAllowed }) { flaws.append("verdict") }
     for finding in findings where !finding.cycle.isEmpty {
       let cycle = finding.cycle
-      func add(_ flaw: String) { flaws.append("\(finding.name) \(flaw): \(finding.sentence)") }
+      func add(_ flaw: String) { flaws.append("\(finding.name) \(flaw): \(finding.explanation)") }
       if finding.calls != cycle.map(\.from) || Set(finding.calls).count != cycle.count { add("calls") }
       for (index, edge) in cycle.enumerated() {
         if edge.to != cycle[(index + 1) % cycle.count].from { add("gap") }
@@ -77,12 +77,12 @@ extension Report {
         default: break
         }
       }
-      if let flaw = Self.flaw(of: cycle.map(\.kind), finding.name) { add(flaw) }
+      if let flaw = Self.edgeMismatch(of: cycle.map(\.kind), finding.name) { add(flaw) }
     }
     return flaws
   }
 
-  private static func flaw(of kinds: [Dependency.Kind], _ name: String) -> String? {
+  private static func edgeMismatch(of kinds: [Dependency.Kind], _ name: String) -> String? {
     let antiDependencyCount = kinds.count { $0 == .rw }
     let hasAdjacentPair = kinds.indices.contains { kinds[$0] == .rw && kinds[($0 + 1) % kinds.count] == .rw }
     let baseName = name.split(separator: "-").filter { $0 != "process" && $0 != "realtime" }

@@ -7,11 +7,11 @@ import Testing
     ("\u{e9}\u{2192}", "w6nihpI="),
   ])
   func `text is encoded as Base64`(_ text: String, _ encoded: String) {
-    #expect(Clipboard.command(text) == Array("\u{1B}]52;c;\(encoded)\u{7}".utf8))
+    #expect(Clipboard.escapeSequence(copying: text) == Array("\u{1B}]52;c;\(encoded)\u{7}".utf8))
   }
 
   @Test func `text that is too long for terminals is rejected`() {
-    #expect(Clipboard.command(String(repeating: "x", count: 75_000))?.count == 100_008)
-    #expect(Clipboard.command(String(repeating: "x", count: 75_001)) == nil)
+    #expect(Clipboard.escapeSequence(copying: String(repeating: "x", count: 75_000))?.count == 100_008)
+    #expect(Clipboard.escapeSequence(copying: String(repeating: "x", count: 75_001)) == nil)
   }
 }

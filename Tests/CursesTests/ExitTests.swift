@@ -3,10 +3,10 @@ import TestSupport
 import Testing
 
 /// However the program exits, it restores the main screen, the cursor and the terminal modes.
-@Suite(.timeLimit(.minutes(10))) struct EndingTests {
+@Suite(.timeLimit(.minutes(10))) struct ExitTests {
   /// Runs `command` in a shell that outlives it, with `PROBE` replaced by the probe's path. Returns the shell
   /// and the terminal modes from before the probe started.
-  func underShell(_ command: String) throws -> (Pty, [UInt32]) {
+  func startInShell(_ command: String) throws -> (Pty, [UInt32]) {
     let program = BuiltProgram.path("terminal-probe")
     let commands = command.replacing("PROBE", with: program)
     let script = "set -m; echo before; read go; \(commands); echo ended $?; read go"
@@ -15,20 +15,20 @@ import Testing
     let modes = shell.modes
     shell.send("\n")
     try shell.wait(forText: "ready")
-    #expect(shell.screen.isAlternate)
+    #expect(shell.screen.isOnAlternateScreen)
     #expect(shell.modes != modes)
     return (shell, modes)
   }
 
   func expectRestored(_ shell: Pty, _ modes: [UInt32]) {
-    #expect(!shell.screen.isAlternate && shell.screen.leftovers == [])
+    #expect(!shell.screen.isOnAlternateScreen && shell.screen.unrestoredState == [])
     #expect(shell.modes == modes)
     #expect(shell.screen.text.hasPrefix("before"))
     #expect(shell.screen.cells.allSatisfy { $0.style == .plain })
   }
 
   @Test func `quitting restores the terminal`() throws {
-    let (shell, modes) = try underShell("PROBE")
+    let (shell, modes) = try startInShell("PROBE")
     shell.send("q")
     try shell.wait(forText: "ended 0")
     expectRestored(shell, modes)
@@ -36,7 +36,7 @@ import Testing
   }
 
   @Test func `standard error is hidden while the screen is open, and printed afterward`() throws {
-    let (shell, modes) = try underShell("PROBE")
+    let (shell, modes) = try startInShell("PROBE")
     shell.send("e")
     try shell.wait(forText: "key e")
     #expect(!shell.screen.text.contains("stray"))
@@ -49,7 +49,7 @@ import Testing
   @Test func `standard error is appended to the log`() throws {
     let log = "/tmp/terminal-probe-\(getpid()).log"
     defer { unlink(log) }
-    let (shell, _) = try underShell("echo earlier > \(log); PROBE \(log)")
+    let (shell, _) = try startInShell("echo earlier > \(log); PROBE \(log)")
     shell.send("eq")
     try shell.wait(forText: "ended 0")
     #expect(!shell.screen.text.contains("earlier"))
@@ -58,12 +58,12 @@ import Testing
 
   @Test(arguments: [("t", SIGILL), ("i", SIGILL), ("a", SIGABRT), ("s", SIGSEGV)])
   func `a crash restores the terminal and prints its message`(_ key: String, _ signal: Int32) throws {
-    let (shell, modes) = try underShell("PROBE")
+    let (shell, modes) = try startInShell("PROBE")
     shell.send(key)
     try shell.wait(forText: "ended")
     expectRestored(shell, modes)
     let statuses = signal == SIGILL ? [SIGILL, SIGTRAP] : [signal]  // a trap is SIGTRAP on some processors
-    #expect(statuses.contains { shell.screen.text.contains("ended \(128 + $0)") }, "\(shell.shown)")
+    #expect(statuses.contains { shell.screen.text.contains("ended \(128 + $0)") }, "\(shell.screenshot)")
     if key == "t" { #expect(shell.screen.text.contains("Fatal error: the probe was asked to trap")) }
     if key == "i" { #expect(shell.screen.text.contains("Fatal error: Index out of range")) }
   }
@@ -73,7 +73,7 @@ import Testing
     let probe = try startProbe()
     probe.signal(number)
     #expect(try probe.exitStatus() == .killed(by: number))
-    #expect(!probe.screen.isAlternate && probe.screen.leftovers == [])
+    #expect(!probe.screen.isOnAlternateScreen && probe.screen.unrestoredState == [])
     #expect(probe.screen.text.contains("finished"))
   }
 
@@ -93,10 +93,10 @@ import Testing
     try probe.settle()
     probe.signal(SIGTERM)
     try probe.settle(seconds: 3.1)
-    #expect(probe.screen.isAlternate)
+    #expect(probe.screen.isOnAlternateScreen)
     probe.signal(SIGTERM)
     #expect(try probe.exitStatus() == .killed(by: SIGTERM))
-    #expect(!probe.screen.isAlternate && probe.screen.leftovers == [])
+    #expect(!probe.screen.isOnAlternateScreen && probe.screen.unrestoredState == [])
     #expect(probe.modes != modes)
   }
 
@@ -108,39 +108,39 @@ import Testing
   }
 
   @Test func `Ctrl-Z returns to the shell, and fg redraws the screen`() throws {
-    let (shell, modes) = try underShell("PROBE; echo stopped; read go; fg")
+    let (shell, modes) = try startInShell("PROBE; echo stopped; read go; fg")
     shell.send("\u{1A}")
     try shell.wait(forText: "stopped")
     expectRestored(shell, modes)
     shell.resize(Size(90, 26))
     shell.send("\n")
     try shell.wait(forText: "key ctrl-z")
-    #expect(shell.screen.isAlternate)
+    #expect(shell.screen.isOnAlternateScreen)
     try shell.settle()
     var expected = ProbeScene.canvas(Size(90, 26), Capabilities())
     expected.cursor = nil
-    #expect(shell.differences(from: expected, lacks: []) == [])
+    #expect(shell.differences(from: expected, ignoring: []) == [])
     shell.send("q")
     try shell.wait(forText: "ended 0")
     expectRestored(shell, modes)
   }
 
   @Test func `the screen is restored after an uncatchable SIGSTOP`() throws {
-    let (shell, modes) = try underShell("PROBE; echo stopped; read go; fg")
+    let (shell, modes) = try startInShell("PROBE; echo stopped; read go; fg")
     let probe = try shell.child()
     kill(probe, SIGSTOP)
     try shell.wait(forText: "stopped")
     shell.send("\n")
     try shell.wait(forText: "key resize-120x40")
     try shell.settle()
-    #expect(shell.differences(from: ProbeScene.canvas(Size(120, 40), Capabilities()), lacks: []) == [])
+    #expect(shell.differences(from: ProbeScene.canvas(Size(120, 40), Capabilities()), ignoring: []) == [])
     shell.send("q")
     try shell.wait(forText: "ended 0")
     expectRestored(shell, modes)
   }
 
   @Test func `SIGTSTP behaves like Ctrl-Z`() throws {
-    let (shell, modes) = try underShell("PROBE; echo stopped; read go; fg")
+    let (shell, modes) = try startInShell("PROBE; echo stopped; read go; fg")
     kill(try shell.child(), SIGTSTP)
     try shell.wait(forText: "stopped")
     expectRestored(shell, modes)
@@ -151,7 +151,7 @@ import Testing
   }
 
   @Test func `killing a suspended program leaves the shell's terminal alone`() throws {
-    let (shell, modes) = try underShell("PROBE; echo stopped; kill %1; kill -CONT %1")
+    let (shell, modes) = try startInShell("PROBE; echo stopped; kill %1; kill -CONT %1")
     shell.send("\u{1A}")
     try shell.wait(forText: "finished")
     expectRestored(shell, modes)
@@ -175,7 +175,7 @@ import Testing
     let probe = try Pty(
       [BuiltProgram.path("terminal-probe")], environment: ["TERM": terminal], size: Size(120, 24))
     #expect(try probe.exitStatus() == .exited(69))
-    #expect(probe.screen.text.contains("no screen: \(reason)"), "\(probe.shown)")
+    #expect(probe.screen.text.contains("no screen: \(reason)"), "\(probe.screenshot)")
     #expect(!probe.received.contains(27))
   }
 

@@ -4,7 +4,7 @@ import Testing
 
 /// Decoding key presses from the bytes that terminals send.
 @Suite(.timeLimit(.minutes(10))) struct KeyTests {
-  static let typed: [(bytes: String, name: String)] = [
+  static let keySequences: [(bytes: String, name: String)] = [
     ("x", "x"), ("G", "G"), ("?", "?"), (" ", "space"), ("é", "é"), ("→", "→"),
     ("\r", "enter"), ("\t", "tab"), ("\u{7F}", "backspace"), ("\u{3}", "ctrl-c"), ("\u{12}", "ctrl-r"),
     ("\u{6}", "ctrl-f"),
@@ -18,7 +18,7 @@ import Testing
   @Test(arguments: ["xterm-256color", "screen-256color", "vt220", "linux"])
   func `every key is decoded correctly`(_ terminal: String) throws {
     let probe = try startProbe(["TERM": terminal])
-    for (bytes, name) in Self.typed {
+    for (bytes, name) in Self.keySequences {
       probe.send(bytes)
       try probe.wait(for: "key \(name) for \(bytes.debugDescription) on \(terminal)") {
         $0.row(1).contains("key \(name) ")
@@ -51,7 +51,7 @@ import Testing
     try probe.wait(forText: "key - ")
     // A doubled ESC counts as the Escape key, followed by the key that the sequence encodes.
     let keyCount = bytes.hasPrefix("\u{1B}\u{1B}") ? 3 : 1
-    #expect(probe.screen.row(1).contains(" \(keyCount) keys"), "\(probe.shown)")
+    #expect(probe.screen.row(1).contains(" \(keyCount) keys"), "\(probe.screenshot)")
   }
 
   @Test func `invalid UTF-8 is ignored`() throws {

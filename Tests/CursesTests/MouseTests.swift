@@ -59,7 +59,7 @@ import Testing
     try probe.wait(forText: "key ctrl-l")
     probe.send("q")
     #expect(try probe.exitStatus() == .exited(0))
-    #expect(probe.screen.leftovers == [])
+    #expect(probe.screen.unrestoredState == [])
   }
 
   @Test func `mouse reporting is restored after a suspend`() throws {
@@ -71,14 +71,14 @@ import Testing
     try shell.wait(forText: "ready")
     shell.send("m")
     try shell.wait(forText: "mouse on")
-    let modes = shell.screen.modesOn
+    let modes = shell.screen.enabledModes
     shell.send("\u{1A}")
     try shell.wait(forText: "stopped")
-    #expect(shell.screen.leftovers == [])
+    #expect(shell.screen.unrestoredState == [])
     shell.send("\n")
     try shell.wait(forText: "key ctrl-z")
     try shell.settle()
-    #expect(shell.screen.modesOn == modes && shell.screen.reportsMouse)
+    #expect(shell.screen.enabledModes == modes && shell.screen.reportsMouse)
     shell.resize(Size(70, 20))
     shell.send("n")  // turning the mouse off has to work even during a resize
     try shell.wait(for: "the key or the resize") {
@@ -88,7 +88,7 @@ import Testing
     #expect(!shell.screen.reportsMouse)
     shell.send("q")
     try shell.wait(forText: "ended")
-    #expect(shell.screen.leftovers == [])
+    #expect(shell.screen.unrestoredState == [])
   }
 
   @Test func `queued drags collapse into the most recent one`() throws {
@@ -98,7 +98,7 @@ import Testing
     probe.send("\u{1B}[<0;1;7M" + drags + "\u{1B}[<0;250;7mx")
     probe.signal(SIGCONT)
     try probe.wait(forText: "key x")
-    #expect(probe.screen.row(1).contains(" 5 keys"), "\(probe.shown)")  // resuming also counts as an event
+    #expect(probe.screen.row(1).contains(" 5 keys"), "\(probe.screenshot)")  // resuming also counts as an event
   }
 
   @Test(arguments: [("xterm-256color", true), ("tmux-256color", true), ("linux", false), ("vt100", false)])

@@ -3,7 +3,7 @@ import TestSupport
 import Testing
 
 /// The queries sent to the terminal at startup, and the handling of its responses.
-@Suite(.timeLimit(.minutes(10))) struct QuestionTests {
+@Suite(.timeLimit(.minutes(10))) struct QueryTests {
   typealias Traits = VirtualTerminal.Traits
 
   func startProbe(_ environment: [String: String] = [:], _ traits: Traits) throws -> Pty {
@@ -32,51 +32,51 @@ import Testing
   func `a terminal only gets the queries that it supports`(
     _ name: String, _ program: String, _ queriesColor: Bool, _ queriesModes: Bool
   ) throws {
-    let probe = try startProbe(["TERM": name, "TERM_PROGRAM": program], Traits(synchronizes: true))
+    let probe = try startProbe(["TERM": name, "TERM_PROGRAM": program], Traits(supportsSync: true))
     try probe.wait(forText: "ready")
     try probe.settle()
     let output = String(decoding: probe.received, as: UTF8.self)
     #expect(output.contains("]11;?") == queriesColor && output.contains("[c") == queriesColor)
     #expect(output.contains("[?2026$p") == queriesModes)
-    #expect((probe.screen.wholeFrames > 0) == queriesModes)
+    #expect((probe.screen.synchronizedUpdateCount > 0) == queriesModes)
   }
 
   @Test(arguments: [false, true])
   func `double-width box characters cause a fallback to ASCII`(_ isWide: Bool) throws {
-    let probe = try startProbe([:], Traits(isWide: isWide))
+    let probe = try startProbe([:], Traits(hasWideSymbols: isWide))
     try probe.wait(forText: "ready")
     #expect(probe.screen.text.contains("╭") != isWide)
-    #expect(probe.screen.text.contains("+-") == isWide, "\(probe.shown)")
+    #expect(probe.screen.text.contains("+-") == isWide, "\(probe.screenshot)")
   }
 
   @Test func `each frame is one synchronized update if the terminal supports it`() throws {
-    let probe = try startProbe([:], Traits(synchronizes: true))
+    let probe = try startProbe([:], Traits(supportsSync: true))
     try probe.wait(forText: "ready")
     try probe.settle()
-    let before = probe.screen.wholeFrames
+    let before = probe.screen.synchronizedUpdateCount
     probe.send("w")
     try probe.wait(forText: "turn 20")
     try probe.settle()
-    #expect(probe.screen.wholeFrames == before + 20 && !probe.screen.holdsFrame)
+    #expect(probe.screen.synchronizedUpdateCount == before + 20 && !probe.screen.isInSynchronizedUpdate)
     probe.send("x")
     try probe.wait(forText: "20 frames 20 writes")
     probe.send("q")
     #expect(try probe.exitStatus() == .exited(0))
-    #expect(probe.screen.leftovers == [])
+    #expect(probe.screen.unrestoredState == [])
   }
 
   @Test(arguments: [false, true])
   func `keys typed during startup aren't lost`(_ isSilent: Bool) throws {
     let probe = try startProbe([:], Traits(background: "rgb:0/0/0", isSilent: isSilent))
     // The terminal is in raw mode by the time the queries arrive.
-    try probe.wait(for: "the startup queries") { $0.wasAsked }
+    try probe.wait(for: "the startup queries") { $0.wasQueried }
     for input in ["x", "é", "\u{1B}[A", "\r", "\u{1B}[<0;5;5M", "→", "-"] { probe.send(input) }
     try probe.wait(for: "the last key") { $0.row(1).contains("key - ") && $0.row(1).contains(" 7 keys") }
   }
 
   @Test func `a long burst of typing during startup isn't lost`() throws {
     let probe = try startProbe([:], Traits(isSilent: true))
-    try probe.wait(for: "the startup queries") { $0.wasAsked }
+    try probe.wait(for: "the startup queries") { $0.wasQueried }
     probe.send(String(repeating: "x", count: 1000))
     try probe.wait(forText: "1000 keys")
   }
@@ -93,12 +93,12 @@ import Testing
 
   @Test func `a response that straddles the timeout is discarded entirely`() throws {
     let probe = try startProbe([:], Traits(isSilent: true))
-    try probe.wait(for: "the startup queries") { $0.wasAsked }
+    try probe.wait(for: "the startup queries") { $0.wasQueried }
     probe.send("\u{1B}]11;rgb:acac/acac")
     try probe.wait(forText: "ready")
     probe.send("/acac\u{1B}\\\u{1B}[?62;22c-")
     try probe.wait(forText: "key - ")
-    #expect(probe.screen.row(1).contains(" 1 keys"), "\(probe.shown)")
+    #expect(probe.screen.row(1).contains(" 1 keys"), "\(probe.screenshot)")
   }
 
   @Test func `a late response that arrives byte by byte produces no key presses`() throws {
@@ -111,7 +111,7 @@ import Testing
     }
     probe.send("-")
     try probe.wait(forText: "key - ")
-    #expect(probe.screen.row(1).contains(" 1 keys"), "\(probe.shown)")
+    #expect(probe.screen.row(1).contains(" 1 keys"), "\(probe.screenshot)")
   }
 
   @Test func `Esc and other keys work while responses are outstanding`() throws {
@@ -125,6 +125,6 @@ import Testing
     try probe.settle(seconds: 0.05)
     probe.send("-")
     try probe.wait(forText: "key - ")
-    #expect(probe.screen.row(1).contains(" 4 keys"), "\(probe.shown)")
+    #expect(probe.screen.row(1).contains(" 4 keys"), "\(probe.screenshot)")
   }
 }

@@ -17,7 +17,7 @@ func startProbe(
   struct Case: CustomTestStringConvertible, Sendable {
     let environment: [String: String]
     let capabilities: Capabilities
-    var lacks: Style.Attributes = []
+    var unsupportedAttributes: Style.Attributes = []
     var testDescription: String { "\(environment)" }
   }
 
@@ -25,16 +25,16 @@ func startProbe(
     Case(environment: ["TERM": "xterm-256color"], capabilities: Capabilities()),
     Case(environment: ["TERM": "screen-256color"], capabilities: Capabilities()),
     Case(environment: ["TERM": "tmux-256color"], capabilities: Capabilities()),
-    Case(environment: ["TERM": "xterm"], capabilities: Capabilities(colours: .eight)),
+    Case(environment: ["TERM": "xterm"], capabilities: Capabilities(colors: .eight)),
     Case(
-      environment: ["TERM": "linux"], capabilities: Capabilities(colours: .eight, glyphs: .ascii)),
+      environment: ["TERM": "linux"], capabilities: Capabilities(colors: .eight, glyphs: .ascii)),
     Case(
-      environment: ["TERM": "vt100"], capabilities: Capabilities(colours: .none, glyphs: .ascii),
-      lacks: .dim),
+      environment: ["TERM": "vt100"], capabilities: Capabilities(colors: .none, glyphs: .ascii),
+      unsupportedAttributes: .dim),
     Case(environment: ["LC_ALL": "C"], capabilities: Capabilities(glyphs: .ascii)),
     Case(environment: ["LANG": ""], capabilities: Capabilities()),
     Case(environment: ["LANG": "xx_YY.UTF-8"], capabilities: Capabilities()),
-    Case(environment: ["NO_COLOR": "1"], capabilities: Capabilities(colours: .none)),
+    Case(environment: ["NO_COLOR": "1"], capabilities: Capabilities(colors: .none)),
     Case(environment: ["LINES": "10", "COLUMNS": "20"], capabilities: Capabilities()),
   ]
 
@@ -45,19 +45,20 @@ func startProbe(
     try probe.settle()
     #expect(
       probe.differences(
-        from: ProbeScene.canvas(Size(80, 24), example.capabilities, turn: 20), lacks: example.lacks) == [])
-    #expect(probe.screen.unknown == [])
+        from: ProbeScene.canvas(Size(80, 24), example.capabilities, frame: 20),
+        ignoring: example.unsupportedAttributes) == [])
+    #expect(probe.screen.unknownSequences == [])
     #expect(probe.screen.cursor == Point(2, 1) && probe.screen.showsCursor)
   }
 
   @Test(.enabled(if: isLinux, "needs ncurses 6.1"))
   func `a direct-color terminal shows the same colors as the palette`() throws {
-    let environment = try DirectColour.environment()
+    let environment = try DirectColorTerminfo.environment()
     let probe = try startProbe(environment)
     try probe.settle()
-    #expect(probe.differences(from: ProbeScene.canvas(Size(80, 24), Capabilities()), lacks: []) == [])
+    #expect(probe.differences(from: ProbeScene.canvas(Size(80, 24), Capabilities()), ignoring: []) == [])
     #expect(String(decoding: probe.received, as: UTF8.self).contains("38:2::255:95:0"))
-    #expect(probe.screen.unknown == [])
+    #expect(probe.screen.unknownSequences == [])
   }
 
   @Test func `NO_COLOR disables all color`() throws {
@@ -108,17 +109,17 @@ func startProbe(
 
   @Test func `a repaint clears the screen`() throws {
     let probe = try startProbe()
-    let initialClearCount = probe.screen.clearings
+    let initialClearCount = probe.screen.clearCount
     probe.send("\u{C}")
     try probe.wait(forText: "key ctrl-l")
-    #expect(probe.screen.clearings > initialClearCount)
+    #expect(probe.screen.clearCount > initialClearCount)
   }
 
   @Test func `no keys are lost while the terminal is stalled`() throws {
     let probe = try startProbe(size: Size(200, 60))
     for _ in 0..<40 { probe.send("\u{C}") }  // redraw until the terminal's buffer overflows
     probe.send("q")
-    try probe.wait(for: "the program to exit") { !$0.isAlternate }
+    try probe.wait(for: "the program to exit") { !$0.isOnAlternateScreen }
     #expect(try probe.exitStatus() == .exited(0))
   }
 }
@@ -126,7 +127,7 @@ func startProbe(
 extension Pty {
   /// Describes each cell that differs from `canvas`, ignoring the probe's status line (row 1) and the
   /// foreground color of blanks.
-  func differences(from canvas: Canvas, lacks unsupportedAttributes: Style.Attributes) -> [String] {
+  func differences(from canvas: Canvas, ignoring unsupportedAttributes: Style.Attributes) -> [String] {
     var result: [String] = []
     for y in 0..<canvas.size.height where y != 1 {
       for x in 0..<canvas.size.width {

@@ -23,8 +23,8 @@ import Testing
     probe.send("-")
     try probe.wait(for: "the latest frame") { $0.row(1).contains("key - ") && $0.row(1).contains("202 keys") }
     try probe.settle()
-    #expect(probe.differences(from: ProbeScene.canvas(size, Capabilities()), lacks: []) == [])
-    #expect(probe.screen.unknown == [])
+    #expect(probe.differences(from: ProbeScene.canvas(size, Capabilities()), ignoring: []) == [])
+    #expect(probe.screen.unknownSequences == [])
     // Most frames were skipped.
     #expect(
       probe.received.count - initialByteCount < 120_000, "\(probe.received.count - initialByteCount) bytes")
@@ -60,6 +60,8 @@ import Testing
     for _ in 0..<50 { probe.send("\u{C}") }
     probe.send("q")
     #expect(try probe.exitStatus() == .exited(0))
-    #expect(probe.screen.leftovers == [] && !probe.screen.isAlternate && probe.screen.unknown == [])
+    #expect(
+      probe.screen.unrestoredState == [] && !probe.screen.isOnAlternateScreen
+        && probe.screen.unknownSequences == [])
   }
 }

@@ -7,16 +7,16 @@ import Testing
 /// `netsplit author`, which previews a lesson while its file is being edited.
 @Suite(.timeLimit(.minutes(10))) struct AuthorScreenTests {
   /// Creates a lesson from the template and opens it in the preview.
-  private func begin(_ home: Home, _ size: Size) throws -> (Pty, path: String) {
+  private func previewNewLesson(_ home: Home, _ size: Size) throws -> (Pty, path: String) {
     let creation = try home.run(["new", "lesson", "mine", "--in", home.folder])
     #expect(creation.status == .exited(0), "\(creation.errors)")
     let path = "\(home.folder)/mine.lesson.md"
-    let pty = try home.visit(["author", path], size: size)
+    let pty = try home.launch(["author", path], size: size)
     try pty.wait(forText: "Conditions")
     return (pty, path)
   }
 
-  private func change(_ path: String, _ old: String, _ new: String) throws {
+  private func edit(_ path: String, replacing old: String, with new: String) throws {
     let text = try String(contentsOfFile: path, encoding: .utf8)
     try #require(text.contains(old))
     try text.replacing(old, with: new).write(toFile: path, atomically: true, encoding: .utf8)
@@ -25,17 +25,17 @@ import Testing
   @Test(.long, arguments: [Size(80, 24), Size(100, 30), Size(140, 40)])
   func `saving reloads the lesson, and an error keeps the last good version`(_ size: Size) throws {
     let home = try Home()
-    let (pty, path) = try begin(home, size)
-    try change(path, "Set the scene here", "ZEBRA")
+    let (pty, path) = try previewNewLesson(home, size)
+    try edit(path, replacing: "Set the scene here", with: "ZEBRA")
     try pty.wait(forText: "ZEBRA")
     try pty.wait(forText: "lesson was reloaded")
-    try change(path, "system heartbeat-failover", "system heartbeat-failovr")
+    try edit(path, replacing: "system heartbeat-failover", with: "system heartbeat-failovr")
     try pty.wait(forText: "1 error")
     let lines = try LessonWording(path).lines
     let index = try #require(lines.firstIndex(of: "system heartbeat-failovr"))
     try pty.wait(forText: "\(index + 1):8: expected a system")
     pty.expect("ZEBRA")
-    try change(path, "system heartbeat-failovr", "system heartbeat-failover")
+    try edit(path, replacing: "system heartbeat-failovr", with: "system heartbeat-failover")
     try pty.wait(untilGone: "1 error")
     pty.expect("ZEBRA")
     pty.send("q")
@@ -47,15 +47,15 @@ import Testing
 
   @Test func `reloading stays on the same page, whose conditions update live`() throws {
     let home = try Home()
-    let (pty, path) = try begin(home, Size(100, 30))
+    let (pty, path) = try previewNewLesson(home, Size(100, 30))
     let lesson = try LessonWording(path)
-    try pty.choose(lesson.rightOption("predict p1"))
+    try pty.choose(lesson.correctOption("predict p1"))
     try pty.proceed(to: "This is the end of the run.")
-    try pty.answer(lesson.rightOption("quiz q1"))
+    try pty.answer(lesson.correctOption("quiz q1"))
     try pty.proceed(to: "Now cause the same")
     try pty.wait(forText: "0 of ")
     try pty.type("c", until: "2 of 5 hold")
-    try change(path, "Now cause the same", "ZEBRA")
+    try edit(path, replacing: "Now cause the same", with: "ZEBRA")
     try pty.wait(forText: "ZEBRA")
     try pty.wait(forText: "0 of 5 hold")
     pty.send("q")

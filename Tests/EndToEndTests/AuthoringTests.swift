@@ -13,11 +13,11 @@ import Testing
       let creation = try program.run(
         "new", "lesson", "about-\(system)", "--system", system, "--in", program.folder)
       let path = "\(program.folder)/about-\(system).lesson.md"
-      #expect(creation.code == 0 && creation.output == "\(path)\n", "\(creation.errors)")
+      #expect(creation.exitCode == 0 && creation.output == "\(path)\n", "\(creation.errors)")
       let checkResult = try program.run("check", path)
-      #expect(checkResult.code == 0, "netsplit new lesson x --system \(system): \(checkResult.errors)")
+      #expect(checkResult.exitCode == 0, "netsplit new lesson x --system \(system): \(checkResult.errors)")
       let proveResult = try program.run("prove", path, "--seeds", "0...4")
-      #expect(proveResult.code == 0, "netsplit new lesson x --system \(system): \(proveResult.errors)")
+      #expect(proveResult.exitCode == 0, "netsplit new lesson x --system \(system): \(proveResult.errors)")
       #expect(proveResult.output.contains("\"Crash a node\": reached at"))
     }
   }
@@ -26,21 +26,21 @@ import Testing
     let program = try Program()
     let path = try program.write("mine.lesson.md", "years of work")
     let result = try program.run("new", "lesson", "mine", "--in", program.folder)
-    #expect(result.code == 66)
+    #expect(result.exitCode == 66)
     #expect(result.errors == "netsplit: \(path) already exists and won't be overwritten\n")
     #expect(try String(contentsOfFile: path, encoding: .utf8) == "years of work")
   }
 
   @Test func `a new lesson needs a valid ID, a known system and an existing folder`() throws {
     let program = try Program()
-    #expect(try program.run("new", "lesson", "../x").code == 64)
-    #expect(try program.run("new", "lesson", "x", "--system", "heartbeat").code == 64)
-    #expect(try program.run("new", "lesson", "x", "--in", "\(program.folder)/nowhere").code == 66)
+    #expect(try program.run("new", "lesson", "../x").exitCode == 64)
+    #expect(try program.run("new", "lesson", "x", "--system", "heartbeat").exitCode == 64)
+    #expect(try program.run("new", "lesson", "x", "--in", "\(program.folder)/nowhere").exitCode == 66)
   }
 
   /// Creates a minimal checkout with the files that `netsplit new system` needs, and returns its path.
-  private func checkout(_ program: Program) throws -> String {
-    let root = URL(fileURLWithPath: Program.lessons).deletingLastPathComponent()
+  private func makeCheckout(in program: Program) throws -> String {
+    let root = URL(fileURLWithPath: Program.lessonsFolder).deletingLastPathComponent()
     let folder = URL(fileURLWithPath: program.folder).appending(path: "checkout")
     for path in ["Sources/Systems", "Sources/Engine", "Tests/SystemsTests/SystemDesign/TokenRingTests.swift"]
     {
@@ -60,14 +60,15 @@ import Testing
     ])
   func `a new system is a renamed copy of the template`(_ name: String, _ type: String) throws {
     let program = try Program()
-    let folder = try checkout(program)
+    let folder = try makeCheckout(in: program)
     func text(_ path: String) throws -> String {
       try String(contentsOfFile: "\(folder)/\(path)", encoding: .utf8)
     }
     let catalog = try text("Sources/Systems/Catalog.swift")
     let creation = try program.run("new", "system", name, "--in", folder)
     #expect(
-      creation.code == 0 && creation.output.contains("swift run netsplit play \(name)"), "\(creation.errors)")
+      creation.exitCode == 0 && creation.output.contains("swift run netsplit play \(name)"),
+      "\(creation.errors)")
 
     for (path, templatePath) in [
       ("Sources/Systems/\(type).swift", "Sources/Systems/SystemDesign/TokenRing.swift"),
@@ -88,28 +89,28 @@ import Testing
     let lesson = try text("lessons/10-system-design/\(name).lesson.md")
     let path = try program.write(
       "new.lesson.md", lesson.replacing("system \(name)\n", with: "system token-ring\n"))
-    #expect(try program.run("check", path).code == 0 && program.run("prove", path).code == 0)
+    #expect(try program.run("check", path).exitCode == 0 && program.run("prove", path).exitCode == 0)
   }
 
   @Test(.long) func `a new system needs a checkout and a valid, unused name`() throws {
     let program = try Program()
-    let folder = try checkout(program)
+    let folder = try makeCheckout(in: program)
     for (name, code, message) in [
       ("Raft", 64, "valid system name"), ("a--b", 64, "valid system name"),
       ("two-generals", 64, "`netsplit systems` lists it"), ("node", 64, "has something called Node"),
     ] {
       let result = try program.run("new", "system", name, "--in", folder)
-      #expect(result.code == Int32(code) && result.errors.contains(message), "\(result.errors)")
+      #expect(result.exitCode == Int32(code) && result.errors.contains(message), "\(result.errors)")
     }
     let outsideCheckout = try program.run("new", "system", "lamp", "--in", program.folder)
     #expect(
-      outsideCheckout.code == 66 && outsideCheckout.errors.contains("isn't a netsplit checkout"),
+      outsideCheckout.exitCode == 66 && outsideCheckout.errors.contains("isn't a netsplit checkout"),
       "\(outsideCheckout.errors)")
     // If one file already exists, none of the others are written.
     try "mine".write(
       toFile: "\(folder)/Tests/SystemsTests/LampTests.swift", atomically: true, encoding: .utf8)
     let conflict = try program.run("new", "system", "lamp", "--in", folder)
-    #expect(conflict.code == 66 && conflict.errors.contains("already exists"), "\(conflict.errors)")
+    #expect(conflict.exitCode == 66 && conflict.errors.contains("already exists"), "\(conflict.errors)")
     #expect(!FileManager.default.fileExists(atPath: "\(folder)/Sources/Systems/Lamp.swift"))
   }
 }

@@ -6,12 +6,12 @@ import Testing
 /// `netsplit chaos`: its reports, the commands it prints, and sharding.
 @Suite struct ChaosCommandTests {
   /// A configuration that loses acknowledged writes.
-  private let bug = ["chaos", "replicated-kv", "--set", "ack=at_once", "--until", "40s"]
+  private let buggyArguments = ["chaos", "replicated-kv", "--set", "ack=at_once", "--until", "40s"]
 
   @Test func `the reproduce command shows the same violation and exits with 1`() throws {
     let program = try Program()
-    let result = try program.run(bug + ["--seeds", "0...2", "--shrink", "none"])
-    #expect(result.code == 1)
+    let result = try program.run(buggyArguments + ["--seeds", "0...2", "--shrink", "none"])
+    #expect(result.exitCode == 1)
     let lines = result.outputLines.map(String.init)
     let index = try #require(lines.firstIndex { $0.hasPrefix("reproduce: netsplit run ") })
     let seedLine = lines[index - 1]
@@ -19,25 +19,26 @@ import Testing
     let violation = String(seedLine[colon...].dropFirst(2))
     let arguments = lines[index].split(separator: " ").dropFirst(2).map(String.init)
     let rerun = try program.run(arguments)
-    #expect(rerun.code == 1 && rerun.output.contains(violation), "\(rerun.output)")
+    #expect(rerun.exitCode == 1 && rerun.output.contains(violation), "\(rerun.output)")
   }
 
   @Test func `settings that cannot tolerate faults get a warning but still run`() throws {
     let result = try Program().run(
       "chaos", "durability", "--set", "copies=1", "--seeds", "0", "--shrink", "none")
     #expect(result.errors.hasPrefix("netsplit: these settings can't tolerate faults: a photo has only"))
-    #expect(result.code == 1 && result.output.contains("no photo is lost"))
+    #expect(result.exitCode == 1 && result.output.contains("no photo is lost"))
   }
 
   @Test func `the report says when a violation needs no faults`() throws {
     // The token is retransmitted before its acknowledgment has time to arrive.
     let result = try Program().run(
       "chaos", "token-ring", "--set", "check=off", "--set", "hold=10ms", "--seeds", "0")
-    #expect(result.code == 1 && result.output.contains("so it fails without any faults:"), "\(result.output)")
+    #expect(
+      result.exitCode == 1 && result.output.contains("so it fails without any faults:"), "\(result.output)")
   }
 
   /// Returns the lines after `shrunk to`, up to and including the `netsplit play` command.
-  private func block(_ lines: [String]) throws -> [String] {
+  private func shrunkScript(in lines: [String]) throws -> [String] {
     let start = try #require(lines.firstIndex { $0.hasPrefix("shrunk to ") }, "\(lines)")
     let end = try #require(lines[start...].firstIndex { $0.hasPrefix("netsplit play ") }, "\(lines)")
     return Array(lines[(start + 1)...end])
@@ -45,36 +46,37 @@ import Testing
 
   @Test func `the shrunk script reproduces the violation when pasted into a shell`() throws {
     let program = try Program()
-    let lines = try block(try program.run(bug + ["--seeds", "0...2"]).outputLines.map(String.init))
+    let lines = try shrunkScript(
+      in: try program.run(buggyArguments + ["--seeds", "0...2"]).outputLines.map(String.init))
     let script = lines.dropLast().joined(separator: "\n") + "\n"
     let rerun = try OutputTests.shell(script, in: program)
-    #expect(rerun.code == 1 && rerun.output.contains("violations: 1"), "\(rerun.output) \(rerun.errors)")
+    #expect(rerun.exitCode == 1 && rerun.output.contains("violations: 1"), "\(rerun.output) \(rerun.errors)")
   }
 
   @Test func `the play commands open a run that shows the violation`() throws {
     let home = try Home()
     let result = try OutputTests.shell(
-      "netsplit \(bug.joined(separator: " ")) --seeds 0...2", in: try Program())
+      "netsplit \(buggyArguments.joined(separator: " ")) --seeds 0...2", in: try Program())
     let lines = result.outputLines.map(String.init)
-    let script = try block(lines)
+    let script = try shrunkScript(in: lines)
     let file = try #require(script.first?.split(separator: ">").last?.split(separator: " ").first)
     _ = try home.write(String(file), script[1...].prefix { $0 != "END" }.joined(separator: "\n") + "\n")
     let playCommand = try #require(lines.first { $0.hasPrefix("show: ") }).dropFirst(6)
     for command in [playCommand, Substring(try #require(script.last))] {
-      let line = "cd \(home.folder); exec " + command.replacing("netsplit ", with: Home.program + " ")
+      let line = "cd \(home.folder); exec " + command.replacing("netsplit ", with: Home.executable + " ")
       let pty = try Pty(["/bin/sh", "-c", line], environment: home.environment, size: Size(200, 40))
-      pty.needed = home
+      pty.retainedObject = home
       try pty.wait(forText: "In this run: ", seconds: 60)
-      #expect(pty.clock == 0)
+      #expect(pty.displayedMilliseconds == 0)
       pty.expect("guarantee violated")
       pty.send("]")
-      try pty.wait(for: "a jump to the marker") { ($0.clock ?? 0) > 0 }
+      try pty.wait(for: "a jump to the marker") { ($0.displayedMilliseconds ?? 0) > 0 }
     }
   }
 
   @Test func `shards find the same violations as one process, and join combines them`() throws {
     let program = try Program()
-    let arguments = bug + ["--seeds", "0..<6", "--shrink", "none"]
+    let arguments = buggyArguments + ["--seeds", "0..<6", "--shrink", "none"]
     let unshardedViolations = try program.run(arguments).outputLines.filter { $0.hasPrefix("seed ") }
     var paths: [String] = []
     var shardedViolations: [Substring] = []
@@ -88,7 +90,8 @@ import Testing
         && shardedViolations.count == unshardedViolations.count)
     let joinResult = try program.run(["chaos", "--join"] + paths)
     #expect(
-      joinResult.code == 1 && joinResult.outputLines.filter { $0.hasPrefix("seed ") } == unshardedViolations)
+      joinResult.exitCode == 1
+        && joinResult.outputLines.filter { $0.hasPrefix("seed ") } == unshardedViolations)
     #expect(joinResult.outputLines.last == "chaos: 6 of 6 seeds, \(unshardedViolations.count) violated")
     let partialJoin = try program.run("chaos", "--join", paths[0])
     #expect(partialJoin.errors.contains("missing: seeds 1, 3, 5"))
@@ -97,10 +100,10 @@ import Testing
   @Test(.long, arguments: [["--seeds", "0..<8"], ["--seeds", "0..<8", "--digests"]])
   func `the output doesn't depend on the number of jobs`(_ options: [String]) throws {
     let program = try Program()
-    let serial = try program.run(bug + options + ["--jobs", "1"])
-    let parallel = try program.run(bug + options + ["--jobs", "5"])
+    let serial = try program.run(buggyArguments + options + ["--jobs", "1"])
+    let parallel = try program.run(buggyArguments + options + ["--jobs", "5"])
     #expect(serial.outputLines.count { $0.hasPrefix("seed ") } > 2, "\(serial.errors)")
-    #expect(parallel.output == serial.output && parallel.code == serial.code)
+    #expect(parallel.output == serial.output && parallel.exitCode == serial.exitCode)
   }
 
   @Test func `the shard can come from Slurm or Kubernetes variables`() throws {
@@ -112,12 +115,13 @@ import Testing
     let arguments = ["chaos", "ping-stream", "--seeds", "0...5"]
     let slurmRun = try program.run(arguments + ["--shard", "auto"], environment: slurm)
     #expect(
-      slurmRun.code == 0 && slurmRun.outputLines.first?.hasSuffix(", shard 2/3") == true, "\(slurmRun.errors)"
+      slurmRun.exitCode == 0 && slurmRun.outputLines.first?.hasSuffix(", shard 2/3") == true,
+      "\(slurmRun.errors)"
     )
     let kubernetesRun = try program.run(
       arguments + ["--shard", "auto/3"], environment: ["JOB_COMPLETION_INDEX": "1"])
     #expect(kubernetesRun.output == slurmRun.output)
-    #expect(try program.run(arguments + ["--shard", "auto"]).code == 64)
+    #expect(try program.run(arguments + ["--shard", "auto"]).exitCode == 64)
   }
 
   @Test(arguments: [
@@ -130,8 +134,8 @@ import Testing
   ])
   func `an invalid option gets a helpful usage error`(_ options: [String], _ message: String) throws {
     let result = try Program().run(["chaos", "replicated-kv"] + options)
-    #expect(result.code == 64 && result.errors.contains(message), "\(result.errors)")
-    #expect(result.isPlain)
+    #expect(result.exitCode == 64 && result.errors.contains(message), "\(result.errors)")
+    #expect(result.isTerminalSafe)
   }
 
   @Test(.long) func `an interrupt prints the results so far`() throws {

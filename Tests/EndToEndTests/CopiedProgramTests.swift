@@ -6,7 +6,7 @@ import Testing
 /// The executable must work on its own when it's copied into an empty folder.
 @Suite(.timeLimit(.minutes(10))) struct CopiedProgramTests {
   /// A folder that contains only a copy of the executable, and an empty home to run it in.
-  private final class EmptyPlace {
+  private final class StandaloneInstallation {
     let home: Home
     let folder: String
 
@@ -16,7 +16,7 @@ import Testing
       try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
       // Copy in a subprocess. If we opened the file for writing, another test's child process could inherit
       // the descriptor, and executing the copy would fail.
-      try #require(ProcessRun(["/bin/cp", Home.program, folder]).status == .exited(0))
+      try #require(ProcessRun(["/bin/cp", Home.executable, folder]).status == .exited(0))
     }
 
     /// Runs the copy from its own folder, with `lines` as standard input.
@@ -29,12 +29,12 @@ import Testing
 
   /// The relative paths of the project's lesson files.
   private static let lessons: [String] = {
-    let names = (try? FileManager.default.subpathsOfDirectory(atPath: Home.lessons)) ?? []
+    let names = (try? FileManager.default.subpathsOfDirectory(atPath: Home.lessonsFolder)) ?? []
     return names.filter { $0.hasSuffix(".lesson.md") }
   }()
 
   @Test func `every lesson is built into the executable`() throws {
-    let run = try EmptyPlace().run("lessons --json")
+    let run = try StandaloneInstallation().run("lessons --json")
     #expect(run.status == .exited(0) && run.errors == "", "\(run.errors)")
     struct Row: Decodable {
       let id: String
@@ -46,20 +46,20 @@ import Testing
   }
 
   @Test func `a built-in lesson can be completed`() throws {
-    let installation = try EmptyPlace()
-    let run = try installation.run("learn what-is-a-distributed-system --plain", PlainTests.lines)
+    let installation = try StandaloneInstallation()
+    let run = try installation.run("learn what-is-a-distributed-system --plain", PlainTests.firstLessonInput)
     #expect(run.status == .exited(0) && run.errors == "", "\(run.errors)")
     let title = try LessonWording(LessonWording.first).title
     #expect(run.output.contains("Lesson done: \(title)"), "\(run.output)")
     let referenceRun = try PlainTests.learn(
-      Home(), ["what-is-a-distributed-system", "--plain"], PlainTests.lines)
+      Home(), ["what-is-a-distributed-system", "--plain"], PlainTests.firstLessonInput)
     #expect(run.output == referenceRun.output)
     #expect(try FileManager.default.contentsOfDirectory(atPath: installation.folder) == ["netsplit"])
   }
 
   @Test(.long) func `check, prove and run work without a checkout`() throws {
-    let installation = try EmptyPlace()
-    let path = "\(Home.lessons)/05-consensus/25-split-brain.lesson.md"
+    let installation = try StandaloneInstallation()
+    let path = "\(Home.lessonsFolder)/05-consensus/25-split-brain.lesson.md"
     try FileManager.default.copyItem(atPath: path, toPath: "\(installation.folder)/mine.lesson.md")
     for arguments in [
       "check mine.lesson.md", "prove --seeds 0...1 mine.lesson.md", "run ping-stream",
@@ -71,10 +71,11 @@ import Testing
   }
 
   @Test func `the user's folder adds lessons, and the lessons option replaces them`() throws {
-    let installation = try EmptyPlace()
+    let installation = try StandaloneInstallation()
     let userFolder = "\(installation.home.folder)/data/netsplit/lessons"
     try FileManager.default.createDirectory(atPath: userFolder, withIntermediateDirectories: true)
-    try FilesTests.lesson.write(toFile: "\(userFolder)/1.lesson.md", atomically: false, encoding: .utf8)
+    try FilesTests.minimalLesson.write(
+      toFile: "\(userFolder)/1.lesson.md", atomically: false, encoding: .utf8)
     #expect(try installation.run("lessons").outputLines.count == Self.lessons.count + 1)
     #expect(try installation.run("lessons --lessons '\(userFolder)'").outputLines.count == 1)
   }
@@ -82,12 +83,12 @@ import Testing
 
 /// Choosing, displaying and checking translated lessons.
 @Suite(.timeLimit(.minutes(10))) struct TranslationEndToEndTests {
-  private static let path = "\(Home.lessons)/05-consensus/25-split-brain"
+  private static let path = "\(Home.lessonsFolder)/05-consensus/25-split-brain"
 
   @Test(.long) func `a lesson is in German if the option or the locale asks for it`() throws {
     let english = try LessonWording(LessonWording.splitBrain)
     let german = try LessonWording(LessonWording.german)
-    let option = german.rightOption("predict p1")
+    let option = german.correctOption("predict p1")
     for (arguments, environment) in [
       (["--lang", "de"], [:]), ([], ["LANG": "de_AT.UTF-8"]), (["--lang", "de"], ["LANG": "en_GB.UTF-8"]),
       ([], ["LC_MESSAGES": "de_DE", "LANG": "C.UTF-8"]),
@@ -97,7 +98,7 @@ import Testing
       #expect(run.status == .exited(0) && run.errors == "", "\(run.errors)")
       #expect(run.output.hasPrefix("\(german.title)\n"), "\(run.output)")
       #expect(run.output.contains(". \(option)"), "\(run.output)")
-      #expect(run.output.contains(german.reason("predict p1")), "\(run.output)")
+      #expect(run.output.contains(german.explanation("predict p1")), "\(run.output)")
       #expect(run.output.replacing("\n", with: " ").contains("your answer)"), "\(run.output)")
       #expect(run.outputLines.allSatisfy { $0.hasPrefix("> ") || $0.count <= 72 })
     }
@@ -118,7 +119,7 @@ import Testing
 
   @Test func `the screen shows the lesson and the course in German`() throws {
     let home = try Home()
-    let pty = try home.visit(["learn", "split-brain", "--lang", "de"])
+    let pty = try home.launch(["learn", "split-brain", "--lang", "de"])
     let german = try LessonWording(LessonWording.german)
     try pty.wait(forText: german.title(ofStep: "hook"))
     pty.expect(german.opening(ofStep: "hook"))
@@ -132,7 +133,7 @@ import Testing
 
   @Test(.long) func `check reports untranslated steps and invalid translations`() throws {
     let home = try Home()
-    let courseCheck = try home.run(["check", Home.lessons])
+    let courseCheck = try home.run(["check", Home.lessonsFolder])
     #expect(courseCheck.status == .exited(0) && courseCheck.errors == "", "\(courseCheck.errors)")
     #expect(courseCheck.output.contains("/25-split-brain.lesson.md: ok\n"))
     #expect(courseCheck.output.contains("/25-split-brain.de.md: ok\n"))
@@ -151,7 +152,7 @@ import Testing
     }
     #expect(partialCheck.errors == warnings.joined())
 
-    let label = try LessonWording(LessonWording.german).block("```goal g1").first ?? ""
+    let label = try LessonWording(LessonWording.german).block(after: "```goal g1").first ?? ""
     let alteredGoal = "```goal g1\nzwei: now > 5s\n"
     _ = try home.write("x.de.md", german.replacing("```goal g1\n\(label)\n", with: alteredGoal))
     let alteredCheck = try home.run(["check", path])

@@ -6,7 +6,7 @@ import Testing
 
 /// Playing recordings on screen, and coping with unwritable folders and malicious lesson files.
 @Suite(.timeLimit(.minutes(10))) struct FilesTests {
-  static let recorded = """
+  static let sampleRecording = """
     netsplit recording 2
     run main
     system heartbeat-failover
@@ -20,10 +20,10 @@ import Testing
 
   @Test(.long) func `a recording can be played and navigated but not changed`() throws {
     let home = try Home()
-    let path = try home.write("seen.netsplit", Self.recorded)
-    let pty = try home.visit(["replay", path])
+    let path = try home.write("seen.netsplit", Self.sampleRecording)
+    let pty = try home.launch(["replay", path])
     try pty.wait(forText: "This is a recording. Press Space to play, or < > , . to move through it.")
-    #expect(pty.clock == 0)
+    #expect(pty.displayedMilliseconds == 0)
     try pty.type(">", until: "At 00:01.000.")
     try pty.type(">", until: "At 00:02.000.")
     pty.expect("DOWN")
@@ -31,37 +31,37 @@ import Testing
     try pty.type("g", until: "At 00:00.000.")
     #expect(!pty.screen.text.contains("DOWN"))
     try pty.press(".")
-    let clock = try #require(pty.clock)
+    let clock = try #require(pty.displayedMilliseconds)
     try pty.press(",")
-    #expect((pty.clock ?? .max) <= clock)
+    #expect((pty.displayedMilliseconds ?? .max) <= clock)
     try pty.type("G", until: "At 00:03.000.")
     for key in ["c", "p", "P", "i", "z", "0", "b"] {
       try pty.press(key)
       let status = pty.screen.row(pty.screen.size.height - 2)
-      #expect(status.contains("recording") || status.contains("undo"), "\(key): \(pty.shown)")
+      #expect(status.contains("recording") || status.contains("undo"), "\(key): \(pty.screenshot)")
     }
     try pty.type("g:speed 2\r", until: "Speed x2:")
     try pty.type(" ", until: "End of the recording.")
-    #expect(pty.clock == 3000)
+    #expect(pty.displayedMilliseconds == 3000)
     pty.send("qq")
     #expect(try pty.exitStatus() == .exited(0))
-    #expect(try String(contentsOfFile: path, encoding: .utf8) == Self.recorded)
+    #expect(try String(contentsOfFile: path, encoding: .utf8) == Self.sampleRecording)
     #expect(home.recordings == [])
   }
 
   @Test func `a recording without a run is rejected`() throws {
     let home = try Home()
-    let pty = try home.visit(
+    let pty = try home.launch(
       ["replay", try home.write("empty.netsplit", "netsplit recording 2\n")], size: Size(200, 24))
     #expect(try pty.exitStatus() == .exited(65))
-    #expect(pty.screen.text.contains("contains no run"), "\(pty.shown)")
+    #expect(pty.screen.text.contains("contains no run"), "\(pty.screenshot)")
   }
 
   @Test(.long, arguments: [[], ["learn", "what-is-a-distributed-system"], ["play", "ping-stream"]])
   func `an unwritable state folder is reported, and netsplit still works`(_ arguments: [String]) throws {
     let home = try Home()
     let file = try home.write("file", "in the way")
-    let pty = try home.visit(arguments, ["XDG_STATE_HOME": file])
+    let pty = try home.launch(arguments, ["XDG_STATE_HOME": file])
     try pty.wait(forText: "Nothing from this session")
     if arguments.isEmpty { pty.send("\r") }
     try pty.wait(forText: "seed")
@@ -78,22 +78,22 @@ import Testing
   }
 
   /// An edit that puts a control character into `minimalLesson`.
-  struct Hostile: Sendable, CustomTestStringConvertible {
+  struct Injection: Sendable, CustomTestStringConvertible {
     let name: String
     let old: String
     let new: String
     var testDescription: String { name }
   }
 
-  static let hostile = [
-    Hostile(name: "a color code in the prose", old: "It is one.", new: "It is \u{1B}[31mone."),
-    Hostile(
+  static let injections = [
+    Injection(name: "a color code in the prose", old: "It is one.", new: "It is \u{1B}[31mone."),
+    Injection(
       name: "a window title sequence in the title", old: "title: A name", new: "title: \u{1B}]0;x\u{7}"),
-    Hostile(name: "a bell in a step", old: "hook · Hello", new: "hook · Hel\u{7}lo"),
-    Hostile(name: "a C1 control", old: "It is one.", new: "It is \u{9B}2J one."),
+    Injection(name: "a bell in a step", old: "hook · Hello", new: "hook · Hel\u{7}lo"),
+    Injection(name: "a C1 control", old: "It is one.", new: "It is \u{9B}2J one."),
   ]
 
-  static let lesson = """
+  static let minimalLesson = """
     ---
     id: tiny
     title: A name
@@ -116,25 +116,25 @@ import Testing
 
   @Test func `a lesson opens from a custom folder`() throws {
     let home = try Home()
-    _ = try home.write("1.lesson.md", Self.lesson)
-    let pty = try home.visit(["learn", "tiny", "--lessons", home.folder])
+    _ = try home.write("1.lesson.md", Self.minimalLesson)
+    let pty = try home.launch(["learn", "tiny", "--lessons", home.folder])
     try pty.wait(forText: "It is one.")
     pty.send("q")
     try pty.wait(forText: "1 lessons done")
   }
 
-  @Test(.long, arguments: hostile)
+  @Test(.long, arguments: injections)
   func `a lesson with control characters is rejected without printing them`(
-    _ example: Hostile
+    _ example: Injection
   ) throws {
     let home = try Home()
-    let text = Self.lesson.replacing(example.old, with: example.new)
-    try #require(text != Self.lesson)
+    let text = Self.minimalLesson.replacing(example.old, with: example.new)
+    try #require(text != Self.minimalLesson)
     let path = try home.write("1.lesson.md", text)
-    let pty = try home.visit(["learn", "tiny", "--lessons", home.folder], size: Size(250, 24))
-    #expect(try pty.exitStatus() == .exited(65), "\(pty.shown)")
-    #expect(pty.screen.text.contains(#/1\.lesson\.md:\d+:\d+: /#), "\(pty.shown)")
-    #expect(pty.screen.text.contains("found the character U+"), "\(pty.shown)")
+    let pty = try home.launch(["learn", "tiny", "--lessons", home.folder], size: Size(250, 24))
+    #expect(try pty.exitStatus() == .exited(65), "\(pty.screenshot)")
+    #expect(pty.screen.text.contains(#/1\.lesson\.md:\d+:\d+: /#), "\(pty.screenshot)")
+    #expect(pty.screen.text.contains("found the character U+"), "\(pty.screenshot)")
     let output = String(decoding: pty.received, as: UTF8.self).unicodeScalars
     #expect(
       output.allSatisfy {
@@ -145,9 +145,9 @@ import Testing
 
   @Test func `the menu lists a lesson that failed to load, with the reason`() throws {
     let home = try Home()
-    _ = try home.write("1.lesson.md", Self.lesson)
+    _ = try home.write("1.lesson.md", Self.minimalLesson)
     _ = try home.write("2.lesson.md", "---\nid: \u{1B}[31m\n---\n")
-    let pty = try home.visit(["--lessons", home.folder], size: Size(200, 30))
+    let pty = try home.launch(["--lessons", home.folder], size: Size(200, 30))
     try pty.wait(forText: "Lessons that failed to load")
     pty.send(.down)
     pty.send("\r")

@@ -10,22 +10,22 @@ import Testing
   /// Returns a topic's text with its whitespace collapsed, so that searches aren't affected by line breaks.
   private func help(_ topic: String) throws -> String {
     let result = try Program().run("help", topic)
-    #expect(result.code == 0 && result.errors == "", "\(result.errors)")
-    return flowed(result.output)
+    #expect(result.exitCode == 0 && result.errors == "", "\(result.errors)")
+    return collapsingWhitespace(result.output)
   }
 
-  private func flowed(_ text: String) -> String {
+  private func collapsingWhitespace(_ text: String) -> String {
     text.split(whereSeparator: \.isWhitespace).joined(separator: " ")
   }
 
   @Test(arguments: topics) func `every topic fits in 80 columns`(_ topic: String) throws {
     let result = try Program().run("help", topic)
-    #expect(result.code == 0 && result.errors == "" && result.outputLines.count > 20)
+    #expect(result.exitCode == 0 && result.errors == "" && result.outputLines.count > 20)
     for line in result.outputLines where line.count > 80 { Issue.record("help \(topic): \(line)") }
   }
 
   @Test func `help lists the topics and still explains subcommands`() throws {
-    let overview = flowed(try Program().run("help").output)
+    let overview = collapsingWhitespace(try Program().run("help").output)
     #expect(overview.contains("`netsplit help TOPIC`"))
     #expect(overview.contains(Self.topics.joined(separator: ", ")))
     #expect(try Program().run("--help").output == Program().run("help").output)
@@ -36,7 +36,7 @@ import Testing
   @Test(arguments: ["key", "nonsense", "\u{1B}[2J"])
   func `the error for an unknown topic lists the valid ones`(_ word: String) throws {
     let result = try Program().run("help", word)
-    #expect(result.code == 64 && result.output == "" && result.isPlain)
+    #expect(result.exitCode == 64 && result.output == "" && result.isTerminalSafe)
     #expect(result.errors.contains(Self.topics.joined(separator: ", ")), "\(result.errors)")
   }
 
@@ -111,12 +111,13 @@ import Testing
 
   @Test(.long) func `the example lesson in the authoring guide passes check and prove`() throws {
     let program = try Program()
-    let readme = try String(contentsOfFile: "\(Program.lessons)/README.md", encoding: .utf8)
+    let readme = try String(contentsOfFile: "\(Program.lessonsFolder)/README.md", encoding: .utf8)
     let example = try #require(readme.components(separatedBy: "````markdown\n").dropFirst().first)
     let lesson = try #require(example.components(separatedBy: "````").first)
     let path = try program.write("first.lesson.md", lesson)
     let checkResult = try program.run("check", path)
     let proveResult = try program.run("prove", path)
-    #expect(checkResult.code == 0 && proveResult.code == 0, "\(checkResult.errors)\(proveResult.errors)")
+    #expect(
+      checkResult.exitCode == 0 && proveResult.exitCode == 0, "\(checkResult.errors)\(proveResult.errors)")
   }
 }

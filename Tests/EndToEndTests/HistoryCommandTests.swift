@@ -4,7 +4,7 @@ import Testing
 
 /// `netsplit history check`: its verdicts, options, output formats and exit statuses.
 @Suite struct HistoryCommandTests {
-  private static let ok = """
+  private static let validHistory = """
     {:process 0, :type :invoke, :f :write, :value 5}
     {:process 0, :type :ok, :f :write, :value 5}
     {:process 1, :type :invoke, :f :read, :value nil}
@@ -13,46 +13,49 @@ import Testing
     """
 
   /// A history with a stale read.
-  private static let notOk = ok.replacing(":ok, :f :read, :value 5", with: ":ok, :f :read, :value nil")
+  private static let invalidHistory = validHistory.replacing(
+    ":ok, :f :read, :value 5", with: ":ok, :f :read, :value nil")
 
   /// Thirty pending additions, and a read that no subset of them adds up to. Proving that takes 2³⁰ steps.
-  private static let wide =
+  private static let intractableHistory =
     (1...30).map { "{:process \($0), :type :invoke, :f :add, :value \(1 << $0)}\n" }.joined()
     + "{:process 31, :type :invoke, :f :read}\n{:process 31, :type :ok, :f :read, :value 99}\n"
 
   @Test func `a history is ok, not ok or unknown`() throws {
     let program = try Program()
-    let validFile = try program.write("ok.edn", Self.ok)
-    let invalidFile = try program.write("bad.edn", Self.notOk)
+    let validFile = try program.write("ok.edn", Self.validHistory)
+    let invalidFile = try program.write("bad.edn", Self.invalidHistory)
     let validResult = try program.run("history", "check", validFile, "--model", "register")
     #expect(
-      validResult.code == 0 && validResult.errors == "" && validResult.outputLines.count == 1,
+      validResult.exitCode == 0 && validResult.errors == "" && validResult.outputLines.count == 1,
       "\(validResult.errors)")
     #expect(validResult.output.hasPrefix("\(validFile): ok"))
     let invalidResult = try program.run("history", "check", invalidFile, "--model", "register")
-    #expect(invalidResult.code == 1 && invalidResult.errors == "")
+    #expect(invalidResult.exitCode == 1 && invalidResult.errors == "")
     #expect(invalidResult.output.hasPrefix("\(invalidFile): not ok"))
     #expect(invalidResult.outputLines.count > 3 && invalidResult.output.contains("stale read: "))
     #expect(invalidResult.output.contains("line 1     write 5 by process 0"), "\(invalidResult.output)")
     #expect(invalidResult.output.contains("line 3     read -> nil by process 1"), "\(invalidResult.output)")
-    let intractableFile = try program.write("wide.edn", Self.wide)
+    let intractableFile = try program.write("wide.edn", Self.intractableHistory)
     let limitedResult = try program.run(
       "history", "check", intractableFile, "--model", "counter", "--steps", "10")
     #expect(
-      limitedResult.code == 2 && limitedResult.output.hasPrefix("\(intractableFile): unknown: "),
+      limitedResult.exitCode == 2 && limitedResult.output.hasPrefix("\(intractableFile): unknown: "),
       "\(limitedResult.output)")
   }
 
   @Test func `a bad file is reported with its location, and the others are still checked`() throws {
     let program = try Program()
-    let validFile = try program.write("ok.edn", Self.ok)
-    let invalidFile = try program.write("bad.edn", Self.notOk)
-    let badTypeFile = try program.write("broken.edn", Self.ok + "{:process 0, :type :okk, :f :read}\n")
-    let badFunctionFile = try program.write("unknown.edn", Self.ok.replacing(":f :read", with: ":f :raed"))
+    let validFile = try program.write("ok.edn", Self.validHistory)
+    let invalidFile = try program.write("bad.edn", Self.invalidHistory)
+    let badTypeFile = try program.write(
+      "broken.edn", Self.validHistory + "{:process 0, :type :okk, :f :read}\n")
+    let badFunctionFile = try program.write(
+      "unknown.edn", Self.validHistory.replacing(":f :read", with: ":f :raed"))
     let missingFile = "\(program.folder)/none.edn"
     let result = try program.run(
       "history", "check", badTypeFile, badFunctionFile, invalidFile, validFile, "--model", "register")
-    #expect(result.code == 65)
+    #expect(result.exitCode == 65)
     #expect(result.outputLines.last == "4 histories: 1 not ok, 1 ok, 0 unknown, 2 not read")
     #expect(result.outputLines.filter { $0.hasPrefix("/") }.count == 2)
     let advice = "did you mean \":ok\"? (types: :invoke, :ok, :fail, :info)"
@@ -61,17 +64,17 @@ import Testing
     let missingResult = try program.run(
       "history", "check", validFile, missingFile, badTypeFile, "--model", "register")
     #expect(
-      missingResult.code == 66
+      missingResult.exitCode == 66
         && missingResult.outputLines.last == "3 histories: 0 not ok, 1 ok, 0 unknown, 2 not read")
     #expect(missingResult.errorLines.first == "cannot open \(missingFile): No such file or directory")
   }
 
   @Test func `invalid option values are usage errors`() throws {
     let program = try Program()
-    let file = try program.write("ok.edn", Self.ok)
+    let file = try program.write("ok.edn", Self.validHistory)
     func usageError(_ options: String...) throws -> String {
       let result = try program.run(["history", "check", file] + options)
-      #expect(result.code == 64 && result.output == "")
+      #expect(result.exitCode == 64 && result.output == "")
       return result.errors
     }
     #expect(try usageError("--model", "registr").hasSuffix("; did you mean \"register\"?\n"))
@@ -85,15 +88,15 @@ import Testing
       try usageError("--model", "register", "--memory", "12")
         == "netsplit: --memory \"12\": expected a size such as 512MB or 2GB\n")
     #expect(try usageError("--model", "register", "--steps=-1").contains("be negative"))
-    #expect(try program.run("history", "check", "--model", "register").code == 64)
+    #expect(try program.run("history", "check", "--model", "register").exitCode == 64)
   }
 
   @Test func `the consistency option selects a weaker guarantee`() throws {
     let program = try Program()
-    let staleReadFile = try program.write("stale.edn", Self.notOk)
+    let staleReadFile = try program.write("stale.edn", Self.invalidHistory)
     let sequential = try program.run(
       "history", "check", staleReadFile, "--model", "register", "--consistency", "sequential")
-    #expect(sequential.code == 0, "\(sequential.output)\(sequential.errors)")
+    #expect(sequential.exitCode == 0, "\(sequential.output)\(sequential.errors)")
     let transactions = try program.write(
       "txn.edn",
       """
@@ -106,10 +109,11 @@ import Testing
 
       """)
     let strict = try program.run("history", "check", transactions, "--model", "list-append")
-    #expect(strict.code == 1 && strict.output.contains(" before line "), "\(strict.output)\(strict.errors)")
+    #expect(
+      strict.exitCode == 1 && strict.output.contains(" before line "), "\(strict.output)\(strict.errors)")
     let serializable = try program.run(
       "history", "check", transactions, "--model", "list-append", "--consistency", "serializable")
-    #expect(serializable.code == 0, "\(serializable.output)\(serializable.errors)")
+    #expect(serializable.exitCode == 0, "\(serializable.output)\(serializable.errors)")
   }
 
   @Test func `pairs are read as key and value, by flag or by autodetection`() throws {
@@ -125,21 +129,21 @@ import Testing
       """)
     for options in [["--independent"], ["--independent", "--whole"]] {
       let result = try program.run(["history", "check", pairs, "--model", "register"] + options)
-      #expect(result.code == 0, "\(result.output)\(result.errors)")
+      #expect(result.exitCode == 0, "\(result.output)\(result.errors)")
     }
     let autodetection = try program.run("history", "check", pairs, "--model", "register")
     #expect(
-      autodetection.code == 0 && autodetection.output.contains("as with --independent"),
+      autodetection.exitCode == 0 && autodetection.output.contains("as with --independent"),
       "\(autodetection.output)")
   }
 
   @Test func `the JSON output has the verdict and the details of each finding`() throws {
     let program = try Program()
-    let invalidFile = try program.write("bad.edn", Self.notOk)
-    let validFile = try program.write("ok.edn", Self.ok)
+    let invalidFile = try program.write("bad.edn", Self.invalidHistory)
+    let validFile = try program.write("ok.edn", Self.validHistory)
     let result = try program.run(
       "history", "check", invalidFile, validFile, "--model", "cas-register", "--json")
-    #expect(result.code == 1 && result.errors == "")
+    #expect(result.exitCode == 1 && result.errors == "")
     let reports = try #require(
       try JSONSerialization.jsonObject(with: Data(result.output.utf8)) as? [[String: Any]])
     #expect(reports.map { $0["verdict"] as? String } == ["not ok", "ok"])
@@ -157,44 +161,46 @@ import Testing
 
   @Test func `control characters in values never reach the terminal`() throws {
     let program = try Program()
-    let text = Self.notOk.replacing(":value 5", with: #":value "\u001b[2J\n\u202e""#)
+    let text = Self.invalidHistory.replacing(":value 5", with: #":value "\u001b[2J\n\u202e""#)
     let file = try program.write("escape.edn", text)
     let result = try program.run("history", "check", file, "--model", "register")
-    #expect(result.code == 1 && result.isPlain, "\(result.output.debugDescription)")
+    #expect(result.exitCode == 1 && result.isTerminalSafe, "\(result.output.debugDescription)")
   }
 
   @Test(arguments: [[], ["--json"]])
   func `control characters in names are escaped in reports and errors`(_ options: [String]) throws {
     let program = try Program()
-    let history = Self.notOk.replacing(":process 1", with: #":process "a\u001b]0;\u0007\n\u009b\u202e""#)
+    let history = Self.invalidHistory.replacing(
+      ":process 1", with: #":process "a\u001b]0;\u0007\n\u009b\u202e""#)
     for (text, code) in [
       (history, Int32(1)), (history.replacing(":ok, :f :read", with: ":invoke, :f :read"), 65),
     ] {
       let file = try program.write("name.edn", text)
       let result = try program.run(["history", "check", file, "--model", "register"] + options)
       let output = result.output + result.errors
-      #expect(result.code == code && result.isPlain, "\(output.debugDescription)")
+      #expect(result.exitCode == code && result.isTerminalSafe, "\(output.debugDescription)")
       #expect(output.lowercased().contains(#"a\u001b]0;"#), "\(output.debugDescription)")
     }
   }
 
   @Test(arguments: [
-    (notOk.replacing(":value", with: ":val"), Int32(2)), ("0 :invoke :write 1\n1 :invoke :read nil\n", 2),
+    (invalidHistory.replacing(":value", with: ":val"), Int32(2)),
+    ("0 :invoke :write 1\n1 :invoke :read nil\n", 2),
     ("INFO jepsen.util: p0 wrote 1\n", 65),
   ])
   func `a history with no usable results is never ok`(_ text: String, _ code: Int32) throws {
     let program = try Program()
     let result = try program.run("history", "check", try program.write("h.edn", text), "--model", "register")
-    #expect(result.code == code, "\(result.output)\(result.errors)")
+    #expect(result.exitCode == code, "\(result.output)\(result.errors)")
   }
 
   @Test(.long) func `the time limit also covers parsing`() throws {
     let program = try Program()
     // The error at the end would be reported if the parser were allowed to get there.
-    let text = String(repeating: Self.ok, count: 200_000) + "}"
+    let text = String(repeating: Self.validHistory, count: 200_000) + "}"
     let result = try program.run(
       "history", "check", try program.write("long.edn", text), "--model", "register", "--seconds", "0")
-    #expect(result.code == 2 && result.output.contains("--seconds"), "\(result.output)\(result.errors)")
+    #expect(result.exitCode == 2 && result.output.contains("--seconds"), "\(result.output)\(result.errors)")
   }
 
   @Test func `set-full, bank and transactions are chosen and configured by options`() throws {
@@ -205,14 +211,14 @@ import Testing
     func read(_ value: String) -> String { "0 :invoke :read nil\n0 :ok :read \(value)\n" }
     let staleHistory = "0 :invoke :add 1\n0 :ok :add 1\n" + read("[]") + read("[1]")
     let eventual = try check(staleHistory, "set-full")
-    #expect(eventual.code == 0 && eventual.output.contains("stale: 1"), "\(eventual.output)")
-    #expect(try check(staleHistory, "set-full", "--consistency", "linearizable").code == 1)
-    #expect(try check(staleHistory, "set-full", "--total", "8").code == 64)
+    #expect(eventual.exitCode == 0 && eventual.output.contains("stale: 1"), "\(eventual.output)")
+    #expect(try check(staleHistory, "set-full", "--consistency", "linearizable").exitCode == 1)
+    #expect(try check(staleHistory, "set-full", "--total", "8").exitCode == 64)
     let badTotal = try check(read("{0 9, 1 -1}"), "bank", "--json")
-    #expect(badTotal.code == 1 && badTotal.output.contains(#""errors" : 1"#), "\(badTotal.output)")
-    #expect(try check(read("{0 9, 1 -1}"), "bank", "--total", "8", "--negative-balances").code == 0)
+    #expect(badTotal.exitCode == 1 && badTotal.output.contains(#""errors" : 1"#), "\(badTotal.output)")
+    #expect(try check(read("{0 9, 1 -1}"), "bank", "--total", "8", "--negative-balances").exitCode == 0)
     let transactions = "0 :invoke :write [[:w 1 5]]\n0 :ok :write [[:w 1 5]]\n" + read("[[:r 1 5]]")
-    #expect(try check(transactions, "rw-register").code == 0)
+    #expect(try check(transactions, "rw-register").exitCode == 0)
   }
 
   @Test func `a history may come from standard input`() throws {
@@ -222,13 +228,13 @@ import Testing
         [BuiltProgram.path("netsplit"), "history", "check", "-", "--model", "register"],
         environment: ["HOME": program.folder], input: text, seconds: 120)
     }
-    let invalidResult = try check(Self.notOk)
+    let invalidResult = try check(Self.invalidHistory)
     #expect(
-      invalidResult.code == 1 && invalidResult.output.hasPrefix("standard input: not ok"),
+      invalidResult.exitCode == 1 && invalidResult.output.hasPrefix("standard input: not ok"),
       "\(invalidResult.errors)")
     let malformedResult = try check("what is this\n")
     #expect(
-      malformedResult.code == 65 && malformedResult.errors.hasPrefix("standard input:1:1: "),
+      malformedResult.exitCode == 65 && malformedResult.errors.hasPrefix("standard input:1:1: "),
       "\(malformedResult.errors)")
   }
 
@@ -237,7 +243,8 @@ import Testing
     let program = try Program()
     let result = try program.run(
       "history", "check", try program.write("empty.edn", text), "--model", "register")
-    #expect(result.code == 0 && result.output.contains("the history has no operation"), "\(result.errors)")
+    #expect(
+      result.exitCode == 0 && result.output.contains("the history has no operation"), "\(result.errors)")
   }
 
   @Test func `an initial value is inferred, and the note suggests the option`() throws {
@@ -248,22 +255,23 @@ import Testing
       try program.run(["history", "check", file, "--model", "cas-register"] + options)
     }
     let inference = try check()
-    #expect(inference.code == 0 && inference.output.hasPrefix("\(file): ok with an initial value of 0"))
+    #expect(inference.exitCode == 0 && inference.output.hasPrefix("\(file): ok with an initial value of 0"))
     #expect(inference.output.contains("--initial 0"), "\(inference.output)")
     #expect(try check("--initial", "0").outputLines.count == 1)
-    #expect(try check("--initial", "nil").code == 1)
-    #expect(try check("--initial", "7").code == 1)
-    #expect(try check("--initial", "[").code == 64)
+    #expect(try check("--initial", "nil").exitCode == 1)
+    #expect(try check("--initial", "7").exitCode == 1)
+    #expect(try check("--initial", "[").exitCode == 64)
     let thinAirFile = try program.write("thin.log", "0 :invoke :read nil\n0 :ok :read 777\n")
     let thinAirResult = try program.run("history", "check", thinAirFile, "--model", "register")
     #expect(
-      thinAirResult.code == 1 && thinAirResult.output.contains("thin-air read: "), "\(thinAirResult.output)")
+      thinAirResult.exitCode == 1 && thinAirResult.output.contains("thin-air read: "),
+      "\(thinAirResult.output)")
     #expect(thinAirResult.output.contains("pass --initial 777"), "\(thinAirResult.output)")
   }
 
   @Test func `a violation on one key is reported even if other keys are intractable`() throws {
     let program = try Program()
-    let intractableLines = Self.wide.split(separator: "\n")
+    let intractableLines = Self.intractableHistory.split(separator: "\n")
     // Use three intractable keys, enough to occupy every core of a small machine.
     let lines = (0..<3).flatMap { key in
       intractableLines.map {
@@ -275,6 +283,6 @@ import Testing
       + "5, :key 9}\n"
     let file = try program.write("keys.edn", lines.joined(separator: "\n") + "\n" + thinAirRead)
     let result = try program.run("history", "check", file, "--model", "counter", "--seconds", "100000")
-    #expect(result.code == 1 && result.output.contains("read 9 -> 5"), "\(result.output)\(result.errors)")
+    #expect(result.exitCode == 1 && result.output.contains("read 9 -> 5"), "\(result.output)\(result.errors)")
   }
 }

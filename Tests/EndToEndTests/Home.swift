@@ -16,29 +16,29 @@ final class Home {
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     environment = [
       "HOME": folder, "XDG_STATE_HOME": "\(folder)/state", "XDG_CONFIG_HOME": "\(folder)/config",
-      "XDG_DATA_HOME": "\(folder)/data", "NETSPLIT_LESSONS": Home.lessons,
+      "XDG_DATA_HOME": "\(folder)/data", "NETSPLIT_LESSONS": Home.lessonsFolder,
     ].merging(overrides) { $1 }
   }
 
   deinit { try? FileManager.default.removeItem(atPath: folder) }
 
   /// The path of the project's `lessons` folder.
-  static let lessons =
+  static let lessonsFolder =
     URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent().appending(path: "lessons").path
 
-  static let program = BuiltProgram.path("netsplit")
+  static let executable = BuiltProgram.path("netsplit")
 
   /// Launches netsplit in a pseudo-terminal.
-  func visit(
+  func launch(
     _ arguments: [String] = [], _ overrides: [String: String] = [:], size: Size = Size(100, 30),
     traits: VirtualTerminal.Traits = VirtualTerminal.Traits()
   ) throws -> Pty {
     let pty = try Pty(
-      [Home.program] + arguments, environment: environment.merging(overrides) { $1 }, size: size,
+      [Home.executable] + arguments, environment: environment.merging(overrides) { $1 }, size: size,
       traits: traits
     )
-    pty.needed = self
+    pty.retainedObject = self
     return pty
   }
 
@@ -46,15 +46,15 @@ final class Home {
   ///
   /// - Parameter suffix: Shell code to append to the netsplit command.
   /// - Returns: The shell's terminal, and its modes before netsplit started.
-  func visitFromShell(
+  func launchFromShell(
     _ arguments: String = "", then suffix: String = "",
     traits: VirtualTerminal.Traits = VirtualTerminal.Traits()
   ) throws -> (Pty, modes: [UInt32]) {
-    let command = "\(Home.program) \(arguments)\(suffix)"
+    let command = "\(Home.executable) \(arguments)\(suffix)"
     let script = "set -m; trap : INT; echo before; read go; \(command); echo ended $?; read go"
     let shell = try Pty(
       ["/bin/sh", "-c", script], environment: environment, size: Size(100, 30), traits: traits)
-    shell.needed = self
+    shell.retainedObject = self
     try shell.wait(forText: "before")
     let modes = shell.modes
     shell.send("\n")
@@ -76,7 +76,7 @@ final class Home {
 
   /// Runs netsplit without a terminal.
   func run(_ arguments: [String]) throws -> ProcessRun {
-    try ProcessRun([Home.program] + arguments, environment: environment)
+    try ProcessRun([Home.executable] + arguments, environment: environment)
   }
 
   /// Writes a file in the home folder and returns its path.
@@ -114,26 +114,26 @@ extension Pty {
   }
 
   /// The time in the title bar, in milliseconds.
-  var clock: Int? { screen.clock }
+  var displayedMilliseconds: Int? { screen.displayedMilliseconds }
 
   /// Expects `text` to be on screen right now.
   func expect(_ text: String, _ location: SourceLocation = #_sourceLocation) {
-    #expect(screen.text.contains(text), "no '\(text)' on\n\(shown)", sourceLocation: location)
+    #expect(screen.text.contains(text), "no '\(text)' on\n\(screenshot)", sourceLocation: location)
   }
 
   /// Expects the terminal to be back in the state it was in before netsplit started.
   func expectRestored(_ modes: [UInt32], _ location: SourceLocation = #_sourceLocation) {
-    #expect(!screen.isAlternate, "\(shown)", sourceLocation: location)
-    #expect(screen.leftovers == [], sourceLocation: location)
+    #expect(!screen.isOnAlternateScreen, "\(screenshot)", sourceLocation: location)
+    #expect(screen.unrestoredState == [], sourceLocation: location)
     #expect(self.modes == modes, "the terminal modes weren't restored", sourceLocation: location)
-    #expect(screen.cells.allSatisfy { $0.style == .plain }, "\(shown)", sourceLocation: location)
-    #expect(screen.text.hasPrefix("before"), "\(shown)", sourceLocation: location)
+    #expect(screen.cells.allSatisfy { $0.style == .plain }, "\(screenshot)", sourceLocation: location)
+    #expect(screen.text.hasPrefix("before"), "\(screenshot)", sourceLocation: location)
   }
 }
 
 extension VirtualTerminal {
   /// The time in the title bar, such as `00:04.182`, in milliseconds.
-  var clock: Int? {
+  var displayedMilliseconds: Int? {
     let words = row(0).split(separator: " ")
     guard let word = words.first(where: { $0.count == 9 && $0.contains(":") && $0.contains(".") }) else {
       return nil

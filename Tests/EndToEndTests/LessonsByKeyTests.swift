@@ -10,12 +10,12 @@ import Testing
 
   static let endOfRun = "This is the end of the run."
   static let goalReached = "Goal reached. Press Enter to continue."
-  static let skip = "Press Enter again to skip"
+  static let skipPrompt = "Press Enter again to skip"
 
   /// Launches netsplit and opens the lesson from the course menu.
-  func begin(_ home: Home, _ lesson: LessonWording, _ size: Size) throws -> Pty {
-    let pty = try home.visit(size: size)
-    try wait(pty, forDone: 0)
+  func openLesson(_ home: Home, _ lesson: LessonWording, _ size: Size) throws -> Pty {
+    let pty = try home.launch(size: size)
+    try wait(pty, forLessonsDone: 0)
     for _ in 0..<80 where !pty.screen.text.contains("►  □ \(lesson.title)") {
       pty.send(.down)
       try pty.settle()
@@ -25,17 +25,17 @@ import Testing
     return pty
   }
 
-  private func wait(_ pty: Pty, forDone count: Int) throws {
+  private func wait(_ pty: Pty, forLessonsDone count: Int) throws {
     try pty.wait(for: "\(count) lessons done") {
       $0.text.firstMatch(of: #/(\d+) of \d+ lessons done/#).flatMap { Int($0.1) } == count
     }
   }
 
   /// Quits from a finished lesson, checking that the menu counts it as done and that its recording replays.
-  func leave(_ pty: Pty, _ home: Home) throws {
+  func quitAndVerify(_ pty: Pty, _ home: Home) throws {
     try pty.wait(forText: "Lesson done.")
     pty.send("L")
-    try wait(pty, forDone: 1)
+    try wait(pty, forLessonsDone: 1)
     pty.send("q")
     #expect(try pty.exitStatus() == .exited(0))
     let replay = try home.run(["replay", "--headless"] + home.recordings)
@@ -44,10 +44,10 @@ import Testing
 
   @Test(arguments: sizes) func `a learner can crash a node within three keys of launch`(_ size: Size) throws {
     let home = try Home()
-    let pty = try home.visit(size: size)
-    try wait(pty, forDone: 0)
+    let pty = try home.launch(size: size)
+    try wait(pty, forLessonsDone: 0)
     try pty.type(Pty.enter, until: "PLAYING")
-    #expect(!pty.screen.text.contains("DOWN"), "\(pty.shown)")
+    #expect(!pty.screen.text.contains("DOWN"), "\(pty.screenshot)")
     try pty.type("2c", until: "DOWN")
     try pty.type("q", until: "lessons done")
     pty.send("q")
@@ -58,19 +58,19 @@ import Testing
   @Test(.long, arguments: sizes) func `what-is-a-distributed-system can be completed`(_ size: Size) throws {
     let home = try Home()
     let lesson = try LessonWording(LessonWording.first)
-    let pty = try begin(home, lesson, size)
+    let pty = try openLesson(home, lesson, size)
     try pty.type("2c", until: "DOWN")
     try pty.type(">>", until: "2 of 2")
     try pty.type(" ", until: "PAUSED")
-    try pty.choose(lesson.rightOption("predict p1"))
+    try pty.choose(lesson.correctOption("predict p1"))
     try pty.proceed(to: Self.endOfRun)
     try pty.wait(forText: "Correct.")
-    #expect(pty.clock == 3000)
-    try pty.answer(lesson.rightOption("quiz why"))
+    #expect(pty.displayedMilliseconds == 3000)
+    try pty.answer(lesson.correctOption("quiz why"))
     try pty.wait(forText: "Correct.")
     try pty.proceed(to: "0 of 4")
     try pty.type("H", until: "Press H for another hint.")
-    try pty.operate("user read greeting", as: "user requests: read greeting.")
+    try pty.sendRequest("user read greeting", until: "user requests: read greeting.")
     try pty.type(">", until: "At 00:01.000.")
     try pty.type(":", until: "Tab completes")
     try pty.type("op user wr\tgreeting \"good evening\"\r", until: "user requests: write")
@@ -80,29 +80,29 @@ import Testing
     try pty.type("3V", until: "2 of 4")
     try pty.type("c", until: "3 of 4")
     pty.expect("DOWN")
-    try pty.operate("user read greeting", as: "user requests: read greeting.")
+    try pty.sendRequest("user read greeting", until: "user requests: read greeting.")
     try pty.type(">", until: "4 of 4")
     try pty.wait(forText: Self.goalReached)
     try pty.type(Pty.escape, until: "Showing everything again.")
-    try pty.answer(lesson.rightOption("quiz q-know"))
+    try pty.answer(lesson.correctOption("quiz q-know"))
     try pty.proceed(to: "0 of 2")
-    try pty.proceed(to: Self.skip)
+    try pty.proceed(to: Self.skipPrompt)
     try pty.answer(lesson.wrongOption("quiz q-timeout"))
     try pty.wait(forText: "Not quite.")
     try pty.proceed(to: "Lesson done.")
-    try leave(pty, home)
+    try quitAndVerify(pty, home)
   }
 
   @Test(.long, arguments: sizes) func `unreliable-networks can be completed`(_ size: Size) throws {
     let home = try Home()
     let lesson = try LessonWording(LessonWording.networks)
-    let pty = try begin(home, lesson, size)
-    try pty.choose(lesson.rightOption("predict p1"))
+    let pty = try openLesson(home, lesson, size)
+    try pty.choose(lesson.correctOption("predict p1"))
     try pty.type("++", until: "Speed x")
-    try pty.type(" ", until: lesson.pause("overtaken"))
+    try pty.type(" ", until: lesson.pauseMessage("overtaken"))
     try pty.type(" ", until: "The run is over.")
     try pty.wait(forText: "Correct.")
-    try pty.answer(lesson.rightOption("quiz gap"))
+    try pty.answer(lesson.correctOption("quiz gap"))
     try pty.proceed(to: "0 of 1")
     try pty.step(until: "n1 sends number#2 to n2.")
     try pty.select(message: "number#2")
@@ -121,32 +121,32 @@ import Testing
     try pty.type("R", until: "rough")
     try pty.proceed(to: Self.endOfRun)
     try pty.proceed(to: "2 of 2")
-    try pty.answer(lesson.rightOption("quiz q-seq"))
-    try pty.answer(lesson.rightOption("quiz q-tcp"))
+    try pty.answer(lesson.correctOption("quiz q-seq"))
+    try pty.answer(lesson.correctOption("quiz q-tcp"))
     try pty.proceed(to: Self.endOfRun)
     try pty.proceed(to: Self.endOfRun)
-    try pty.answer(lesson.rightOption("quiz q-reconnect"))
-    try pty.proceed(to: Self.skip)
+    try pty.answer(lesson.correctOption("quiz q-reconnect"))
+    try pty.proceed(to: Self.skipPrompt)
     try pty.proceed(to: "Lesson done.")
-    try leave(pty, home)
+    try quitAndVerify(pty, home)
   }
 
   @Test(.long, arguments: sizes) func `split-brain can be completed`(_ size: Size) throws {
     let home = try Home()
     let lesson = try LessonWording(LessonWording.splitBrain)
-    let pty = try begin(home, lesson, size)
-    try pty.choose(lesson.rightOption("predict p1"))
+    let pty = try openLesson(home, lesson, size)
+    try pty.choose(lesson.correctOption("predict p1"))
     try pty.proceed(to: Self.endOfRun)
     try pty.wait(forText: "Correct.")
-    try pty.answer(lesson.rightOption("quiz why"))
+    try pty.answer(lesson.correctOption("quiz why"))
     try pty.proceed(to: "0 of 3")
     try pty.type("c", until: "isn't available yet: this step uses partition, heal, op.")
     for second in 1...4 { try pty.type(">", until: "At 00:0\(second).000.") }
     try pty.type("p1", until: "Enter to partition")
     try pty.type("\r", until: "minority 1 of 3")
     try pty.type(">", until: "1 of 3")
-    try pty.operate("west write cart book")
-    try pty.operate("east write cart lamp")
+    try pty.sendRequest("west write cart book")
+    try pty.sendRequest("east write cart lamp")
     try pty.type(">", until: "2 of 3")
     try pty.type("1V", until: "what n1 can know")
     try pty.type("V", until: "Showing everything again")
@@ -154,17 +154,17 @@ import Testing
     try pty.wait(untilGone: "minority 1 of 3")
     try pty.type(">", until: Self.goalReached)
     pty.expect("3 of 3")
-    try pty.choose(lesson.rightOption("predict p2"))
+    try pty.choose(lesson.correctOption("predict p2"))
     try pty.wait(forText: "R replays")
     try pty.type("R", until: "as run majority.")
     try pty.proceed(to: Self.endOfRun)
     try pty.proceed(to: "2 of 2")
-    try pty.answer(lesson.rightOption("quiz q-even"))
-    try pty.answer(lesson.rightOption("quiz q-redundant"))
+    try pty.answer(lesson.correctOption("quiz q-even"))
+    try pty.answer(lesson.correctOption("quiz q-redundant"))
     try pty.proceed(to: "0 of 1")
-    try pty.proceed(to: Self.skip)
+    try pty.proceed(to: Self.skipPrompt)
     try pty.proceed(to: "Lesson done.")
-    try leave(pty, home)
+    try quitAndVerify(pty, home)
   }
 }
 
@@ -184,19 +184,19 @@ extension Pty {
     if isPlaying {
       // Frames arrive continuously during playback, so `press` couldn't tell which one responds to the key.
       send(Pty.enter)
-      try wait(untilGone: Self.playing)
+      try wait(untilGone: Self.playingIndicator)
       try finishFrame()
     }
   }
 
   /// Reads the rest of the current frame. Acting on a partial frame could send an extra Enter.
   private func finishFrame() throws {
-    try settleSent()
+    try waitUntilInputIsRead()
     if !isPlaying { try settle() }
   }
 
-  private var isPlaying: Bool { screen.text.contains(Self.playing) }
-  private static var playing: String { "> PLAYING" }
+  private var isPlaying: Bool { screen.text.contains(Self.playingIndicator) }
+  private static var playingIndicator: String { "> PLAYING" }
 
   /// Answers the next quiz with the option that starts with `prefix`.
   func answer(_ prefix: String) throws {
@@ -208,7 +208,7 @@ extension Pty {
   /// submits the answer.
   func choose(_ prefix: String) throws {
     for _ in 0..<24 where number(ofOption: prefix) == nil { try advance() }
-    let digit = try #require(number(ofOption: prefix), "no option '\(prefix)' on\n\(shown)")
+    let digit = try #require(number(ofOption: prefix), "no option '\(prefix)' on\n\(screenshot)")
     try type(String(digit), until: "Press Enter to submit")
     try press(Arrow.right.rawValue)
     send(Pty.enter)
@@ -233,7 +233,7 @@ extension Pty {
   func step(until text: String) throws {
     for _ in 0..<80 {
       try press(".")
-      if outline.contains(text) { return }
+      if statusText.contains(text) { return }
     }
     try wait(for: "an event with '\(text)'", seconds: 0) { _ in false }
   }
@@ -242,22 +242,22 @@ extension Pty {
   func select(message name: String) throws {
     for _ in 0..<9 {
       try press("m")
-      if outline.contains(name) { return }
+      if statusText.contains(name) { return }
     }
     try wait(for: "the message '\(name)' in flight", seconds: 0) { _ in false }
   }
 
   /// Sends a client request by picking it from the request list, then waits for `confirmation`.
-  func operate(_ request: String, as confirmation: String = "requests: write") throws {
+  func sendRequest(_ request: String, until confirmation: String = "requests: write") throws {
     try type("i", until: "Send a client request")
     try wait(forText: request)  // The list may only be partly drawn.
-    let row = try #require(screen.rows.first { $0.contains(request) && $0.contains("near") }, "\(shown)")
-    let number = try #require(row.split(separator: request)[0].last { $0.isNumber }, "\(shown)")
+    let row = try #require(screen.rows.first { $0.contains(request) && $0.contains("near") }, "\(screenshot)")
+    let number = try #require(row.split(separator: request)[0].last { $0.isNumber }, "\(screenshot)")
     try type("\(number)", until: confirmation)
   }
 
   /// The title bar, the bottom three rows, and any panel borders that show the goal count.
-  private var outline: String {
+  private var statusText: String {
     let rows = screen.rows
     return ([rows[0]] + rows.suffix(3) + rows.filter { $0.contains(" of ") && $0.contains("╮") })
       .joined(separator: "\n")

@@ -6,7 +6,7 @@ import Testing
 /// Options are never silently ignored, and input quoted in an error message can't control the terminal.
 @Suite struct OptionTests {
   /// Text that would set the window title and clear the screen.
-  private static let hostile = "x\u{1B}]0;title\u{7}\u{9B}2J"
+  private static let maliciousText = "x\u{1B}]0;title\u{7}\u{9B}2J"
 
   /// Returns the ID and title of each step of the split-brain lesson.
   private static func steps() throws -> [(id: Substring, title: Substring)] {
@@ -18,14 +18,14 @@ import Testing
     let step = try Self.steps()[3]
     for name in ["4", String(step.id)] {
       let run = try Program().run("learn", "split-brain", "--plain", "--step", name)
-      #expect(run.code == 0 && run.output.contains(step.title), "\(run.output)\(run.errors)")
+      #expect(run.exitCode == 0 && run.output.contains(step.title), "\(run.output)\(run.errors)")
     }
   }
 
   @Test(.long, arguments: ["nonsense", "0", "99", ""])
   func `the error for an unknown step lists the valid ones`(_ name: String) throws {
     let run = try Program().run("learn", "split-brain", "--step", name)
-    #expect(run.code == 64 && run.output.isEmpty)
+    #expect(run.exitCode == 64 && run.output.isEmpty)
     for step in try Self.steps() { #expect(run.errors.contains(step.id), "\(run.errors)") }
   }
 
@@ -39,18 +39,18 @@ import Testing
     let arguments = line.split(separator: " ").map(String.init)
     let run = try Program().run(arguments)
     let option = try #require(arguments.last?.prefix { $0 != "=" })
-    #expect(run.code == 64 && run.errorLines.first?.contains(option) == true, "\(line): \(run.errors)")
+    #expect(run.exitCode == 64 && run.errorLines.first?.contains(option) == true, "\(line): \(run.errors)")
   }
 
   @Test(arguments: [["course"], ["play", "ping-stream"], ["review", "--plain"], ["lessons"]])
   func `a missing lessons folder is an error`(_ arguments: [String]) throws {
-    let run = try Program().run(arguments + ["--lessons", Self.hostile])
-    #expect(run.code == 66 && run.isPlain && run.errors.contains("--lessons"), "\(run.errors)")
+    let run = try Program().run(arguments + ["--lessons", Self.maliciousText])
+    #expect(run.exitCode == 66 && run.isTerminalSafe && run.errors.contains("--lessons"), "\(run.errors)")
   }
 
   @Test(.long, arguments: [["play", "ping-stream"], ["learn", "what-is-a-distributed-system"]])
   func `TERM is quoted without its control characters`(_ arguments: [String]) throws {
-    let terminal = try Home().visit(arguments, ["TERM": Self.hostile])
+    let terminal = try Home().launch(arguments, ["TERM": Self.maliciousText])
     try terminal.wait(forText: "0;title")
     #expect(!terminal.received.contains(0x1B) && !terminal.received.contains(0x07))
   }
@@ -62,8 +62,8 @@ import Testing
       ["chaos", "ping-stream", "--seeds", "0", "--shard", "auto"],
     ]
     for arguments in commands {
-      let run = try Program().run(arguments, environment: [variable: "/dev/null/\(Self.hostile)"])
-      #expect(run.isPlain, "\(arguments): \((run.output + run.errors).debugDescription)")
+      let run = try Program().run(arguments, environment: [variable: "/dev/null/\(Self.maliciousText)"])
+      #expect(run.isTerminalSafe, "\(arguments): \((run.output + run.errors).debugDescription)")
     }
   }
 }

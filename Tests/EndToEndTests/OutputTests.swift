@@ -21,8 +21,8 @@ import Testing
     "systems", "systems --json", "inspect ping-stream", "lessons",
     "lessons --card what-is-a-distributed-system", "keys",
     "keys --json", "run ping-stream", "run ping-stream --json", "chaos ping-stream --seeds 0...2",
-    "chaos ping-stream --seeds 0 --digests", "check \(Program.lessons)",
-    "prove \(Program.lessons)/01-networks-and-messages/01-what-is-a-distributed-system.lesson.md --seeds 0",
+    "chaos ping-stream --seeds 0 --digests", "check \(Program.lessonsFolder)",
+    "prove \(Program.lessonsFolder)/01-networks-and-messages/01-what-is-a-distributed-system.lesson.md --seeds 0",
     "progress", "progress export",
     "stats",
     "learn what-is-a-distributed-system --plain", "review --plain", "new lesson mine", "help", "help keys",
@@ -37,8 +37,8 @@ import Testing
   {
     for redirection in [">/dev/full", ">&-"] {
       let result = try Self.shell(
-        "netsplit \(subcommand) \(redirection)", in: try ProgressCommandTests.program())
-      #expect(result.code == 66, "\(subcommand) \(redirection): \(result.errors)")
+        "netsplit \(subcommand) \(redirection)", in: try ProgressCommandTests.makeProgram())
+      #expect(result.exitCode == 66, "\(subcommand) \(redirection): \(result.errors)")
       #expect(result.errorLines.count == 1, "\(result.errors)")
       #expect(result.errors.hasPrefix("netsplit: can't write to standard output: "), "\(result.errors)")
     }
@@ -47,7 +47,7 @@ import Testing
   /// Some service managers start their children with SIGPIPE ignored, so we test that too.
   @Test(.long, arguments: ["", "trap '' PIPE; "])
   func `a subcommand exits quietly when its output pipe is closed`(_ setup: String) throws {
-    let program = try ProgressCommandTests.program()
+    let program = try ProgressCommandTests.makeProgram()
     for subcommand in [
       "keys", "chaos ping-stream --seeds 0...99", "learn what-is-a-distributed-system --plain", "help keys",
     ] {
@@ -60,7 +60,7 @@ import Testing
 
   @Test(.enabled(if: isLinux, "needs /dev/full"))
   func `export writes through symlinks, pipes and devices without replacing them`() throws {
-    let program = try ProgressCommandTests.program()
+    let program = try ProgressCommandTests.makeProgram()
     _ = try program.write("target", "longer than the export: " + String(repeating: "x", count: 9999))
     let result = try Self.shell(
       """
@@ -71,7 +71,7 @@ import Testing
       netsplit progress export /dev/stdout | cat
       netsplit progress export /dev/full || echo status $?
       """, in: program)
-    let progress = ProgressCommandTests.kept
+    let progress = ProgressCommandTests.sampleProgress
     #expect(result.output == "\(progress)600\n\(progress)a pipe\na device\n\(progress)status 66\n")
     #expect(result.errors == "netsplit: cannot write /dev/full: No space left on device\n")
   }
@@ -82,7 +82,8 @@ import Testing
   func `a failed write to an output file is reported with the reason`(_ subcommand: String) throws {
     let result = try Self.shell("netsplit \(subcommand) /dev/full", in: try Program())
     #expect(
-      result.code == 66 && result.errors.contains("cannot write /dev/full: No space left"), "\(result.errors)"
+      result.exitCode == 66 && result.errors.contains("cannot write /dev/full: No space left"),
+      "\(result.errors)"
     )
   }
 
@@ -105,39 +106,41 @@ import Testing
     ]
     for (line, environment) in failingCases {
       let result = try Self.shell(line, in: program, environment)
-      #expect(result.code == 66 && result.errorLines.count == 1, "\(result.errors)")
+      #expect(result.exitCode == 66 && result.errorLines.count == 1, "\(result.errors)")
       let farewell = "Progress wasn't saved. Run netsplit learn what-is-a-distributed-system --step "
       #expect(result.output.replacing("\n", with: " ").contains(farewell), "\(result.output)")
       #expect(!result.output.contains("Progress saved"), "\(result.output)")
     }
     let successfulRun = try Self.shell(command, in: program)
     #expect(
-      successfulRun.code == 0 && successfulRun.output.contains("Progress saved"), "\(successfulRun.errors)")
+      successfulRun.exitCode == 0 && successfulRun.output.contains("Progress saved"),
+      "\(successfulRun.errors)")
   }
 
   @Test func `a recording that does not fit on disk is reported on screen and at exit`() throws {
     let home = try Home()
     // `ulimit -f` counts 512-byte blocks. The limit also applies to the file that buffers screen output.
     let paddedRecording =
-      FilesTests.recorded + String(repeating: "# \(String(repeating: "x", count: 97))\n", count: 511)
+      FilesTests.sampleRecording + String(repeating: "# \(String(repeating: "x", count: 97))\n", count: 511)
     let name = "state/netsplit/recordings/full.netsplit"
     try FileManager.default.createDirectory(
       atPath: "\(home.folder)/state/netsplit/recordings", withIntermediateDirectories: true)
     _ = try home.write(name, paddedRecording)
-    let command = "ulimit -f 100; exec \(Home.program)"
+    let command = "ulimit -f 100; exec \(Home.executable)"
     let pty = try Pty(["/bin/sh", "-c", command], environment: home.environment, size: Size(150, 30))
-    pty.needed = home
+    pty.retainedObject = home
     try pty.wait(forText: "Resume")
     try pty.type("\r", until: "quit")
     try pty.type("2c", until: "The recording of this run is incomplete: cannot write")
     pty.send("\u{3}")
     #expect(try pty.exitStatus() == .exited(66))
-    #expect(pty.screen.text.contains("netsplit: The recording of this run is incomplete"), "\(pty.shown)")
+    #expect(
+      pty.screen.text.contains("netsplit: The recording of this run is incomplete"), "\(pty.screenshot)")
   }
 
   @Test func `a planted symlink is not followed, and progress is private with any umask`() throws {
     let program = try Program()
-    _ = try program.write("file", ProgressCommandTests.kept)
+    _ = try program.write("file", ProgressCommandTests.sampleProgress)
     let result = try Self.shell(
       """
       mkdir -p state/netsplit/; echo mine >victim; ln -s "$PWD/victim" state/netsplit/progress.new; umask 0
@@ -150,25 +153,26 @@ import Testing
   @Test func `a FIFO in place of the progress file is an error, not a hang`() throws {
     let line = "mkdir -p state/netsplit/; cd state/netsplit/; mkfifo progress; netsplit progress 3<>progress"
     let result = try Self.shell(line, in: try Program())
-    #expect(result.code != 0 && result.errors.contains("a pipe"), "\(result.errors)")
+    #expect(result.exitCode != 0 && result.errors.contains("a pipe"), "\(result.errors)")
   }
 
   @Test func `an unknown locale does not change the progress summary`() throws {
-    let program = try ProgressCommandTests.program()
+    let program = try ProgressCommandTests.makeProgram()
     let defaultRun = try Self.shell("netsplit progress", in: program)
     let unknownLocaleRun = try Self.shell("LANG=abcdefghijkl netsplit progress", in: program)
     #expect(
-      unknownLocaleRun.code == 0 && unknownLocaleRun.output == defaultRun.output, "\(unknownLocaleRun.errors)"
+      unknownLocaleRun.exitCode == 0 && unknownLocaleRun.output == defaultRun.output,
+      "\(unknownLocaleRun.errors)"
     )
   }
 
   @Test func `without a home folder, nothing is saved in the shared temporary folder`() throws {
     let before = try Set(FileManager.default.contentsOfDirectory(atPath: "/tmp"))
     let program = try Program()
-    let file = try program.write("file", ProgressCommandTests.kept)
+    let file = try program.write("file", ProgressCommandTests.sampleProgress)
     for subcommand in ["progress", "progress import \(file)", "stats"] {
       let result = try Self.shell("netsplit \(subcommand)", in: program, [:])
-      #expect(result.code == 66 && result.errorLines.count == 1, "\(result.errors)")
+      #expect(result.exitCode == 66 && result.errorLines.count == 1, "\(result.errors)")
       #expect(result.errors.contains("neither HOME nor XDG_STATE_HOME points to"), "\(result.errors)")
     }
     let after = try Set(FileManager.default.contentsOfDirectory(atPath: "/tmp"))

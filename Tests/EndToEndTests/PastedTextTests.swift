@@ -8,28 +8,28 @@ import Testing
   static let text = "question of the day\recho pasted into the shell\r"
 
   /// Wraps text in the escape sequences for bracketed paste.
-  static func marked(_ text: String) -> String { "\u{1B}[200~\(text)\u{1B}[201~" }
+  static func bracketed(_ text: String) -> String { "\u{1B}[200~\(text)\u{1B}[201~" }
 
   @Test func `pasting into the course menu does nothing`() throws {
-    let pty = try Home().visit()
+    let pty = try Home().launch()
     try pty.wait(forText: "lessons done")
-    try pty.type(Self.marked(Self.text), until: "You can't paste here.")
+    try pty.type(Self.bracketed(Self.text), until: "You can't paste here.")
     pty.expect("lessons done")
     pty.send("q")
     #expect(try pty.exitStatus() == .exited(0))
   }
 
   @Test func `pasted lines appear in the prompt one at a time and wait for Enter`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
-    pty.send(Self.marked("# a failure\r\n:seek 2s\r\ncrash n2\r\n\r\nrestart n2"))
+    pty.send(Self.bracketed("# a failure\r\n:seek 2s\r\ncrash n2\r\n\r\nrestart n2"))
     try pty.wait(forText: ":seek 2s")
-    #expect(pty.clock == 0)
+    #expect(pty.displayedMilliseconds == 0)
     pty.expect("Nothing has run yet.")
     pty.expect("then  crash n2")
     pty.expect("Esc discards all 3")
     try pty.type("\r", until: ":crash n2")
-    #expect(pty.clock == 2000 && !pty.screen.text.contains("DOWN"), "\(pty.shown)")
+    #expect(pty.displayedMilliseconds == 2000 && !pty.screen.text.contains("DOWN"), "\(pty.screenshot)")
     try pty.type("\r", until: "DOWN")
     pty.expect(":restart n2")
     try pty.type("\u{1B}", until: "quit")
@@ -37,27 +37,27 @@ import Testing
   }
 
   @Test func `an invalid pasted command stays in the prompt for editing`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
-    try pty.type(Self.marked(Self.text), until: ":question of the day")
+    try pty.type(Self.bracketed(Self.text), until: ":question of the day")
     try pty.type("\r", until: "expected a command")
     pty.expect(":question of the day")
     try pty.type("\u{1B}", until: "quit")
-    #expect(pty.clock == 0)
+    #expect(pty.displayedMilliseconds == 0)
   }
 
   @Test func `pasting into an open prompt adds to the line`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
     try pty.type(":seek ", until: ":seek")
-    try pty.type(Self.marked("3s"), until: ":seek 3s")
+    try pty.type(Self.bracketed("3s"), until: ":seek 3s")
     try pty.type("\r", until: "00:03.000")
   }
 
   /// The Linux console has no bracketed paste, so the leading q quits and the rest has to be discarded.
   @Test func `pasted text after a quit key never reaches the shell`() throws {
     let home = try Home(["TERM": "linux"])
-    let (shell, _) = try home.visitFromShell("", then: "; stty -icanon min 0 time 3; echo \"got:$(cat):\"")
+    let (shell, _) = try home.launchFromShell("", then: "; stty -icanon min 0 time 3; echo \"got:$(cat):\"")
     try shell.wait(forText: "lessons done")
     shell.send("question of the day\recho pasted into the shell\r")
     try shell.wait(forText: "got:")

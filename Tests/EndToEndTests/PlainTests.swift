@@ -7,7 +7,7 @@ import Testing
 /// Lessons in plain mode: with `--plain`, through pipes, and on terminals without cursor addressing.
 @Suite(.timeLimit(.minutes(10))) struct PlainTests {
   /// The input that completes the first lesson. Extra blank lines before a question are harmless.
-  static let lines: [String] = [
+  static let firstLessonInput: [String] = [
     "seek 1s", "crash n2", "seek +2s",
     "", "", "", "", "", "1", "3", "", "", "", "", "", "answer 2 sure 3",
     "", "", "op user read greeting", "seek 1s", "op user write greeting \"good evening\"", "seek 1030ms",
@@ -21,7 +21,7 @@ import Testing
     _ home: Home, _ arguments: [String], _ lines: [String], _ overrides: [String: String] = [:]
   ) throws -> ProcessRun {
     try ProcessRun(
-      [Home.program, "learn"] + arguments, environment: home.environment.merging(overrides) { $1 },
+      [Home.executable, "learn"] + arguments, environment: home.environment.merging(overrides) { $1 },
       input: lines.map { $0 + "\n" }.joined())
   }
 
@@ -29,13 +29,13 @@ import Testing
   func `a lesson can be completed through a pipe, with reproducible output`(_ arguments: [String]) throws {
     let home = try Home()
     let otherHome = try Home()
-    let run = try Self.learn(home, arguments, Self.lines)
+    let run = try Self.learn(home, arguments, Self.firstLessonInput)
     #expect(run.status == .exited(0) && run.errors.isEmpty, "\(run.errors)")
     let title = try LessonWording(LessonWording.first).title
     #expect(run.output.contains("Lesson done: \(title)"), "\(run.output)")
     #expect(run.output.contains("> op user read greeting\nuser requests: read greeting.\n"))
-    #expect(run.isPlain && run.outputLines.allSatisfy { $0.hasPrefix("> ") || $0.count <= 72 })
-    #expect(try Self.learn(otherHome, arguments, Self.lines).output == run.output)
+    #expect(run.isTerminalSafe && run.outputLines.allSatisfy { $0.hasPrefix("> ") || $0.count <= 72 })
+    #expect(try Self.learn(otherHome, arguments, Self.firstLessonInput).output == run.output)
     let progress = try String(contentsOfFile: "\(home.folder)/state/netsplit/progress", encoding: .utf8)
     #expect(progress.contains("done what-is-a-distributed-system"))
     let replay = try home.run(["replay", "--headless"] + home.recordings)
@@ -50,18 +50,18 @@ import Testing
     #expect(firstRun.status == .exited(0))
     #expect(
       firstRun.output.contains("\"crsh\" isn't a command; did you mean \"crash\"?"), "\(firstRun.output)")
-    let resumePosition = lesson.place(ofStep: "see")
+    let resumePosition = lesson.position(ofStep: "see")
     let farewell = "Run netsplit learn what-is-a-distributed-system to resume at step \(resumePosition). "
     #expect(firstRun.output.replacing("\n", with: " ").hasSuffix("Progress saved. \(farewell)"))
     let secondRun = try Self.learn(home, ["what-is-a-distributed-system"], ["next"])
     let title = lesson.title(ofStep: "see")
-    let startPosition = lesson.place(ofStep: "predict")
+    let startPosition = lesson.position(ofStep: "predict")
     #expect(
       secondRun.output.contains("Step \(resumePosition): \(title)")
         && !secondRun.output.contains("Step \(startPosition)"))
     #expect(secondRun.output.replacing("\n", with: " ").contains("your answer)"), "\(secondRun.output)")
     // Full-screen mode resumes where plain mode left off.
-    let pty = try home.visit(["learn", "what-is-a-distributed-system"])
+    let pty = try home.launch(["learn", "what-is-a-distributed-system"])
     try pty.wait(forText: title)
     pty.send("q")
     try pty.wait(forText: "lessons done")
@@ -72,7 +72,7 @@ import Testing
   @Test(arguments: ["dumb", "no-such-terminal"])
   func `a dumb or unknown terminal falls back to plain mode`(_ name: String) throws {
     let home = try Home(["TERM": name])
-    let pty = try home.visit(["learn", "split-brain"], size: Size(60, 100))
+    let pty = try home.launch(["learn", "split-brain"], size: Size(60, 100))
     try pty.wait(forText: "(No screen: the terminal type '\(name)'")
     try pty.wait(forText: "Press Enter to continue.")
     try pty.type("\n", until: "Type a number.")
@@ -87,12 +87,12 @@ import Testing
 
   @Test func `end of input and quit both exit with 0`() throws {
     for keys in ["\u{4}", "quit\n"] {
-      let pty = try Home().visit(["learn", "split-brain", "--plain"])
+      let pty = try Home().launch(["learn", "split-brain", "--plain"])
       try pty.wait(forText: "Press Enter to continue.")
       pty.send(keys)
       #expect(try pty.exitStatus() == .exited(0))
-      #expect(pty.screen.text.contains("Progress saved"), "\(pty.shown)")
-      #expect(!pty.screen.isAlternate && !pty.received.contains(0x1B))
+      #expect(pty.screen.text.contains("Progress saved"), "\(pty.screenshot)")
+      #expect(!pty.screen.isOnAlternateScreen && !pty.received.contains(0x1B))
     }
   }
 
@@ -106,7 +106,7 @@ import Testing
   }
 
   @Test func `the output is ASCII in a locale without UTF-8`() throws {
-    let lines = Self.lines.prefix(12) + ["é", "status n1>n2"]
+    let lines = Self.firstLessonInput.prefix(12) + ["é", "status n1>n2"]
     let run = try Self.learn(
       try Home(), ["what-is-a-distributed-system", "--plain"], Array(lines), ["LC_ALL": "C", "LANG": ""])
     #expect(run.status == .exited(0))
@@ -117,7 +117,7 @@ import Testing
   @Test(.long) func `a signal ends a scripted lesson after its progress is saved`() throws {
     let home = try Home()
     let script =
-      "(printf 'answer 2 sure 3\\nplay\\n'; sleep 4) | \(Home.program) "
+      "(printf 'answer 2 sure 3\\nplay\\n'; sleep 4) | \(Home.executable) "
       + "learn what-is-a-distributed-system --step predict --plain & "
     let shell = try Pty(
       ["/bin/sh", "-c", script + "sleep 2; kill -TERM $!; wait $!; echo ended $?"],
@@ -130,7 +130,7 @@ import Testing
   @Test func `the course menu still needs a capable terminal`() throws {
     let run = try Self.learn(try Home(), ["--help"], [])
     #expect(run.status == .exited(0) && run.output.contains("--plain"))
-    let course = try Home(["TERM": "dumb"]).visit(["course"], size: Size(200, 24))
+    let course = try Home(["TERM": "dumb"]).launch(["course"], size: Size(200, 24))
     #expect(try course.exitStatus() == .exited(69))
   }
 }

@@ -33,25 +33,25 @@ final class Program {
   func write(_ name: String, _ text: String) throws -> String { try write(name, Data(text.utf8)) }
 
   /// The path of the project's `lessons` folder.
-  static let lessons =
+  static let lessonsFolder =
     URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
     .deletingLastPathComponent().appending(path: "lessons").path
 
   /// Returns the source of a lesson, given its path in `lessons` without the extension.
   static func lesson(_ path: String) throws -> String {
-    try String(contentsOfFile: "\(lessons)/\(path).lesson.md", encoding: .utf8)
+    try String(contentsOfFile: "\(lessonsFolder)/\(path).lesson.md", encoding: .utf8)
   }
 }
 
 extension ProcessRun {
   /// The exit code, or nil if the process didn't exit normally.
-  var code: Int32? { if case .exited(let code) = status { Int32(code) } else { nil } }
+  var exitCode: Int32? { if case .exited(let code) = status { Int32(code) } else { nil } }
   var outputLines: [Substring] { output.split(separator: "\n") }
   var errorLines: [Substring] { errors.split(separator: "\n") }
 
   /// Whether both output streams are free of control characters and bidirectional overrides, apart from
   /// newlines.
-  var isPlain: Bool {
+  var isTerminalSafe: Bool {
     (output + errors).unicodeScalars.allSatisfy { scalar in
       switch scalar.value {
       case 0x00...0x1F: scalar == "\n"

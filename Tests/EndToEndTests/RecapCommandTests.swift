@@ -7,8 +7,8 @@ import Testing
   @Test func `a recap is printed as plain text, with all of its sections`() throws {
     let lesson = try LessonWording(LessonWording.splitBrain)
     let run = try Home().run(["recap", "split-brain"])
-    #expect(run.code == 0 && run.errors == "", "\(run.errors)")
-    #expect(run.isPlain && run.output.hasPrefix("\(lesson.title)\n"), "\(run.output)")
+    #expect(run.exitCode == 0 && run.errors == "", "\(run.errors)")
+    #expect(run.isTerminalSafe && run.output.hasPrefix("\(lesson.title)\n"), "\(run.output)")
     let headings = lesson.lines.filter { $0.hasPrefix("### ") }.map { String($0.dropFirst(4)) }
     let printedHeadings = run.output.components(separatedBy: "\n").filter { headings.contains($0) }
     #expect(!headings.isEmpty && printedHeadings == headings, "\(run.output)")
@@ -19,12 +19,12 @@ import Testing
     let home = try Home()
     let currentRun = try home.run(["recap", "what-is-a-distributed-system"])
     let legacyRun = try home.run(["recap", "hello-nodes"])
-    #expect(legacyRun.code == 0 && legacyRun.output == currentRun.output, "\(legacyRun.errors)")
+    #expect(legacyRun.exitCode == 0 && legacyRun.output == currentRun.output, "\(legacyRun.errors)")
   }
 
   @Test func `an unknown ID is an error with a suggestion`() throws {
     let run = try Home().run(["recap", "split-brian"])
-    #expect(run.code == 64 && run.output == "")
+    #expect(run.exitCode == 64 && run.output == "")
     #expect(run.errors.contains("did you mean \"split-brain\"?"), "\(run.errors)")
   }
 }

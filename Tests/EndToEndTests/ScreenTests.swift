@@ -8,7 +8,7 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct ScreenTests {
   @Test func `crashing a node is recorded immediately and can be undone and redone`() throws {
     let home = try Home()
-    let pty = try home.visit(["play", "heartbeat-failover"])
+    let pty = try home.launch(["play", "heartbeat-failover"])
     try pty.type(">", until: "At 00:01.000.")
     try pty.type("2c", until: "DOWN")
     #expect(try home.recording().contains(" crash n2\n"))
@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test func `acting in the past starts a branch, and z restores the old one`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover"])
     for second in 1...3 { try pty.type(">", until: "At 00:0\(second).000.") }
     try pty.type("1c", until: "DOWN")
     try pty.type(">", until: "At 00:04.000.")
@@ -31,11 +31,11 @@ import Testing
     try pty.type("z", until: "latest 4.0 s")
     try pty.type("G", until: "At 00:04.000.")
     pty.expect("DOWN")
-    #expect(pty.clock == 4000)
+    #expect(pty.displayedMilliseconds == 4000)
   }
 
   @Test func `an invalid command stays in the prompt with the error marked`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover"])
     try pty.type(":", until: "Tab completes")
     try pty.type("crash n9", until: ":crash n9")
     try pty.type("\r", until: "n9")
@@ -47,7 +47,7 @@ import Testing
   }
 
   @Test func `help can be opened, filtered, used to run a command, and closed`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover"])
     try pty.type("?", until: "play / pause")
     try pty.type("wipe", until: "crash the node and wipe its disk")
     try pty.type("\r", until: "DOWN")
@@ -57,7 +57,7 @@ import Testing
   }
 
   @Test func `esc closes the topmost layer, and only q leaves the run`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
     try pty.type("1V", until: "what n1 can know")
     try pty.type("Z", until: "what n1 can know")
@@ -77,13 +77,13 @@ import Testing
 
   @Test(.long, arguments: ["E", "\u{1B}[15~", "\u{1B}[3~", "é"])
   func `an unbound key says that it does nothing`(_ key: String) throws {
-    let pty = try Home().visit(["play", "ping-stream"])
+    let pty = try Home().launch(["play", "ping-stream"])
     try pty.wait(forText: "Press Space to play")
     try pty.type(key, until: "does nothing here. Press ? for help.")
   }
 
   @Test func `resizing redraws immediately, with a message if the window is too small`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover"])
     try pty.wait(forText: "What happened")
     pty.resize(Size(60, 20))
     try pty.wait(for: "one panel") { $0.row(1).contains("Cluster") && !$0.text.contains("What happened") }
@@ -99,19 +99,19 @@ import Testing
   }
 
   @Test func `ctrl-l repaints the screen, even while the prompt is open`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
-    var clearCount = pty.screen.clearings
+    var clearCount = pty.screen.clearCount
     pty.send("\u{C}")
-    try pty.wait(for: "a repaint") { $0.clearings > clearCount && $0.text.contains("Press Space to play") }
+    try pty.wait(for: "a repaint") { $0.clearCount > clearCount && $0.text.contains("Press Space to play") }
     try pty.type(":", until: "Tab completes")
-    clearCount = pty.screen.clearings
+    clearCount = pty.screen.clearCount
     pty.send("\u{C}")
-    try pty.wait(for: "a repaint") { $0.clearings > clearCount && $0.text.contains("Tab completes") }
+    try pty.wait(for: "a repaint") { $0.clearCount > clearCount && $0.text.contains("Tab completes") }
   }
 
   @Test func `stray combining characters do not break the prompt`() throws {
-    let pty = try Home().visit(["play", "ping-stream"])
+    let pty = try Home().launch(["play", "ping-stream"])
     try pty.type(":", until: "Tab completes")
     pty.send("e\u{301}\u{301}xyz\u{1F1E9}\u{1F1EA}\u{7F}\u{7F}\u{200D}x")
     try pty.wait(forText: "xy?x")
@@ -121,25 +121,25 @@ import Testing
   // MARK: Terminals
 
   /// Environments that rule out Unicode. `GLYPHS` stands in for the `--glyphs` option.
-  static let plainTerminals: [[String: String]] = [
+  static let asciiEnvironments: [[String: String]] = [
     ["LC_ALL": "C"], ["TERM": "linux"], ["TERM": "vt100"], ["GLYPHS": "ascii"],
   ]
 
-  @Test(.long, arguments: plainTerminals)
+  @Test(.long, arguments: asciiEnvironments)
   func `a terminal without Unicode receives only ASCII`(_ environment: [String: String]) throws {
     let glyphs = environment["GLYPHS"].map { ["--glyphs", $0] } ?? []
-    let pty = try Home(environment).visit(["play", "heartbeat-failover"] + glyphs)
+    let pty = try Home(environment).launch(["play", "heartbeat-failover"] + glyphs)
     try pty.type(">", until: "At 00:01.000.")
     try pty.type("1c", until: "DOWN")
     #expect(pty.received.allSatisfy { $0 < 128 })
-    #expect(pty.screen.unknown == [])
+    #expect(pty.screen.unknownSequences == [])
     pty.send("qq")
     #expect(try pty.exitStatus() == .exited(0))
   }
 
   @Test func `plain glyphs have box drawing but no braille, and the default has both`() throws {
     func screenText(_ arguments: [String]) throws -> String {
-      let pty = try Home().visit(["play", "heartbeat-failover"] + arguments)
+      let pty = try Home().launch(["play", "heartbeat-failover"] + arguments)
       try pty.type(">", until: "At 00:01.000.")
       return pty.screen.text
     }
@@ -154,7 +154,7 @@ import Testing
 
   @Test(.long, arguments: [["NO_COLOR": "1"], ["TERM": "vt100"]])
   func `no color is sent with NO_COLOR or on a monochrome terminal`(_ environment: [String: String]) throws {
-    let pty = try Home(environment).visit(["play", "heartbeat-failover"])
+    let pty = try Home(environment).launch(["play", "heartbeat-failover"])
     try pty.type(">", until: "At 00:01.000.")
     try pty.type("1c", until: "DOWN")
     try pty.settle()
@@ -167,7 +167,7 @@ import Testing
   func `an unusable terminal type exits with a one-line error`(
     _ name: String, _ reason: String
   ) throws {
-    let pty = try Home(["TERM": name]).visit(size: Size(200, 24))
+    let pty = try Home(["TERM": name]).launch(size: Size(200, 24))
     #expect(try pty.exitStatus() == .exited(69))
     #expect(pty.screen.text.trimmed.hasPrefix("netsplit: the terminal type '\(name)' (TERM) \(reason)"))
     #expect(!pty.received.contains(0x1B))
@@ -179,27 +179,29 @@ import Testing
   func `the error for an unknown terminal type suggests one that works`(
     _ name: String, _ expectedPrefix: String
   ) throws {
-    let pty = try Home(["TERM": name]).visit(size: Size(200, 24))
+    let pty = try Home(["TERM": name]).launch(size: Size(200, 24))
     #expect(try pty.exitStatus() == .exited(69))
     let text = pty.screen.text
-    let match = try #require(text.firstMatch(of: #/TERM=(\S+) will do/#), "\(pty.shown)")
+    let match = try #require(text.firstMatch(of: #/TERM=(\S+) will do/#), "\(pty.screenshot)")
     #expect(match.1.hasPrefix(expectedPrefix))
-    let retry = try Home(["TERM": String(match.1)]).visit()
+    let retry = try Home(["TERM": String(match.1)]).launch()
     try retry.wait(forText: "lessons done")
   }
 
   @Test func `a terminal with double-width box characters falls back to ASCII`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"], traits: VirtualTerminal.Traits(isWide: true))
+    let pty = try Home().launch(
+      ["play", "heartbeat-failover"], traits: VirtualTerminal.Traits(hasWideSymbols: true))
     try pty.wait(forText: "Press Space to play")
-    #expect(pty.screen.cells.allSatisfy { $0.scalar.isASCII }, "\(pty.shown)")
+    #expect(pty.screen.cells.allSatisfy { $0.scalar.isASCII }, "\(pty.screenshot)")
     // An explicit option overrides the detection.
-    let explicitGlyphs = try Home().visit(
-      ["play", "heartbeat-failover", "--glyphs", "plain"], traits: VirtualTerminal.Traits(isWide: true))
+    let explicitGlyphs = try Home().launch(
+      ["play", "heartbeat-failover", "--glyphs", "plain"],
+      traits: VirtualTerminal.Traits(hasWideSymbols: true))
     try explicitGlyphs.wait(for: "boxes") { $0.text.contains("┌") }
   }
 
   @Test func `non-Latin letters act as the Latin letter on the same key`() throws {
-    let pty = try Home().visit(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover"])
     try pty.wait(forText: "Press Space to play")
     try pty.type("2с", until: "DOWN")  // This is the Cyrillic letter on the C key.
     try pty.type("ק", until: " isn't a shortcut. Switch the keyboard to Latin letters (English).")

@@ -7,7 +7,7 @@ import Testing
 @Suite struct SubcommandTests {
   @Test func `systems lists one system per line`() throws {
     let result = try Program().run("systems")
-    #expect(result.code == 0 && result.errors == "")
+    #expect(result.exitCode == 0 && result.errors == "")
     #expect(result.outputLines.map { $0.prefix { $0 != " " } }.contains("heartbeat-failover"))
     let json = try Program().run("systems", "--json")
     let rows = try #require(
@@ -17,7 +17,7 @@ import Testing
 
   @Test func `keys lists each key with its command`() throws {
     let result = try Program().run("keys")
-    #expect(result.code == 0 && result.errors == "")
+    #expect(result.exitCode == 0 && result.errors == "")
     #expect(result.outputLines.contains { $0.hasPrefix("c ") && $0.contains(":crash n2") })
     #expect(result.outputLines.contains { $0.contains("(in the space-time panel)") })
     let json = try Program().run("keys", "--json")
@@ -34,28 +34,29 @@ import Testing
 
   @Test func `inspect lists a system's fields, and suggests a name after a typo`() throws {
     let result = try Program().run("inspect", "ping-stream")
-    #expect(result.code == 0 && result.output.contains("received"))
+    #expect(result.exitCode == 0 && result.output.contains("received"))
     #expect(result.output.contains("kind: none in this system"), "ping-stream has no requests")
     let typoResult = try Program().run("inspect", "ping-steam")
-    #expect(typoResult.code == 64)
+    #expect(typoResult.exitCode == 64)
     let message = "netsplit: no system \"ping-steam\"; did you mean \"ping-stream\"?"
     #expect(typoResult.errors.hasPrefix(message), "\(typoResult.errors)")
   }
 
   @Test func `lessons are listed in course order`() throws {
     let program = try Program()
-    let result = try program.run("lessons", "--lessons", Program.lessons)
-    #expect(result.code == 0 && result.errors == "", "\(result.errors)")
+    let result = try program.run("lessons", "--lessons", Program.lessonsFolder)
+    #expect(result.exitCode == 0 && result.errors == "", "\(result.errors)")
     let ids = result.outputLines.map { String($0.prefix { $0 != " " }) }
     #expect(ids.first == "what-is-a-distributed-system")
     #expect(ids.firstIndex(of: "unreliable-networks")! < ids.firstIndex(of: "split-brain")!)
     let line = try #require(result.outputLines.first { $0.hasPrefix("split-brain") })
     let lesson = try LessonWording(LessonWording.splitBrain)
-    let minutes = lesson.value("minutes: ")
+    let minutes = lesson.value(after: "minutes: ")
     #expect(line.contains("5 Consensus") && line.contains("\(minutes) min") && line.hasSuffix(lesson.title))
-    let environmentResult = try program.run("lessons", environment: ["NETSPLIT_LESSONS": Program.lessons])
+    let environmentResult = try program.run(
+      "lessons", environment: ["NETSPLIT_LESSONS": Program.lessonsFolder])
     #expect(environmentResult.output == result.output)
-    let json = try program.run("lessons", "--json", "--lessons", Program.lessons)
+    let json = try program.run("lessons", "--json", "--lessons", Program.lessonsFolder)
     let rows = try #require(
       try JSONSerialization.jsonObject(with: Data(json.output.utf8)) as? [[String: Any]])
     #expect(rows.compactMap { $0["id"] as? String } == ids)
@@ -66,9 +67,9 @@ import Testing
     _ = try program.write("1.lesson.md", "no lesson")
     _ = try program.write("2.lesson.md", try Program.lesson("05-consensus/25-split-brain"))
     let result = try program.run("lessons", "--lessons", program.folder)
-    #expect(result.code == 0 && result.outputLines.count == 2)
+    #expect(result.exitCode == 0 && result.outputLines.count == 2)
     #expect(result.errors.hasPrefix("\(program.folder)/1.lesson.md:1:1: a lesson must begin"))
-    #expect(try program.run("lessons", "--lessons", "\(program.folder)/none").code == 66)
+    #expect(try program.run("lessons", "--lessons", "\(program.folder)/none").exitCode == 66)
   }
 
   @Test func `a run ends with a digest that is the same for the same seed`() throws {
@@ -79,7 +80,7 @@ import Testing
     }
     let first = try run("7")
     let second = try run("7")
-    #expect(first.code == 0 && first.output == second.output)
+    #expect(first.exitCode == 0 && first.output == second.output)
     let digest = try #require(first.outputLines.last)
     #expect(digest.hasPrefix("digest=") && digest.count == 23)
     #expect(try run("8").outputLines.last != digest)
@@ -90,11 +91,11 @@ import Testing
     let script = try program.write("script", "at 210ms hold n1>n2 number#2\nuntil 1s\n")
     let trace = "\(program.folder)/trace"
     let result = try program.run("run", "ping-stream", "--script", script, "--trace", trace)
-    #expect(result.code == 0 && result.output.contains("1 in flight"))
+    #expect(result.exitCode == 0 && result.output.contains("1 in flight"))
     let lines = try String(contentsOfFile: trace, encoding: .utf8).split(separator: "\n")
     #expect(lines.contains { $0.hasPrefix("210ms ") && $0.contains("hold n1>n2 number#2") })
     let unwritableResult = try program.run("run", "ping-stream", "--trace", "\(program.folder)/no/trace")
-    #expect(unwritableResult.code == 66 && unwritableResult.errors.contains("cannot write"))
+    #expect(unwritableResult.exitCode == 66 && unwritableResult.errors.contains("cannot write"))
   }
 
   @Test func `replay verifies a recording's digest`() throws {
@@ -103,55 +104,56 @@ import Testing
       "netsplit recording 2\nrun main\nsystem ping-stream\nseed 2\nnodes n1 n2\n210ms hold n1>n2 number#2\n"
     let unfinishedFile = try program.write("open.netsplit", header + "1s reached\n")
     let result = try program.run("replay", "--headless", unfinishedFile)
-    #expect(result.code == 0 && result.errors == "")
+    #expect(result.exitCode == 0 && result.errors == "")
     let digest = try #require(result.outputLines.last)
     let finishedFile = try program.write("ended.netsplit", header + "1s end \(digest)\n")
-    #expect(try program.run("replay", "--headless", finishedFile).code == 0)
+    #expect(try program.run("replay", "--headless", finishedFile).exitCode == 0)
     let mismatchedFile = try program.write("wrong.netsplit", header + "1s end digest=0123456789abcdef\n")
     let outOfSync = try program.run("replay", "--headless", mismatchedFile)
-    #expect(outOfSync.code == 1 && outOfSync.errors.contains("out of sync"))
+    #expect(outOfSync.exitCode == 1 && outOfSync.errors.contains("out of sync"))
     let truncatedFile = try program.write("cut.netsplit", header + "1s rea")
     let truncatedResult = try program.run("replay", "--headless", truncatedFile)
     #expect(
-      truncatedResult.code == 0
+      truncatedResult.exitCode == 0
         && truncatedResult.errors.hasPrefix("\(truncatedFile):7:1: the last line is truncated"))
   }
 
   @Test func `check prints ok or lists every error`() throws {
     let program = try Program()
-    let validFile = "\(Program.lessons)/05-consensus/25-split-brain.lesson.md"
+    let validFile = "\(Program.lessonsFolder)/05-consensus/25-split-brain.lesson.md"
     let validResult = try program.run("check", validFile)
-    #expect(validResult.code == 0 && validResult.output == "\(validFile): ok\n" && validResult.errors == "")
+    #expect(
+      validResult.exitCode == 0 && validResult.output == "\(validFile): ok\n" && validResult.errors == "")
     let text = try Program.lesson("05-consensus/25-split-brain")
     let invalidFile = try program.write(
       "bad.lesson.md",
       text.replacing("minutes: 12", with: "minutes: soon").replacing("set rule alone", with: "set rul alone"))
     let result = try program.run("check", validFile, invalidFile)
-    #expect(result.code == 65 && result.output == "\(validFile): ok\n")
+    #expect(result.exitCode == 65 && result.output == "\(validFile): ok\n")
     #expect(result.errorLines.count >= 2 && result.errorLines.allSatisfy { $0.hasPrefix("\(invalidFile):") })
-    #expect(try program.run("check", validFile, "\(program.folder)/none").code == 66)
-    #expect(try program.run("check").code == 64)
+    #expect(try program.run("check", validFile, "\(program.folder)/none").exitCode == 66)
+    #expect(try program.run("check").exitCode == 64)
   }
 
   @Test(.long) func `prove reports which claims hold and which fail`() throws {
     let program = try Program()
-    let validFile = "\(Program.lessons)/01-networks-and-messages/02-unreliable-networks.lesson.md"
+    let validFile = "\(Program.lessonsFolder)/01-networks-and-messages/02-unreliable-networks.lesson.md"
     let validResult = try program.run("prove", validFile, "--seeds", "0...4")
-    #expect(validResult.code == 0 && validResult.errors == "" && !validResult.output.contains("FAILED"))
+    #expect(validResult.exitCode == 0 && validResult.errors == "" && !validResult.output.contains("FAILED"))
     #expect(validResult.outputLines.last?.hasSuffix("claims hold") == true)
     let text = try Program.lesson("01-networks-and-messages/02-unreliable-networks")
     let invalidFile = try program.write(
       "bad.lesson.md", text.replacing("at 360ms duplicate", with: "at 361ms drop"))
     let result = try program.run("prove", invalidFile, "--seeds", "0...4")
-    #expect(result.code == 1 && result.output.contains("FAILED"))
+    #expect(result.exitCode == 1 && result.output.contains("FAILED"))
     #expect(result.errorLines.allSatisfy { $0.hasPrefix("\(invalidFile):") } && !result.errorLines.isEmpty)
     let json = try program.run("prove", "--json", validFile, invalidFile, "--seeds", "0...4")
-    #expect(json.code == 1)
+    #expect(json.exitCode == 1)
     let reports = try #require(
       try JSONSerialization.jsonObject(with: Data(json.output.utf8)) as? [[String: Any]])
     #expect(reports.map { $0["holds"] as? Bool } == [true, false])
-    #expect(try program.run("prove", try program.write("empty", "")).code == 65)
-    #expect(try program.run("prove", "\(program.folder)/none").code == 66)
+    #expect(try program.run("prove", try program.write("empty", "")).exitCode == 65)
+    #expect(try program.run("prove", "\(program.folder)/none").exitCode == 66)
   }
 
   @Test(
@@ -167,8 +169,8 @@ import Testing
     ])
   func `invalid arguments exit with 64 and print no control characters`(_ arguments: [String]) throws {
     let result = try Program().run(arguments)
-    #expect(result.code == 64, "\(result.errors)")
-    #expect(result.isPlain && !result.errors.isEmpty)
+    #expect(result.exitCode == 64, "\(result.errors)")
+    #expect(result.isTerminalSafe && !result.errors.isEmpty)
   }
 
   @Test(arguments: ["check", "prove", "replay", "run"])
@@ -177,7 +179,7 @@ import Testing
     for path in ["\(program.folder)/no\u{1B}[2J", program.folder] {
       let result = try program.run(
         [subcommand] + (subcommand == "run" ? ["ping-stream", "--script", path] : [path]))
-      #expect(result.code == 66 && result.isPlain, "\(result.errors)")
+      #expect(result.exitCode == 66 && result.isTerminalSafe, "\(result.errors)")
       #expect(result.errors.hasPrefix("cannot open "), "\(result.errors)")
     }
   }

@@ -12,13 +12,14 @@ import Testing
     let name: String
     var locale = "C.UTF-8"
     /// Whether it has an alternate screen. Without one, the shell continues below netsplit's last frame.
-    var hasSecondScreen = true
+    var hasAlternateScreen = true
     var hasMouse = true
     var isASCII = false
     var testDescription: String { "\(name) \(locale)" }
 
-    func home() throws -> Home {
-      let directColorVariables = name == DirectColour.name ? try DirectColour.environment() : [:]
+    func makeHome() throws -> Home {
+      let directColorVariables =
+        name == DirectColorTerminfo.name ? try DirectColorTerminfo.environment() : [:]
       return try Home(["TERM": name, "LC_ALL": locale].merging(directColorVariables) { $1 })
     }
   }
@@ -26,17 +27,17 @@ import Testing
   static let kinds = [
     Kind(name: "xterm-256color"), Kind(name: "xterm-direct"), Kind(name: "xterm"),
     Kind(name: "screen"), Kind(name: "screen-256color"), Kind(name: "tmux-256color"),
-    Kind(name: "linux", hasSecondScreen: false, hasMouse: false, isASCII: true),
-    Kind(name: "vt100", hasSecondScreen: false, hasMouse: false, isASCII: true),
+    Kind(name: "linux", hasAlternateScreen: false, hasMouse: false, isASCII: true),
+    Kind(name: "vt100", hasAlternateScreen: false, hasMouse: false, isASCII: true),
     Kind(name: "xterm-256color", locale: "C", isASCII: true),
-  ].filter { isLinux || $0.name != DirectColour.name }  // RGB colors need ncurses 6.1.
-  static let traits = VirtualTerminal.Traits(background: "rgb:0000/0000/0000", synchronizes: true)
+  ].filter { isLinux || $0.name != DirectColorTerminfo.name }  // RGB colors need ncurses 6.1.
+  static let traits = VirtualTerminal.Traits(background: "rgb:0000/0000/0000", supportsSync: true)
 
   @Test(.long, arguments: kinds) func `drawing, keys and resizing work`(_ kind: Kind) throws {
-    let pty = try kind.home().visit(["play", "ping-stream"], traits: Self.traits)
+    let pty = try kind.makeHome().launch(["play", "ping-stream"], traits: Self.traits)
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.reportsMouse == kind.hasMouse)
-    #expect(pty.screen.isAlternate == kind.hasSecondScreen)
+    #expect(pty.screen.isOnAlternateScreen == kind.hasAlternateScreen)
     try pty.type(":", until: "Tab completes")
     try pty.type("speed 1\r", until: "Speed x1:")
     try pty.type(" ", until: "PLAYING")
@@ -45,25 +46,25 @@ import Testing
       screen.row(0).contains("PLAYING") && screen.row(25).contains("quit")
     }
     try pty.type(" ", until: "Paused.")
-    #expect(pty.screen.unknown == [])
+    #expect(pty.screen.unknownSequences == [])
     if kind.isASCII { #expect(pty.received.allSatisfy { $0 < 128 }) }
     pty.send("\u{3}")
     #expect(try pty.exitStatus() == .exited(0))
-    #expect(pty.screen.leftovers == [] && !pty.screen.isAlternate)
+    #expect(pty.screen.unrestoredState == [] && !pty.screen.isOnAlternateScreen)
   }
 
   /// A way to exit. `suspend` presses Ctrl-Z, resumes with `fg`, and then presses Ctrl-C.
-  enum End: CaseIterable, CustomTestStringConvertible {
-    case menu, key, stop
-    case term, hangup, interrupt, fault, abort
+  enum ExitMethod: CaseIterable, CustomTestStringConvertible {
+    case menu, controlC, suspend
+    case terminate, hangup, interrupt, segfault, abort
 
     var signal: Int32? {
       switch self {
-      case .menu, .key, .stop: nil
-      case .term: SIGTERM
+      case .menu, .controlC, .suspend: nil
+      case .terminate: SIGTERM
       case .hangup: SIGHUP
       case .interrupt: SIGINT
-      case .fault: SIGSEGV
+      case .segfault: SIGSEGV
       case .abort: SIGABRT
       }
     }
@@ -71,24 +72,24 @@ import Testing
     var testDescription: String { "\(self)" }
   }
 
-  @Test(.long, arguments: kinds, End.allCases)
-  func `every way of exiting restores the terminal`(_ kind: Kind, _ method: End) throws {
-    let (shell, modes) = try kind.home().visitFromShell(
-      "play ping-stream", then: method == .stop ? "; echo stopped; read go; fg" : "", traits: Self.traits)
+  @Test(.long, arguments: kinds, ExitMethod.allCases)
+  func `every way of exiting restores the terminal`(_ kind: Kind, _ method: ExitMethod) throws {
+    let (shell, modes) = try kind.makeHome().launchFromShell(
+      "play ping-stream", then: method == .suspend ? "; echo stopped; read go; fg" : "", traits: Self.traits)
     try shell.wait(forText: "Press Space to play")
     try shell.settle()
-    let enabledModes = shell.screen.modesOn
+    let enabledModes = shell.screen.enabledModes
     func expectRestored() {
-      #expect(shell.screen.leftovers == [], "\(shell.shown)")
+      #expect(shell.screen.unrestoredState == [], "\(shell.screenshot)")
       #expect(shell.modes == modes, "the terminal modes weren't restored")
-      if kind.hasSecondScreen { shell.expectRestored(modes) }
+      if kind.hasAlternateScreen { shell.expectRestored(modes) }
     }
     switch method {
     case .menu:
       try shell.type("q", until: "lessons done")
       try shell.type("q", until: "ended 0")
-    case .key: try shell.type("\u{3}", until: "ended 0")
-    case .stop:
+    case .controlC: try shell.type("\u{3}", until: "ended 0")
+    case .suspend:
       try shell.type("\u{1A}", until: "stopped")
       expectRestored()
       shell.resize(Size(90, 26))
@@ -97,7 +98,7 @@ import Testing
         $0.row(25).contains("quit") && !$0.text.contains("stopped")
       }
       try shell.settle()
-      #expect(shell.screen.modesOn == enabledModes)
+      #expect(shell.screen.enabledModes == enabledModes)
       try shell.type("\u{3}", until: "ended 0")
     default:
       let signal = try #require(method.signal)
@@ -106,11 +107,11 @@ import Testing
     }
     expectRestored()
     let lastLine = try #require(shell.screen.rows.last { $0.hasPrefix("ended") })
-    #expect(lastLine.trimmed.count <= 9, "leftover text follows the last line\n\(shell.shown)")
+    #expect(lastLine.trimmed.count <= 9, "leftover text follows the last line\n\(shell.screenshot)")
   }
 
   @Test func `turning off the mouse during a resize takes effect`() throws {
-    let pty = try Home().visit(["play", "ping-stream"])
+    let pty = try Home().launch(["play", "ping-stream"])
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.reportsMouse)
     try pty.type(":", until: "Tab completes")
@@ -125,33 +126,33 @@ import Testing
   }
 
   /// The four inputs that can determine the theme, and the expected result.
-  struct Palette: CustomTestStringConvertible, Sendable {
+  struct ThemeCase: CustomTestStringConvertible, Sendable {
     var flag: String?
     var configuration: String?
     /// The background color that the terminal reports.
-    var answer: String?
+    var background: String?
     /// The value of `COLORFGBG`.
     var environment: String?
     let isLight: Bool
 
     var testDescription: String {
-      "flag \(flag ?? "-"), config \(configuration ?? "-"), terminal \(answer ?? "-"), \(environment ?? "-")"
+      "flag \(flag ?? "-"), config \(configuration ?? "-"), terminal \(background ?? "-"), \(environment ?? "-")"
     }
   }
 
   static let themes = [
-    Palette(isLight: false), Palette(environment: "0;15", isLight: true),
-    Palette(answer: "rgb:ffff/ffff/ffff", isLight: true),
-    Palette(answer: "rgb:1e1e/1e1e/2e2e", environment: "0;15", isLight: false),
-    Palette(configuration: "dark", answer: "rgb:ffff/ffff/ffff", isLight: false),
-    Palette(configuration: "light", answer: "rgb:0000/0000/0000", environment: "15;0", isLight: true),
-    Palette(flag: "dark", configuration: "light", answer: "rgb:ffff/ffff/ffff", isLight: false),
-    Palette(flag: "light", configuration: "dark", answer: "rgb:0000/0000/0000", isLight: true),
+    ThemeCase(isLight: false), ThemeCase(environment: "0;15", isLight: true),
+    ThemeCase(background: "rgb:ffff/ffff/ffff", isLight: true),
+    ThemeCase(background: "rgb:1e1e/1e1e/2e2e", environment: "0;15", isLight: false),
+    ThemeCase(configuration: "dark", background: "rgb:ffff/ffff/ffff", isLight: false),
+    ThemeCase(configuration: "light", background: "rgb:0000/0000/0000", environment: "15;0", isLight: true),
+    ThemeCase(flag: "dark", configuration: "light", background: "rgb:ffff/ffff/ffff", isLight: false),
+    ThemeCase(flag: "light", configuration: "dark", background: "rgb:0000/0000/0000", isLight: true),
   ]
 
   @Test(.long, arguments: themes)
   func `the theme comes from the option, the config, the terminal or COLORFGBG, in that order`(
-    _ theme: Palette
+    _ theme: ThemeCase
   ) throws {
     let home = try Home(theme.environment.map { ["COLORFGBG": $0] } ?? [:])
     if let name = theme.configuration {
@@ -159,9 +160,9 @@ import Testing
       try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
       _ = try home.write("config/netsplit/config", "theme \(name)\n")
     }
-    let pty = try home.visit(
+    let pty = try home.launch(
       ["play", "ping-stream"] + (theme.flag.map { ["--theme", $0] } ?? []),
-      traits: VirtualTerminal.Traits(background: theme.answer))
+      traits: VirtualTerminal.Traits(background: theme.background))
     try pty.wait(forText: "Press Space to play")
     // The focused panel's border is color 25 in the light theme and 117 in the dark one.
     let colors = Set(pty.screen.cells.map(\.style.foreground))
@@ -179,7 +180,7 @@ import Testing
     }
 
     /// Returns a random SGR mouse report. It avoids the footer, where a click could quit the program.
-    mutating func report(in size: Size) -> String {
+    mutating func mouseReport(in size: Size) -> String {
       let button = [0, 0, 32, 32, 32, 32, 32, 64, 65, 1, 2, 35, 66][next(below: 13)]
       let coordinates = "\(next(below: size.width + 20) + 1);\(next(below: size.height - 1) + 1)"
       return "\u{1B}[<\(button);\(coordinates)\(next(below: 4) == 0 ? "m" : "M")"
@@ -188,9 +189,9 @@ import Testing
 
   @Test(.long) func `a flood of mouse and resize events draws few frames and leaves no artifacts`() throws {
     let home = try Home()
-    let (shell, modes) = try home.visitFromShell("play heartbeat-failover", traits: Self.traits)
+    let (shell, modes) = try home.launchFromShell("play heartbeat-failover", traits: Self.traits)
     try shell.wait(forText: "Press Space to play")
-    let initialFrameCount = shell.screen.wholeFrames
+    let initialFrameCount = shell.screen.synchronizedUpdateCount
     var flood = Flood()
     var size = Size(100, 30)
     var eventCount = 0
@@ -198,45 +199,45 @@ import Testing
       if flood.next(below: 8) == 0 {
         size = Size(1 + flood.next(below: 160), 2 + flood.next(below: 50))
         // Drain the input first, or a click meant for the old size could land on the new footer.
-        try shell.settleSent()
+        try shell.waitUntilInputIsRead()
         shell.resize(size)
         eventCount += 1
       }
       let count = 1 + flood.next(below: 20)
-      shell.send((0..<count).map { _ in flood.report(in: size) }.joined())
+      shell.send((0..<count).map { _ in flood.mouseReport(in: size) }.joined())
       eventCount += count
       try shell.settle(seconds: 0)
     }
     #expect(eventCount > 4000)
-    try shell.settleSent()
+    try shell.waitUntilInputIsRead()
     shell.resize(Size(100, 30))
     shell.send("\u{1B}\u{1B}")
     try shell.wait(for: "a redrawn frame") { $0.row(29).contains("quit") }
     // The final escape only counts as a key press once nothing has followed it for a while.
-    try shell.settleSent()
+    try shell.waitUntilInputIsRead()
     try shell.settle(seconds: 0.5)
     // Silence could just mean that netsplit is waiting for the CPU. Once it echoes these keys, it has
     // processed all earlier input.
     try shell.type(":the last keys", until: "the last keys")
     #expect(
-      shell.screen.wholeFrames - initialFrameCount < eventCount / 4,
-      "\(shell.screen.wholeFrames) frames for \(eventCount) events")
+      shell.screen.synchronizedUpdateCount - initialFrameCount < eventCount / 4,
+      "\(shell.screen.synchronizedUpdateCount) frames for \(eventCount) events")
     let cellsBefore = shell.screen.cells
-    let clearCount = shell.screen.clearings
-    let screenshotBefore = shell.shown
+    let clearCount = shell.screen.clearCount
+    let screenshotBefore = shell.screenshot
     shell.send("\u{C}")
-    try shell.wait(for: "a repaint") { $0.clearings > clearCount && $0.text.contains("the last keys") }
+    try shell.wait(for: "a repaint") { $0.clearCount > clearCount && $0.text.contains("the last keys") }
     try shell.settle()
     let cellsAfter = shell.screen.cells
     let isUnchanged = zip(cellsBefore, cellsAfter).allSatisfy { $0.scalar == $1.scalar || $1.scalar == " " }
-    #expect(isUnchanged, "before:\n\(screenshotBefore)\nafter:\n\(shell.shown)")
+    #expect(isUnchanged, "before:\n\(screenshotBefore)\nafter:\n\(shell.screenshot)")
     try shell.type("\u{3}", until: "ended 0")
-    #expect(shell.screen.leftovers == [] && !shell.screen.isAlternate && shell.modes == modes)
+    #expect(shell.screen.unrestoredState == [] && !shell.screen.isOnAlternateScreen && shell.modes == modes)
   }
 
   @Test(.long) func `a stalled terminal blocks neither the run nor input`() throws {
     let home = try Home()
-    let pty = try home.visit(["play", "heartbeat-failover"], size: Size(200, 60))
+    let pty = try home.launch(["play", "heartbeat-failover"], size: Size(200, 60))
     try pty.type(":speed 1\r", until: "Speed x1:")
     try pty.type(" ", until: "PLAYING")
     for _ in 0..<50 { pty.send("\u{C}") }
@@ -244,8 +245,10 @@ import Testing
     pty.send("2c")
     for _ in 0..<200 where !(try home.recording().contains(" crash n2\n")) { usleep(10_000) }
     #expect(try home.recording().contains(" crash n2\n"))
-    try pty.wait(for: "the newest frame") { $0.text.contains("DOWN") && ($0.clock ?? 0) >= 1500 }
+    try pty.wait(for: "the newest frame") {
+      $0.text.contains("DOWN") && ($0.displayedMilliseconds ?? 0) >= 1500
+    }
     try pty.type(" ", until: "PAUSED")
-    #expect(pty.screen.unknown == [])
+    #expect(pty.screen.unknownSequences == [])
   }
 }

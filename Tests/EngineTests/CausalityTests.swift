@@ -5,12 +5,12 @@ import Wording
 @testable import Engine
 
 /// An event with its logical timestamps and its immediate causal predecessors.
-private struct Stamped {
+private struct TimestampedEvent {
   let node: Int
   let lamport: Int
   let vector: [Int]
   let causes: [Int]
-  let line: Int
+  let traceIndex: Int
 }
 
 @Suite struct CausalityTests {
@@ -18,9 +18,9 @@ private struct Stamped {
   ///
   /// The vector timestamps come from the node views: after each step, a node's vector clock is the timestamp
   /// of its latest event.
-  private func events(seed: UInt64) throws -> [Stamped] {
+  private func events(seed: UInt64) throws -> [TimestampedEvent] {
     var random = Random(seed: seed, stream: "causality")
-    var world = try perform("link all uniform 1ms 30ms dup 10% loss 10%", until: "0ms", seed: seed)
+    var world = try runScript("link all uniform 1ms 30ms dup 10% loss 10%", until: "0ms", seed: seed)
     var collector = Collector(world)
     for _ in 0..<80 {
       while random.below(4) > 0, world.step() { collector.collect(world) }
@@ -35,7 +35,7 @@ private struct Stamped {
       case 7: line = "op n\(node) set tick \(1 + random.below(20))"
       default: line = "op n\(node) send a n\(other) 1"
       }
-      world.replay(try world.line(line).command, by: .script)
+      world.replay(try world.parseLine(line).command, by: .script)
       collector.collect(world)
     }
     while collector.events.count < 400, world.step() { collector.collect(world) }
@@ -44,20 +44,20 @@ private struct Stamped {
 
   /// Derives causal edges from the trace alone, independently of the timestamps under test.
   private struct Collector {
-    var events: [Stamped] = []
-    private var read: Int
-    private var last: [Int?] = [nil, nil, nil, nil]
+    var events: [TimestampedEvent] = []
+    private var processedCount: Int
+    private var latestEventByNode: [Int?] = [nil, nil, nil, nil]
     private var sends: [MessageName: Int] = [:]
     private var start: [[Int]]
 
     init(_ world: Simulation<Puppet>) {
-      read = world.traceCount
+      processedCount = world.traceCount
       start = world.nodes.map(\.vector)
     }
 
     mutating func collect(_ world: Simulation<Puppet>) {
-      let records = (read..<world.traceCount).map(world.traceLine)
-      read = world.traceCount
+      let records = (processedCount..<world.traceCount).map(world.traceView)
+      processedCount = world.traceCount
       let isTimeout = { (record: TraceView) in record.node == NodeID(3) && record.kind == .note }
       let clockEvents = records.filter {
         [.boot, .send, .receive, .timer, .serve].contains($0.kind) || isTimeout($0)
@@ -68,15 +68,16 @@ private struct Stamped {
         let laterEventCount = clockEvents[(index + 1)...].count { $0.node?.index == node }
         var vector = world.nodes[node].vector
         vector[node] -= laterEventCount
-        var causes = last[node].map { [$0] } ?? []
+        var causes = latestEventByNode[node].map { [$0] } ?? []
         if record.kind == .receive, var name = record.message {
           name.copy = nil
           if let send = sends[name] { causes.append(send) }
         }
         if record.kind == .send, let name = record.message { sends[name] = events.count }
-        last[node] = events.count
+        latestEventByNode[node] = events.count
         events.append(
-          Stamped(node: node, lamport: record.lamport, vector: vector, causes: causes, line: record.index))
+          TimestampedEvent(
+            node: node, lamport: record.lamport, vector: vector, causes: causes, traceIndex: record.index))
       }
     }
   }
@@ -97,17 +98,19 @@ private struct Stamped {
         let isSmaller =
           zip(other.vector, event.vector).allSatisfy { $0 <= $1 } && other.vector != event.vector
         let isCause = causalPast[later].contains(earlier)
-        #expect(isSmaller == isCause, "seed \(seed): trace lines \(other.line) and \(event.line)")
-        if isCause { #expect(other.lamport < event.lamport, "seed \(seed): \(other.line), \(event.line)") }
+        #expect(isSmaller == isCause, "seed \(seed): trace lines \(other.traceIndex) and \(event.traceIndex)")
+        if isCause {
+          #expect(other.lamport < event.lamport, "seed \(seed): \(other.traceIndex), \(event.traceIndex)")
+        }
       }
     }
   }
 
   @Test func `logical clocks tick once per handler call and once per send`() throws {
-    let world = try perform("10ms op n1 send echo n2 1")
+    let world = try runScript("10ms op n1 send echo n2 1")
     // Lamport times: n1 starts (1), serves (2) and sends (3). n2 starts (1), receives (4) and sends twice (5,
     // 6). Then n1 receives (6) and n3 receives (7).
-    let records = (0..<world.traceCount).map(world.traceLine).filter {
+    let records = (0..<world.traceCount).map(world.traceView).filter {
       $0.time > .zero && $0.kind != .command
     }
     #expect(records.filter { $0.kind != .outcome }.map(\.lamport) == [2, 3, 4, 5, 6, 6, 7])
@@ -116,7 +119,7 @@ private struct Stamped {
   }
 
   @Test func `logical clocks keep counting after a restart`() throws {
-    let world = try perform("10ms op n1 draw\n20ms crash n1 wipe\n30ms restart n1")
+    let world = try runScript("10ms op n1 draw\n20ms crash n1 wipe\n30ms restart n1")
     #expect(world.nodes[0].vector[0] == 3 && world.nodes[0].lamport == 3)
   }
 }

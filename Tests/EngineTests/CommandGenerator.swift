@@ -14,28 +14,29 @@ enum Example {
 
   static let schema = Schema(
     description: SystemDescription(
-      name: "heartbeat-failover", version: 1, title: "", summary: "", sources: [], leftOut: "", shape: .row,
+      name: "heartbeat-failover", version: 1, title: "", summary: "", sources: [], omissions: "", shape: .row,
       nodes: ["n1", "n2", "n3"]),
     parameters: [
       ParameterSchema(
-        name: "rule", type: .symbol(["alone", "majority"]), sentence: "", range: "alone or majority",
+        name: "rule", type: .symbol(["alone", "majority"]), summary: "", rangeText: "alone or majority",
         value: .text("alone")),
       ParameterSchema(
-        name: "heartbeat", type: .time, sentence: "", range: "10ms to 10s", value: .time(.milliseconds(200)),
+        name: "heartbeat", type: .time, summary: "", rangeText: "10ms to 10s",
+        value: .time(.milliseconds(200)),
         limits: 10_000...10_000_000),
-      ParameterSchema(name: "fsync", type: .bool, sentence: "", range: "on or off", value: .bool(true)),
-      ParameterSchema(name: "load", type: .number, sentence: "", range: "0 to 1", value: .number(0.5)),
-      ParameterSchema(name: "first", type: .node, sentence: "", range: "a node", value: .text("n1")),
+      ParameterSchema(name: "fsync", type: .bool, summary: "", rangeText: "on or off", value: .bool(true)),
+      ParameterSchema(name: "load", type: .number, summary: "", rangeText: "0 to 1", value: .number(0.5)),
+      ParameterSchema(name: "first", type: .node, summary: "", rangeText: "a node", value: .text("n1")),
     ],
     requests: [
       Usage("write", ["KEY", "VALUE"], ""), Usage("promote", [], ""), Usage("read", ["KEY", "[LEVEL]"], ""),
       Usage("buy", ["SEAT..."], ""),
     ],
     messageKinds: ["heartbeat", "vote"], timers: ["election", "heartbeat"], nodeFields: [], globals: [],
-    tables: [], hasDamage: true, hasTornWrite: true)
+    tables: [], modelsCorruption: true, modelsTornWrites: true)
 
-  static let text = CommandText(roster: roster)
-  static let checked = CommandText(roster: roster, schema: schema)
+  static let parser = CommandText(roster: roster)
+  static let parserWithSchema = CommandText(roster: roster, schema: schema)
 }
 
 /// Generates random commands in the canonical form that the parser produces.
@@ -53,7 +54,7 @@ struct CommandGenerator {
 
   mutating func microseconds() -> Int64 {
     let units: [Int64] = [1, 1_000, 1_000_000, 60_000_000, 3_600_000_000, 86_400_000_000]
-    return min(Int64(below(1_000)) * pick(units), Duration.longest.inMicroseconds)
+    return min(Int64(below(1_000)) * pick(units), Duration.maxParsable.inMicroseconds)
   }
 
   mutating func duration() -> Duration { .microseconds(microseconds()) }
@@ -151,7 +152,7 @@ struct CommandGenerator {
     case 8:
       .fault(
         pick([
-          .cut(link(), kind: maybe { $0.word() }), .mend(link(), kind: maybe { $0.word() }), .heal,
+          .cut(link(), kind: maybe { $0.word() }), .restore(link(), kind: maybe { $0.word() }), .heal,
           .clog(link(), for: duration()),
         ]))
     case 9, 10, 11: .fault(.link(link(), linkChange()))

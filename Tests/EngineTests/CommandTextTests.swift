@@ -33,13 +33,13 @@ import Wording
   @Test(arguments: lines) func `every form of command round-trips through the parser and printer`(
     line: String
   ) throws {
-    for text in [Example.text, Example.checked] {
+    for text in [Example.parser, Example.parserWithSchema] {
       #expect(text.print(try text.parse(line)) == line)
     }
   }
 
   @Test func `lines parse to the expected commands`() throws {
-    let text = Example.text
+    let text = Example.parser
     #expect(try text.parse("crash n2 wipe") == .fault(.crash(n2, .wipe)))
     #expect(try text.parse("freeze n2 for 3s") == .fault(.freeze(n2, for: .seconds(3))))
     #expect(try text.parse("crash n2 torn") == .fault(.crash(n2, .torn)))
@@ -77,14 +77,15 @@ import Wording
       ("2.0", .number(2)), ("1/4", .number(0.25)), ("200ms", .time(.milliseconds(200))),
       ("1.5s", .time(.milliseconds(1500))), ("1/2s", .time(.milliseconds(500))),
       ("0.25%", .percent(ppm: 2500)), ("1/4%", .percent(ppm: 2500)), ("two_pc", .text("two_pc")),
-      ("\"on\"", .text("on")), ("1000d", .time(.longest)),
+      ("\"on\"", .text("on")), ("1000d", .time(.maxParsable)),
     ]
     for (source, value) in cases {
-      #expect(try Example.text.parse("set x \(source)") == Command.set(parameter: "x", to: value))
+      #expect(try Example.parser.parse("set x \(source)") == Command.set(parameter: "x", to: value))
     }
-    #expect(try Example.checked.parse("set load 1") == Command.set(parameter: "load", to: .number(1)))
-    #expect(Example.text.print(.set(parameter: "x", to: .number(1e-9))) == "set x 0.000000001")
-    #expect(Example.text.print(.set(parameter: "x", to: .number(1e15))) == "set x 1000000000000000.0")
+    #expect(
+      try Example.parserWithSchema.parse("set load 1") == Command.set(parameter: "load", to: .number(1)))
+    #expect(Example.parser.print(.set(parameter: "x", to: .number(1e-9))) == "set x 0.000000001")
+    #expect(Example.parser.print(.set(parameter: "x", to: .number(1e15))) == "set x 1000000000000000.0")
   }
 
   @Test func `durations print in the largest unit that gives an integer`() throws {
@@ -95,7 +96,8 @@ import Wording
     ]
     for (source, expected) in cases {
       #expect(
-        Example.text.print(try Example.text.parse("freeze n1 for \(source)")) == "freeze n1 for \(expected)")
+        Example.parser.print(try Example.parser.parse("freeze n1 for \(source)"))
+          == "freeze n1 for \(expected)")
     }
   }
 
@@ -107,7 +109,7 @@ import Wording
       ("partition n1 n2 | n1 rest|west", "partition n1 n2 east | n1 n3 s b c | west"),
     ]
     for (source, expected) in cases {
-      #expect(Example.text.print(try Example.text.parse(source)) == expected)
+      #expect(Example.parser.print(try Example.parser.parse(source)) == expected)
     }
   }
 
@@ -115,21 +117,24 @@ import Wording
     for (legacyForm, currentForm) in [
       ("drop s>c reply 1", "drop s>c reply#1"), ("hold s>c reply 2 copy 1", "hold s>c reply#2 copy 1"),
     ] {
-      #expect(try Example.text.parse(legacyForm) == Example.text.parse(currentForm))
-      #expect(Example.text.print(try Example.text.parse(legacyForm)) == currentForm)
+      #expect(try Example.parser.parse(legacyForm) == Example.parser.parse(currentForm))
+      #expect(Example.parser.print(try Example.parser.parse(legacyForm)) == currentForm)
     }
-    #expect(try Example.text.parse("drop s>c reply#1 # the first") == Example.text.parse("drop s>c reply#1"))
-    #expect(try Example.text.parse("heal#at once") == .fault(.heal))
-    #expect(throws: Diagnostic.self) { try Example.text.parse("drop s>c reply#") }
-    #expect(throws: Diagnostic.self) { try Example.text.parse("drop s>c reply#1x") }
-    #expect(throws: Diagnostic.self) { try Example.text.parse("drop s>c #1") }
+    #expect(
+      try Example.parser.parse("drop s>c reply#1 # the first") == Example.parser.parse("drop s>c reply#1"))
+    #expect(try Example.parser.parse("heal#at once") == .fault(.heal))
+    #expect(throws: Diagnostic.self) { try Example.parser.parse("drop s>c reply#") }
+    #expect(throws: Diagnostic.self) { try Example.parser.parse("drop s>c reply#1x") }
+    #expect(throws: Diagnostic.self) { try Example.parser.parse("drop s>c #1") }
   }
 
   @Test func `a group expands to each of its nodes`() throws {
-    func expand(_ line: String) throws -> [String] { try Example.text.parseAll(line).map(Example.text.print) }
+    func expand(_ line: String) throws -> [String] {
+      try Example.parser.parseAll(line).map(Example.parser.print)
+    }
     #expect(try expand("crash eu") == ["crash n1", "crash n2"])
     #expect(try expand("crash R1") == ["crash s"])
-    #expect(try Example.text.parse("crash R1") == .fault(.crash(s, .plain)))
+    #expect(try Example.parser.parse("crash R1") == .fault(.crash(s, .plain)))
     #expect(try expand("link eu-R1 80ms") == ["link n1-s 80ms", "link n2-s 80ms"])
     #expect(try expand("cut eu-eu") == ["cut n1-n2"])
     #expect(try expand("clog eu>R1 for 1s") == ["clog n1>s for 1s", "clog n2>s for 1s"])
@@ -153,8 +158,8 @@ import Wording
     var generator = CommandGenerator(seed: 1)
     for _ in 0..<5_000 {
       let command = generator.command()
-      let line = Example.text.print(command)
-      let parsedCommand = try Example.text.parse(line)
+      let line = Example.parser.print(command)
+      let parsedCommand = try Example.parser.parse(line)
       guard parsedCommand == command else {
         Issue.record("\(line) was read as \(parsedCommand)")
         return
@@ -166,7 +171,7 @@ import Wording
     var generator = CommandGenerator(seed: 2)
     let noise = Array("09.%/|\"\\#><-+ \t_azmsud\u{1B}ü\u{202E}ppm")
     for _ in 0..<5_000 {
-      var line = Array(Example.text.print(generator.command()))
+      var line = Array(Example.parser.print(generator.command()))
       for _ in 0...generator.below(4) {
         let index = generator.below(line.count + 1)
         switch generator.below(3) {
@@ -176,7 +181,7 @@ import Wording
         default: line.removeSubrange(index...)
         }
       }
-      for text in [Example.text, Example.checked] {
+      for text in [Example.parser, Example.parserWithSchema] {
         do throws(Diagnostic) {
           for command in try text.parseAll(String(line)) {
             let printedLine = text.print(command)

@@ -7,7 +7,7 @@ import Sampling
   /// Sends 3,000 messages over a link with the given settings, and returns their delays in milliseconds.
   private func delays(_ link: String, seed: UInt64 = 1) throws -> [Double] {
     let sends = (1...3_000).map { "\($0)ms op n1 send a n2 \($0)" }
-    let world = try perform("link n1>n2 \(link)\n" + sends.joined(separator: "\n"), until: "1h", seed: seed)
+    let world = try runScript("link n1>n2 \(link)\n" + sends.joined(separator: "\n"), until: "1h", seed: seed)
     return world.delays("n1>n2").map { Double($0) / 1_000 }
   }
 
@@ -36,17 +36,17 @@ import Sampling
   }
 
   @Test func `delays are capped at the longest duration that the parser accepts`() throws {
-    let world = try perform("link all pareto 1000d alpha 0.1\n10ms op n1 send a n2 1")
-    let due = Instant(microseconds: 10_000) + Duration.longest
-    #expect(world.flights.map(\.due) == [due])
+    let world = try runScript("link all pareto 1000d alpha 0.1\n10ms op n1 send a n2 1")
+    let due = Instant(microseconds: 10_000) + Duration.maxParsable
+    #expect(world.inFlightMessages.map(\.due) == [due])
   }
 
   @Test func `loss, duplication and reordering work with every unbounded distribution`() throws {
     for delay in ["exponential 10ms", "lognormal 10ms sigma 1", "pareto 1ms alpha 1.5"] {
       let sends = (1...300).map { "\($0)ms op n1 send a n2 \($0)" }
-      let world = try perform(
+      let world = try runScript(
         "link n1>n2 \(delay) loss 20% dup 20% reorder 20%\n" + sends.joined(separator: "\n"), until: "1d")
-      let arrivals = world.lines(.receive)
+      let arrivals = world.records(.receive)
       #expect((30...90).contains(world.losses.count), "\(delay)")
       #expect((25...90).contains(arrivals.count { $0.message?.copy != nil }), "\(delay)")
       #expect(

@@ -11,7 +11,7 @@ import Testing
     for index in 0..<world.traceCount {
       let event = world.traceEvent(index)
       guard let name = world.name(of: event) else {
-        #expect(!event.isCounted)
+        #expect(!event.ticksLogicalClock)
         continue
       }
       let node = try #require(event.node)

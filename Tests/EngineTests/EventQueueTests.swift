@@ -21,20 +21,21 @@ import Sampling
         let delay = Self.delays[Int(random.below(Int64(Self.delays.count)))]
         order += 1
         let time = now + (delay == 0 ? 0 : random.below(delay + 1))
-        queue.push(Scheduled(time: time, order: order, index: UInt32(order), kind: .arrive))
+        queue.push(ScheduledEvent(time: time, sequence: order, index: UInt32(order), kind: .arrive))
         expected.append((time, order))
       } else {
         expected.sort { ($0.time, $0.order) < ($1.time, $1.order) }
         let next = expected.removeFirst()
-        #expect(queue.first?.order == next.order)
+        #expect(queue.first?.sequence == next.order)
         let event = queue.pop()
-        #expect(event?.time == next.time && event?.order == next.order && event?.index == UInt32(next.order))
+        #expect(
+          event?.time == next.time && event?.sequence == next.order && event?.index == UInt32(next.order))
         now = next.time
       }
     }
     while let event = queue.pop() {
       expected.sort { ($0.time, $0.order) < ($1.time, $1.order) }
-      #expect(event.order == expected.removeFirst().order)
+      #expect(event.sequence == expected.removeFirst().order)
     }
     #expect(expected.isEmpty && queue.first == nil)
   }
@@ -42,12 +43,12 @@ import Sampling
   @Test func `a copy of the queue is independent of the original`() {
     var queue = EventQueue()
     for number in 1...10 {
-      queue.push(Scheduled(time: Int64(number * 100), order: UInt64(number), index: 0, kind: .start))
+      queue.push(ScheduledEvent(time: Int64(number * 100), sequence: UInt64(number), index: 0, kind: .start))
     }
     var copy = queue
     _ = copy.pop()
-    copy.push(Scheduled(time: 150, order: 11, index: 0, kind: .start))
-    #expect((0..<10).compactMap { _ in queue.pop()?.order } == Array(1...10))
-    #expect((0..<10).compactMap { _ in copy.pop()?.order } == [11] + Array(2...10))
+    copy.push(ScheduledEvent(time: 150, sequence: 11, index: 0, kind: .start))
+    #expect((0..<10).compactMap { _ in queue.pop()?.sequence } == Array(1...10))
+    #expect((0..<10).compactMap { _ in copy.pop()?.sequence } == [11] + Array(2...10))
   }
 }

@@ -9,10 +9,10 @@ import Wording
 /// A summary of a history: which writes survived, which reads were stale, and how many operations succeeded.
 ///
 /// The tests compare the engine's incremental results with a brute-force computation from the definitions.
-private struct Ledger: Equatable {
+private struct HistorySummary: Equatable {
   let survives: [Bool?]
   let isStale: [Bool?]
-  let refused: Int
+  let refusedCount: Int
   let availability: Value
 
   /// Computes the summary from the definitions, scanning the whole history for each operation.
@@ -35,7 +35,7 @@ private struct Ledger: Equatable {
       }
       return read.isStale(after: writes, keepsOnlyLastWrite: keepsOnlyLastWrite)
     }
-    refused = operations.count { $0.status == .refused }
+    refusedCount = operations.count { $0.status == .refused }
     let finishedOperations = operations.filter { $0.status != .pending }
     let acknowledgedCount = finishedOperations.count(where: \.isAcknowledged)
     availability =
@@ -54,15 +54,15 @@ private struct Ledger: Equatable {
     }
     survives = column(survivesColumn)
     isStale = column(staleColumn)
-    guard case .int(let number)? = world.global("refused") else { throw Missing() }
-    refused = number
+    guard case .int(let number)? = world.global("refused") else { throw MissingValue() }
+    refusedCount = number
     availability = try #require(world.global("availability"))
     // These two tables are filtered views of `ops`.
     #expect(world.rows(of: "lost_acked") == rows.filter { $0[survivesColumn] == .bool(false) })
     #expect(world.rows(of: "stale_reads") == rows.filter { $0[staleColumn] == .bool(true) })
   }
 
-  private struct Missing: Error {}
+  private struct MissingValue: Error {}
 
   var losses: Int { survives.count { $0 == false } }
   var staleReads: Int { isStale.count { $0 == true } }
@@ -99,51 +99,51 @@ extension Operation {
 }
 
 /// A system that can check whether its replicas still store a given write.
-private protocol Holder: System {
+private protocol WriteStoringSystem: System {
   static func holds(_ write: Operation, in replicas: [Replica<Process>]) -> Bool
 }
 
-extension Puppet: Holder {
-  fileprivate static func holds(_ write: Operation, in replicas: [Replica<Doll>]) -> Bool {
+extension Puppet: WriteStoringSystem {
+  fileprivate static func holds(_ write: Operation, in replicas: [Replica<PuppetNode>]) -> Bool {
     replicas.contains { $0.disk.map { .text(String($0)) == write.input } ?? false }
   }
 }
 
-extension PingStream: Holder {
+extension PingStream: WriteStoringSystem {
   fileprivate static func holds(_ write: Operation, in replicas: [Replica<Peer>]) -> Bool { true }
 }
 
-extension ReplicatedKV: Holder {
+extension ReplicatedKV: WriteStoringSystem {
   fileprivate static func holds(_ write: Operation, in replicas: [Replica<Server>]) -> Bool {
     guard let log = replicas.first?.disk?.log else { return false }
     return log.last { $0.key == write.key }.map { .text($0.value) == write.input } ?? false
   }
 }
 
-extension HeartbeatFailover: Holder {
+extension HeartbeatFailover: WriteStoringSystem {
   fileprivate static func holds(_ write: Operation, in replicas: [Replica<Server>]) -> Bool {
     let latestEpoch = replicas.compactMap { $0.disk?.logEpoch }.max() ?? 0
     return replicas.contains { replica in
       guard let disk = replica.disk else { return false }
       guard replica.process?.role == .primary || disk.logEpoch == latestEpoch else { return false }
-      return disk.log.contains { $0.call == write.number }
+      return disk.log.contains { $0.callNumber == write.number }
     }
   }
 }
 
 /// A world that can compute the expected summary of its history by brute force.
-private protocol Ledgered: World {
-  var ledger: Ledger { get }
+private protocol SummarizableWorld: World {
+  var expectedSummary: HistorySummary { get }
 }
 
-extension Simulation: Ledgered where S: Holder {
-  fileprivate var ledger: Ledger {
+extension Simulation: SummarizableWorld where S: WriteStoringSystem {
+  fileprivate var expectedSummary: HistorySummary {
     let replicas = self.replicas
-    return Ledger(history, keepsOnlyLastWrite: S.keepsOnlyLastWrite) { S.holds($0, in: replicas) }
+    return HistorySummary(history, keepsOnlyLastWrite: S.keepsOnlyLastWrite) { S.holds($0, in: replicas) }
   }
 }
 
-@Suite struct LedgerTests {
+@Suite struct HistorySummaryTests {
   struct Case: Sendable, CustomTestStringConvertible {
     let system: String
     let settings: [(String, Value)]
@@ -187,11 +187,11 @@ extension Simulation: Ledgered where S: Holder {
     for seed in UInt64(0)..<12 {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       if run.world.isStorm { continue }
-      var world = entry.make(Setup(seed: seed, roster: chaos.roster))
+      var world = entry.makeWorld(Setup(seed: seed, roster: chaos.roster))
       var nextCheck = 1
       func compare() throws {
-        let actual = try Ledger(world)
-        let expected = try #require((world as? any Ledgered)?.ledger)
+        let actual = try HistorySummary(world)
+        let expected = try #require((world as? any SummarizableWorld)?.expectedSummary)
         let options = testCase.settings.map { " --set \($0.0)=\($0.1)" }.joined()
         #expect(
           actual == expected, "after \(world.eventCount) events of \(testCase.system)\(options), seed \(seed)"
@@ -203,7 +203,7 @@ extension Simulation: Ledgered where S: Holder {
       for setting in chaos.settings { world.replay(setting, by: .script) }
       for command in run.commands {
         while let eventTime = world.nextEventTime, eventTime <= command.position.instant {
-          _ = world.run(until: command.position.instant, mostEvents: nextCheck)
+          _ = world.run(until: command.position.instant, maxEvents: nextCheck)
           guard world.eventCount >= nextCheck else { continue }
           nextCheck = world.eventCount + 17
           try compare()
@@ -230,16 +230,16 @@ extension Simulation: Ledgered where S: Holder {
     var lateStaleCount = 0
     for seed in UInt64(0)..<60 {
       var random = Random(seed: seed, stream: "ledger")
-      var roster = stage
-      roster.clients.append(Client(name: "d", near: "n2", timeout: .milliseconds(100), tries: 1))
+      var roster = puppetRoster
+      roster.clients.append(Client(name: "d", near: "n2", timeout: .milliseconds(100), maxAttempts: 1))
       var world = Simulation(Puppet(), setup: Setup(seed: seed, roster: roster))
       let text = CommandText(roster: roster, schema: world.schema)
       var script: [String] = []
-      var previous: Ledger?
+      var previous: HistorySummary?
       func compare() throws {
-        let actual = try Ledger(world)
+        let actual = try HistorySummary(world)
         #expect(
-          actual == world.ledger,
+          actual == world.expectedSummary,
           "seed \(seed), after \(world.eventCount) events of:\n\(script.joined(separator: "\n"))")
         for (old, new) in zip(previous?.isStale ?? [], actual.isStale) where old == false && new == true {
           lateStaleCount += 1
@@ -264,50 +264,50 @@ extension Simulation: Ledgered where S: Holder {
       }
       world.run(until: world.now + .seconds(1))
       try compare()
-      lostCount += world.ledger.losses
-      staleCount += world.ledger.staleReads
+      lostCount += world.expectedSummary.losses
+      staleCount += world.expectedSummary.staleReads
     }
     #expect(
       lostCount > 15 && staleCount > 150 && lateStaleCount > 20,
       "\(lostCount) lost, \(staleCount) stale, \(lateStaleCount) became stale later")
   }
 
-  private func stale(_ script: String, until end: String) throws -> [Bool?] {
-    let world = try perform(script, until: end)
-    let actual = try Ledger(world)
-    #expect(actual == world.ledger)
+  private func staleFlags(_ script: String, until end: String) throws -> [Bool?] {
+    let world = try runScript(script, until: end)
+    let actual = try HistorySummary(world)
+    #expect(actual == world.expectedSummary)
     return actual.isStale
   }
 
   @Test func `a read becomes stale when the write it observed is refused`() throws {
     let script = "10ms op n1 put 7\n20ms op n1 deny 8\n30ms op n1 get"
-    #expect(try stale(script, until: "60ms") == [nil, nil, false])
-    #expect(try stale(script, until: "80ms") == [nil, nil, true])
+    #expect(try staleFlags(script, until: "60ms") == [nil, nil, false])
+    #expect(try staleFlags(script, until: "80ms") == [nil, nil, true])
   }
 
   @Test func `a write that never gets a response may be read at any later time`() throws {
     let script = "10ms op n1 deny 8\n20ms op n1 put 7\n25ms crash n1\n30ms op n2 guess"
-    #expect(try stale("\(script) 8", until: "1s") == [nil, nil, false])
-    #expect(try stale("\(script) 6", until: "1s") == [nil, nil, true])
+    #expect(try staleFlags("\(script) 8", until: "1s") == [nil, nil, false])
+    #expect(try staleFlags("\(script) 6", until: "1s") == [nil, nil, true])
   }
 
   @Test func `a write at the same instant as a read may be ordered before it`() throws {
     let first = "10ms op n1 put 7\n20ms op n1 guess 8"
-    #expect(try stale(first, until: "20ms") == [nil, true])
-    #expect(try stale(first + "\n20ms op n1 lie 8", until: "20ms") == [nil, false, nil])
+    #expect(try staleFlags(first, until: "20ms") == [nil, true])
+    #expect(try staleFlags(first + "\n20ms op n1 lie 8", until: "20ms") == [nil, false, nil])
     // No write precedes the read, until one is acknowledged at the same instant.
     let second = "10ms op n1 guess 6"
-    #expect(try stale(second, until: "10ms") == [false])
-    #expect(try stale(second + "\n10ms op n1 put 7", until: "10ms") == [true, nil])
+    #expect(try staleFlags(second, until: "10ms") == [false])
+    #expect(try staleFlags(second + "\n10ms op n1 put 7", until: "10ms") == [true, nil])
   }
 
   @Test func `trace indices order the operations within one instant`() throws {
-    let world = try perform("10ms op n1 put 7\n10ms op n1 get\n20ms op c put 8\n20500us crash c")
+    let world = try runScript("10ms op n1 put 7\n10ms op n1 get\n20ms op c put 8\n20500us crash c")
     let history = world.history
     #expect(history[0].returned == history[1].invoked)
-    let end = try #require(history[0].ended)
-    #expect(history[0].begun <= end && end < history[1].begun)
-    #expect(world.traceKind(end) == .outcome && world.traceLine(end).text.hasPrefix("put 7: ok"))
-    #expect(history[2].status == .unknown && history[2].ended == nil && history[2].returned == nil)
+    let end = try #require(history[0].endTraceIndex)
+    #expect(history[0].startTraceIndex <= end && end < history[1].startTraceIndex)
+    #expect(world.traceKind(end) == .outcome && world.traceView(end).text.hasPrefix("put 7: ok"))
+    #expect(history[2].status == .unknown && history[2].endTraceIndex == nil && history[2].returned == nil)
   }
 }

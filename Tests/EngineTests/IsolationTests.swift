@@ -4,7 +4,7 @@ import Testing
 
 @Suite struct IsolationTests {
   private func world(after lines: [String]) throws -> Simulation<Puppet> {
-    try perform(lines.joined(separator: "\n"), until: "1ms", roster: Example.roster)
+    try runScript(lines.joined(separator: "\n"), until: "1ms", roster: Example.roster)
   }
 
   @Test(arguments: [
@@ -22,7 +22,9 @@ import Testing
     (["isolate n3", "partition b | rest"], "b | n1 n2 n3 s west east c"),
   ])
   func `isolate adds to the current partition`(_ lines: [String], _ expected: String) throws {
-    let sides = try world(after: lines).sides.map { $0.map(Example.roster.name).joined(separator: " ") }
+    let sides = try world(after: lines).partitionSides.map {
+      $0.map(Example.roster.name).joined(separator: " ")
+    }
     #expect(sides.joined(separator: " | ") == expected)
   }
 
@@ -37,8 +39,8 @@ import Testing
       try world.apply(.fault(.isolate([target])), by: .script)
       for a in nodes {
         for b in nodes where a != b {
-          let isParted = a == target || b == target || original.link(from: a, to: b).isParted
-          #expect(world.link(from: a, to: b).isParted == isParted, "seed \(seed)")
+          let isParted = a == target || b == target || original.link(from: a, to: b).isPartitioned
+          #expect(world.link(from: a, to: b).isPartitioned == isParted, "seed \(seed)")
         }
       }
     }

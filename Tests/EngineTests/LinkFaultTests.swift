@@ -5,7 +5,7 @@ import Wording
 
 @Suite struct LinkFaultTests {
   @Test func `a partition blocks messages between its sides in both directions`() throws {
-    let world = try perform(
+    let world = try runScript(
       """
       5ms partition n1 | n2 n3
       10ms op n1 send a n2 1
@@ -20,13 +20,13 @@ import Wording
   }
 
   @Test func `a partition drops an in-flight message when it arrives`() throws {
-    let world = try perform("10ms op n1 send a n2 1\n15ms partition n1 | n2 n3")
+    let world = try runScript("10ms op n1 send a n2 1\n15ms partition n1 | n2 n3")
     #expect(world.losses == ["n1>n2 a#1: partition between n1 and n2"])
-    #expect(world.lines(.lost).first?.time == Instant.zero + .milliseconds(20))
+    #expect(world.records(.lost).first?.time == Instant.zero + .milliseconds(20))
   }
 
   @Test func `a node on two sides of a partition can talk to both`() throws {
-    let world = try perform(
+    let world = try runScript(
       """
       5ms partition n1 n2 | n2 n3
       10ms op n1 send a n2 1
@@ -39,36 +39,36 @@ import Wording
   }
 
   @Test func `an unlisted client stays with its nearest node`() throws {
-    let unlistedRun = try perform("5ms partition n1 | n2 n3\n10ms op c get")
+    let unlistedRun = try runScript("5ms partition n1 | n2 n3\n10ms op c get")
     #expect(unlistedRun.history[0].status == .ok)
-    let listedRun = try perform("5ms partition n1 | n2 n3 c\n10ms op c get")
+    let listedRun = try runScript("5ms partition n1 | n2 n3 c\n10ms op c get")
     #expect(listedRun.losses == ["c>n1 get#1: partition between c and n1"])
     #expect(listedRun.history[0].status == .ok && listedRun.history[0].node == NodeID(1))
   }
 
   @Test func `a partition built in code is equivalent to one parsed from text`() throws {
-    var codeRun = try perform("", until: "5ms")
-    let text = codeRun.text
+    var codeRun = try runScript("", until: "5ms")
+    let text = codeRun.commandText
     let command = Command.fault(.partition([[NodeID(0)], [NodeID(1), NodeID(2)]]))
     var textRun = codeRun
     try codeRun.apply(command, by: .learner)
     try textRun.apply(try text.parse(text.print(command)), by: .learner)
-    #expect(codeRun.digest == textRun.digest && codeRun.sides == textRun.sides)
+    #expect(codeRun.digest == textRun.digest && codeRun.partitionSides == textRun.partitionSides)
   }
 
   @Test func `a new partition replaces the previous one`() throws {
-    let world = try perform("5ms partition n1 | n2 n3\n6ms partition n1 n2 | n3\n10ms op n1 send a n2 1")
+    let world = try runScript("5ms partition n1 | n2 n3\n6ms partition n1 n2 | n3\n10ms op n1 send a n2 1")
     #expect(world.losses == [] && world.log("n2") == ["a1@20ms"])
-    #expect(world.sides.count == 2)
+    #expect(world.partitionSides.count == 2)
   }
 
   @Test func `isolating a node disconnects only that node`() throws {
-    let world = try perform("5ms isolate n3\n10ms op n3 send a n2 1\n10ms op n1 send a n2 2")
+    let world = try runScript("5ms isolate n3\n10ms op n3 send a n2 1\n10ms op n1 send a n2 2")
     #expect(world.log("n2") == ["a2@20ms"] && world.losses.count == 1)
   }
 
   @Test func `a one-way cut leaves the other direction open, and restore undoes it`() throws {
-    let world = try perform(
+    let world = try runScript(
       """
       5ms cut n1>n2
       10ms op n1 send a n2 1
@@ -81,14 +81,14 @@ import Wording
   }
 
   @Test func `a cut drops an in-flight message unless it's restored before arrival`() throws {
-    let cutRun = try perform("10ms op n1 send a n2 1\n15ms cut n1-n2")
+    let cutRun = try runScript("10ms op n1 send a n2 1\n15ms cut n1-n2")
     #expect(cutRun.losses == ["n1>n2 a#1: the link n1>n2 is cut"])
-    let restoreRun = try perform("10ms op n1 send a n2 1\n15ms cut n1-n2\n16ms restore n1-n2")
+    let restoreRun = try runScript("10ms op n1 send a n2 1\n15ms cut n1-n2\n16ms restore n1-n2")
     #expect(restoreRun.losses == [] && restoreRun.log("n2") == ["a1@20ms"])
   }
 
   @Test func `cutting one message kind blocks only that kind, both on send and on arrival`() throws {
-    let world = try perform(
+    let world = try runScript(
       """
       5ms op n1 send b n2 0
       9ms op n1 send a n2 1
@@ -99,7 +99,7 @@ import Wording
       """)
     let reason = "the link n1>n2 is cut for a"
     #expect(world.losses == ["n1>n2 a#2: \(reason)", "n1>n2 a#1: \(reason)"])
-    #expect(world.lines(.lost).map(\.time) == [11, 19].map { Instant.zero + .milliseconds($0) })
+    #expect(world.records(.lost).map(\.time) == [11, 19].map { Instant.zero + .milliseconds($0) })
     #expect(world.log("n2") == ["b0@15ms", "b3@21ms"] && world.log("n1") == ["a4@21ms"])
     let link = world.link(from: NodeID(0), to: NodeID(1))
     #expect(link.cutKinds == ["a"] && !link.isCut)
@@ -110,29 +110,29 @@ import Wording
   {
     let script = "5ms cut n1-n2 kind a\n6ms cut n1>n2 kind b\n"
     let sends = "\n20ms op n1 send a n2 1\n20ms op n1 send b n2 2"
-    #expect(try perform(script + "10ms restore n1>n2 kind a" + sends).log("n2") == ["a1@30ms"])
-    #expect(try perform(script + "10ms restore n1>n2" + sends).log("n2") == ["a1@30ms", "b2@30ms"])
-    #expect(try perform(script + "10ms heal" + sends).log("n2") == ["a1@30ms", "b2@30ms"])
-    let fullCutRun = try perform("5ms cut n1>n2\n6ms restore n1>n2 kind a" + sends)
+    #expect(try runScript(script + "10ms restore n1>n2 kind a" + sends).log("n2") == ["a1@30ms"])
+    #expect(try runScript(script + "10ms restore n1>n2" + sends).log("n2") == ["a1@30ms", "b2@30ms"])
+    #expect(try runScript(script + "10ms heal" + sends).log("n2") == ["a1@30ms", "b2@30ms"])
+    let fullCutRun = try runScript("5ms cut n1>n2\n6ms restore n1>n2 kind a" + sends)
     #expect(fullCutRun.log("n2") == [] && fullCutRun.losses.count == 2, "the link itself is still cut")
   }
 
   @Test func `requests and replies can be cut by kind`() throws {
-    let requestCutRun = try perform("5ms cut c>n1 kind get\n10ms op c get\n10ms op c put 7")
+    let requestCutRun = try runScript("5ms cut c>n1 kind get\n10ms op c get\n10ms op c put 7")
     #expect(requestCutRun.losses == ["c>n1 get#1: the link c>n1 is cut for get"])
     #expect(requestCutRun.history.map(\.attempts) == [2, 1])
-    let replyCutRun = try perform("5ms cut n1>c kind reply\n10ms op c put 7")
+    let replyCutRun = try runScript("5ms cut n1>c kind reply\n10ms op c put 7")
     #expect(replyCutRun.losses == ["n1>c reply#1: the link n1>c is cut for reply"])
     #expect(replyCutRun.field("n1", "value") == .int(7), "the write took effect without being acknowledged")
   }
 
   @Test func `cutting all links disconnects every pair of nodes but spares clients`() throws {
-    let world = try perform("5ms cut all\n10ms op n1 send a n3 1\n10ms op c get")
+    let world = try runScript("5ms cut all\n10ms op n1 send a n3 1\n10ms op c get")
     #expect(world.losses == ["n1>n3 a#1: the link n1>n3 is cut"] && world.history[1].status == .ok)
   }
 
   @Test func `heal resets links to the scenario's settings and leaves nodes unchanged`() throws {
-    let world = try perform(
+    let world = try runScript(
       """
       link n1>n2 30ms loss 1%
       link all 5ms
@@ -149,21 +149,22 @@ import Wording
     // The scenario's `link all` comes after `link n1>n2`, so it overrides that link's delay.
     #expect(lossyLink.delay == .constant(5_000) && lossyLink.lossPPM == 10_000)
     #expect(
-      otherLink.delay == .constant(5_000) && otherLink.lossPPM == 0 && !otherLink.isCut && !otherLink.isParted
+      otherLink.delay == .constant(5_000) && otherLink.lossPPM == 0 && !otherLink.isCut
+        && !otherLink.isPartitioned
     )
-    #expect(!lossyLink.isChanged && world.sides == [])
+    #expect(!lossyLink.isChanged && world.partitionSides == [])
     #expect(world.nodes[2].condition == .down && world.nodes[1].clockError == .seconds(1))
   }
 
   @Test func `a new delay applies only to messages sent afterward`() throws {
-    let world = try perform("10ms op n1 send a n2 1\n12ms link n1>n2 200ms\n20ms op n1 send a n2 2")
+    let world = try runScript("10ms op n1 send a n2 1\n12ms link n1>n2 200ms\n20ms op n1 send a n2 2")
     #expect(world.log("n2") == ["a1@20ms", "a2@220ms"])
   }
 
   /// Sends `count` messages from n1 to n2, one per millisecond, over a link with the given settings.
   private func stream(_ link: String, count: Int = 300) throws -> Simulation<Puppet> {
     let sends = (1...count).map { "\($0)ms op n1 send a n2 \($0)" }
-    return try perform("link n1>n2 \(link)\n" + sends.joined(separator: "\n"), until: "5s")
+    return try runScript("link n1>n2 \(link)\n" + sends.joined(separator: "\n"), until: "5s")
   }
 
   @Test func `jitter and uniform delays stay within their bounds`() throws {
@@ -178,17 +179,17 @@ import Wording
   @Test func `a lossy link drops the expected fraction of messages and records why`() throws {
     let world = try stream("10ms loss 30%")
     #expect((60...120).contains(world.losses.count))
-    #expect(world.lines(.lost).allSatisfy { $0.loss == .chance })
-    #expect(world.losses.count + world.lines(.receive).count == 300)
+    #expect(world.records(.lost).allSatisfy { $0.lossReason == .random })
+    #expect(world.losses.count + world.records(.receive).count == 300)
     #expect(try stream("10ms loss 100%", count: 20).log("n2") == [])
   }
 
   @Test func `duplicates get a copy number`() throws {
     let world = try stream("10ms dup 30%")
-    let copies = world.lines(.receive).filter { $0.message?.copy != nil }
+    let copies = world.records(.receive).filter { $0.message?.copy != nil }
     #expect((60...120).contains(copies.count))
     #expect(copies.allSatisfy { $0.message?.copy == 1 })
-    #expect(world.lines(.receive).count == 300 + copies.count)
+    #expect(world.records(.receive).count == 300 + copies.count)
   }
 
   @Test func `a reordered message takes up to three times the normal delay`() throws {

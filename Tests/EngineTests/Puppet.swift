@@ -3,24 +3,24 @@
 /// A remote-controlled system for testing the engine. Its nodes only do what requests tell them to, and log
 /// everything that happens to them.
 struct Puppet: System {
-  var pause = Duration.zero
-  var careful = false
-  var service: Duration { pause }
+  var handlerTime = Duration.zero
+  var checksMessages = false
+  var timePerEvent: Duration { handlerTime }
 
   static let description = SystemDescription(
-    name: "puppet", version: 1, title: "", summary: "", sources: [], leftOut: "", shape: .row,
+    name: "puppet", version: 1, title: "", summary: "", sources: [], omissions: "", shape: .row,
     nodes: ["n1", "n2", "n3"])
 
   static let parameters: [Parameter<Puppet>] = [
-    .time("pause", \.pause, .zero...(.seconds(1)), "how long a node takes for each event"),
-    .flag("careful", \.careful, "whether receivers detect corruption"),
+    .time("pause", \.handlerTime, .zero...(.seconds(1)), "how long a node takes for each event"),
+    .flag("careful", \.checksMessages, "whether receivers detect corruption"),
   ]
 
   static let metrics: [Metric<Puppet>] = [
     Metric("least", .int, "the smallest value on any disk") { run in
       run.replicas.compactMap(\.disk).min().map(Value.int) ?? .none
     },
-    Metric("worst", .time, "the largest clock error", god: true) { run in
+    Metric("worst", .time, "the largest clock error", needsGlobalView: true) { run in
       .time(run.replicas.map { run.clockError(of: $0.id) }.max() ?? .zero)
     },
   ]
@@ -40,25 +40,25 @@ struct Puppet: System {
 
   static let latency = Duration.milliseconds(10)
 
-  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Doll {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> PuppetNode {
     switch power {
-    case .first: Doll(nodes: nodes, disk: 0, mood: "first")
-    case .restart(let disk): Doll(nodes: nodes, disk: disk, mood: "restart")
-    case .wiped: Doll(nodes: nodes, disk: 0, mood: "wiped")
+    case .first: PuppetNode(nodes: nodes, disk: 0, bootKind: "first")
+    case .restart(let disk): PuppetNode(nodes: nodes, disk: disk, bootKind: "restart")
+    case .wiped: PuppetNode(nodes: nodes, disk: 0, bootKind: "wiped")
     }
   }
 
-  func adjust(_ node: inout Doll) { node.log.append("adjusted") }
+  func reconfigure(_ node: inout PuppetNode) { node.log.append("adjusted") }
 
-  func survivingWrites(in replicas: [Replica<Doll>]) -> SurvivingWrites {
+  func survivingWrites(in replicas: [Replica<PuppetNode>]) -> SurvivingWrites {
     .writes { write in replicas.contains { $0.disk.map { .text(String($0)) == write.input } ?? false } }
   }
 
-  var detectsCorruption: Bool { careful }
+  var detectsCorruption: Bool { checksMessages }
 
   /// Adds at least 100 to the number in an `a` message, sets a request's last argument to 100, and appends
   /// `!` to a response.
-  static let damage: Damage<Doll>? = { content, random in
+  static let messageCorruption: MessageCorruption<PuppetNode>? = { content, random in
     switch content {
     case .message(.a(let number)): .message(.a(number + 100 + Int(random.below(10))))
     case .message(let other): .message(other)
@@ -68,9 +68,9 @@ struct Puppet: System {
   }
 
   /// Leaves the average of the old and new values.
-  static let tornWrite: TornWrite<Doll>? = { disk, oldDisk in oldDisk.map { ($0 + disk) / 2 } ?? disk }
+  static let tornWrite: TornWrite<PuppetNode>? = { disk, oldDisk in oldDisk.map { ($0 + disk) / 2 } ?? disk }
 
-  struct Doll: Node {
+  struct PuppetNode: Node {
     enum Message: NamedKinds {
       case a(Int), b(Int), echo
     }
@@ -78,50 +78,50 @@ struct Puppet: System {
     enum Timer: String, CaseIterable, NamedKinds { case tick, tock }
     let nodes: [NodeID]
     var disk: Int
-    let mood: String
+    let bootKind: String
     var log: [String] = []
 
     /// The `slowly` request to respond to when `tock` fires.
-    var late: CallID?
+    var pendingCall: CallID?
 
     /// The `deny` requests to refuse when `tick` fires.
-    var denied: [CallID] = []
+    var callsToRefuse: [CallID] = []
 
-    static let fields: [NodeField<Doll>] = [
+    static let fields: [NodeField<PuppetNode>] = [
       NodeField("log", .list(.text), "the node's events, with their local times") {
         .list($0.log.map(Value.text))
       },
       NodeField("value", .int, "what is on its disk") { .int($0.disk) },
-      NodeField("mood", .text, "how it was booted") { .text($0.mood) },
+      NodeField("mood", .text, "how it was booted") { .text($0.bootKind) },
     ]
 
     var badge: Badge { Badge("DOLL") }
 
-    private mutating func write(_ text: String, _ io: Effects<Self>) {
+    private mutating func record(_ text: String, _ io: Effects<Self>) {
       log.append("\(text)@\((io.clock - .zero).text)")
     }
 
-    mutating func start(_ io: inout Effects<Self>) { write("start", io) }
+    mutating func start(_ io: inout Effects<Self>) { record("start", io) }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .a(let number): write("a\(number)", io)
-      case .b(let number): write("b\(number)", io)
+      case .a(let number): record("a\(number)", io)
+      case .b(let number): record("b\(number)", io)
       case .echo:
-        write("echo", io)
+        record("echo", io)
         io.send(.a(0), to: sender)
         if let next = nodes.first(where: { $0 > io.id }) { io.send(.b(0), to: next) }
       }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      write(timer.rawValue, io)
+      record(timer.rawValue, io)
       if timer == .tick {
-        for call in denied { io.reply(.none, to: call, .refused) }
-        denied = []
+        for call in callsToRefuse { io.reply(.none, to: call, .refused) }
+        callsToRefuse = []
       }
-      guard timer == .tock, let call = late else { return }
-      late = nil
+      guard timer == .tock, let call = pendingCall else { return }
+      pendingCall = nil
       io.reply(.text("late"), to: call)
     }
 
@@ -139,23 +139,23 @@ struct Puppet: System {
       case .cancel(let timer): io.cancel(timer)
       case .adjust(let step):
         io.adjustClock(by: step)
-        write("adjusted", io)
+        record("adjusted", io)
       case .slew(let offset, let ppm): io.slewClock(by: offset, ppm: ppm)
-      case .tell: write("monotonic \((io.monotonic - .zero).text)", io)
-      case .draw: write("drew \(io.random.below(1_000_000))", io)
-      case .silent: write("silent", io)
+      case .tell: record("monotonic \((io.monotonic - .zero).text)", io)
+      case .draw: record("drew \(io.random.below(1_000_000))", io)
+      case .silent: record("silent", io)
       case .slowly:
-        late = call
+        pendingCall = call
         io.setTimer(.tock, after: .milliseconds(150))
       case .refuse: io.reply(.text("no"), to: call, .refused)
       case .put(let value):
         disk = value
-        write("put \(value)", io)
+        record("put \(value)", io)
         io.reply(.none, to: call)
       case .lie: io.reply(.none, to: call)
       case .deny(let value):
         disk = value
-        denied.append(call)
+        callsToRefuse.append(call)
         io.setTimer(.tick, after: .milliseconds(50))
       case .get: io.reply(.text(String(disk)), to: call)
       case .guess(let value): io.reply(.text(String(value)), to: call)
@@ -164,7 +164,7 @@ struct Puppet: System {
   }
 }
 
-extension Puppet.Doll {
+extension Puppet.PuppetNode {
   enum Request: ClientRequest {
     case send(kind: String, to: Int, Int)
     case set(Timer, Duration)
@@ -251,24 +251,24 @@ extension Puppet.Doll {
 }
 
 /// Three nodes and one client, which tries n1 first and retries at n2 after 100 ms.
-let stage = Roster(
+let puppetRoster = Roster(
   nodes: ["n1", "n2", "n3"],
-  clients: [Client(name: "c", near: "n1", timeout: .milliseconds(100), tries: 2)])
+  clients: [Client(name: "c", near: "n1", timeout: .milliseconds(100), maxAttempts: 2)])
 
 /// Runs a script on a new `Puppet` simulation, then advances the time to `end`.
 ///
 /// Each line is `TIME COMMAND`. A line without a time is applied immediately.
-func perform(
-  _ script: String, until end: String = "1s", seed: UInt64 = 1, roster: Roster = stage
+func runScript(
+  _ script: String, until end: String = "1s", seed: UInt64 = 1, roster: Roster = puppetRoster
 ) throws -> Simulation<Puppet> {
   var world = Simulation(Puppet(), setup: Setup(seed: seed, roster: roster))
   for line in script.split(separator: "\n") {
-    let (time, command) = try world.line(String(line))
+    let (time, command) = try world.parseLine(String(line))
     if let time { world.run(until: time) }
     do {
       try world.apply(command, by: .learner)
     } catch {
-      throw Refused(line: String(line), reason: error.sentence(in: roster))
+      throw RefusedCommand(line: String(line), reason: error.message(in: roster))
     }
   }
   world.run(until: .zero + (try Position(parsing: end).instant - .zero))
@@ -276,14 +276,14 @@ func perform(
 }
 
 /// The error thrown when the simulation refuses a line of a test script.
-struct Refused: Error, Equatable {
+struct RefusedCommand: Error, Equatable {
   let line: String
   let reason: String
 }
 
 extension Simulation where S == Puppet {
   /// Parses one script line: a command, optionally preceded by a time.
-  func line(_ text: String) throws -> (time: Instant?, command: Command) {
+  func parseLine(_ text: String) throws -> (time: Instant?, command: Command) {
     let parser = CommandText(roster: setup.roster, schema: schema)
     guard text.first?.isNumber == true, let space = text.firstIndex(of: " ") else {
       return (nil, try parser.parse(text))
@@ -304,20 +304,20 @@ extension Simulation where S == Puppet {
 
   /// Every lost message with the reason it was lost, such as `n1>n2 a#1: n2 is down`.
   var losses: [String] {
-    lines(.lost).map { "\($0.message.map { text.print($0) } ?? "?"): \($0.lossText ?? "?")" }
+    records(.lost).map { "\($0.message.map { commandText.print($0) } ?? "?"): \($0.lossText ?? "?")" }
   }
 
-  var text: CommandText { CommandText(roster: setup.roster) }
+  var commandText: CommandText { CommandText(roster: setup.roster) }
 
-  func lines(_ kind: TraceView.Kind) -> [TraceView] {
-    (0..<traceCount).map(traceLine).filter { $0.kind == kind }
+  func records(_ kind: TraceView.Kind) -> [TraceView] {
+    (0..<traceCount).map(traceView).filter { $0.kind == kind }
   }
 
   /// Returns the transit time in microseconds of each message received over a link such as `n1>n2`.
   func delays(_ link: String) -> [Int64] {
     var sendTimes: [MessageName: Int64] = [:]
     var delays: [Int64] = []
-    for record in (0..<traceCount).map(traceLine) {
+    for record in (0..<traceCount).map(traceView) {
       guard let name = record.message, link == "\(roster.name(name.from))>\(roster.name(name.to))" else {
         continue
       }

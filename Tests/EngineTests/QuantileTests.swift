@@ -6,7 +6,9 @@ import Testing
 
 /// The expected values were computed with 60-digit arithmetic, for exactly the arguments listed.
 @Suite struct QuantileTests {
-  private func error(_ value: Double, _ expected: Double) -> Double { abs(value - expected) / abs(expected) }
+  private func relativeError(_ value: Double, _ expected: Double) -> Double {
+    abs(value - expected) / abs(expected)
+  }
 
   @Test(arguments: [
     (.leastNonzeroMagnitude, -744.44007192138126231), (1e-300, -690.77552789821370518),
@@ -19,7 +21,7 @@ import Testing
     (1.7976931348623157e+308, 709.78271289338399673),
   ])
   func `the logarithm is accurate to the last few bits`(_ x: Double, _ expected: Double) {
-    #expect(error(Numerics.ln(x), expected) < 4e-16)
+    #expect(relativeError(Numerics.ln(x), expected) < 4e-16)
   }
 
   @Test(arguments: [
@@ -31,7 +33,7 @@ import Testing
     (100.25, 3.4516107331259239871e+43), (709.78, 1.7928227943945156209e+308),
   ])
   func `the exponential is accurate to the last few bits`(_ x: Double, _ expected: Double) {
-    #expect(error(Numerics.exp(x), expected) < 4e-16)
+    #expect(relativeError(Numerics.exp(x), expected) < 4e-16)
   }
 
   @Test(arguments: [
@@ -48,7 +50,7 @@ import Testing
     (0.9999999999999999, 8.2095361516013868556),
   ])
   func `the normal quantile is as accurate as Algorithm AS 241`(_ probability: Double, _ expected: Double) {
-    #expect(error(Numerics.normalQuantile(probability), expected) < 1.2e-15)
+    #expect(relativeError(Numerics.normalQuantile(probability), expected) < 1.2e-15)
   }
 
   @Test func `the functions return infinity or NaN at and beyond the ends of their domains`() {
@@ -100,7 +102,7 @@ import Testing
     var random = Random(seed: 21, stream: "golden")
     #expect(random.exponential(mean: .milliseconds(10)) == .microseconds(3_004))
     #expect(random.normal().bitPattern == 0x3fde_0e95_2805_0365)
-    #expect(random.unit().bitPattern == 0x3fc5_184b_8823_638c)
+    #expect(random.uniform().bitPattern == 0x3fc5_184b_8823_638c)
     #expect(random.duration(.exponential(mean: 10_000)) == .microseconds(12_118))
   }
 
@@ -114,7 +116,7 @@ import Testing
     var digest: UInt64 = 0
     for distribution in distributions {
       for _ in 0..<50_000 {
-        digest = digest &* 31 &+ distribution.quantile(random.unit()).bitPattern
+        digest = digest &* 31 &+ distribution.quantile(random.uniform()).bitPattern
       }
     }
     #expect(digest == 0xcc18_c639_c483_cc34)
@@ -125,7 +127,9 @@ import Testing
     let boundaries = [0.075, 0.5, 0.925, 1.3887943864964e-11].flatMap { boundary in
       (-50...50).map { boundary + Double($0) * boundary.ulp }
     }
-    let extremes = (12..<64).flatMap { (bit: UInt64) in [Random.unit(1 << bit), Random.unit(.max << bit)] }
+    let extremes = (12..<64).flatMap { (bit: UInt64) in
+      [Random.uniform(1 << bit), Random.uniform(.max << bit)]
+    }
     let grid = (1..<10_000).map { Double($0) / 10_000 }
     let points = (grid + boundaries + extremes).sorted()
     let logarithms = points.map { Numerics.ln($0) }
@@ -142,24 +146,26 @@ import Testing
   }
 
   @Test func `a uniform sample is never exactly zero or one`() {
-    #expect(Random.unit(0) == 0x1p-53 && Random.unit(.max) == 1 - 0x1p-53)
-    #expect(Random.unit(1 << 63) == 0.5 + 0x1p-53 && Random.unit(0xfff) == 0x1p-53)
+    #expect(Random.uniform(0) == 0x1p-53 && Random.uniform(.max) == 1 - 0x1p-53)
+    #expect(Random.uniform(1 << 63) == 0.5 + 0x1p-53 && Random.uniform(0xfff) == 0x1p-53)
   }
 
   @Test func `extreme and invalid inputs give durations within bounds`() {
-    let extremes = [Random.unit(0), Random.unit(.max)]
+    let extremes = [Random.uniform(0), Random.uniform(.max)]
     func times(_ distribution: Distribution) -> [Int64] { extremes.map(distribution.microseconds) }
     #expect(times(.exponential(mean: 10_000)) == [0, 367_368])
     #expect(times(.lognormal(median: 10_000, sigma: 0.5)) == [165, 606_287])
     #expect(times(.pareto(minimum: 1_000, alpha: 2.5)) == [1_000, 2_408_995_053])
-    #expect(times(.pareto(minimum: 1_000, alpha: 0.1)) == [1_000, Distribution.longest])
-    #expect(times(.lognormal(median: 1, sigma: 1_000)) == [0, Distribution.longest])
-    #expect(times(.exponential(mean: 1e300)) == [Distribution.longest, Distribution.longest])
+    #expect(times(.pareto(minimum: 1_000, alpha: 0.1)) == [1_000, Distribution.maxMicroseconds])
+    #expect(times(.lognormal(median: 1, sigma: 1_000)) == [0, Distribution.maxMicroseconds])
+    #expect(times(.exponential(mean: 1e300)) == [Distribution.maxMicroseconds, Distribution.maxMicroseconds])
     #expect(times(.exponential(mean: 0)) == [0, 0])
     let edgeCases: [Double] = [0, 1, -1, 2, .nan, .infinity, -.infinity, .leastNonzeroMagnitude]
     for u in edgeCases {
       for distribution in distributions + [.exponential(mean: .nan), .pareto(minimum: 1, alpha: 0)] {
-        #expect((0...Distribution.longest).contains(distribution.microseconds(u)), "\(distribution) at \(u)")
+        #expect(
+          (0...Distribution.maxMicroseconds).contains(distribution.microseconds(u)), "\(distribution) at \(u)"
+        )
       }
     }
   }
@@ -176,54 +182,54 @@ import Testing
 /// errors, which random variation exceeds about once in two million checks, and the seeds are fixed.
 @Suite struct SamplingTests {
   /// A sampler and the exact distribution that it should follow.
-  struct Law: Sendable, CustomTestStringConvertible {
+  struct Reference: Sendable, CustomTestStringConvertible {
     let testDescription: String
     let mean: Double
-    let deviation: Double
+    let standardDeviation: Double
     let draw: @Sendable (inout Random) -> Double
 
     /// The cumulative distribution function.
-    let share: @Sendable (Double) -> Double
+    let cdf: @Sendable (Double) -> Double
 
     /// The values at the 10th, 50th, 90th, 99th and 99.9th percentiles.
     let percentiles: [Double]
   }
 
-  private static let shares = [0.1, 0.5, 0.9, 0.99, 0.999]
+  private static let probabilities = [0.1, 0.5, 0.9, 0.99, 0.999]
 
   // Samples are rounded to whole microseconds, so a result of at most n means a raw value below n + 0.5.
-  static let laws: [Law] = [
-    Law(
-      testDescription: "unit", mean: 0.5, deviation: (1.0 / 12).squareRoot(), draw: { $0.unit() },
-      share: { $0 }, percentiles: shares),
-    Law(
-      testDescription: "uniform", mean: 7_500, deviation: 5_001 / 12.0.squareRoot(),
+  static let references: [Reference] = [
+    Reference(
+      testDescription: "unit", mean: 0.5, standardDeviation: (1.0 / 12).squareRoot(), draw: { $0.uniform() },
+      cdf: { $0 }, percentiles: probabilities),
+    Reference(
+      testDescription: "uniform", mean: 7_500, standardDeviation: 5_001 / 12.0.squareRoot(),
       draw: { Double($0.microseconds(5_000, through: 10_000)) },
-      share: { (floor($0) - 4_999) / 5_001 }, percentiles: shares.map { 5_000 + 5_000 * $0 }),
-    Law(
-      testDescription: "exponential", mean: 10_000, deviation: 10_000,
+      cdf: { (floor($0) - 4_999) / 5_001 }, percentiles: probabilities.map { 5_000 + 5_000 * $0 }),
+    Reference(
+      testDescription: "exponential", mean: 10_000, standardDeviation: 10_000,
       draw: { Double($0.microseconds(.exponential(mean: 10_000))) },
-      share: { -expm1(-(floor($0) + 0.5) / 10_000) }, percentiles: shares.map { -10_000 * log(1 - $0) }),
-    Law(
+      cdf: { -expm1(-(floor($0) + 0.5) / 10_000) }, percentiles: probabilities.map { -10_000 * log(1 - $0) }),
+    Reference(
       testDescription: "lognormal", mean: 10_000 * exp(0.125),
-      deviation: 10_000 * exp(0.125) * expm1(0.25).squareRoot(),
+      standardDeviation: 10_000 * exp(0.125) * expm1(0.25).squareRoot(),
       draw: { Double($0.microseconds(.lognormal(median: 10_000, sigma: 0.5))) },
-      share: { erfc(-log((floor($0) + 0.5) / 10_000) / 0.5 / 2.0.squareRoot()) / 2 },
+      cdf: { erfc(-log((floor($0) + 0.5) / 10_000) / 0.5 / 2.0.squareRoot()) / 2 },
       percentiles: [-1.2815516, 0, 1.2815516, 2.3263479, 3.0902323].map { 10_000 * exp(0.5 * $0) }),
-    Law(
+    Reference(
       testDescription: "pareto", mean: 2.5 / 1.5 * 1_000,
-      deviation: 1_000 / 1.5 * (2.5 / 0.5).squareRoot(),
+      standardDeviation: 1_000 / 1.5 * (2.5 / 0.5).squareRoot(),
       draw: { Double($0.microseconds(.pareto(minimum: 1_000, alpha: 2.5))) },
-      share: { 1 - pow(1_000 / (floor($0) + 0.5), 2.5) },
-      percentiles: shares.map { 1_000 * pow(1 - $0, -0.4) }),
-    Law(
-      testDescription: "normal", mean: 0, deviation: 1, draw: { $0.normal() },
-      share: { erfc(-$0 / 2.0.squareRoot()) / 2 },
+      cdf: { 1 - pow(1_000 / (floor($0) + 0.5), 2.5) },
+      percentiles: probabilities.map { 1_000 * pow(1 - $0, -0.4) }),
+    Reference(
+      testDescription: "normal", mean: 0, standardDeviation: 1, draw: { $0.normal() },
+      cdf: { erfc(-$0 / 2.0.squareRoot()) / 2 },
       percentiles: [-1.2815516, 0, 1.2815516, 2.3263479, 3.0902323]),
   ]
 
-  @Test(.long, arguments: laws, [UInt64(1), 2, 3])
-  func `samples have the mean and percentiles of their distribution`(_ reference: Law, _ seed: UInt64) {
+  @Test(.long, arguments: references, [UInt64(1), 2, 3])
+  func `samples have the mean and percentiles of their distribution`(_ reference: Reference, _ seed: UInt64) {
     let count = 200_000
     var random = Random(seed: seed, stream: "sampling")
     var sum = 0.0
@@ -238,9 +244,10 @@ import Testing
       }
     }
     let n = Double(count)
-    #expect(abs(sum / n - reference.mean) < 5 * reference.deviation / n.squareRoot(), "mean \(sum / n)")
-    for (index, expected) in Self.shares.enumerated() {
-      let probability = reference.share(reference.percentiles[index])
+    #expect(
+      abs(sum / n - reference.mean) < 5 * reference.standardDeviation / n.squareRoot(), "mean \(sum / n)")
+    for (index, expected) in Self.probabilities.enumerated() {
+      let probability = reference.cdf(reference.percentiles[index])
       #expect(abs(probability - expected) < 0.001, "the reference percentiles should match the CDF")
       let standardError = (probability * (1 - probability) / n).squareRoot()
       #expect(

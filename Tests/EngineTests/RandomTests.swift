@@ -41,7 +41,7 @@ import Testing
     #expect((0..<100).allSatisfy { _ in range.contains(random.duration(range)) })
   }
 
-  private let chance = "link n1>n2 10ms jitter 5ms\nlink n3>n2 10ms jitter 5ms"
+  private let jitterSetup = "link n1>n2 10ms jitter 5ms\nlink n3>n2 10ms jitter 5ms"
 
   private func sends(_ from: String, _ count: Int) -> String {
     (1...count).map { "\($0 * 20)ms op \(from) send a n2 \($0)" }.joined(separator: "\n")
@@ -57,47 +57,48 @@ import Testing
   }
 
   @Test func `extra traffic on one link doesn't change the delays on another`() throws {
-    let baseline = try perform(merged(chance, sends("n3", 20))).delays("n3>n2")
-    let withExtraTraffic = try perform(merged(chance, sends("n1", 30), sends("n3", 20))).delays("n3>n2")
+    let baseline = try runScript(merged(jitterSetup, sends("n3", 20))).delays("n3>n2")
+    let withExtraTraffic = try runScript(merged(jitterSetup, sends("n1", 30), sends("n3", 20))).delays(
+      "n3>n2")
     #expect(Set(baseline).count > 10)
     #expect(baseline == withExtraTraffic)
   }
 
   @Test func `a fault on one link doesn't change the delays on another`() throws {
-    let script = merged(chance, sends("n1", 20), sends("n3", 20))
-    let baseline = try perform(script).delays("n3>n2")
+    let script = merged(jitterSetup, sends("n1", 20), sends("n3", 20))
+    let baseline = try runScript(script).delays("n3>n2")
     for fault in ["loss 50%", "dup 50%", "reorder 50%", "uniform 1ms 90ms"] {
-      let world = try perform("link n1>n2 \(fault)\n" + script)
+      let world = try runScript("link n1>n2 \(fault)\n" + script)
       #expect(world.delays("n3>n2") == baseline, "with \(fault)")
     }
   }
 
   @Test(arguments: ["link n1>n2 loss 40%", "link n1>n2 dup 40%", "cut n1>n2"])
   func `a temporary fault doesn't change the later delays on its link`(_ fault: String) throws {
-    let baseline = try perform(merged(chance, sends("n1", 30))).delays("n1>n2")
-    var script = merged(chance, sends("n1", 30)).split(separator: "\n").map(String.init)
+    let baseline = try runScript(merged(jitterSetup, sends("n1", 30))).delays("n1>n2")
+    var script = merged(jitterSetup, sends("n1", 30)).split(separator: "\n").map(String.init)
     // The fault is active from the tenth message until the twentieth.
     script.insert("395ms heal", at: 2 + 19)
     script.insert("195ms \(fault)", at: 2 + 9)
-    let world = try perform(script.joined(separator: "\n"))
+    let world = try runScript(script.joined(separator: "\n"))
     #expect(world.delays("n1>n2") != baseline)
     #expect(world.delays("n1>n2").suffix(11) == baseline.suffix(11))
   }
 
   @Test func `each node has its own random stream`() throws {
     let script = "50ms op n2 draw"
-    let quietRun = try perform(script)
-    let busyRun = try perform((1...9).map { "\($0)ms op n1 draw" }.joined(separator: "\n") + "\n" + script)
+    let quietRun = try runScript(script)
+    let busyRun = try runScript((1...9).map { "\($0)ms op n1 draw" }.joined(separator: "\n") + "\n" + script)
     #expect(quietRun.log("n2").count == 1 && quietRun.log("n2") == busyRun.log("n2"))
     #expect(busyRun.log("n1").count == 9)
-    #expect(try perform(script, seed: 2).log("n2") != quietRun.log("n2"))
+    #expect(try runScript(script, seed: 2).log("n2") != quietRun.log("n2"))
   }
 
   @Test func `an extra random draw on a node doesn't change which messages are lost`() throws {
     let script = merged("link all 10ms jitter 5ms loss 40%", sends("n1", 20), sends("n3", 20))
-    let baseline = try perform(script)
-    let lateDrawRun = try perform(script + "\n700ms op n1 draw", until: "1s")
-    let earlyDrawRun = try perform("1ms op n1 draw\n" + script.replacing("link all", with: "2ms link all"))
+    let baseline = try runScript(script)
+    let lateDrawRun = try runScript(script + "\n700ms op n1 draw", until: "1s")
+    let earlyDrawRun = try runScript("1ms op n1 draw\n" + script.replacing("link all", with: "2ms link all"))
     #expect(baseline.losses.count > 8)
     #expect(lateDrawRun.losses == baseline.losses)
     #expect(earlyDrawRun.losses == baseline.losses)
@@ -106,8 +107,8 @@ import Testing
   @Test func `whether a message is lost doesn't depend on other kinds of messages on its link`() throws {
     let script = merged("link all 10ms jitter 5ms loss 30%", sends("n1", 20))
     let extraSends = (1...20).map { "\($0 * 20 + 7)ms op n1 send b n2 \($0)" }.joined(separator: "\n")
-    let baseline = try perform(script).losses
-    let withExtraTraffic = try perform(merged(script, extraSends)).losses
+    let baseline = try runScript(script).losses
+    let withExtraTraffic = try runScript(merged(script, extraSends)).losses
     #expect(baseline.count > 2 && withExtraTraffic.count > baseline.count)
     #expect(withExtraTraffic.filter { $0.contains(" a#") } == baseline)
   }

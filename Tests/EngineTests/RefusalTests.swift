@@ -6,7 +6,7 @@ import Wording
 @Suite struct RefusalTests {
   /// The shared setup: one message has arrived, one is held and corrupt, and one is in flight. n3 is down, n2
   /// is frozen, and n1 has a running timer.
-  static let before = """
+  static let setupScript = """
     10ms op n1 send a n2 1
     30ms op n1 send b n2 1
     32ms hold n1>n2 b#1
@@ -17,7 +17,7 @@ import Wording
     35ms op n1 set tick 900
     """
 
-  static let refused: [(String, String)] = [
+  static let refusedLines: [(String, String)] = [
     ("restart n1", "n1 is up: only a crashed node can be restarted"),
     ("crash n3", "n3 is down: restart it first"), ("freeze n3", "n3 is down: restart it first"),
     ("op n3 draw", "n3 is down: restart it first"), ("freeze n2", "n2 is already frozen"),
@@ -35,24 +35,24 @@ import Wording
     ("release n1>n2 b#2", "n1>n2 b#2 is not held"),
   ]
 
-  @Test(arguments: refused)
+  @Test(arguments: refusedLines)
   func `an impossible command is refused and leaves the world unchanged`(
     _ line: String, _ reason: String
   ) throws {
-    var world = try perform(Self.before, until: "40ms")
+    var world = try runScript(Self.setupScript, until: "40ms")
     let digest = world.digest
     let nextEventTime = world.nextEventTime
-    let messageNames = world.flights.map(\.name)
-    let command = try world.line(line).command
+    let messageNames = world.inFlightMessages.map(\.name)
+    let command = try world.parseLine(line).command
     do {
       try world.apply(command, by: .learner)
       Issue.record("\(line) was carried out")
     } catch {
-      #expect(error.sentence(in: stage) == reason)
+      #expect(error.message(in: puppetRoster) == reason)
     }
     #expect(
       world.digest == digest && world.nextEventTime == nextEventTime
-        && world.flights.map(\.name) == messageNames)
+        && world.inFlightMessages.map(\.name) == messageNames)
   }
 
   /// The parser rejects these commands, so they can only be built in code.
@@ -66,8 +66,8 @@ import Wording
       (.fault(.clog(.both(n2, n2), for: .zero)), .sameNode(n2)),
       (.fault(.drop(name)), .sameNode(n1)),
       (.fault(.corrupt(name)), .sameNode(n1)),
-      (.fault(.partition([[n1], [n2]])), .nodeOnNoSide(NodeID(2))),
-      (.fault(.partition([[n1, n2, NodeID(2)]])), .sideCount(1)),
+      (.fault(.partition([[n1], [n2]])), .nodeNotInPartition(NodeID(2))),
+      (.fault(.partition([[n1, n2, NodeID(2)]])), .invalidSideCount(1)),
       (.set(parameter: "pace", to: .int(1)), .noSuchParameter("pace", known: ["pause", "careful"])),
       (
         .set(parameter: "pause", to: .time(.seconds(2))),
@@ -77,21 +77,21 @@ import Wording
         .fault(.cut(.both(n1, n2), kind: "z")),
         .unknownKind(
           "z",
-          known: ["a", "b", "echo"] + Puppet.Doll.Request.usages.map(\.kind) + ["reply"])
+          known: ["a", "b", "echo"] + Puppet.PuppetNode.Request.usages.map(\.kind) + ["reply"])
       ),
       (
         .fault(.hold(MessageName(from: n1, to: n2, kind: "z", number: 1))),
         .unknownKind(
           "z",
-          known: ["a", "b", "echo"] + Puppet.Doll.Request.usages.map(\.kind) + ["reply"])
+          known: ["a", "b", "echo"] + Puppet.PuppetNode.Request.usages.map(\.kind) + ["reply"])
       ),
       (
         .call(n1, [Word("dance")]),
-        .badRequest("dance", usages: Puppet.Doll.Request.usages.map(\.text))
+        .badRequest("dance", usages: Puppet.PuppetNode.Request.usages.map(\.text))
       ),
     ]
     for (command, expected) in cases {
-      var world = try perform(Self.before, until: "40ms")
+      var world = try runScript(Self.setupScript, until: "40ms")
       let digest = world.digest
       do {
         try world.apply(command, by: .learner)
@@ -99,7 +99,7 @@ import Wording
       } catch {
         #expect(error == expected)
       }
-      #expect(world.digest == digest, "\(expected.sentence(in: stage))")
+      #expect(world.digest == digest, "\(expected.message(in: puppetRoster))")
     }
   }
 }

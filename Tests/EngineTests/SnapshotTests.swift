@@ -19,12 +19,12 @@ import Wording
     """
 
   @Test func `running a copy doesn't affect the original or other copies`() throws {
-    let original = try perform(script, until: "65ms")
+    let original = try runScript(script, until: "65ms")
     let digest = original.digest
     var divergentCopy = original
     var firstCopy = original
     for line in ["op n1 send echo n3 0", "crash n1"] {
-      divergentCopy.replay(try divergentCopy.line(line).command, by: .learner)
+      divergentCopy.replay(try divergentCopy.parseLine(line).command, by: .learner)
     }
     divergentCopy.run(until: Instant(microseconds: 500_000))
     #expect(original.digest == digest)
@@ -36,15 +36,15 @@ import Wording
   }
 
   @Test func `copying and inspecting a world after every event doesn't change its digest`() throws {
-    let expectedDigest = try perform(script).digest
-    var world = try perform(String(script.prefix { $0 != "\n" }), until: "0s")
+    let expectedDigest = try runScript(script).digest
+    var world = try runScript(String(script.prefix { $0 != "\n" }), until: "0s")
     var copies: [(world: Simulation<Puppet>, digest: UInt64)] = []
     for line in script.split(separator: "\n").dropFirst() {
-      let (time, command) = try world.line(String(line))
+      let (time, command) = try world.parseLine(String(line))
       while let next = world.nextEventTime, let time, next <= time {
         _ = world.step()
         copies.append((world, world.digest))
-        check(at: world)
+        readEverything(in: world)
       }
       world.run(until: time ?? .zero)
       world.replay(command, by: .learner)
@@ -55,19 +55,19 @@ import Wording
     #expect(world.digest == expectedDigest)
   }
 
-  private func check(at world: any World) {
+  private func readEverything(in world: any World) {
     _ = world.nodes.map(\.inspection)
-    _ = world.flights.map(\.payload)
-    _ = (0..<world.traceCount).map(world.traceLine)
+    _ = world.inFlightMessages.map(\.payload)
+    _ = (0..<world.traceCount).map(world.traceView)
     for table in world.schema.tables { _ = world.rows(of: table.name) }
   }
 
   @Test func `single steps, batches and one long run produce the same digest`() throws {
-    var stepRun = try perform(script, until: "60ms")
+    var stepRun = try runScript(script, until: "60ms")
     var longRun = stepRun
     while let next = stepRun.nextEventTime, next <= Instant(microseconds: 400_000) { _ = stepRun.step() }
     var batchRun = longRun
-    while !batchRun.run(until: Instant(microseconds: 400_000), mostEvents: batchRun.eventCount + 3) {}
+    while !batchRun.run(until: Instant(microseconds: 400_000), maxEvents: batchRun.eventCount + 3) {}
     longRun.run(until: Instant(microseconds: 400_000))
     stepRun.run(until: Instant(microseconds: 400_000))
     batchRun.run(until: Instant(microseconds: 400_000))

@@ -14,7 +14,7 @@ import Testing
 
   @Test func `negative decimals and durations keep their sign and digits`() {
     #expect(decimalText(ppm: -250_000) == "-0.25")
-    #expect(Duration.milliseconds(-1_200).inSeconds == "-1.2s")
+    #expect(Duration.milliseconds(-1_200).exactSecondsText == "-1.2s")
   }
 
   @Test func `sets and dictionaries are sorted`() {

@@ -12,7 +12,7 @@ import Testing
   ]
 
   /// Opens the lesson at the step where the learner bookmarks runs.
-  private func begin() throws -> (LessonRun, Session) {
+  private func openLesson() throws -> (LessonRun, Session) {
     let lesson = try #require(parseLesson(try lessonText(path)).lesson)
     var run = LessonRun(lesson)
     var session = LessonRun.session(for: lesson)
@@ -29,31 +29,31 @@ import Testing
   }
 
   @Test func `a goal that queries all bookmarks is reached when the last run is bookmarked`() throws {
-    var (run, session) = try begin()
+    var (run, session) = try openLesson()
     for (index, fault) in faults.enumerated() {
-      #expect(run.stage == .open && run.marks(in: session).map(\.holds).prefix(4).count { $0 } == index)
-      try session.submit(session.text.parse(fault))
+      #expect(run.stage == .open && run.goalStatus(in: session).map(\.holds).prefix(4).count { $0 } == index)
+      try session.submit(session.commandText.parse(fault))
       play(&run, &session)
       session.bookmark("world\(index)")
-      run.note(verb: "bookmark", in: &session)
+      run.record(commandName: "bookmark", in: &session)
       if index < faults.count - 1 { run.restart(in: &session) }
     }
     #expect(run.stage == .done && run.reachedGoals == ["g1"])
     let parts = try #require(run.changes(ofGoal: "g1", in: session))
-    #expect(parts.count == 5 && parts.allSatisfy { $0.asked == .bookmarks && $0.holds })
+    #expect(parts.count == 5 && parts.allSatisfy { $0.queriedRuns == .bookmarks && $0.holds })
   }
 
   @Test func `bookmarking the same failure under several names counts once`() throws {
-    var (run, session) = try begin()
+    var (run, session) = try openLesson()
     for name in ["one", "two", "three", "four"] {
-      try session.submit(session.text.parse(faults[0]))
+      try session.submit(session.commandText.parse(faults[0]))
       play(&run, &session)
       session.bookmark(name)
-      run.note(verb: "bookmark", in: &session)
+      run.record(commandName: "bookmark", in: &session)
       run.restart(in: &session)
     }
     #expect(run.stage == .open)
-    #expect(run.marks(in: session).map(\.holds) == [true, false, false, false, false])
+    #expect(run.goalStatus(in: session).map(\.holds) == [true, false, false, false, false])
   }
 
   @Test(.long) func `a goal can have several solutions if each one bookmarks its run`() throws {
@@ -65,7 +65,7 @@ import Testing
       ])
     let duplicateNameText = text.replacing("bookmark three", with: "bookmark two")
     let brokenLesson = try #require(parseLesson(duplicateNameText).lesson)
-    let failures = Proof.of(brokenLesson).filter { !$0.holds }
+    let failures = Proof.findings(for: brokenLesson).filter { !$0.holds }
     let expectedSuffix =
       "does not hold after its solution, at 2s: any(runs where cause == reply_lost) is false"
     #expect(failures.map(\.subject) == ["goal g1"])

@@ -71,10 +71,10 @@ import Testing
   ])
   func `unknown names and type errors are reported`(_ text: String, _ message: String) {
     if message == "verb" {
-      #expect(problem(text).hasPrefix("26: \"crush\" is not one of: crash, restart"))
-      #expect(problem(text).hasSuffix("did you mean \"crash\"?"))
+      #expect(conditionError(text).hasPrefix("26: \"crush\" is not one of: crash, restart"))
+      #expect(conditionError(text).hasSuffix("did you mean \"crash\"?"))
     } else {
-      #expect(problem(text) == message)
+      #expect(conditionError(text) == message)
     }
   }
 
@@ -88,7 +88,7 @@ import Testing
   func `conditions can query every kind of fault`(_ text: String) throws {
     let schema = try Catalog.netsplit.entry(named: "replicated-kv").schema
     let scope = ConditionScope(schema, roster: Roster(nodes: ["n1", "n2"]))
-    #expect(throws: Never.self) { try checked(text, in: scope) }
+    #expect(throws: Never.self) { try checkedCondition(text, in: scope) }
   }
 
   @Test func `a symbol that is also a field name must be quoted`() throws {
@@ -102,17 +102,20 @@ import Testing
       description: toySchema.description, parameters: [], requests: [], messageKinds: [], timers: [],
       nodeFields: [], globals: [], tables: [table])
     let scope = ConditionScope(schema, roster: toyRoster)
-    let error = #expect(throws: Diagnostic.self) { try checked("any(nodes where role == up)", in: scope) }
+    let error = #expect(throws: Diagnostic.self) {
+      try checkedCondition("any(nodes where role == up)", in: scope)
+    }
     #expect(
       error?.message == "\"up\" may be a field of nodes or a word; put the word in quotes: \"up\"")
-    #expect(throws: Never.self) { try checked("any(nodes where role == \"up\")", in: scope) }
+    #expect(throws: Never.self) { try checkedCondition("any(nodes where role == \"up\")", in: scope) }
   }
 
   @Test func `a checked condition lists its dependencies`() throws {
-    let condition = try checked("ever(any(nodes where up)) and in_run(alone, count(ops) > 1) and did(crash)")
+    let condition = try checkedCondition(
+      "ever(any(nodes where up)) and in_run(alone, count(ops) > 1) and did(crash)")
     #expect(condition.tables == ["nodes"])
     #expect(condition.runs == ["alone"])
-    #expect(condition.needsTrace && condition.readsEvidence)
-    #expect(try !checked("count(ops) > 1").needsTrace)
+    #expect(condition.needsTrace && condition.readsLearnerState)
+    #expect(try !checkedCondition("count(ops) > 1").needsTrace)
   }
 }

@@ -7,11 +7,11 @@ import Testing
 import Wording
 
 /// Fake runs, each consisting of just its final world.
-struct ToyRuns: Runs {
+struct ToyRuns: RunProvider {
   var worlds: [(name: String, world: ToyWorld)]
   var names: [String] { worlds.map(\.name) }
 
-  func final(of run: String, evaluating condition: CheckedCondition) -> Value? {
+  func finalValue(of run: String, evaluating condition: CheckedCondition) -> Value? {
     guard let world = worlds.first(where: { $0.name == run })?.world else { return nil }
     var evaluator = Evaluator(condition)
     evaluator.observe(world)
@@ -20,8 +20,8 @@ struct ToyRuns: Runs {
 }
 
 /// Tests the evaluation of conditions.
-@Suite struct ConditionRunTests {
-  private static let values: [(String, String)] = [
+@Suite struct ConditionEvaluationTests {
+  private static let expectedValues: [(String, String)] = [
     ("count(nodes)", "3"), ("count(nodes where up)", "2"), ("any(nodes where not up)", "on"),
     ("any(empty)", "off"), ("no(empty)", "on"), ("no(nodes where term > 2)", "on"), ("any(nodes)", "on"),
     ("share(nodes where up) == 2 / 3", "on"), ("share(ops where acked) == 2 / 3", "on"),
@@ -66,34 +66,34 @@ struct ToyRuns: Runs {
     ("true or n1.term == 2", "on"), ("9223372036 * 1000000000 * 10", "-"),
   ]
 
-  @Test(arguments: values) func `each operator evaluates to the expected value`(
+  @Test(arguments: expectedValues) func `each operator evaluates to the expected value`(
     _ text: String, _ value: String
   ) throws {
-    var majorityWorld = ToyWorld.usual
+    var majorityWorld = ToyWorld.sample
     majorityWorld.globals["load"] = .number(0.75)
     majorityWorld.tables["nodes"]?[0][1] = .bool(false)
-    let runs = ToyRuns(worlds: [("alone", .usual), ("majority", majorityWorld)])
+    let runs = ToyRuns(worlds: [("alone", .sample), ("majority", majorityWorld)])
     let learnerState = LearnerState(
-      verbs: ["crash"], answers: [("q-one", .int(2))],
+      commandNames: ["crash"], answers: [("q-one", .int(2))],
       claims: [("n1", true), ("n2", false), ("n3", true)].map { name, isRight in
-        JudgedClaim(
-          .label(EventLabel(EventName("n2", 2), EventName(name, 1), .after)), isRight: isRight)
+        CheckedClaim(
+          .label(EventLabel(EventName("n2", 2), EventName(name, 1), .after)), isCorrect: isRight)
       }, goals: ["g1"], tries: 2, idle: .seconds(2))
-    let condition = try checked(text, as: nil)
-    let result = Evaluator(condition).value(in: ToyWorld.usual, evidence: learnerState, runs: runs)
+    let condition = try checkedCondition(text, as: nil)
+    let result = Evaluator(condition).value(in: ToyWorld.sample, learnerState: learnerState, runs: runs)
     #expect(result.description == value)
   }
 
   @Test func `conditions on missing runs and tables don't hold`() throws {
     let world = ToyWorld()
-    #expect(!Evaluator(try checked("in_run(alone, load) >= 0.0")).holds(in: world))
-    #expect(!Evaluator(try checked("any(runs)")).holds(in: world))
-    #expect(!Evaluator(try checked("n1.up or not n1.up")).holds(in: world))
+    #expect(!Evaluator(try checkedCondition("in_run(alone, load) >= 0.0")).holds(in: world))
+    #expect(!Evaluator(try checkedCondition("any(runs)")).holds(in: world))
+    #expect(!Evaluator(try checkedCondition("n1.up or not n1.up")).holds(in: world))
   }
 
   /// Returns a sequence of worlds, at irregular times, in which n1 and n2 go up and down at random.
-  static func story(_ random: inout Random) -> [ToyWorld] {
-    var world = ToyWorld.usual
+  static func randomTimeline(_ random: inout Random) -> [ToyWorld] {
+    var world = ToyWorld.sample
     world.instant = .zero
     return (0..<40).map { _ in
       world.instant = world.instant + .milliseconds(random.pick(0...900))
@@ -114,16 +114,16 @@ struct ToyRuns: Runs {
       "not ever(not n1.up) or held(no(nodes where not up), 1s)", "first(n3.term == 4) >= 3s",
     ])
   func `incremental evaluation matches brute force over the whole trace`(_ text: String) throws {
-    let condition = try checked(text)
+    let condition = try checkedCondition(text)
     let expression = try ConditionText.parse(text, at: SourceLocation(1, 1))
     var random = Random(seed: 5, stream: text)
     for _ in 0..<40 {
-      let timeline = Self.story(&random)
+      let timeline = Self.randomTimeline(&random)
       var evaluator = Evaluator(condition)
       for (index, world) in timeline.enumerated() {
         let snapshot = evaluator
         evaluator.observe(world)
-        let expected = try BruteForce(worlds: Array(timeline[...index])).value(expression)
+        let expected = try BruteForceEvaluator(worlds: Array(timeline[...index])).value(expression)
         #expect(evaluator.value(in: world) == expected, "\(text) at \(index)")
         var restored = snapshot
         restored.observe(world)
@@ -135,7 +135,7 @@ struct ToyRuns: Runs {
 
 /// A reference implementation that evaluates temporal operators straight from their definitions, by scanning
 /// every world so far.
-struct BruteForce {
+struct BruteForceEvaluator {
   let worlds: [ToyWorld]
 
   func value(_ expression: Expression) throws -> Value { try value(expression, at: worlds.count - 1) }
@@ -150,13 +150,13 @@ struct BruteForce {
 
   private func value(_ expression: Expression, at index: Int) throws -> Value {
     switch expression.form {
-    case .all(let items): return .bool(try items.allSatisfy { try holds($0, at: index) })
-    case .either(let items): return .bool(try items.contains { try holds($0, at: index) })
+    case .and(let items): return .bool(try items.allSatisfy { try holds($0, at: index) })
+    case .or(let items): return .bool(try items.contains { try holds($0, at: index) })
     case .not(let inner): return .bool(try !holds(inner, at: index))
-    case .trace(.ever, let inner): return .bool(try firstIndex(inner, upTo: index) != nil)
-    case .trace(.never, let inner): return .bool(try firstIndex(inner, upTo: index) == nil)
-    case .trace(.always, let inner): return .bool(try (0...index).allSatisfy { try holds(inner, at: $0) })
-    case .trace(.first, let inner):
+    case .temporal(.ever, let inner): return .bool(try firstIndex(inner, upTo: index) != nil)
+    case .temporal(.never, let inner): return .bool(try firstIndex(inner, upTo: index) == nil)
+    case .temporal(.always, let inner): return .bool(try (0...index).allSatisfy { try holds(inner, at: $0) })
+    case .temporal(.first, let inner):
       return try firstIndex(inner, upTo: index).map { .time(worlds[$0].now - .zero) } ?? Value.none
     case .held(let inner, .time(let span)):
       var start = index
@@ -167,18 +167,18 @@ struct BruteForce {
       guard let firstHit = try firstIndex(first, upTo: index) else { return .bool(false) }
       guard let secondHit = try firstIndex(second, upTo: index) else { return .bool(true) }
       return .bool(firstHit < secondHit)
-    case .binary(let symbol, let left, let right) where symbol == .less || symbol == .atLeast:
+    case .binary(let symbol, let left, let right) where symbol == .less || symbol == .greaterOrEqual:
       guard case .time(let a) = try value(left, at: index), case .time(let b) = try value(right, at: index)
       else {
-        return try plain(expression, at: index)
+        return try nonTemporalValue(expression, at: index)
       }
       return .bool(symbol == .less ? a < b : a >= b)
-    default: return try plain(expression, at: index)
+    default: return try nonTemporalValue(expression, at: index)
     }
   }
 
   /// Evaluates an expression without temporal operators in a single world.
-  private func plain(_ expression: Expression, at index: Int) throws -> Value {
+  private func nonTemporalValue(_ expression: Expression, at index: Int) throws -> Value {
     let condition = try ConditionCheck.check(expression, as: nil, in: toyScope)
     return Evaluator(condition).value(in: worlds[index])
   }

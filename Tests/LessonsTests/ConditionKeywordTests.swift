@@ -8,7 +8,7 @@ import Wording
 @testable import Lessons
 
 /// The `split-brain` lesson, and a scope for checking conditions against it.
-private struct Course {
+private struct Fixture {
   let lesson: Lesson
   let scope: ConditionScope
 
@@ -19,52 +19,54 @@ private struct Course {
       schema, roster: lesson.scenario.roster, goals: ["g1"], questions: ["p1"], runs: ["alone"])
   }
 
-  func checked(_ text: String, as type: ValueType? = .bool) throws -> CheckedCondition {
+  func condition(_ text: String, as type: ValueType? = .bool) throws -> CheckedCondition {
     try ConditionCheck.check(ConditionText.parse(text, at: SourceLocation(1, 1)), as: type, in: scope)
   }
 }
 
 /// Samples conditions as a run plays, and checks the event log's vector timestamps against the engine's.
-private struct Everything: Observer {
+private struct Sampler: Observer {
   var evaluators: [Evaluator]
   var log = EventLog()
   /// The number of observations between samples.
   var stride = 1
-  private(set) var observed = 0
+  private(set) var observationCount = 0
   var values: [[Value]] = []
-  var wrongStamps: [String] = []
+  var timestampMismatches: [String] = []
   var times: [Instant] = []
 
   mutating func observe(_ world: any World) {
     for index in evaluators.indices { evaluators[index].observe(world) }
-    observed += 1
-    if observed % stride == 0 {
+    observationCount += 1
+    if observationCount % stride == 0 {
       values.append(evaluators.map { $0.value(in: world) })
       times.append(world.now)
     }
-    log.follow(world)
+    log.update(from: world)
     for node in world.nodes + world.roster.ids.map({ world.node($0) }).filter(\.isClient) {
       let lastRow = log.rows.last { $0[1] == .text(node.name) && $0[4] != .none }
       let timestamp = lastRow.map { $0[4] } ?? .clock(Array(repeating: 0, count: node.vector.count))
-      if timestamp != .clock(node.vector) { wrongStamps.append("\(node.name) at \(world.now): \(timestamp)") }
+      if timestamp != .clock(node.vector) {
+        timestampMismatches.append("\(node.name) at \(world.now): \(timestamp)")
+      }
     }
   }
 }
 
 /// Tests the condition language's built-in functions and their documentation.
-@Suite struct ConditionWordTests {
+@Suite struct ConditionKeywordTests {
   @Test func `every example in the help is a valid condition`() throws {
-    let fixture = try Course()
-    for word in ConditionWord.all {
+    let fixture = try Fixture()
+    for word in ConditionKeyword.all {
       let expression = try ConditionText.parse(word.example, at: SourceLocation(1, 1))
       #expect(try ConditionText.parse(expression.text, at: SourceLocation(1, 1)) == expression)
-      #expect(throws: Never.self, "\(word.name): \(word.example)") { try fixture.checked(word.example) }
-      #expect(!word.sentence.isEmpty && !word.form.isEmpty)
+      #expect(throws: Never.self, "\(word.name): \(word.example)") { try fixture.condition(word.example) }
+      #expect(!word.summary.isEmpty && !word.synopsis.isEmpty)
     }
   }
 
   @Test func `the help documents every keyword, operator and unit`() {
-    let names = ConditionWord.all.map(\.name)
+    let names = ConditionKeyword.all.map(\.name)
     #expect(Set(names).count == names.count)
     let words =
       Quantifier.allCases.map(\.rawValue) + Aggregate.allCases.map(\.rawValue)
@@ -72,17 +74,17 @@ private struct Everything: Observer {
         "where", "and", "or", "not",
       ]
     for word in words { #expect(names.contains(word), "\(word)") }
-    let forms = ConditionWord.all.map(\.form).joined(separator: " ")
+    let forms = ConditionKeyword.all.map(\.synopsis).joined(separator: " ")
     for symbol in Operator.allCases { #expect(forms.contains(symbol.rawValue), "\(symbol.rawValue)") }
     for unit in ["us", "ms", "s", "m", "h", "d", "%", "ppm"] {
-      #expect(ConditionWord.named("number")?.sentence.contains(unit) == true)
+      #expect(ConditionKeyword.named("number")?.summary.contains(unit) == true)
     }
   }
 
   @Test func `the checker knows every function in the help`() throws {
-    let fixture = try Course()
-    for name in ConditionWord.functions {
-      let error = #expect(throws: Diagnostic.self) { try fixture.checked("\(name)(1, 2, 3) == 1") }
+    let fixture = try Fixture()
+    for name in ConditionKeyword.functionNames {
+      let error = #expect(throws: Diagnostic.self) { try fixture.condition("\(name)(1, 2, 3) == 1") }
       #expect(error?.message.contains("is not known") == false, "\(name)")
     }
   }
@@ -103,15 +105,15 @@ private struct Everything: Observer {
     ("at(3, n2.up)", "4: found \"3\", expected a time such as 4s"),
   ])
   func `invalid arguments are reported with their column`(_ text: String, _ message: String) throws {
-    let fixture = try Course()
-    let error = #expect(throws: Diagnostic.self) { try fixture.checked(text) }
+    let fixture = try Fixture()
+    let error = #expect(throws: Diagnostic.self) { try fixture.condition(text) }
     #expect(error.map { "\($0.column): \($0.message)" } == message)
   }
 
   private func play(
     _ conditions: [String], seed: UInt64 = 21, stride: Int = 1, until end: Duration = .seconds(4)
-  ) throws -> (sampler: Everything, world: any World) {
-    let fixture = try Course()
+  ) throws -> (sampler: Sampler, world: any World) {
+    let fixture = try Fixture()
     var scenario = fixture.lesson.scenario
     scenario.seed = seed
     let schema = scenario.system.schema
@@ -121,19 +123,19 @@ private struct Everything: Observer {
         "2s op east write cart \"lamp\"", "2500ms crash n3", "2800ms duplicate n2>n1 heartbeat#5", "3s heal",
         "3200ms restart n3", "until 4s",
       ], text: CommandText(roster: scenario.roster, schema: schema))
-    let evaluators = try conditions.map { Evaluator(try fixture.checked($0, as: nil)) }
+    let evaluators = try conditions.map { Evaluator(try fixture.condition($0, as: nil)) }
     let run = Run(
       name: "main", scenario: scenario,
       branches: Branches(
         commands: script.commands.filter { $0.position.instant <= .zero + end }, end: Position(.zero + end)))
-    let playback = Playback(playing: run, observer: Everything(evaluators: evaluators, stride: stride))
-    return (try #require(playback.observer as? Everything), playback.world)
+    let playback = Playback(playing: run, observer: Sampler(evaluators: evaluators, stride: stride))
+    return (try #require(playback.observer as? Sampler), playback.world)
   }
 
   @Test(arguments: [21, 22, 23] as [UInt64])
   func `timestamps rebuilt from the trace match the engine's`(_ seed: UInt64) throws {
     let (sampler, world) = try play([], seed: seed)
-    #expect(sampler.wrongStamps == [])
+    #expect(sampler.timestampMismatches == [])
     #expect(sampler.log.rows.count > 100 && world.rows(of: "events") == sampler.log.rows)
   }
 

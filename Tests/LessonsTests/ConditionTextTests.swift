@@ -7,7 +7,7 @@ import Wording
 
 /// Tests parsing and printing conditions.
 @Suite struct ConditionTextTests {
-  @Test(arguments: plannedConditions)
+  @Test(arguments: sampleConditions)
   func `every sample condition round-trips through the printer`(_ text: String) throws {
     let parsed = try ConditionText.parse(text, at: SourceLocation(1, 1))
     let reparsed = try ConditionText.parse(parsed.text, at: SourceLocation(9, 9))
@@ -15,7 +15,7 @@ import Wording
     #expect(reparsed.text == parsed.text)
   }
 
-  @Test func `no sample condition is missing`() { #expect(plannedConditions.count == 56) }
+  @Test func `no sample condition is missing`() { #expect(sampleConditions.count == 56) }
 
   @Test(arguments: [
     ("a or b and not c", "a or b and not c"), ("(a or b) and c", "(a or b) and c"),
@@ -45,15 +45,15 @@ import Wording
   @Test(.long) func `random expressions round-trip through the printer`() throws {
     var random = Random(seed: 11, stream: "expressions")
     for _ in 0..<2_000 {
-      let expression = Self.expression(depth: 4, &random)
+      let expression = Self.randomExpression(depth: 4, &random)
       let text = expression.text
       #expect(try ConditionText.parse(text, at: SourceLocation(1, 1)) == expression, "\(text)")
     }
   }
 
-  static func expression(depth: Int, _ random: inout Random) -> Expression {
+  static func randomExpression(depth: Int, _ random: inout Random) -> Expression {
     let location = SourceLocation(1, 1)
-    let inner = { (random: inout Random) in expression(depth: depth - 1, &random) }
+    let inner = { (random: inout Random) in randomExpression(depth: depth - 1, &random) }
     let leaves: [Expression.Form] = [
       .literal(.int(random.pick(0...99))), .literal(.number(0.5)), .literal(.bool(true)),
       .literal(.none), .literal(.text("a\"b")), .literal(.time(.milliseconds(1500))),
@@ -61,14 +61,14 @@ import Wording
     ]
     let pick = { (count: Int, random: inout Random) in random.pick(0..<count) }
     guard depth > 0 else { return Expression(leaves[pick(leaves.count, &random)], at: location) }
-    let source = Over(
+    let source = QuerySource(
       [[], ["a"], ["a", "b"]][pick(3, &random)], in: "nodes",
       where: pick(2, &random) == 0 ? nil : inner(&random),
       at: location)
     let form: Expression.Form
     switch pick(15, &random) {
-    case 0: form = .either([inner(&random), inner(&random), inner(&random)])
-    case 1: form = .all([inner(&random), inner(&random)])
+    case 0: form = .or([inner(&random), inner(&random), inner(&random)])
+    case 1: form = .and([inner(&random), inner(&random)])
     case 2: form = .not(inner(&random))
     case 3: form = .negative(inner(&random))
     case 4...6:
@@ -76,7 +76,7 @@ import Wording
       form = .binary(symbol, inner(&random), inner(&random))
     case 7: form = .query(Quantifier.allCases[pick(4, &random)], source)
     case 8: form = .aggregate(Aggregate.allCases[pick(8, &random)], inner(&random), source)
-    case 9: form = .trace(TemporalOperator.allCases[pick(4, &random)], inner(&random))
+    case 9: form = .temporal(TemporalOperator.allCases[pick(4, &random)], inner(&random))
     case 10: form = .held(inner(&random), for: .time(.seconds(2)))
     case 11: form = .list([inner(&random)])
     case 12: form = .member(inner(&random), "term", arguments: pick(2, &random) == 0 ? nil : [inner(&random)])
@@ -89,15 +89,17 @@ import Wording
   @Test func `exceeding a limit produces an error that names it`() throws {
     let deepParentheses = String(repeating: "(", count: 65) + "a" + String(repeating: ")", count: 65)
     #expect(
-      problem(deepParentheses) == "65: this condition is nested too deeply: at most 64 levels are allowed")
+      conditionError(deepParentheses)
+        == "65: this condition is nested too deeply: at most 64 levels are allowed")
     let deepNegation = String(repeating: "not ", count: 65) + "up"
-    #expect(problem(deepNegation).hasSuffix("nested too deeply: at most 64 levels are allowed"))
+    #expect(conditionError(deepNegation).hasSuffix("nested too deeply: at most 64 levels are allowed"))
     let longSum = Array(repeating: "1", count: 70).joined(separator: " + ")
-    #expect(problem(longSum).hasSuffix("nested too deeply: at most 64 levels are allowed"))
+    #expect(conditionError(longSum).hasSuffix("nested too deeply: at most 64 levels are allowed"))
     let tooManyTerms = Array(repeating: "tries > 1", count: 700).joined(separator: " and ")
-    #expect(problem(tooManyTerms).hasSuffix("this condition is too large: at most 2000 parts are allowed"))
+    #expect(
+      conditionError(tooManyTerms).hasSuffix("this condition is too large: at most 2000 parts are allowed"))
     let largeButValid = Array(repeating: "tries > 1", count: 600).joined(separator: " and ")
-    #expect(problem(largeButValid) == "nothing")
+    #expect(conditionError(largeButValid) == "nothing")
   }
 
   @Test(arguments: [
@@ -117,6 +119,6 @@ import Wording
     ("sum(term nodes) > 1", "10: found \"nodes\", expected \"of\" and a table"),
   ])
   func `syntax errors are reported with their column`(_ text: String, _ message: String) {
-    #expect(problem(text) == message)
+    #expect(conditionError(text) == message)
   }
 }

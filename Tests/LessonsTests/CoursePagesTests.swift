@@ -9,8 +9,9 @@ import Views
   @Test func `the search corpus lists lessons in course order`() {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent()
-    let shelf = LessonShelf(
-      LessonPlaces(folder: root.appending(path: "lessons").path, environment: [:], workingFolder: "/nowhere"),
+    let shelf = LessonLibrary(
+      LessonSearchPaths(
+        folder: root.appending(path: "lessons").path, environment: [:], workingFolder: "/nowhere"),
       systems: .netsplit, panels: PanelInfo.lessonNames)
     // The pages are a fixed search corpus, so they keep the ids that the lessons used to have.
     let lessons = shelf.entries.compactMap(\.header).map { $0.formerID ?? $0.id }

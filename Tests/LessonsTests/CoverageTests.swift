@@ -6,7 +6,7 @@ import Testing
 /// Checks that the course covers every topic in the introductory text that it was based on.
 @Suite struct CoverageTests {
   /// The introduction's topics, in order, each with the ids of the lessons that teach it.
-  private static let subjects: [(String, [String])] = [
+  private static let topics: [(String, [String])] = [
     ("one system of independent computers", ["what-is-a-distributed-system", "unreliable-networks"]),
     ("more than one computer can do", ["scaling-bottlenecks", "tail-latency", "design-your-own"]),
     (
@@ -76,26 +76,28 @@ import Testing
   /// This only checks that the lessons exist. `Tests/run` proves them.
   @Test(.long) func `the course has lessons for every topic in the introduction`() {
     let lessonIDs = Self.course.map(\.header.id)
-    for (topic, ids) in Self.subjects {
+    for (topic, ids) in Self.topics {
       #expect(Set(ids).subtracting(lessonIDs) == [], "\(topic)")
     }
   }
 
   @Test func `every lesson that the program refers to exists`() {
-    let referencedIDs = FastTrack.ids + Glossary.all.map(\.lesson) + Self.course.flatMap(\.header.needs)
+    let referencedIDs =
+      FastTrack.ids + Glossary.all.map(\.lesson) + Self.course.flatMap(\.header.prerequisites)
     #expect(Set(referencedIDs + [FinalReview.lastLesson]).subtracting(Self.course.map(\.header.id)) == [])
   }
 
   @Test func `the final review starts with confident mistakes and covers every chapter`()
     throws
   {
-    var progress = Progress()
+    var progress = CourseProgress()
     for (question, confidence, isCorrect) in [
       ("q-money", 1, false), ("q-parts", 3, false), ("q-parts", 3, true),
     ] {
-      progress.note(
+      progress.record(
         .init(
-          lesson: FinalReview.lastLesson, question: question, option: 1, sure: confidence, isRight: isCorrect)
+          lesson: FinalReview.lastLesson, question: question, option: 1, confidence: confidence,
+          isCorrect: isCorrect)
       )
     }
     let questions = FinalReview.questions(of: Self.course, after: progress)

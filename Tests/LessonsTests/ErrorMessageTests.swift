@@ -14,9 +14,9 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
 
 /// Every error message of the lesson parser and checker is either in `Tests/Golden/lesson-errors.txt`, next
 /// to an input that causes it, or expected by another test.
-@Suite struct EveryMessageTests {
+@Suite struct ErrorMessageTests {
   /// Edits that each break the valid lesson, as pairs of old and new text.
-  static let spoiled: [(String, String)] = [
+  static let invalidEdits: [(String, String)] = [
     ("id: toy\n", "id: toy\n" + String(repeating: "#\n", count: 60)),
     ("id: toy\n", "- a\n- b\n"), ("---\nid: toy", "---\njust words\n---\nid: toy"),
     ("id: toy\n", "? [a]\n: b\nid: toy\n"),
@@ -67,7 +67,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
   ]
 
   /// Conditions that each produce an error.
-  static let conditions = [
+  static let invalidConditions = [
     "-n1.role == 1", "n1.label == \"a\\b\"", "abs(1, 2) == 1", "abs(n1.up) == 1", "did(\"crash\")",
     "answered(p1)", "any(x in nodes where any(x in ops where x.acked))", "in_run(alone, any(labels))",
     "any(a in runs where up)", "ever(any(runs where n1.up))", "n1. == 2", "any(a, b)", "linearizable(\"x\")",
@@ -76,29 +76,29 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
   ]
 
   /// Returns the text on a single line, truncated if it's long.
-  private static func shown(_ text: String) -> String {
+  private static func abbreviated(_ text: String) -> String {
     let line = text.replacing("\n", with: "⏎")
     return line.count > 70 ? "\(line.prefix(30))… (\(line.count) characters)" : line
   }
 
   /// Returns the expected contents of the golden file: each invalid input, followed by its errors.
-  private static func messages() throws -> String {
+  private static func goldenText() throws -> String {
     var lines = ["# Invalid inputs, each followed by its errors as line:column: message"]
-    #expect(parseLesson(soundLesson).problems == [])
-    for (old, new) in spoiled {
-      let range = try #require(soundLesson.firstRange(of: old), "\(old)")
-      var text = soundLesson
+    #expect(parseLesson(validLesson).problems == [])
+    for (old, new) in invalidEdits {
+      let range = try #require(validLesson.firstRange(of: old), "\(old)")
+      var text = validLesson
       text.replaceSubrange(range, with: new)
       let problems = parseLesson(text).problems
-      #expect(!problems.isEmpty, "\(shown(new)) was accepted")
-      lines += ["", "\(shown(old)) -> \(shown(new))"] + problems.prefix(4).map { "  \($0)" }
+      #expect(!problems.isEmpty, "\(abbreviated(new)) was accepted")
+      lines += ["", "\(abbreviated(old)) -> \(abbreviated(new))"] + problems.prefix(4).map { "  \($0)" }
     }
-    let lessonWithoutSteps = try #require(soundLesson.components(separatedBy: "## start").first)
+    let lessonWithoutSteps = try #require(validLesson.components(separatedBy: "## start").first)
     lines +=
       ["", "no step"]
       + parseLesson(lessonWithoutSteps).problems.prefix(4).map { "  \($0)" }
     let oversizedProgress = "netsplit progress 1\n" + String(repeating: "\n", count: 100_001)
-    let sizeError = #expect(throws: Diagnostic.self) { try Progress(parsing: oversizedProgress) }
+    let sizeError = #expect(throws: Diagnostic.self) { try CourseProgress(parsing: oversizedProgress) }
     lines += ["", "progress of 100,002 lines", "  \(sizeError?.description ?? "")"]
     let schema = try Catalog.netsplit.entry(named: "heartbeat-failover").schema
     let roster = Roster(nodes: ["n1", "n2", "n3"])
@@ -106,7 +106,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
     let clientlessSchema = try Catalog.netsplit.entry(named: "ping-stream").schema
     let clientlessScope = ConditionScope(clientlessSchema, roster: Roster(nodes: ["n1", "n2"]))
     lines += ["", "# Conditions"]
-    for text in conditions {
+    for text in invalidConditions {
       let conditionScope = text.hasPrefix("linearizable") ? clientlessScope : scope
       let problem = #expect(throws: Diagnostic.self, "\(text) was accepted") {
         try ConditionCheck.check(ConditionText.parse(text, at: SourceLocation(1, 1)), in: conditionScope)
@@ -117,12 +117,12 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
   }
 
   @Test(.long) func `errors match the golden file`() throws {
-    try GoldenFile("lesson-errors.txt").check(Self.messages())
+    try GoldenFile("lesson-errors.txt").check(Self.goldenText())
   }
 
   /// Messages that no input can trigger. They guard against a system without tables, or against syntax trees
   /// that the parser never builds.
-  private static let guards = [
+  private static let unreachableMessages = [
     "this system has no links", "this system has no table of nodes", "\"held\" needs a time such as 2s",
     "\"at\" needs a time such as 4s", "nothing is asked of the runs", "rename one of them",
     "\" has the wrong form",
@@ -131,13 +131,13 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
 
   @Test(.long) func `every error message is covered by a test`() throws {
     let golden = try GoldenFile("lesson-errors.txt").read()
-    let testLiterals = try Self.literals(below: "Tests/LessonsTests").joined(separator: "\n")
+    let testLiterals = try Self.literals(in: "Tests/LessonsTests").joined(separator: "\n")
     let expectations = golden + testLiterals
     var uncovered: [String] = []
     let folders = ["Sources/Lessons", "Sources/Conditions"]
-    for message in try folders.flatMap({ try Self.literals(below: $0, calls: true) }) {
+    for message in try folders.flatMap({ try Self.literals(in: $0, onlyDiagnostics: true) }) {
       let fragments = message.split(separator: "\u{0}").map(String.init)
-      guard message.count >= 12, !Self.guards.contains(where: message.contains) else { continue }
+      guard message.count >= 12, !Self.unreachableMessages.contains(where: message.contains) else { continue }
       let isCovered = expectations.split(separator: "\n").contains { line in
         var rest = line[...]
         return fragments.allSatisfy { part in
@@ -155,7 +155,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
   ///
   /// - Parameter onlyDiagnostics: Whether to return only the literals inside `report(...)`, `error(...)` and
   ///   `Diagnostic(...)`.
-  private static func literals(below folder: String, calls: Bool = false) throws -> [String] {
+  private static func literals(in folder: String, onlyDiagnostics: Bool = false) throws -> [String] {
     let directory = root.appending(path: folder)
     var literals: [String] = []
     for name in try FileManager.default.subpathsOfDirectory(atPath: directory.path).sorted()
@@ -163,7 +163,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
       let text = try String(contentsOf: directory.appending(path: name), encoding: .utf8)
       var reader = LiteralReader(text.replacing(/"\s*\n\s*\+ "/, with: ""))
       reader.read()
-      literals += reader.literals.filter { !calls || $0.isInCall }.map(\.text)
+      literals += reader.literals.filter { !onlyDiagnostics || $0.isInCall }.map(\.text)
     }
     return literals
   }
@@ -175,7 +175,7 @@ private struct LiteralReader {
   private(set) var literals: [(text: String, isInCall: Bool)] = []
   private var offset = 0
   /// For each open parenthesis, whether it belongs to a call that reports an error.
-  private var open: [Bool] = []
+  private var openParentheses: [Bool] = []
   private var word = ""
 
   init(_ text: String) { characters = Array(text) }
@@ -185,20 +185,20 @@ private struct LiteralReader {
       let character = characters[offset]
       offset += 1
       switch character {
-      case "\"": literals.append((literal(), open.contains(true)))
+      case "\"": literals.append((readLiteral(), openParentheses.contains(true)))
       case "/" where offset < characters.count && characters[offset] == "/":
         while offset < characters.count, characters[offset] != "\n" { offset += 1 }
       case "(":
-        open.append(["report", "error", "Diagnostic"].contains(word))
+        openParentheses.append(["report", "error", "Diagnostic"].contains(word))
         word = ""
-      case ")": _ = open.popLast()
+      case ")": _ = openParentheses.popLast()
       case let letter where letter.isLetter: word.append(letter)
       default: word = ""
       }
     }
   }
 
-  private mutating func literal() -> String {
+  private mutating func readLiteral() -> String {
     var text = ""
     while offset < characters.count, characters[offset] != "\"", characters[offset] != "\n" {
       let character = characters[offset]
@@ -218,7 +218,7 @@ private struct LiteralReader {
       while depth > 0, offset < characters.count {
         if characters[offset] == "\"" {
           offset += 1
-          _ = literal()
+          _ = readLiteral()
           continue
         }
         if characters[offset] == "(" { depth += 1 }

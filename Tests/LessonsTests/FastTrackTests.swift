@@ -12,8 +12,9 @@ import Views
   @Test func `the fast track lists the installed lessons in course order`() {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent()
-    let shelf = LessonShelf(
-      LessonPlaces(folder: root.appending(path: "lessons").path, environment: [:], workingFolder: "/nowhere"),
+    let shelf = LessonLibrary(
+      LessonSearchPaths(
+        folder: root.appending(path: "lessons").path, environment: [:], workingFolder: "/nowhere"),
       systems: .netsplit, panels: PanelInfo.lessonNames)
     let ids = shelf.fastTrack.compactMap(\.header?.id)
     #expect(ids == FastTrack.ids.filter { id in shelf.entries.contains { $0.header?.id == id } })

@@ -8,24 +8,24 @@ import Wording
 
 /// Tests `impossible under:` claims, and the random search that tries to refute them.
 @Suite struct ImpossibleGoalsTests {
-  private static let mark = "impossible under: set rule majority"
+  private static let originalClaim = "impossible under: set rule majority"
 
-  private func lesson(under claim: String = mark) throws -> Lesson {
+  private func lesson(under claim: String = originalClaim) throws -> Lesson {
     let text = try lessonText("05-consensus/25-split-brain")
-    try #require(text.ranges(of: Self.mark).count == 1)
-    let (lesson, problems) = parseLesson(text.replacing(Self.mark, with: claim))
+    try #require(text.ranges(of: Self.originalClaim).count == 1)
+    let (lesson, problems) = parseLesson(text.replacing(Self.originalClaim, with: claim))
     return try #require(lesson, "\(problems)")
   }
 
   @Test(.long) func `random faults lose no acknowledged writes under the majority rule`() throws {
-    let findings = Proof.of(try lesson(), seeds: 0..<10).filter { $0.subject == "goal g1" }
+    let findings = Proof.findings(for: try lesson(), seeds: 0..<10).filter { $0.subject == "goal g1" }
     let message = "is not reached under set rule majority by 10 of 10 random fault scripts"
-    #expect(findings.contains { $0.holds && $0.sentence == message }, "\(findings.map(\.text))")
+    #expect(findings.contains { $0.holds && $0.message == message }, "\(findings.map(\.text))")
   }
 
   @Test(.long) func `a false claim is refuted with a script that reaches the goal`() throws {
     let lesson = try lesson(under: "impossible under: set promote_after 700ms")
-    let failures = Proof.of(lesson, seeds: 36..<46).filter { !$0.holds }
+    let failures = Proof.findings(for: lesson, seeds: 36..<46).filter { !$0.holds }
     let counterexample = try #require(failures.first?.counterexample)
     #expect(failures.count == 1 && (36..<46).contains(counterexample.seed))
     #expect(failures[0].text.contains("the faults of seed \(counterexample.seed) reach it at"))
@@ -38,9 +38,9 @@ import Wording
     #expect(script.commands.count < 10)
     let goal = try #require(lesson.goal("g1"))
     var run = makeRun("found", lesson, script)
-    run = Session.replay(run, as: "found", with: try text.parse("set promote_after 700ms"))
-    let playback = Playback(playing: run, observer: AllAtOnce(goal))
-    #expect((playback.observer as? AllAtOnce)?.isReached == true)
+    run = Session.makeReplay(of: run, named: "found", with: try text.parse("set promote_after 700ms"))
+    let playback = Playback(playing: run, observer: GoalMonitor(goal))
+    #expect((playback.observer as? GoalMonitor)?.isReached == true)
   }
 
   @Test func `a translation can repeat the claim but not change it`() throws {
@@ -48,10 +48,10 @@ import Wording
     let lesson = try lesson()
 
     func problems(_ claim: String) -> [String] {
-      let copy = text.replacing("lang: en", with: "lang: de").replacing(Self.mark, with: claim)
+      let copy = text.replacing("lang: en", with: "lang: de").replacing(Self.originalClaim, with: claim)
       return LessonTranslation.apply(copy, to: lesson, original: text, lang: "de").problems.map(\.message)
     }
-    #expect(problems(Self.mark) == [])
+    #expect(problems(Self.originalClaim) == [])
     #expect(
       problems("impossible under: set rule alone")
         == ["the original does not say that this goal is impossible under set rule alone"])
@@ -61,9 +61,9 @@ import Wording
     let text = try lessonText("05-consensus/25-split-brain")
 
     func problems(_ claim: String) -> [String] {
-      parseLesson(text.replacing(Self.mark, with: claim)).problems.map(\.description)
+      parseLesson(text.replacing(Self.originalClaim, with: claim)).problems.map(\.description)
     }
-    let line = lineNumber(containing: Self.mark, in: text)
+    let line = lineNumber(containing: Self.originalClaim, in: text)
     #expect(
       problems("impossible under: crash n1")
         == ["\(line):19: use set to change a setting: impossible under: set NAME VALUE"])
@@ -76,7 +76,7 @@ import Wording
 }
 
 /// Records whether all parts of a goal ever held simultaneously.
-private struct AllAtOnce: Observer {
+private struct GoalMonitor: Observer {
   var parts: [Evaluator]
   var isReached = false
   init(_ goal: Goal) { parts = goal.parts.map { Evaluator($0.condition) } }
@@ -88,7 +88,7 @@ private struct AllAtOnce: Observer {
 }
 
 /// Tests the detection of unreachable steps and branches.
-@Suite struct LessonPathsTests {
+@Suite struct ReachabilityTests {
   private func problems(_ branches: String) throws -> [String] {
     let text = try lessonText("05-consensus/25-split-brain")
     let old = "when g1 -> rule\nwhen tries >= 4 -> rescue"

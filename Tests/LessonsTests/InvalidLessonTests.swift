@@ -3,7 +3,7 @@ import Lessons
 import Testing
 
 /// A small, valid lesson. The error tests each break it in one place.
-let soundLesson = """
+let validLesson = """
   ---
   id: toy
   title: A toy
@@ -73,31 +73,31 @@ private func problems(_ text: String) -> [String] {
 }
 
 /// Tests the errors that the lesson parser reports.
-@Suite struct WrongLessonsTests {
+@Suite struct InvalidLessonTests {
   @Test func `a step can allow any command`() throws {
-    let commandNames = CommandText.names.joined(separator: " ")
-    let text = soundLesson.replacing("allow: crash op", with: "allow: \(commandNames)")
+    let commandNames = CommandText.commandNames.joined(separator: " ")
+    let text = validLesson.replacing("allow: crash op", with: "allow: \(commandNames)")
     let lesson = try #require(parseLesson(text).lesson)
     let allowedCommands = lesson.steps.flatMap(\.blocks).compactMap { block in
-      if case .act(let activity) = block.content { activity.commands } else { nil }
+      if case .activity(let activity) = block.content { activity.commands } else { nil }
     }
-    #expect(allowedCommands == [CommandText.names])
+    #expect(allowedCommands == [CommandText.commandNames])
   }
 
   @Test func `the valid lesson parses without errors`() throws {
-    #expect(problems(soundLesson) == [])
-    let lesson = try #require(parseLesson(soundLesson).lesson)
-    #expect(lesson.header.breaks == ["M1", "M2"] && lesson.header.needs == ["hello"])
+    #expect(problems(validLesson) == [])
+    let lesson = try #require(parseLesson(validLesson).lesson)
+    #expect(lesson.header.misconceptions == ["M1", "M2"] && lesson.header.prerequisites == ["hello"])
     #expect(lesson.steps.map(\.id) == ["start", "ask"])
     #expect(lesson.steps[1].blocks.map(\.line) == [27, 35, 39, 43, 45, 50, 53, 56, 60])
   }
 
   @Test func `Windows line endings are accepted`() {
-    #expect(problems(soundLesson.replacing("\n", with: "\r\n")) == [])
+    #expect(problems(validLesson.replacing("\n", with: "\r\n")) == [])
   }
 
   /// Edits that each break the lesson: the old text, the new text and the expected errors.
-  static let spoiled: [(String, String, [String])] = [
+  static let invalidEdits: [(String, String, [String])] = [
     ("chapter: 1\n", "", ["1:1: the front matter has no \"chapter\""]),
     ("chapter: 1", "chapter: one", ["4:10: \"chapter\" must be a number from 1 to 99, found \"one\""]),
     (
@@ -222,33 +222,33 @@ private func problems(_ text: String) -> [String] {
     ("reset: mine", "try: This.\ntry: That.", ["38:1: a do fence has one try: line"]),
   ]
 
-  @Test(arguments: spoiled.indices)
+  @Test(arguments: invalidEdits.indices)
   func `each error is reported with its location`(_ index: Int) throws {
-    let (old, new, expected) = Self.spoiled[index]
-    let ranges = soundLesson.ranges(of: old)
+    let (old, new, expected) = Self.invalidEdits[index]
+    let ranges = validLesson.ranges(of: old)
     let range = try #require(ranges.first, "\(old)")
-    let errors = problems(soundLesson.replacingCharacters(in: range, with: new))
+    let errors = problems(validLesson.replacingCharacters(in: range, with: new))
     #expect(errors == expected)
   }
 
   @Test func `unknown systems, commands and nodes are reported with their location`() {
-    let systemErrors = problems(soundLesson.replacing("system ping-stream", with: "system ping-steam"))
+    let systemErrors = problems(validLesson.replacing("system ping-stream", with: "system ping-steam"))
     #expect(systemErrors.first?.hasPrefix("14:8: ") == true)
     #expect(systemErrors.first?.hasSuffix("did you mean \"ping-stream\"?") == true)
     let commandErrors = problems(
-      soundLesson.replacing("at 1s crash n2\nuntil", with: "at 1s crush n2\nuntil"))
+      validLesson.replacing("at 1s crash n2\nuntil", with: "at 1s crush n2\nuntil"))
     #expect(commandErrors.first?.hasPrefix("22:7: ") == true)
-    let nodeErrors = problems(soundLesson.replacing("set count 3", with: "crash n9"))
+    let nodeErrors = problems(validLesson.replacing("set count 3", with: "crash n9"))
     #expect(nodeErrors.first?.hasPrefix("54:35: ") == true)
   }
 
   @Test func `errors are sorted by location and capped`() {
-    var text = soundLesson
+    var text = validLesson
     for index in 0..<300 { text += "\n```x\(index)\n```" }
     let errors = parseLesson(text).problems
     #expect(errors.count == 100)
     #expect(zip(errors, errors.dropFirst()).allSatisfy { ($0.line, $0.column) <= ($1.line, $1.column) })
-    var textWithManySteps = soundLesson
+    var textWithManySteps = validLesson
     for index in 0..<300 { textWithManySteps += "\n## step\(index) · Title" }
     #expect(problems(textWithManySteps).map { $0.split(separator: ": ").last } == ["more than 200 steps"])
   }

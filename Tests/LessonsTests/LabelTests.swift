@@ -39,16 +39,16 @@ import Testing
     """
   }
 
-  private static let right = """
+  private static let correctLabels = """
     at 1s label n1 2 n1 3 before
     at 1s label n2 2 n1 2 after
     at 1s label n2 1 n1 2 concurrent
     """
 
   @Test(.long) func `a solution with correct labels proves a goal about labels`() throws {
-    let (parsed, problems) = parseLesson(Self.text(Self.right))
+    let (parsed, problems) = parseLesson(Self.text(Self.correctLabels))
     let lesson = try #require(parsed, "\(problems)")
-    let findings = Proof.of(lesson)
+    let findings = Proof.findings(for: lesson)
     #expect(findings.allSatisfy { $0.holds }, "\(findings.map(\.text))")
     #expect(lesson.solution(of: "g1")?.claims.count == 3)
   }
@@ -63,9 +63,9 @@ import Testing
   func `wrong, premature and duplicate labels fail the proof`(
     _ old: String, _ new: String, _ failure: String
   ) throws {
-    let text = Self.text(Self.right.replacing(old, with: new))
+    let text = Self.text(Self.correctLabels.replacing(old, with: new))
     let lesson = try #require(parseLesson(text).lesson)
-    let failures = Proof.of(lesson).filter { !$0.holds }
+    let failures = Proof.findings(for: lesson).filter { !$0.holds }
     #expect(failures.contains { $0.text.contains(failure) }, "\(failures.map(\.text))")
   }
 
@@ -85,14 +85,14 @@ import Testing
   }
 
   @Test func `only the latest label for each pair counts, and restarting clears them`() throws {
-    let lesson = try #require(parseLesson(Self.text(Self.right)).lesson)
+    let lesson = try #require(parseLesson(Self.text(Self.correctLabels)).lesson)
     var session = LessonRun.session(for: lesson)
     var run = LessonRun(lesson)
     run.open(step: nil, in: &session)
 
     func label(_ a: EventName, _ b: EventName, _ isRight: Bool) {
-      run.note(JudgedClaim(.label(EventLabel(a, b, .before)), isRight: isRight))
-      run.note(verb: "label", in: &session)
+      run.record(CheckedClaim(.label(EventLabel(a, b, .before)), isCorrect: isRight))
+      run.record(commandName: "label", in: &session)
     }
     let a = EventName("n1", 1)
     let b = EventName("n1", 2)
@@ -100,15 +100,15 @@ import Testing
     label(a, b, false)
     label(a, b, true)
     label(b, a, true)
-    #expect(run.evidence.claims.map(\.isRight) == [true])
+    #expect(run.learnerState.claims.map(\.isCorrect) == [true])
     label(a, c, false)
     label(b, c, true)
-    #expect(run.evidence.claims.map(\.isRight) == [true, false, true] && run.stage == .open)
+    #expect(run.learnerState.claims.map(\.isCorrect) == [true, false, true] && run.stage == .open)
     label(EventName("n1", 3), a, true)
     #expect(run.stage == .open, "one label is still wrong")
     label(c, a, true)
     #expect(run.stage == .done && run.reachedGoals == ["g1"])
     run.restart(in: &session)
-    #expect(run.evidence.claims.isEmpty)
+    #expect(run.learnerState.claims.isEmpty)
   }
 }

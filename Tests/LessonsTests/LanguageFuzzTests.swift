@@ -17,11 +17,11 @@ import Testing
     func text(_ start: String, _ random: inout Random) -> String {
       var output = ""
       var fuel = 60
-      grow(start, depth: 0, &fuel, &random, into: &output)
+      expand(start, depth: 0, &fuel, &random, into: &output)
       return output
     }
 
-    private func grow(
+    private func expand(
       _ name: String, depth: Int, _ fuel: inout Int, _ random: inout Random, into output: inout String
     ) {
       fuel -= 1
@@ -35,7 +35,7 @@ import Testing
       {
         output += rest[..<open]
         let inner = String(rest[rest.index(after: open)..<close])
-        grow(inner, depth: depth + 1, &fuel, &random, into: &output)
+        expand(inner, depth: depth + 1, &fuel, &random, into: &output)
         rest = rest[rest.index(after: close)...]
       }
       output += rest
@@ -92,7 +92,7 @@ import Testing
   ])
 
   /// Deletes, duplicates, inserts or swaps a few characters.
-  private static func damaged(_ text: String, _ random: inout Random) -> String {
+  private static func mutated(_ text: String, _ random: inout Random) -> String {
     var output = Array(text)
     guard !output.isEmpty else { return text }
     let offset = random.pick(0..<output.count)
@@ -106,7 +106,7 @@ import Testing
     return String(output)
   }
 
-  private static func course() throws -> (lesson: Lesson, scope: ConditionScope, commands: CommandText) {
+  private static func makeFixture() throws -> (lesson: Lesson, scope: ConditionScope, commands: CommandText) {
     let lesson = try #require(parseLesson(try lessonText("05-consensus/25-split-brain")).lesson)
     let schema = lesson.scenario.system.schema
     let scope = ConditionScope(
@@ -115,12 +115,12 @@ import Testing
   }
 
   @Test(.long) func `every condition either round-trips or is rejected with a location`() throws {
-    let (_, scope, _) = try Self.course()
+    let (_, scope, _) = try Self.makeFixture()
     var random = Random(seed: 6, stream: "conditions")
     var counts = (parsed: 0, checked: 0)
     for index in 0..<50_000 {
       var text = Self.conditions.text("c", &random)
-      if index % 3 == 0 { text = Self.damaged(text, &random) }
+      if index % 3 == 0 { text = Self.mutated(text, &random) }
       do {
         let expression = try ConditionText.parse(text, at: SourceLocation(1, 1))
         counts.parsed += 1
@@ -139,12 +139,12 @@ import Testing
   }
 
   @Test(.long) func `every script line either round-trips or is rejected with a location`() throws {
-    let (_, _, commands) = try Self.course()
+    let (_, _, commands) = try Self.makeFixture()
     var random = Random(seed: 6, stream: "scripts")
     var acceptedCount = 0
     for index in 0..<45_000 {
       var text = Self.scripts.text("line", &random)
-      if index % 4 == 0 { text = Self.damaged(text, &random) }
+      if index % 4 == 0 { text = Self.mutated(text, &random) }
       do {
         var reader = ScriptReader(text: commands)
         try reader.read(text, line: 1)
@@ -166,7 +166,7 @@ import Testing
   }
 
   @Test(.long) func `every recording either round-trips or is rejected with a location`() throws {
-    let (lesson, _, _) = try Self.course()
+    let (lesson, _, _) = try Self.makeFixture()
     var random = Random(seed: 6, stream: "recordings")
     let run = Run(
       name: "main", scenario: lesson.scenario, branches: Branches(commands: [], end: Position(.zero)))
@@ -185,7 +185,7 @@ import Testing
         lines.insert(line, at: random.pick(1...lines.count))
       }
       var text = lines.joined(separator: "\n") + "\n"
-      if random.chance(ppm: 500_000) { text = Self.damaged(text, &random) }
+      if random.chance(ppm: 500_000) { text = Self.mutated(text, &random) }
       do {
         let result = try RecordingText.read(text, systems: .netsplit)
         acceptedCount += 1
@@ -214,8 +214,8 @@ import Testing
       for number in 0..<random.pick(1...5) {
         let fence = FenceKind.all[random.pick(1..<FenceKind.all.count)]
         let name = ["g\(number)", "p\(number)", "alone", ""][random.pick(0..<4)]
-        let form = fence.form.replacing("ID", with: name).replacing("NAME", with: name)
-        let body = fence.lines.map { line in
+        let form = fence.synopsis.replacing("ID", with: name).replacing("NAME", with: name)
+        let body = fence.exampleLines.map { line in
           line.replacing("condition", with: Self.conditions.text("c", &random))
             .replacing("step-id", with: "a").replacing("NAME", with: "mine").replacing("RUN", with: "alone")
         }

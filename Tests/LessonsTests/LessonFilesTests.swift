@@ -36,7 +36,7 @@ let allLessonPaths: [String] = {
   return files.filter { $0.hasSuffix(".lesson.md") }.map { String($0.dropLast(".lesson.md".count)) }.sorted()
 }()
 /// The few lessons that these tests prove and mutate. `netsplit prove lessons/*/*.lesson.md` proves them all.
-let lessonPaths = [
+let sampleLessonPaths = [
   "01-networks-and-messages/01-what-is-a-distributed-system",
   "01-networks-and-messages/02-unreliable-networks", "05-consensus/25-split-brain",
 ]
@@ -67,10 +67,10 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
     }
   }
 
-  @Test(.long, arguments: lessonPaths)
+  @Test(.long, arguments: sampleLessonPaths)
   func `the sample lessons prove, with findings for every goal and prediction`(_ path: String) throws {
     let lesson = try #require(parseLesson(try lessonText(path)).lesson)
-    let findings = Proof.of(lesson, seeds: 0..<10)
+    let findings = Proof.findings(for: lesson, seeds: 0..<10)
     #expect(findings.filter { !$0.holds }.map(\.text) == [])
     let goals = lesson.steps.flatMap(\.blocks).compactMap { block -> String? in
       if case .goal(let goal) = block.content { return goal.id }
@@ -115,8 +115,8 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
     }
     let conditions = try #require(goals.first).parts.map(\.condition)
     let playback = Playback(
-      playing: makeRun("stretch", lesson, script), observer: FollowedConditions(conditions))
-    let observer = try #require(playback.observer as? FollowedConditions)
+      playing: makeRun("stretch", lesson, script), observer: ConditionObserver(conditions))
+    let observer = try #require(playback.observer as? ConditionObserver)
     for evaluator in observer.evaluators {
       #expect(evaluator.holds(in: playback.world), "\(evaluator.condition.text)")
     }

@@ -58,7 +58,7 @@ import Testing
   }
 
   @Test func `the word limit applies to each page, but not to the recap`() {
-    let fullPage = words(LessonLimits.words)
+    let fullPage = words(LessonLimits.maxWordsPerPage)
     #expect(
       parse("\(fullPage)\n## next · Next\n\(fullPage)\n## recap · Recap\n\(fullPage)\n\n\(fullPage)").problems
         == [])
@@ -66,9 +66,9 @@ import Testing
   }
 
   @Test func `advice asks for a recap and for every concept to be mentioned`() throws {
-    #expect(try #require(parse("Hello.").lesson).advice.count == 1)
-    #expect(try #require(parse(Self.recap, concepts: "Messages get lost").lesson).advice == [])
-    let advice = try #require(parse(Self.recap, concepts: "lost, quorum").lesson).advice
+    #expect(try #require(parse("Hello.").lesson).warnings.count == 1)
+    #expect(try #require(parse(Self.recap, concepts: "Messages get lost").lesson).warnings == [])
+    let advice = try #require(parse(Self.recap, concepts: "lost, quorum").lesson).warnings
     #expect(advice.count == 1 && advice[0].message.contains("quorum"))
   }
 
@@ -77,7 +77,7 @@ import Testing
     let page = try #require(Page.pages(of: lesson.steps[0]).first)
     #expect(page.prose.map(\.role) == [.instruction])
     #expect(page.prose.first?.spans == [.plain("Press "), .key("p"), .plain(".")])
-    #expect(page.allowed?.commands == ["partition"])
+    #expect(page.activity?.commands == ["partition"])
     #expect(parse("Press <kbd>p.").lesson == nil)
   }
 
@@ -85,12 +85,12 @@ import Testing
     let workload = "workload: every 1s until 3s op n1 read greeting"
     let lesson = try #require(parse("```do\nreset: mine\n\(workload)\n```").lesson)
     #expect(lesson.scenario.script.isEmpty)
-    #expect(lesson.scenario(for: Page.pages(of: lesson.steps[0])[0].allowed).script.count == 3)
+    #expect(lesson.scenario(for: Page.pages(of: lesson.steps[0])[0].activity).script.count == 3)
     #expect(parse("```do\n\(workload)\n```").lesson == nil)
   }
 
   @Test func `progress under a former id moves to the current one`() throws {
-    var progress = try Progress(
+    var progress = try CourseProgress(
       parsing: """
         netsplit progress 2
         done old-name
@@ -101,17 +101,18 @@ import Testing
 
         """)
     progress.rename(["old-name": "new-name"])
-    #expect(Set(progress.lessons) == ["new-name", "other"])
-    #expect(progress.state(of: "new-name") == .done && progress.step(in: "new-name") == "recap")
-    #expect(progress.answers(in: "new-name").map(\.question) == ["q1"])
+    #expect(Set(progress.lessonIDs) == ["new-name", "other"])
+    #expect(progress.state(of: "new-name") == .done && progress.currentStep(in: "new-name") == "recap")
+    #expect(progress.latestAnswers(in: "new-name").map(\.question) == ["q1"])
   }
 
   @Test func `an answer without a confidence is saved, and left out of the calibration`() throws {
-    var progress = Progress()
-    progress.note(Progress.Answer(lesson: "paxos", question: "q1", option: 2, sure: nil, isRight: true))
-    #expect(try Progress(parsing: progress.text) == progress)
+    var progress = CourseProgress()
+    progress.record(
+      CourseProgress.Answer(lesson: "paxos", question: "q1", option: 2, confidence: nil, isCorrect: true))
+    #expect(try CourseProgress(parsing: progress.text) == progress)
     let stats = AnswerStats(progress.answers)
-    #expect(stats.questions.first?.options.first?.unrated == 1)
+    #expect(stats.questions.first?.options.first?.unratedCount == 1)
     #expect(stats.calibration.allSatisfy { $0.count == 0 })
   }
 }

@@ -34,7 +34,7 @@ import Testing
     return String(characters)
   }
 
-  @Test(.long, arguments: lessonPaths)
+  @Test(.long, arguments: sampleLessonPaths)
   func `mutated lessons never crash the parser`(_ path: String) throws {
     let text = Array(try lessonText(path))
     var random = Random(seed: 2_026, stream: path)

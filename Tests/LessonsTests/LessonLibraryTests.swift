@@ -26,16 +26,16 @@ final class TemporaryFolder {
 }
 
 /// Tests how lessons are found, listed and loaded.
-@Suite struct LessonShelfTests {
+@Suite struct LessonLibraryTests {
   private func header(_ id: String, chapter: Int = 1) -> String {
     "---\nid: \(id)\ntitle: On \(id)\nchapter: \(chapter)\nminutes: 5\n---\n\n## never · Read here\n"
   }
 
-  private func places(
+  private func searchPaths(
     _ folder: TemporaryFolder, _ environment: [String: String] = [:], executable: String? = nil,
     named: String? = nil
-  ) -> LessonPlaces {
-    LessonPlaces(
+  ) -> LessonSearchPaths {
+    LessonSearchPaths(
       folder: named, environment: environment, workingFolder: "\(folder.path)/here", executable: executable)
   }
 
@@ -48,14 +48,14 @@ final class TemporaryFolder {
     try folder.write("here/lessons/2-two/9-b.de.md", "a translation")
     try folder.write("here/lessons/README.md", "not a lesson")
     try folder.write("here/lessons/.hidden/a.lesson.md", header("hidden"))
-    let shelf = LessonShelf(places(folder), systems: .netsplit, panels: PanelInfo.lessonNames)
+    let shelf = LessonLibrary(searchPaths(folder), systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(
       shelf.entries.map { $0.path.dropFirst(folder.path.count + "/here/lessons/".count) } == [
         "02-early.lesson.md", "2-two/9-b.lesson.md", "2-two/10-c.lesson.md", "2-two/deep/y.lesson.md",
         "10-ten/1-a.lesson.md", "intro/x.lesson.md",
       ])
     #expect(shelf.problems == [])
-    #expect(shelf.entries.allSatisfy { $0.chapterTitle == Chapter.title(1) && !$0.isOwn })
+    #expect(shelf.entries.allSatisfy { $0.chapterTitle == Chapter.title(1) && !$0.isUserLesson })
     #expect(shelf.entries.allSatisfy { $0.chapterTitle != nil && $0.problem == nil })
   }
 
@@ -65,8 +65,8 @@ final class TemporaryFolder {
     let environment = ["NETSPLIT_LESSONS": "\(folder.path)/env", "XDG_DATA_HOME": "\(folder.path)/data"]
 
     func lessonIDs(named: String? = nil) -> [String] {
-      LessonShelf(
-        places(folder, environment, executable: executable, named: named), systems: .netsplit,
+      LessonLibrary(
+        searchPaths(folder, environment, executable: executable, named: named), systems: .netsplit,
         panels: PanelInfo.lessonNames
       )
       .entries
@@ -96,7 +96,7 @@ final class TemporaryFolder {
     ]
     for (index, text) in texts.enumerated() { try folder.write("here/lessons/\(index).lesson.md", text) }
     try Data([0xFF, 0xFE, 0x00, 0x41]).write(to: URL(filePath: "\(folder.path)/here/lessons/99.lesson.md"))
-    let shelf = LessonShelf(places(folder), systems: .netsplit, panels: PanelInfo.lessonNames)
+    let shelf = LessonLibrary(searchPaths(folder), systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(shelf.entries.count == texts.count + 1)
     for entry in shelf.entries {
       #expect(entry.header == nil)
@@ -112,7 +112,8 @@ final class TemporaryFolder {
     let environment = ["XDG_DATA_HOME": "\(folder.path)/data"]
     let first = try folder.write("here/lessons/1.lesson.md", header("same"))
     let second = try folder.write("data/netsplit/lessons/1.lesson.md", header("same"))
-    let shelf = LessonShelf(places(folder, environment), systems: .netsplit, panels: PanelInfo.lessonNames)
+    let shelf = LessonLibrary(
+      searchPaths(folder, environment), systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(shelf.entries.map(\.path) == [first])
     #expect(shelf.problems == ["\(second):1:1: the lesson \"same\" already exists in \(first)"])
   }
@@ -122,7 +123,7 @@ final class TemporaryFolder {
     try folder.write(
       "here/lessons/1.lesson.md", header("long", chapter: 5) + String(repeating: "### `\n", count: 100_000))
     let entry = try #require(
-      LessonShelf(places(folder), systems: .netsplit, panels: PanelInfo.lessonNames).entries.first)
+      LessonLibrary(searchPaths(folder), systems: .netsplit, panels: PanelInfo.lessonNames).entries.first)
     #expect(entry.header?.id == "long" && entry.chapterTitle == "Consensus" && entry.problem == nil)
   }
 
@@ -132,7 +133,8 @@ final class TemporaryFolder {
     try FileManager.default.createSymbolicLink(
       atPath: "\(folder.path)/here/lessons/a/again", withDestinationPath: "\(folder.path)/here/lessons")
     #expect(
-      LessonShelf(places(folder), systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap {
+      LessonLibrary(searchPaths(folder), systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap
+      {
         $0.header?.id
       } == ["one"])
   }
@@ -141,7 +143,7 @@ final class TemporaryFolder {
     let folder = try TemporaryFolder()
     try folder.write("here/lessons/1.lesson.md", try lessonText("05-consensus/25-split-brain"))
     try folder.write("here/lessons/2.lesson.md", header("broken"))
-    let shelf = LessonShelf(places(folder), systems: .netsplit, panels: PanelInfo.lessonNames)
+    let shelf = LessonLibrary(searchPaths(folder), systems: .netsplit, panels: PanelInfo.lessonNames)
     let text = try lessonText("05-consensus/25-split-brain")
     let headings = text.split(separator: "\n").filter { $0.hasPrefix("## ") }
     #expect(try shelf.lesson("split-brain").steps.count == headings.count)
@@ -160,10 +162,10 @@ final class TemporaryFolder {
 
   @Test(.long) func `the built-in lessons are used when no folder has any`() throws {
     let folder = try TemporaryFolder()
-    var places = places(folder, ["XDG_DATA_HOME": "\(folder.path)/data"])
+    var places = searchPaths(folder, ["XDG_DATA_HOME": "\(folder.path)/data"])
     places.hasBuiltIn = true
     try folder.write("data/netsplit/lessons/own.lesson.md", header("own"))
-    let shelf = LessonShelf(
+    let shelf = LessonLibrary(
       places, systems: .netsplit, panels: PanelInfo.lessonNames, languages: Languages("de"))
     let paths = shelf.entries.map(\.path)
     #expect(
@@ -172,7 +174,7 @@ final class TemporaryFolder {
       ])
     #expect(
       shelf.folder == nil && shelf.problems == []
-        && shelf.entries.map(\.isOwn) == allLessonPaths.map { _ in false } + [true])
+        && shelf.entries.map(\.isUserLesson) == allLessonPaths.map { _ in false } + [true])
     for (path, entry) in zip(allLessonPaths, shelf.entries) {
       let id = try #require(entry.header?.id)
       let lesson = try #require(parseLesson(try lessonText(path)).lesson)
@@ -184,11 +186,13 @@ final class TemporaryFolder {
     #expect(try shelf.lesson("split-brain").header.lang == "de")
     try folder.write("here/lessons/a.lesson.md", header("here"))
     #expect(
-      LessonShelf(places, systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap(\.header?.id)
+      LessonLibrary(places, systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap(
+        \.header?.id)
         == ["here", "own"])
     places.folder = "\(folder.path)/nowhere"
     #expect(
-      LessonShelf(places, systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap(\.header?.id)
+      LessonLibrary(places, systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap(
+        \.header?.id)
         == ["own"])
     #expect {
       try LessonFile.read("built-in:x.lesson.md", systems: .netsplit, panels: PanelInfo.lessonNames)
@@ -210,9 +214,9 @@ final class TemporaryFolder {
     try folder.write("here/lessons/1.fr.md", frontMatter("de", "Deux"))
     try folder.write("here/lessons/3.de.md", frontMatter("de", "Keine"))
 
-    func shelf(_ lang: String) -> LessonShelf {
-      LessonShelf(
-        places(folder), systems: .netsplit, panels: PanelInfo.lessonNames, languages: Languages(lang))
+    func shelf(_ lang: String) -> LessonLibrary {
+      LessonLibrary(
+        searchPaths(folder), systems: .netsplit, panels: PanelInfo.lessonNames, languages: Languages(lang))
     }
     let german = shelf("de-AT")
     #expect(german.entries.map(\.header?.title) == ["Zwei", "On other"])
@@ -232,7 +236,7 @@ final class TemporaryFolder {
       ($0 as? LessonFileError)?.lines.first?.hasPrefix("\(path):") == true
     }
     #expect(
-      LessonShelf.texts(in: "\(folder.path)/here").map { $0.dropFirst(folder.path.count + 14) } == [
+      LessonLibrary.filePaths(in: "\(folder.path)/here").map { $0.dropFirst(folder.path.count + 14) } == [
         "1.lesson.md", "1.de.md", "1.fr.md", "2.lesson.md",
       ])
     #expect {

@@ -7,7 +7,7 @@ import Wording
 @testable import Lessons
 
 /// Checks that each page shows the run it discusses, no matter how the learner navigates to it.
-@Suite struct PlayedRunsTests {
+@Suite struct LessonNavigationTests {
   /// A simulated learner who pages through a lesson.
   private struct Learner {
     var run: LessonRun
@@ -25,72 +25,73 @@ import Wording
     mutating func proceed(to step: String, where isTarget: (LessonRun) -> Bool = { _ in true }) throws {
       for _ in 0..<100 where !(run.step.id == step && isTarget(run)) {
         if case .question(let question, _) = run.page.task, run.isQuestionOpen {
-          run.pick((question.options.firstIndex(where: \.isRight) ?? 0) + 1)
-          run.rate(3)
-          _ = run.commit(in: &session)
+          run.selectOption((question.options.firstIndex(where: \.isCorrect) ?? 0) + 1)
+          run.setConfidence(3)
+          _ = run.submitAnswer(in: &session)
         }
-        _ = run.next(in: &session)
+        _ = run.nextPage(in: &session)
       }
       try #require(run.step.id == step && isTarget(run))
     }
-    var shown: String { "\(session.name) at \(session.now.microseconds / 1000)" }
+    var runOnScreen: String { "\(session.name) at \(session.now.microseconds / 1000)" }
   }
 
   @Test func `paging back from a goal and forward again keeps the same run on screen`() throws {
     var learner = try Learner("02-time-and-ordering/10-happens-before")
     try learner.proceed(to: "label")
-    #expect(learner.shown == "talk at 7300")
+    #expect(learner.runOnScreen == "talk at 7300")
     while learner.run.runEnd == nil {
-      learner.run.previous(in: &learner.session)
-      #expect(learner.shown == "talk at 7300", "on page \(learner.run.pageIndex + 1) of its step")
+      learner.run.previousPage(in: &learner.session)
+      #expect(learner.runOnScreen == "talk at 7300", "on page \(learner.run.pageIndex + 1) of its step")
     }
     #expect(learner.run.stage == .done, "the run's page should already be done")
     try learner.proceed(to: "label")
-    #expect(learner.shown == "talk at 7300")
+    #expect(learner.runOnScreen == "talk at 7300")
   }
 
   @Test func `returning to a goal restores the learner's run, and the goal stays reached`() throws {
     var learner = try Learner("05-consensus/25-split-brain")
     try learner.proceed(to: "break")
     for line in ["partition n1 west | n2 n3 east", "op west write cart book", "op east write cart lamp"] {
-      try learner.session.submit(try learner.session.text.parse(line))
+      try learner.session.submit(try learner.session.commandText.parse(line))
       learner.session.advance(by: .seconds(1))
     }
-    try learner.session.submit(try learner.session.text.parse("heal"))
+    try learner.session.submit(try learner.session.commandText.parse("heal"))
     learner.session.advance(by: .seconds(1))
     learner.run.refresh(&learner.session)
     try #require(learner.run.stage == .done)
     let learnerRun = learner.session.run
     try learner.proceed(to: "rule")
-    learner.run.previous(in: &learner.session)
+    learner.run.previousPage(in: &learner.session)
     #expect(learner.run.step.id == "break", "going back should skip the step that the branch skipped")
-    while learner.run.goal == nil { learner.run.previous(in: &learner.session) }
+    while learner.run.goal == nil { learner.run.previousPage(in: &learner.session) }
     #expect(learner.run.stage == .done && learner.session.run.commands == learnerRun.commands)
     while learner.run.step.id != "see" || learner.run.runEnd == nil {
-      learner.run.previous(in: &learner.session)
+      learner.run.previousPage(in: &learner.session)
     }
     #expect(
-      learner.shown == "alone at 12000" && learner.session.run.commands.isEmpty, "expected the scripted run")
+      learner.runOnScreen == "alone at 12000" && learner.session.run.commands.isEmpty,
+      "expected the scripted run")
   }
 
   @Test func `rewinding a run doesn't affect the next page`() throws {
     var learner = try Learner("01-networks-and-messages/01-what-is-a-distributed-system")
     try learner.proceed(to: "see") { $0.stage == .done && $0.runEnd != nil }
     learner.session.seek(to: .zero)
-    _ = learner.run.next(in: &learner.session)
-    #expect(learner.shown == "first at 3000")
+    _ = learner.run.nextPage(in: &learner.session)
+    #expect(learner.runOnScreen == "first at 3000")
   }
 
   @Test func `an unfinished run survives leaving the page, and restarting clears it`() throws {
     var learner = try Learner("02-time-and-ordering/08-clock-skew")
     try learner.proceed(to: "act")
-    try learner.session.submit(try learner.session.text.parse("clock B +1s"))
+    try learner.session.submit(try learner.session.commandText.parse("clock B +1s"))
     learner.session.advance(by: .seconds(1))
-    learner.run.previous(in: &learner.session)
-    _ = learner.run.next(in: &learner.session)
-    #expect(learner.shown == "mine at 1000" && learner.session.run.commands.count == 1)
+    learner.run.previousPage(in: &learner.session)
+    _ = learner.run.nextPage(in: &learner.session)
+    #expect(learner.runOnScreen == "mine at 1000" && learner.session.run.commands.count == 1)
     learner.run.restart(in: &learner.session)
-    #expect(learner.shown == "mine at 0" && learner.session.run.commands.isEmpty)
+    #expect(learner.runOnScreen == "mine at 0" && learner.session.run.commands.isEmpty)
   }
 
   @Test(
@@ -103,16 +104,16 @@ import Wording
       guard sequentialLearner.session.bookmark(named: sequentialLearner.session.name) != nil else { continue }
       var jumpingLearner = try Learner(path)
       jumpingLearner.run.open(step: step, in: &jumpingLearner.session)
-      #expect(jumpingLearner.shown == sequentialLearner.shown, "in step \(step)")
+      #expect(jumpingLearner.runOnScreen == sequentialLearner.runOnScreen, "in step \(step)")
     }
   }
 
   @Test func `playback has an end on read-only pages but not on interactive ones`() throws {
     var learner = try Learner("05-consensus/25-split-brain")
-    #expect(learner.run.playEnd == .zero, "nothing should play before the first question")
+    #expect(learner.run.playbackEnd == .zero, "nothing should play before the first question")
     try learner.proceed(to: "see") { $0.isQuestionOpen }
-    #expect(learner.run.playEnd == learner.session.now)
+    #expect(learner.run.playbackEnd == learner.session.now)
     try learner.proceed(to: "break")
-    #expect(learner.run.playEnd == nil)
+    #expect(learner.run.playbackEnd == nil)
   }
 }

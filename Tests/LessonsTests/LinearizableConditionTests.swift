@@ -22,8 +22,8 @@ import Testing
         ConditionText.parse(text, at: SourceLocation(1, 1)), as: .bool,
         in: ConditionScope(schema, roster: roster))
     }
-    let playback = Playback(playing: run, observer: FollowedConditions(conditions))
-    let observer = try #require(playback.observer as? FollowedConditions)
+    let playback = Playback(playing: run, observer: ConditionObserver(conditions))
+    let observer = try #require(playback.observer as? ConditionObserver)
     for (evaluator, condition) in zip(observer.evaluators, conditions) {
       // An evaluator that didn't observe the run must get the same result by scanning the whole history.
       #expect(
@@ -33,7 +33,7 @@ import Testing
     return observer.evaluators.map { $0.value(in: playback.world) }
   }
 
-  private let split = [
+  private let splitBrainScript = [
     "1s partition n1 west | n2 n3 east", "3s op west write cart book", "4s op east write cart lamp",
     "4s op west write hat red",
   ]
@@ -44,11 +44,11 @@ import Testing
         [
           "linearizable(\"cart\")", "linearizable(\"hat\")", "not linearizable(\"cart\")",
           "ever(linearizable(\"cart\"))", "linearizable(\"nothing\")",
-        ], split + ["5s op east read cart", "until 6s"])
+        ], splitBrainScript + ["5s op east read cart", "until 6s"])
         == [.bool(false), .bool(true), .bool(true), .bool(true), .bool(true)])
   }
 
   @Test func `a history stays linearizable until a read exposes the conflict`() throws {
-    #expect(try values(["linearizable(\"cart\")"], split + ["until 6s"]) == [.bool(true)])
+    #expect(try values(["linearizable(\"cart\")"], splitBrainScript + ["until 6s"]) == [.bool(true)])
   }
 }

@@ -61,14 +61,14 @@ import Testing
       session.advance(by: .seconds(1))
       run.refresh(&session)
     }
-    #expect(run.next(in: &session) == nil)
+    #expect(run.nextPage(in: &session) == nil)
     #expect(run.step.id == nextStep)
   }
 
   @Test(arguments: [("n2", "target"), ("n1", "following")])
   func `a branch can query an earlier run`(_ node: String, _ nextStep: String) throws {
     var (run, session) = try openMiddle(fence: "branch", "when in_run(first, \(node).down) -> target")
-    #expect(run.next(in: &session) == nil)
+    #expect(run.nextPage(in: &session) == nil)
     #expect(run.step.id == nextStep)
   }
 

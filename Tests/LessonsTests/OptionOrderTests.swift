@@ -15,7 +15,7 @@ import Testing
     var correctCounts: [Int: [Int]] = [:]
     for path in allLessonPaths {
       for question in LessonRun(try Self.lesson(path)).lesson.questions {
-        guard let position = question.options.firstIndex(where: \.isRight) else { continue }
+        guard let position = question.options.firstIndex(where: \.isCorrect) else { continue }
         let optionCount = question.options.count
         correctCounts[optionCount, default: Array(repeating: 0, count: optionCount)][position] += 1
       }
@@ -38,15 +38,15 @@ import Testing
       for (index, option) in shuffledQuestion.options.enumerated() {
         #expect(originalQuestion.options[option.number - 1].text == option.text)
         let answer = LessonRun.Answer(
-          question: shuffledQuestion.id, option: option.number, sure: 1, isRight: option.isRight)
-        #expect(shuffledQuestion.place(of: answer) == index + 1)
+          question: shuffledQuestion.id, option: option.number, confidence: 1, isCorrect: option.isCorrect)
+        #expect(shuffledQuestion.displayNumber(of: answer) == index + 1)
       }
     }
   }
 
   @Test(.long, arguments: allLessonPaths)
   func `the correct option doesn't stand out by its length`(_ path: String) throws {
-    #expect(try Self.lesson(path).questionAdvice.map(\.description) == [])
+    #expect(try Self.lesson(path).questionWarnings.map(\.description) == [])
   }
 
   @Test func `a correct option that is much longer than the others is reported`() throws {
@@ -54,11 +54,11 @@ import Testing
     let paddedText = text.replacing(
       "- [x] ", with: "- [x] This is so because of many things that are said here: ")
     let lesson = try #require(parseLesson(paddedText).lesson)
-    #expect(lesson.questionAdvice.count == lesson.questions.count)
+    #expect(lesson.questionWarnings.count == lesson.questions.count)
     let message =
       "the right option is much longer than the others, so learners can guess it: shorten it, or move "
       + "words into its \"why:\""
-    #expect(lesson.questionAdvice.allSatisfy { $0.message == message })
+    #expect(lesson.questionWarnings.allSatisfy { $0.message == message })
   }
 }
 
@@ -69,15 +69,15 @@ import Testing
       try #require(parseLesson(try lessonText(path)).lesson).header
     }
     for entry in Glossary.all {
-      #expect(headers.contains { $0.id == entry.lesson }, "\(entry.word)")
-      #expect("\(entry.word): \(entry.sentence)".count <= 156, "\(entry.word)")
+      #expect(headers.contains { $0.id == entry.lesson }, "\(entry.term)")
+      #expect("\(entry.term): \(entry.definition)".count <= 156, "\(entry.term)")
     }
-    #expect(Glossary.all.count > 300 && Set(Glossary.all.map(\.word)).count == Glossary.all.count)
+    #expect(Glossary.all.count > 300 && Set(Glossary.all.map(\.term)).count == Glossary.all.count)
     for header in headers { #expect(!header.concepts.isEmpty, "\(header.id) names no concepts") }
   }
 
   @Test func `an empty concept is rejected`() throws {
-    let text = soundLesson.replacing("minutes: 5", with: "minutes: 5\nconcepts: [\"\"]")
+    let text = validLesson.replacing("minutes: 5", with: "minutes: 5\nconcepts: [\"\"]")
     let problems = parseLesson(text).problems.map(\.message)
     #expect(problems == ["a concept has 1 to 40 characters, such as Lamport clock"])
   }
@@ -86,7 +86,7 @@ import Testing
     ("PRIM", "primary"), ("linearizable so far", "linearizability"), ("k1", "idempotency key"),
   ])
   func `a term can be looked up by its on-screen form`(_ text: String, _ word: String) {
-    #expect(Glossary.entries(for: text).map(\.word).contains(word))
+    #expect(Glossary.entries(for: text).map(\.term).contains(word))
   }
 
   @Test func `a prediction that the wrong run would score is reported`() throws {
@@ -95,6 +95,6 @@ import Testing
     let lesson = try #require(parseLesson(editedText).lesson)
     let message =
       "the run race scores this prediction, but regional answers it: ask right before regional"
-    #expect(lesson.questionAdvice.map(\.message) == [message])
+    #expect(lesson.questionWarnings.map(\.message) == [message])
   }
 }

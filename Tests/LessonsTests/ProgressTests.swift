@@ -4,22 +4,22 @@ import Sampling
 import Testing
 
 @Suite struct ProgressTests {
-  static var some: Progress {
-    var progress = Progress()
+  static var sample: CourseProgress {
+    var progress = CourseProgress()
     progress.reach(step: "see", of: "what-is-a-distributed-system")
     progress.finish("what-is-a-distributed-system")
     progress.reach(step: "break", of: "split-brain")
-    progress.note(.init(lesson: "split-brain", question: "p1", option: 3, sure: 2, isRight: true))
-    progress.note(
+    progress.record(.init(lesson: "split-brain", question: "p1", option: 3, confidence: 2, isCorrect: true))
+    progress.record(
       .init(
-        lesson: "split-brain", question: "why", option: 1, sure: 3, isRight: false,
-        occasion: .init(.check, day: 20_417, finished: 4)))
+        lesson: "split-brain", question: "why", option: 1, confidence: 3, isCorrect: false,
+        occasion: .init(.check, day: 20_417, lessonsFinished: 4)))
     return progress
   }
 
   @Test func `progress round-trips through its file format`() throws {
     #expect(
-      Self.some.text == """
+      Self.sample.text == """
         netsplit progress 2
         done what-is-a-distributed-system
         at split-brain break
@@ -27,68 +27,68 @@ import Testing
         answer split-brain why 1 sure 3 wrong check day 20417 finished 4
 
         """)
-    #expect(try Progress(parsing: Self.some.text) == Self.some)
-    #expect(try Progress(parsing: Self.some.text.replacing("\n", with: "\r\n")) == Self.some)
-    #expect(try Progress(parsing: Progress().text).isEmpty)
+    #expect(try CourseProgress(parsing: Self.sample.text) == Self.sample)
+    #expect(try CourseProgress(parsing: Self.sample.text.replacing("\n", with: "\r\n")) == Self.sample)
+    #expect(try CourseProgress(parsing: CourseProgress().text).isEmpty)
   }
 
   @Test func `hint counts require version 3, and merging doesn't add them up`() throws {
-    var progress = Self.some
+    var progress = Self.sample
     for lesson in ["split-brain", "two-generals", "split-brain"] { progress.apply(.hint(lesson)) }
     #expect(
       progress.text.hasPrefix("netsplit progress 3\n") && progress.text.contains("\nhints split-brain 2\n"))
-    let parsed = try Progress(parsing: progress.text)
-    #expect(parsed == progress && parsed.hints.map(\.count) == [2, 1])
+    let parsed = try CourseProgress(parsing: progress.text)
+    #expect(parsed == progress && parsed.hintCounts.map(\.count) == [2, 1])
     progress.merge(parsed)
     #expect(progress == parsed)
-    #expect(throws: Diagnostic.self) { try Progress(parsing: "netsplit progress 3\nhints a 0\n") }
-    #expect(throws: Diagnostic.self) { try Progress(parsing: "netsplit progress 3\nhints a\n") }
+    #expect(throws: Diagnostic.self) { try CourseProgress(parsing: "netsplit progress 3\nhints a 0\n") }
+    #expect(throws: Diagnostic.self) { try CourseProgress(parsing: "netsplit progress 3\nhints a\n") }
   }
 
   @Test func `a goal is kept until its lesson is finished`() throws {
-    var progress = Self.some
+    var progress = Self.sample
     progress.apply(.goal("s1", lesson: "two-generals"))
     progress.apply(.goal("s1", lesson: "two-generals"))
     #expect(progress.text.hasPrefix("netsplit progress 4\n"))
     #expect(progress.text.contains("\ngoal two-generals s1\n"))
-    var parsed = try Progress(parsing: progress.text)
-    #expect(parsed == progress && parsed.goals(in: "two-generals") == ["s1"])
+    var parsed = try CourseProgress(parsing: progress.text)
+    #expect(parsed == progress && parsed.reachedGoals(in: "two-generals") == ["s1"])
     parsed.merge(progress)
     #expect(parsed == progress)
     parsed.apply(.finish("two-generals"))
-    #expect(parsed.goals(in: "two-generals") == [] && !parsed.text.contains("goal"))
+    #expect(parsed.reachedGoals(in: "two-generals") == [] && !parsed.text.contains("goal"))
   }
 
   @Test func `a version 1 file is read and then saved as version 2`() throws {
     let old = "netsplit progress 1\ndone a\nat a hook\nanswer a p1 3 sure 2 right\n"
-    let progress = try Progress(parsing: old)
+    let progress = try CourseProgress(parsing: old)
     #expect(progress.state(of: "a") == .done && progress.answers.map(\.occasion) == [nil])
     #expect(progress.text == old.replacing("progress 1", with: "progress 2"))
   }
 
   /// Returns random progress, as months of lessons and reviews might leave it.
-  static func drawn(_ seed: UInt64, changes: Int = 200) -> Progress {
+  static func randomProgress(_ seed: UInt64, changes: Int = 200) -> CourseProgress {
     var random = Random(seed: seed, stream: "progress")
     func pick(_ words: [String]) -> String { words[Int(random.below(Int64(words.count)))] }
-    var progress = Progress()
+    var progress = CourseProgress()
     for day in 0..<changes {
       let lesson = pick(["a", "two-generals", "raft_log", "x9"])
       switch random.below(6) {
       case 0: progress.apply(.reach(step: pick(["hook", "see", "rule"]), lesson: lesson))
-      case 1: progress.apply(random.below(4) == 0 ? .test(lesson) : .finish(lesson))
+      case 1: progress.apply(random.below(4) == 0 ? .testOut(lesson) : .finish(lesson))
       case 2 where random.below(9) == 0: progress.apply(.forget(lesson))
       default:
-        let kinds = Progress.Occasion.Kind.allCases
+        let kinds = CourseProgress.Occasion.Kind.allCases
         let kind = kinds[Int(random.below(Int64(kinds.count)))]
-        let occasion = Progress.Occasion(
-          kind, day: 20_000 + day / 3, finished: progress.finished(besides: lesson))
+        let occasion = CourseProgress.Occasion(
+          kind, day: 20_000 + day / 3, lessonsFinished: progress.finishedCount(excluding: lesson))
         // The earliest answers simulate version 1, which had no occasions.
         let isOld = day < 6
         progress.apply(
           .answer(
             .init(
               lesson: lesson, question: pick(["why", "q-1", "p1"]), option: 1 + Int(random.below(4)),
-              sure: 1 + Int(random.below(3)), isRight: random.below(2) == 0,
+              confidence: 1 + Int(random.below(3)), isCorrect: random.below(2) == 0,
               occasion: isOld ? nil : occasion)))
       }
     }
@@ -99,8 +99,8 @@ import Testing
   func `random progress round-trips, and merging it with itself changes nothing`(
     _ seed: UInt64
   ) throws {
-    var progress = Self.drawn(seed)
-    let parsed = try Progress(parsing: progress.text)
+    var progress = Self.randomProgress(seed)
+    let parsed = try CourseProgress(parsing: progress.text)
     #expect(parsed == progress, "seed \(seed)")
     progress.merge(parsed)
     #expect(progress == parsed, "seed \(seed)")
@@ -108,18 +108,18 @@ import Testing
 
   @Test(.long, arguments: 1...50 as ClosedRange<UInt64>)
   func `two machines have the same answers after merging both ways`(_ seed: UInt64) {
-    let common = Self.drawn(seed, changes: 40)
+    let common = Self.randomProgress(seed, changes: 40)
     var laptop = common
     var desktop = common
-    laptop.merge(Self.drawn(seed + 1000, changes: 30))
-    desktop.merge(Self.drawn(seed + 2000, changes: 30))
+    laptop.merge(Self.randomProgress(seed + 1000, changes: 30))
+    desktop.merge(Self.randomProgress(seed + 2000, changes: 30))
     var mergedOnLaptop = laptop
     var mergedOnDesktop = desktop
     mergedOnLaptop.merge(desktop)
     mergedOnDesktop.merge(laptop)
-    func sortedAnswers(_ progress: Progress) -> [String] { progress.answers.map { "\($0)" }.sorted() }
+    func sortedAnswers(_ progress: CourseProgress) -> [String] { progress.answers.map { "\($0)" }.sorted() }
     #expect(sortedAnswers(mergedOnLaptop) == sortedAnswers(mergedOnDesktop), "seed \(seed)")
-    for lesson in mergedOnLaptop.lessons where common.state(of: lesson) == .done {
+    for lesson in mergedOnLaptop.lessonIDs where common.state(of: lesson) == .done {
       #expect(mergedOnLaptop.state(of: lesson) == .done, "seed \(seed), \(lesson)")
     }
     let days = mergedOnLaptop.answers.compactMap { $0.occasion?.day }
@@ -127,44 +127,44 @@ import Testing
   }
 
   @Test func `a lesson resumes with its latest answers, ignoring those from reviews`() {
-    var progress = Self.some
-    progress.note(
+    var progress = Self.sample
+    progress.record(
       .init(
-        lesson: "split-brain", question: "why", option: 2, sure: 1, isRight: true,
-        occasion: .init(.review, day: 20_418, finished: 4)))
-    #expect(progress.answers(in: "split-brain").map(\.option) == [3, 1])
-    progress.note(.init(lesson: "split-brain", question: "p1", option: 1, sure: 1, isRight: false))
-    #expect(progress.answers(in: "split-brain").map(\.option) == [1, 1])
+        lesson: "split-brain", question: "why", option: 2, confidence: 1, isCorrect: true,
+        occasion: .init(.review, day: 20_418, lessonsFinished: 4)))
+    #expect(progress.latestAnswers(in: "split-brain").map(\.option) == [3, 1])
+    progress.record(.init(lesson: "split-brain", question: "p1", option: 1, confidence: 1, isCorrect: false))
+    #expect(progress.latestAnswers(in: "split-brain").map(\.option) == [1, 1])
     #expect(progress.answers.count == 4)
   }
 
   @Test func `a lesson goes from not started to in progress to done`() throws {
-    var progress = Progress()
-    #expect(progress.state(of: "a") == .untouched)
+    var progress = CourseProgress()
+    #expect(progress.state(of: "a") == .notStarted)
     progress.reach(step: "hook", of: "a")
-    #expect(progress.state(of: "a") == .at(step: "hook"))
+    #expect(progress.state(of: "a") == .inProgress(step: "hook"))
     progress.finish("a")
-    #expect(progress.state(of: "a") == .done && progress.step(in: "a") == nil)
+    #expect(progress.state(of: "a") == .done && progress.currentStep(in: "a") == nil)
     progress.reach(step: "hook", of: "a")
-    #expect(progress.state(of: "a") == .done && progress.step(in: "a") == "hook")
-    #expect(try Progress(parsing: progress.text) == progress)
+    #expect(progress.state(of: "a") == .done && progress.currentStep(in: "a") == "hook")
+    #expect(try CourseProgress(parsing: progress.text) == progress)
     progress.forget("a")
     #expect(progress.isEmpty)
   }
 
   @Test func `merging keeps finished lessons and adds the other side's progress`() {
-    var progress = Self.some
-    var other = Progress()
+    var progress = Self.sample
+    var other = CourseProgress()
     other.reach(step: "hook", of: "what-is-a-distributed-system")
     other.finish("split-brain")
     other.reach(step: "act", of: "two-generals")
-    other.note(.init(lesson: "split-brain", question: "why", option: 2, sure: 1, isRight: true))
+    other.record(.init(lesson: "split-brain", question: "why", option: 2, confidence: 1, isCorrect: true))
     progress.merge(other)
-    #expect(progress.lessons == ["what-is-a-distributed-system", "split-brain", "two-generals"])
+    #expect(progress.lessonIDs == ["what-is-a-distributed-system", "split-brain", "two-generals"])
     #expect(
       progress.state(of: "what-is-a-distributed-system") == .done
-        && progress.step(in: "what-is-a-distributed-system") == "hook")
-    #expect(progress.state(of: "split-brain") == .done && progress.step(in: "split-brain") == nil)
+        && progress.currentStep(in: "what-is-a-distributed-system") == "hook")
+    #expect(progress.state(of: "split-brain") == .done && progress.currentStep(in: "split-brain") == nil)
     #expect(progress.answers.map(\.option) == [3, 2, 1])
     let afterFirstMerge = progress
     progress.merge(progress)
@@ -213,7 +213,7 @@ import Testing
   ])
   func `a corrupt file is reported with its location`(_ text: String, _ expected: String) {
     do {
-      let progress = try Progress(parsing: text)
+      let progress = try CourseProgress(parsing: text)
       Issue.record("unexpectedly parsed as \(progress.text)")
     } catch {
       #expect(error.description.hasPrefix(expected), "\(error)")
@@ -243,13 +243,14 @@ import Testing
   @Test(.long, arguments: 1...10 as ClosedRange<UInt64>)
   func `a mutated file either round-trips or is rejected with a location`(_ seed: UInt64) {
     var random = Random(seed: seed, stream: "damage")
-    let text = Self.drawn(seed, changes: 12).text
+    let text = Self.randomProgress(seed, changes: 12).text
     var rejectedCount = 0
     for index in 0..<500 {
       let mutant = Self.mutated(text, &random)
       do {
-        let progress = try Progress(parsing: mutant)
-        #expect((try? Progress(parsing: progress.text)) == progress, "seed \(seed), \(index): \(mutant)")
+        let progress = try CourseProgress(parsing: mutant)
+        #expect(
+          (try? CourseProgress(parsing: progress.text)) == progress, "seed \(seed), \(index): \(mutant)")
       } catch {
         rejectedCount += 1
         let lineCount = mutant.utf8.count { $0 == 0x0A } + 1
@@ -260,10 +261,10 @@ import Testing
   }
 
   @Test func `a truncated file parses only if it ends at a line break`() {
-    let text = Self.some.text
+    let text = Self.sample.text
     for count in 0..<text.count {
       let prefix = String(text.prefix(count))
-      let didParse = (try? Progress(parsing: prefix)) != nil
+      let didParse = (try? CourseProgress(parsing: prefix)) != nil
       #expect(didParse == (prefix.hasSuffix("\n") && count > 0), "\(count)")
     }
   }

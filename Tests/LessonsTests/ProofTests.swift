@@ -16,9 +16,9 @@ import Testing
     var testDescription: String { name }
   }
 
-  private static let hello = "01-networks-and-messages/01-what-is-a-distributed-system"
-  private static let network = "01-networks-and-messages/02-unreliable-networks"
-  private static let split = "05-consensus/25-split-brain"
+  private static let introLesson = "01-networks-and-messages/01-what-is-a-distributed-system"
+  private static let networkLesson = "01-networks-and-messages/02-unreliable-networks"
+  private static let splitBrainLesson = "05-consensus/25-split-brain"
 
   private static let solution = """
     ```solution g1
@@ -30,7 +30,7 @@ import Testing
 
   static let mutants: [Mutant] = [
     Mutant(
-      name: "the wrong option is marked correct", path: network,
+      name: "the wrong option is marked correct", path: networkLesson,
       changes: [
         ("- [ ] 1 2 3 4 5\n      why:", "- [x] 1 2 3 4 5\n      why:"),
         ("- [x] 1 3 2 4 5\n      why:", "- [ ] 1 3 2 4 5\n      why:"),
@@ -40,7 +40,7 @@ import Testing
         ("predict p1, \"1 3 2 4 5\": marked wrong, but it is true", "n2.received) is [1, 3, 2, 4, 5]"),
       ]),
     Mutant(
-      name: "a truth condition is false", path: split,
+      name: "a truth condition is false", path: splitBrainLesson,
       changes: [("count(lost_acked) == 1 and any(", "count(lost_acked) == 2 and any(")],
       failures: [
         (
@@ -49,11 +49,11 @@ import Testing
         )
       ]),
     Mutant(
-      name: "a goal holds at the start", path: network,
+      name: "a goal holds at the start", path: networkLesson,
       changes: [(": n2.received == [1, 3, 2, 2, 5]", ": not (n2.received contains 1)")],
       failures: [("goal g1: is already reached at the start, before the learner acts", "")]),
     Mutant(
-      name: "a goal holds in the run that the step inherits", path: hello,
+      name: "a goal holds in the run that the step inherits", path: introLesson,
       changes: [
         ("reset: mine\n", ""),
         (
@@ -64,7 +64,7 @@ import Testing
       ],
       failures: [("goal g1: is already reached in the run before it", "")]),
     Mutant(
-      name: "a goal about runs holds before its step", path: split,
+      name: "a goal about runs holds before its step", path: splitBrainLesson,
       changes: [
         ("in_run(majority, count(lost_acked) == 0)", "in_run(alone, count(lost_acked) > 0)"),
         (
@@ -74,7 +74,7 @@ import Testing
       ],
       failures: [("goal g2: is already reached at the start", "in_run(alone, count(lost_acked)) is 1")]),
     Mutant(
-      name: "the solution drops the wrong number", path: network,
+      name: "the solution drops the wrong number", path: networkLesson,
       changes: [("at 410ms drop n1>n2 number#4", "at 510ms drop n1>n2 number#5")],
       failures: [
         (
@@ -83,7 +83,7 @@ import Testing
         )
       ]),
     Mutant(
-      name: "the solution skips the node view", path: hello,
+      name: "the solution skips the node view", path: introLesson,
       changes: [("at 1500ms node-view n3\n", "")],
       failures: [
         (
@@ -92,11 +92,11 @@ import Testing
         )
       ]),
     Mutant(
-      name: "the step does not allow what the solution needs", path: network,
+      name: "the step does not allow what the solution needs", path: networkLesson,
       changes: [("allow: hold release duplicate drop", "allow: hold release duplicate")],
       failures: [("goal g1: its solution uses drop, which the step does not allow", "")]),
     Mutant(
-      name: "a command in the solution is refused", path: network,
+      name: "a command in the solution is refused", path: networkLesson,
       changes: [("at 360ms duplicate", "at 355ms release n1>n2 number#2\nat 360ms duplicate")],
       failures: [
         (
@@ -104,7 +104,7 @@ import Testing
         )
       ]),
     Mutant(
-      name: "a command in a run has no effect", path: network,
+      name: "a command in a run has no effect", path: networkLesson,
       changes: [("number#2\nuntil 1s", "number#2\nat 900ms drop n1>n2 number#1\nuntil 1s")],
       failures: [
         (
@@ -113,18 +113,18 @@ import Testing
         )
       ]),
     Mutant(
-      name: "a watch never fires", path: network,
+      name: "a watch never fires", path: networkLesson,
       changes: [("contains 3 and not", "contains 9 and not")],
       failures: [("watch, \"overtaken\": never fires in a run of its step", "")]),
     Mutant(
-      name: "a contrast's command is refused", path: network,
+      name: "a contrast's command is refused", path: networkLesson,
       changes: [("with link n1>n2 100ms jitter 90ms loss 20% dup 20%", "with restart n1")],
       failures: [
         ("contrast rough: n1 is up: only a crashed node can be restarted", ""),
         ("goal g2, \"…\": does not hold in the runs of the lesson", "is nil"),
       ]),
     Mutant(
-      name: "a contrast changes nothing", path: split,
+      name: "a contrast changes nothing", path: splitBrainLesson,
       changes: [("as majority with set rule majority", "as majority with set rule alone")],
       failures: [
         ("predict p2, \"…\": marked wrong, but it is true", "status == ok)) is true"),
@@ -135,7 +135,7 @@ import Testing
         ("goal g2, \"…\": does not hold", "is false"),
       ]),
     Mutant(
-      name: "a solution takes longer than the lesson", path: split,
+      name: "a solution takes longer than the lesson", path: splitBrainLesson,
       changes: [
         ("minutes: 12", "minutes: 1"),
         (
@@ -144,7 +144,7 @@ import Testing
       ],
       failures: [("goal g1: its solution takes 70s, but the lesson says minutes: 1", "")]),
     Mutant(
-      name: "a stretch goal is reached by doing nothing", path: network,
+      name: "a stretch goal is reached by doing nothing", path: networkLesson,
       changes: [("n2.received == [1, 2, 3, 2, 3, 4, 5]", "no(messages)")],
       failures: [("stretch tcp: is already reached at the start", "")]),
   ]
@@ -158,7 +158,7 @@ import Testing
     }
     let (parsed, problems) = parseLesson(text)
     let lesson = try #require(parsed, "\(problems)")
-    let failures = Proof.of(lesson, seeds: 0..<2).filter { !$0.holds }
+    let failures = Proof.findings(for: lesson, seeds: 0..<2).filter { !$0.holds }
     #expect(failures.count == mutant.failures.count, "\(failures.map(\.text))")
     for (finding, (prefix, suffix)) in zip(failures, mutant.failures) {
       var maskedText = finding.text
@@ -173,17 +173,17 @@ import Testing
   }
 
   @Test func `a failure is reported with its line number`() throws {
-    let text = try lessonText(Self.network).replacing("number#4\nuntil 1s", with: "number#3\nuntil 1s")
+    let text = try lessonText(Self.networkLesson).replacing("number#4\nuntil 1s", with: "number#3\nuntil 1s")
     let lesson = try #require(parseLesson(text).lesson)
     let line = lineNumber(containing: ": n2.received == [1, 3, 2, 2, 5]", in: text)
-    #expect(Proof.of(lesson, seeds: 0..<2).filter { !$0.holds }.map(\.line).contains(line))
+    #expect(Proof.findings(for: lesson, seeds: 0..<2).filter { !$0.holds }.map(\.line).contains(line))
   }
 
   @Test(.long) func `a proof that exceeds its event budget stops and names the step`() throws {
-    let text = try lessonText(Self.split).replacing(
+    let text = try lessonText(Self.splitBrainLesson).replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch")
     let lesson = try #require(parseLesson(text).lesson)
-    let failures = Proof.of(lesson, eventLimit: 20_000, seeds: 0..<2).filter { !$0.holds }
+    let failures = Proof.findings(for: lesson, eventLimit: 20_000, seeds: 0..<2).filter { !$0.holds }
     #expect(
       failures.map(\.text) == [
         "step see: its runs have too many events to prove; end them earlier or lighten the workload"
@@ -192,25 +192,25 @@ import Testing
 
   /// The same limit applies during play, so that a lesson can't hang the program.
   @Test(.long) func `a run that exceeds the event limit also stops during play`() throws {
-    let text = try lessonText(Self.split).replacing(
+    let text = try lessonText(Self.splitBrainLesson).replacing(
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch"
     ).replacing("set heartbeat 200ms", with: "set heartbeat 10ms")
     let lesson = try #require(parseLesson(text).lesson)
     var session = LessonRun.session(for: lesson)
-    var run = LessonRun(lesson, mostEvents: 20_000)
+    var run = LessonRun(lesson, maxEvents: 20_000)
     run.open(step: "see", in: &session)
-    #expect(run.next(in: &session) == run.tooLong && run.stage == .done)
+    #expect(run.nextPage(in: &session) == run.eventLimitMessage && run.stage == .done)
     #expect((20_000..<20_100).contains(session.world.eventCount))
     #expect(session.now < Instant(microseconds: 43_200_000_000))
   }
 
   @Test(.long) func `proofs are deterministic`() throws {
-    let lesson = try #require(parseLesson(try lessonText(Self.split)).lesson)
-    #expect(Proof.of(lesson, seeds: 0..<2) == Proof.of(lesson, seeds: 0..<2))
+    let lesson = try #require(parseLesson(try lessonText(Self.splitBrainLesson)).lesson)
+    #expect(Proof.findings(for: lesson, seeds: 0..<2) == Proof.findings(for: lesson, seeds: 0..<2))
   }
 
   @Test func `a solution can use view commands, but not undo`() throws {
-    let text = try lessonText(Self.hello)
+    let text = try lessonText(Self.introLesson)
 
     func problems(_ line: String) -> [String] {
       parseLesson(text.replacing("at 1500ms node-view n3", with: line)).problems.map(

@@ -20,13 +20,13 @@ import Testing
     for part in goal.parts { #expect(items.contains(part.label)) }
     for block in lesson.steps.flatMap(\.blocks) {
       guard case .quiz(let question) = block.content else { continue }
-      let correctOption = try #require(question.options.first(where: { $0.isRight }))
+      let correctOption = try #require(question.options.first(where: { $0.isCorrect }))
       #expect(
         items.contains {
           $0.hasPrefix("**\(correctOption.text)**") && $0.hasSuffix(" \(correctOption.reason)")
         })
       #expect(card.lines.contains(.text(question.prompt)))
-      for option in question.options where !option.isRight {
+      for option in question.options where !option.isCorrect {
         #expect(!items.contains { $0.contains(option.text) && $0.contains(option.reason) })
       }
     }

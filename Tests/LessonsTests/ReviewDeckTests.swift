@@ -6,66 +6,67 @@ import Testing
 @Suite struct ReviewDeckTests {
   /// Makes an answer, which by default is a correct one to a quiz question in lesson `a`.
   static func answer(
-    _ question: String, isRight: Bool = true, sure: Int = 2, _ kind: Progress.Occasion.Kind = .check,
+    _ question: String, isCorrect: Bool = true, confidence: Int = 2,
+    _ kind: CourseProgress.Occasion.Kind = .check,
     day: Int = 100, finished: Int = 0, lesson: String = "a"
-  ) -> Progress.Answer {
-    Progress.Answer(
-      lesson: lesson, question: question, option: 1, sure: sure, isRight: isRight,
-      occasion: .init(kind, day: day, finished: finished))
+  ) -> CourseProgress.Answer {
+    CourseProgress.Answer(
+      lesson: lesson, question: question, option: 1, confidence: confidence, isCorrect: isCorrect,
+      occasion: .init(kind, day: day, lessonsFinished: finished))
   }
 
-  static func deck(_ answers: [Progress.Answer], finished: Int = 0) -> ReviewDeck {
-    var progress = Progress()
-    for answer in answers { progress.note(answer) }
+  static func deck(_ answers: [CourseProgress.Answer], finished: Int = 0) -> ReviewDeck {
+    var progress = CourseProgress()
+    for answer in answers { progress.record(answer) }
     for number in 0..<finished { progress.finish("other\(number)") }
     return ReviewDeck(progress) { _, question in question.hasPrefix("q") }
   }
 
-  static func due(_ answers: [Progress.Answer], day: Int, finished: Int = 0) -> [String] {
-    deck(answers, finished: finished).due(on: day).map(\.question)
+  static func dueQuestions(_ answers: [CourseProgress.Answer], day: Int, finished: Int = 0) -> [String] {
+    deck(answers, finished: finished).dueCards(on: day).map(\.question)
   }
 
   @Test(.long) func `a question comes due after 1, 5 and 21 days`() {
     var answers = [Self.answer("q")]
     var day = 100
     for days in [1, 5, 21] {
-      #expect(Self.due(answers, day: day + days - 1) == [])
-      #expect(Self.due(answers, day: day + days) == ["q"])
+      #expect(Self.dueQuestions(answers, day: day + days - 1) == [])
+      #expect(Self.dueQuestions(answers, day: day + days) == ["q"])
       day += days
       answers.append(Self.answer("q", .review, day: day))
     }
-    #expect(Self.due(answers, day: day + 10_000, finished: 10_000) == [])
-    #expect(Self.deck(answers).cards.map(\.isOnLadder) == [false])
+    #expect(Self.dueQuestions(answers, day: day + 10_000, finished: 10_000) == [])
+    #expect(Self.deck(answers).cards.map(\.isScheduled) == [false])
   }
 
   @Test func `a question comes due after 2, 6 and 15 finished lessons if that is sooner`() {
     var answers = [Self.answer("q")]
     var finished = 0
     for lessons in [2, 6, 15] {
-      #expect(Self.due(answers, day: 100, finished: finished + lessons - 1) == [])
-      #expect(Self.due(answers, day: 100, finished: finished + lessons) == ["q"])
+      #expect(Self.dueQuestions(answers, day: 100, finished: finished + lessons - 1) == [])
+      #expect(Self.dueQuestions(answers, day: 100, finished: finished + lessons) == ["q"])
       finished += lessons
       answers.append(Self.answer("q", .review, finished: finished))
     }
-    #expect(Self.due(answers, day: 100, finished: finished + 100) == [])
+    #expect(Self.dueQuestions(answers, day: 100, finished: finished + 100) == [])
   }
 
   @Test func `finishing a question's own lesson doesn't count toward its interval`() {
-    var progress = Progress()
-    progress.note(Self.answer("q"))
+    var progress = CourseProgress()
+    progress.record(Self.answer("q"))
     progress.finish("a")
     progress.finish("b")
-    #expect(ReviewDeck(progress) { _, _ in true }.due(on: 100).isEmpty)
+    #expect(ReviewDeck(progress) { _, _ in true }.dueCards(on: 100).isEmpty)
     progress.finish("c")
-    #expect(ReviewDeck(progress) { _, _ in true }.due(on: 100).count == 1)
+    #expect(ReviewDeck(progress) { _, _ in true }.dueCards(on: 100).count == 1)
   }
 
   @Test func `a wrong answer in a review resets the level`() {
     let promotedAnswers = [Self.answer("q"), Self.answer("q", .review, day: 101)]
-    #expect(Self.deck(promotedAnswers).cards.map(\.rung) == [1])
-    let demotedAnswers = promotedAnswers + [Self.answer("q", isRight: false, .review, day: 106)]
-    #expect(Self.deck(demotedAnswers).cards.map(\.rung) == [0])
-    #expect(Self.due(demotedAnswers, day: 107) == ["q"])
+    #expect(Self.deck(promotedAnswers).cards.map(\.level) == [1])
+    let demotedAnswers = promotedAnswers + [Self.answer("q", isCorrect: false, .review, day: 106)]
+    #expect(Self.deck(demotedAnswers).cards.map(\.level) == [0])
+    #expect(Self.dueQuestions(demotedAnswers, day: 107) == ["q"])
   }
 
   @Test func `answering before the question is due doesn't raise the level`() {
@@ -73,66 +74,67 @@ import Testing
     let answers = [
       Self.answer("q"), Self.answer("q", .review, day: 101), Self.answer("q", .review, day: 101),
     ]
-    #expect(Self.deck(answers).cards.map(\.rung) == [1])
+    #expect(Self.deck(answers).cards.map(\.level) == [1])
   }
 
   @Test func `retaking the lesson resets the level`() {
     let answers = [Self.answer("q"), Self.answer("q", .review, day: 101), Self.answer("q", day: 102)]
-    #expect(Self.deck(answers).cards.map(\.rung) == [0])
-    #expect(Self.due(answers, day: 103) == ["q"])
+    #expect(Self.deck(answers).cards.map(\.level) == [0])
+    #expect(Self.dueQuestions(answers, day: 103) == ["q"])
   }
 
   @Test func `confident mistakes come first, then other mistakes, guesses and the most overdue`() {
     let answers = [
       Self.answer("late", day: 102), Self.answer("early", day: 100),
-      Self.answer("guessed", sure: 1, day: 102), Self.answer("wrong", isRight: false, day: 102),
-      Self.answer("doubtful", isRight: false, sure: 1, day: 101),
-      Self.answer("certain", isRight: false, sure: 3, day: 102),
+      Self.answer("guessed", confidence: 1, day: 102), Self.answer("wrong", isCorrect: false, day: 102),
+      Self.answer("doubtful", isCorrect: false, confidence: 1, day: 101),
+      Self.answer("certain", isCorrect: false, confidence: 3, day: 102),
     ]
     #expect(
-      Self.due(answers, day: 103) == ["certain", "doubtful", "wrong", "guessed", "early", "late"])
+      Self.dueQuestions(answers, day: 103) == ["certain", "doubtful", "wrong", "guessed", "early", "late"])
   }
 
   @Test func `predictions are never reviewed`() {
-    #expect(Self.due([Self.answer("p", isRight: false, sure: 3, .predict)], day: 1000).isEmpty)
+    #expect(
+      Self.dueQuestions([Self.answer("p", isCorrect: false, confidence: 3, .predict)], day: 1000).isEmpty)
   }
 
   @Test func `undated quiz answers from older files are due immediately`() {
     let legacyAnswers = ["q", "p"].map {
-      Progress.Answer(lesson: "a", question: $0, option: 1, sure: 2, isRight: true)
+      CourseProgress.Answer(lesson: "a", question: $0, option: 1, confidence: 2, isCorrect: true)
     }
-    #expect(Self.due(legacyAnswers, day: 0) == ["q"])
-    #expect(Self.due(legacyAnswers + [Self.answer("q", .review, day: 7)], day: 11) == [])
-    #expect(Self.due(legacyAnswers + [Self.answer("q", .review, day: 7)], day: 12) == ["q"])
+    #expect(Self.dueQuestions(legacyAnswers, day: 0) == ["q"])
+    #expect(Self.dueQuestions(legacyAnswers + [Self.answer("q", .review, day: 7)], day: 11) == [])
+    #expect(Self.dueQuestions(legacyAnswers + [Self.answer("q", .review, day: 7)], day: 12) == ["q"])
   }
 
   @Test func `forgetting a lesson removes its cards`() {
-    var progress = Progress()
-    progress.note(Self.answer("q"))
+    var progress = CourseProgress()
+    progress.record(Self.answer("q"))
     progress.forget("a")
     #expect(ReviewDeck(progress) { _, _ in true }.cards.isEmpty)
   }
 
   @Test func `the wait until the next review is the minimum over all cards`() throws {
     let deck = Self.deck([Self.answer("q"), Self.answer("r", day: 103)], finished: 1)
-    let wait = try #require(deck.wait(after: 100))
+    let wait = try #require(deck.waitUntilNextReview(from: 100))
     #expect(wait.days == 1 && wait.lessons == 1)
-    #expect(Self.deck([]).wait(after: 100) == nil)
+    #expect(Self.deck([]).waitUntilNextReview(from: 100) == nil)
   }
 
   @Test(arguments: 1...50 as ClosedRange<UInt64>) func `a card is due exactly when its interval has passed`(
     _ seed: UInt64
   ) {
-    let progress = ProgressTests.drawn(seed)
+    let progress = ProgressTests.randomProgress(seed)
     let deck = ReviewDeck(progress) { _, question in question != "p1" }
     #expect(!deck.cards.isEmpty)
     for day in 20_000..<20_090 {
-      let due = deck.due(on: day)
+      let due = deck.dueCards(on: day)
       for card in deck.cards {
-        var shouldBeDue = card.isOnLadder
-        if card.isOnLadder, let occasion = card.answer.occasion {
-          let interval = ReviewDeck.ladder[card.rung]
-          shouldBeDue = day - occasion.day >= interval.days || card.finishedSince >= interval.lessons
+        var shouldBeDue = card.isScheduled
+        if card.isScheduled, let occasion = card.answer.occasion {
+          let interval = ReviewDeck.intervals[card.level]
+          shouldBeDue = day - occasion.day >= interval.days || card.lessonsFinishedSince >= interval.lessons
         }
         #expect(due.contains(card) == shouldBeDue, "seed \(seed), day \(day), \(card)")
       }

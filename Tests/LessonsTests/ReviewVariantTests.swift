@@ -14,28 +14,30 @@ import Views
     Question(
       id: "q", prompt: prompt,
       options: options.enumerated().map { index, text in
-        Question.Option(text: text, isRight: index == 0, reason: reason, truth: nil, line: index + 1)
+        Question.Option(text: text, isCorrect: index == 0, reason: reason, truth: nil, line: index + 1)
       })
   }
 
-  static let cut = question(
+  static let partitionQuestion = question(
     "n2 cannot hear n1. West's write reaches n1; east writes at n2. Who keeps n1's book?",
     ["n2 and n3, n4 too", "n1>n2 is cut, so west", "`east`", "n10 or N1"])
 
-  static func variant(_ question: Question = cut, names: [String] = names, rung: Int = 0) -> ReviewVariant {
-    ReviewVariant(question, names: names, lesson: "split-brain", rung: rung)
+  static func variant(_ question: Question = partitionQuestion, names: [String] = names, level: Int = 0)
+    -> ReviewVariant
+  {
+    ReviewVariant(question, names: names, lesson: "split-brain", level: level)
   }
 
   @Test func `variants are deterministic and differ between levels`() {
     #expect(Self.variant() == Self.variant())
-    let texts = Set((0..<3).map { Self.variant(rung: $0).question.prompt })
+    let texts = Set((0..<3).map { Self.variant(level: $0).question.prompt })
     #expect(texts.count > 1)
   }
 
   @Test(arguments: 0..<40) func `names are replaced consistently, and only as whole words`(_ level: Int)
     throws
   {
-    let variant = Self.variant(rung: level)
+    let variant = Self.variant(level: level)
     let rewritten = variant.question
     let words = Renaming.words(of: rewritten.prompt).map(\.text)
     let prefix = String(words[0].prefix(1))
@@ -50,7 +52,7 @@ import Views
     // Collect the options in their original order.
     var texts = ["", "", "", ""]
     for (index, option) in rewritten.options.enumerated() {
-      texts[variant.original(of: index + 1) - 1] = option.text
+      texts[variant.originalNumber(of: index + 1) - 1] = option.text
       #expect(option.reason == "\(west)'s log wins.")
     }
     #expect(
@@ -61,17 +63,17 @@ import Views
   }
 
   @Test(arguments: 0..<40) func `options are shuffled, and the correct one stays correct`(_ level: Int) {
-    let variant = Self.variant(rung: level)
-    let originals = (1...4).map(variant.original)
+    let variant = Self.variant(level: level)
+    let originals = (1...4).map(variant.originalNumber)
     #expect(originals.sorted() == [1, 2, 3, 4] && originals != [1, 2, 3, 4])
     for (index, option) in variant.question.options.enumerated() {
-      #expect(option.isRight == (originals[index] == 1) && option.line == originals[index])
+      #expect(option.isCorrect == (originals[index] == 1) && option.line == originals[index])
     }
   }
 
   @Test func `options that refer to their position aren't shuffled`() {
     let variant = Self.variant(Self.question("Which?", ["both", "only the former", "none of the above"]))
-    #expect((1...3).map(variant.original) == [1, 2, 3])
+    #expect((1...3).map(variant.originalNumber) == [1, 2, 3])
   }
 
   @Test func `names that are also words, units or stems of other words aren't replaced`() {
@@ -85,7 +87,7 @@ import Views
     for level in 0..<40 {
       let text = "n1, k1, p2, q3 and r4 hear south and alice, v5 hears bob."
       let variant = Self.variant(
-        Self.question(text, ["n1"], reason: ""), names: ["n1", "west", "bob"], rung: level)
+        Self.question(text, ["n1"], reason: ""), names: ["n1", "west", "bob"], level: level)
       let words = Renaming.words(of: variant.question.prompt).map(\.text)
       #expect(Set(words).count == Set(Renaming.words(of: text).map(\.text)).count, "\(level)")
       for other in ["k1", "p2", "q3", "r4", "south", "alice", "v5"] { #expect(words.contains(other)) }
@@ -94,7 +96,7 @@ import Views
   }
 
   private static let template =
-    soundLesson + "\n\n" + """
+    validLesson + "\n\n" + """
       ## check · Check
       ```quiz q-even
       Four nodes, cut 2 | 2, majority rule. Who continues?
@@ -106,17 +108,17 @@ import Views
       ```
       """
 
-  static func parsed(_ lines: String) throws -> (lesson: Lesson?, problems: [Diagnostic]) {
+  static func parse(_ lines: String) throws -> (lesson: Lesson?, problems: [Diagnostic]) {
     parseLesson(template.replacing("VARIANTS\n", with: lines))
   }
 
   @Test func `a variant's swaps are applied all together or not at all`() throws {
-    let lesson = try #require(try Self.parsed("variant: Four = Six, 4 = 6, 2 = 3, 3 = 4\n").lesson)
-    let question = try #require(lesson.check("q-even"))
+    let lesson = try #require(try Self.parse("variant: Four = Six, 4 = 6, 2 = 3, 3 = 4\n").lesson)
+    let question = try #require(lesson.quiz("q-even"))
     #expect(question.prompt == "Four nodes, cut 2 | 2, majority rule. Who continues?")
     let rewritten = Self.variant(question).question
     #expect(rewritten.prompt == "Six nodes, cut 3 | 3, majority rule. Who continues?")
-    #expect(rewritten.options.first { $0.isRight }?.reason == "a majority of 6 is 4.")
+    #expect(rewritten.options.first { $0.isCorrect }?.reason == "a majority of 6 is 4.")
     // A translation lacks some of the variant's words, and applying only the rest would make the question
     // wrong.
     var translation = question
@@ -137,7 +139,7 @@ import Views
     ),
     ("variant: majorty = x", "the question has no word \"majorty\"; did you mean \"majority\"?"),
   ]) func `an invalid variant is reported with its location`(_ line: String, _ expected: String) throws {
-    let problems = try Self.parsed(line + "\n").problems
+    let problems = try Self.parse(line + "\n").problems
     #expect(problems.count == 1 && problems.first?.message == expected, "\(problems)")
     let number = lineNumber(containing: "VARIANTS", in: Self.template)
     #expect(problems.first.map { $0.line == number && $0.column >= 9 } == true, "\(problems)")
@@ -146,15 +148,15 @@ import Views
   @Test func `a question with no names and a single option is unchanged`() {
     let question = Self.question("Four nodes, cut 2 | 2. Who continues?", ["nobody"], reason: "")
     #expect(Self.variant(question).question == question)
-    #expect(Self.variant(question).original(of: 1) == 1)
+    #expect(Self.variant(question).originalNumber(of: 1) == 1)
   }
 
   @Test(.long) func `variants of every quiz in the course change only names, swaps and option order`() throws
   {
     let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
       .deletingLastPathComponent().appending(path: "lessons").path
-    let shelf = LessonShelf(
-      LessonPlaces(folder: root, environment: [:], workingFolder: root), systems: .netsplit,
+    let shelf = LessonLibrary(
+      LessonSearchPaths(folder: root, environment: [:], workingFolder: root), systems: .netsplit,
       panels: PanelInfo.lessonNames)
     var count = 0
     for id in shelf.entries.compactMap(\.header?.id) {
@@ -162,14 +164,14 @@ import Views
       for block in lesson.steps.flatMap(\.blocks) {
         guard case .quiz(let question) = block.content else { continue }
         count += 1
-        #expect(lesson.check(question.id) == question)
+        #expect(lesson.quiz(question.id) == question)
         for level in 0..<3 {
           let variant = ReviewVariant(
-            question, names: lesson.scenario.roster.names, lesson: id, rung: level)
+            question, names: lesson.scenario.roster.names, lesson: id, level: level)
           #expect(variant.question.options.count == question.options.count)
-          let originalIndex = question.options.firstIndex { $0.isRight }
-          let shuffledIndex = try #require(variant.question.options.firstIndex { $0.isRight })
-          #expect(variant.original(of: shuffledIndex + 1) - 1 == originalIndex)
+          let originalIndex = question.options.firstIndex { $0.isCorrect }
+          let shuffledIndex = try #require(variant.question.options.firstIndex { $0.isCorrect })
+          #expect(variant.originalNumber(of: shuffledIndex + 1) - 1 == originalIndex)
           // Compared word by word, only names and swapped words may differ.
           let originalWords = Renaming.words(of: question.prompt).map(\.text)
           let variantWords = Renaming.words(of: variant.question.prompt).map(\.text)

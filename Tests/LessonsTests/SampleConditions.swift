@@ -1,5 +1,5 @@
 /// Realistic conditions from the course's design, all of which the parser has to accept.
-let plannedConditions = #"""
+let sampleConditions = #"""
   did(crash) and did(node_view) and did(step_back) and count(ops where kind == read and status == ok) >= \#
   2 and ever(count(messages) >= 2)
   n2.received == [1, 3, 2, 2, 5]

@@ -48,7 +48,7 @@ import Testing
     ])
     let layout = try #require(lesson?.layout(at: 0), "\(problems)")
     #expect(layout.fields == ["values", "lamport", "vector", "clock", "error"])
-    #expect(layout.panels == ["runs", "history"] && layout.stamps == .vector)
+    #expect(layout.panels == ["runs", "history"] && layout.timestamps == .vector)
     #expect(layout.columns.map(\.name) == ["c saw", "node"])
     #expect(layout.columns.map(\.condition.type) == [.bool, layout.columns[1].condition.type])
   }
@@ -72,7 +72,9 @@ import Testing
       ["topology: values", "panel: runs", "runs: ok = count(ops where acked)"],
       ["panel: space-time", "stamps: none"])
     let layout = try #require(lesson?.layout(at: 1), "\(problems)")
-    #expect(layout.fields == ["values"] && layout.panels == ["space-time"] && layout.stamps == Stamps.none)
+    #expect(
+      layout.fields == ["values"] && layout.panels == ["space-time"]
+        && layout.timestamps == TimestampKind.none)
     #expect(layout.columns.map(\.name) == ["ok"])
   }
 

@@ -5,19 +5,19 @@ import Wording
 
 @Suite struct TestOutTests {
   @Test func `testing out counts as done and is saved on its own line`() throws {
-    var progress = Progress()
-    progress.test("a")
+    var progress = CourseProgress()
+    progress.testOut(of: "a")
     progress.finish("b")
-    progress.test("b")
+    progress.testOut(of: "b")
     #expect(progress.text == "netsplit progress 2\ntested a\ndone b\ntested b\n")
-    #expect(try Progress(parsing: progress.text) == progress)
-    #expect(progress.state(of: "a") == .done && progress.isTestedOnly("a"))
-    #expect(progress.state(of: "b") == .done && !progress.isTestedOnly("b"))
-    var other = Progress()
+    #expect(try CourseProgress(parsing: progress.text) == progress)
+    #expect(progress.state(of: "a") == .done && progress.isOnlyTestedOut("a"))
+    #expect(progress.state(of: "b") == .done && !progress.isOnlyTestedOut("b"))
+    var other = CourseProgress()
     other.merge(progress)
-    #expect(other.isTestedOnly("a") && other.state(of: "b") == .done)
+    #expect(other.isOnlyTestedOut("a") && other.state(of: "b") == .done)
     other.forget("a")
-    #expect(other.state(of: "a") == .untouched)
+    #expect(other.state(of: "a") == .notStarted)
   }
 
   @Test func `reaching a stretch goal with a hint doesn't count as testing out`() throws {
@@ -52,21 +52,21 @@ import Wording
     for usesHint in [false, true] {
       var session = LessonRun.session(for: lesson)
       var run = LessonRun(lesson)
-      let didOpen = run.openStretch(in: &session)
-      #expect(didOpen && run.isTestOut)
-      if usesHint { #expect(run.hint() == nil) }
+      let didOpen = run.openStretchGoal(in: &session)
+      #expect(didOpen && run.isTestingOut)
+      if usesHint { #expect(run.revealHint() == nil) }
       run.restart(in: &session)
       session.advance(by: .seconds(1))
       run.refresh(&session)
-      #expect(run.stage == .done && run.hasReachedStretch != usesHint)
-      _ = run.next(in: &session)
+      #expect(run.stage == .done && run.hasReachedStretchUnaided != usesHint)
+      _ = run.nextPage(in: &session)
       #expect(run.isFinished)
     }
     let lessonWithoutStretch = try #require(
       parseLesson(LabelTests.text("at 1s label n1 1 n1 2 before")).lesson)
     var session = LessonRun.session(for: lessonWithoutStretch)
     var run = LessonRun(lessonWithoutStretch)
-    let didOpen = run.openStretch(in: &session)
-    #expect(!didOpen && !run.isTestOut)
+    let didOpen = run.openStretchGoal(in: &session)
+    #expect(!didOpen && !run.isTestingOut)
   }
 }

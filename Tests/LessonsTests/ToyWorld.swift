@@ -6,12 +6,12 @@ import Wording
 /// The schema of a made-up system, with tables, globals and parameters that cover every type.
 let toySchema = Schema(
   description: SystemDescription(
-    name: "toy", version: 1, title: "Toy", summary: "nothing", sources: [], leftOut: "everything",
+    name: "toy", version: 1, title: "Toy", summary: "nothing", sources: [], omissions: "everything",
     shape: .row,
     nodes: ["n1", "n2", "n3"], clients: [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")]),
   parameters: [
     ParameterSchema(
-      name: "rule", type: .symbol(["alone", "majority"]), sentence: "", range: "alone majority",
+      name: "rule", type: .symbol(["alone", "majority"]), summary: "", rangeText: "alone majority",
       value: .text("alone"))
   ],
   requests: [Usage("read", ["KEY"], ""), Usage("write", ["KEY", "VALUE"], "")],
@@ -26,7 +26,7 @@ let toySchema = Schema(
         FieldSchema("name", .node, ""), FieldSchema("up", .bool, ""),
         FieldSchema("role", .symbol(["leader", "replica", "n2"]), ""), FieldSchema("term", .int, ""),
         FieldSchema("vector", .clock, ""), FieldSchema("log", .list(.int), ""),
-        FieldSchema("error", .time, "", god: true), FieldSchema("follows", .node, ""),
+        FieldSchema("error", .time, "", needsGlobalView: true), FieldSchema("follows", .node, ""),
         FieldSchema("label", .text, ""),
       ]),
     TableSchema(
@@ -59,26 +59,26 @@ struct ToyWorld: World {
   var nextEventTime: Instant? { nil }
   var parameters: [ParameterSchema] { toySchema.parameters }
   var nodes: [NodeView] { [] }
-  var flights: [MessageView] { [] }
+  var inFlightMessages: [MessageView] { [] }
 
   func link(from: NodeID, to: NodeID) -> LinkView {
     LinkView(
-      delay: .constant(0), lossPPM: 0, duplicatePPM: 0, reorderPPM: 0, isCut: false, isParted: false,
+      delay: .constant(0), lossPPM: 0, duplicatePPM: 0, reorderPPM: 0, isCut: false, isPartitioned: false,
       isChanged: false)
   }
 
-  var sides: [[NodeID]] { [] }
+  var partitionSides: [[NodeID]] { [] }
   var trace: [TraceView] { [] }
   var traceCount: Int { trace.count }
-  func traceLine(_ index: Int) -> TraceView { trace[index] }
+  func traceView(_ index: Int) -> TraceView { trace[index] }
   var history: [Engine.Operation] { [] }
-  func initial(of key: String) -> Value { .none }
+  func initialValue(of key: String) -> Value { .none }
   var violations: [String] { [] }
   var unmetEventualInvariants: [String] { [] }
 
   /// Blanks every column that wasn't requested, so that tests catch a condition that reads an undeclared
   /// column.
-  func rows(of table: String, columns: Columns) -> [[Value]]? {
+  func rows(of table: String, columns: ColumnSet) -> [[Value]]? {
     tables[table]?.map { row in row.indices.map { columns.contains($0) ? row[$0] : .none } }
   }
 
@@ -86,7 +86,7 @@ struct ToyWorld: World {
   var digest: UInt64 { 0 }
   mutating func step() -> Bool { false }
 
-  mutating func run(until end: Instant, mostEvents: Int) -> Bool {
+  mutating func run(until end: Instant, maxEvents: Int) -> Bool {
     run(until: end)
     return true
   }
@@ -96,14 +96,14 @@ struct ToyWorld: World {
   mutating func replay(_ command: Command, by origin: Origin) {}
   func traceKind(_ index: Int) -> TraceView.Kind { trace[index].kind }
   var traceBytes: Int { 0 }
-  func losses(since oldest: Instant, among maxCount: Int) -> [Int] { [] }
+  func losses(since oldest: Instant, inLast maxCount: Int) -> [Int] { [] }
   var landmarkCount: Int { 0 }
   func landmark(_ index: Int) -> Int { index }
   var epochCount: Int { 0 }
   func epochChange(_ index: Int) -> EpochChange { preconditionFailure("a toy has no epochs") }
 
   /// A world with three nodes: n1 is the leader in term 1, n2 is the leader in term 2, and n3 is down.
-  static let usual = ToyWorld(
+  static let sample = ToyWorld(
     instant: Instant.zero + .seconds(5),
     tables: [
       "nodes": [
@@ -142,16 +142,16 @@ struct ToyWorld: World {
 }
 
 /// Parses and type-checks a condition, by default against the toy system.
-func checked(
+func checkedCondition(
   _ text: String, as type: ValueType? = .bool, in scope: ConditionScope = toyScope
 ) throws -> CheckedCondition {
   try ConditionCheck.check(try ConditionText.parse(text, at: SourceLocation(1, 1)), as: type, in: scope)
 }
 
 /// Returns a condition's error as `column: message`, or "nothing" if it's valid.
-func problem(_ text: String) -> String {
+func conditionError(_ text: String) -> String {
   do {
-    _ = try checked(text)
+    _ = try checkedCondition(text)
     return "nothing"
   } catch let error as Diagnostic {
     return "\(error.column): \(error.message)"

@@ -111,7 +111,7 @@ private func translated(
 }
 
 /// Returns the lesson with all translatable text blanked, leaving only what a translation must not change.
-private func skeleton(_ lesson: Lesson) -> Lesson {
+private func blankingText(_ lesson: Lesson) -> Lesson {
   var copy = lesson
   copy.header.title = ""
   copy.header.lang = ""
@@ -120,13 +120,13 @@ private func skeleton(_ lesson: Lesson) -> Lesson {
   for step in copy.steps.indices {
     copy.steps[step].title = ""
     for block in copy.steps[step].blocks.indices {
-      copy.steps[step].blocks[block].content = skeleton(copy.steps[step].blocks[block].content)
+      copy.steps[step].blocks[block].content = blankingText(copy.steps[step].blocks[block].content)
     }
   }
   return copy
 }
 
-private func skeleton(_ content: Block.Content) -> Block.Content {
+private func blankingText(_ content: Block.Content) -> Block.Content {
   func blanked(_ question: Question) -> Question {
     var copy = question
     copy.prompt = ""
@@ -144,19 +144,19 @@ private func skeleton(_ content: Block.Content) -> Block.Content {
     return copy
   }
   switch content {
-  case .say(var paragraph):
+  case .paragraph(var paragraph):
     paragraph.spans = []
     paragraph.wordCount = 0
-    return .say(paragraph)
+    return .paragraph(paragraph)
   case .predict(let question): return .predict(blanked(question))
   case .quiz(let question): return .quiz(blanked(question))
   case .goal(let goal): return .goal(blanked(goal))
   case .stretch(let goal): return .stretch(blanked(goal))
   case .watch(var watch):
-    watch.sentence = ""
+    watch.message = ""
     return .watch(watch)
   case .hint(var hints):
-    hints.ladder = hints.ladder.map { _ in "" }
+    hints.texts = hints.texts.map { _ in "" }
     return .hint(hints)
   default: return content
   }
@@ -166,7 +166,7 @@ private func skeleton(_ content: Block.Content) -> Block.Content {
 private func texts(_ lesson: Lesson) -> [String] {
   func texts(_ content: Block.Content) -> [String] {
     switch content {
-    case .say(let paragraph):
+    case .paragraph(let paragraph):
       return [
         paragraph.spans.map { span in
           switch span {
@@ -181,8 +181,8 @@ private func texts(_ lesson: Lesson) -> [String] {
     case .predict(let question), .quiz(let question):
       return [question.prompt] + question.options.flatMap { [$0.text, $0.reason] }
     case .goal(let goal), .stretch(let goal): return goal.parts.map(\.label)
-    case .watch(let watch): return [watch.sentence]
-    case .hint(let hints): return hints.ladder
+    case .watch(let watch): return [watch.message]
+    case .hint(let hints): return hints.texts
     default: return []
     }
   }
@@ -202,7 +202,7 @@ private func texts(_ lesson: Lesson) -> [String] {
         "Siehst du?", "Und n1 -> n2?", "Schau hin.", ":crash n2", "beide sind aus",
       ])
     #expect(german.header.lang == "de" && german.header.minutes == 5)
-    #expect(skeleton(german) == skeleton(english))
+    #expect(blankingText(german) == blankingText(english))
   }
 
   @Test func `a copy of the original with another language is a valid translation`() throws {
@@ -217,7 +217,7 @@ private func texts(_ lesson: Lesson) -> [String] {
       .replacing("      truth: in_run(first, n2.down)\n", with: "")
     let text = german.replacing("predict p1\nWas nun?", with: "quiz p1\nWas nun?\nvariant: nun = jetzt")
     let lesson = try #require(try translated(text, of: english).lesson)
-    let question = try #require(lesson.check("p1"))
+    let question = try #require(lesson.quiz("p1"))
     #expect(question.prompt == "Was nun?")
     #expect(question.variants.first?.first?.to == "jetzt")
     let invalidResult = try translated(text.replacing("nun = jetzt", with: "gestern = jetzt"), of: english)
@@ -272,7 +272,7 @@ private func texts(_ lesson: Lesson) -> [String] {
   }
 
   /// Edits that each break the translation: the old text, the new text and the expected errors.
-  static let spoiled: [(String, String, [String])] = [
+  static let invalidEdits: [(String, String, [String])] = [
     ("id: toy", "id: tov", ["2:5: this is the translation of \"toy\" and must use that id"]),
     ("id: toy\n", "", ["1:1: the front matter has no \"id\""]),
     ("lang: de\n", "", ["1:1: the front matter has no \"lang\""]),
@@ -407,8 +407,9 @@ private func texts(_ lesson: Lesson) -> [String] {
     ),
   ]
 
-  @Test(arguments: spoiled.indices) func `each error is reported with its location`(_ index: Int) throws {
-    let (old, new, expected) = Self.spoiled[index]
+  @Test(arguments: invalidEdits.indices) func `each error is reported with its location`(_ index: Int) throws
+  {
+    let (old, new, expected) = Self.invalidEdits[index]
     let text = german.replacing(old, with: new)
     try #require(text != german)
     let (lesson, problems, _) = try translated(text)
@@ -424,24 +425,25 @@ private func texts(_ lesson: Lesson) -> [String] {
   }
 
   /// The paths of all translations in the repository.
-  static let shipped: [String] = {
+  static let translationPaths: [String] = {
     let names = (try? FileManager.default.subpathsOfDirectory(atPath: lessonsFolder)) ?? []
     return names.filter { LessonFile.original(of: $0) != nil }.sorted().map { "\(lessonsFolder)/\($0)" }
   }()
 
-  @Test(arguments: shipped) func `every shipped translation is complete`(_ path: String) throws {
+  @Test(arguments: translationPaths) func `every shipped translation is complete`(_ path: String) throws {
     let original = try #require(LessonFile.original(of: path))
     let (lesson, missing) = try LessonFile.read(
       original.path, translation: path, systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(missing == [])
     #expect(lesson.header.lang == original.lang)
     #expect(
-      skeleton(lesson)
-        == skeleton(try LessonFile.read(original.path, systems: .netsplit, panels: PanelInfo.lessonNames)))
+      blankingText(lesson)
+        == blankingText(try LessonFile.read(original.path, systems: .netsplit, panels: PanelInfo.lessonNames))
+    )
   }
 
   @Test func `the split-brain lesson has a German translation`() {
-    #expect(Self.shipped.contains { $0.hasSuffix("/05-consensus/25-split-brain.de.md") })
+    #expect(Self.translationPaths.contains { $0.hasSuffix("/05-consensus/25-split-brain.de.md") })
   }
 }
 

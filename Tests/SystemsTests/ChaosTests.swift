@@ -18,7 +18,9 @@ import Workloads
       settings: settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: kinds)
   }
 
-  private static func reproduce(_ seed: UInt64, _ system: String, _ settings: [(String, Value)]) -> Comment {
+  private static func reproductionHint(_ seed: UInt64, _ system: String, _ settings: [(String, Value)])
+    -> Comment
+  {
     let options = settings.map { " --set \($0.0)=\($0.1)" }.joined()
     return "reproduce: netsplit run \(system) --seed \(seed) --faults \(seed) --until 60s\(options)"
   }
@@ -48,8 +50,9 @@ import Workloads
     var acknowledgedCount = 0
     for seed in UInt64(0)..<60 {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
-      let violations = RunVerdict(of: run.world, demandsProgress: true).violations
-      #expect(violations.map(\.sentence) == [], Self.reproduce(seed, testCase.system, testCase.settings))
+      let violations = RunVerdict(of: run.world, requiresProgress: true).violations
+      #expect(
+        violations.map(\.sentence) == [], Self.reproductionHint(seed, testCase.system, testCase.settings))
       faultCount += run.world.rows(of: "faults")?.count ?? 0
       acknowledgedCount += run.world.history.count(where: \.isAcknowledged)
     }
@@ -83,8 +86,8 @@ import Workloads
     var firstFailure: Chaos.FailingSeed?
     for seed in UInt64(0)..<60 where firstFailure == nil { firstFailure = try chaos.failure(of: seed) }
     let failure = try #require(firstFailure, "no seed exposed the bug")
-    let shrinking = try #require(Shrinking(failure, of: chaos, mostRuns: 60))
-    #expect(shrinking.script.commands.count < shrinking.firstCount)
+    let shrinking = try #require(Shrinker(failure, of: chaos, maxRuns: 60))
+    #expect(shrinking.script.commands.count < shrinking.originalCommandCount)
     let text = CommandText(roster: chaos.roster, schema: chaos.entry.schema)
     let lines = ScriptText.print(Script(commands: shrinking.script.commands), text: text)
     var script = try ScriptText.read(lines, text: text)
@@ -95,8 +98,8 @@ import Workloads
     let run = Run(
       name: "shrunk", scenario: scenario, branches: Branches(end: try #require(script.until)))
     let verdict = RunVerdict(
-      of: Playback(playing: run).world, demandsProgress: shrinking.demandsProgress)
-    #expect(verdict.violations.map(\.promise).contains(failure.violation.promise))
+      of: Playback(playing: run).world, requiresProgress: shrinking.requiresProgress)
+    #expect(verdict.violations.map(\.guarantee).contains(failure.violation.guarantee))
   }
 
   @Test func `a violation caused directly by a command is detected`() throws {
@@ -106,7 +109,7 @@ import Workloads
   }
 
   /// Settings that make a system send kinds of messages that it doesn't send by default.
-  private static let talkative: [String: (name: String, values: [String])] = [
+  private static let settingsForRareMessages: [String: (name: String, values: [String])] = [
     "workshop": ("queue", ["on"]), "raft": ("prevote", ["on"]),
     "heartbeat-failover": ("rule", ["majority"]), "kafka": ("commit", ["after"]),
     "ping-stream": ("transport", ["tcp"]),
@@ -119,7 +122,7 @@ import Workloads
     for entry in Catalog.netsplit.all {
       let name = entry.schema.description.name
       // Cycle through the extra settings, ending with the defaults.
-      let extraVariants = Self.talkative[name].map { setting in
+      let extraVariants = Self.settingsForRareMessages[name].map { setting in
         setting.values.map { [(setting.name, $0 == "on" ? Value.bool(true) : .text($0))] }
       }
       let variants = (extraVariants ?? []) + [[]]
@@ -129,8 +132,9 @@ import Workloads
         let settings = variants[Int(seed) % variants.count]
         let chaos = try Self.chaos(name, settings)
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
-        #expect(world.misnamed() == [], Self.reproduce(seed, name, settings))
-        #expect((world as? any TimerInspectable)?.misnamedTimers == [], Self.reproduce(seed, name, settings))
+        #expect(world.namingProblems() == [], Self.reproductionHint(seed, name, settings))
+        #expect(
+          (world as? any TimerInspectable)?.misnamedTimers == [], Self.reproductionHint(seed, name, settings))
         sentKinds.formUnion(world.sentKinds)
       }
       #expect(Set(entry.schema.messageKinds).subtracting(sentKinds) == [], "\(name): never sent")
@@ -148,8 +152,8 @@ import Workloads
       Workload.pingPong.system, until: Instant(microseconds: 60_000_000), kinds: [.duplicate])
     let world = chaos.play(try chaos.plan(3), seed: 3).world
     #expect(world.isStorm && world.now < Instant(microseconds: 60_000_000))
-    let violations = RunVerdict(of: world, demandsProgress: true).violations
-    #expect(violations.map(\.promise) == ["messages do not multiply without bound"])
+    let violations = RunVerdict(of: world, requiresProgress: true).violations
+    #expect(violations.map(\.guarantee) == ["messages do not multiply without bound"])
   }
 }
 
@@ -203,7 +207,7 @@ import Workloads
         commandNames.insert(String(line.prefix { $0 != " " }))
         #expect(try text.parse(line) == timed.content, "\(line)")
       }
-      #expect(run.world.unhealed == [], "seed \(seed)")
+      #expect(run.world.unhealedFaults == [], "seed \(seed)")
     }
     let expected =
       ["crash", "freeze", "slow", "partition", "cut", "clog", "link", "drop", "duplicate"]
@@ -220,7 +224,7 @@ import Workloads
 
 extension World {
   /// Describes each badge that's too long and each message whose text doesn't start with its kind.
-  func misnamed() -> [String] {
+  func namingProblems() -> [String] {
     var problems: [String] = []
     for node in nodes {
       guard let inspection = node.inspection else { continue }
@@ -228,7 +232,7 @@ extension World {
     }
     let sends = (0..<traceCount).lazy.filter { traceKind($0) == .send }
     // Formatting is slow, so only check a sample of a busy system's messages.
-    for line in sends.prefix(2_000).map(traceLine) {
+    for line in sends.prefix(2_000).map(traceView) {
       guard let kind = line.message?.kind, schema.messageKinds.contains(kind) else { continue }
       if line.text.split(separator: " ").first.map(String.init) != kind {
         problems.append("\(line.text) is of the kind \(kind)")

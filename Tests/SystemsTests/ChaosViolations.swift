@@ -4,7 +4,7 @@ import Systems
 
 /// Returns the guarantees that a system with these settings violates under random faults, across all the
 /// seeds.
-func promisesBroken(
+func guaranteesViolatedUnderChaos(
   in system: String, with settings: KeyValuePairs<String, Value> = [:], seeds: Range<UInt64> = 0..<3,
   kinds: [FaultKind]? = nil
 ) throws -> Set<String> {
@@ -14,7 +14,7 @@ func promisesBroken(
   var guarantees: Set<String> = []
   for seed in seeds {
     let world = chaos.play(try chaos.plan(seed), seed: seed).world
-    guarantees.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
+    guarantees.formUnion(RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee))
   }
   return guarantees
 }

@@ -9,7 +9,7 @@ import Testing
   @Test(.long, arguments: Catalog.netsplit.names)
   func `a column requested alone has the same values as in the full table`(_ system: String) throws {
     let chaos = Chaos(try Catalog.netsplit.entry(named: system))
-    var world = chaos.entry.make(Setup(seed: 1, roster: chaos.roster))
+    var world = chaos.entry.makeWorld(Setup(seed: 1, roster: chaos.roster))
     // Stop partway through the faults, so that the nodes are in different states.
     for command in chaos.play(try chaos.plan(1), seed: 1).commands.prefix(30) {
       world.run(until: command.position.instant)
@@ -18,7 +18,7 @@ import Testing
     for table in world.schema.tables where table.name != "events" {
       let fullRows = try #require(world.rows(of: table.name))
       for index in table.fields.indices {
-        var column = Columns.none
+        var column = ColumnSet.none
         column.insert(index)
         let values = world.rows(of: table.name, columns: column)?.map { $0[index] }
         #expect(values == fullRows.map { $0[index] }, "\(table.name).\(table.fields[index].name)")
@@ -36,8 +36,9 @@ import Testing
   }
 
   @Test func `requesting any column past the 64th requests all of those columns`() {
-    var columns = Columns.none
+    var columns = ColumnSet.none
     columns.insert(70)
-    #expect(columns.contains(70) && columns.contains(200) && !columns.contains(6) && Columns.all.contains(70))
+    #expect(
+      columns.contains(70) && columns.contains(200) && !columns.contains(6) && ColumnSet.all.contains(70))
   }
 }

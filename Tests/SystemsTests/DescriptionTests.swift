@@ -8,7 +8,7 @@ import Testing
     for entry in Catalog.netsplit.all {
       let description = entry.schema.description
       #expect(!description.sources.isEmpty, "\(description.name)")
-      #expect(!description.leftOut.isEmpty, "\(description.name)")
+      #expect(!description.omissions.isEmpty, "\(description.name)")
     }
   }
 }

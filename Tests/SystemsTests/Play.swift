@@ -58,10 +58,10 @@ extension World {
   }
 
   /// The whole trace, one event per line, for use in failure messages.
-  var story: String {
+  var traceDump: String {
     (0..<traceCount).map { index in
-      let line = traceLine(index)
-      let participants = [line.node, line.other].compactMap { $0.map(roster.name) }.joined(separator: "-")
+      let line = traceView(index)
+      let participants = [line.node, line.peer].compactMap { $0.map(roster.name) }.joined(separator: "-")
       return "\((line.time - .zero).text) \(participants) \(line.kind) \(line.text)"
     }.joined(separator: "\n")
   }

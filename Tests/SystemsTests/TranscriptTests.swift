@@ -51,8 +51,8 @@ import Wording
 private struct Transcript {
   private(set) var lines: [String] = []
   /// Each node's condition and fields as of the previous command.
-  private var nodes: [String: [String]] = [:]
-  private var isAnswered: Set<Int> = []
+  private var nodeStates: [String: [String]] = [:]
+  private var reportedOperations: Set<Int> = []
   private static let width = 110
 
   init(of run: Run) {
@@ -61,9 +61,9 @@ private struct Transcript {
     let times = Set(commands.map(\.position.instant)).sorted()
     for (index, time) in times.enumerated() {
       let commandTexts = commands.filter { $0.position.instant == time }.map {
-        session.text.print($0.content)
+        session.commandText.print($0.content)
       }
-      add("\(seconds(time - .zero))  ", commandTexts.joined(separator: "; "))
+      add("\(secondsText(time - .zero))  ", commandTexts.joined(separator: "; "))
       session.seek(to: index + 1 < times.count ? times[index + 1] - .microseconds(1) : session.end)
       addChanges(of: session.world)
     }
@@ -73,20 +73,20 @@ private struct Transcript {
   private mutating func addChanges(of world: any World) {
     var changes: [String] = []
     for operation in world.history
-    where operation.status != .pending && !isAnswered.contains(operation.number) {
-      isAnswered.insert(operation.number)
-      let output = operation.output.map { " \(brief($0))" } ?? ""
+    where operation.status != .pending && !reportedOperations.contains(operation.number) {
+      reportedOperations.insert(operation.number)
+      let output = operation.output.map { " \(abbreviated($0))" } ?? ""
       changes.append("\(world.roster.name(operation.client)) \(operation.status.text)\(output)")
     }
     for node in world.nodes where !node.isClient {
-      let fields = (node.inspection?.fields ?? []).map { "\($0.name) \(brief($0.value))" }
+      let fields = (node.inspection?.fields ?? []).map { "\($0.name) \(abbreviated($0.value))" }
       let state = [node.condition.rawValue] + fields
-      let previousState = nodes[node.name] ?? []
+      let previousState = nodeStates[node.name] ?? []
       let changedFields = state.enumerated().filter {
         !previousState.indices.contains($0) || previousState[$0] != $1
       }.map(\.element)
       if !changedFields.isEmpty { changes.append("\(node.name) \(changedFields.joined(separator: ", "))") }
-      nodes[node.name] = state
+      nodeStates[node.name] = state
     }
     if !changes.isEmpty { add("     ", changes.joined(separator: " | ")) }
   }

@@ -77,8 +77,8 @@ import Testing
                 on: &canvas, in: rect, glyphs: level)
               #expect(interior.width <= max(0, rect.width - 2) && interior.height <= max(0, rect.height - 2))
               var dots = DotCanvas(rect, glyphs: level)
-              dots.line(from: Point(-50, x), to: Point(50, size * 3))
-              dots.line(from: Point(x, x), to: Point(x, x))
+              dots.addLine(from: Point(-50, x), to: Point(50, size * 3))
+              dots.addLine(from: Point(x, x), to: Point(x, x))
               dots.draw(on: &canvas, style: .plain)
             }
           }
@@ -105,7 +105,7 @@ import Testing
     }
     #expect(keys == [.up, nil, .resize(Size(20, 5)), .enter, nil, .terminated(1)])
     #expect(sizes.map(\.width) == [10, 10, 20, 20, 20, 20])
-    #expect(terminal.limits == timeouts)
+    #expect(terminal.timeouts == timeouts)
   }
 
   @Test func `frames are recorded unless the terminal is stalled`() {

@@ -2,7 +2,7 @@ import TUI
 import Testing
 
 @Suite struct FrameTests {
-  func drawn(_ frame: Frame, _ size: Size, _ level: GlyphLevel = .braille) -> [String] {
+  func render(_ frame: Frame, _ size: Size, _ level: GlyphLevel = .braille) -> [String] {
     var canvas = Canvas(size)
     frame.draw(on: &canvas, in: Rect(size), glyphs: level)
     return canvas.rows
@@ -11,13 +11,13 @@ import Testing
   @Test func `titles and notes are drawn in the edges, one cell from the corners`() {
     let panel = Frame("Lesson", right: "4/9", note: "1 2 3 answer · ↵ next · H hint")
     #expect(
-      drawn(panel, Size(37, 3)) == [
+      render(panel, Size(37, 3)) == [
         "╭─ Lesson ──────────────────── 4/9 ─╮",
         "│                                   │",
         "╰─ 1 2 3 answer · ↵ next · H hint ──╯",
       ])
     #expect(
-      drawn(Frame("n3", right: "FOLL", note: "voted n2"), Size(16, 3)) == [
+      render(Frame("n3", right: "FOLL", note: "voted n2"), Size(16, 3)) == [
         "╭─ n3 ── FOLL ─╮",
         "│              │",
         "╰─ voted n2 ───╯",
@@ -27,30 +27,31 @@ import Testing
   @Test func `border kinds are distinguishable at every glyph level`() {
     let down = Frame("n1", right: "DOWN", kind: .dashed)
     let leader = Frame("n2", right: "CAND", kind: .heavy)
-    #expect(drawn(down, Size(16, 3)) == ["╭╌ n1 ╌╌ DOWN ╌╮", "╎              ╎", "╰╌╌╌╌╌╌╌╌╌╌╌╌╌╌╯"])
-    #expect(drawn(leader, Size(16, 3)) == ["┏━ n2 ━━ CAND ━┓", "┃              ┃", "┗━━━━━━━━━━━━━━┛"])
-    #expect(drawn(down, Size(16, 3), .ascii) == ["+. n1 .. DOWN .+", ":              :", "+..............+"])
+    #expect(render(down, Size(16, 3)) == ["╭╌ n1 ╌╌ DOWN ╌╮", "╎              ╎", "╰╌╌╌╌╌╌╌╌╌╌╌╌╌╌╯"])
+    #expect(render(leader, Size(16, 3)) == ["┏━ n2 ━━ CAND ━┓", "┃              ┃", "┗━━━━━━━━━━━━━━┛"])
     #expect(
-      drawn(leader, Size(16, 3), .ascii) == ["#= n2 == CAND =#", "#              #", "#==============#"])
-    #expect(drawn(Frame("p"), Size(7, 2), .plain) == ["┌─ p ─┐", "└─────┘"])
+      render(down, Size(16, 3), .ascii) == ["+. n1 .. DOWN .+", ":              :", "+..............+"])
+    #expect(
+      render(leader, Size(16, 3), .ascii) == ["#= n2 == CAND =#", "#              #", "#==============#"])
+    #expect(render(Frame("p"), Size(7, 2), .plain) == ["┌─ p ─┐", "└─────┘"])
   }
 
   @Test func `a narrow frame drops its right title, then truncates its left one`() {
     let frame = Frame("Cluster", right: "4 in flight")
-    #expect(drawn(frame, Size(27, 2))[0] == "╭─ Cluster ─ 4 in flight ─╮")
-    #expect(drawn(frame, Size(26, 2))[0] == "╭─ Cluster ──────────────╮")
-    #expect(drawn(frame, Size(20, 2))[0] == "╭─ Cluster ────────╮")
-    #expect(drawn(frame, Size(10, 2))[0] == "╭─ Clu… ─╮")
-    #expect(drawn(frame, Size(7, 2))[0] == "╭─ … ─╮")
-    #expect(drawn(frame, Size(6, 2))[0] == "╭────╮")
-    #expect(drawn(frame, Size(2, 2)) == ["╭╮", "╰╯"])
-    #expect(drawn(frame, Size(1, 2)) == [" ", " "])
+    #expect(render(frame, Size(27, 2))[0] == "╭─ Cluster ─ 4 in flight ─╮")
+    #expect(render(frame, Size(26, 2))[0] == "╭─ Cluster ──────────────╮")
+    #expect(render(frame, Size(20, 2))[0] == "╭─ Cluster ────────╮")
+    #expect(render(frame, Size(10, 2))[0] == "╭─ Clu… ─╮")
+    #expect(render(frame, Size(7, 2))[0] == "╭─ … ─╮")
+    #expect(render(frame, Size(6, 2))[0] == "╭────╮")
+    #expect(render(frame, Size(2, 2)) == ["╭╮", "╰╯"])
+    #expect(render(frame, Size(1, 2)) == [" ", " "])
   }
 
   @Test func `the interior is cleared unless that is turned off`() {
     var canvas = Canvas(Size(5, 3))
     canvas.fill(Rect(Size(5, 3)), with: Cell("x"))
-    Frame(clears: false).draw(on: &canvas, in: Rect(Size(5, 3)), glyphs: .braille)
+    Frame(clearsInterior: false).draw(on: &canvas, in: Rect(Size(5, 3)), glyphs: .braille)
     #expect(canvas.rows[1] == "│xxx│")
     let interior = Frame().draw(on: &canvas, in: Rect(Size(5, 3)), glyphs: .braille)
     #expect(canvas.rows[1] == "│   │")
@@ -74,42 +75,43 @@ import Testing
       let borders = BorderKind.allCases.map { Border($0, level) }.flatMap {
         [$0.topLeft, $0.topRight, $0.bottomLeft, $0.bottomRight, $0.horizontal, $0.vertical]
       }
-      for scalar in Glyph.allCases.map({ $0.at(level) }) + Glyph.steps(level) + borders {
+      for scalar in Glyph.allCases.map({ $0.scalar(for: level) }) + Glyph.sparklineBars(for: level) + borders
+      {
         #expect(scalar.isOneColumn)
         if level == .ascii { #expect(scalar.isASCII) }
       }
-      #expect(Glyph.steps(level).count == 8)
+      #expect(Glyph.sparklineBars(for: level).count == 8)
     }
   }
 
   @Test func `glyphs that appear together are distinct at every level`() {
     let groups: [[Glyph]] = [
-      [.arrowLeft, .arrowRight, .arrowUp, .arrowDown, .message, .heartbeat, .lost, .wall, .held],
-      [.done, .open],
+      [.arrowLeft, .arrowRight, .arrowUp, .arrowDown, .message, .heartbeat, .lost, .partition, .held],
+      [.done, .pending],
     ]
     for level in GlyphLevel.allCases {
-      for group in groups { #expect(Set(group.map { $0.at(level) }).count == group.count) }
+      for group in groups { #expect(Set(group.map { $0.scalar(for: level) }).count == group.count) }
     }
   }
 }
 
 @Suite struct DotCanvasTests {
-  func drawn(_ level: GlyphLevel, _ size: Size, _ lines: [(Point, Point)]) -> [String] {
+  func render(_ level: GlyphLevel, _ size: Size, _ lines: [(Point, Point)]) -> [String] {
     var canvas = Canvas(size)
     var dots = DotCanvas(Rect(size), glyphs: level)
-    for (start, end) in lines { dots.line(from: start, to: end) }
+    for (start, end) in lines { dots.addLine(from: start, to: end) }
     dots.draw(on: &canvas, style: .plain)
     return canvas.rows
   }
 
-  let centre = DotCanvas.centre(of:)
+  let center = DotCanvas.center(of:)
 
   @Test func `a line uses braille if available, and every other cell otherwise`() {
-    let line = [(centre(Point(0, 0)), centre(Point(5, 0)))]
-    #expect(drawn(.braille, Size(6, 1), line) == ["⠤⠤⠤⠤⠤⠄"])
-    #expect(drawn(.plain, Size(6, 1), line) == ["· · · "])
-    #expect(drawn(.ascii, Size(6, 1), line) == [". . . "])
-    #expect(drawn(.braille, Size(2, 2), [(Point(0, 0), Point(3, 7))]) == ["⢣ ", " ⢣"])
+    let line = [(center(Point(0, 0)), center(Point(5, 0)))]
+    #expect(render(.braille, Size(6, 1), line) == ["⠤⠤⠤⠤⠤⠄"])
+    #expect(render(.plain, Size(6, 1), line) == ["· · · "])
+    #expect(render(.ascii, Size(6, 1), line) == [". . . "])
+    #expect(render(.braille, Size(2, 2), [(Point(0, 0), Point(3, 7))]) == ["⢣ ", " ⢣"])
   }
 
   @Test func `each dot maps to the correct braille bit`() {
@@ -117,7 +119,7 @@ import Testing
       for y in 0..<4 {
         let expected: [[UInt32]] = [[0x2801, 0x2802, 0x2804, 0x2840], [0x2808, 0x2810, 0x2820, 0x2880]]
         #expect(
-          drawn(.braille, Size(1, 1), [(Point(x, y), Point(x, y))])[0].unicodeScalars.first?.value
+          render(.braille, Size(1, 1), [(Point(x, y), Point(x, y))])[0].unicodeScalars.first?.value
             == expected[x][y])
       }
     }
@@ -125,25 +127,25 @@ import Testing
 
   @Test func `a line is clipped however far away its endpoints are`() {
     let far = 1_000_000_000_000
-    #expect(drawn(.braille, Size(4, 1), [(Point(-far, 2), Point(far, 2))]) == ["⠤⠤⠤⠤"])
-    #expect(drawn(.braille, Size(1, 2), [(Point(0, -far), Point(0, far))]) == ["⡇", "⡇"])
-    #expect(drawn(.braille, Size(4, 1), [(Point(-far, far), Point(far, far))]) == ["    "])
-    #expect(drawn(.ascii, Size(3, 1), [(Point(-far, 2), Point(far, 2))]) == [". ."])
+    #expect(render(.braille, Size(4, 1), [(Point(-far, 2), Point(far, 2))]) == ["⠤⠤⠤⠤"])
+    #expect(render(.braille, Size(1, 2), [(Point(0, -far), Point(0, far))]) == ["⡇", "⡇"])
+    #expect(render(.braille, Size(4, 1), [(Point(-far, far), Point(far, far))]) == ["    "])
+    #expect(render(.ascii, Size(3, 1), [(Point(-far, 2), Point(far, 2))]) == [". ."])
   }
 
   @Test func `dots merge with other dots, and don't overwrite text by default`() {
     var canvas = Canvas(Size(3, 1))
     var horizontal = DotCanvas(Rect(Size(3, 1)), glyphs: .braille)
     canvas.write("n", at: Point(1, 0))
-    horizontal.line(from: Point(0, 2), to: Point(5, 2))
+    horizontal.addLine(from: Point(0, 2), to: Point(5, 2))
     horizontal.draw(on: &canvas, style: Style(foreground: 1))
     #expect(canvas.rows == ["⠤n⠤"])
     var vertical = DotCanvas(Rect(Size(3, 1)), glyphs: .braille)
-    vertical.line(from: Point(0, 0), to: Point(0, 3))
+    vertical.addLine(from: Point(0, 0), to: Point(0, 3))
     vertical.draw(on: &canvas, style: Style(foreground: 2))
     #expect(canvas.rows == ["⡧n⠤"])
     #expect(canvas[Point(0, 0)].style.foreground == 1)
-    horizontal.draw(on: &canvas, style: .plain, over: true)
+    horizontal.draw(on: &canvas, style: .plain, overwriting: true)
     #expect(canvas.rows == ["⡧⠤⠤"])
   }
 }

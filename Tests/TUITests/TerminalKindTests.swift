@@ -7,7 +7,7 @@ import Testing
     ("linux-16color", true), ("tmux-256color", false), ("", false),
   ])
   func `legacy terminals are recognized by name`(_ name: String, _ isOld: Bool) {
-    #expect(TerminalKind(environment: ["TERM": name]).isOld == isOld)
+    #expect(TerminalKind(environment: ["TERM": name]).isLegacy == isOld)
   }
 
   @Test(arguments: [
@@ -16,15 +16,16 @@ import Testing
     ("cons25", false),
   ])
   func `xterm-like terminals are recognized by name`(_ name: String, _ isLikeXterm: Bool) {
-    #expect(TerminalKind(environment: ["TERM": name]).isLikeXterm == isLikeXterm)
+    #expect(TerminalKind(environment: ["TERM": name]).isXtermLike == isLikeXterm)
   }
 
   @Test func `modes aren't queried on Apple Terminal, multiplexers or the Linux console`() {
-    #expect(TerminalKind(environment: ["TERM": "xterm"]).answersModes)
-    #expect(!TerminalKind(environment: ["TERM": "xterm", "TERM_PROGRAM": "Apple_Terminal"]).answersModes)
-    #expect(TerminalKind(environment: ["TERM": "xterm", "TERM_PROGRAM": "Apple_Terminal"]).isLikeXterm)
+    #expect(TerminalKind(environment: ["TERM": "xterm"]).supportsModeQueries)
+    #expect(
+      !TerminalKind(environment: ["TERM": "xterm", "TERM_PROGRAM": "Apple_Terminal"]).supportsModeQueries)
+    #expect(TerminalKind(environment: ["TERM": "xterm", "TERM_PROGRAM": "Apple_Terminal"]).isXtermLike)
     for name in ["tmux-256color", "screen.xterm-256color", "linux"] {
-      #expect(!TerminalKind(environment: ["TERM": name]).answersModes)
+      #expect(!TerminalKind(environment: ["TERM": name]).supportsModeQueries)
     }
   }
 
@@ -36,7 +37,7 @@ import Testing
   func `mouse support is detected from the name or terminfo`(
     _ name: String, _ inTerminfo: Bool, _ expected: Bool
   ) {
-    #expect(TerminalKind(environment: ["TERM": name]).hasMouse(isDescribed: inTerminfo) == expected)
+    #expect(TerminalKind(environment: ["TERM": name]).supportsMouse(inTerminfo: inTerminfo) == expected)
   }
 }
 
@@ -57,7 +58,7 @@ import Testing
   func `the reported background takes precedence over COLORFGBG`(
     _ rgb: Int?, _ variable: String, _ expected: Background
   ) {
-    #expect(Background(answer: rgb, environment: ["COLORFGBG": variable]) == expected)
-    #expect(Background(answer: rgb, environment: [:]) == (rgb == 0xFFFFFF ? .light : .dark))
+    #expect(Background(reportedColor: rgb, environment: ["COLORFGBG": variable]) == expected)
+    #expect(Background(reportedColor: rgb, environment: [:]) == (rgb == 0xFFFFFF ? .light : .dark))
   }
 }

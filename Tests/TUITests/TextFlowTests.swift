@@ -2,36 +2,36 @@ import TUI
 import Testing
 
 @Suite struct TextFlowTests {
-  func set(_ text: String, _ width: Int) -> [String] { TextFlow(text, width: width).lines.map(\.text) }
+  func wrap(_ text: String, _ width: Int) -> [String] { TextFlow(text, width: width).lines.map(\.text) }
 
   @Test func `a line never breaks between a number and its unit`() {
-    #expect(set("gaps of 5.7 s are long", 11) == ["gaps of", "5.7 s are", "long"])
-    #expect(set("it took 61 ms.", 11) == ["it took", "61 ms."])
-    #expect(set("the x s are", 5) == ["the x", "s are"])
+    #expect(wrap("gaps of 5.7 s are long", 11) == ["gaps of", "5.7 s are", "long"])
+    #expect(wrap("it took 61 ms.", 11) == ["it took", "61 ms."])
+    #expect(wrap("the x s are", 5) == ["the x", "s are"])
   }
 
   @Test func `text wraps at spaces, and extra spaces are dropped`() {
-    #expect(set("n2 heard nothing for 300 ms.", 12) == ["n2 heard", "nothing for", "300 ms."])
-    #expect(set("exactly ten", 11) == ["exactly ten"])
-    #expect(set("exactly ten", 10) == ["exactly", "ten"])
-    #expect(set("two  blanks  become one", 40) == ["two blanks become one"])
-    #expect(set("", 5) == [""])
-    #expect(set("a\n\nb", 5) == ["a", "", "b"])
-    #expect(set("a", 0) == [])
+    #expect(wrap("n2 heard nothing for 300 ms.", 12) == ["n2 heard", "nothing for", "300 ms."])
+    #expect(wrap("exactly ten", 11) == ["exactly ten"])
+    #expect(wrap("exactly ten", 10) == ["exactly", "ten"])
+    #expect(wrap("two  blanks  become one", 40) == ["two blanks become one"])
+    #expect(wrap("", 5) == [""])
+    #expect(wrap("a\n\nb", 5) == ["a", "", "b"])
+    #expect(wrap("a", 0) == [])
   }
 
   @Test func `list items get a hanging indent`() {
-    #expect(set("- one two three", 9) == ["- one two", "  three"])
-    #expect(set("12. one two", 8) == ["12. one", "    two"])
-    #expect(set("  indented text", 10) == ["  indented", "  text"])
-    #expect(set("2 nodes are up", 9) == ["2 nodes", "are up"])
+    #expect(wrap("- one two three", 9) == ["- one two", "  three"])
+    #expect(wrap("12. one two", 8) == ["12. one", "    two"])
+    #expect(wrap("  indented text", 10) == ["  indented", "  text"])
+    #expect(wrap("2 nodes are up", 9) == ["2 nodes", "are up"])
   }
 
   @Test func `a word longer than the line is broken`() {
-    #expect(set("abcdefgh ij", 3) == ["abc", "def", "gh", "ij"])
-    #expect(set("- abcdefgh", 4) == ["-", "  ab", "  cd", "  ef", "  gh"])
-    #expect(set("      deep", 4) == ["   d", "eep"])
-    #expect(set("abc", 1) == ["a", "b", "c"])
+    #expect(wrap("abcdefgh ij", 3) == ["abc", "def", "gh", "ij"])
+    #expect(wrap("- abcdefgh", 4) == ["-", "  ab", "  cd", "  ef", "  gh"])
+    #expect(wrap("      deep", 4) == ["   d", "eep"])
+    #expect(wrap("abc", 1) == ["a", "b", "c"])
   }
 
   @Test func `lines never exceed the width, and no text is lost`() {
@@ -49,8 +49,8 @@ import Testing
     #expect(lines[0].runs == [.init("say "), .init("two", .strong)])
     #expect(lines[1].runs == [.init("words", .strong), .init(" or")])
     #expect(lines[2].runs == [.init("a b", .code)])
-    #expect(set("2**3 and a ` b", 40) == ["2**3 and a ` b"])
-    #expect(set("`**`", 40) == ["**"])
+    #expect(wrap("2**3 and a ` b", 40) == ["2**3 and a ` b"])
+    #expect(wrap("`**`", 40) == ["**"])
   }
 
   @Test func `each run is drawn in its own style`() {
@@ -64,10 +64,10 @@ import Testing
   }
 
   @Test func `truncation and padding count columns`() {
-    #expect("election".fitted(to: 8) == "election")
-    #expect("election".fitted(to: 5) == "elec…")
-    #expect("election".fitted(to: 5, ellipsis: "~") == "elec~")
-    #expect("election".fitted(to: 0) == "")
+    #expect("election".truncated(to: 8) == "election")
+    #expect("election".truncated(to: 5) == "elec…")
+    #expect("election".truncated(to: 5, ellipsis: "~") == "elec~")
+    #expect("election".truncated(to: 0) == "")
     #expect("n1".padded(to: 4) == "n1  " && "n1".padded(to: 1) == "n1")
   }
 }

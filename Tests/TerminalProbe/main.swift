@@ -7,7 +7,7 @@ import TUI
 import TestSupport
 
 /// Prints a line without buffering.
-func say(_ text: String) {
+func printAndFlush(_ text: String) {
   print(text)
   fflush(nil)
 }
@@ -15,7 +15,7 @@ func say(_ text: String) {
 /// Draws 20 frames that differ in a few cells, like an animation. Returns the number of the last frame.
 func animate(_ terminal: inout CursesTerminal, from start: Int) -> Int {
   for frame in start + 1...start + 20 {
-    while !terminal.show(ProbeScene.canvas(terminal.size, terminal.capabilities, turn: frame)) {
+    while !terminal.show(ProbeScene.canvas(terminal.size, terminal.capabilities, frame: frame)) {
       _ = terminal.nextKey(within: .milliseconds(1))
     }
   }
@@ -23,8 +23,8 @@ func animate(_ terminal: inout CursesTerminal, from start: Int) -> Int {
 }
 
 /// Prints a line, unless the terminal is stalled and that would block.
-func sayIfPossible(_ text: String) {
-  if FileDescriptor.standardOutput.isWritable(within: .zero) { say(text) }
+func printIfWritable(_ text: String) {
+  if FileDescriptor.standardOutput.isWritable(within: .zero) { printAndFlush(text) }
 }
 
 func run(_ terminal: inout CursesTerminal) {
@@ -35,7 +35,7 @@ func run(_ terminal: inout CursesTerminal) {
   var reusedCanvas: Canvas?
   var markedRowCount = 0
   while true {
-    var canvas = reusedCanvas ?? ProbeScene.canvas(terminal.size, terminal.capabilities, turn: frameNumber)
+    var canvas = reusedCanvas ?? ProbeScene.canvas(terminal.size, terminal.capabilities, frame: frameNumber)
     canvas.write(status, at: Point(2, 1))
     canvas.write("\(keyCount) keys", at: Point(60, 1))
     canvas.cursor = Point(2 + status.columns, 1)
@@ -52,22 +52,22 @@ func run(_ terminal: inout CursesTerminal) {
     case .character("q"):
       return
     case .character("t"): fatalError("the probe was asked to trap")
-    case .character("i"): say("\([1, 2][frameNumber + 2])")  // index out of range
+    case .character("i"): printAndFlush("\([1, 2][frameNumber + 2])")  // index out of range
     case .character("a"): abort()
     case .character("e"): _ = write(STDERR_FILENO, "a stray line\n", 13)
     case .character("s"): _ = kill(getpid(), SIGSEGV)
     case .character("H"): while true { usleep(1000) }
     case .character("w"):
-      let before = terminal.traffic
+      let before = terminal.outputStats
       frameNumber = animate(&terminal, from: frameNumber)
-      let after = terminal.traffic
+      let after = terminal.outputStats
       status = "\(after.frames - before.frames) frames \(after.writes - before.writes) writes"
       status += " \(after.bytes - before.bytes) bytes"
       _ = terminal.nextKey(within: nil)
     case .character("b"):
-      status = "background " + (terminal.background.map { String($0, radix: 16) } ?? "unknown")
-    case .character("m"): status = terminal.setMouse(true) ? "mouse on" : "no mouse"
-    case .character("n"): terminal.setMouse(false)
+      status = "background " + (terminal.backgroundColor.map { String($0, radix: 16) } ?? "unknown")
+    case .character("m"): status = terminal.setMouseReporting(true) ? "mouse on" : "no mouse"
+    case .character("n"): terminal.setMouseReporting(false)
     case .character("y"): status = terminal.copy("copied text, \u{e9}") ? "copied" : "not copied"
     case .character("k"):
       var frame = reusedCanvas ?? canvas
@@ -81,7 +81,7 @@ func run(_ terminal: inout CursesTerminal) {
     case .control("l"): terminal.repaint()
     case .terminated(let signal):
       terminal.close()
-      sayIfPossible("finished")
+      printIfWritable("finished")
       CurrentProcess.exit(by: Signal(rawValue: signal))
     default: break
     }
@@ -93,9 +93,9 @@ do {
     log: CommandLine.arguments.dropFirst().first, environment: ProcessInfo.processInfo.environment)
   run(&terminal)
   terminal.close()
-  sayIfPossible("bye")
-  if let notice = terminal.notice { say(notice) }
+  printIfWritable("bye")
+  if let notice = terminal.notice { printAndFlush(notice) }
 } catch {
-  say("no screen: \(error)")
+  printAndFlush("no screen: \(error)")
   exit(69)
 }

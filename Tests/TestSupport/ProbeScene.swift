@@ -4,7 +4,7 @@ import TUI
 /// attribute.
 package enum ProbeScene {
   package static func canvas(
-    _ size: Size, _ capabilities: Capabilities, turn frameNumber: Int = 0
+    _ size: Size, _ capabilities: Capabilities, frame frameNumber: Int = 0
   ) -> Canvas {
     var canvas = Canvas(size)
     let level = capabilities.glyphs
@@ -12,7 +12,7 @@ package enum ProbeScene {
       .draw(on: &canvas, in: Rect(size), glyphs: level)
     canvas.clipped(to: interior) { canvas in
       var dots = DotCanvas(interior, glyphs: level)
-      dots.line(from: DotCanvas.centre(of: Point(2, 6)), to: DotCanvas.centre(of: Point(60, 14)))
+      dots.addLine(from: DotCanvas.center(of: Point(2, 6)), to: DotCanvas.center(of: Point(60, 14)))
       dots.draw(on: &canvas, style: style(6, 36, capabilities))
       for (index, kind) in BorderKind.allCases.enumerated() {
         let style = style(Int16(index + 1), [202, 105, 226][index], capabilities)
@@ -20,16 +20,17 @@ package enum ProbeScene {
           .draw(on: &canvas, in: Rect(x: 4 + index * 14, y: 7, width: 12, height: 4), glyphs: level)
       }
       for (index, glyph) in Glyph.allCases.enumerated() {
-        canvas[Point(2 + index * 2, 12)] = Cell(glyph.at(level))
+        canvas[Point(2 + index * 2, 12)] = Cell(glyph.scalar(for: level))
       }
       canvas.write("bold", at: Point(2, 3), style: Style(attributes: .bold))
       canvas.write("dim", at: Point(8, 3), style: Style(attributes: .dim))
       canvas.write("underlined", at: Point(13, 3), style: Style(attributes: .underline))
       canvas.write("reversed", at: Point(25, 3), style: Style(attributes: .reverse))
       canvas.write(
-        "on blue", at: Point(35, 3), style: Style(background: capabilities.colours == .none ? -1 : 4))
+        "on blue", at: Point(35, 3), style: Style(background: capabilities.colors == .none ? -1 : 4))
       canvas.write("escape \u{1B}[31m and bell \u{7}", at: Point(2, 4))
-      canvas[Point(3 + frameNumber % 40, 5)] = Cell(Glyph.message.at(level), style(2, 87, capabilities))
+      canvas[Point(3 + frameNumber % 40, 5)] = Cell(
+        Glyph.message.scalar(for: level), style(2, 87, capabilities))
     }
     canvas.cursor = Point(2, 1)
     return canvas
@@ -38,7 +39,7 @@ package enum ProbeScene {
   private static func style(
     _ basicColor: Int16, _ paletteColor: Int16, _ capabilities: Capabilities
   ) -> Style {
-    switch capabilities.colours {
+    switch capabilities.colors {
     case .none: .plain
     case .eight: Style(foreground: basicColor)
     case .palette256: Style(foreground: paletteColor)

@@ -28,10 +28,10 @@ package final class Pty {
   /// Our end of the terminal, or nil after `hangUp`.
   private var terminal: FileDescriptor?
   /// How many bytes of `screen.responses` have been sent back to the program.
-  private var answered = 0
+  private var sentResponseBytes = 0
   private var status: ExitStatus?
   /// An object to keep alive while the program runs, such as the owner of a temporary directory.
-  package var needed: AnyObject?
+  package var retainedObject: AnyObject?
 
   /// Starts a program.
   ///
@@ -88,7 +88,7 @@ package final class Pty {
   }
 
   /// The CPU time that the program has used, in hundredths of a second.
-  package func ticks() throws -> Int {
+  package func cpuTicks() throws -> Int {
     guard let time = program.cpuTime else { throw PtyFailure(description: "The program has exited.") }
     return Int(time / .milliseconds(10))
   }
@@ -96,7 +96,7 @@ package final class Pty {
   /// The process that the shell is running in the foreground.
   package func child() throws -> pid_t {
     guard let child = try children(of: process).first else {
-      throw PtyFailure(description: "The shell has no child process.\n\(shown)")
+      throw PtyFailure(description: "The shell has no child process.\n\(screenshot)")
     }
     return child
   }
@@ -118,10 +118,10 @@ package final class Pty {
     for expectation: String, seconds: Double = 10, until isDone: (VirtualTerminal) -> Bool
   ) throws {
     let deadline = now() + seconds
-    while screen.holdsFrame || !isDone(screen) {
+    while screen.isInSynchronizedUpdate || !isDone(screen) {
       guard try read(until: deadline) else {
         throw PtyFailure(
-          description: "\(expectation): not within \(seconds) s, or the program ended.\n\(shown)")
+          description: "\(expectation): not within \(seconds) s, or the program ended.\n\(screenshot)")
       }
     }
     // The condition may have been met partway through a frame, so read the rest of it.
@@ -139,7 +139,7 @@ package final class Pty {
   }
 
   /// Reads output until the program has consumed all of its input, or `seconds` have passed.
-  package func settleSent(seconds: Double = 10) throws {
+  package func waitUntilInputIsRead(seconds: Double = 10) throws {
     let deadline = now() + seconds
     while terminal != nil, program.unreadByteCount > 0, now() < deadline {
       _ = try read(until: now() + 0.001)
@@ -162,7 +162,7 @@ package final class Pty {
         return result
       }
       guard now() < deadline else {
-        throw PtyFailure(description: "The program has not ended within \(seconds) s.\n\(shown)")
+        throw PtyFailure(description: "The program has not ended within \(seconds) s.\n\(screenshot)")
       }
       if reading {
         _ = try read(until: min(deadline, now() + 0.01))
@@ -173,7 +173,7 @@ package final class Pty {
   }
 
   /// The screen's text with a border around it, for failure messages.
-  package var shown: String {
+  package var screenshot: String {
     let edge = "+" + String(repeating: "-", count: screen.size.width) + "+"
     return ([edge] + screen.rows.map { "|\($0)|" } + [edge]).joined(separator: "\n")
   }
@@ -192,9 +192,9 @@ package final class Pty {
     }
     received += bytes
     screen.feed(bytes[...])
-    let responses = screen.answers.utf8
-    if responses.count > answered { send(Array(responses.dropFirst(answered))) }
-    answered = responses.count
+    let responses = screen.responses.utf8
+    if responses.count > sentResponseBytes { send(Array(responses.dropFirst(sentResponseBytes))) }
+    sentResponseBytes = responses.count
     return true
   }
 }

@@ -7,23 +7,23 @@ package struct VirtualTerminal: Sendable {
   package private(set) var size: Size
   package private(set) var cells: [Cell]
   package private(set) var cursor = Point(0, 0)
-  package var showsCursor: Bool { modesOn.contains("25") }
+  package var showsCursor: Bool { enabledModes.contains("25") }
   /// Whether the alternate screen is active. Full-screen programs use it, and it has no scrollback.
-  package private(set) var isAlternate = false
+  package private(set) var isOnAlternateScreen = false
   /// The escape sequences that the emulator didn't recognize.
-  package private(set) var unknown: [String] = []
+  package private(set) var unknownSequences: [String] = []
   /// How many times the whole screen has been cleared.
-  package private(set) var clearings = 0
+  package private(set) var clearCount = 0
   /// The responses to all queries so far. The caller is responsible for sending them to the program.
-  package private(set) var answers = ""
+  package private(set) var responses = ""
   /// Whether the device attributes query, which is the last startup query, has arrived.
-  package private(set) var wasAsked = false
+  package private(set) var wasQueried = false
   /// Whether mouse reporting is on, with drag tracking (mode 1002) and SGR encoding (mode 1006).
-  package var reportsMouse: Bool { modesOn.isSuperset(of: ["1002", "1006"]) }
+  package var reportsMouse: Bool { enabledModes.isSuperset(of: ["1002", "1006"]) }
   /// Whether a synchronized update (mode 2026) is in progress.
-  package private(set) var holdsFrame = false
+  package private(set) var isInSynchronizedUpdate = false
   /// How many synchronized updates have completed.
-  package private(set) var wholeFrames = 0
+  package private(set) var synchronizedUpdateCount = 0
   /// The text most recently copied to the clipboard, still in Base64.
   package private(set) var clipboard: String?
   package let traits: Traits
@@ -33,60 +33,62 @@ package struct VirtualTerminal: Sendable {
     /// The background color to report, such as `rgb:ffff/ffff/ffff`, or nil to ignore that query.
     package var background: String?
     /// Whether it reports support for synchronized output.
-    package var synchronizes: Bool
+    package var supportsSync: Bool
     /// Whether it ignores the device attributes and cursor position queries.
     package var isSilent: Bool
     /// Whether box-drawing characters and other symbols are two cells wide.
-    package var isWide: Bool
+    package var hasWideSymbols: Bool
 
     package init(
-      background: String? = nil, synchronizes: Bool = false, isSilent: Bool = false, isWide: Bool = false
+      background: String? = nil, supportsSync: Bool = false, isSilent: Bool = false,
+      hasWideSymbols: Bool = false
     ) {
       self.background = background
-      self.synchronizes = synchronizes
+      self.supportsSync = supportsSync
       self.isSilent = isSilent
-      self.isWide = isWide
+      self.hasWideSymbols = hasWideSymbols
     }
   }
 
   /// The numbers of the enabled private modes, plus `keypad` for application keypad mode.
-  package private(set) var modesOn = VirtualTerminal.usualModes
-  private static let usualModes: Set<String> = ["7", "25"]  // autowrap and a visible cursor
+  package private(set) var enabledModes = VirtualTerminal.defaultModes
+  private static let defaultModes: Set<String> = ["7", "25"]  // autowrap and a visible cursor
 
   /// Any state that a program failed to restore: changed modes, a text style, or an unfinished escape
   /// sequence.
-  package var leftovers: [String] {
-    let modes = modesOn.symmetricDifference(Self.usualModes).subtracting(["12"])  // ignore blinking
-    return modes.sorted() + (pen == .plain ? [] : ["\(pen)"]) + (parser == .text ? [] : ["a sequence"])
+  package var unrestoredState: [String] {
+    let modes = enabledModes.symmetricDifference(Self.defaultModes).subtracting(["12"])  // ignore blinking
+    return modes.sorted() + (currentStyle == .plain ? [] : ["\(currentStyle)"])
+      + (parserState == .text ? [] : ["a sequence"])
   }
 
   /// The main screen, saved while the alternate screen is active.
-  private var normalScreen: (cells: [Cell], cursor: Point)?
+  private var mainScreen: (cells: [Cell], cursor: Point)?
   private var savedCursor = Point(0, 0)
   /// The first row of the scroll region.
-  private var top = 0
+  private var scrollTop = 0
   /// The last row of the scroll region.
-  private var bottom: Int
+  private var scrollBottom: Int
   /// The style for newly written characters.
-  private var pen = Style.plain
+  private var currentStyle = Style.plain
   private var lastWritten: Unicode.Scalar = " "
   /// Whether the last column was just written, so that the next character wraps to a new line.
-  private var wrapsNext = false
-  private var parser = Parser.text
+  private var isWrapPending = false
+  private var parserState = ParserState.text
   private var parameters = ""
   /// The bytes of an incomplete UTF-8 sequence.
-  private var encoded: [UInt8] = []
+  private var pendingUTF8: [UInt8] = []
   /// The body of the OSC string being parsed.
-  private var string: [UInt8] = []
+  private var controlString: [UInt8] = []
 
   /// The states of the escape sequence parser.
-  private enum Parser { case text, escape, control, skipOne, string, stringEscape }
+  private enum ParserState { case text, escape, control, skipOne, string, stringEscape }
 
   package init(_ size: Size, traits: Traits = Traits()) {
     self.size = size
     self.traits = traits
     cells = Array(repeating: .blank, count: size.width * size.height)
-    bottom = size.height - 1
+    scrollBottom = size.height - 1
   }
 
   package func row(_ y: Int) -> String {
@@ -114,76 +116,76 @@ package struct VirtualTerminal: Sendable {
     }
     size = newSize
     cells = newCells
-    top = 0
-    bottom = newSize.height - 1
+    scrollTop = 0
+    scrollBottom = newSize.height - 1
     cursor = Point(min(cursor.x, newSize.width - 1), min(cursor.y, newSize.height - 1))
-    if normalScreen != nil {
-      normalScreen = (Array(repeating: .blank, count: newCells.count), Point(0, 0))
+    if mainScreen != nil {
+      mainScreen = (Array(repeating: .blank, count: newCells.count), Point(0, 0))
     }
   }
 
   /// Processes output from the program.
   package mutating func feed(_ bytes: some Sequence<UInt8>) {
-    for byte in bytes { take(byte) }
+    for byte in bytes { parse(byte) }
   }
 
   // MARK: Parsing
 
-  private mutating func take(_ byte: UInt8) {
+  private mutating func parse(_ byte: UInt8) {
     if byte == 24 {  // CAN aborts any sequence in progress
-      parser = .text
-      encoded = []
+      parserState = .text
+      pendingUTF8 = []
       return
     }
-    switch parser {
-    case .text: takeText(byte)
-    case .escape: takeEscape(byte)
+    switch parserState {
+    case .text: parseText(byte)
+    case .escape: parseEscape(byte)
     case .control:
       if (0x40...0x7E).contains(byte) {
-        parser = .text
-        run(Character(Unicode.Scalar(byte)))
+        parserState = .text
+        executeControlSequence(Character(Unicode.Scalar(byte)))
       } else {
         parameters.unicodeScalars.append(Unicode.Scalar(byte))
       }
-    case .skipOne: parser = .text
+    case .skipOne: parserState = .text
     case .string:
       switch byte {
       case 7: endString()
-      case 27: parser = .stringEscape
-      default: string.append(byte)
+      case 27: parserState = .stringEscape
+      default: controlString.append(byte)
       }
     case .stringEscape: endString()
     }
   }
 
   private mutating func endString() {
-    parser = .text
-    let command = String(decoding: string, as: UTF8.self)
+    parserState = .text
+    let command = String(decoding: controlString, as: UTF8.self)
     if command == "11;?" {
-      if let background = traits.background { answers += "\u{1B}]11;\(background)\u{1B}\\" }
+      if let background = traits.background { responses += "\u{1B}]11;\(background)\u{1B}\\" }
     } else if command.hasPrefix("52;c;") {
       clipboard = String(command.dropFirst(5))
     } else {
-      unknown.append("OSC \(command)")
+      unknownSequences.append("OSC \(command)")
     }
   }
 
-  private mutating func takeText(_ byte: UInt8) {
-    if !encoded.isEmpty || byte >= 0x80 {
-      encoded.append(byte)
+  private mutating func parseText(_ byte: UInt8) {
+    if !pendingUTF8.isEmpty || byte >= 0x80 {
+      pendingUTF8.append(byte)
       let length =
-        switch encoded[0] {
+        switch pendingUTF8[0] {
         case 0xF0...: 4
         case 0xE0...: 3
         default: 2
         }
-      guard encoded.count == length else { return }
-      for scalar in String(decoding: encoded, as: UTF8.self).unicodeScalars { put(scalar) }
-      encoded = []
+      guard pendingUTF8.count == length else { return }
+      for scalar in String(decoding: pendingUTF8, as: UTF8.self).unicodeScalars { put(scalar) }
+      pendingUTF8 = []
       return
     }
     switch byte {
-    case 27: parser = .escape
+    case 27: parserState = .escape
     case 8: move(toX: cursor.x - 1)
     case 9: move(toX: (cursor.x / 8 + 1) * 8)
     case 10: lineFeed()
@@ -193,32 +195,32 @@ package struct VirtualTerminal: Sendable {
     }
   }
 
-  private mutating func takeEscape(_ byte: UInt8) {
-    parser = .text
+  private mutating func parseEscape(_ byte: UInt8) {
+    parserState = .text
     switch Character(Unicode.Scalar(byte)) {
     case "[":
-      parser = .control
+      parserState = .control
       parameters = ""
-    case "(", ")", "#": parser = .skipOne
+    case "(", ")", "#": parserState = .skipOne
     case "]":
-      parser = .string
-      string = []
-    case "M": if cursor.y == top { scroll(-1) } else { move(toY: cursor.y - 1) }
+      parserState = .string
+      controlString = []
+    case "M": if cursor.y == scrollTop { scroll(-1) } else { move(toY: cursor.y - 1) }
     case "D": lineFeed()
     case "E":
       lineFeed()
       move(toX: 0)
     case "7": savedCursor = cursor
     case "8": cursor = savedCursor
-    case "=": modesOn.insert("keypad")
-    case ">": modesOn.remove("keypad")
-    default: unknown.append("ESC \(Character(Unicode.Scalar(byte)))")
+    case "=": enabledModes.insert("keypad")
+    case ">": enabledModes.remove("keypad")
+    default: unknownSequences.append("ESC \(Character(Unicode.Scalar(byte)))")
     }
   }
 
-  private mutating func run(_ command: Character) {
+  private mutating func executeControlSequence(_ command: Character) {
     if parameters == "?2026$" {
-      if traits.synchronizes { answers += "\u{1B}[?2026;2$y" }
+      if traits.supportsSync { responses += "\u{1B}[?2026;2$y" }
       return
     }
     if parameters.hasPrefix("?") {
@@ -234,31 +236,32 @@ package struct VirtualTerminal: Sendable {
       case "m":
         // The colon form has an extra color space field, which is always empty: 38:2::255:0:0.
         let normalized = parameters.replacing("8:2::", with: "8;2;").replacing(":", with: ";")
-        setPen(normalized.split(separator: ";", omittingEmptySubsequences: false).map { Int($0) ?? 0 })
+        applyGraphicRendition(
+          normalized.split(separator: ";", omittingEmptySubsequences: false).map { Int($0) ?? 0 })
       case "c":
-        wasAsked = true
-        if !traits.isSilent { answers += "\u{1B}[?62;22c" }
+        wasQueried = true
+        if !traits.isSilent { responses += "\u{1B}[?62;22c" }
       case "n" where parameters == "6":
-        if !traits.isSilent { answers += "\u{1B}[\(cursor.y + 1);\(cursor.x + 1)R" }
+        if !traits.isSilent { responses += "\u{1B}[\(cursor.y + 1);\(cursor.x + 1)R" }
       case "h", "l", "t", "n": break  // insert mode, window titles, reports
-      default: unknown.append("CSI \(parameters)\(command)")
+      default: unknownSequences.append("CSI \(parameters)\(command)")
       }
     }
   }
 
   private mutating func setMode(_ mode: String, _ isOn: Bool) {
-    if isOn { modesOn.insert(mode) } else { modesOn.remove(mode) }
+    if isOn { enabledModes.insert(mode) } else { enabledModes.remove(mode) }
     switch mode {
     case "2026":
-      if holdsFrame, !isOn { wholeFrames += 1 }
-      holdsFrame = isOn
+      if isInSynchronizedUpdate, !isOn { synchronizedUpdateCount += 1 }
+      isInSynchronizedUpdate = isOn
     case "1049", "47", "1047":
-      guard isOn != isAlternate else { return }
-      isAlternate = isOn
+      guard isOn != isOnAlternateScreen else { return }
+      isOnAlternateScreen = isOn
       if isOn {
-        normalScreen = (cells, cursor)
+        mainScreen = (cells, cursor)
         erase(0..<cells.count)
-      } else if let normalScreen {
+      } else if let normalScreen = mainScreen {
         cells = normalScreen.cells
         cursor = normalScreen.cursor
       }
@@ -271,11 +274,11 @@ package struct VirtualTerminal: Sendable {
   private mutating func move(toX x: Int? = nil, toY y: Int? = nil) {
     cursor.x = min(max(0, x ?? cursor.x), size.width - 1)
     cursor.y = min(max(0, y ?? cursor.y), size.height - 1)
-    wrapsNext = false
+    isWrapPending = false
   }
 
   private mutating func lineFeed() {
-    if cursor.y == bottom { scroll(1) } else { move(toY: cursor.y + 1) }
+    if cursor.y == scrollBottom { scroll(1) } else { move(toY: cursor.y + 1) }
   }
 
   /// Executes a cursor movement command. Returns false if `command` isn't one.
@@ -296,30 +299,30 @@ package struct VirtualTerminal: Sendable {
   // MARK: Writing and erasing
 
   private mutating func put(_ scalar: Unicode.Scalar) {
-    if wrapsNext {
+    if isWrapPending {
       move(toX: 0)
       lineFeed()
     }
-    cells[cursor.y * size.width + cursor.x] = Cell(scalar, pen)
+    cells[cursor.y * size.width + cursor.x] = Cell(scalar, currentStyle)
     lastWritten = scalar
-    let width = traits.isWide && (0x2190...0x25FF).contains(scalar.value) ? 2 : 1
-    if cursor.x + width >= size.width { wrapsNext = true } else { cursor.x += width }
+    let width = traits.hasWideSymbols && (0x2190...0x25FF).contains(scalar.value) ? 2 : 1
+    if cursor.x + width >= size.width { isWrapPending = true } else { cursor.x += width }
   }
 
-  private var erased: Cell { Cell(" ", Style(background: pen.background)) }
+  private var erasedCell: Cell { Cell(" ", Style(background: currentStyle.background)) }
 
   private mutating func erase(_ range: Range<Int>) {
-    if range.count == cells.count { clearings += 1 }
-    for index in range.clamped(to: 0..<cells.count) { cells[index] = erased }
+    if range.count == cells.count { clearCount += 1 }
+    for index in range.clamped(to: 0..<cells.count) { cells[index] = erasedCell }
   }
 
   /// Scrolls up by `count` rows, or down if it's negative. `firstRow` defaults to the top of the scroll
   /// region.
   private mutating func scroll(_ count: Int, from firstRow: Int? = nil) {
-    let start = (firstRow ?? top) * size.width
-    let end = (bottom + 1) * size.width
+    let start = (firstRow ?? scrollTop) * size.width
+    let end = (scrollBottom + 1) * size.width
     guard start < end else { return }
-    let blanks = Array(repeating: erased, count: min(abs(count) * size.width, end - start))
+    let blanks = Array(repeating: erasedCell, count: min(abs(count) * size.width, end - start))
     let rows = cells[start..<end]
     let scrolled = count > 0 ? rows.dropFirst(blanks.count) + blanks : blanks + rows.dropLast(blanks.count)
     cells.replaceSubrange(start..<end, with: scrolled)
@@ -343,18 +346,18 @@ package struct VirtualTerminal: Sendable {
     case ("@", _):
       cells.replaceSubrange(
         cursorIndex..<rowEnd,
-        with: Array(repeating: erased, count: width) + cells[cursorIndex..<rowEnd - width])
+        with: Array(repeating: erasedCell, count: width) + cells[cursorIndex..<rowEnd - width])
     case ("P", _):
       cells.replaceSubrange(
         cursorIndex..<rowEnd,
-        with: cells[cursorIndex + width..<rowEnd] + Array(repeating: erased, count: width))
+        with: cells[cursorIndex + width..<rowEnd] + Array(repeating: erasedCell, count: width))
     case ("L", _): scroll(-count, from: cursor.y)
     case ("M", _): scroll(count, from: cursor.y)
     case ("S", _): scroll(count)
     case ("T", _): scroll(-count)
     case ("r", _):
-      top = max(1, first) - 1
-      bottom = (second > 0 ? min(second, size.height) : size.height) - 1
+      scrollTop = max(1, first) - 1
+      scrollBottom = (second > 0 ? min(second, size.height) : size.height) - 1
       move(toX: 0, toY: 0)
     default: return false
     }
@@ -362,33 +365,34 @@ package struct VirtualTerminal: Sendable {
   }
 
   /// Applies the parameters of an SGR (select graphic rendition) sequence.
-  private mutating func setPen(_ values: [Int]) {
+  private mutating func applyGraphicRendition(_ values: [Int]) {
     var remaining = (values.isEmpty ? [0] : values)[...]
     while let value = remaining.popFirst() {
       switch value {
-      case 0: pen = .plain
-      case 1: pen.attributes.insert(.bold)
-      case 2: pen.attributes.insert(.dim)
-      case 4: pen.attributes.insert(.underline)
-      case 7: pen.attributes.insert(.reverse)
-      case 21, 22: pen.attributes.subtract([.bold, .dim])
-      case 24: pen.attributes.remove(.underline)
-      case 27: pen.attributes.remove(.reverse)
-      case 30...37: pen.foreground = Int16(value - 30)
-      case 40...47: pen.background = Int16(value - 40)
-      case 90...97: pen.foreground = Int16(value - 82)
-      case 100...107: pen.background = Int16(value - 92)
-      case 39: pen.foreground = -1
-      case 49: pen.background = -1
+      case 0: currentStyle = .plain
+      case 1: currentStyle.attributes.insert(.bold)
+      case 2: currentStyle.attributes.insert(.dim)
+      case 4: currentStyle.attributes.insert(.underline)
+      case 7: currentStyle.attributes.insert(.reverse)
+      case 21, 22: currentStyle.attributes.subtract([.bold, .dim])
+      case 24: currentStyle.attributes.remove(.underline)
+      case 27: currentStyle.attributes.remove(.reverse)
+      case 30...37: currentStyle.foreground = Int16(value - 30)
+      case 40...47: currentStyle.background = Int16(value - 40)
+      case 90...97: currentStyle.foreground = Int16(value - 82)
+      case 100...107: currentStyle.background = Int16(value - 92)
+      case 39: currentStyle.foreground = -1
+      case 49: currentStyle.background = -1
       case 38, 48:
-        guard let format = remaining.popFirst(), let color = Self.colour(format, &remaining) else { return }
+        guard let format = remaining.popFirst(), let color = Self.parseExtendedColor(format, &remaining)
+        else { return }
         if value == 38 {
-          pen.foreground = color
+          currentStyle.foreground = color
         } else {
-          pen.background = color
+          currentStyle.background = color
         }
       case 3, 5, 10, 23, 25: break  // italics, blinking, the default font
-      default: unknown.append("SGR \(value)")
+      default: unknownSequences.append("SGR \(value)")
       }
     }
   }

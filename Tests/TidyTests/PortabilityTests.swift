@@ -5,7 +5,7 @@ import Testing
   private static let platformLayer = ["Sources/Platform/", "Tests/TestSupport/OperatingSystem.swift"]
 
   private func filesOutsideThePlatformLayer() throws -> [SourceFile] {
-    try SourceTree.swift().filter { !Self.platformLayer.contains(where: $0.path.hasPrefix) }
+    try SourceTree.swiftFiles().filter { !Self.platformLayer.contains(where: $0.path.hasPrefix) }
   }
 
   @Test func `only the platform layer imports system libraries`() throws {

@@ -41,7 +41,7 @@ enum SourceTree {
   }
 
   /// Returns the files under `folder` whose names end with `suffix`, sorted by path.
-  static func files(in folder: String, ending suffix: String = ".swift") throws -> [SourceFile] {
+  static func files(in folder: String, suffix: String = ".swift") throws -> [SourceFile] {
     let names = try FileManager.default.subpathsOfDirectory(atPath: root.appending(path: folder).path())
     return try names.filter { $0.hasSuffix(suffix) }.sorted().map { name in
       let path = "\(folder)/\(name)"
@@ -52,14 +52,14 @@ enum SourceTree {
   }
 
   /// Returns every Swift file in `Sources` and `Tests`.
-  static func swift() throws -> [SourceFile] { try files(in: "Sources") + files(in: "Tests") }
+  static func swiftFiles() throws -> [SourceFile] { try files(in: "Sources") + files(in: "Tests") }
 }
 
 /// A target in `Package.swift`, with its folder and the modules that it may import.
 struct ManifestTarget {
   let name: String
   let path: String
-  let isProgram: Bool
+  let isExecutable: Bool
   var dependencies: [String]
 
   /// Parses the manifest's targets, in order.
@@ -72,7 +72,7 @@ struct ManifestTarget {
     while let start = constructors.compactMap({ rest.range(of: $0) }).min(by: {
       $0.lowerBound < $1.lowerBound
     }) {
-      let body = balanced(rest[start.upperBound...])
+      let body = argumentList(rest[start.upperBound...])
       let kind = rest[start]
       rest = rest[body.endIndex...]
       guard let name = quoted(after: "name: ", in: body) else { continue }
@@ -80,13 +80,13 @@ struct ManifestTarget {
       targets.append(
         ManifestTarget(
           name: name, path: quoted(after: "path: ", in: body) ?? "\(folder)/\(name)",
-          isProgram: kind == ".executableTarget(", dependencies: dependencies(of: body)))
+          isExecutable: kind == ".executableTarget(", dependencies: dependencies(of: body)))
     }
     return targets
   }
 
   /// Returns the text before the first unmatched closing parenthesis.
-  private static func balanced(_ text: Substring) -> Substring {
+  private static func argumentList(_ text: Substring) -> Substring {
     var depth = 1
     for index in text.indices {
       if text[index] == "(" { depth += 1 }

@@ -3,7 +3,7 @@ import Testing
 /// Enforces the project's conventions on size, dependencies, determinism and layering.
 @Suite struct TidyTests {
   @Test func `no line is longer than 110 characters`() throws {
-    for file in try SourceTree.swift() {
+    for file in try SourceTree.swiftFiles() {
       for (index, line) in file.lines.enumerated() where line.count > 110 {
         Issue.record("\(file.path):\(index + 1): \(line.count) characters")
       }
@@ -11,7 +11,7 @@ import Testing
   }
 
   @Test func `no file is longer than 500 lines`() throws {
-    let files = try SourceTree.swift()
+    let files = try SourceTree.swiftFiles()
     #expect(files.count > 100)
     for file in files where file.lines.count > 500 {
       Issue.record("\(file.path): \(file.lines.count) lines")
@@ -22,7 +22,7 @@ import Testing
     // Keep the regex out of the loop, where it would be recompiled for every line.
     let declaration = #/ *([a-z@()]+ )*(func |init[(?<])/#
     var count = 0
-    for file in try SourceTree.swift() {
+    for file in try SourceTree.swiftFiles() {
       for (index, line) in file.lines.enumerated() where line.prefixMatch(of: declaration) != nil {
         let indent = line.prefix { $0 == " " }
         let end = file.lines[index...].firstIndex { $0.hasPrefix(indent + "}") } ?? index
@@ -36,7 +36,7 @@ import Testing
   }
 
   /// Modules that ship with the toolchain, so the manifest doesn't list them.
-  private static let toolchain: Set = [
+  private static let toolchainModules: Set = [
     "Foundation", "Dispatch", "Synchronization", "Testing", "PackagePlugin",
   ]
 
@@ -44,7 +44,7 @@ import Testing
     let targets = try ManifestTarget.all()
     #expect(targets.count > 12)
     let importStatement = #/(@\w+ )?import (\w+)/#
-    let executables = targets.filter(\.isProgram).map(\.name)
+    let executables = targets.filter(\.isExecutable).map(\.name)
     for target in targets where target.name != "CTerminal" {
       var imports: Set<String> = []
       for file in try SourceTree.files(in: target.path) {
@@ -54,7 +54,7 @@ import Testing
           }
         }
       }
-      imports.subtract(Self.toolchain)
+      imports.subtract(Self.toolchainModules)
       let dependencies = Set(target.dependencies).subtracting(executables)
       #expect(imports.subtracting(dependencies).sorted() == [], "\(target.name) has undeclared imports")
       #expect(dependencies.subtracting(imports).sorted() == [], "\(target.name) has unused dependencies")
@@ -74,13 +74,13 @@ import Testing
 
   @Test func `every Swift file belongs to a target`() throws {
     let paths = try ManifestTarget.all().map { $0.path + "/" }
-    for file in try SourceTree.swift() where !paths.contains(where: file.path.hasPrefix) {
+    for file in try SourceTree.swiftFiles() where !paths.contains(where: file.path.hasPrefix) {
       Issue.record("\(file.path) doesn't belong to any target")
     }
   }
 
   /// The modules in which wall clocks, hash order or unseeded randomness would make runs nondeterministic.
-  private static let deterministic = [
+  private static let deterministicModules = [
     "Engine", "Checkers", "HistoryAnalysis", "Systems", "Sessions", "Conditions", "Lessons", "Views", "TUI",
   ]
 
@@ -90,7 +90,7 @@ import Testing
     "SystemRandomNumberGenerator", "DispatchQueue",
   ]
 
-  @Test(arguments: deterministic)
+  @Test(arguments: deterministicModules)
   func `deterministic modules use no wall clock, unseeded randomness or threads`(_ target: String) throws {
     // These words also have harmless uses. The regex is slow, so it only runs on lines that contain one.
     let suspectWords: Set<Substring> = ["random", "Task", "async"]
@@ -108,17 +108,17 @@ import Testing
   }
 
   /// The only files in the deterministic modules that may access the file system.
-  private static let withPlatform: Set = [
-    "Sources/Lessons/Course/LessonShelf.swift", "Sources/Sessions/Files/TextFile.swift",
+  private static let filesWithDiskAccess: Set = [
+    "Sources/Lessons/Course/LessonLibrary.swift", "Sources/Sessions/Files/TextFile.swift",
   ]
 
-  @Test(arguments: deterministic) func `deterministic modules import Platform only for file access`(
+  @Test(arguments: deterministicModules) func `deterministic modules import Platform only for file access`(
     _ target: String
   ) throws {
     let files = try SourceTree.files(in: "Sources/\(target)").filter {
       $0.lines.contains("import Platform")
     }
-    #expect(Set(files.map(\.path)).subtracting(Self.withPlatform).sorted() == [])
+    #expect(Set(files.map(\.path)).subtracting(Self.filesWithDiskAccess).sorted() == [])
   }
 
   @Test func `the program needs only the essentials of Foundation`() throws {
@@ -136,7 +136,7 @@ import Testing
   }
 
   @Test func `systems are grouped by chapter`() throws {
-    let chapters = try SourceTree.files(in: "lessons", ending: ".lesson.md").map { lesson in
+    let chapters = try SourceTree.files(in: "lessons", suffix: ".lesson.md").map { lesson in
       String(lesson.path.split(separator: "/")[1]).filter(\.isLetter)
     }
     let allowedFolders = Set(chapters + ["shared"])
@@ -229,7 +229,7 @@ import Testing
   @Test func `there are no markers for unfinished work`() throws {
     // Split the words so that this file doesn't match them.
     let markers = ["TO" + "DO", "FIX" + "ME", "XX" + "X:", "HA" + "CK"]
-    for file in try SourceTree.swift() + SourceTree.files(in: "lessons", ending: ".md") {
+    for file in try SourceTree.swiftFiles() + SourceTree.files(in: "lessons", suffix: ".md") {
       for number in markers.flatMap(file.lineNumbers) {
         Issue.record("\(file.path):\(number): \(file.lines[number - 1])")
       }

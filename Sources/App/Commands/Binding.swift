@@ -44,7 +44,7 @@ package struct Binding: Sendable {
     self.traits = traits ?? exampleCommand?.traits ?? []
     self.command = command
     if let label { self.label = { _ in label } }
-    worldVerb = exampleCommand == nil && CommandText.names.contains(firstWord) ? firstWord : nil
+    worldVerb = exampleCommand == nil && CommandText.commandNames.contains(firstWord) ? firstWord : nil
   }
 
   /// Binds keys to a fixed command. The example defaults to the command's own text.

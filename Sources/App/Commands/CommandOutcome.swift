@@ -95,5 +95,5 @@ enum CommandOutcome: Sendable {
 
 extension LessonRun {
   /// A sentence to append while a question waits for an answer. It starts with a space.
-  var pendingQuestionReminder: String? { missing.map { " Question pending: \($0.key) \($0.label)." } }
+  var pendingQuestionReminder: String? { answerKeyHint.map { " Question pending: \($0.key) \($0.label)." } }
 }

@@ -24,7 +24,7 @@ struct CommandParser {
   init(_ play: Play) {
     text = play.text
     selection = play.selection
-    isDeliveryManual = play.world.isManual
+    isDeliveryManual = play.world.isManualScheduling
   }
 
   /// Parses a line. The column of an error refers to `insertingSelection(into: line)`.
@@ -82,7 +82,7 @@ struct CommandParser {
 
   /// Returns what can follow the start of a named command, in the order in which the parser looks for it.
   static func continuations(after text: String) -> [Continuation] {
-    guard var reader = try? TokenReader(text, isUnfinished: true) else { return [] }
+    guard var reader = try? TokenReader(text, collectsContinuations: true) else { return [] }
     _ = try? parseNamed(&reader)
     return reader.continuations ?? []
   }

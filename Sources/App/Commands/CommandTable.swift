@@ -30,8 +30,8 @@ package enum CommandTable {
 
   /// The first words of the commands that don't go to the simulation. `set` is left out, since it can.
   package static let names: [String] = {
-    let verbs = ViewVerb.allCases.map(\.rawValue).filter { namedCommands[$0] != nil }
-    let others = namedCommands.keys.filter { ViewVerb(rawValue: $0) == nil }.sorted()
+    let verbs = ViewCommandName.allCases.map(\.rawValue).filter { namedCommands[$0] != nil }
+    let others = namedCommands.keys.filter { ViewCommandName(rawValue: $0) == nil }.sorted()
     return (verbs + others).filter { $0 != PreferenceCommand.name }
   }()
 

@@ -27,7 +27,7 @@ enum Refusal: Equatable, Sendable {
     case .hidden(let node): return "is off: \(node) can't see links, messages or markers. Press V to exit"
     case .awaitingPrediction: return "isn't available yet: press a number to make your prediction"
     case .notInThisStep(_, let allowed):
-      let verbs = allowed.filter(CommandText.names.contains)
+      let verbs = allowed.filter(CommandText.commandNames.contains)
       let list = verbs.isEmpty ? "playback only" : verbs.joined(separator: ", ")
       return "isn't available yet: this step uses \(list)"
     case .needsNode: return "needs a selected node: press its number"

@@ -14,7 +14,7 @@ protocol UserCommand: CommandDefinition {
   var traits: CommandTraits { get }
 
   /// The name under which a lesson's `did(...)` sees the command; nil if lessons can't refer to it.
-  var verb: ViewVerb? { get }
+  var verb: ViewCommandName? { get }
 
   /// The name of the simulation command that this submits, which a lesson's `allow:` may rule out.
   var worldVerb: String? { get }
@@ -69,7 +69,7 @@ struct CommandTraits: OptionSet, Sendable {
 extension UserCommand {
   static var bindings: [Binding] { [] }
   var traits: CommandTraits { [] }
-  var verb: ViewVerb? { nil }
+  var verb: ViewCommandName? { nil }
   var worldVerb: String? { nil }
   func line(in play: Play) -> String? { nil }
 
@@ -79,7 +79,7 @@ extension UserCommand {
 
 extension NamedCommand {
   static func parse(rawLine line: String) throws(Diagnostic) -> Self? { nil }
-  var verb: ViewVerb? { ViewVerb(rawValue: Self.name) }
+  var verb: ViewCommandName? { ViewCommandName(rawValue: Self.name) }
   var text: String { arguments.isEmpty ? Self.name : "\(Self.name) \(arguments)" }
   func line(in play: Play) -> String? { text }
 

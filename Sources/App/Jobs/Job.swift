@@ -38,7 +38,7 @@ final class JobProgress: ProgressReporting {
   var current: (title: String, fraction: Double?) { state.withLock { $0 } }
   var isCanceled: Bool { canceled.load(ordering: .relaxed) }
 
-  func begin(_ title: String) { state.withLock { $0 = (title, 0) } }
+  func start(_ title: String) { state.withLock { $0 = (title, 0) } }
 
   func report(_ fraction: Double) -> Bool {
     state.withLock { $0.fraction = fraction }

@@ -63,6 +63,6 @@ struct JobRunner {
     guard let job, job.elapsed >= Self.progressDelay else { return nil }
     let (title, fraction) = job.progress.current
     return ProgressPane(
-      title, fraction: fraction, detail: "\(seconds(job.elapsed)) so far. Please wait.", theme: theme)
+      title, fraction: fraction, detail: "\(secondsText(job.elapsed)) so far. Please wait.", theme: theme)
   }
 }

@@ -31,7 +31,7 @@ struct LongTaskProgress {
   func detail(after elapsed: Duration) -> String {
     guard elapsed > .seconds(1), fraction > 0.01, fraction < 1 else { return detail }
     let microsecondsLeft = Double(elapsed.inMicroseconds) * (1 - fraction) / fraction
-    return "\(detail), about \(seconds(.microseconds(Int64(microsecondsLeft)))) left"
+    return "\(detail), about \(secondsText(.microseconds(Int64(microsecondsLeft)))) left"
   }
 }
 
@@ -46,20 +46,20 @@ struct LongSeek: LongTask {
   func progress(in play: Play) -> LongTaskProgress {
     let now = play.session.now
     return LongTaskProgress(
-      title: "Going to \(minutes(end))",
+      title: "Going to \(stopwatchText(end))",
       fraction: Double((now - start).inMicroseconds) / Double(max(1, (end - start).inMicroseconds)),
-      detail: "\(minutes(now)), \(play.world.eventCount) events")
+      detail: "\(stopwatchText(now)), \(play.world.eventCount) events")
   }
 
   func advance(in play: inout Play) -> LongTaskState {
-    switch play.player.session.advance(to: end, mostEvents: Self.eventsPerSlice) {
-    case .underWay: .unfinished
+    switch play.player.session.advance(to: end, maxEvents: Self.eventsPerSlice) {
+    case .inProgress: .unfinished
     case .reached: .finished(.arrival)
     case .paused: .finished(play.player.takeAlert())
     }
   }
 
   func outcomeIfStopped(in play: Play) -> CommandOutcome? {
-    .message("Stopped at \(minutes(play.session.now)).")
+    .message("Stopped at \(stopwatchText(play.session.now)).")
   }
 }

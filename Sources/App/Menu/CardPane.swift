@@ -37,13 +37,13 @@ package struct CardPane: Pane {
       let textArea = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
       canvas.clipped(to: textArea) { canvas in text.draw(on: &canvas, in: textArea, offset: firstRow) }
       StatusBar(text: self.status, theme: theme).draw(on: &canvas, in: status)
-      FooterBar(items: Self.keys, pinned: 2, theme: theme).draw(on: &canvas, in: footer)
-      theme.settle(&canvas, in: rect)
+      FooterBar(items: Self.keys, pinnedCount: 2, theme: theme).draw(on: &canvas, in: footer)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   /// Returns the scroll offset at which the end of the card is visible on a screen of the given size.
-  package func lastOffset(on size: Size) -> Int {
+  package func maxOffset(on size: Size) -> Int {
     let box = regions(in: Rect(size)).box
     return max(0, rows(width: box.width - 4).rows.count - max(0, box.height - 2))
   }

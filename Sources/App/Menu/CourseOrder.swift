@@ -1,7 +1,7 @@
 import Lessons
 
 /// The order and titles of the course's lessons.
-extension LessonShelf {
+extension LessonLibrary {
   /// The lessons that loaded successfully, in course order.
   var course: [(id: String, title: String)] {
     entries.compactMap { entry in entry.header.map { ($0.id, $0.title) } }
@@ -14,7 +14,9 @@ extension LessonShelf {
 
   /// Returns what to offer after a lesson: the next unfinished lesson, wrapping around to the start, or the
   /// final review after the course's last lesson. Returns nil if every other lesson is done.
-  func sequel(of id: String, progress: Progress, onFastTrack: Bool) -> (request: Request, title: String)? {
+  func nextOffer(after id: String, progress: CourseProgress, onFastTrack: Bool) -> (
+    request: Request, title: String
+  )? {
     if id == FinalReview.lastLesson { return (.finalReview, Review.finalTitle) }
     let headers = (onFastTrack ? fastTrack : entries).compactMap(\.header)
     let start = headers.firstIndex { $0.id == id }.map { $0 + 1 } ?? 0

@@ -10,9 +10,9 @@ package struct Menu: Sendable {
     case review, finalReview
     case lesson(id: String)
     /// A glossary term, and the lesson that teaches it.
-    case word(String, lesson: String)
+    case glossaryTerm(String, lesson: String)
     /// A lesson that failed to load, with the error message.
-    case broken(String)
+    case brokenLesson(String)
     case system(String)
     case recording(path: String)
   }
@@ -23,7 +23,7 @@ package struct Menu: Sendable {
     package var view: MenuView.Row
     /// Text that a search matches in addition to the title.
     var keywords: [String] = []
-    var isOnTrack = false
+    var isOnFastTrack = false
   }
 
   /// A titled group of rows, such as a chapter.
@@ -36,10 +36,10 @@ package struct Menu: Sendable {
 
   package internal(set) var sections: [Section]
   /// The index of the selected row in `rows`.
-  package private(set) var selected = 0
+  package private(set) var selectedIndex = 0
   package var status: String
   /// Whether the list is limited to the fast track (the interview prep lessons).
-  package private(set) var isTrackOnly = false
+  package private(set) var showsFastTrackOnly = false
   /// The search text; nil unless the learner is searching.
   package private(set) var query: String?
   /// The reference card that's open over the list, if any.
@@ -47,7 +47,7 @@ package struct Menu: Sendable {
   /// A welcome message above the list, for first-time users.
   package internal(set) var welcome: String?
   /// The learner's overall progress, such as `2 of 44 lessons done`.
-  package internal(set) var tally = ""
+  package internal(set) var progressSummary = ""
   /// The number of questions that are due for review.
   var dueCount = 0
 
@@ -57,38 +57,42 @@ package struct Menu: Sendable {
   }
 
   /// The sections currently listed: the search results, the fast track, or everything.
-  private var shown: [Section] {
+  private var visibleSections: [Section] {
     if let query, !query.isEmpty { return MenuSearch(query: query).results(in: sections) }
-    guard isTrackOnly else { return sections }
+    guard showsFastTrackOnly else { return sections }
     return sections.compactMap { section in
-      let rows = section.title.isEmpty ? section.rows : section.rows.filter(\.isOnTrack)
+      let rows = section.title.isEmpty ? section.rows : section.rows.filter(\.isOnFastTrack)
       return rows.isEmpty ? nil : Section(title: section.title, rows: rows)
     }
   }
 
   /// The rows currently listed, across all sections.
-  package var rows: [Row] { shown.flatMap(\.rows) }
-  var selectedItem: Item? { rows[ifPresent: selected]?.item }
+  package var rows: [Row] { visibleSections.flatMap(\.rows) }
+  var selectedItem: Item? { rows[ifPresent: selectedIndex]?.item }
 
   /// The contents of the screen, for `MenuPane` to draw.
   package var view: MenuView {
-    let sections = shown.map { MenuView.Section($0.title, $0.rows.map(\.view), topics: $0.topics) }
+    let sections = visibleSections.map { MenuView.Section($0.title, $0.rows.map(\.view), topics: $0.topics) }
     var view = MenuView(
-      sections, selected: selected, welcome: welcome, tally: tally, status: status, keys: keys)
-    view.folds = !isTrackOnly && query == nil
+      sections, selectedIndex: selectedIndex, welcome: welcome, progressSummary: progressSummary,
+      status: status, keys: keyHints)
+    view.collapsesSections = !showsFastTrackOnly && query == nil
     return view
   }
 
-  private var keys: [MenuView.Key] {
-    if query != nil { return [MenuView.Key("Enter", "open"), MenuView.Key("Esc", "show everything")] }
+  private var keyHints: [MenuView.KeyHint] {
+    if query != nil {
+      return [MenuView.KeyHint("Enter", "open"), MenuView.KeyHint("Esc", "show everything")]
+    }
     var hints = [
-      MenuView.Key("↑↓", "choose"), MenuView.Key("Enter", "open"), MenuView.Key("Tab", "chapter"),
-      MenuView.Key("/", "search"),
+      MenuView.KeyHint("↑↓", "choose"), MenuView.KeyHint("Enter", "open"), MenuView.KeyHint("Tab", "chapter"),
+      MenuView.KeyHint("/", "search"),
     ]
-    if dueCount > 0 { hints.append(MenuView.Key("v", "review")) }
+    if dueCount > 0 { hints.append(MenuView.KeyHint("v", "review")) }
     hints += [
-      MenuView.Key("f", "interview prep"), MenuView.Key("r", "card"), MenuView.Key("o", "test out"),
-      MenuView.Key("q", "quit"),
+      MenuView.KeyHint("f", "interview prep"), MenuView.KeyHint("r", "card"),
+      MenuView.KeyHint("o", "test out"),
+      MenuView.KeyHint("q", "quit"),
     ]
     return hints
   }
@@ -115,7 +119,7 @@ package struct Menu: Sendable {
 
   /// Selects the row at `index`, clamped to the list, and describes it in the status line.
   package mutating func select(_ index: Int) {
-    selected = index.clamped(toLast: rows.count - 1)
+    selectedIndex = index.clamped(toLast: rows.count - 1)
     guard let item = selectedItem else { return }
     status =
       switch item {
@@ -123,10 +127,10 @@ package struct Menu: Sendable {
       case .review: "Press Enter to review the questions that are due."
       case .finalReview: "Press Enter for twelve questions from across the course."
       case .lesson: "Press Enter to open the lesson."
-      case .word: "Press Enter to open the lesson that teaches this term."
+      case .glossaryTerm: "Press Enter to open the lesson that teaches this term."
       case .system: "Press Enter to open this system in free play."
       case .recording: "Press Enter to continue from the end of this recording."
-      case .broken(let problem): problem
+      case .brokenLesson(let problem): problem
       }
   }
 
@@ -136,22 +140,22 @@ package struct Menu: Sendable {
     if card != nil { return updateCard(key) }
     if query != nil { return updateSearch(key) }
     switch key {
-    case .up, .character("k"): select(selected - 1)
-    case .down, .character("j"): select(selected + 1)
-    case .pageUp: select(selected - Self.pageStep)
-    case .pageDown: select(selected + Self.pageStep)
+    case .up, .character("k"): select(selectedIndex - 1)
+    case .down, .character("j"): select(selectedIndex + 1)
+    case .pageUp: select(selectedIndex - Self.pageStep)
+    case .pageDown: select(selectedIndex + Self.pageStep)
     case .home, .character("g"): select(0)
     case .end, .character("G"): select(rows.count - 1)
-    case .tab: select(firstRow(ofSectionAfter: selected))
-    case .enter, .right, .character("l"), .character(" "): return open()
+    case .tab: select(firstRow(ofSectionAfter: selectedIndex))
+    case .enter, .right, .character("l"), .character(" "): return openSelection()
     case .character("n"):
       if case .resume = rows.first?.item {
         sections.removeFirst()
-        select(selected - 1)
+        select(selectedIndex - 1)
         status = "Dismissed. You can still find that run under Recordings."
       }
     case .character("/"): search(for: "")
-    case .character("f"): showTrack(!isTrackOnly)
+    case .character("f"): showFastTrack(!showsFastTrackOnly)
     case .character("r"): return requestCard()
     case .character("o"): return requestTestOut()
     case .character("v"): return [.review]
@@ -167,18 +171,18 @@ package struct Menu: Sendable {
   /// or scrolls the open card.
   mutating func update(_ mouse: Mouse, on size: Size, theme: Theme) -> [Request] {
     if card != nil {
-      switch mouse.what {
+      switch mouse.action {
       case .wheelUp: return updateCard(.up)
       case .wheelDown: return updateCard(.down)
       case .press, .drag, .release: return []
       }
     }
-    switch mouse.what {
-    case .wheelUp: select(selected - 1)
-    case .wheelDown: select(selected + 1)
+    switch mouse.action {
+    case .wheelUp: select(selectedIndex - 1)
+    case .wheelDown: select(selectedIndex + 1)
     case .press:
       guard let row = MenuPane(view, theme: theme).row(at: mouse.point, on: size) else { return [] }
-      if row == selected { return open() }
+      if row == selectedIndex { return openSelection() }
       select(row)
     case .drag, .release: break
     }
@@ -188,22 +192,22 @@ package struct Menu: Sendable {
   /// Returns the index of the first row in the next section, wrapping around to the top.
   private func firstRow(ofSectionAfter index: Int) -> Int {
     var start = 0
-    for section in shown {
+    for section in visibleSections {
       if start > index { return start }
       start += section.rows.count
     }
     return 0
   }
 
-  private mutating func open() -> [Request] {
+  private mutating func openSelection() -> [Request] {
     guard let item = selectedItem else { return [] }
     switch item {
     case .resume(let path), .recording(let path): return [.openRecording(path)]
     case .review: return [.review]
     case .finalReview: return [.finalReview]
-    case .lesson(let id), .word(_, lesson: let id): return [.openLesson(id, step: nil)]
+    case .lesson(let id), .glossaryTerm(_, lesson: let id): return [.openLesson(id, step: nil)]
     case .system(let name): return [.openSystem(name)]
-    case .broken(let problem):
+    case .brokenLesson(let problem):
       status = problem
       return []
     }
@@ -220,18 +224,18 @@ package struct Menu: Sendable {
   // MARK: Fast track
 
   /// Limits the list to the fast track and selects its next lesson, or lists the whole course again.
-  mutating func showTrack(_ isOn: Bool) {
-    let track = sections.flatMap(\.rows).filter(\.isOnTrack)
+  mutating func showFastTrack(_ isOn: Bool) {
+    let track = sections.flatMap(\.rows).filter(\.isOnFastTrack)
     guard isOn, !track.isEmpty else {
       let item = selectedItem
-      isTrackOnly = false
+      showsFastTrackOnly = false
       select(item)
       status = isOn ? "None of the interview prep lessons are installed." : "Showing the whole course."
       return
     }
-    isTrackOnly = true
-    let doneCount = track.count { $0.view.mark == .done }
-    if let next = track.first(where: { $0.view.mark != .done }) {
+    showsFastTrackOnly = true
+    let doneCount = track.count { $0.view.marker == .done }
+    if let next = track.first(where: { $0.view.marker != .done }) {
       select(next.item)
       status =
         "System design interview prep: \(doneCount) of \(track.count) done. Press f to see every lesson."
@@ -262,9 +266,9 @@ package struct Menu: Sendable {
   private mutating func updateSearch(_ key: Key) -> [Request] {
     guard let query else { return [] }
     switch key {
-    case .enter: return open()
-    case .up: select(selected - 1)
-    case .down, .tab: select(selected + 1)
+    case .enter: return openSelection()
+    case .up: select(selectedIndex - 1)
+    case .down, .tab: select(selectedIndex + 1)
     case .backspace where !query.isEmpty: search(for: String(query.dropLast()))
     case .escape, .backspace: endSearch()
     case .character(let scalar): search(for: query + String(Character(scalar)))
@@ -276,7 +280,7 @@ package struct Menu: Sendable {
   /// Restores the full list and keeps the selection. If a glossary term was selected, selects its lesson.
   private mutating func endSearch() {
     var item = selectedItem
-    if case .word(_, let lesson) = item { item = .lesson(id: lesson) }
+    if case .glossaryTerm(_, let lesson) = item { item = .lesson(id: lesson) }
     query = nil
     select(item)
   }
@@ -296,7 +300,7 @@ package struct Menu: Sendable {
       status = "Only lessons have reference cards."
       return []
     }
-    guard rows[selected].view.mark == .done else {
+    guard rows[selectedIndex].view.marker == .done else {
       status = "The reference card has the answers, so finish the lesson first."
       return []
     }
@@ -304,7 +308,7 @@ package struct Menu: Sendable {
   }
 
   private mutating func updateCard(_ key: Key) -> [Request] {
-    guard let id = card?.id else { return [] }
+    guard let id = card?.lessonID else { return [] }
     let didScroll = card?.scroll(with: key) == true
     if didScroll { return [] }
     switch key {

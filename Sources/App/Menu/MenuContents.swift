@@ -7,14 +7,14 @@ import Wording
 extension Menu {
   /// Creates a menu of the course and the learner's recordings, preceded by an offer to review any questions
   /// that are due.
-  init(shelf: LessonShelf, progress: Progress, files: PersonalFiles) {
-    self.init(shelf: shelf, progress: progress, entries: files.entries())
+  init(shelf: LessonLibrary, progress: CourseProgress, files: UserFiles) {
+    self.init(shelf: shelf, progress: progress, entries: files.listRecordings())
     offerReview(due: ReviewSchedule(progress: progress, shelf: shelf, today: files.today).dueCards.count)
   }
 
   /// Creates a menu that lists the chapters with their lessons, then the systems, then the first 30
   /// recordings in `entries`.
-  package init(shelf: LessonShelf, progress: Progress, entries: [PersonalFiles.Entry]) {
+  package init(shelf: LessonLibrary, progress: CourseProgress, entries: [UserFiles.RecordingEntry]) {
     var sections: [Section] = []
     let track = shelf.fastTrack
     for entry in shelf.entries {
@@ -40,8 +40,10 @@ extension Menu {
     }
     self.init(sections: sections, status: "Use the arrow keys to choose, Enter to open, and q to quit.")
     let lessons = rows.filter { if case .lesson = $0.item { true } else { false } }
-    tally = "\(lessons.count { $0.view.mark == .done }) of \(lessons.count) lessons done"
-    if let next = rows.firstIndex(where: { $0.view.mark == .open || $0.view.mark == .begun }) { select(next) }
+    progressSummary = "\(lessons.count { $0.view.marker == .done }) of \(lessons.count) lessons done"
+    if let next = rows.firstIndex(where: { $0.view.marker == .notStarted || $0.view.marker == .inProgress }) {
+      select(next)
+    }
     if progress.isEmpty && entries.isEmpty {
       welcome = "Learn \(Chapter.highlights) and more by breaking them. Press / to find a topic."
       status = "Press Enter to start. Preparing for a system design interview? Press f."
@@ -52,23 +54,24 @@ extension Menu {
   }
 
   private static func row(
-    of entry: LessonShelf.Entry, _ progress: Progress, _ shelf: LessonShelf, track: [LessonShelf.Entry]
+    of entry: LessonLibrary.Entry, _ progress: CourseProgress, _ shelf: LessonLibrary,
+    track: [LessonLibrary.Entry]
   ) -> Row {
     guard let header = entry.header else {
       return Row(
-        item: .broken(entry.problem ?? "This lesson failed to load."),
-        view: MenuView.Row(entry.path, mark: .broken, details: [entry.problem ?? ""]))
+        item: .brokenLesson(entry.problem ?? "This lesson failed to load."),
+        view: MenuView.Row(entry.path, marker: .broken, details: [entry.problem ?? ""]))
     }
-    let mark: MenuView.Mark
+    let mark: MenuView.Marker
     let progressNote: String
     switch progress.state(of: header.id) {
-    case .untouched:
-      mark = .open
+    case .notStarted:
+      mark = .notStarted
       progressNote = ""
-    case .at:
-      mark = .begun
+    case .inProgress:
+      mark = .inProgress
       progressNote = "In progress. Enter picks up where you left off."
-    case .done where progress.isTestedOnly(header.id):
+    case .done where progress.isOnlyTestedOut(header.id):
       mark = .done
       progressNote = "Tested out. Press Enter to take it anyway, or r for its reference card."
     case .done:
@@ -77,10 +80,10 @@ extension Menu {
     }
     var details = [header.summary, progressNote].filter { !$0.isEmpty }
     if !header.concepts.isEmpty { details.append("Topics: \(header.concepts.joined(separator: ", ")).") }
-    if let advice = advice(for: header, progress, shelf) { details.append(advice) }
+    if let advice = prerequisiteAdvice(for: header, progress, shelf) { details.append(advice) }
     let trackIndex = track.firstIndex(of: entry)
     if let trackIndex { details.append("Interview prep: lesson \(trackIndex + 1) of \(track.count).") }
-    let misconceptions = header.breaks.compactMap(Misconception.text)
+    let misconceptions = header.misconceptions.compactMap(Misconception.text)
     if !misconceptions.isEmpty {
       details.append(
         "Misconceptions it tests: " + misconceptions.map { "\"\($0)\"" }.joined(separator: ", ") + ".")
@@ -88,10 +91,10 @@ extension Menu {
     return Row(
       item: .lesson(id: header.id),
       view: MenuView.Row(
-        header.title, note: "\(header.minutes) min", mark: mark,
-        about: header.subtitle, details: details),
+        header.title, note: "\(header.minutes) min", marker: mark,
+        subtitle: header.subtitle, details: details),
       keywords: header.concepts + [header.id, header.subtitle],
-      isOnTrack: trackIndex != nil)
+      isOnFastTrack: trackIndex != nil)
   }
 
   private static func row(of schema: Schema) -> Row {
@@ -100,16 +103,16 @@ extension Menu {
       item: .system(description.name),
       view: MenuView.Row(
         description.name,
-        details: ["\(description.title). \(description.summary)", "Left out: \(description.leftOut)."]
+        details: ["\(description.title). \(description.summary)", "Left out: \(description.omissions)."]
           + description.sources.map { "Source: \($0)." }),
       keywords: [description.title, description.summary])
   }
 
-  private static func row(of entry: PersonalFiles.Entry) -> Row {
+  private static func row(of entry: UserFiles.RecordingEntry) -> Row {
     Row(
       item: .recording(path: entry.path),
       view: MenuView.Row(
-        entry.name, note: entry.when,
+        entry.name, note: entry.modifiedText,
         details: [
           "Press Enter to continue where it left off.",
           "`netsplit replay` shows it without changing it: \(entry.path)",
@@ -118,8 +121,10 @@ extension Menu {
 
   /// Describes a lesson's prerequisites, or returns nil if it has none. They're only advice: no lesson is
   /// ever locked.
-  private static func advice(for header: Header, _ progress: Progress, _ shelf: LessonShelf) -> String? {
-    let prerequisites = header.needs.compactMap { id in
+  private static func prerequisiteAdvice(
+    for header: LessonHeader, _ progress: CourseProgress, _ shelf: LessonLibrary
+  ) -> String? {
+    let prerequisites = header.prerequisites.compactMap { id in
       shelf.title(of: id).map { (title: $0, isDone: progress.state(of: id) == .done) }
     }
     guard !prerequisites.isEmpty else { return nil }
@@ -142,24 +147,26 @@ extension Menu {
       "\(subject) due for review, with new names and shuffled options. Confident mistakes come first.",
       Review.scheduleSummary,
     ]
-    let view = MenuView.Row("Review (\(due) due)", note: "v", mark: .begun, details: details)
+    let view = MenuView.Row("Review (\(due) due)", note: "v", marker: .inProgress, details: details)
     sections.insert(Section(title: "", rows: [Row(item: .review, view: view)]), at: 0)
     let previousStatus = status
-    select(selected + 1)
+    select(selectedIndex + 1)
     status = previousStatus
   }
 
   /// Offers to resume a recording in the first row, unless it's unreadable or its lesson is done.
-  mutating func offerResume(_ newest: PersonalFiles.Entry, shelf: LessonShelf, progress: Progress) {
+  mutating func offerResume(
+    _ newest: UserFiles.RecordingEntry, shelf: LessonLibrary, progress: CourseProgress
+  ) {
     guard let summary = RecordingSummary(reading: newest.path) else { return }
     if let id = summary.lesson, progress.state(of: shelf.renamedIDs[id] ?? id) == .done { return }
     let subject = summary.lesson.map { shelf.title(of: $0) ?? $0 } ?? summary.system
     let row = Row(
       item: .resume(path: newest.path),
       view: MenuView.Row(
-        "Resume \(subject)", note: "Enter / n", mark: .begun,
+        "Resume \(subject)", note: "Enter / n", marker: .inProgress,
         details: [
-          "You left off at \(minutes(summary.end)).", "Press Enter to resume, or n to dismiss.",
+          "You left off at \(stopwatchText(summary.end)).", "Press Enter to resume, or n to dismiss.",
         ]))
     sections.insert(Section(title: "", rows: [row]), at: 0)
     select(0)

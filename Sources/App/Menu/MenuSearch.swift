@@ -26,10 +26,10 @@ struct MenuSearch {
   private func terms(taughtIn rows: [Menu.Row]) -> [Menu.Row] {
     Glossary.entries(for: query).compactMap { entry in
       guard let lesson = rows.first(where: { $0.item == .lesson(id: entry.lesson) }) else { return nil }
-      let details = [entry.sentence, "Press Enter for the lesson that teaches it: \(lesson.view.title)."]
+      let details = [entry.definition, "Press Enter for the lesson that teaches it: \(lesson.view.title)."]
       return Menu.Row(
-        item: .word(entry.word, lesson: entry.lesson),
-        view: MenuView.Row(entry.word, about: entry.sentence, details: details))
+        item: .glossaryTerm(entry.term, lesson: entry.lesson),
+        view: MenuView.Row(entry.term, subtitle: entry.definition, details: details))
     }
   }
 }

@@ -5,15 +5,15 @@ import TUI
 /// A reference card that's open over the menu, and how far it's scrolled.
 struct OpenCard: Sendable {
   /// The ID of the card's lesson.
-  let id: String
+  let lessonID: String
   let card: ReferenceCard
   private(set) var offset = 0
   /// The maximum scroll offset at the current screen size.
-  private var lastOffset = Int.max
+  private var maxOffset = Int.max
 
   init(_ card: ReferenceCard, of id: String) {
     self.card = card
-    self.id = id
+    self.lessonID = id
   }
 
   /// Scrolls the card. Returns false if `key` isn't a scrolling key.
@@ -24,18 +24,18 @@ struct OpenCard: Sendable {
     case .pageUp: scroll(by: -10)
     case .pageDown, .character(" "): scroll(by: 10)
     case .home, .character("g"): offset = 0
-    case .end, .character("G"): offset = lastOffset
+    case .end, .character("G"): offset = maxOffset
     default: return false
     }
     return true
   }
 
   mutating func resize(to size: Size, theme: Theme) {
-    lastOffset = CardPane(card, offset: 0, status: "", theme: theme).lastOffset(on: size)
-    offset = min(offset, lastOffset)
+    maxOffset = CardPane(card, offset: 0, status: "", theme: theme).maxOffset(on: size)
+    offset = min(offset, maxOffset)
   }
 
   private mutating func scroll(by count: Int) {
-    offset += max(-offset, min(count, lastOffset - offset))
+    offset += max(-offset, min(count, maxOffset - offset))
   }
 }

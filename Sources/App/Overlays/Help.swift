@@ -97,7 +97,7 @@ struct Help: Sendable {
   }
 
   private static func bindings(for parameter: ParameterSchema) -> [Binding] {
-    let help = "setting: \(parameter.sentence)"
+    let help = "setting: \(parameter.summary)"
     let prefix = "set \(parameter.name) "
     guard !parameter.choices.isEmpty else { return [.prompt(prefix, help, example: prefix)] }
     return parameter.choices.map { Binding("", help, example: prefix + $0.text, SubmitCommand($0.setting)) }

@@ -61,7 +61,7 @@ indirect enum Overlay: Sendable {
   }
 
   mutating func handle(_ mouse: Mouse, in play: Play) -> [OverlayIntent] {
-    switch (mouse.what, self) {
+    switch (mouse.action, self) {
     case (.wheelUp, .picker), (.wheelUp, .help): return handle(.up, in: play)
     case (.wheelDown, .picker), (.wheelDown, .help): return handle(.down, in: play)
     case (.press, .picker(let picker)):
@@ -79,7 +79,7 @@ indirect enum Overlay: Sendable {
   func draw(on canvas: inout Canvas, above footerTop: Int, in play: Play, theme: Theme) {
     let screen = Rect(canvas.size)
     let aboveFooter = Rect(x: 0, y: 0, width: screen.width, height: footerTop)
-    func dimBackground() { canvas.dim(in: aboveFooter.split(bottom: 1).0, theme.palette.behind) }
+    func dimBackground() { canvas.dim(in: aboveFooter.split(bottom: 1).0, theme.palette.dimmed) }
     switch self {
     case .prompt(let prompt):
       // The prompt replaces the status line, and its list grows upward.

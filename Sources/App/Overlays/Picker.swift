@@ -19,7 +19,7 @@ struct Picker: Sendable {
   /// What Enter does, for the status line.
   var hint = ""
 
-  var statusText: String { rows[ifPresent: selectedIndex]?.summary?.capitalisedFirst ?? hint }
+  var statusText: String { rows[ifPresent: selectedIndex]?.summary?.capitalizedFirst ?? hint }
 
   mutating func handle(_ key: Key) -> [OverlayIntent] {
     switch key {

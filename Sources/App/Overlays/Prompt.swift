@@ -91,7 +91,7 @@ struct Prompt: Sendable {
   private func addingKeyboardAdvice(to error: Diagnostic) -> Diagnostic {
     var keyboard = Keyboard()
     guard let letter = text.dropFirst(error.column - 1).unicodeScalars.first, letter.properties.isAlphabetic,
-      keyboard.latin(.character(letter)) != .character(letter)
+      keyboard.translate(.character(letter)) != .character(letter)
     else { return error }
     let message = "\(error.message). Switch the keyboard to Latin letters (English)."
     return Diagnostic(line: error.line, column: error.column, message)
@@ -165,9 +165,9 @@ struct Prompt: Sendable {
     switch continuation {
     case .word(let word): [word]
     case .endpoint: play.roster.names
-    case .messageInFlight: play.world.flights.map { play.text.print($0.name) }
+    case .messageInFlight: play.world.inFlightMessages.map { play.text.print($0.name) }
     case .operation:
-      OrderJudge(play.world).operations.indices.map(GivenOrder.letter).filter { letter in
+      OrderChecker(play.world).operations.indices.map(OrderClaim.letter).filter { letter in
         !prefix.split(separator: " ").contains { $0 == letter }
       }
     case .parameter: play.player.parameters.map(\.name)
@@ -206,7 +206,7 @@ struct Prompt: Sendable {
     if pane.completions.isEmpty,
       let parameter = play.world.parameters.first(where: { text.hasPrefix("set \($0.name) ") })
     {
-      pane.completions = [PromptPane.Completion(parameter.range, parameter.sentence)]
+      pane.completions = [PromptPane.Completion(parameter.rangeText, parameter.summary)]
       pane.keyHints = ["Type a value", "Esc closes"]
     }
     return pane

@@ -39,8 +39,8 @@ struct PageNarration: Sendable {
     for paragraph in view.prose { output += ["", paragraph] }
     output += ReferenceCard(title: "", lines: view.recap).paragraphs.dropFirst()
     if let instruction = view.instruction { output += ["", "Try: \(instruction)"] }
-    output += view.expected.map(prediction)
-    for quiz in view.scored { output += [""] + feedback(on: quiz) }
+    output += view.pendingPredictions.map(prediction)
+    for quiz in view.scoredPredictions { output += [""] + feedback(on: quiz) }
     return output + [""] + task + view.hints.indices.map(hint)
   }
 
@@ -60,7 +60,7 @@ struct PageNarration: Sendable {
       return ["Type R to replay the run \(replay.run) with one setting changed: \(replay.command)."]
     }
     switch view.task {
-    case .act:
+    case .experiment:
       let commands = view.commands.isEmpty ? "anything goes" : view.commands.joined(separator: ", ")
       return ["Your turn: \(commands).", "Press Enter to continue."]
     case .await: return [view.isDone ? "Done. Press Enter to continue." : "Type play to let the run advance."]
@@ -91,8 +91,8 @@ struct PageNarration: Sendable {
     var output = [quiz.verdict, quiz.prompt]
     for (number, option) in zip(1..., quiz.options) {
       let isPicked = quiz.picked == number
-      if quiz.isPrediction, !isPicked, !option.isRight { continue }
-      let verdict = option.isRight ? "right" : "wrong"
+      if quiz.isPrediction, !isPicked, !option.isCorrect { continue }
+      let verdict = option.isCorrect ? "right" : "wrong"
       output.append("\(number). \(option.text) (\(verdict)\(isPicked ? ", your answer" : ""))")
       if !option.reason.isEmpty { output.append("   \(option.reason)") }
     }
@@ -102,7 +102,7 @@ struct PageNarration: Sendable {
   private func goal(isStretch: Bool) -> [String] {
     if view.isDone { return [Self.goalReached] }
     let heading = isStretch ? "Stretch goal (optional):" : "Goal:"
-    let parts = view.parts.map { "- \($0.holds ? "done" : "open"): \($0.label)" }
+    let parts = view.goalParts.map { "- \($0.holds ? "done" : "open"): \($0.label)" }
     let instructions =
       "Type play to run to the next key event, step for one event, or seek +100ms to skip. "
       + "Type status to see the current state\(view.hasMoreHints ? ", or hint for a hint" : "")."
@@ -112,8 +112,8 @@ struct PageNarration: Sendable {
   private func hint(at index: Int) -> String { "Hint \(index + 1): \(view.hints[index])" }
 
   private var ending: [String] {
-    var output = ["", view.ending] + view.tally.map { "- \($0)" }
-    if let next = view.next { output.append("Next in the course: \(next)") }
+    var output = ["", view.finalHeadline] + view.results.map { "- \($0)" }
+    if let next = view.nextLessonTitle { output.append("Next in the course: \(next)") }
     return output + ["Press Enter to quit, or type previous to go back."]
   }
 
@@ -129,7 +129,7 @@ struct PageNarration: Sendable {
       output.append("Press Enter to continue.")
     }
     if case .goal = view.task {
-      for (part, oldPart) in zip(view.parts, old.parts) where part.holds != oldPart.holds {
+      for (part, oldPart) in zip(view.goalParts, old.goalParts) where part.holds != oldPart.holds {
         output.append(part.holds ? "Done: \(part.label)." : "No longer met: \(part.label).")
       }
       if justFinished { output.append(Self.goalReached) }
@@ -139,7 +139,9 @@ struct PageNarration: Sendable {
     } else if justFinished, let replay = view.replay {
       output.append("That was the replay with \(replay.command). \(Self.afterRun)")
     }
-    for quiz in view.scored where !old.scored.contains(quiz) { output += [""] + feedback(on: quiz) }
+    for quiz in view.scoredPredictions where !old.scoredPredictions.contains(quiz) {
+      output += [""] + feedback(on: quiz)
+    }
     output += view.hints.indices.dropFirst(old.hints.count).map(hint)
     if view.hints.count > old.hints.count, view.hasMoreHints { output.append("Type hint for another.") }
     if view.offersHint, !old.offersHint { output.append("Stuck? Type hint. There's no penalty.") }

@@ -10,7 +10,7 @@ enum PlainCommand: String, CaseIterable, Sendable {
 
   /// Returns an error message if a line doesn't start with the name of any command.
   static func unknownCommandMessage(for line: String) -> String? {
-    let allNames = CommandText.names + CommandTable.names + names
+    let allNames = CommandText.commandNames + CommandTable.names + names
     guard let word = line.split(separator: " ").first.map(String.init), !allNames.contains(word) else {
       return nil
     }
@@ -42,7 +42,7 @@ enum PlainCommand: String, CaseIterable, Sendable {
     }
     let sender = world.roster.exampleSender
     if !world.schema.requests.isEmpty { output += ["", "Requests that \(sender) can send:"] }
-    output += world.schema.requests.map { "- op \(sender) \($0.text): \($0.sentence)" }
+    output += world.schema.requests.map { "- op \(sender) \($0.text): \($0.summary)" }
     return output + ["", "Nodes and clients: \(world.roster.names.joined(separator: ", "))."]
   }
 }

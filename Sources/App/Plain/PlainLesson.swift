@@ -32,7 +32,7 @@ package struct PlainLesson: PlainDialogue {
 
   package mutating func respond(to line: String) -> [String] { update { $0.handle(line, in: &$1) } }
 
-  package func echo(_ line: String) -> String { text.safe(line) }
+  package func echo(_ line: String) -> String { text.sanitized(line) }
 
   @discardableResult
   package mutating func close() -> String? {

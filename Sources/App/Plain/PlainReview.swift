@@ -31,9 +31,11 @@ package struct PlainReview: PlainDialogue {
       return text.lines(of: ["Type an option's number, then how sure you are (1 to 3), or: answer 2 sure 3."])
     }
     // An option together with a confidence replaces any earlier pick.
-    if keys.count == 2, before.picked != nil, !before.isScored { press(.escape) }
+    if keys.count == 2, before.selectedOption != nil, !before.isScored { press(.escape) }
     for key in keys { press(key) }
-    if let review = app.review, review.picked != nil, review.sure != nil, !review.isScored { press(.enter) }
+    if let review = app.review, review.selectedOption != nil, review.confidence != nil, !review.isScored {
+      press(.enter)
+    }
     guard let after = app.review else {
       isOver = true
       return []
@@ -45,7 +47,7 @@ package struct PlainReview: PlainDialogue {
     return text.lines(of: [after.status])
   }
 
-  package func echo(_ line: String) -> String { text.safe(line) }
+  package func echo(_ line: String) -> String { text.sanitized(line) }
 
   @discardableResult
   package mutating func close() -> String? {
@@ -57,7 +59,7 @@ package struct PlainReview: PlainDialogue {
 
   /// Presses a key. A second number gives the learner's confidence, which the screen sets with the arrows.
   private mutating func press(_ key: Key) {
-    if app.review?.picked != nil, let confidence = key.digit, confidence <= 3 {
+    if app.review?.selectedOption != nil, let confidence = key.digit, confidence <= 3 {
       for _ in 0..<confidence { _ = app.update(.right) }
     } else {
       _ = app.update(key)
@@ -80,7 +82,7 @@ package struct PlainReview: PlainDialogue {
   private var page: [String] {
     guard let review = app.review else { return [] }
     let view = review.view
-    if review.isOver { return ["", view.title] + view.prose + ["Press Enter to quit."] }
+    if review.isFinished { return ["", view.title] + view.prose + ["Press Enter to quit."] }
     return ["", "Question \(view.step) of \(view.stepCount). \(view.title)", ""] + PageNarration(view).task
   }
 }

@@ -27,10 +27,10 @@ struct PlayUntilNewsCommand: UserCommand {
           play.world.epochCount > epochCount || satisfiedPartCount(in: play) > partCount
           || hasNotableEvent(in: play.world, since: traceCount)
         if hasNews {
-          return play.player.pause(with: .message("Stopped at \(minutes(now)). Type play to continue."))
+          return play.player.pause(with: .message("Stopped at \(stopwatchText(now)). Type play to continue."))
         }
         if now >= end {
-          return play.player.pause(with: .message("Nothing else of note up to \(minutes(now))."))
+          return play.player.pause(with: .message("Nothing else of note up to \(stopwatchText(now))."))
         }
       }
       if now == start, play.world.eventCount == eventCount { play.player.isPlaying = false }
@@ -39,7 +39,7 @@ struct PlayUntilNewsCommand: UserCommand {
   }
 
   private func satisfiedPartCount(in play: Play) -> Int {
-    play.lesson?.marks(in: play.session).count { $0.holds } ?? 0
+    play.lesson?.goalStatus(in: play.session).count { $0.holds } ?? 0
   }
 
   private func hasNotableEvent(in world: any World, since traceIndex: Int) -> Bool {

@@ -20,8 +20,10 @@ struct StatusReport {
   /// The time, the nodes, the network, the panels and the goal.
   var overview: [String] {
     let session = play.session
-    let rewind = session.now < session.end ? ", rewound from \(minutes(session.end))" : ""
-    var output = ["At \(minutes(session.now)) of the run \(session.name), seed \(world.setup.seed)\(rewind)."]
+    let rewind = session.now < session.end ? ", rewound from \(stopwatchText(session.end))" : ""
+    var output = [
+      "At \(stopwatchText(session.now)) of the run \(session.name), seed \(world.setup.seed)\(rewind)."
+    ]
     if let viewpoint {
       output.append("Showing only what \(roster.name(viewpoint)) knows. Type node-view off to exit.")
       output.append(describe(world.node(viewpoint)))
@@ -39,26 +41,28 @@ struct StatusReport {
     return play.workspace.describe([.inspector], in: context)
   }
 
-  var recentEvents: [String] { Narrator.latest(Self.eventLimit, in: world, fog: viewpoint) }
+  var recentEvents: [String] { Narrator.latest(Self.eventLimit, in: world, viewpoint: viewpoint) }
 
   /// Returns one node's recent events, with the numbers that `label` refers to them by.
   func recentEvents(of name: String) -> [String] {
     guard let node = roster.id(named: name) else {
-      return [unknownName("No node or client named", name, among: roster.names)]
+      return [unknownNameMessage("No node or client named", name, among: roster.names)]
     }
     if let viewpoint, viewpoint != node { return ["\(name) is hidden in this node's view."] }
-    let events = (0..<world.traceCount).lazy.map(world.traceEvent).filter { $0.isCounted && $0.node == node }
+    let events = (0..<world.traceCount).lazy.map(world.traceEvent).filter {
+      $0.ticksLogicalClock && $0.node == node
+    }
     let recent = zip(1..., events).suffix(Self.eventLimit)
     guard !recent.isEmpty else { return ["Nothing has happened on \(name) yet."] }
     return recent.map { number, event in
-      "\(name) \(number), at \(clock(event.time))s: \(world.traceLine(event.index).sentence)"
+      "\(name) \(number), at \(timestampText(event.time))s: \(world.traceView(event.index).sentence)"
     }
   }
 
   private func describe(_ node: NodeView) -> String {
     // A running client has no fields to list.
     guard let client = roster.client(node.id), node.condition == .up else {
-      return Sentence.of(node, in: world)
+      return StatusSentence.describe(node, in: world)
     }
     return "\(node.name): a client near \(client.near)."
   }
@@ -66,8 +70,8 @@ struct StatusReport {
   /// The partition, and the links that have changed since the start.
   private var network: [String] {
     var output: [String] = []
-    if !world.sides.isEmpty {
-      let sides = world.sides.map { $0.map(roster.name).joined(separator: " ") }
+    if !world.partitionSides.isEmpty {
+      let sides = world.partitionSides.map { $0.map(roster.name).joined(separator: " ") }
       output.append("The network is partitioned: \(sides.joined(separator: " | ")).")
     }
     let scene = Scene(world)
@@ -91,7 +95,7 @@ struct StatusReport {
   }
 
   private var messagesInFlight: [String] {
-    let messages = world.flights
+    let messages = world.inFlightMessages
     guard !messages.isEmpty else { return ["No messages are in flight."] }
     if play.workspace.actionPanel(in: play.context) == .deliveries {
       let lines = DeliveryLine.lines(of: messages).map {
@@ -101,14 +105,14 @@ struct StatusReport {
     }
     let lines = messages.map { message in
       let state = message.deliveryState(at: world.now) + (message.willBeBlocked ? ", its link is cut" : "")
-      return "- \(play.text.print(message.name)) \(state), says: \(message.payload.words)"
+      return "- \(play.text.print(message.name)) \(state), says: \(message.payload.roundedText)"
     }
     return ["In flight:"] + lines
   }
 
   /// The system's own series for the last second, one sentence per chart.
   private var series: [String] {
-    let allSeries = OwnSeries.all(of: world).filter { !$0.values.isEmpty }
+    let allSeries = SystemSeries.all(of: world).filter { !$0.values.isEmpty }
     guard let second = allSeries.map(\.values.count).max() else { return [] }
     var charts: [String] = []
     for series in allSeries where !charts.contains(series.schema.chart) { charts.append(series.schema.chart) }
@@ -122,7 +126,7 @@ struct StatusReport {
 
   private var goal: [String] {
     guard let lesson = play.lesson, lesson.goal != nil else { return [] }
-    let parts = lesson.marks(in: play.session)
+    let parts = lesson.goalStatus(in: play.session)
     return ["Goal, \(parts.count { $0.holds }) of \(parts.count):"]
       + parts.map { "- \($0.holds ? "done" : "open"): \($0.label)" }
   }

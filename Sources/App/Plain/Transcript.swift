@@ -61,12 +61,13 @@ struct Transcript: Sendable {
       play.clearOutcome()
     }
     let isStep = line == "." || line == StepCommand.name
-    output += narrator.tell(
-      play.world, fog: play.player.viewpoint, folding: !isStep, withoutCommand: didSubmit)
+    output += narrator.narrate(
+      play.world, viewpoint: play.player.viewpoint, collapsingRepeats: !isStep, omittingCommand: didSubmit)
     if play.player.isPlaying {
       play.clearOutcome()
       play.perform(PlayUntilNewsCommand())
-      output += narrator.tell(play.world, fog: play.player.viewpoint, folding: true, withoutCommand: false)
+      output += narrator.narrate(
+        play.world, viewpoint: play.player.viewpoint, collapsingRepeats: true, omittingCommand: false)
     }
     describePage(in: play)
     // Plain mode covers one lesson at a time, and its last page says how to open the next.
@@ -87,7 +88,7 @@ struct Transcript: Sendable {
     if line.isEmpty, !rawLine.isEmpty { return "space" }
     var keyboard = Keyboard()
     if line.unicodeScalars.count == 1, let letter = line.unicodeScalars.first,
-      case .character(let latinLetter) = keyboard.latin(.character(letter))
+      case .character(let latinLetter) = keyboard.translate(.character(letter))
     {
       return String(Character(latinLetter))
     }
@@ -104,7 +105,7 @@ struct Transcript: Sendable {
 
   /// Pauses a page that starts playing by itself. Here it waits until the learner types `play`.
   private static func cancelAutoplay(in play: inout Play) {
-    if play.lesson?.page.allowed?.startsPlaying == true { play.player.isPlaying = false }
+    if play.lesson?.page.activity?.startsPlaying == true { play.player.isPlaying = false }
   }
 
   private static func needsScreen(_ line: String) -> Bool {
@@ -131,7 +132,7 @@ struct Transcript: Sendable {
       return []
     }
     // A second number gives the learner's confidence, which the screen sets with the arrows.
-    if let lesson = play.lesson, lesson.isQuestionOpen, let option = lesson.picked,
+    if let lesson = play.lesson, lesson.isQuestionOpen, let option = lesson.selectedOption,
       ["1", "2", "3"].contains(line)
     {
       return play.perform(AnswerCommand(option: option, confidence: Int(line)))
@@ -161,7 +162,8 @@ struct Transcript: Sendable {
     case (.status, let name?):
       let target = name == "message" ? SelectCommand.nextMessage : .named(name)
       _ = play.run(target)
-      guard target == .nextMessage ? play.world.hasFlights : play.lastOutcome?.isFailure == false else {
+      guard target == .nextMessage ? play.world.hasInFlightMessages : play.lastOutcome?.isFailure == false
+      else {
         return
       }
       play.clearOutcome()
@@ -237,7 +239,7 @@ struct Transcript: Sendable {
     switch play.lastOutcome {
     case nil: nil
     case .lastEvent where narrator.endedWithLatestEvent && play.player.viewpoint == nil: nil
-    case .lastEvent: "At \(clock(play.session.now))s: \(play.status)"
+    case .lastEvent: "At \(timestampText(play.session.now))s: \(play.status)"
     default: play.statusLine.repeatsPage && pageHasChanged ? nil : play.status
     }
   }

@@ -37,7 +37,7 @@ struct Footer {
   init(_ play: Play) { self.play = play }
 
   func bar(theme: Theme) -> FooterBar {
-    FooterBar(items: items, pinned: Self.pinnedSlots.count, theme: theme)
+    FooterBar(items: items, pinnedCount: Self.pinnedSlots.count, theme: theme)
   }
 
   var items: [Item] {
@@ -68,7 +68,9 @@ struct Footer {
 
   /// While a question is open, digits answer it instead of selecting a node.
   private func digitsItem(label: String) -> Item? {
-    if let lesson = play.lesson, lesson.missing != nil || lesson.isQuestionOpen { return lesson.missing }
+    if let lesson = play.lesson, lesson.answerKeyHint != nil || lesson.isQuestionOpen {
+      return lesson.answerKeyHint
+    }
     return (NodeNumberEntry.keyRange(in: play.roster), label)
   }
 
@@ -89,7 +91,7 @@ struct Footer {
     if case .message = play.selection { moveUp(Self.messageSlots, fallback: 0) }
     if hasNothingToPlay { slots.removeAll(where: Self.playbackSlots.contains) }
     if isQuestionOpen {
-      moveToFront(lesson?.missing == nil ? .enter : .digits)
+      moveToFront(lesson?.answerKeyHint == nil ? .enter : .digits)
     } else if lesson?.awaitsReplay == true {
       moveToFront(.key(.character("R")))
     } else if hasNothingToPlay || lesson?.isFinished == true {

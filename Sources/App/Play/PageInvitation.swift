@@ -27,10 +27,10 @@ struct PageInvitation {
       let name = [.diagram: "cluster", .chart: "charts", .logs: "logs"][picture] ?? "diagram"
       return "Press Space to play, and watch the \(name)."
     case .goal where isDone:
-      return lesson.page.allowed?.reset == nil
+      return lesson.page.activity?.newRunName == nil
         ? "Your earlier runs already meet this goal. Press Enter to continue."
         : "You've reached this goal. Press Enter to continue, or 0 to try it again."
-    case .goal, .act: return panelInstructions ?? defaultInstructions
+    case .goal, .experiment: return panelInstructions ?? defaultInstructions
     case .contrast(let contrast):
       if session.bookmark(named: contrast.original) == nil {
         return "You haven't played the run \(contrast.original) yet. Press Backspace to go back."

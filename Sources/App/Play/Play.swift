@@ -65,7 +65,7 @@ package struct Play: Sendable {
   init?(testOutOf source: Lesson) {
     var lesson = LessonRun(source)
     var session = LessonRun.session(for: source)
-    guard lesson.openStretch(in: &session) else { return nil }
+    guard lesson.openStretchGoal(in: &session) else { return nil }
     self.init(session, mode: .lesson(lesson))
     showPage()
     status = "Test-out: solve this without a hint to complete the whole chapter."
@@ -78,10 +78,10 @@ package struct Play: Sendable {
       player.mode = .lesson(lesson)
       workspace.focus = .lesson
       turnPage { $0.resume(step: step, from: recording, in: &$1) }
-      player.speed = player.comfortableSpeed(until: self.lesson?.runEnd ?? self.lesson?.longestEnd)
+      player.speed = player.comfortableSpeed(until: self.lesson?.runEnd ?? self.lesson?.estimatedRunEnd)
       status = "Welcome back. Press Space to play, or Enter to continue."
     }
-    guard let name = recording.fog, let node = roster.id(named: name) else { return }
+    guard let name = recording.viewpoint, let node = roster.id(named: name) else { return }
     player.viewpoint = node
     selection = .node(node)
     refreshPanels()
@@ -96,7 +96,7 @@ package struct Play: Sendable {
     var note: String?
     for case .note(let text) in recording.claims { note = "Note: \(text)" }
     if let mismatch {
-      show(.message("\(mismatch.sentence).", hint: note))
+      show(.message("\(mismatch.summary).", hint: note))
     } else if let note {
       status = note
     }
@@ -105,10 +105,10 @@ package struct Play: Sendable {
   /// Plays the scenario's script, so that its markers are in place, and then rewinds to the start.
   mutating func preloadScript(until end: Instant) {
     // Without a limit, a script that causes a message storm would never finish.
-    let maxEvents = PlannedRun.mostEvents(of: roster, until: end)
-    while player.session.advance(to: end, mostEvents: maxEvents) == .paused {}
+    let maxEvents = PlannedRun.stormThreshold(for: roster, until: end)
+    while player.session.advance(to: end, maxEvents: maxEvents) == .paused {}
     if session.now < end, !world.isStorm { player.session.advance(by: end - session.now) }
-    let violation = RunVerdict(of: world, demandsProgress: true).violations.first
+    let violation = RunVerdict(of: world, requiresProgress: true).violations.first
     player.session.seek(to: .zero)
     player.speed = .comfortable(for: world, until: end)
     let verdict = violation.map { "In this run: \($0.sentence)" } ?? "No guarantee is violated"
@@ -140,7 +140,7 @@ package struct Play: Sendable {
   var world: any World { player.session.world }
   var roster: Roster { player.session.world.roster }
   /// Parses and prints simulation commands with this run's names.
-  var text: CommandText { player.session.text }
+  var text: CommandText { player.session.commandText }
   var lesson: LessonRun? { player.mode.lesson }
 
   var selection: Selection? {
@@ -150,7 +150,7 @@ package struct Play: Sendable {
 
   /// The text of the status line.
   var status: String {
-    get { statusLine.whole }
+    get { statusLine.fullText }
     set { show(.message(newValue)) }
   }
 
@@ -201,7 +201,7 @@ package struct Play: Sendable {
     if case .redirect(let other) = outcome { return perform(other) }
     if outcome?.overlay == nil { previousCommand = command }
     show(outcome)
-    if let verb = command.verb, verb.isNoted, outcome?.countsAsDone != false {
+    if let verb = command.verb, verb.isTracked, outcome?.countsAsDone != false {
       refresh(noting: verb.name)
     } else {
       refresh()
@@ -261,7 +261,7 @@ package struct Play: Sendable {
 
   /// Reports how long it's been since the last key, so that the lesson can offer a hint.
   mutating func note(idle: Duration) {
-    player.mode.lesson?.note(idle: idle)
+    player.mode.lesson?.record(idleTime: idle)
     if lesson?.offersHint(in: session) == true { status = "Stuck? Press H for a hint. There's no penalty." }
   }
 
@@ -298,21 +298,21 @@ package struct Play: Sendable {
   /// Sets up playback, the panels and the status line for the lesson's current page.
   mutating func showPage() {
     guard let lesson else { return }
-    workspace.turnPage(in: context)
+    workspace.pageDidChange(in: context)
     if overlay?.partitionEditor != nil { overlay = nil }
     player.startPage(of: lesson)
     workspace.isZoomed = lesson.step.isRecap && !lesson.isFinished
     stagePanels(of: lesson)
     let actionPanel = workspace.actionPanel(in: context)
     switch lesson.page.task {
-    case .act: workspace.focus = actionPanel
+    case .experiment: workspace.focus = actionPanel
     case .goal where lesson.stage == .open || actionPanel == .settings: workspace.focus = actionPanel
     case .run, .await: if actionPanel == .deliveries { workspace.focus = actionPanel }
     case .question, .contrast, .read, .goal: workspace.focus = .lesson
     }
     let invitation = PageInvitation(
-      lesson: lesson, session: session, picture: context.home,
-      panelInstructions: workspace.status(of: actionPanel, in: context).invitation)
+      lesson: lesson, session: session, picture: context.homePanel,
+      panelInstructions: workspace.status(of: actionPanel, in: context).actionPrompt)
     if let text = invitation.text { status = text }
     selectionState.returnToNode(in: roster)
     refreshPanels()
@@ -324,7 +324,7 @@ package struct Play: Sendable {
     let namesPanels = stagedStep == nil || lesson.step.layout?.panels.isEmpty == false
     stagedStep = lesson.stepIndex
     guard namesPanels else { return }
-    if let stamps = lesson.layout.stamps { send(.stampsChanged(stamps), to: .spaceTime) }
+    if let stamps = lesson.layout.timestamps { send(.stampsChanged(stamps), to: .spaceTime) }
     restoreLessonStage()
   }
 

@@ -10,7 +10,7 @@ extension Play {
 
   mutating func update(_ key: Key) -> [Request] {
     if let request = Request(terminalKey: key) { return [request] }
-    player.mode.lesson?.note(idle: .zero)
+    player.mode.lesson?.record(idleTime: .zero)
     defer { if key.digit == nil { selectionState.digits = NodeNumberEntry() } }
     if var overlay {
       let intents = overlay.handle(key, in: self)
@@ -49,7 +49,7 @@ extension Play {
       return run(try CommandParser(self).parse(line))
     } catch {
       inquiry = Inquiry()
-      show(.invalid(error.message.capitalisedFirst))
+      show(.invalid(error.message.capitalizedFirst))
       return []
     }
   }
@@ -82,16 +82,16 @@ extension Play {
   ///   - target: The node, link or message that the cluster has drawn under the pointer.
   ///   - loss: The lost message that's drawn there.
   mutating func update(_ mouse: Mouse, on target: Selection?, _ loss: Loss? = nil) -> [Request] {
-    if mouse.what == .press { inquiry = Inquiry() }
+    if mouse.action == .press { inquiry = Inquiry() }
     let layout = layout
     if let dragged = workspace.draggedPanel, layout[dragged] != nil {
-      if mouse.what == .release { workspace.draggedPanel = nil }
-      if mouse.what == .drag {
+      if mouse.action == .release { workspace.draggedPanel = nil }
+      if mouse.action == .drag {
         send(.click(Click(at: mouse.point)), to: dragged)
         return []
       }
     }
-    if mouse.what == .press, let footer = layout[.footer], footer.contains(mouse.point) {
+    if mouse.action == .press, let footer = layout[.footer], footer.contains(mouse.point) {
       guard let key = Footer(self).bar(theme: Theme()).key(at: mouse.point, in: footer) else { return [] }
       return update(key)
     }
@@ -100,8 +100,10 @@ extension Play {
       self.overlay = overlay
       return apply(intents)
     }
-    guard let (panel, _) = layout.inOrder.first(where: { $0.1.contains(mouse.point) }) else { return [] }
-    switch mouse.what {
+    guard let (panel, _) = layout.visiblePanels.first(where: { $0.1.contains(mouse.point) }) else {
+      return []
+    }
+    switch mouse.action {
     // A comparison covers the panels.
     case .press where !player.mode.isComparing:
       click(Click(at: mouse.point, target: target, loss: loss), on: panel)
@@ -156,7 +158,7 @@ extension Play {
     case .select(let target): perform(SelectTargetCommand(target: target))
     case .highlight(let target): selection = target
     case .explain(let explanation): show(inquiry.answer(with: explanation))
-    case .inquire(let index): inquiry = Inquiry(cause: .event(index), subject: index)
+    case .setInquiry(let index): inquiry = Inquiry(cause: .event(index), subject: index)
     case .pause: player.isPlaying = false
     case .step(let isForward): perform(StepCommand(isForward: isForward))
     case .seek(let time): perform(SeekCommand(target: .time(time - .zero)))
@@ -168,9 +170,9 @@ extension Play {
       if world.global(parameter) == value { status = confirmation }
     case .deliver(let messages): perform(DeliverCommand(messages: messages))
     case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])
-    case .note(let claim): player.note(claim)
-    case .pick(let option): player.mode.lesson?.pick(option)
-    case .rate(let confidence): player.mode.lesson?.rate(confidence)
+    case .record(let claim): player.note(claim)
+    case .pick(let option): player.mode.lesson?.selectOption(option)
+    case .rate(let confidence): player.mode.lesson?.setConfidence(confidence)
     }
   }
 
@@ -194,7 +196,7 @@ extension Play {
     let wasWorking = isWorking
     if let stage = overlay?.partitionEditor?.coveredStage {
       workspace.stage = stage
-      workspace.focus = context.home
+      workspace.focus = context.homePanel
     }
     overlay = nil
     if wasWorking { refresh() }

@@ -12,7 +12,7 @@ struct PlayScreen {
   private var theme: Theme { frame.theme }
 
   init(_ play: Play, theme: Theme, cache: DiagramCache = DiagramCache()) {
-    cache.begin(play.player.session.generation)
+    cache.startFrame(generation: play.player.session.generation)
     self.play = play
     context = play.context
     frame = PanelFrame(scene: context.scene, theme: theme, cache: cache)
@@ -20,7 +20,7 @@ struct PlayScreen {
 
   func draw(on canvas: inout Canvas) {
     let layout = play.workspace.layout(for: canvas.size, in: context)
-    if let complaint = layout.complaint {
+    if let complaint = layout.tooSmallMessage {
       canvas.write(complaint, at: Point(0, 0))
       return
     }
@@ -29,7 +29,7 @@ struct PlayScreen {
       let rect = Rect(x: 0, y: title.maxY, width: canvas.size.width, height: status.y - title.maxY)
       comparison.pane(lesson: play.lesson, theme: theme).draw(on: &canvas, in: rect)
     }
-    for (panel, rect) in layout.inOrder where comparison == nil || PanelID.bars.contains(panel) {
+    for (panel, rect) in layout.visiblePanels where comparison == nil || PanelID.bars.contains(panel) {
       draw(panel, on: &canvas, in: rect)
     }
     if let overlay = play.overlay, let status = layout[.status] {

@@ -21,7 +21,7 @@ struct Player: Sendable {
   var speed: Speed
   /// The node whose knowledge limits what's shown; nil to show everything.
   var viewpoint: NodeID? {
-    didSet { if viewpoint != oldValue { session.note(fog: viewpoint) } }
+    didSet { if viewpoint != oldValue { session.record(viewpoint: viewpoint) } }
   }
   /// The last client request on this page, which the request picker preselects.
   private(set) var lastRequest: Command?
@@ -48,10 +48,12 @@ struct Player: Sendable {
     if let viewpoint, traits.contains(.hiddenInNodeView) {
       return .hidden(from: world.roster.name(viewpoint))
     }
-    guard let worldVerb, let lesson, let explanation = lesson.refusal(of: worldVerb) else { return nil }
+    guard let worldVerb, let lesson, let explanation = lesson.refusalMessage(for: worldVerb) else {
+      return nil
+    }
     return lesson.awaitsPrediction
       ? .awaitingPrediction(explanation)
-      : .notInThisStep(explanation, allowed: lesson.page.allowed?.commands ?? [])
+      : .notInThisStep(explanation, allowed: lesson.page.activity?.commands ?? [])
   }
 
   // MARK: Playing
@@ -81,7 +83,7 @@ struct Player: Sendable {
   /// time. While a client is waiting, the threshold is five seconds, so that the learner feels the wait.
   var quietStretchEnd: Instant? {
     guard !mode.isComparing, let next = session.nextTime,
-      next - session.now > speed.simulatedTime(in: .seconds(1)), !world.hasFlights
+      next - session.now > speed.simulatedTime(in: .seconds(1)), !world.hasInFlightMessages
     else { return nil }
     if next - session.now > speed.simulatedTime(in: .seconds(5)) { return next }
     // This check comes last because it scans the whole history, and it runs every frame.
@@ -95,13 +97,15 @@ struct Player: Sendable {
       return pause(with: reason)
     }
     var span = span
-    if let end = lesson?.playEnd { span = min(span, max(.zero, end - session.now)) }
+    if let end = lesson?.playbackEnd { span = min(span, max(.zero, end - session.now)) }
     if mode.isReplay { span = min(span, session.end - session.now) }
     // Discard any stale alert that fired during a seek.
     _ = takeAlert()
-    if let lesson, lesson.isTooLong(session) { return pause(with: .message(lesson.tooLong)) }
+    if let lesson, lesson.hasHitEventLimit(in: session) {
+      return pause(with: .message(lesson.eventLimitMessage))
+    }
     var outcome: CommandOutcome?
-    if session.advance(to: session.now + span, mostEvents: maxEvents) == .paused {
+    if session.advance(to: session.now + span, maxEvents: maxEvents) == .paused {
       outcome = pause(with: takeAlert())
     }
     let wasOpen = lesson?.stage == .open
@@ -117,10 +121,10 @@ struct Player: Sendable {
   private var reasonToStop: CommandOutcome? {
     if isAtPlayEnd { return endOfRun }
     if mode.isReplay { return session.now >= session.end ? .message("End of the recording.") : nil }
-    guard session.isAtEdge, session.nextTime == nil, lesson?.runEnd == nil || lesson?.stage == .done else {
+    guard session.isAtLatest, session.nextTime == nil, lesson?.runEnd == nil || lesson?.stage == .done else {
       return nil
     }
-    return world.flights.contains(where: \.isReady)
+    return world.inFlightMessages.contains(where: \.isAwaitingDelivery)
       ? .stalled("Messages are waiting. Press m to select one, then Enter to deliver it.")
       : .stalled("Nothing else is scheduled. Make a move, or press > to skip ahead 1 s.")
   }
@@ -140,8 +144,8 @@ struct Player: Sendable {
     if isAtPlayEnd { return endOfRun }
     if let viewpoint { return step(toEventKnownTo: viewpoint) }
     let traceCount = world.traceCount
-    let queueLengths = world.nodes.map(\.waiting)
-    if let end = lesson?.playEnd, session.nextTime.map({ $0 > end }) ?? true {
+    let queueLengths = world.nodes.map(\.queueLength)
+    if let end = lesson?.playbackEnd, session.nextTime.map({ $0 > end }) ?? true {
       session.seek(to: end)
       if session.now < end { session.advance(by: end - session.now) }
     } else if mode.isReplay {
@@ -151,7 +155,7 @@ struct Player: Sendable {
     }
     // An event that was only queued at a busy node leaves no trace record.
     guard world.traceCount == traceCount,
-      let (node, _) = zip(world.nodes, queueLengths).first(where: { $0.waiting > $1 })
+      let (node, _) = zip(world.nodes, queueLengths).first(where: { $0.queueLength > $1 })
     else { return .lastEvent }
     return .message("\(node.name) is still busy, so a message or timer is waiting in its queue.")
   }
@@ -159,7 +163,7 @@ struct Player: Sendable {
   /// Advances to the node's next event, since stopping at any other would reveal that it happened.
   private mutating func step(toEventKnownTo node: NodeID) -> CommandOutcome {
     let horizon = session.now + Self.stepHorizon
-    let limit = min(horizon, (mode.isReplay ? session.end : lesson?.playEnd) ?? horizon)
+    let limit = min(horizon, (mode.isReplay ? session.end : lesson?.playbackEnd) ?? horizon)
     var lookahead = session
     for _ in 0..<Self.maxEventsPerUpdate {
       let firstIndex = lookahead.world.traceCount
@@ -192,12 +196,12 @@ struct Player: Sendable {
     }
     if isAtPlayEnd { return pause(with: endOfRun) }
     let start = session.now
-    let end = min(lesson?.playEnd ?? time, time)
+    let end = min(lesson?.playbackEnd ?? time, time)
     guard end > start else { return .arrival }
-    switch session.advance(to: end, mostEvents: Self.maxEventsPerUpdate) {
+    switch session.advance(to: end, maxEvents: Self.maxEventsPerUpdate) {
     case .reached: return .arrival
     case .paused: return takeAlert() ?? .arrival
-    case .underWay: return .present(.task(LongSeek(start: start, end: end)), message: "Seeking.")
+    case .inProgress: return .present(.task(LongSeek(start: start, end: end)), message: "Seeking.")
     }
   }
 
@@ -211,17 +215,17 @@ struct Player: Sendable {
     {
       return restart(with: command, nodeCount: roster.nodes.count)
     }
-    let prefix = session.isAtEdge ? "" : "New branch (z to undo). "
+    let prefix = session.isAtLatest ? "" : "New branch (z to undo). "
     do {
       try session.submit(command)
     } catch {
-      let message = error.sentence(in: world.roster)
+      let message = error.message(in: world.roster)
       let firstWord = String(message.prefix { $0.isLetter || $0.isNumber || $0 == "_" })
       // A node's name keeps its case, even at the start of a sentence.
-      return .invalid((world.roster.names.contains(firstWord) ? message : message.capitalisedFirst) + ".")
+      return .invalid((world.roster.names.contains(firstWord) ? message : message.capitalizedFirst) + ".")
     }
     if case .call = command { lastRequest = command }
-    let description = prefix + Sentence.of(command, in: world)
+    let description = prefix + StatusSentence.describe(command, in: world)
     return updateLesson(noting: command.name) ?? .message(description)
   }
 
@@ -249,14 +253,14 @@ struct Player: Sendable {
     guard let (run, earlierLesson) = beforeRestart else { return .message("Nothing to undo.") }
     beforeRestart = nil
     session.open(run)
-    if let earlierLesson { mode.lesson?.takeBackRestart(from: earlierLesson, in: &session) }
+    if let earlierLesson { mode.lesson?.undoRestart(from: earlierLesson, in: &session) }
     return .message("Restored the run from before the restart.")
   }
 
   mutating func redo() -> CommandOutcome {
     guard session.redo() else { return .message("Nothing to redo.") }
     if let redone = session.branches.commands.last, redone.isDelivery {
-      while session.branches.nextRedone?.isDelivered(with: redone) == true, session.redo() {}
+      while session.branches.nextRedoCommand?.isDelivered(with: redone) == true, session.redo() {}
       // Let the receivers respond again.
       session.advance(by: .zero)
     }
@@ -267,7 +271,7 @@ struct Player: Sendable {
   mutating func restart() -> CommandOutcome {
     saveForUndo()
     guard lesson != nil else {
-      session.begin(session.scenario, name: session.name)
+      session.start(session.scenario, name: session.name)
       return .message("Restarted with the same seed. Press z to undo.")
     }
     mode.lesson?.restart(in: &session)
@@ -279,9 +283,9 @@ struct Player: Sendable {
     saveForUndo()
     isPlaying = false
     if lesson == nil {
-      session.begin(session.scenario.beginning(with: setting), name: session.name)
+      session.start(session.scenario.starting(with: setting), name: session.name)
     } else {
-      mode.lesson?.begin(with: setting, in: &session)
+      mode.lesson?.restart(with: setting, in: &session)
     }
     return updateLesson(noting: setting.name)
       ?? .message("Started a new run with \(nodeCount) nodes. Press z to undo.")
@@ -300,7 +304,7 @@ struct Player: Sendable {
 
   /// Returns a bookmarked run, or the current run up to the playhead.
   func run(named name: String) -> Run? {
-    name == session.name ? session.run.kept(as: name) : session.bookmark(named: name)
+    name == session.name ? session.run.copy(named: name) : session.bookmark(named: name)
   }
 
   // MARK: The lesson
@@ -311,10 +315,10 @@ struct Player: Sendable {
   mutating func updateLesson(noting verb: String? = nil) -> CommandOutcome? {
     guard var lesson else { return nil }
     let wasOpen = lesson.stage == .open
-    if let verb { lesson.note(verb: verb, in: &session) } else { lesson.refresh(&session) }
+    if let verb { lesson.record(commandName: verb, in: &session) } else { lesson.refresh(&session) }
     mode.lesson = lesson
     guard wasOpen, lesson.stage == .done, lesson.goal != nil else { return nil }
-    return .goalReached(byClaim: verb.map(Claim.verbs.contains) == true)
+    return .goalReached(byClaim: verb.map(Claim.commandNames.contains) == true)
   }
 
   /// Returns the alert that paused the run, and clears it.
@@ -324,8 +328,8 @@ struct Player: Sendable {
 
   /// Checks the learner's claim about the run, and records it.
   mutating func note(_ claim: Claim) {
-    if let judged = claim.judged(in: world) { mode.lesson?.note(judged) }
-    session.note(claim)
+    if let judged = claim.checked(in: world) { mode.lesson?.record(judged) }
+    session.record(claim)
   }
 
   /// Lets `change` move through the lesson, which may replace the run. Returns nil outside a lesson.
@@ -341,12 +345,12 @@ struct Player: Sendable {
     beforeRestart = nil
     lastRequest = nil
     viewpoint = nil
-    isPlaying = lesson.page.allowed?.startsPlaying == true && lesson.stage == .open && !lesson.isFinished
+    isPlaying = lesson.page.activity?.startsPlaying == true && lesson.stage == .open && !lesson.isFinished
     if isPlaying {
       // A cluster that's already running should look alive, even if single messages are hard to follow.
       speed = Speed.realTime.slower
     } else if isWatchingRun || session.now == .zero {
-      speed = comfortableSpeed(until: lesson.runEnd ?? lesson.longestEnd)
+      speed = comfortableSpeed(until: lesson.runEnd ?? lesson.estimatedRunEnd)
     }
   }
 
@@ -369,16 +373,16 @@ struct Player: Sendable {
 
   /// Whether the page's run has reached its end and can't be played any further.
   var isAtPlayEnd: Bool {
-    guard !mode.isComparing, let end = lesson?.playEnd else { return false }
+    guard !mode.isComparing, let end = lesson?.playbackEnd else { return false }
     return session.now >= end && !isWatchingRun
   }
 
   /// Whether there has been no run yet, and the next page doesn't start one.
-  var hasNothingToPlay: Bool { isAtPlayEnd && lesson?.playEnd == .zero && lesson?.leadsToRun == false }
+  var hasNothingToPlay: Bool { isAtPlayEnd && lesson?.playbackEnd == .zero && lesson?.leadsToRun == false }
 
   /// The response to an attempt to play past the end of the page's run.
   var endOfRun: CommandOutcome {
-    guard let lesson, lesson.playEnd == .zero else {
+    guard let lesson, lesson.playbackEnd == .zero else {
       return .message("This run ends here. Press Enter to continue, or < to rewind.")
     }
     let advice = lesson.isQuestionOpen ? "Make your prediction first." : "Press Enter to continue."
@@ -394,21 +398,23 @@ struct Player: Sendable {
 
   /// Adds a line to the recording that says how far the run has been played.
   mutating func recordPosition() {
-    if !mode.isReplay { session.noteReached() }
+    if !mode.isReplay { session.recordLatestMoment() }
   }
 
   /// Returns a recording of the whole run. It includes the other things that goals depend on: the learner's
   /// claims, and whether they looked at a node's view.
   func fullRecording() -> [String] {
     var session = session
-    for judged in lesson?.evidence.claims ?? [] { session.note(judged.claim) }
+    for judged in lesson?.learnerState.claims ?? [] { session.record(judged.claim) }
     if let viewpoint {
-      session.note(fog: viewpoint)
-    } else if lesson?.evidence.verbs.contains("node_view") == true, let node = world.roster.ids.first {
-      session.note(fog: node)
-      session.note(fog: nil)
+      session.record(viewpoint: viewpoint)
+    } else if lesson?.learnerState.commandNames.contains("node_view") == true,
+      let node = world.roster.ids.first
+    {
+      session.record(viewpoint: node)
+      session.record(viewpoint: nil)
     }
-    return RecordingText.lines(of: session, in: lesson?.place) + session.takeLines()
+    return RecordingText.lines(of: session, in: lesson?.stepReference) + session.takeLines()
   }
 }
 

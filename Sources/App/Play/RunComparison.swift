@@ -26,7 +26,7 @@ struct RunComparison: Sendable {
   mutating func advance(by span: Duration) -> CommandOutcome? {
     let start = runs.now
     runs.seek(to: start + span)
-    if let divergence = runs.first?.instant, start < divergence, runs.now >= divergence {
+    if let divergence = runs.firstDifference?.instant, start < divergence, runs.now >= divergence {
       runs.seek(to: divergence)
       return .message("The runs diverge here. Press Space to continue.")
     }
@@ -48,19 +48,19 @@ struct RunComparison: Sendable {
   }
 
   private var arrival: CommandOutcome {
-    let time = "Both at \(minutes(runs.now))."
-    if runs.now == runs.first?.instant { return .message("\(time) The runs diverge here.") }
+    let time = "Both at \(stopwatchText(runs.now))."
+    if runs.now == runs.firstDifference?.instant { return .message("\(time) The runs diverge here.") }
     return .message(runs.now == runs.end ? "\(time) The comparison ends here." : time)
   }
 
   /// Points out a marker that's out of reach because the other run ends before it; nil if there's none.
   var unreachableMarkerMessage: String? {
     let markers = [runs.left, runs.right].flatMap { run in
-      run.marks.marks.filter { $0.instant > runs.end }.map { (time: $0.instant, run: run.name) }
+      run.markers.all.filter { $0.instant > runs.end }.map { (time: $0.instant, run: run.name) }
     }
     guard let next = markers.min(by: { $0.time < $1.time }) else { return nil }
-    return "No markers before one run ends at \(clock(runs.end)) s. Only \(next.run) has one, "
-      + "at \(clock(next.time)) s."
+    return "No markers before one run ends at \(timestampText(runs.end)) s. Only \(next.run) has one, "
+      + "at \(timestampText(next.time)) s."
   }
 
   // MARK: Describing
@@ -70,7 +70,7 @@ struct RunComparison: Sendable {
     let differences = runs.differences.map { difference in
       "\(difference.label(in: runs.left.world.roster)): \(difference.left) | \(difference.right)."
     }
-    let time = minutes(runs.now)
+    let time = stopwatchText(runs.now)
     let heading = differences.isEmpty ? "No differences at \(time)." : "Differences at \(time), \(title):"
     return [divergenceSummary, heading] + differences
   }
@@ -78,37 +78,40 @@ struct RunComparison: Sendable {
   func pane(lesson: LessonRun?, theme: Theme) -> ComparePane {
     func side(_ session: Session, uniqueCommands: [Timed<Command>]) -> ComparePane.Side {
       var timeline = TimelinePane(session, lesson: lesson, theme: theme)
-      timeline.least = max(runs.left.end, runs.right.end)
-      if let divergence = runs.first?.instant { timeline.marks.append(.init(divergence, .parting)) }
+      timeline.minEnd = max(runs.left.end, runs.right.end)
+      if let divergence = runs.firstDifference?.instant {
+        timeline.markers.append(.init(divergence, .divergence))
+      }
       let subtitle = Self.summary(of: uniqueCommands, in: session)
-      return ComparePane.Side(name: session.name, own: subtitle, scene: Scene(session.world), tape: timeline)
+      return ComparePane.Side(
+        name: session.name, uniqueCommands: subtitle, scene: Scene(session.world), timeline: timeline)
     }
-    let commands = runs.ownCommands
+    let commands = runs.uniqueCommands
     var pane = ComparePane(
       sides: [
         side(runs.left, uniqueCommands: commands.left), side(runs.right, uniqueCommands: commands.right),
       ],
-      sentence: divergenceSummary, differences: runs.differences, roster: runs.left.world.roster, theme: theme
+      summary: divergenceSummary, differences: runs.differences, roster: runs.left.world.roster, theme: theme
     )
-    pane.shown = highlightedSide
+    pane.focusedIndex = highlightedSide
     return pane
   }
 
   /// Returns a phrase such as `with set rule majority and 2 more`.
   private static func summary(of commands: [Timed<Command>], in session: Session) -> String {
     guard let first = commands.first else { return "" }
-    let time = first.position.instant == .zero ? "" : " at \(seconds(first.position.instant - .zero))"
+    let time = first.position.instant == .zero ? "" : " at \(secondsText(first.position.instant - .zero))"
     let others = commands.count > 1 ? " and \(commands.count - 1) more" : ""
-    return "with \(session.text.print(first.content))\(time)\(others)"
+    return "with \(session.commandText.print(first.content))\(time)\(others)"
   }
 
   /// A sentence such as `Identical until 4.210 s; then only in alone: n2 takes over.`
   private var divergenceSummary: String {
-    guard let divergence = runs.first else {
-      return "Identical as far as both have run, up to \(clock(runs.end)) s."
+    guard let divergence = runs.firstDifference else {
+      return "Identical as far as both have run, up to \(timestampText(runs.end)) s."
     }
     let time = divergence.instant
-    let opening = time == .zero ? "Different from the start" : "Identical until \(clock(time)) s"
+    let opening = time == .zero ? "Different from the start" : "Identical until \(timestampText(time)) s"
     let events =
       divergence.left.map { (event: $0, run: runs.left.name) }
       + divergence.right.map { (event: $0, run: runs.right.name) }

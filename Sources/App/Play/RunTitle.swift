@@ -16,9 +16,9 @@ struct RunTitle {
     let runFacts = comparison.map { [$0.title] } ?? leaderFacts + ["run \(player.session.name)"]
     let isFastForwarding = player.isPlaying && player.viewpoint == nil && player.quietStretchEnd != nil
     return TitleBar(
-      crumbs: breadcrumbs, isPlaying: player.isPlaying, now: comparison?.runs.now ?? now,
+      breadcrumbs: breadcrumbs, isPlaying: player.isPlaying, now: comparison?.runs.now ?? now,
       speed: player.speed.text + (isFastForwarding ? " >>" : ""),
-      facts: ["seed \(world.setup.seed)"] + runFacts, theme: theme)
+      details: ["seed \(world.setup.seed)"] + runFacts, theme: theme)
   }
 
   private var breadcrumbs: [String] {
@@ -35,8 +35,10 @@ struct RunTitle {
   /// The current leader and epoch, such as `primary n2` and `epoch 2`. No single node can know these.
   private var leaderFacts: [String] {
     let system = world.schema.description
-    guard player.viewpoint == nil, let epochName = system.epoch, let epoch = world.epoch else { return [] }
-    guard let role = system.leader else { return ["\(epochName) \(epoch)"] }
+    guard player.viewpoint == nil, let epochName = system.epochField, let epoch = world.epoch else {
+      return []
+    }
+    guard let role = system.leaderRole else { return ["\(epochName) \(epoch)"] }
     let leaders = scene.nodes.filter { $0.condition != .down && $0.inspection?["role"] == .text(role) }
     let names = leaders.map(\.name).joined(separator: ", ")
     return [leaders.isEmpty ? "no leader" : "\(role) \(names)", "\(epochName) \(epoch)"]

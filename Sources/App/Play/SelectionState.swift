@@ -21,7 +21,8 @@ struct SelectionState: Sendable {
     switch selection {
     case .node(let id) where isMissing(id): select(nil, in: roster)
     case .link(let link) where isMissing(link.from) || isMissing(link.to): select(nil, in: roster)
-    case .message(let name) where !world.flights.contains { $0.name == name }: select(lastNode, in: roster)
+    case .message(let name) where !world.inFlightMessages.contains { $0.name == name }:
+      select(lastNode, in: roster)
     default: break
     }
   }

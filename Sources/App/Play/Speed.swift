@@ -26,7 +26,7 @@ package struct Speed: Hashable, Sendable {
   init(_ reader: inout TokenReader) throws(Diagnostic) {
     let expected = "a speed such as 1/4 or 2"
     reader.offer(words: Speed.all.map(\.text))
-    let token = try reader.bare(expected)
+    let token = try reader.unquotedToken(expected)
     guard let speed = Speed(token.text) else {
       throw reader.unexpected(expected, at: token, among: Speed.all.map(\.text))
     }

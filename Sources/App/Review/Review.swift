@@ -5,22 +5,22 @@ import TUI
 /// The review screen, which asks questions from earlier lessons one at a time and explains each answer.
 package struct Review: Sendable {
   /// A question, with the ID and title of the lesson it comes from.
-  package struct Asked: Equatable, Sendable {
+  package struct Item: Equatable, Sendable {
     package var lesson: String
     package var title: String
     package var variant: ReviewVariant
   }
 
-  package let asked: [Asked]
+  package let items: [Item]
   /// The index of the current question.
   package private(set) var index = 0
   /// The selected option, numbered from 1.
-  package private(set) var picked: Int?
+  package private(set) var selectedOption: Int?
   /// The learner's confidence from 1 to 3, or nil if they haven't rated it.
-  package private(set) var sure: Int?
+  package private(set) var confidence: Int?
   /// Whether the answer to the current question has been submitted.
   package private(set) var isScored = false
-  private var rightCount = 0
+  private var correctCount = 0
   private var answerCount = 0
   package var status = Review.instructions
   /// The number of rows scrolled past.
@@ -32,13 +32,13 @@ package struct Review: Sendable {
   private let isFinal: Bool
   static let finalTitle = "Final review"
 
-  package init(_ asked: [Asked], isFinal: Bool = false) {
-    self.asked = asked
+  package init(_ asked: [Item], isFinal: Bool = false) {
+    self.items = asked
     self.isFinal = isFinal
   }
 
-  package var isOver: Bool { index >= asked.count }
-  var question: Question? { isOver ? nil : asked[index].variant.question }
+  package var isFinished: Bool { index >= items.count }
+  var question: Question? { isFinished ? nil : items[index].variant.question }
 
   // MARK: Keys
 
@@ -49,15 +49,15 @@ package struct Review: Sendable {
     case .f(12): return [.toggleMouse]
     case .character("q"), .character("L"): return [.lessons]
     case .escape:
-      guard picked != nil, !isScored else { return [.lessons] }
-      picked = nil
-      sure = nil
+      guard selectedOption != nil, !isScored else { return [.lessons] }
+      selectedOption = nil
+      confidence = nil
       status = Review.instructions
     case .enter, .character(" "): return proceed()
-    case .up, .character("k"): move(-1)
-    case .down, .character("j"): move(1)
-    case .left, .character("h"): rate(by: -1)
-    case .right, .character("l"): rate(by: 1)
+    case .up, .character("k"): moveSelection(by: -1)
+    case .down, .character("j"): moveSelection(by: 1)
+    case .left, .character("h"): adjustConfidence(by: -1)
+    case .right, .character("l"): adjustConfidence(by: 1)
     case .pageUp: scroll(by: 3 - size.height / 2)
     case .pageDown: scroll(by: size.height / 2 - 3)
     case .character(let scalar):
@@ -65,7 +65,7 @@ package struct Review: Sendable {
         status = "Press a number to answer, Enter to continue, or q to return to the course."
         return []
       }
-      press(digit)
+      handleDigit(digit)
     default: status = "Press a number to answer, Enter to continue, or q to return to the course."
     }
     return []
@@ -73,16 +73,16 @@ package struct Review: Sendable {
 
   /// Scrolls the page in response to the mouse wheel.
   mutating func update(_ mouse: Mouse) {
-    switch mouse.what {
+    switch mouse.action {
     case .wheelUp: scroll(by: -1)
     case .wheelDown: scroll(by: 1)
     case .press, .drag, .release: break
     }
   }
 
-  private mutating func press(_ digit: Int) {
+  private mutating func handleDigit(_ digit: Int) {
     guard let question, !isScored else {
-      status = isOver ? "Press Enter to return to the course." : "Press Enter to continue."
+      status = isFinished ? "Press Enter to return to the course." : "Press Enter to continue."
       return
     }
     if digit <= question.options.count {
@@ -92,13 +92,15 @@ package struct Review: Sendable {
     }
   }
 
-  private mutating func rate(by step: Int) {
-    if picked != nil, !isScored { sure = LessonView.Quiz.confidence(sure, movedBy: step) }
+  private mutating func adjustConfidence(by step: Int) {
+    if selectedOption != nil, !isScored {
+      confidence = LessonView.Quiz.adjustedConfidence(confidence, movedBy: step)
+    }
   }
 
   /// Moves the selection by `step` options, or scrolls if there's nothing left to select.
-  private mutating func move(_ step: Int) {
-    let next = question?.options.indices.cycle(from: picked.map { $0 - 1 }, by: step)
+  private mutating func moveSelection(by step: Int) {
+    let next = question?.options.indices.cycle(from: selectedOption.map { $0 - 1 }, by: step)
     if let next, !isScored {
       pick(next + 1)
     } else {
@@ -107,53 +109,53 @@ package struct Review: Sendable {
   }
 
   private mutating func pick(_ option: Int) {
-    picked = option
+    selectedOption = option
     offset = LessonPane(view, offset: offset, theme: Theme())
       .offset(showingPickIn: ReviewPane.page(in: size))
     status = "Press Enter to submit your answer."
   }
 
-  private mutating func scroll(by step: Int) { offset = (offset + step).clamped(toLast: lastOffset) }
+  private mutating func scroll(by step: Int) { offset = (offset + step).clamped(toLast: maxOffset) }
 
   /// Handles Enter: submits the answer, scrolls through the explanation, or moves to the next question.
   private mutating func proceed() -> [Request] {
     guard let question else { return [.lessons] }
     if isScored {
-      if offset < lastOffset {
+      if offset < maxOffset {
         scroll(by: max(1, ReviewPane.page(in: size).height - 3))
         status = "Press Enter to keep reading."
         return []
       }
       index += 1
-      picked = nil
-      sure = nil
+      selectedOption = nil
+      confidence = nil
       isScored = false
       offset = 0
-      status = isOver ? "Press Enter to return to the course." : Review.instructions
+      status = isFinished ? "Press Enter to return to the course." : Review.instructions
       return []
     }
-    guard let picked else {
+    guard let picked = selectedOption else {
       status = "Pick an option first: press its number."
       return []
     }
-    let isCorrect = question.options[picked - 1].isRight
+    let isCorrect = question.options[picked - 1].isCorrect
     isScored = true
     offset = 0
     answerCount += 1
-    if isCorrect { rightCount += 1 }
+    if isCorrect { correctCount += 1 }
     status = "Press Enter to continue."
-    let item = asked[index]
+    let item = items[index]
     return [
       .reviewed(
-        Progress.Answer(
-          lesson: item.lesson, question: question.id, option: item.variant.original(of: picked),
-          sure: sure, isRight: isCorrect))
+        CourseProgress.Answer(
+          lesson: item.lesson, question: question.id, option: item.variant.originalNumber(of: picked),
+          confidence: confidence, isCorrect: isCorrect))
     ]
   }
 
   // MARK: Display
 
-  private var lastOffset: Int {
+  private var maxOffset: Int {
     LessonPane(view, theme: Theme()).maxOffset(in: ReviewPane.page(in: size))
   }
 
@@ -161,14 +163,14 @@ package struct Review: Sendable {
   package var view: LessonView {
     guard let question else { return summary }
     var view = LessonView(
-      lesson: isFinal ? Self.finalTitle : "Review", title: "From the lesson: \(asked[index].title)",
-      step: index + 1, of: asked.count)
+      lesson: isFinal ? Self.finalTitle : "Review", title: "From the lesson: \(items[index].title)",
+      step: index + 1, of: items.count)
     var quiz = LessonView.Quiz(
       question.prompt,
-      question.options.map { LessonView.Quiz.Option($0.text, reason: $0.reason, isRight: $0.isRight) },
+      question.options.map { LessonView.Quiz.Option($0.text, reason: $0.reason, isCorrect: $0.isCorrect) },
       isPrediction: false)
-    quiz.picked = picked
-    quiz.sure = sure
+    quiz.picked = selectedOption
+    quiz.confidence = confidence
     if isScored { quiz.state = .scored }
     view.quiz = quiz
     view.isDone = isScored
@@ -176,8 +178,8 @@ package struct Review: Sendable {
   }
 
   private var summary: LessonView {
-    var view = LessonView(lesson: "Review", title: "Review complete", step: asked.count, of: asked.count)
-    view.prose = ["\(rightCount) of \(answerCount) answers correct. \(Review.scheduleSummary)"]
+    var view = LessonView(lesson: "Review", title: "Review complete", step: items.count, of: items.count)
+    view.prose = ["\(correctCount) of \(answerCount) answers correct. \(Review.scheduleSummary)"]
     if isFinal {
       view.prose.append("This is the end of the course. `netsplit progress card` prints a summary.")
     }
@@ -192,23 +194,23 @@ package struct Review: Sendable {
   package var keys: [String] {
     guard let question else { return ["Enter back to the course"] }
     if isScored { return ["Enter next", "q course"] }
-    if picked == nil { return ["1-\(question.options.count) answer", "arrows choose", "q course"] }
+    if selectedOption == nil { return ["1-\(question.options.count) answer", "arrows choose", "q course"] }
     return ["Enter submit", "1-\(question.options.count) change answer", "q course"]
   }
 
   /// The key hints shown in the footer.
   var footer: [(key: String, label: String)] {
     guard let question, !isScored else { return [("Enter", "continue"), ("q", "course")] }
-    if picked == nil { return [("1-\(question.options.count)", "answer"), ("q", "course")] }
+    if selectedOption == nil { return [("1-\(question.options.count)", "answer"), ("q", "course")] }
     return [("Enter", "submit"), ("←→", "how sure"), ("q", "course")]
   }
 }
 
-extension Review.Asked {
+extension Review.Item {
   /// Creates the variant of `question` for `rung`, its level in the spaced-repetition schedule.
   init(_ question: Question, of lesson: Lesson, rung: Int) {
     self.lesson = lesson.header.id
     title = lesson.header.title
-    variant = ReviewVariant(question, names: lesson.scenario.roster.names, lesson: self.lesson, rung: rung)
+    variant = ReviewVariant(question, names: lesson.scenario.roster.names, lesson: self.lesson, level: rung)
   }
 }

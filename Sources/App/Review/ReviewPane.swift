@@ -37,8 +37,8 @@ package struct ReviewPane: Pane {
       pane.keys = review.keys
       pane.draw(on: &canvas, in: regions.page)
       StatusBar(text: review.status, theme: theme).draw(on: &canvas, in: regions.status)
-      FooterBar(items: review.footer, pinned: 1, theme: theme).draw(on: &canvas, in: regions.footer)
-      theme.settle(&canvas, in: rect)
+      FooterBar(items: review.footer, pinnedCount: 1, theme: theme).draw(on: &canvas, in: regions.footer)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 }

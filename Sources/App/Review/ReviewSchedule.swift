@@ -2,16 +2,16 @@ import Lessons
 
 /// Decides which questions to ask in a review on a given day.
 struct ReviewSchedule {
-  let progress: Progress
-  let shelf: LessonShelf
+  let progress: CourseProgress
+  let shelf: LessonLibrary
   /// The number of days since 1970, in the learner's time zone.
   let today: Int
 
-  var dueCards: [ReviewDeck.Card] { deck.due(on: today) }
+  var dueCards: [ReviewDeck.Card] { deck.dueCards(on: today) }
 
   /// A message that says when the next question is due, for days when there's nothing to review.
   var nothingDueMessage: String {
-    guard let wait = deck.wait(after: today) else {
+    guard let wait = deck.waitUntilNextReview(from: today) else {
       return "Nothing to review yet: questions from your lessons will show up here."
     }
     let days = wait.days <= 1 ? "tomorrow" : "in \(wait.days) days"
@@ -25,10 +25,10 @@ struct ReviewSchedule {
     return Review(
       dueCards.compactMap { card in
         if lessons[card.lesson] == nil { lessons[card.lesson] = try? shelf.lesson(card.lesson) }
-        guard let lesson = lessons[card.lesson], let question = lesson.check(card.question) else {
+        guard let lesson = lessons[card.lesson], let question = lesson.quiz(card.question) else {
           return nil
         }
-        return Review.Asked(question, of: lesson, rung: card.rung)
+        return Review.Item(question, of: lesson, rung: card.level)
       })
   }
 
@@ -36,7 +36,7 @@ struct ReviewSchedule {
   func finalReview() -> Review {
     let lessons = shelf.course.compactMap { try? shelf.lesson($0.id) }
     let questions = FinalReview.questions(of: lessons, after: progress).map {
-      Review.Asked($0.question, of: $0.lesson, rung: ReviewDeck.ladder.count)
+      Review.Item($0.question, of: $0.lesson, rung: ReviewDeck.intervals.count)
     }
     var review = Review(questions, isFinal: true)
     if questions.contains(where: { progress.state(of: $0.lesson) != .done }) {
@@ -51,7 +51,7 @@ struct ReviewSchedule {
     var deck = ReviewDeck(progress) { id, question in
       // Called only for older progress files, which don't record whether a question was a quiz.
       if lessons[id] == nil { lessons[id] = try? shelf.lesson(id) }
-      return lessons[id]?.check(question) != nil
+      return lessons[id]?.quiz(question) != nil
     }
     let lessonIDs = Set(shelf.course.map(\.id))
     deck.cards.removeAll { !lessonIDs.contains($0.lesson) }

@@ -13,7 +13,7 @@ package enum Setting: Hashable, Sendable {
   /// The language of lessons.
   case lang(Languages)
   /// The logical timestamps shown next to events in the space-time diagram.
-  case stamps(Stamps)
+  case stamps(TimestampKind)
 
   /// The names of all settings. No system may use one of them for a parameter.
   package static let names = ["speed", "glyphs", "theme", "motion", "mouse", "lang", "stamps"]
@@ -69,13 +69,13 @@ package enum Setting: Hashable, Sendable {
     case "speed": self = .speed(try Speed(&reader))
     case "glyphs": self = .glyphs(try reader.choice(of: GlyphLevel.self))
     case "theme": self = .theme(try reader.choice(of: Palette.Name.self))
-    case "stamps": self = .stamps(try reader.choice(of: Stamps.self))
+    case "stamps": self = .stamps(try reader.choice(of: TimestampKind.self))
     case "lang":
-      let expected = alternatives(Languages.built)
-      reader.offer(words: Languages.built)
-      let tag = try reader.bare(expected)
+      let expected = alternatives(Languages.builtIn)
+      reader.offer(words: Languages.builtIn)
+      let tag = try reader.unquotedToken(expected)
       guard let languages = Languages(tag.text) else {
-        throw reader.unexpected(expected, at: tag, among: Languages.built)
+        throw reader.unexpected(expected, at: tag, among: Languages.builtIn)
       }
       self = .lang(languages)
     case "motion": self = .motion(try reader.choice(of: ["on", "off"]) == "on")
@@ -84,7 +84,7 @@ package enum Setting: Hashable, Sendable {
   }
 
   /// The message that the status line shows after the setting is applied.
-  var sentence: String {
+  var confirmation: String {
     switch self {
     case .speed(let speed): "Speed x\(speed.text)."
     case .glyphs(let level): "Drawing with \(level.rawValue) glyphs."
@@ -113,7 +113,7 @@ package struct Settings: Equatable, Sendable {
   package var mouse = true
   /// The preferred lesson languages, or nil to take them from the environment.
   package var languages: Languages?
-  package var stamps: Stamps?
+  package var stamps: TimestampKind?
   package init() {}
 
   package mutating func apply(_ setting: Setting) {
@@ -159,13 +159,13 @@ extension Palette {
 extension Theme {
   /// Returns the terminal's theme with the user's preferences applied.
   package func applying(_ settings: Settings) -> Theme {
-    let isEightColor = palette.column == .eight || palette.column == .eightLight
-    let column: Palette.Column =
+    let isEightColor = palette.variant == .eightColor || palette.variant == .eightColorLight
+    let column: Palette.Variant =
       switch settings.theme {
       case .mono: .mono
-      case .dark where palette.column != .mono: isEightColor ? .eight : .dark
-      case .light where palette.column != .mono: isEightColor ? .eightLight : .light
-      default: palette.column
+      case .dark where palette.variant != .mono: isEightColor ? .eightColor : .dark
+      case .light where palette.variant != .mono: isEightColor ? .eightColorLight : .light
+      default: palette.variant
       }
     return Theme(
       column, glyphs: settings.glyphs ?? glyphs, motion: settings.motion ? .smooth : .stepped)

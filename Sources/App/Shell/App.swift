@@ -15,14 +15,14 @@ package struct App {
   package private(set) var settings: Settings
   /// A warning about the learner's files: that nothing can be saved, or that something couldn't be read.
   package let notice: String?
-  private(set) var shelf: LessonShelf
+  private(set) var shelf: LessonLibrary
   var tracker: ProgressTracker
   var jobs = JobRunner()
 
   private var screen = Screen.menu
-  private let files: PersonalFiles
+  private let files: UserFiles
   private var recorder: Recorder
-  private var frames = FrameCache()
+  private var frameCache = FrameCache()
   /// The theme that suits the terminal, before the settings are applied.
   private var terminalTheme: Theme
   private var size = Size(80, 24)
@@ -32,20 +32,21 @@ package struct App {
 
   /// - Parameter problem: A problem with the configuration file, to show in the status line.
   package init(
-    files: PersonalFiles, shelf: LessonShelf, theme: Theme, settings: Settings = Settings(),
+    files: UserFiles, shelf: LessonLibrary, theme: Theme, settings: Settings = Settings(),
     problem: String? = nil
   ) {
     self.files = files
     self.shelf = shelf
     self.settings = settings
     terminalTheme = theme
-    let storageProblem = files.prepare() ? nil : "Nothing from this session will be saved: \(files.obstacle)."
+    let storageProblem =
+      files.prepare() ? nil : "Nothing from this session will be saved: \(files.unavailableReason)."
     let outcome = files.progressFile.read(renaming: shelf.renamedIDs)
     notice = storageProblem ?? outcome.problem ?? problem
     recorder = Recorder(files: files, storageProblem: storageProblem)
     tracker = ProgressTracker(outcome.progress, files: files, storageProblem: storageProblem)
     menu = Menu(shelf: shelf, progress: outcome.progress, files: files)
-    if let newest = files.entries().first {
+    if let newest = files.listRecordings().first {
       menu.offerResume(newest, shelf: shelf, progress: outcome.progress)
     }
     if let notice { menu.status = notice }
@@ -115,7 +116,7 @@ package struct App {
   package mutating func openReview(isFinal: Bool = false) -> String? {
     let schedule = ReviewSchedule(progress: tracker.progress, shelf: shelf, today: files.today)
     let review = isFinal ? schedule.finalReview() : schedule.dueReview()
-    guard !review.asked.isEmpty else { return schedule.nothingDueMessage }
+    guard !review.items.isEmpty else { return schedule.nothingDueMessage }
     close()
     screen = .review(review)
     resize(to: size)
@@ -153,12 +154,13 @@ package struct App {
     var play = launch.play
     if let notice, case .newFile? = launch.destination { play.status = notice }
     if let speed = settings.speed { play.player.speed = speed }
-    if let stamps = settings.stamps, play.lesson?.layout.stamps == nil {
+    if let stamps = settings.stamps, play.lesson?.layout.timestamps == nil {
       play.send(.stampsChanged(stamps), to: .spaceTime)
     }
     // A preview doesn't lead on to another lesson.
     if play.authoring == nil, let id = play.lesson?.lesson.header.id {
-      play.nextLesson = shelf.sequel(of: id, progress: tracker.progress, onFastTrack: menu.isTrackOnly)
+      play.nextLesson = shelf.nextOffer(
+        after: id, progress: tracker.progress, onFastTrack: menu.showsFastTrackOnly)
     }
     tracker.startTracking(play.lesson)
     if let destination = launch.destination { recorder.start(destination, for: &play) }
@@ -170,10 +172,10 @@ package struct App {
     close()
     var item = menu.selectedItem
     // The lesson may have been opened from the command line, or from the lesson before it.
-    if let run = play?.lesson, !run.isTestOut { item = .lesson(id: run.lesson.header.id) }
-    let isTrackOnly = menu.isTrackOnly
+    if let run = play?.lesson, !run.isTestingOut { item = .lesson(id: run.lesson.header.id) }
+    let isTrackOnly = menu.showsFastTrackOnly
     menu = Menu(shelf: shelf, progress: tracker.progress, files: files)
-    if isTrackOnly { menu.showTrack(true) }
+    if isTrackOnly { menu.showFastTrack(true) }
     if let index = menu.rows.firstIndex(where: { $0.item == item }) { menu.select(index) }
     if let status { menu.status = status }
     screen = .menu
@@ -187,7 +189,7 @@ package struct App {
     if case .mouse(let mouse) = key { return update(mouse) }
     if case .paste(let text) = key { return paste(text) }
     // Shortcuts are mapped to Latin letters so that they work on any layout. Text is left as typed.
-    guard let latinKey = screen.isEditingText ? key : keyboard.latin(key) else {
+    guard let latinKey = screen.isEditingText ? key : keyboard.translate(key) else {
       report("\(key) isn't a shortcut. Switch the keyboard to Latin letters (English).")
       return .proceed
     }
@@ -207,8 +209,8 @@ package struct App {
     guard settings.mouse else { return .proceed }
     if isInMenu { return perform(menu.update(mouse, on: size, theme: theme)) }
     screen.updateReview { $0.update(mouse) }
-    let target = play.flatMap { frames.diagram.target(at: mouse.point, in: $0.world) }
-    let loss = frames.diagram.loss(at: mouse.point)
+    let target = play.flatMap { frameCache.diagram.target(at: mouse.point, in: $0.world) }
+    let loss = frameCache.diagram.loss(at: mouse.point)
     return startPlayJob {
       $0.update(mouse, on: target, loss)
     } then: {
@@ -285,8 +287,8 @@ package struct App {
   }
 
   private mutating func finishTick(_ elapsed: Duration) {
-    frames.age(by: elapsed)
-    screen.updatePlay { recorder.notePlayback(of: &$0, for: elapsed) }
+    frameCache.age(by: elapsed)
+    screen.updatePlay { recorder.recordPlayback(of: &$0, for: elapsed) }
     save()
   }
 
@@ -309,10 +311,10 @@ package struct App {
   }
 
   /// Tells the run how much wall-clock time the last slices of `work()` took.
-  mutating func note(workTime: Duration) { screen.updatePlay { $0.note(workTime: workTime) } }
+  mutating func record(workTime: Duration) { screen.updatePlay { $0.note(workTime: workTime) } }
 
   /// Tells the run how long it's been since the last key.
-  mutating func note(idle: Duration) { screen.updatePlay { $0.note(idle: idle) } }
+  mutating func record(idleTime: Duration) { screen.updatePlay { $0.note(idle: idleTime) } }
 
   /// Reloads the author's lesson if its file was saved. Returns whether it was.
   mutating func reloadAuthoredFile() -> Bool {
@@ -326,7 +328,7 @@ package struct App {
         .proceed
       }
     } catch {
-      screen.updatePlay { $0.authoring?.problems = Authoring.problems(error) }
+      screen.updatePlay { $0.authoring?.problems = Authoring.messages(for: error) }
       report(error.lines.first ?? "")
     }
     return true
@@ -372,7 +374,7 @@ package struct App {
       play.progress = progress
       let product = change(&play)
       // Evaluate these now, so the next frame doesn't stall.
-      play.player.changeLesson { $0.readLiveValues(in: $1) }
+      play.player.changeLesson { $0.cacheLiveValues(in: $1) }
       return (play, product)
     } then: { app, result in
       var play = result.play
@@ -433,16 +435,17 @@ package struct App {
     case .reviewed(let answer): if let message = tracker.record(reviewed: answer) { report(message) }
     case .set(let setting):
       settings.apply(setting)
-      if case .lang(let languages) = setting { shelf = shelf.read(in: languages) }
+      if case .lang(let languages) = setting { shelf = shelf.localized(to: languages) }
     case .toggleMouse:
       settings.mouse.toggle()
-      report(Setting.mouse(settings.mouse).sentence)
+      report(Setting.mouse(settings.mouse).confirmation)
     case .copy(let panel):
       guard let copy = play.flatMap({ PanelCopy(of: panel, in: $0, size: size, theme: theme) }) else { break }
-      let isSaved = recorder.isEnabled && files.keep(copied: copy.text)
-      report(copy.confirmation(savedTo: isSaved ? files.copied : nil))
+      let isSaved = recorder.isEnabled && files.saveCopiedText(copy.text)
+      report(copy.confirmation(savedTo: isSaved ? files.copiedTextPath : nil))
       return .copy(copy.text)
-    case .write(let path, let text, let summary): report(files.create(path, text, what: summary))
+    case .write(let path, let text, let summary):
+      report(files.createFile(path, containing: text, describedAs: summary))
     }
     return nil
   }
@@ -470,14 +473,16 @@ package struct App {
   }
 
   /// Makes the next frame draw everything, because something other than time has changed.
-  mutating func invalidateFrame() { frames.invalidate() }
+  mutating func invalidateFrame() { frameCache.invalidate() }
 
   /// Returns the next frame, reusing as much of the previous one as possible.
   package mutating func frame(_ size: Size) -> Canvas {
-    if !jobs.isRunning, let play, let frame = frames.advance(play, size: size, theme: theme) { return frame }
+    if !jobs.isRunning, let play, let frame = frameCache.advance(play, size: size, theme: theme) {
+      return frame
+    }
     var canvas = Canvas(size)
     draw(on: &canvas)
-    frames.store(canvas)
+    frameCache.store(canvas)
     return canvas
   }
 
@@ -486,7 +491,7 @@ package struct App {
     let rect = Rect(canvas.size)
     switch screen {
     case .menu: menu.draw(on: &canvas, in: rect, theme: theme)
-    case .play(let play): PlayScreen(play, theme: theme, cache: frames.diagram).draw(on: &canvas)
+    case .play(let play): PlayScreen(play, theme: theme, cache: frameCache.diagram).draw(on: &canvas)
     case .review(let review): ReviewPane(review, theme: theme).draw(on: &canvas, in: rect)
     }
     // A long task shows its own progress.

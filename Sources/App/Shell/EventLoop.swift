@@ -3,13 +3,13 @@ import TUI
 /// Connects an `App` to a terminal and the wall clock. When idle, it blocks until a key arrives.
 package struct EventLoop {
   /// The cap on one frame's elapsed time, so a run doesn't jump ahead after the process was suspended.
-  private static let longestTick = Duration.milliseconds(250)
+  private static let maxTick = Duration.milliseconds(250)
   private static let filePollInterval = Duration.milliseconds(250)
   private static let jobPollInterval = Duration.milliseconds(5)
   /// How often a lesson gets the chance to offer a hint to an idle learner.
   private static let idlePollInterval = Duration.seconds(30)
   /// The idle time after which the loop stops polling.
-  private static let longestIdleTime = Duration.seconds(120)
+  private static let maxIdleTime = Duration.seconds(120)
 
   private enum Exit {
     case quit
@@ -28,9 +28,9 @@ package struct EventLoop {
   /// - Returns: The signal that ended the program, or nil if the learner quit.
   package static func run(
     _ app: inout App, on terminal: inout some Terminal, frameInterval: Duration = .milliseconds(33),
-    longestWait: Duration = .milliseconds(50)
+    maxWait: Duration = .milliseconds(50)
   ) -> Int32? {
-    app.jobs.longestWait = longestWait
+    app.jobs.longestWait = maxWait
     defer { app.jobs.longestWait = nil }
     var loop = EventLoop(frameInterval: frameInterval)
     while true {
@@ -47,7 +47,7 @@ package struct EventLoop {
   /// Draws a frame if one is needed, waits for a key, advances the run, and handles the keys.
   private mutating func iterate(_ app: inout App, on terminal: inout some Terminal) -> Exit? {
     if needsFrame {
-      terminal.setMouse(app.settings.mouse)
+      terminal.setMouseReporting(app.settings.mouse)
       needsFrame = !terminal.show(app.frame(terminal.size))
     }
     let key = terminal.nextKey(within: timeout(for: app))
@@ -59,7 +59,7 @@ package struct EventLoop {
       idleTime = .zero
     } else if !needsFrame, !app.isMoving, !app.isWorking, !app.jobs.isRunning {
       idleTime += elapsed
-      app.note(idle: idleTime)
+      app.record(idleTime: idleTime)
       redrawEverything(&app)
     }
     if app.isAuthoring, !app.jobs.isRunning, now - lastFileCheck >= Self.filePollInterval {
@@ -70,13 +70,13 @@ package struct EventLoop {
       if app.jobs.addElapsed(elapsed) { redrawEverything(&app) }
       if let outcome = app.finishJob(within: .zero), let exit = apply(outcome, to: &terminal) { return exit }
     } else if app.isMoving {
-      app.tick(min(elapsed, Self.longestTick))
+      app.tick(min(elapsed, Self.maxTick))
       needsFrame = true
     }
     if app.isWorking {
       // Stop after one frame's time, so that the progress bar moves and Esc is noticed.
       repeat { app.work() } while app.isWorking && .now - now < frameInterval
-      app.note(workTime: .now - now)
+      app.record(workTime: .now - now)
       needsFrame = true
     }
     return handleKeys(startingWith: key, in: &app, on: &terminal)
@@ -89,7 +89,7 @@ package struct EventLoop {
     if app.isMoving { return max(.zero, frameInterval - (.now - lastIteration)) }
     if needsFrame { return frameInterval }
     if app.isAuthoring { return Self.filePollInterval }
-    return app.play?.mayOfferHint == true && idleTime < Self.longestIdleTime ? Self.idlePollInterval : nil
+    return app.play?.mayOfferHint == true && idleTime < Self.maxIdleTime ? Self.idlePollInterval : nil
   }
 
   /// Handles every key that's waiting, so that a burst of keys costs only one frame.

@@ -33,11 +33,11 @@ struct FrameCache {
 
   /// Returns the last frame with its moving parts redrawn; nil if the whole frame has to be drawn.
   mutating func advance(_ play: Play, size: Size, theme: Theme) -> Canvas? {
-    guard play.isMoving, textAge < Self.textInterval, canvas.size == size, diagram.hasGround else {
+    guard play.isMoving, textAge < Self.textInterval, canvas.size == size, diagram.hasBackdrop else {
       return nil
     }
     // Other views also animate, but don't support partial redraws.
-    guard play.context.home == .diagram, !play.player.mode.isComparing else { return nil }
+    guard play.context.homePanel == .diagram, !play.player.mode.isComparing else { return nil }
     canvas.dirtyRows = .none
     if clusterAge < Self.clusterInterval, diagram.redraw(play.world, on: &canvas) { return canvas }
     clusterAge = .zero

@@ -19,17 +19,18 @@ struct Launcher {
     let message: String
   }
 
-  let files: PersonalFiles
-  let shelf: LessonShelf
-  let progress: Progress
+  let files: UserFiles
+  let shelf: LessonLibrary
+  let progress: CourseProgress
 
   /// Prepares a lesson at a step. The default is the step where the learner left off, or else the first.
   func lesson(_ name: String, step: String?) throws -> Loading {
     let lesson = try shelf.lesson(name)
     let id = lesson.header.id
-    let savedStep = progress.step(in: id)
+    let savedStep = progress.currentStep(in: id)
     // Only the recording knows what the learner has built so far.
-    if step == nil, lesson.keepsSettings, let savedStep, let path = newestRecording(of: id, in: savedStep) {
+    if step == nil, lesson.inheritsSettings, let savedStep, let path = newestRecording(of: id, in: savedStep)
+    {
       return try recording(at: path)
     }
     let startStep = try step.map { try lesson.step(named: $0).id } ?? savedStep
@@ -37,7 +38,7 @@ struct Launcher {
     // A finished lesson has no saved step, and starts over.
     if savedStep != nil { run.restore(progress) }
     return { [run] task in
-      task.begin("Opening \(lesson.header.title)")
+      task.start("Opening \(lesson.header.title)")
       let play = Play(run, LessonRun.session(for: lesson), step: startStep)
       return .success(Launch(play: play, destination: .newFile(named: id)))
     }
@@ -49,7 +50,7 @@ struct Launcher {
   func recording(at path: String) throws -> Loading {
     let text = try files.text(ofRecording: path)
     return { [shelf, progress] task in
-      task.begin("Replaying the run to where you left off")
+      task.start("Replaying the run to where you left off")
       return Result { () throws(StoreError) in
         let resumption = try Resumption(of: text, shelf: shelf, progress: progress)
         let destination: Recorder.Destination =
@@ -97,8 +98,8 @@ struct Launcher {
 
   /// Returns the path of a lesson's newest recording, provided that it ends in the given step.
   private func newestRecording(of lesson: String, in step: String) -> String? {
-    guard let newest = files.entries().first(where: { $0.name.hasPrefix(lesson) }),
-      let position = try? files.read(newest.path, systems: shelf.systems).recording.lesson
+    guard let newest = files.listRecordings().first(where: { $0.name.hasPrefix(lesson) }),
+      let position = try? files.readRecording(newest.path, systems: shelf.systems).recording.lesson
     else { return nil }
     return position.lesson == lesson && position.step == step ? newest.path : nil
   }

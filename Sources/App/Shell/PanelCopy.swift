@@ -13,7 +13,7 @@ struct PanelCopy {
     play.overlay = nil
     var canvas = Canvas(size)
     PlayScreen(play, theme: theme).draw(on: &canvas)
-    let rows = canvas.part(rect.height > 2 ? rect.inset(by: 1) : rect).rows
+    let rows = canvas.cropped(to: rect.height > 2 ? rect.inset(by: 1) : rect).rows
     self.panel = panel
     lines = rows.map { String($0.reversed().drop { $0 == " " }.reversed()) }
   }

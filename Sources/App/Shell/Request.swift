@@ -22,7 +22,7 @@ package enum Request: Equatable, Sendable {
   /// Open the review that ends the course.
   case finalReview
   /// Save an answer given in a review.
-  case reviewed(Progress.Answer)
+  case reviewed(CourseProgress.Answer)
   case set(Setting)
   case toggleMouse
   /// Create a file at a path with some text. The last value describes the text for the status line.

@@ -5,35 +5,35 @@ import Lessons
 /// A lesson file that an author is previewing, which is polled for changes.
 struct AuthoredFile: Sendable {
   /// The file attributes that change when an editor saves the file.
-  private struct Stamp: Equatable {
+  private struct Fingerprint: Equatable {
     let modified: Date?
     let size: Int?
-    let number: Int?
+    let inode: Int?
   }
 
   let path: String
-  private var stamp: Stamp?
+  private var fingerprint: Fingerprint?
 
   init(_ path: String) {
     self.path = path
-    stamp = Self.stamp(of: path)
+    fingerprint = Self.fingerprint(of: path)
   }
 
   /// Returns whether the file has been saved since the last call. A missing file doesn't count as a change,
   /// because some editors remove it briefly while saving.
   mutating func hasChanged() -> Bool {
-    guard let current = Self.stamp(of: path), current != stamp else { return false }
-    stamp = current
+    guard let current = Self.fingerprint(of: path), current != fingerprint else { return false }
+    fingerprint = current
     return true
   }
 
-  private static func stamp(of path: String) -> Stamp? {
+  private static func fingerprint(of path: String) -> Fingerprint? {
     let resolved = FilePath(path).resolvingSymlinks().string
     guard let attributes = try? FileManager.default.attributesOfItem(atPath: resolved) else { return nil }
-    return Stamp(
+    return Fingerprint(
       modified: attributes[.modificationDate] as? Date,
       size: (attributes[.size] as? any BinaryInteger).map { Int(truncatingIfNeeded: $0) },
-      number: (attributes[.systemFileNumber] as? any BinaryInteger).map { Int(truncatingIfNeeded: $0) })
+      inode: (attributes[.systemFileNumber] as? any BinaryInteger).map { Int(truncatingIfNeeded: $0) })
   }
 }
 
@@ -43,8 +43,8 @@ struct Authoring: Equatable, Sendable {
   var problems: [String] = []
 
   /// Returns one message per error, with its location in the file. The author already knows the file's name.
-  static func problems(_ error: LessonFileError) -> [String] {
-    if case .lesson(_, let diagnostics) = error { return diagnostics.map(\.description) }
+  static func messages(for error: LessonFileError) -> [String] {
+    if case .invalidLesson(_, let diagnostics) = error { return diagnostics.map(\.description) }
     return error.lines
   }
 }

@@ -3,10 +3,10 @@ import Lessons
 
 /// A short plain-text summary of a learner's progress, for sharing: lessons completed, dates and hints used.
 package struct ProgressCard {
-  private let progress: Lessons.Progress
-  private let shelf: LessonShelf
+  private let progress: Lessons.CourseProgress
+  private let shelf: LessonLibrary
 
-  package init(_ progress: Lessons.Progress, of shelf: LessonShelf) {
+  package init(_ progress: Lessons.CourseProgress, of shelf: LessonLibrary) {
     self.progress = progress
     self.shelf = shelf
   }
@@ -14,37 +14,37 @@ package struct ProgressCard {
   /// A title, the overall totals, one line for each chapter that was started, and the answer scores.
   package var lines: [String] {
     let headers = shelf.entries.compactMap(\.header)
-    var lines = ["netsplit, a course on distributed systems", "Lessons: " + facts(of: headers.map(\.id))]
+    var lines = ["netsplit, a course on distributed systems", "Lessons: " + summarize(headers.map(\.id))]
     for chapter in Set(headers.map(\.chapter)).sorted() {
       let ids = headers.filter { $0.chapter == chapter }.map(\.id)
-      guard ids.contains(where: { progress.state(of: $0) != .untouched }) else { continue }
+      guard ids.contains(where: { progress.state(of: $0) != .notStarted }) else { continue }
       let title = shelf.entries.first { $0.header?.chapter == chapter }?.chapterTitle ?? ""
-      lines.append("- \(chapter) \(title): \(facts(of: ids))")
+      lines.append("- \(chapter) \(title): \(summarize(ids))")
     }
     var seenQuestions: Set<[String]> = []
-    let firstAnswers = inLessons.filter { seenQuestions.insert([$0.lesson, $0.question]).inserted }
+    let firstAnswers = lessonAnswers.filter { seenQuestions.insert([$0.lesson, $0.question]).inserted }
     let reviewAnswers = progress.answers.filter { $0.occasion?.kind == .review }
     let groups = [("First answers", firstAnswers), ("Review answers", reviewAnswers)]
     for (name, answers) in groups where !answers.isEmpty {
-      lines.append("\(name): \(answers.count(where: \.isRight)) of \(answers.count) right")
+      lines.append("\(name): \(answers.count(where: \.isCorrect)) of \(answers.count) right")
     }
     return lines
   }
 
-  private var inLessons: [Lessons.Progress.Answer] {
+  private var lessonAnswers: [Lessons.CourseProgress.Answer] {
     progress.answers.filter { $0.occasion?.kind != .review }
   }
 
   /// Summarizes some lessons, as in `5 of 7 done, 3 hints, 2026-11-23 to 2026-11-30`. The dates are those of
   /// the first and last answers.
-  private func facts(of ids: [String]) -> String {
+  private func summarize(_ ids: [String]) -> String {
     let doneCount = ids.count { progress.state(of: $0) == .done }
-    let testedOutCount = ids.count(where: progress.isTestedOnly)
-    let hintCount = progress.hints.filter { ids.contains($0.lesson) }.reduce(0) { $0 + $1.count }
+    let testedOutCount = ids.count(where: progress.isOnlyTestedOut)
+    let hintCount = progress.hintCounts.filter { ids.contains($0.lesson) }.reduce(0) { $0 + $1.count }
     var summary =
       "\(doneCount) of \(ids.count) done" + (testedOutCount > 0 ? " (\(testedOutCount) by test)" : "")
     summary += hintCount == 1 ? ", 1 hint" : ", \(hintCount) hints"
-    let days = inLessons.filter { ids.contains($0.lesson) }.compactMap(\.occasion?.day)
+    let days = lessonAnswers.filter { ids.contains($0.lesson) }.compactMap(\.occasion?.day)
     guard let first = days.min(), let last = days.max() else { return summary }
     summary += ", " + LocalTime(dayNumber: first).day
     return first == last ? summary : summary + " to " + LocalTime(dayNumber: last).day

@@ -15,7 +15,7 @@ package struct ProgressFile: Sendable {
   /// The result of reading or updating the file.
   package struct Outcome: Sendable {
     /// The file's current contents or, if the write failed, what it should have contained.
-    package var progress: Lessons.Progress
+    package var progress: Lessons.CourseProgress
     /// A warning for the user if the file was unreadable or couldn't be written.
     package var problem: String?
     package var isWritten = false
@@ -23,8 +23,9 @@ package struct ProgressFile: Sendable {
 
   /// Reads the progress. If the file is unreadable, moves it to a backup and returns empty progress.
   package func read() -> Outcome {
-    guard exists else { return Outcome(progress: Lessons.Progress()) }
-    return locked { current(orElse: Lessons.Progress()) } ?? unlocked(Lessons.Progress())
+    guard exists else { return Outcome(progress: Lessons.CourseProgress()) }
+    return withLock { load(fallingBackTo: Lessons.CourseProgress()) }
+      ?? lockTimeoutOutcome(Lessons.CourseProgress())
   }
 
   /// Reads the progress, migrating the file if it uses old lesson IDs.
@@ -32,16 +33,16 @@ package struct ProgressFile: Sendable {
   /// - Parameter ids: Maps each old ID to its replacement.
   package func read(renaming ids: [String: String]) -> Outcome {
     let outcome = read()
-    let lessons = outcome.progress.lessons + outcome.progress.answers.map(\.lesson)
+    let lessons = outcome.progress.lessonIDs + outcome.progress.answers.map(\.lesson)
     guard lessons.contains(where: { ids[$0] != nil }) else { return outcome }
-    return apply([.rename(ids)], known: outcome.progress)
+    return apply([.rename(ids)], fallingBackTo: outcome.progress)
   }
 
   /// Reads the progress without locking or changing anything.
   ///
   /// - Throws: `TextFileError` if the file is missing or can't be read, or `StoreError` if it can't be
   ///   parsed.
-  package func peek() throws -> Lessons.Progress {
+  package func peek() throws -> Lessons.CourseProgress {
     try TextFile.requireRegularFile(path)
     return try ProgressFile.progress(in: path)
   }
@@ -49,9 +50,11 @@ package struct ProgressFile: Sendable {
   /// Applies changes on top of the file's current contents, which other processes may have updated.
   ///
   /// - Parameter fallback: The progress to start from if the file has become unreadable.
-  package func apply(_ changes: [Lessons.Progress.Change], known fallback: Lessons.Progress) -> Outcome {
-    let outcome: Outcome? = locked {
-      var outcome = current(orElse: fallback)
+  package func apply(
+    _ changes: [Lessons.CourseProgress.Change], fallingBackTo fallback: Lessons.CourseProgress
+  ) -> Outcome {
+    let outcome: Outcome? = withLock {
+      var outcome = load(fallingBackTo: fallback)
       for change in changes { outcome.progress.apply(change) }
       // Never overwrite an unreadable file that couldn't be backed up.
       if outcome.problem != nil, exists { return outcome }
@@ -59,7 +62,7 @@ package struct ProgressFile: Sendable {
       return outcome
     }
     if let outcome { return outcome }
-    var unsavedOutcome = unlocked(fallback)
+    var unsavedOutcome = lockTimeoutOutcome(fallback)
     for change in changes { unsavedOutcome.progress.apply(change) }
     return unsavedOutcome
   }
@@ -68,22 +71,22 @@ package struct ProgressFile: Sendable {
   ///
   /// - Returns: The outcome, and the path of the backup if one was made.
   package func reset(lesson: String? = nil) -> (outcome: Outcome, backupPath: String?) {
-    let result: (Outcome, String?)? = locked {
-      guard exists else { return (Outcome(progress: Lessons.Progress(), isWritten: true), nil) }
-      var outcome = Outcome(progress: Lessons.Progress())
+    let result: (Outcome, String?)? = withLock {
+      guard exists else { return (Outcome(progress: Lessons.CourseProgress(), isWritten: true), nil) }
+      var outcome = Outcome(progress: Lessons.CourseProgress())
       if let lesson {
-        outcome = current(orElse: Lessons.Progress())
+        outcome = load(fallingBackTo: Lessons.CourseProgress())
         guard exists else { return (outcome, nil) }
         outcome.progress.forget(lesson)
       }
-      guard let backupPath = keepAside(copying: true) else {
-        outcome.problem = "Nothing was reset: couldn't back up \(shownPath(path))."
+      guard let backupPath = backUp(copying: true) else {
+        outcome.problem = "Nothing was reset: couldn't back up \(printablePath(path))."
         return (outcome, nil)
       }
       write(&outcome)
       return (outcome, backupPath)
     }
-    return result ?? (unlocked(Lessons.Progress()), nil)
+    return result ?? (lockTimeoutOutcome(Lessons.CourseProgress()), nil)
   }
 
   // MARK: Reading
@@ -94,21 +97,21 @@ package struct ProgressFile: Sendable {
   ///
   /// - Throws: `TextFileError` if the file can't be read, or `StoreError` with the location of a syntax
   ///   error.
-  package static func progress(in path: String) throws -> Lessons.Progress {
+  package static func progress(in path: String) throws -> Lessons.CourseProgress {
     let text = try TextFile(reading: path).text
     do {
-      return try Lessons.Progress(parsing: text)
-    } catch { throw StoreError(message: located(path, error)) }
+      return try Lessons.CourseProgress(parsing: text)
+    } catch { throw StoreError(message: locatedMessage(path, error)) }
   }
 
   /// Reads the file while the lock is held. If it's unreadable, moves it to a backup and returns `fallback`.
-  private func current(orElse fallback: Lessons.Progress) -> Outcome {
-    guard exists else { return Outcome(progress: Lessons.Progress()) }
+  private func load(fallingBackTo fallback: Lessons.CourseProgress) -> Outcome {
+    guard exists else { return Outcome(progress: Lessons.CourseProgress()) }
     do {
       return Outcome(progress: try peek())
     } catch {
-      let backupPath = keepAside(copying: false)
-      let resolution = backupPath.map { "it was saved as \(shownPath($0))" } ?? "it won't be overwritten"
+      let backupPath = backUp(copying: false)
+      let resolution = backupPath.map { "it was saved as \(printablePath($0))" } ?? "it won't be overwritten"
       return Outcome(
         progress: fallback, problem: "The progress file could not be read (\(error)); \(resolution).")
     }
@@ -116,7 +119,7 @@ package struct ProgressFile: Sendable {
 
   /// Moves or copies the file to the first unused name of the form `progress.kept-1`. Returns that path, or
   /// nil on failure.
-  private func keepAside(copying: Bool) -> String? {
+  private func backUp(copying: Bool) -> String? {
     let manager = FileManager.default
     let names = (1...9999).lazy.map { "\(path).kept-\($0)" }
     guard let backupPath = names.first(where: { !manager.fileExists(atPath: $0) }) else { return nil }
@@ -137,23 +140,23 @@ package struct ProgressFile: Sendable {
     do {
       try target.replaceFile(with: outcome.progress.text)
       outcome.isWritten = true
-    } catch { outcome.problem = "Progress could not be saved: \(shownPath(target.string)): \(error)." }
+    } catch { outcome.problem = "Progress could not be saved: \(printablePath(target.string)): \(error)." }
   }
 
   // MARK: Locking
 
   /// How long to wait for the lock. Other processes normally hold it for a few milliseconds.
-  private static let patience = 1000
+  private static let lockTimeoutMilliseconds = 1000
 
   /// Runs `body` while holding the lock. Returns nil on timeout, such as when the holder has been suspended.
   ///
   /// If locking isn't available, `body` runs anyway, since the atomic replace still prevents corruption.
-  private func locked<Value>(_ body: () -> Value) -> Value? {
+  private func withLock<Value>(_ body: () -> Value) -> Value? {
     let lockFile = try? FileDescriptor.open(
       path + ".lock", .readWrite, options: [.create, .closeOnExec, .noFollow], permissions: .ownerReadWrite)
     guard let lockFile else { return body() }
     defer { try? lockFile.close() }
-    for _ in 0..<ProgressFile.patience {
+    for _ in 0..<ProgressFile.lockTimeoutMilliseconds {
       do {
         try lockFile.lock()
         return body()
@@ -167,7 +170,7 @@ package struct ProgressFile: Sendable {
   }
 
   /// Returns the outcome of a lock timeout, with the file's contents if readable and otherwise `fallback`.
-  private func unlocked(_ fallback: Lessons.Progress) -> Outcome {
+  private func lockTimeoutOutcome(_ fallback: Lessons.CourseProgress) -> Outcome {
     Outcome(
       progress: (try? peek()) ?? fallback,
       problem: "Another netsplit has locked the progress file, so progress can't be saved yet.")

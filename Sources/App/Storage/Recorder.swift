@@ -26,13 +26,13 @@ struct Recorder {
 
   /// Why a run wasn't saved completely; nil if every run so far was.
   private(set) var failure: String?
-  private let files: PersonalFiles
+  private let files: UserFiles
   private let storageProblem: String?
   private var state = State.stopped
   private var timeSinceCheckpoint = Duration.zero
 
   /// - Parameter storageProblem: Why nothing can be saved; nil if the files are writable.
-  init(files: PersonalFiles, storageProblem: String?) {
+  init(files: UserFiles, storageProblem: String?) {
     self.files = files
     self.storageProblem = storageProblem
   }
@@ -49,14 +49,14 @@ struct Recorder {
         if let file = try RecordingFile(continuing: text) {
           state = .writing(file)
         } else {
-          let completeLines = text.isCut ? Array(text.lines.dropLast()) : text.lines
-          state = .writing(try files.next(after: text.path, completeLines))
+          let completeLines = text.hasPartialLastLine ? Array(text.lines.dropLast()) : text.lines
+          state = .writing(try files.newRecording(after: text.path, containing: completeLines))
           play.status = "This run is open in another netsplit, so you're working on a copy."
         }
       case .copy(let path):
         // The whole recording already includes the pending lines.
         _ = play.player.session.takeLines()
-        state = .writing(try files.next(after: path, play.player.fullRecording()))
+        state = .writing(try files.newRecording(after: path, containing: play.player.fullRecording()))
       }
     } catch { fail(with: error, in: &play) }
   }
@@ -74,7 +74,7 @@ struct Recorder {
         state = .buffering(name: name, lines: bufferedLines + lines)
       case .writing where lines.isEmpty: break
       case .writing(let file) where file.isFull:
-        state = .writing(try files.next(after: file.path, play.player.fullRecording()))
+        state = .writing(try files.newRecording(after: file.path, containing: play.player.fullRecording()))
         file.close()
       case .writing(let file): try write(lines, to: file)
       }
@@ -82,7 +82,7 @@ struct Recorder {
   }
 
   /// Records the time that playback has reached, once a second and whenever it stops.
-  mutating func notePlayback(of play: inout Play, for elapsed: Duration) {
+  mutating func recordPlayback(of play: inout Play, for elapsed: Duration) {
     timeSinceCheckpoint += elapsed
     guard timeSinceCheckpoint >= Self.checkpointInterval || !play.isMoving else { return }
     timeSinceCheckpoint = .zero

@@ -21,10 +21,10 @@ struct Resumption: Sendable {
   /// Parses a recording and replays its last run.
   ///
   /// - Throws: `StoreError` if the text has an error or no run.
-  init(of text: TextFile, shelf: LessonShelf, progress: Progress) throws(StoreError) {
+  init(of text: TextFile, shelf: LessonLibrary, progress: CourseProgress) throws(StoreError) {
     let recording = try Recording(parsing: text, systems: shelf.systems)
     guard let run = recording.runs.last else {
-      throw StoreError(message: "\(shownPath(text.path)) doesn't contain a run yet.")
+      throw StoreError(message: "\(printablePath(text.path)) doesn't contain a run yet.")
     }
     guard let position = recording.lesson, let source = try? shelf.lesson(position.lesson) else {
       self.init(freePlayOf: run, in: recording)
@@ -33,18 +33,18 @@ struct Resumption: Sendable {
     var lesson = LessonRun(source)
     lesson.restore(progress)
     let edit = LessonEdit(since: position, in: lesson.lesson)
-    if let edit, !edit.keepsRun {
+    if let edit, !edit.preservesRun {
       // Old settings would override an edited scenario.
-      self.init(restarting: lesson, at: position, settingsOf: edit == .scenario ? nil : run, edit.sentence)
+      self.init(restarting: lesson, at: position, settingsOf: edit == .scenario ? nil : run, edit.summary)
       return
     }
     let session = Session(resuming: run, bookmarks: recording.bookmarks)
     let mismatch = ReplayMismatch(of: run, replayedAs: session.world)
     if let mismatch, mismatch.isInSync != true {
-      self.init(restarting: lesson, at: position, settingsOf: run, mismatch.sentence)
+      self.init(restarting: lesson, at: position, settingsOf: run, mismatch.summary)
       return
     }
-    let changes = [mismatch?.sentence, edit.map { "\($0.sentence), but your run still fits" }]
+    let changes = [mismatch?.summary, edit.map { "\($0.summary), but your run still fits" }]
     self.init(Play(resuming: recording, session, lesson), changes: changes.compactMap { $0 })
   }
 
@@ -52,7 +52,7 @@ struct Resumption: Sendable {
     let session = Session(resuming: run, bookmarks: recording.bookmarks)
     let changes = [
       recording.lesson.map { "The lesson \($0.lesson) is missing or has errors, so this is free play" },
-      ReplayMismatch(of: run, replayedAs: session.world)?.sentence,
+      ReplayMismatch(of: run, replayedAs: session.world)?.summary,
     ]
     self.init(Play(resuming: recording, session, nil), changes: changes.compactMap { $0 })
   }
@@ -70,7 +70,7 @@ struct Resumption: Sendable {
   ) {
     play = Play(lesson, LessonRun.session(for: lesson.lesson), step: position.step)
     let hasStep = lesson.lesson.step(position.step) != nil
-    if let earlierRun, hasStep, lesson.lesson.keepsSettings,
+    if let earlierRun, hasStep, lesson.lesson.inheritsSettings,
       earlierRun.scenario.system == play.session.scenario.system
     {
       play.restartStep(from: lesson.lesson.scenario(withSettingsOf: earlierRun))
@@ -88,8 +88,8 @@ extension Play {
 
   fileprivate mutating func restartStep(from scenario: Scenario) {
     turnPage { lesson, session in
-      session.begin(scenario, name: session.name)
-      lesson.open(page: 0, in: &session, afresh: true)
+      session.start(scenario, name: session.name)
+      lesson.open(page: 0, in: &session, restartingRun: true)
     }
   }
 }

@@ -17,7 +17,7 @@ struct AppendChains {
   private(set) var links: [Int: Link] = [:]
 
   /// The first violation found: reads that are impossible regardless of timing, or a lost write.
-  private(set) var violation: RegisterViolation?
+  private(set) var violation: DirectViolation?
 
   private let history: History
   private let initial: String
@@ -29,7 +29,7 @@ struct AppendChains {
   private var writers: [String: Int] = [:]
 
   /// The distinct lengths of the written strings, in UTF-8 bytes.
-  private var lengths: [Int] = []
+  private var writeLengths: [Int] = []
 
   /// Maps each value that the key is known to have held to the read that revealed it.
   private var readers: [String: Int] = [:]
@@ -38,7 +38,7 @@ struct AppendChains {
   private var successors: [String: (write: Int, read: Int)] = [:]
 
   /// Longer subhistories are left to the search, because storing all their values takes too much memory.
-  private static var mostCalls: Int { 2_000 }
+  private static var maxCalls: Int { 2_000 }
 
   private static var multipleWriters: Int { -1 }
 
@@ -46,7 +46,7 @@ struct AppendChains {
   init(_ calls: [Int], of history: History, initial: String) {
     self.history = history
     self.initial = initial
-    guard calls.count <= Self.mostCalls else { return }
+    guard calls.count <= Self.maxCalls else { return }
     let reads = calls.filter { history.calls[$0].function == "get" }
     let writes = calls.filter { history.calls[$0].function != "get" }
     for write in writes {
@@ -54,44 +54,44 @@ struct AppendChains {
       if text == initial, history.calls[write].function == "put" { isInitialUnique = false }
       if text.isEmpty { continue }
       writers[text] = writers[text] == nil ? write : Self.multipleWriters
-      if !lengths.contains(text.utf8.count) { lengths.append(text.utf8.count) }
+      if !writeLengths.contains(text.utf8.count) { writeLengths.append(text.utf8.count) }
     }
-    for read in reads where violation == nil { follow(history.calls[read].output.text, read) }
-    for read in reads where violation == nil { findLost(read, among: writes) }
+    for read in reads where violation == nil { trace(history.calls[read].output.text, seenBy: read) }
+    for read in reads where violation == nil { findLostWrite(in: read, among: writes) }
   }
 
   /// Returns whether the key held this value for only one contiguous interval.
   func isUnique(_ text: String) -> Bool {
-    text == initial ? isInitialUnique : readers[text] != nil && writer(of: text).isCertain
+    text == initial ? isInitialUnique : readers[text] != nil && writer(of: text).isUnique
   }
 
   /// The result of looking up which write produced a value.
   private enum Writer {
-    case one(Int), none, unclear
-    var isCertain: Bool { if case .one = self { true } else { false } }
+    case unique(Int), none, ambiguous
+    var isUnique: Bool { if case .unique = self { true } else { false } }
   }
 
   /// Finds the write that produced a value: an append of one of its suffixes, or a put of the whole value.
   private func writer(of text: String) -> Writer {
     let bytes = text.utf8
     var match = Writer.none
-    for length in lengths where length <= bytes.count {
+    for length in writeLengths where length <= bytes.count {
       let suffix = String(decoding: bytes.suffix(length), as: UTF8.self)
       guard let write = writers[suffix] else { continue }
-      if write == Self.multipleWriters { return .unclear }
+      if write == Self.multipleWriters { return .ambiguous }
       if history.calls[write].function == "put", length < bytes.count { continue }
-      guard case .none = match else { return .unclear }
-      match = .one(write)
+      guard case .none = match else { return .ambiguous }
+      match = .unique(write)
     }
     return match
   }
 
   /// Traces a value that was read back through its appends, until it reaches one that's already been traced.
-  private mutating func follow(_ value: String, _ read: Int) {
+  private mutating func trace(_ value: String, seenBy read: Int) {
     var text = value
     while text != initial, readers[text] == nil {
       readers[text] = read
-      guard case .one(let write) = writer(of: text) else {
+      guard case .unique(let write) = writer(of: text) else {
         // If the key starts out empty, some write must have produced this value.
         if case .none = writer(of: text), initial.isEmpty { violation = .thinAir(read: read) }
         return
@@ -105,7 +105,7 @@ struct AppendChains {
       let length = history.calls[write].input.text.utf8.count
       if history.calls[write].function == "put" { return }
       let previousText = String(decoding: text.utf8.dropLast(length), as: UTF8.self)
-      guard previousText == initial ? isInitialUnique : writer(of: previousText).isCertain else { return }
+      guard previousText == initial ? isInitialUnique : writer(of: previousText).isUnique else { return }
       links[write]?.before = previousText
       if let other = successors[previousText] {
         // A value that existed only once can't have been followed by two different appends.
@@ -118,12 +118,12 @@ struct AppendChains {
   }
 
   /// Looks for a write that's missing from a read even though it was acknowledged before the read started.
-  private mutating func findLost(_ read: Int, among writes: [Int]) {
+  private mutating func findLostWrite(in read: Int, among writes: [Int]) {
     var chain: Set<Int> = []
     var text = history.calls[read].output.text
     var putResponse = Int.min
     while text != initial {
-      guard case .one(let write) = writer(of: text), let link = links[write] else { return }
+      guard case .unique(let write) = writer(of: text), let link = links[write] else { return }
       chain.insert(write)
       if history.calls[write].function == "put" {
         // The put overwrote everything before it.

@@ -13,83 +13,84 @@ protocol Automaton: Sendable {
 ///
 /// Transitions are pure, so each is computed only once. The earliest states get rows in a dense table, and
 /// the rest overflow into a hash table.
-struct Steps {
+struct TransitionCache {
   private var automaton: any Automaton
   private let actionCount: Int
-  private var states = 1
-  private var rows: [Int32]
-  private var rest = StepTable()
+  private var stateCount = 1
+  private var denseTable: [Int32]
+  private var overflow = TransitionTable()
 
   /// The number of cache misses so far.
-  private(set) var computed = 0
+  private(set) var missCount = 0
 
   /// The sentinel for a transition that hasn't been computed yet.
-  private static var unmade: Int32 { -2 }
+  private static var notComputed: Int32 { -2 }
 
   /// The maximum size of the dense table, equivalent to 16 MB.
-  private static var mostEntries: Int { 1 << 22 }
+  private static var maxDenseEntries: Int { 1 << 22 }
 
   init(_ model: any NumberedModel) {
     automaton = model
     actionCount = model.actionCount
-    rows = Array(repeating: Self.unmade, count: actionCount)
+    denseTable = Array(repeating: Self.notComputed, count: actionCount)
   }
 
   /// Wraps a product automaton without caching anything, because its components have their own caches.
   init(_ product: ProductAutomaton) {
     automaton = product
     actionCount = 0
-    rows = []
+    denseTable = []
   }
 
   @inline(__always)
   mutating func next(_ state: Int32, _ action: Int32) -> Int32 {
     let index = Int(state) * actionCount + Int(action)
-    if index < rows.count {
-      let cachedState = rows[index]
-      return cachedState == Self.unmade ? make(state, action, index) : cachedState
+    if index < denseTable.count {
+      let cachedState = denseTable[index]
+      return cachedState == Self.notComputed ? compute(state, action, index) : cachedState
     }
-    return rest[state, action] ?? make(state, action, index)
+    return overflow[state, action] ?? compute(state, action, index)
   }
 
-  private mutating func make(_ state: Int32, _ action: Int32, _ index: Int) -> Int32 {
+  private mutating func compute(_ state: Int32, _ action: Int32, _ index: Int) -> Int32 {
     let newState = automaton.next(state, action)
-    computed += 1
+    missCount += 1
     if actionCount == 0 { return newState }
-    if index < rows.count { rows[index] = newState } else { rest[state, action] = newState }
-    if Int(newState) == states {
-      if rows.count + actionCount <= Self.mostEntries, rows.count == states * actionCount {
-        rows.append(contentsOf: repeatElement(Self.unmade, count: actionCount))
+    if index < denseTable.count { denseTable[index] = newState } else { overflow[state, action] = newState }
+    if Int(newState) == stateCount {
+      if denseTable.count + actionCount <= Self.maxDenseEntries, denseTable.count == stateCount * actionCount
+      {
+        denseTable.append(contentsOf: repeatElement(Self.notComputed, count: actionCount))
       }
-      states += 1
+      stateCount += 1
     }
     return newState
   }
 
-  var bytes: Int { rows.count * 4 + rest.bytes + automaton.bytes }
+  var bytes: Int { denseTable.count * 4 + overflow.bytes + automaton.bytes }
 }
 
 /// An open-addressing hash table that maps a state and an action to the next state. Its capacity is a power
 /// of two, and it's never more than half full.
-private struct StepTable {
+private struct TransitionTable {
   private var keys: [UInt64] = []
   private var values: [Int32] = []
   private var count = 0
-  private static let free = UInt64.max
+  private static let emptyKey = UInt64.max
   var bytes: Int { keys.count * 12 }
 
   subscript(state: Int32, action: Int32) -> Int32? {
     get {
       if keys.isEmpty { return nil }
-      let index = place(of: Self.key(state, action))
-      return keys[index] == Self.free ? nil : values[index]
+      let index = findSlot(of: Self.key(state, action))
+      return keys[index] == Self.emptyKey ? nil : values[index]
     }
     set {
       guard let newValue else { return }
       if 2 * (count + 1) > keys.count { grow() }
       let key = Self.key(state, action)
-      let index = place(of: key)
-      if keys[index] == Self.free { count += 1 }
+      let index = findSlot(of: key)
+      if keys[index] == Self.emptyKey { count += 1 }
       keys[index] = key
       values[index] = newValue
     }
@@ -100,19 +101,19 @@ private struct StepTable {
   }
 
   /// Returns the slot that holds `key`, or the empty slot where it belongs.
-  private func place(of key: UInt64) -> Int {
-    var slot = Int(truncatingIfNeeded: scrambled(key)) & (keys.count - 1)
-    while keys[slot] != Self.free, keys[slot] != key { slot = (slot + 1) & (keys.count - 1) }
+  private func findSlot(of key: UInt64) -> Int {
+    var slot = Int(truncatingIfNeeded: mixBits(key)) & (keys.count - 1)
+    while keys[slot] != Self.emptyKey, keys[slot] != key { slot = (slot + 1) & (keys.count - 1) }
     return slot
   }
 
   private mutating func grow() {
     let oldEntries = zip(keys, values)
     let size = max(1_024, keys.count * 2)
-    keys = Array(repeating: Self.free, count: size)
+    keys = Array(repeating: Self.emptyKey, count: size)
     values = Array(repeating: 0, count: size)
-    for (key, value) in oldEntries where key != Self.free {
-      let index = place(of: key)
+    for (key, value) in oldEntries where key != Self.emptyKey {
+      let index = findSlot(of: key)
       keys[index] = key
       values[index] = value
     }
@@ -121,7 +122,7 @@ private struct StepTable {
 
 /// Combines several objects into one automaton. Each action affects exactly one of them.
 struct ProductAutomaton: Automaton {
-  private var parts: [Steps]
+  private var components: [TransitionCache]
 
   /// Maps each action to the component it affects and that component's own action number.
   private let actions: [(component: Int32, action: Int32)]
@@ -133,72 +134,78 @@ struct ProductAutomaton: Automaton {
   private var hashes: [UInt64]
 
   /// An open-addressing hash table of row numbers, with -1 for an empty slot.
-  private var places: [Int32]
+  private var slots: [Int32]
 
-  init(_ components: [Steps], actions: [(component: Int32, action: Int32)]) {
-    self.parts = components
+  init(_ components: [TransitionCache], actions: [(component: Int32, action: Int32)]) {
+    self.components = components
     self.actions = actions
-    rows = Array(repeating: 0, count: parts.count)
-    hashes = [parts.indices.reduce(0) { $0 ^ Self.hash($1, 0) }]
-    places = Array(repeating: -1, count: 1_024)
-    enter(0)
+    rows = Array(repeating: 0, count: self.components.count)
+    hashes = [self.components.indices.reduce(0) { $0 ^ Self.hash($1, 0) }]
+    slots = Array(repeating: -1, count: 1_024)
+    insertRow(0)
   }
 
   mutating func next(_ state: Int32, _ action: Int32) -> Int32 {
     let (component, componentAction) = actions[Int(action)]
-    let start = Int(state) * parts.count
+    let start = Int(state) * components.count
     let oldState = rows[start + Int(component)]
-    let newState = parts[Int(component)].next(oldState, componentAction)
+    let newState = components[Int(component)].next(oldState, componentAction)
     if newState < 0 { return -1 }
     if newState == oldState { return state }
     let hash = hashes[Int(state)] ^ Self.hash(Int(component), oldState) ^ Self.hash(Int(component), newState)
-    var slot = Int(truncatingIfNeeded: scrambled(hash)) & (places.count - 1)
-    while places[slot] >= 0 {
-      if hashes[Int(places[slot])] == hash, isRow(places[slot], start, Int(component), newState) {
-        return places[slot]
+    var slot = Int(truncatingIfNeeded: mixBits(hash)) & (slots.count - 1)
+    while slots[slot] >= 0 {
+      if hashes[Int(slots[slot])] == hash,
+        row(slots[slot], equalsRowAt: start, replacing: Int(component), with: newState)
+      {
+        return slots[slot]
       }
-      slot = (slot + 1) & (places.count - 1)
+      slot = (slot + 1) & (slots.count - 1)
     }
     let number = Int32(hashes.count)
-    for index in 0..<parts.count { rows.append(index == Int(component) ? newState : rows[start + index]) }
+    for index in 0..<components.count {
+      rows.append(index == Int(component) ? newState : rows[start + index])
+    }
     hashes.append(hash)
-    if 2 * hashes.count > places.count {
-      places = Array(repeating: -1, count: places.count * 2)
-      for stateNumber in 0...number { enter(stateNumber) }
+    if 2 * hashes.count > slots.count {
+      slots = Array(repeating: -1, count: slots.count * 2)
+      for stateNumber in 0...number { insertRow(stateNumber) }
     } else {
-      places[slot] = number
+      slots[slot] = number
     }
     return number
   }
 
   /// Returns whether row `number` equals the row at offset `start` with one component's state replaced.
-  private func isRow(_ number: Int32, _ start: Int, _ component: Int, _ newState: Int32) -> Bool {
-    let otherStart = Int(number) * parts.count
-    for index in 0..<parts.count
+  private func row(_ number: Int32, equalsRowAt start: Int, replacing component: Int, with newState: Int32)
+    -> Bool
+  {
+    let otherStart = Int(number) * components.count
+    for index in 0..<components.count
     where rows[otherStart + index] != (index == component ? newState : rows[start + index]) {
       return false
     }
     return true
   }
 
-  private mutating func enter(_ number: Int32) {
-    var slot = Int(truncatingIfNeeded: scrambled(hashes[Int(number)])) & (places.count - 1)
-    while places[slot] >= 0 { slot = (slot + 1) & (places.count - 1) }
-    places[slot] = number
+  private mutating func insertRow(_ number: Int32) {
+    var slot = Int(truncatingIfNeeded: mixBits(hashes[Int(number)])) & (slots.count - 1)
+    while slots[slot] >= 0 { slot = (slot + 1) & (slots.count - 1) }
+    slots[slot] = number
   }
 
   private static func hash(_ component: Int, _ state: Int32) -> UInt64 {
-    scrambled(UInt64(component) << 32 | UInt64(UInt32(bitPattern: state)))
+    mixBits(UInt64(component) << 32 | UInt64(UInt32(bitPattern: state)))
   }
 
   var bytes: Int {
-    rows.count * 4 + hashes.count * 8 + places.count * 4 + parts.reduce(0) { $0 + $1.bytes }
+    rows.count * 4 + hashes.count * 8 + slots.count * 4 + components.reduce(0) { $0 + $1.bytes }
   }
 }
 
 /// The SplitMix64 mixing function. Every output bit depends on every input bit.
 @inline(__always)
-func scrambled(_ number: UInt64) -> UInt64 {
+func mixBits(_ number: UInt64) -> UInt64 {
   var z = number &+ 0x9E37_79B9_7F4A_7C15
   z = (z ^ (z >> 30)) &* 0xBF58_476D_1CE4_E5B9
   z = (z ^ (z >> 27)) &* 0x94D0_49BB_1331_11EB

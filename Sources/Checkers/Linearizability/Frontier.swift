@@ -13,60 +13,63 @@ struct Frontier<M: Model>: Sendable {
     var state: Value
 
     /// The operations that have been linearized but are still awaiting a response, sorted by call number.
-    var happened: [Happened] = []
+    var linearizedCalls: [LinearizedCall] = []
 
     /// The timed-out operations that have been linearized, sorted by call number.
-    var lost: [Int] = []
+    var linearizedTimeouts: [Int] = []
 
-    var seen: [Seen] = []
+    var pendingReads: [PendingRead] = []
 
-    mutating func enter(_ state: Value) {
+    mutating func transition(to state: Value) {
       self.state = state
-      for index in seen.indices { seen[index].states.insert(state) }
+      for index in pendingReads.indices { pendingReads[index].states.insert(state) }
     }
 
-    mutating func lose(_ call: Int) { lost.insert(call, at: lost.partitioningIndex { $0 > call }) }
+    mutating func addLinearizedTimeout(_ call: Int) {
+      linearizedTimeouts.insert(call, at: linearizedTimeouts.partitioningIndex { $0 > call })
+    }
 
     /// Returns whether every continuation of `other` is also possible from this configuration.
-    func covers(_ other: Configuration) -> Bool {
-      state == other.state && happened == other.happened && lost.count <= other.lost.count
-        && lost.allSatisfy(other.lost.contains)
-        && zip(seen, other.seen).allSatisfy { $0.states.isSuperset(of: $1.states) }
+    func subsumes(_ other: Configuration) -> Bool {
+      state == other.state && linearizedCalls == other.linearizedCalls
+        && linearizedTimeouts.count <= other.linearizedTimeouts.count
+        && linearizedTimeouts.allSatisfy(other.linearizedTimeouts.contains)
+        && zip(pendingReads, other.pendingReads).allSatisfy { $0.states.isSuperset(of: $1.states) }
     }
   }
 
   /// An update that has taken effect but has no response yet.
-  private struct Happened: Hashable {
+  private struct LinearizedCall: Hashable {
     var call: Int
 
     /// The state just before the operation, or nil if its response doesn't depend on that state.
-    var found: Value?
+    var priorState: Value?
   }
 
   /// A pending read-only operation, and every state the object has been in since its invocation.
-  private struct Seen: Hashable {
+  private struct PendingRead: Hashable {
     var call: Int
     var states: Set<Value>
   }
 
   /// An operation that modifies the state and has no response yet.
-  private struct Open: Hashable {
+  private struct PendingUpdate: Hashable {
     var call: Int
     var action: M.Action
 
     /// Whether the result is known in advance, so the response will add no information.
-    var isKnown: Bool
+    var isResultKnown: Bool
 
-    var isLost = false
+    var hasTimedOut = false
   }
 
   private(set) var verdict = Verdict.ok
   let model: M
   private var configurations: [Configuration]
-  private var open: [Open] = []
+  private var pendingUpdates: [PendingUpdate] = []
 
   /// The maximum number of configurations to track. Beyond this, the verdict is `unknown`.
-  private static var mostConfigurations: Int { 2_048 }
+  private static var maxConfigurations: Int { 2_048 }
 
   /// The maximum number of configurations to check for subsumption, which takes quadratic time.
   private static var maxPrunedConfigurations: Int { 256 }
@@ -81,79 +84,87 @@ struct Frontier<M: Model>: Sendable {
   /// - Parameters:
   ///   - action: The operation's effect, as far as it's known before the response, or nil if it's read-only.
   ///   - isResultKnown: Whether the response is certain to match `action`.
-  mutating func begin(_ call: Int, _ action: M.Action?, isKnown: Bool = false) {
+  mutating func recordInvocation(_ call: Int, _ action: M.Action?, isResultKnown: Bool = false) {
     guard verdict == .ok else { return }
     if let action {
-      open.append(Open(call: call, action: action, isKnown: isKnown))
+      pendingUpdates.append(PendingUpdate(call: call, action: action, isResultKnown: isResultKnown))
     } else {
       for index in configurations.indices {
-        configurations[index].seen.append(Seen(call: call, states: [configurations[index].state]))
+        configurations[index].pendingReads.append(
+          PendingRead(call: call, states: [configurations[index].state]))
       }
     }
   }
 
   /// Records a response, which means that the operation took effect as `action`. Pass nil if the response
   /// doesn't constrain the order.
-  mutating func end(_ call: Int, _ action: M.Action?) {
+  mutating func recordResponse(_ call: Int, _ action: M.Action?) {
     guard verdict == .ok else { return }
-    open.removeAll { $0.call == call }
+    pendingUpdates.removeAll { $0.call == call }
     guard let action else {
-      settle(on: configurations.map { without(call, $0) })
+      advance(to: configurations.map { removing(call, from: $0) })
       return
     }
     var successors: [Configuration] = []
     for configuration in configurations {
-      if let index = configuration.happened.firstIndex(where: { $0.call == call }) {
-        if let state = configuration.happened[index].found, model.step(state, action) == nil { continue }
-        successors.append(without(call, configuration))
-      } else if let read = configuration.seen.first(where: { $0.call == call }) {
+      if let index = configuration.linearizedCalls.firstIndex(where: { $0.call == call }) {
+        if let state = configuration.linearizedCalls[index].priorState, model.step(state, action) == nil {
+          continue
+        }
+        successors.append(removing(call, from: configuration))
+      } else if let read = configuration.pendingReads.first(where: { $0.call == call }) {
         if read.states.contains(where: { model.step($0, action) != nil }) {
-          successors.append(without(call, configuration))
-        } else if !explore(without(call, configuration), action, endsThere: true, &successors) {
+          successors.append(removing(call, from: configuration))
+        } else if !explore(
+          from: removing(call, from: configuration), action, isReadOnly: true, into: &successors)
+        {
           verdict = .unknown
         }
-      } else if !explore(configuration, action, endsThere: false, &successors) {
+      } else if !explore(from: configuration, action, isReadOnly: false, into: &successors) {
         verdict = .unknown
       }
-      if successors.count > Self.mostConfigurations { verdict = .unknown }
+      if successors.count > Self.maxConfigurations { verdict = .unknown }
       if verdict == .unknown { return }
     }
-    settle(on: successors)
+    advance(to: successors)
   }
 
   /// Records that an operation definitely didn't take effect.
-  mutating func fail(_ call: Int) {
+  mutating func recordFailure(_ call: Int) {
     guard verdict == .ok else { return }
-    open.removeAll { $0.call == call }
-    settle(on: configurations.filter { !$0.happened.contains { $0.call == call } }.map { without(call, $0) })
+    pendingUpdates.removeAll { $0.call == call }
+    advance(
+      to: configurations.filter { !$0.linearizedCalls.contains { $0.call == call } }.map {
+        removing(call, from: $0)
+      })
   }
 
   /// Records that an operation will never get a response. It may take effect at any later time or not at all.
-  mutating func lose(_ call: Int) {
+  mutating func recordTimeout(_ call: Int) {
     guard verdict == .ok else { return }
-    guard let index = open.firstIndex(where: { $0.call == call }) else {
-      settle(on: configurations.map { without(call, $0) })
+    guard let index = pendingUpdates.firstIndex(where: { $0.call == call }) else {
+      advance(to: configurations.map { removing(call, from: $0) })
       return
     }
-    open[index].isLost = true
-    settle(
-      on: configurations.map { configuration in
-        guard configuration.happened.contains(where: { $0.call == call }) else { return configuration }
-        var result = without(call, configuration)
-        result.lose(call)
+    pendingUpdates[index].hasTimedOut = true
+    advance(
+      to: configurations.map { configuration in
+        guard configuration.linearizedCalls.contains(where: { $0.call == call }) else { return configuration }
+        var result = removing(call, from: configuration)
+        result.addLinearizedTimeout(call)
         return result
       })
   }
 
-  private func without(_ call: Int, _ configuration: Configuration) -> Configuration {
+  private func removing(_ call: Int, from configuration: Configuration) -> Configuration {
     var result = configuration
-    result.happened.removeAll { $0.call == call }
-    result.seen.removeAll { $0.call == call }
+    result.linearizedCalls.removeAll { $0.call == call }
+    result.pendingReads.removeAll { $0.call == call }
     return result
   }
 
-  private mutating func settle(on successors: [Configuration]) {
-    configurations = Self.needed(successors)
+  private mutating func advance(to successors: [Configuration]) {
+    configurations = Self.pruned(successors)
     if configurations.isEmpty { verdict = .notOk }
   }
 
@@ -164,7 +175,7 @@ struct Frontier<M: Model>: Sendable {
   ///   action succeeds, since the remaining updates can be linearized later.
   /// - Returns: False if there are too many configurations.
   private func explore(
-    _ start: Configuration, _ action: M.Action, endsThere: Bool, _ successors: inout [Configuration]
+    from start: Configuration, _ action: M.Action, isReadOnly: Bool, into successors: inout [Configuration]
   ) -> Bool {
     var level = [start]
     var visited = Interner([start])
@@ -173,50 +184,51 @@ struct Frontier<M: Model>: Sendable {
       for configuration in level {
         if let state = model.step(configuration.state, action) {
           var successor = configuration
-          if !endsThere { successor.enter(state) }
+          if !isReadOnly { successor.transition(to: state) }
           successors.append(successor)
-          if endsThere { continue }
+          if isReadOnly { continue }
         }
-        for update in open {
-          guard let successor = letting(update, happenIn: configuration), visited.insert(successor) else {
+        for update in pendingUpdates {
+          guard let successor = linearizing(update, in: configuration), visited.insert(successor) else {
             continue
           }
           nextLevel.append(successor)
         }
       }
-      if visited.elements.count > Self.mostConfigurations { return false }
-      level = Self.needed(nextLevel)
+      if visited.elements.count > Self.maxConfigurations { return false }
+      level = Self.pruned(nextLevel)
     }
     return true
   }
 
   /// Returns the configuration after a pending update takes effect, or nil if the update is impossible, is
   /// already linearized, or timed out and would change nothing.
-  private func letting(_ update: Open, happenIn configuration: Configuration) -> Configuration? {
-    guard !configuration.lost.contains(update.call),
-      !configuration.happened.contains(where: { $0.call == update.call }),
+  private func linearizing(_ update: PendingUpdate, in configuration: Configuration) -> Configuration? {
+    guard !configuration.linearizedTimeouts.contains(update.call),
+      !configuration.linearizedCalls.contains(where: { $0.call == update.call }),
       let state = model.step(configuration.state, update.action)
     else { return nil }
     var successor = configuration
-    if update.isLost {
+    if update.hasTimedOut {
       if state == configuration.state { return nil }
-      successor.lose(update.call)
+      successor.addLinearizedTimeout(update.call)
     } else {
-      let linearizedCall = Happened(call: update.call, found: update.isKnown ? nil : configuration.state)
-      successor.happened.insert(
-        linearizedCall, at: configuration.happened.partitioningIndex { $0.call > update.call })
+      let linearizedCall = LinearizedCall(
+        call: update.call, priorState: update.isResultKnown ? nil : configuration.state)
+      successor.linearizedCalls.insert(
+        linearizedCall, at: configuration.linearizedCalls.partitioningIndex { $0.call > update.call })
     }
-    successor.enter(state)
+    successor.transition(to: state)
     return successor
   }
 
   /// Removes duplicates and any configuration that another one subsumes.
-  private static func needed(_ configurations: [Configuration]) -> [Configuration] {
+  private static func pruned(_ configurations: [Configuration]) -> [Configuration] {
     guard configurations.count > 1 else { return configurations }
     let distinctConfigurations = Interner(configurations).elements
     guard distinctConfigurations.count <= maxPrunedConfigurations else { return distinctConfigurations }
     return distinctConfigurations.filter { configuration in
-      !distinctConfigurations.contains { $0 != configuration && $0.covers(configuration) }
+      !distinctConfigurations.contains { $0 != configuration && $0.subsumes(configuration) }
     }
   }
 }

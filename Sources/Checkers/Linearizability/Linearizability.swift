@@ -24,14 +24,14 @@ package enum Linearizability {
   package static func check(
     _ history: History, model: ModelName, partitioned: Bool = true, explaining: Bool = true,
     within bounds: Bounds = Bounds(), initial: (Value?) -> Value = { _ in .none },
-    runParts: PartRunner = { count, report in (0..<count).map(report) }
+    runBatch: BatchRunner = { count, report in (0..<count).map(report) }
   ) throws(ModelError) -> Report {
     // Include operations that failed or timed out, since they also reveal that the model is the wrong one.
     if let unsupportedCall = history.calls.first(where: { !model.supports($0.function) }) {
       throw .unknownFunction(unsupportedCall, model: model)
     }
-    let driver = CheckOptions(partitioned: partitioned, explaining: explaining, bounds: bounds)
-    return try driver.check(history, runParts) { model.object(initial: initial($0)) }
+    let driver = CheckDriver(partitioned: partitioned, explaining: explaining, bounds: bounds)
+    return try driver.check(history, runBatch) { model.makeModel(initial: initial($0)) }
   }
 }
 
@@ -44,7 +44,7 @@ extension ModelName {
     }
   }
 
-  fileprivate func object(initial: Value) -> any Model {
+  fileprivate func makeModel(initial: Value) -> any Model {
     switch self {
     case .register, .casRegister, .etcdRegister, .log: Register(self, initial: initial)
     case .kvAppend: initial == .none ? KVAppend() : KVAppend(initial: initial)
@@ -57,7 +57,7 @@ extension ModelName {
   }
 
   /// Returns whether the model accepts `value` as its initial state.
-  package func canBegin(with value: Value) -> Bool {
+  package func canStart(with value: Value) -> Bool {
     switch (self, value) {
     case (.register, _), (.casRegister, _), (.etcdRegister, _), (.kvAppend, .text), (.counter, .int): true
     default: false
@@ -66,48 +66,51 @@ extension ModelName {
 }
 
 /// Splits a history by key and checks the resulting subhistories with a given set of options.
-struct CheckOptions {
+struct CheckDriver {
   let partitioned: Bool
   let explaining: Bool
   var bounds: Bounds
 
   /// Whether to try the proofs that need no search. Only the first round does.
-  var provesFirst = true
+  var triesDirectProof = true
 
   /// The maximum number of steps to spend on illustrating a violation that's already proven.
-  var mostShown = Int.max
+  var maxIllustrationSteps = Int.max
 
   func check(
-    _ history: History, _ runBatch: PartRunner, _ makeModel: (Value?) -> any Model
+    _ history: History, _ runBatch: BatchRunner, _ makeModel: (Value?) -> any Model
   ) throws(ModelError) -> Report {
-    var subhistories: [Part] = []
+    var subhistories: [Subhistory] = []
     var keys = Interner<Value?>()
     // Set aside operations with unknown effects. One that has no key could have affected any key.
-    let unknownEffectCalls = history.calls.indices.filter { history.calls[$0].isUnclear }
-    let isUnobserved = (makeModel(nil) as? Register)?.unseenAppends(in: history)
-    for (index, call) in history.calls.enumerated() where !call.isUnclear && isUnobserved?[index] != true {
+    let unknownEffectCalls = history.calls.indices.filter { history.calls[$0].hasUnknownEffect }
+    let isUnobserved = (makeModel(nil) as? Register)?.unobservedAppends(in: history)
+    for (index, call) in history.calls.enumerated()
+    where !call.hasUnknownEffect && isUnobserved?[index] != true {
       let number = keys.number(of: call.key)
-      if number == subhistories.count { subhistories.append(Part(key: call.key, model: makeModel(call.key))) }
+      if number == subhistories.count {
+        subhistories.append(Subhistory(key: call.key, model: makeModel(call.key)))
+      }
       try subhistories[number].append(call, index: index)
     }
     for index in subhistories.indices {
-      subhistories[index].unclear = unknownEffectCalls.filter {
+      subhistories[index].unknownEffectCalls = unknownEffectCalls.filter {
         history.calls[$0].key == nil || history.calls[$0].key == subhistories[index].key
       }
     }
-    if !partitioned, subhistories.count > 1 { return Whole(subhistories).report(on: history, self) }
+    if !partitioned, subhistories.count > 1 { return CombinedHistory(subhistories).report(on: history, self) }
     return report(on: subhistories, of: history, runBatch)
   }
 
   /// The step budget per key in the first round that searches. It's enough to decide most keys.
-  private static var firstRound: Int { 1 << 14 }
+  private static var initialStepBudget: Int { 1 << 14 }
 
   /// Checks the subhistories by iterative deepening.
   ///
   /// The first round only tries proofs that need no search. Each later round restarts the undecided
   /// subhistories with a larger step budget, quadrupling it every time. That way an easy violation never
   /// waits behind a hard key, and the repeated work adds at most a third to the total.
-  private func report(on subhistories: [Part], of history: History, _ runBatch: PartRunner) -> Report {
+  private func report(on subhistories: [Subhistory], of history: History, _ runBatch: BatchRunner) -> Report {
     var combinedReport = Report(.ok)
     var undecided = Array(subhistories.indices)
     var roundSteps = subhistories.count == 1 ? bounds.steps : 0
@@ -115,7 +118,7 @@ struct CheckOptions {
     while !undecided.isEmpty {
       let remainingSteps = max(0, bounds.steps - combinedReport.steps)
       driver.bounds.steps = min(roundSteps, remainingSteps)
-      driver.mostShown = remainingSteps
+      driver.maxIllustrationSteps = remainingSteps
       let batch = undecided
       let roundDriver = driver
       let reports = runBatch(undecided.count) { subhistories[batch[$0]].report(on: history, roundDriver) }
@@ -132,22 +135,22 @@ struct CheckOptions {
           if combinedReport.verdict == .ok { combinedReport.verdict = .unknown }
           let keyPrefix = subhistories[number].key.map { "key \($0): " } ?? ""
           let isOutOfSteps = report.steps >= roundDriver.bounds.steps
-          let reason = isOutOfSteps ? "\(bounds.steps) steps were not enough" : report.obstacle ?? ""
-          combinedReport.obstacle = combinedReport.obstacle ?? keyPrefix + reason
+          let reason = isOutOfSteps ? "\(bounds.steps) steps were not enough" : report.unknownReason ?? ""
+          combinedReport.unknownReason = combinedReport.unknownReason ?? keyPrefix + reason
         }
       }
       if combinedReport.verdict == .notOk {
-        combinedReport.obstacle = nil
+        combinedReport.unknownReason = nil
         return combinedReport
       }
-      driver.provesFirst = false
+      driver.triesDirectProof = false
       roundSteps = Self.stepBudget(after: roundSteps)
     }
     return combinedReport
   }
 
   private static func stepBudget(after previousBudget: Int) -> Int {
-    if previousBudget == 0 { return firstRound }
+    if previousBudget == 0 { return initialStepBudget }
     return previousBudget > Int.max / 4 ? .max : 4 * previousBudget
   }
 }
@@ -155,5 +158,5 @@ struct CheckOptions {
 extension Call {
   /// Whether the operation's effect is unknown, because its argument or the number of elements it drained
   /// would have been recorded with a response that never came.
-  fileprivate var isUnclear: Bool { hasUnknownArgument || outcome == .unknown && function == "drain" }
+  fileprivate var hasUnknownEffect: Bool { hasUnknownArgument || outcome == .unknown && function == "drain" }
 }

@@ -9,7 +9,7 @@ protocol NumberedModel: Automaton {
   mutating func actions(of call: Call) throws(ModelError) -> [Int32]
 
   func isReadOnly(_ action: Int32) -> Bool
-  func words(_ state: Int32) -> String
+  func describe(_ state: Int32) -> String
 }
 
 extension Model {
@@ -17,11 +17,11 @@ extension Model {
   ///
   /// Use this only on `any Model`, so the generic code isn't specialized for each model. The overhead is
   /// small because the search computes each transition only once.
-  var numbered: any NumberedModel { Numbered(self) }
+  var numbered: any NumberedModel { InterningModel(self) }
 }
 
 /// Adapts a `Model` to `NumberedModel` by interning its states and actions.
-private struct Numbered<M: Model>: NumberedModel {
+private struct InterningModel<M: Model>: NumberedModel {
   private let model: M
   private var actions = Interner<M.Action>()
   private var states: Interner<Value>
@@ -49,7 +49,7 @@ private struct Numbered<M: Model>: NumberedModel {
   }
 
   func isReadOnly(_ action: Int32) -> Bool { model.isReadOnly(actions.elements[Int(action)]) }
-  func words(_ state: Int32) -> String { model.words(states.elements[Int(state)]) }
+  func describe(_ state: Int32) -> String { model.describe(states.elements[Int(state)]) }
 }
 
 extension Value {

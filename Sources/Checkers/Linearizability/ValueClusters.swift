@@ -16,7 +16,7 @@ struct ValueClusters: Sendable {
   /// A verdict reached without a search.
   enum Proof {
     case linearizable
-    case violation(RegisterViolation)
+    case violation(DirectViolation)
   }
 
   /// An operation reduced to its timing and the values it read and wrote.
@@ -25,8 +25,8 @@ struct ValueClusters: Sendable {
     let process: Int
     let invoked: Int
     let returned: Int?
-    var read: Value?
-    var written: Value?
+    var readValue: Value?
+    var writtenValue: Value?
   }
 
   /// A summary of the accesses to one value. Accesses are identified by their index in `accesses`.
@@ -34,23 +34,23 @@ struct ValueClusters: Sendable {
     var writer: Int?
 
     /// The access that completed first. It's nil for the initial value, which predates every access.
-    var first: Int?
+    var firstCompleted: Int?
 
     /// The access that was invoked last.
-    var last: Int?
+    var lastInvoked: Int?
 
-    var firstEnd = Int.max
-    var lastBegin = Int.min
-    var isRead = false
+    var earliestResponse = Int.max
+    var latestInvocation = Int.min
+    var wasRead = false
 
     mutating func include(_ access: Access, _ index: Int) {
-      if let end = access.returned, end < firstEnd {
-        first = index
-        firstEnd = end
+      if let end = access.returned, end < earliestResponse {
+        firstCompleted = index
+        earliestResponse = end
       }
-      if access.invoked > lastBegin {
-        last = index
-        lastBegin = access.invoked
+      if access.invoked > latestInvocation {
+        lastInvoked = index
+        latestInvocation = access.invoked
       }
     }
   }
@@ -74,12 +74,14 @@ struct ValueClusters: Sendable {
     for index in calls {
       let call = history.calls[index]
       var access = Access(call: index, process: call.process, invoked: call.invoked, returned: call.returned)
-      if call.function == "get", chains.isUnique(call.output.text) { access.read = .text(call.output.text) }
-      if let link = chains.links[index] {
-        access.read = link.before.map(Value.text)
-        access.written = .text(link.after)
+      if call.function == "get", chains.isUnique(call.output.text) {
+        access.readValue = .text(call.output.text)
       }
-      if access.read != nil || access.written != nil { accesses.append(access) }
+      if let link = chains.links[index] {
+        access.readValue = link.before.map(Value.text)
+        access.writtenValue = .text(link.after)
+      }
+      if access.readValue != nil || access.writtenValue != nil { accesses.append(access) }
     }
   }
 
@@ -87,13 +89,13 @@ struct ValueClusters: Sendable {
     var access = Access(call: index, process: call.process, invoked: call.invoked, returned: call.returned)
     switch action {
     case nil, .append: return
-    case .read(let value): access.read = value
-    case .write(let value): access.written = value
+    case .read(let value): access.readValue = value
+    case .write(let value): access.writtenValue = value
     case .cas(let old, let new, let succeeded):
       hasOnlyWritesAndReads = false
       if succeeded == false { return }
-      access.written = new
-      if succeeded == true { access.read = old }
+      access.writtenValue = new
+      if succeeded == true { access.readValue = old }
     }
     accesses.append(access)
   }
@@ -104,7 +106,7 @@ struct ValueClusters: Sendable {
     var clusters = [Cluster()]
     var writeCounts = [0]
     for (index, access) in accesses.enumerated() {
-      guard let value = access.written else { continue }
+      guard let value = access.writtenValue else { continue }
       let number = values.number(of: value)
       if number == clusters.count {
         clusters.append(Cluster())
@@ -115,7 +117,7 @@ struct ValueClusters: Sendable {
       clusters[number].include(access, index)
     }
     for (index, access) in accesses.enumerated() {
-      guard let value = access.read else { continue }
+      guard let value = access.readValue else { continue }
       guard let number = values.find(value) else { return .violation(.thinAir(read: access.call)) }
       if writeCounts[number] == 1, number > 0, let writer = clusters[number].writer,
         let end = access.returned,
@@ -123,21 +125,22 @@ struct ValueClusters: Sendable {
       {
         return .violation(.future(read: access.call, write: accesses[writer].call))
       }
-      clusters[number].isRead = true
+      clusters[number].wasRead = true
       clusters[number].include(access, index)
     }
     // The initial value predates every operation.
     if writeCounts[0] == 0 {
-      clusters[0].first = nil
-      clusters[0].firstEnd = .min
+      clusters[0].firstCompleted = nil
+      clusters[0].earliestResponse = .min
     }
     // Only a value that was written exactly once, by a write known to have taken effect, forms a block.
     let usableClusters = clusters.indices.filter { number in
       if number == 0 { return writeCounts[0] == 0 }
-      return writeCounts[number] == 1 && (clusters[number].isRead || clusters[number].firstEnd < .max)
+      return writeCounts[number] == 1
+        && (clusters[number].wasRead || clusters[number].earliestResponse < .max)
     }
     if let (one, other) = Self.contradiction(usableClusters.map { clusters[$0] }) {
-      return .violation(stale(one, other))
+      return .violation(staleReadViolation(one, other))
     }
     let areValuesUnique = writeCounts[0] == 0 && writeCounts.allSatisfy { $0 <= 1 }
     return hasOnlyWritesAndReads && areValuesUnique ? .linearizable : nil
@@ -147,7 +150,7 @@ struct ValueClusters: Sendable {
   ///
   /// - Complexity: O(n log n) for n clusters.
   private static func contradiction(_ clusters: [Cluster]) -> (Cluster, Cluster)? {
-    let sortedClusters = clusters.sorted { $0.firstEnd < $1.firstEnd }
+    let sortedClusters = clusters.sorted { $0.earliestResponse < $1.earliestResponse }
     // For each prefix of the sorted clusters, find the two with the latest invocations.
     var topTwo: [(Int, Int?)] = []
     for (index, cluster) in sortedClusters.enumerated() {
@@ -155,9 +158,9 @@ struct ValueClusters: Sendable {
         topTwo.append((index, nil))
         continue
       }
-      if cluster.lastBegin > sortedClusters[best].lastBegin {
+      if cluster.latestInvocation > sortedClusters[best].latestInvocation {
         topTwo.append((index, best))
-      } else if let second, cluster.lastBegin <= sortedClusters[second].lastBegin {
+      } else if let second, cluster.latestInvocation <= sortedClusters[second].latestInvocation {
         topTwo.append((best, second))
       } else {
         topTwo.append((best, index))
@@ -165,44 +168,49 @@ struct ValueClusters: Sendable {
     }
     for (index, cluster) in sortedClusters.enumerated() {
       // The first `count` clusters must all precede this one.
-      let count = sortedClusters.partitioningIndex { $0.firstEnd >= cluster.lastBegin }
+      let count = sortedClusters.partitioningIndex { $0.earliestResponse >= cluster.latestInvocation }
       guard count > 0 else { continue }
       let (best, second) = topTwo[count - 1]
       guard let other = best == index ? second : best else { continue }
-      if sortedClusters[other].lastBegin > cluster.firstEnd { return (sortedClusters[other], cluster) }
+      if sortedClusters[other].latestInvocation > cluster.earliestResponse {
+        return (sortedClusters[other], cluster)
+      }
     }
     return nil
   }
 
   /// Describes a pair of contradictory clusters as a stale read.
-  private func stale(_ first: Cluster, _ second: Cluster) -> RegisterViolation {
+  private func staleReadViolation(_ first: Cluster, _ second: Cluster) -> DirectViolation {
     // The initial value is always the older of the two.
-    let isFirstOlder = second.first != nil && (first.first == nil || first.lastBegin > second.lastBegin)
+    let isFirstOlder =
+      second.firstCompleted != nil
+      && (first.firstCompleted == nil || first.latestInvocation > second.latestInvocation)
     let (oldCluster, newCluster) = isFirstOlder ? (first, second) : (second, first)
     // Both clusters have a `lastInvoked` access, because each has one that follows a response in the other.
-    let staleRead = accesses[oldCluster.last ?? 0]
-    var predecessor = accesses[newCluster.first ?? 0]
-    var newerAccess = accesses[newCluster.last ?? 0]
+    let staleRead = accesses[oldCluster.lastInvoked ?? 0]
+    var predecessor = accesses[newCluster.firstCompleted ?? 0]
+    var newerAccess = accesses[newCluster.lastInvoked ?? 0]
     // Prefer a client that misses its own write, since that's the easiest case to understand.
     let ownWrite = accesses.first { write in
       guard write.process == staleRead.process, let end = write.returned, end < staleRead.invoked else {
         return false
       }
-      return write.written != nil && write.written != staleRead.read && write.invoked > oldCluster.firstEnd
+      return write.writtenValue != nil && write.writtenValue != staleRead.readValue
+        && write.invoked > oldCluster.earliestResponse
     }
     if let ownWrite {
       predecessor = ownWrite
       newerAccess = ownWrite
     }
     return .stale(
-      read: staleRead.call, before: predecessor.call, newer: newerAccess.call,
-      than: oldCluster.first.map { accesses[$0].call },
+      read: staleRead.call, predecessor: predecessor.call, newer: newerAccess.call,
+      older: oldCluster.firstCompleted.map { accesses[$0].call },
       isSameProcess: predecessor.process == staleRead.process)
   }
 }
 
 /// A linearizability violation found without a search. Operations are indices into `History.calls`.
-enum RegisterViolation {
+enum DirectViolation {
   /// A read returned a value that was never written.
   case thinAir(read: Int)
 
@@ -213,7 +221,7 @@ enum RegisterViolation {
   ///
   /// `older` and `newer` establish the order of the two values: `older` accessed the stale value and
   /// completed before `newer`, an access to the fresh one, was invoked. `older` is nil for the initial value.
-  case stale(read: Int, before: Int, newer: Int, than: Int?, isSameProcess: Bool)
+  case stale(read: Int, predecessor: Int, newer: Int, older: Int?, isSameProcess: Bool)
 
   /// Two reads returned strings that no single order of writes can explain.
   case incompatible(read: Int, other: Int)
@@ -239,10 +247,10 @@ enum RegisterViolation {
   }
 
   func finding(in history: History, key: Value?) -> Finding {
-    func summary(_ call: Int) -> String { history.words(of: call) }
+    func summary(_ call: Int) -> String { history.summary(of: call) }
     switch self {
     case .thinAir(let read):
-      let (origin, failedWrites) = history.originOfUnwritten(read)
+      let (origin, failedWrites) = history.explainThinAirRead(read)
       return finding(
         "thin-air read", key, failedWrites + [read], "\(summary(read)) saw a value that \(origin)")
     case .future(let read, let write):
@@ -259,11 +267,11 @@ enum RegisterViolation {
     case .missing(let element, let read, let write):
       return finding(
         "lost write", key, [write, read],
-        "\(element.inHistory) is missing: \(summary(write)) was acknowledged before \(summary(read)) began")
+        "\(element.reportText) is missing: \(summary(write)) was acknowledged before \(summary(read)) began")
     case .unexpected(let element, let read):
       return finding(
         "unexpected element", key, [read],
-        "\(summary(read)) contains \(element.inHistory), which was never added")
+        "\(summary(read)) contains \(element.reportText), which was never added")
     case .stale(let read, let predecessor, let newer, let older, let isSameProcess):
       let isWrite = history.calls[predecessor].output == .none && history.calls[predecessor].input != .none
       let sessionGuarantee = isWrite ? "read your writes" : "monotonic reads"
@@ -282,7 +290,7 @@ enum RegisterViolation {
   }
 
   private func finding(_ name: String, _ key: Value?, _ calls: [Int], _ explanation: String) -> Finding {
-    let stuck = StuckLinearization(order: [], stuck: calls[calls.count - 1])
+    let stuck = StuckLinearization(order: [], stuckCall: calls[calls.count - 1])
     return Finding(name, key: key, calls: calls, explanation, linearization: stuck)
   }
 }
@@ -292,14 +300,15 @@ extension History {
   ///
   /// - Returns: A clause that completes "saw a value that ...", such as `nobody wrote`, and the failed write
   ///   that would have stored the value, if there is one.
-  package func originOfUnwritten(_ read: Int) -> (clause: String, failedWrites: [Int]) {
+  package func explainThinAirRead(_ read: Int) -> (clause: String, failedWrites: [Int]) {
     let key = calls[read].key
-    let value = calls[read].found
-    let writes = calls.indices.filter { calls[$0].key == key && calls[$0].written != nil }
-    if let failedWrite = writes.first(where: { calls[$0].outcome == .fail && calls[$0].written == value }) {
-      return ("only \(words(of: failedWrite)) would have written", [failedWrite])
+    let value = calls[read].observedValue
+    let writes = calls.indices.filter { calls[$0].key == key && calls[$0].writtenValue != nil }
+    if let failedWrite = writes.first(where: { calls[$0].outcome == .fail && calls[$0].writtenValue == value }
+    ) {
+      return ("only \(summary(of: failedWrite)) would have written", [failedWrite])
     }
-    let hasTypeMismatch = writes.contains { calls[$0].written?.description == value.description }
+    let hasTypeMismatch = writes.contains { calls[$0].writtenValue?.description == value.description }
     let hint = hasTypeMismatch ? "; \(value) was written with a different type (number vs. string)" : ""
     return ("nobody wrote" + hint, [])
   }
@@ -307,7 +316,7 @@ extension History {
 
 extension Call {
   /// The value that the operation writes, if it writes one.
-  fileprivate var written: Value? {
+  fileprivate var writtenValue: Value? {
     switch (function, input) {
     case ("write", _), ("put", _): input
     case ("cas", .list(let pair)) where pair.count == 2: pair[1]
@@ -316,7 +325,7 @@ extension Call {
   }
 
   /// The value that a successful operation observed: the expected value for a cas, and otherwise the output.
-  package var found: Value {
+  package var observedValue: Value {
     if function == "cas", case .list(let pair) = input, let old = pair.first { old } else { output }
   }
 }

@@ -5,11 +5,11 @@ extension Value {
   var elements: [Value] { if case .list(let elements) = self { elements } else { [] } }
 
   /// A string that distinguishes values with the same description, such as `[1]` and `["1"]`.
-  fileprivate var typedText: String {
+  fileprivate var unambiguousText: String {
     switch self {
     case .text(let text): text.debugDescription
-    case .list(let values): "[" + values.map(\.typedText).joined(separator: " ") + "]"
-    case .table(let rows): "{" + rows.map { Value.list($0).typedText }.joined() + "}"
+    case .list(let values): "[" + values.map(\.unambiguousText).joined(separator: " ") + "]"
+    case .table(let rows): "{" + rows.map { Value.list($0).unambiguousText }.joined() + "}"
     case .number(let number): String(number)
     default: description
     }
@@ -53,12 +53,12 @@ struct Queue: Model {
       }
     }
 
-    func steps(of drain: Int) -> Int {
+    func completedSteps(of drain: Int) -> Int {
       if case .int(let steps)? = drains.first(where: { $0[0] == .int(drain) })?[1] { steps } else { 0 }
     }
 
     /// Records how many steps a drain has completed. Pass nil when it finishes.
-    mutating func note(_ steps: Int?, of drain: Int) {
+    mutating func setSteps(_ steps: Int?, of drain: Int) {
       drains.removeAll { $0[0] == .int(drain) }
       guard let steps else { return }
       // Sort the rows so that equal states encode to equal values.
@@ -98,18 +98,18 @@ struct Queue: Model {
       guard newState.elements.first == value else { return nil }
       newState.elements.removeFirst()
     case .drain(let value, let step, let drain):
-      guard newState.elements.first == value, newState.steps(of: drain) == step else { return nil }
+      guard newState.elements.first == value, newState.completedSteps(of: drain) == step else { return nil }
       newState.elements.removeFirst()
-      newState.note(step + 1, of: drain)
+      newState.setSteps(step + 1, of: drain)
     case .endDrain(let steps, let drain):
-      guard newState.elements.isEmpty, newState.steps(of: drain) == steps else { return nil }
-      newState.note(nil, of: drain)
+      guard newState.elements.isEmpty, newState.completedSteps(of: drain) == steps else { return nil }
+      newState.setSteps(nil, of: drain)
     }
     return newState.value
   }
 
   func isReadOnly(_ action: Action) -> Bool { action == .dequeue(.some(.none)) }
-  func words(_ state: Value) -> String { Value.list(State(state).elements).description }
+  func describe(_ state: Value) -> String { Value.list(State(state).elements).description }
 }
 
 /// A model of a set. The state is a sorted list, so equal sets have equal states.
@@ -169,7 +169,7 @@ struct SetModel: Model {
     default:
       let left = a.description
       let right = b.description
-      return left == right ? a.typedText < b.typedText : left < right
+      return left == right ? a.unambiguousText < b.unambiguousText : left < right
     }
   }
 

@@ -43,7 +43,7 @@ struct KVAppend: Model {
 
   func isReadOnly(_ action: Action) -> Bool { if case .get = action { true } else { false } }
 
-  func words(_ state: Value) -> String {
+  func describe(_ state: Value) -> String {
     if case .text(let contents) = state { quotedForMessage(contents) } else { "" }
   }
 }

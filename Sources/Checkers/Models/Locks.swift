@@ -20,7 +20,7 @@ struct Mutex: Model {
   }
 
   func isReadOnly(_ action: Action) -> Bool { false }
-  func words(_ state: Value) -> String { state == .bool(true) ? "held" : "free" }
+  func describe(_ state: Value) -> String { state == .bool(true) ? "held" : "free" }
 }
 
 /// A model of a lock that only its holder can release. Each acquire returns a fencing token that's greater
@@ -53,7 +53,7 @@ struct FencedLock: Model {
   }
 
   func step(_ state: Value, _ action: Action) -> Value? {
-    let (holder, lastToken) = parts(of: state)
+    let (holder, lastToken) = components(of: state)
     switch action {
     case .acquire(let process, let token):
       guard holder == .none else { return nil }
@@ -63,15 +63,15 @@ struct FencedLock: Model {
     }
   }
 
-  private func parts(of state: Value) -> (holder: Value, token: Int) {
+  private func components(of state: Value) -> (holder: Value, token: Int) {
     guard case .list(let parts) = state, case .int(let token)? = parts.last else { return (.none, .min) }
     return (parts[0], token)
   }
 
   func isReadOnly(_ action: Action) -> Bool { false }
 
-  func words(_ state: Value) -> String {
-    let (holder, lastToken) = parts(of: state)
+  func describe(_ state: Value) -> String {
+    let (holder, lastToken) = components(of: state)
     return (holder == .none ? "free, " : "held, ")
       + (lastToken == .min ? "no token yet" : "last token \(lastToken)")
   }

@@ -20,7 +20,7 @@ extension Register {
   ///
   /// Reads return the entire list, so such an append took effect after every read or not at all, and the
   /// search can ignore it. Otherwise, n of them would make the search try n! lists.
-  func unseenAppends(in history: History) -> [Bool]? {
+  func unobservedAppends(in history: History) -> [Bool]? {
     guard name == .log else { return nil }
     let actions = history.calls.map { try? logAction(of: $0) }
     var observedValues = Interner<Value>()
@@ -33,7 +33,7 @@ extension Register {
     }
   }
 
-  func appended(_ value: Value, to state: Value) -> Value? {
+  func appending(_ value: Value, to state: Value) -> Value? {
     guard case .list(let values) = state else { return nil }
     return .list(values + [value])
   }

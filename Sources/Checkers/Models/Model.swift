@@ -25,7 +25,7 @@ package protocol Model: Sendable {
   func isReadOnly(_ action: Action) -> Bool
 
   /// Formats a state for a report.
-  func words(_ state: Value) -> String
+  func describe(_ state: Value) -> String
 }
 
 extension Model {
@@ -33,7 +33,7 @@ extension Model {
     try action(of: call).map { [$0] } ?? []
   }
 
-  package func words(_ state: Value) -> String { state.description }
+  package func describe(_ state: Value) -> String { state.description }
 }
 
 /// An error for an operation that a model doesn't support.
@@ -61,7 +61,7 @@ package enum ModelError: Error, Equatable, Sendable {
         + (otherModels.isEmpty
           ? "" : "; \(quotedForMessage(call.function)) belongs to \(otherModels.joined(separator: ", "))")
     case .malformed(let call, let expected):
-      return "found \(quotedForMessage(call.words)), expected \(expected)"
+      return "found \(quotedForMessage(call.summary)), expected \(expected)"
     }
   }
 }
@@ -96,7 +96,7 @@ package enum ModelName: String, CaseIterable, Hashable, Sendable {
   }
 
   /// A one-line description for help text.
-  package var sentence: String {
+  package var summary: String {
     switch self {
     case .register: "a single value that can be written and read"
     case .casRegister: "a register with cas [old new]; a failed cas is ignored"

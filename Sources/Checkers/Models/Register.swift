@@ -49,7 +49,7 @@ struct Register: Model, Equatable {
       let isMatch = state == old
       if let succeeded, succeeded != isMatch { return nil }
       return isMatch ? new : state
-    case .append(let value): return appended(value, to: state)
+    case .append(let value): return appending(value, to: state)
     }
   }
 
@@ -60,5 +60,5 @@ struct Register: Model, Equatable {
     }
   }
 
-  func words(_ state: Value) -> String { state == .none ? "nil" : state.description }
+  func describe(_ state: Value) -> String { state == .none ? "nil" : state.description }
 }

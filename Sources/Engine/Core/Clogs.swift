@@ -2,65 +2,65 @@
 extension Core {
   /// Stalls a message at the sending end of a clogged link, invalidating its scheduled arrival.
   mutating func holdAtClog(_ slot: Int) {
-    flights[slot].state = .clogged
-    flights[slot].hasLeft = false
-    flights[slot].due -= now.microseconds
-    flights[slot].order = 0
-    holds.append(Hold(message: flights[slot].message, since: now.microseconds, before: 0))
+    inFlight[slot].state = .clogged
+    inFlight[slot].hasLeftSender = false
+    inFlight[slot].due -= now.microseconds
+    inFlight[slot].sequence = 0
+    holds.append(Hold(message: inFlight[slot].traceIndex, since: now.microseconds, earlierDuration: 0))
   }
 
   /// Stalls a message wherever it is, until a command releases it.
   mutating func hold(_ slot: Int) {
-    let wasClogged = flights[slot].state == .clogged
-    let wasAwaitingDelivery = flights[slot].state == .ready
-    flights[slot].state = .held
-    flights[slot].isHandedOver = false
+    let wasClogged = inFlight[slot].state == .clogged
+    let wasAwaitingDelivery = inFlight[slot].state == .awaitingDelivery
+    inFlight[slot].state = .held
+    inFlight[slot].isClearedForDelivery = false
     if wasClogged { return }
-    if !wasAwaitingDelivery { flights[slot].due -= now.microseconds }
-    flights[slot].order = 0
-    let message = flights[slot].message
+    if !wasAwaitingDelivery { inFlight[slot].due -= now.microseconds }
+    inFlight[slot].sequence = 0
+    let message = inFlight[slot].traceIndex
     if let holdIndex = holds.firstIndex(where: { $0.message == message }) {
       holds[holdIndex].since = now.microseconds
     } else {
-      holds.append(Hold(message: message, since: now.microseconds, before: 0))
+      holds.append(Hold(message: message, since: now.microseconds, earlierDuration: 0))
     }
   }
 
   /// Resumes a held or clogged message with its remaining delay, to arrive no sooner than `earliest`.
   ///
   /// If the message hasn't left its sender and the link is clogged, it keeps waiting there.
-  mutating func proceed(_ slot: Int, notBefore earliest: Int64 = 0) {
-    let message = flights[slot]
-    if !message.hasLeft, network.link(from: Int(message.from), to: Int(message.to)).isClogged {
-      flights[slot].state = .clogged
+  mutating func release(_ slot: Int, notBefore earliest: Int64 = 0) {
+    let message = inFlight[slot]
+    if !message.hasLeftSender, network.link(from: Int(message.from), to: Int(message.to)).isClogged {
+      inFlight[slot].state = .clogged
       return
     }
     let due = max(earliest, now.microseconds + message.due)
-    flights[slot].state = .flying
-    flights[slot].hasLeft = true
-    flights[slot].due = due
-    flights[slot].order = schedule(.arrive, index: slot, at: due)
-    guard let holdIndex = holds.firstIndex(where: { $0.message == message.message }) else { return }
-    holds[holdIndex].before += now.microseconds - holds[holdIndex].since
+    inFlight[slot].state = .inTransit
+    inFlight[slot].hasLeftSender = true
+    inFlight[slot].due = due
+    inFlight[slot].sequence = schedule(.arrive, index: slot, at: due)
+    guard let holdIndex = holds.firstIndex(where: { $0.message == message.traceIndex }) else { return }
+    holds[holdIndex].earlierDuration += now.microseconds - holds[holdIndex].since
   }
 
   mutating func clog(_ links: LinkSet, for duration: Duration) {
     let until = now.microseconds + duration.inMicroseconds
     network.clog(
       network.pairs(of: links).map { pair in
-        Clog(pair: pair, until: until, order: schedule(.unclog, index: pair, at: until))
+        Clog(pair: pair, until: until, sequence: schedule(.unclog, index: pair, at: until))
       })
   }
 
   /// Unclogs a directed link. The messages that were stuck on it arrive in the order they were sent.
   mutating func unclog(_ pair: Int) {
     network.unclog(pair)
-    let link = network.ends(of: pair)
+    let link = network.endpoints(of: pair)
     var cloggedSlots: [Int] = []
     var liveMessages: Set<UInt32> = []
-    for slot in flights.indices where flights[slot].state != .free {
-      let message = flights[slot]
-      liveMessages.insert(message.message)
+    for slot in inFlight.indices where inFlight[slot].state != .free {
+      let message = inFlight[slot]
+      liveMessages.insert(message.traceIndex)
       if message.state == .clogged, Int(message.from) == link.from, Int(message.to) == link.to {
         cloggedSlots.append(slot)
       }
@@ -68,9 +68,9 @@ extension Core {
     // Forget the holds of messages that are no longer in flight.
     holds.removeAll { !liveMessages.contains($0.message) }
     var previousArrival: Int64 = 0
-    for slot in cloggedSlots.sorted(by: { flights[$0].message < flights[$1].message }) {
-      proceed(slot, notBefore: previousArrival)
-      previousArrival = flights[slot].due
+    for slot in cloggedSlots.sorted(by: { inFlight[$0].traceIndex < inFlight[$1].traceIndex }) {
+      release(slot, notBefore: previousArrival)
+      previousArrival = inFlight[slot].due
     }
   }
 

@@ -15,60 +15,60 @@ struct Core: Sendable {
   /// How many of `kinds` are messages between nodes.
   let messageKindCount: Int
   /// How many of `kinds` can occur in this run. Requests and replies only count if there are clients.
-  let sentKinds: Int
+  let sendableKindCount: Int
 
   var now = Instant.zero
   var eventCount = 0
   /// How many events have happened at the current instant.
   var eventsAtNow = 0
   var queue = EventQueue()
-  var memory: MemoryUse
+  var memoryUse: MemoryUse
   /// The last sequence number assigned. Sequence numbers break ties between events at the same instant.
-  var order: UInt64 = 0
+  var lastSequence: UInt64 = 0
 
   var nodes: UniqueBuffer<NodeSlot>
   var clients: [ClientSlot]
   /// For each endpoint, the latest `ClientContext` that it has received for each key.
   var contexts: [[String: [Word]]]
   var clocks: LocalClocks
-  var stamps: LogicalClocks
+  var logicalClocks: LogicalClocks
   /// A stack of work that must be done before the current event is complete.
   var pendingWork: [WorkItem] = []
   /// Whether the running handler's input came from the node's backlog, so the next one should follow it.
-  var isServing = false
+  var isServingBacklog = false
   /// How long the last delivered message waited for its receiver to thaw, in microseconds.
-  var waited: Int64 = 0
+  var timeWaited: Int64 = 0
   /// The node that handled the latest event, or -1 if none did.
-  var actor: Int32 = -1
+  var activeNode: Int32 = -1
 
   var network: Network
   /// The number of messages sent per link and kind, indexed by
   /// `(from * endpointCount + to) * sendableKindCount + kind`.
   var sentCounts: Counters
   /// A pool of slots for the messages in flight.
-  var flights = UniqueBuffer<InFlightMessage>(capacity: 16)
+  var inFlight = UniqueBuffer<InFlightMessage>(capacity: 16)
   /// The head of the free list in `inFlight`, or `UInt32.max` if it's empty. Free slots are linked through
   /// their `traceIndex`.
-  var freeFlight = UInt32.max
+  var firstFreeSlot = UInt32.max
   /// How long messages in flight have been held or clogged.
   var holds: [Hold] = []
   /// Faults aimed at messages that haven't been sent yet.
   var deferredFaults: [DeferredFault] = []
   /// How many times each duplicated message has been copied.
-  var copies: [SentMessage.Name: UInt16] = [:]
+  var copyCounts: [SentMessage.Name: UInt16] = [:]
 
   var trace = Trace()
   var operations = ChunkedArray<Operation>()
-  var index = OperationIndex()
+  var operationIndex = OperationIndex()
   /// Whether each of the system's invariants has ever been violated.
-  var broken: [Bool]
+  var violationFlags: [Bool]
 
   /// Whether scheduling is manual, so that messages are only delivered by command.
   var isManual = false
   /// For each manual delivery, the number of messages that had been sent by then.
-  var deliveries: [UInt32] = []
+  var manualDeliveries: [UInt32] = []
   /// How long a node takes to handle one event, in microseconds.
-  var service: Int64 = 0
+  var timePerEvent: Int64 = 0
   /// Whether receivers detect corrupted messages and drop them.
   var detectsCorruption = false
 
@@ -85,17 +85,17 @@ struct Core: Sendable {
     endpointCount = roster.count
     messageKindCount = schema.messageKinds.count
     kinds = schema.allMessageKinds
-    memory = MemoryUse(nodeCount: nodeCount)
-    sentKinds = roster.clients.isEmpty ? messageKindCount : kinds.count
+    memoryUse = MemoryUse(nodeCount: nodeCount)
+    sendableKindCount = roster.clients.isEmpty ? messageKindCount : kinds.count
     nodes = UniqueBuffer(
       roster.nodes.map { NodeSlot(random: Random(seed: setup.seed, stream: "node \($0)")) })
     clients = roster.clients.map { _ in ClientSlot() }
     contexts = Array(repeating: [:], count: roster.count)
     clocks = LocalClocks(count: roster.count)
-    stamps = LogicalClocks(count: roster.count)
+    logicalClocks = LogicalClocks(count: roster.count)
     network = Network(setup: setup, latency: latency, kinds: kinds)
-    sentCounts = Counters(count: roster.count * roster.count * sentKinds)
-    broken = Array(repeating: false, count: schema.guarantees.invariants.count)
+    sentCounts = Counters(count: roster.count * roster.count * sendableKindCount)
+    violationFlags = Array(repeating: false, count: schema.guarantees.invariants.count)
     for node in 0..<nodeCount { schedule(.start, index: node, at: 0) }
   }
 
@@ -104,13 +104,13 @@ struct Core: Sendable {
   mutating func setExclusive(_ isExclusive: Bool) {
     queue.setExclusive(isExclusive)
     nodes.setExclusive(isExclusive)
-    flights.setExclusive(isExclusive)
+    inFlight.setExclusive(isExclusive)
     sentCounts.setExclusive(isExclusive)
-    stamps.setExclusive(isExclusive)
+    logicalClocks.setExclusive(isExclusive)
     trace.setExclusive(isExclusive)
   }
 
-  func condition(of index: Int) -> Condition {
+  func condition(of index: Int) -> NodeCondition {
     index < nodeCount ? nodes[index].condition : clients[index - nodeCount].condition
   }
 }
@@ -161,7 +161,7 @@ enum WorkItem: Sendable {
   /// Start the node with this index.
   case start(Int)
   /// Pass an input to the node with this index.
-  case take(NodeSlot.Waiting, by: Int)
+  case dispatch(NodeSlot.Input, by: Int)
   /// Handle an input that arrived while its client was frozen.
-  case takeByClient(ClientSlot.Waiting)
+  case dispatchToClient(ClientSlot.Input)
 }

@@ -1,7 +1,7 @@
 /// A 64-bit hash of a sequence of numbers and strings. Unlike `Hasher`, it's stable across processes and
 /// builds.
 package struct Digest: Sendable {
-  package private(set) var bits: UInt64 = 0xcbf2_9ce4_8422_2325
+  package private(set) var value: UInt64 = 0xcbf2_9ce4_8422_2325
 
   init() {}
 
@@ -11,8 +11,8 @@ package struct Digest: Sendable {
   }
 
   mutating func fold(_ word: UInt64) {
-    bits = (bits ^ word) &* 0x9e37_79b9_7f4a_7c15
-    bits ^= bits >> 29
+    value = (value ^ word) &* 0x9e37_79b9_7f4a_7c15
+    value ^= value >> 29
   }
 
   mutating func fold(_ text: String) {
@@ -47,7 +47,7 @@ extension Core {
         continue
       }
       recordsToSkip = stride - 1
-      let (node, other) = ends(of: record)
+      let (node, other) = endpoints(of: record)
       let message = message(of: record)
       let from = UInt64(UInt32(bitPattern: Int32(node)))
       let to = UInt64(UInt32(bitPattern: Int32(other)))
@@ -66,13 +66,13 @@ extension Core {
       }
     }
     // Clock changes caused by commands were already hashed as commands.
-    for change in trace.clocks where change.isCorrection {
+    for change in trace.clockChanges where change.isCorrection {
       digest.fold(UInt64(bitPattern: change.instant.microseconds))
       digest.fold(UInt64(change.node.index))
       digest.fold(UInt64(bitPattern: change.clock.error(at: now).inMicroseconds))
     }
     digest.fold(UInt64(bitPattern: now.microseconds))
-    return digest.bits
+    return digest.value
   }
 
   private func message(of record: TraceRecord) -> SentMessage? {
@@ -85,8 +85,8 @@ extension Core {
   /// Returns a command's text, with `restore` under its former name so that saved digests still match.
   private func hashedText(of command: Command) -> String {
     let text = CommandText(roster: setup.roster)
-    guard case .fault(.mend) = command else { return text.print(command) }
-    return "\(CommandText.formerRestore) \(text.arguments(of: command))"
+    guard case .fault(.restore) = command else { return text.print(command) }
+    return "\(CommandText.legacyRestoreName) \(text.arguments(of: command))"
   }
 
   private func fold(contentOf record: TraceRecord, _ payloads: MessagePayloads, into digest: inout Digest) {
@@ -94,7 +94,7 @@ extension Core {
     switch record.kind {
     case .command: digest.fold(hashedText(of: trace.commands[content]))
     case .send: digest.fold(payloads(record.content).description)
-    case .damage:
+    case .corruption:
       digest.fold(CommandText(roster: setup.roster).print(name(of: trace.messages[content])))
       digest.fold(payloads(record.content).description)
     case .timer: digest.fold(schema.timers[content % schema.timers.count])
@@ -119,7 +119,7 @@ extension TraceRecord.Kind {
     case .note: 9
     case .violation: 10
     case .outcome: 11
-    case .damage: 12
+    case .corruption: 12
     case .retry: 13
     }
   }

@@ -5,7 +5,7 @@
 extension Core {
   /// The time of the next event, or nil if there is none or the run has hit its memory limit.
   var nextEventTime: Instant? {
-    guard memory.stop == nil, let next = queue.first else { return nil }
+    guard memoryUse.stoppedAt == nil, let next = queue.first else { return nil }
     return Instant(microseconds: next.time)
   }
 
@@ -14,30 +14,30 @@ extension Core {
   /// - Returns: The call for `Simulation` to make. It's `.end` once no events remain at or before `end`, or
   ///   once the run's total number of events has reached `maxEvents`.
   @inline(never)
-  mutating func advance(until end: Int64, mostEvents: Int) -> HandlerCall {
+  mutating func advance(until end: Int64, maxEvents: Int) -> HandlerCall {
     if _slowPath(!pendingWork.isEmpty) { return nextHandlerCall() }
-    if memory.stop != nil { return HandlerCall(.end) }
+    if memoryUse.stoppedAt != nil { return HandlerCall(.end) }
     while let next = queue.first, next.time <= end {
       if isObsolete(next) {
         discard(next)
         continue
       }
-      if eventCount >= mostEvents { break }
+      if eventCount >= maxEvents { break }
       // Measuring by event count makes the run stop at the same event, however the caller slices up time.
-      if eventCount >= memory.nextCheck { return HandlerCall(.measure) }
-      queue.take(next)
+      if eventCount >= memoryUse.nextCheck { return HandlerCall(.measure) }
+      queue.consume(next)
       if next.time != now.microseconds {
         now = Instant(microseconds: next.time)
         eventsAtNow = 0
       }
       eventCount &+= 1
       eventsAtNow &+= 1
-      actor = -1
+      activeNode = -1
       let handlerCall =
         switch next.kind {
         case .arrive: arrive(Int(next.index))
-        case .timer: timerDue(node: Int(next.index >> 16), timer: Int(next.index & 0xFFFF))
-        default: executeRarely(next)
+        case .timer: timerDidFire(node: Int(next.index >> 16), timer: Int(next.index & 0xFFFF))
+        default: executeRareEvent(next)
         }
       if handlerCall.event != .none { return handlerCall }
     }
@@ -51,9 +51,9 @@ extension Core {
       var handlerCall = HandlerCall(.none)
       switch item {
       case .start(let node): handlerCall = start(node)
-      case .take(let input, let node): handlerCall = take(input, by: node)
-      case .takeByClient(.flight(let slot)): handlerCall = deliver(slot)
-      case .takeByClient(.giveUp(let number)): if clientCall(number) != nil { giveUp(number) }
+      case .dispatch(let input, let node): handlerCall = dispatch(input, to: node)
+      case .dispatchToClient(.message(let slot)): handlerCall = deliver(slot)
+      case .dispatchToClient(.timeout(let number)): if pendingCall(number) != nil { handleTimeout(number) }
       }
       if handlerCall.event != .none { return handlerCall }
     }
@@ -61,19 +61,19 @@ extension Core {
   }
 
   @inline(never)
-  private mutating func executeRarely(_ event: Scheduled) -> HandlerCall {
+  private mutating func executeRareEvent(_ event: ScheduledEvent) -> HandlerCall {
     switch event.kind {
     case .arrive, .timer: break
     case .start: return start(Int(event.index))
-    case .free: return becomeFree(Int(event.index))
+    case .finishService: return finishService(Int(event.index))
     case .thaw:
       thaw(Int(event.index))
       return nextHandlerCall()
-    case .giveUp: giveUp(Int(event.index))
+    case .timeout: handleTimeout(Int(event.index))
     case .crash:
       record(.fault(.crash(NodeID(Int(event.index)), .plain)), by: .faultInjector)
       crash(Int(event.index), .plain)
-      nodes[Int(event.index)].restartOrder = event.order + 1
+      nodes[Int(event.index)].restartSequence = event.sequence + 1
     case .restart:
       record(.fault(.restart(NodeID(Int(event.index)))), by: .faultInjector)
       restart(Int(event.index))
@@ -84,13 +84,13 @@ extension Core {
   }
 
   /// Returns whether no events remain at or before `end`.
-  func isOver(until end: Instant) -> Bool {
+  func hasFinished(through end: Instant) -> Bool {
     guard let next = nextEventTime else { return true }
     return next > end
   }
 
   /// Advances the time to `end` without executing any events.
-  mutating func wait(until end: Instant) {
+  mutating func advanceTime(to end: Instant) {
     guard end > now else { return }
     now = end
     eventsAtNow = 0
@@ -99,79 +99,80 @@ extension Core {
   // MARK: The queue
 
   /// Removes obsolete events from the front of the queue, so that `nextEventTime` is accurate.
-  mutating func skipOvertaken() {
+  mutating func discardObsoleteEvents() {
     while let next = queue.first, isObsolete(next) { discard(next) }
   }
 
   @inline(never)
-  private mutating func discard(_ event: Scheduled) {
+  private mutating func discard(_ event: ScheduledEvent) {
     queue.discardFirst()
     if event.kind == .timer { requeue(node: Int(event.index >> 16), timer: Int(event.index & 0xFFFF), event) }
   }
 
   @inline(__always)
-  private func isObsolete(_ event: Scheduled) -> Bool {
+  private func isObsolete(_ event: ScheduledEvent) -> Bool {
     let index = Int(event.index)
     switch event.kind {
-    case .arrive: return flights[index].order != event.order || flights[index].state != .flying
+    case .arrive: return inFlight[index].sequence != event.sequence || inFlight[index].state != .inTransit
     case .timer: return isObsolete(timer: index & 0xFFFF, of: index >> 16, event)
-    default: return isRareOvertaken(event)
+    default: return isRareEventObsolete(event)
     }
   }
 
   // Like `executeRareEvent`, this stays out of line so that it doesn't take registers from the hot path.
   @inline(never)
-  private func isRareOvertaken(_ event: Scheduled) -> Bool {
+  private func isRareEventObsolete(_ event: ScheduledEvent) -> Bool {
     let index = Int(event.index)
     switch event.kind {
     case .arrive, .timer, .start: return false
-    case .free: return nodes[index].freeOrder != event.order
+    case .finishService: return nodes[index].serviceSequence != event.sequence
     case .crash: return nodes[index].condition == .down
-    case .restart: return nodes[index].restartOrder != event.order
+    case .restart: return nodes[index].restartSequence != event.sequence
     case .thaw:
-      let expected = index < nodeCount ? nodes[index].thawOrder : clients[index - nodeCount].thawOrder
-      return expected != event.order
-    case .giveUp: return clientCall(index)?.order != event.order
-    case .unclog: return !network.clogs.contains { $0.order == event.order }
+      let expected = index < nodeCount ? nodes[index].thawSequence : clients[index - nodeCount].thawSequence
+      return expected != event.sequence
+    case .timeout: return pendingCall(index)?.timeoutSequence != event.sequence
+    case .unclog: return !network.clogs.contains { $0.sequence == event.sequence }
     }
   }
 
-  private func isObsolete(timer: Int, of node: Int, _ event: Scheduled) -> Bool {
+  private func isObsolete(timer: Int, of node: Int, _ event: ScheduledEvent) -> Bool {
     guard timer < nodes[node].timers.count else { return true }
-    return nodes[node].timers[timer].state != .running || nodes[node].timers[timer].order != event.order
+    return nodes[node].timers[timer].state != .running || nodes[node].timers[timer].sequence != event.sequence
   }
 
   /// Handles an obsolete timer event. If the timer was reset to a later time, queues it again for that time.
-  private mutating func requeue(node: Int, timer timerIndex: Int, _ event: Scheduled) {
-    guard timerIndex < nodes[node].timers.count, nodes[node].timers[timerIndex].queuedOrder == event.order
+  private mutating func requeue(node: Int, timer timerIndex: Int, _ event: ScheduledEvent) {
+    guard timerIndex < nodes[node].timers.count,
+      nodes[node].timers[timerIndex].queuedSequence == event.sequence
     else {
       return
     }
     let timer = nodes[node].timers[timerIndex]
     if timer.state == .running {
       nodes[node].timers[timerIndex].queuedTime = timer.due
-      nodes[node].timers[timerIndex].queuedOrder = timer.order
-      push(.timer, index: node << 16 | timerIndex, at: timer.due, order: timer.order)
+      nodes[node].timers[timerIndex].queuedSequence = timer.sequence
+      push(.timer, index: node << 16 | timerIndex, at: timer.due, sequence: timer.sequence)
     } else {
-      nodes[node].timers[timerIndex].queuedOrder = 0
+      nodes[node].timers[timerIndex].queuedSequence = 0
     }
   }
 
-  mutating func nextOrder() -> UInt64 {
-    order &+= 1
-    return order
+  mutating func nextSequence() -> UInt64 {
+    lastSequence &+= 1
+    return lastSequence
   }
 
   /// Queues an event at `time`, in microseconds, and returns its sequence number.
   @discardableResult
-  mutating func schedule(_ kind: Scheduled.Kind, index: Int, at time: Int64) -> UInt64 {
-    let sequence = nextOrder()
-    push(kind, index: index, at: time, order: sequence)
+  mutating func schedule(_ kind: ScheduledEvent.Kind, index: Int, at time: Int64) -> UInt64 {
+    let sequence = nextSequence()
+    push(kind, index: index, at: time, sequence: sequence)
     return sequence
   }
 
-  mutating func push(_ kind: Scheduled.Kind, index: Int, at time: Int64, order: UInt64) {
-    queue.push(Scheduled(time: time, order: order, index: UInt32(index), kind: kind))
+  mutating func push(_ kind: ScheduledEvent.Kind, index: Int, at time: Int64, sequence: UInt64) {
+    queue.push(ScheduledEvent(time: time, sequence: sequence, index: UInt32(index), kind: kind))
   }
 
   // MARK: Nodes
@@ -180,87 +181,89 @@ extension Core {
   mutating func start(_ node: Int) -> HandlerCall {
     guard nodes[node].condition == .up, !nodes[node].hasStarted else { return .none }
     nodes[node].hasStarted = true
-    stamps.tick(node)
-    record(.boot, content: UInt32(node), lamport: stamps.lamport[node])
+    logicalClocks.tick(node)
+    record(.boot, content: UInt32(node), lamport: logicalClocks.lamport[node])
     return HandlerCall(.start, node: node)
   }
 
   /// Passes an input to a node, which handles it immediately if it can, and otherwise adds it to its backlog.
   @inline(__always)
-  mutating func take(_ input: NodeSlot.Waiting, by node: Int) -> HandlerCall {
-    if canHandle(node) { return handle(input, by: node) }
-    queueUp(input, at: node)
+  mutating func dispatch(_ input: NodeSlot.Input, to node: Int) -> HandlerCall {
+    if canHandleImmediately(node) { return handle(input, by: node) }
+    addToBacklog(input, at: node)
     return .none
   }
 
   /// Returns whether a node can skip its backlog: it's running, idle and has no service time.
   @inline(__always)
-  func canHandle(_ node: Int) -> Bool {
-    nodes[node].condition == .up && nodes[node].hasStarted && service == 0 && nodes[node].slowness == 1
-      && nodes[node].waiting.isEmpty
+  func canHandleImmediately(_ node: Int) -> Bool {
+    nodes[node].condition == .up && nodes[node].hasStarted && timePerEvent == 0 && nodes[node].slowdown == 1
+      && nodes[node].backlog.isEmpty
   }
 
   @inline(never)
-  mutating func queueUp(_ input: NodeSlot.Waiting, at node: Int) {
-    if case .flight(let slot) = input { flights[slot].state = .waiting }
-    nodes[node].waiting.append(input)
-    beginService(node)
+  mutating func addToBacklog(_ input: NodeSlot.Input, at node: Int) {
+    if case .message(let slot) = input { inFlight[slot].state = .backlogged }
+    nodes[node].backlog.append(input)
+    startService(node)
   }
 
   /// Returns how long a node takes to handle one event, in microseconds.
   private func serviceTime(of node: Int) -> Int64 {
-    let slowness = Int64(nodes[node].slowness)
-    if slowness == 1 { return service }
+    let slowness = Int64(nodes[node].slowdown)
+    if slowness == 1 { return timePerEvent }
     // Multiplying zero wouldn't slow the node down, so start from 1 ms if the system has no service time.
-    return (service == 0 ? 1_000 : service) * slowness
+    return (timePerEvent == 0 ? 1_000 : timePerEvent) * slowness
   }
 
   /// If the node is idle and has a backlog, starts the service time for the first input.
-  mutating func beginService(_ node: Int) {
-    guard nodes[node].condition == .up, nodes[node].freeOrder == 0, !nodes[node].waiting.isEmpty else {
+  mutating func startService(_ node: Int) {
+    guard nodes[node].condition == .up, nodes[node].serviceSequence == 0, !nodes[node].backlog.isEmpty else {
       return
     }
-    nodes[node].freeOrder = schedule(.free, index: node, at: now.microseconds + serviceTime(of: node))
+    nodes[node].serviceSequence = schedule(
+      .finishService, index: node, at: now.microseconds + serviceTime(of: node))
   }
 
   /// Moves on to the next input in a node's backlog, once a handler's effects have been performed.
   @inline(never)
-  mutating func goOnServing(_ node: Int) {
-    isServing = false
-    beginService(node)
+  mutating func resumeService(_ node: Int) {
+    isServingBacklog = false
+    startService(node)
   }
 
   /// Handles the first input in a node's backlog, now that its service time is up.
-  private mutating func becomeFree(_ node: Int) -> HandlerCall {
-    nodes[node].freeOrder = 0
-    guard nodes[node].condition == .up, !nodes[node].waiting.isEmpty else { return .none }
-    let handlerCall = handle(nodes[node].waiting.removeFirst(), by: node)
+  private mutating func finishService(_ node: Int) -> HandlerCall {
+    nodes[node].serviceSequence = 0
+    guard nodes[node].condition == .up, !nodes[node].backlog.isEmpty else { return .none }
+    let handlerCall = handle(nodes[node].backlog.removeFirst(), by: node)
     // If a handler is going to run, the next service must wait until its effects have been performed.
     if handlerCall.event == .none {
-      beginService(node)
+      startService(node)
     } else {
-      isServing = true
+      isServingBacklog = true
     }
     return handlerCall
   }
 
   @inline(__always)
-  private mutating func handle(_ input: NodeSlot.Waiting, by node: Int) -> HandlerCall {
+  private mutating func handle(_ input: NodeSlot.Input, by node: Int) -> HandlerCall {
     switch input {
-    case .flight(let slot): return deliver(slot)
+    case .message(let slot): return deliver(slot)
     case .timer(let timerIndex, let sequence):
-      guard nodes[node].timers[timerIndex].state == .fired, nodes[node].timers[timerIndex].order == sequence
+      guard nodes[node].timers[timerIndex].state == .fired,
+        nodes[node].timers[timerIndex].sequence == sequence
       else {
         return .none
       }
       nodes[node].timers[timerIndex].state = .idle
-      stamps.tick(node)
+      logicalClocks.tick(node)
       let content = node &* schema.timers.count &+ nodes[node].timers[timerIndex].kind
-      record(.timer, content: UInt32(truncatingIfNeeded: content), lamport: stamps.lamport[node])
+      record(.timer, content: UInt32(truncatingIfNeeded: content), lamport: logicalClocks.lamport[node])
       return HandlerCall(.wake, node: node, content: timerIndex)
     case .request(let request, let operation):
-      stamps.tick(node)
-      record(.serve, content: UInt32(operation), lamport: stamps.lamport[node])
+      logicalClocks.tick(node)
+      record(.serve, content: UInt32(operation), lamport: logicalClocks.lamport[node])
       return HandlerCall(.serve, node: node, content: Int(request))
     }
   }
@@ -274,14 +277,14 @@ extension Core {
   mutating func setTimer(_ timerIndex: Int, of node: Int, delay: Int64) {
     let localDelay = max(0, delay)
     let due = now.microseconds &+ (clocks.showTrueTime ? localDelay : clocks[node].trueDelay(of: localDelay))
-    let sequence = nextOrder()
-    if nodes[node].timers[timerIndex].arm(at: now.microseconds, due: due, order: sequence) {
-      push(.timer, index: node << 16 | timerIndex, at: due, order: sequence)
+    let sequence = nextSequence()
+    if nodes[node].timers[timerIndex].arm(at: now.microseconds, due: due, sequence: sequence) {
+      push(.timer, index: node << 16 | timerIndex, at: due, sequence: sequence)
     }
   }
 
-  private mutating func timerDue(node: Int, timer timerIndex: Int) -> HandlerCall {
-    take(.timer(timerIndex, sequence: nodes[node].timers[timerIndex].fire()), by: node)
+  private mutating func timerDidFire(node: Int, timer timerIndex: Int) -> HandlerCall {
+    dispatch(.timer(timerIndex, sequence: nodes[node].timers[timerIndex].fire()), to: node)
   }
 
   // MARK: Trace
@@ -297,7 +300,7 @@ extension Core {
   mutating func record(_ note: Note, by node: Int) {
     trace.notes.append(NodeNote(node: Int32(node), note: note))
     record(
-      .note, content: UInt32(truncatingIfNeeded: trace.notes.count - 1), lamport: stamps.lamport[node])
+      .note, content: UInt32(truncatingIfNeeded: trace.notes.count - 1), lamport: logicalClocks.lamport[node])
   }
 
   mutating func record(_ command: Command, by origin: Origin) {
@@ -315,9 +318,9 @@ extension Core {
   }
 
   mutating func recordViolation(of invariant: Int) {
-    broken[invariant] = true
+    violationFlags[invariant] = true
     trace.landmarks.append(UInt32(trace.records.count))
-    trace.violations.append(BrokenInvariant(invariant: invariant, node: actor))
+    trace.violations.append(InvariantViolation(invariant: invariant, node: activeNode))
     record(.violation, content: UInt32(trace.violations.count - 1), lamport: 0)
   }
 }

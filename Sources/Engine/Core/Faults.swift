@@ -2,58 +2,60 @@
 extension Core {
   /// Throws if the command can't be executed in the current state. `Simulation` does the checks that depend
   /// on the system.
-  func check(_ command: Command) throws(CommandError) {
+  func validate(_ command: Command) throws(CommandError) {
     switch command {
     case .set(let name, let value):
-      guard name != scheduling.name || isManual(after: value) != nil else {
-        throw .badValue(parameter: name, value, range: scheduling.range)
+      guard name != schedulingParameter.name || isManual(whenSetTo: value) != nil else {
+        throw .badValue(parameter: name, value, range: schedulingParameter.rangeText)
       }
     case .call(let id, _): if condition(of: id.index) == .down { throw .isDown(id) }
-    case .fault(let fault): try check(fault)
+    case .fault(let fault): try validate(fault)
     }
   }
 
-  private func check(_ fault: Fault) throws(CommandError) {
+  private func validate(_ fault: Fault) throws(CommandError) {
     switch fault {
     case .crash(let id, let kind):
       if condition(of: id.index) == .down { throw .isDown(id) }
       if kind != .plain, setup.roster.isClient(id) { throw .clientHasNoDisk(id) }
-      if kind == .torn, !schema.hasTornWrite { throw .noTornWrite(id, system: schema.description.name) }
+      if kind == .torn, !schema.modelsTornWrites {
+        throw .tornWritesUnsupported(id, system: schema.description.name)
+      }
     case .restart(let id): if condition(of: id.index) != .down { throw .isUp(id) }
     case .freeze(let id, _):
       if condition(of: id.index) == .down { throw .isDown(id) }
       if condition(of: id.index) == .frozen { throw .isFrozen(id) }
     case .thaw(let id): if condition(of: id.index) != .frozen { throw .isNotFrozen(id) }
-    case .slow(let id, _): if setup.roster.isClient(id) { throw .clientIsNoNode(id) }
+    case .slow(let id, _): if setup.roster.isClient(id) { throw .notANode(id) }
     case .fire(let id, let name):
-      if setup.roster.isClient(id) { throw .clientIsNoNode(id) }
+      if setup.roster.isClient(id) { throw .notANode(id) }
       let runningTimers = nodes[id.index].timers.filter { $0.state == .running }
       let names = runningTimers.map { schema.timers[$0.kind] }
       if !names.contains(name) { throw .noTimer(id, name, running: names) }
     case .partition(let sides):
-      if !(2...64).contains(sides.count) { throw .sideCount(sides.count) }
+      if !(2...64).contains(sides.count) { throw .invalidSideCount(sides.count) }
       for id in setup.roster.ids.prefix(nodeCount) where !sides.contains(where: { $0.contains(id) }) {
-        throw .nodeOnNoSide(id)
+        throw .nodeNotInPartition(id)
       }
-    case .isolate(let ids): try check(.partition(sides(isolating: ids)))
-    case .cut(let set, let kind), .mend(let set, let kind):
-      try check(set)
+    case .isolate(let ids): try validate(.partition(sides(isolating: ids)))
+    case .cut(let set, let kind), .restore(let set, let kind):
+      try validate(set)
       if let kind, !kinds.contains(kind) { throw .unknownKind(kind, known: kinds) }
-    case .link(let set, _), .clog(let set, _): try check(set)
+    case .link(let set, _), .clog(let set, _): try validate(set)
     case .heal, .clock: break
-    case .drop(let name), .duplicate(let name), .deliver(let name): _ = try find(name)
+    case .drop(let name), .duplicate(let name), .deliver(let name): _ = try findSlot(name)
     case .corrupt(let name):
-      let slot = try find(name)
-      if !schema.hasDamage { throw .noCorruptForm(name, system: schema.description.name) }
-      if let slot, flights[slot].isCorrupt { throw .alreadyCorrupt(name) }
+      let slot = try findSlot(name)
+      if !schema.modelsCorruption { throw .corruptionUnsupported(name, system: schema.description.name) }
+      if let slot, inFlight[slot].isCorrupt { throw .alreadyCorrupt(name) }
     case .hold(let name):
-      if let slot = try find(name), flights[slot].state == .held { throw .alreadyHeld(name) }
+      if let slot = try findSlot(name), inFlight[slot].state == .held { throw .alreadyHeld(name) }
     case .release(let name):
-      if let slot = try find(name), flights[slot].state != .held { throw .notHeld(name) }
+      if let slot = try findSlot(name), inFlight[slot].state != .held { throw .notHeld(name) }
     }
   }
 
-  private func check(_ set: LinkSet) throws(CommandError) {
+  private func validate(_ set: LinkSet) throws(CommandError) {
     switch set {
     case .one(let a, let b) where a == b, .both(let a, let b) where a == b: throw .sameNode(a)
     default: break
@@ -61,25 +63,25 @@ extension Core {
   }
 
   /// Executes a fault. `Simulation` applies any effects on a node's memory and disk.
-  mutating func carryOut(_ fault: Fault) throws(CommandError) {
+  mutating func execute(_ fault: Fault) throws(CommandError) {
     switch fault {
     case .crash(let id, let kind): crash(id.index, kind)
     case .restart(let id): restart(id.index)
     case .freeze(let id, let duration): freeze(id.index, for: duration)
     case .thaw(let id): thaw(id.index)
-    case .slow(let id, let factor): nodes[id.index].slowness = factor
-    case .fire(let id, let name): fire(id.index, name)
+    case .slow(let id, let factor): nodes[id.index].slowdown = factor
+    case .fire(let id, let name): fireTimer(id.index, name)
     case .partition(let sides): network.partition(sides)
     case .isolate(let ids): network.partition(sides(isolating: ids))
     case .cut(let set, let kind): network.cut(set, kind: kind.flatMap(kinds.firstIndex))
-    case .mend(let set, let kind): network.mend(set, kind: kind.flatMap(kinds.firstIndex))
+    case .restore(let set, let kind): network.restore(set, kind: kind.flatMap(kinds.firstIndex))
     case .clog(let set, let duration): clog(set, for: duration)
     case .heal: heal()
     case .link(let set, let change): network.change(set, change, asScenario: eventCount == 0)
     case .drop(let name), .duplicate(let name), .hold(let name), .release(let name), .deliver(let name),
       .corrupt(let name):
-      if let slot = try find(name) {
-        act(fault, on: slot)
+      if let slot = try findSlot(name) {
+        apply(fault, to: slot)
       } else {
         deferredFaults.append(DeferredFault(name: name, fault: fault, record: trace.records.count - 1))
       }
@@ -95,27 +97,27 @@ extension Core {
       return
     }
     nodes[index].condition = .down
-    nodes[index].crash = kind
+    nodes[index].lastCrash = kind
     nodes[index].since = now.microseconds
-    nodes[index].freeOrder = 0
-    nodes[index].thawOrder = 0
+    nodes[index].serviceSequence = 0
+    nodes[index].thawSequence = 0
     if kind == .wipe { nodes[index].isWiped = true }
     for timer in nodes[index].timers.indices { nodes[index].timers[timer].state = .idle }
-    for case .flight(let slot) in nodes[index].waiting { lose(slot, .receiverCrashed) }
-    nodes[index].waiting = []
+    for case .message(let slot) in nodes[index].backlog { lose(slot, .receiverCrashed) }
+    nodes[index].backlog = []
   }
 
   private mutating func crashClient(_ client: Int) {
-    for call in clients[client].calls {
+    for call in clients[client].pendingCalls {
       operations[call.operation].status = .unknown
       operations[call.operation].returned = nil
-      close(call.operation)
+      operationDidEnd(call.operation)
     }
-    for case .flight(let slot) in clients[client].waiting { lose(slot, .receiverCrashed) }
-    clients[client].calls = []
-    clients[client].waiting = []
+    for case .message(let slot) in clients[client].backlog { lose(slot, .receiverCrashed) }
+    clients[client].pendingCalls = []
+    clients[client].backlog = []
     contexts[nodeCount + client] = [:]
-    clients[client].thawOrder = 0
+    clients[client].thawSequence = 0
     clients[client].condition = .down
     clients[client].since = now.microseconds
   }
@@ -129,7 +131,7 @@ extension Core {
     nodes[index].condition = .up
     nodes[index].since = now.microseconds
     nodes[index].hasStarted = false
-    nodes[index].restartOrder = 0
+    nodes[index].restartSequence = 0
     pendingWork.append(.start(index))
   }
 
@@ -142,12 +144,12 @@ extension Core {
     if index < nodeCount {
       nodes[index].condition = .frozen
       nodes[index].since = now.microseconds
-      nodes[index].freeOrder = 0
-      nodes[index].thawOrder = sequence
+      nodes[index].serviceSequence = 0
+      nodes[index].thawSequence = sequence
     } else {
       clients[index - nodeCount].condition = .frozen
       clients[index - nodeCount].since = now.microseconds
-      clients[index - nodeCount].thawOrder = sequence
+      clients[index - nodeCount].thawSequence = sequence
     }
   }
 
@@ -159,9 +161,9 @@ extension Core {
     }
     nodes[index].condition = .up
     nodes[index].since = now.microseconds
-    nodes[index].thawOrder = 0
-    pendingWork += nodes[index].waiting.reversed().map { .take($0, by: index) }
-    nodes[index].waiting = []
+    nodes[index].thawSequence = 0
+    pendingWork += nodes[index].backlog.reversed().map { .dispatch($0, by: index) }
+    nodes[index].backlog = []
     // This does nothing unless the node was frozen before it started.
     pendingWork.append(.start(index))
   }
@@ -169,22 +171,22 @@ extension Core {
   private mutating func thawClient(_ client: Int) {
     clients[client].condition = .up
     clients[client].since = now.microseconds
-    clients[client].thawOrder = 0
-    pendingWork += clients[client].waiting.reversed().map { .takeByClient($0) }
-    clients[client].waiting = []
+    clients[client].thawSequence = 0
+    pendingWork += clients[client].backlog.reversed().map { .dispatchToClient($0) }
+    clients[client].backlog = []
   }
 
   /// Makes the node's first running timer with this name fire immediately.
-  private mutating func fire(_ node: Int, _ name: String) {
+  private mutating func fireTimer(_ node: Int, _ name: String) {
     for timerIndex in nodes[node].timers.indices {
       let timer = nodes[node].timers[timerIndex]
       guard timer.state == .running, schema.timers[timer.kind] == name else { continue }
-      let sequence = nextOrder()
+      let sequence = nextSequence()
       nodes[node].timers[timerIndex].due = now.microseconds
-      nodes[node].timers[timerIndex].order = sequence
+      nodes[node].timers[timerIndex].sequence = sequence
       nodes[node].timers[timerIndex].queuedTime = now.microseconds
-      nodes[node].timers[timerIndex].queuedOrder = sequence
-      push(.timer, index: node << 16 | timerIndex, at: now.microseconds, order: sequence)
+      nodes[node].timers[timerIndex].queuedSequence = sequence
+      push(.timer, index: node << 16 | timerIndex, at: now.microseconds, sequence: sequence)
       return
     }
   }
@@ -192,12 +194,12 @@ extension Core {
   private mutating func changeClock(_ index: Int, _ jump: Duration?, _ drift: Int?) {
     if let jump { clocks[index].jump(by: jump) }
     if let drift { clocks[index].setDrift(ppm: drift, at: now) }
-    keepClock(of: index, isCorrection: false)
+    recordClockChange(of: index, isCorrection: false)
   }
 
   /// Records in the trace that a node's clock has changed.
-  mutating func keepClock(of index: Int, isCorrection: Bool) {
-    trace.clocks.append(
+  mutating func recordClockChange(of index: Int, isCorrection: Bool) {
+    trace.clockChanges.append(
       ClockChange(instant: now, node: NodeID(index), clock: clocks[index], isCorrection: isCorrection))
   }
 
@@ -206,38 +208,38 @@ extension Core {
   /// Returns a message's slot in `inFlight`, or nil if it hasn't been sent yet.
   ///
   /// - Throws: `CommandError` if the message is no longer in flight or can never exist.
-  private func find(_ name: MessageName) throws(CommandError) -> Int? {
+  private func findSlot(_ name: MessageName) throws(CommandError) -> Int? {
     guard let kind = kinds.firstIndex(of: name.kind) else {
       throw .unknownKind(name.kind, known: kinds)
     }
     if name.from == name.to { throw .sameNode(name.from) }
-    for (slot, message) in flights.enumerated()
-    where message.isUnderWay && self.name(of: message) == name {
+    for (slot, message) in inFlight.enumerated()
+    where message.isInFlight && self.name(of: message) == name {
       return slot
     }
-    if name.copy == nil, name.number > sent(kind: kind, from: name.from.index, to: name.to.index) {
+    if name.copy == nil, name.number > sentCount(kind: kind, from: name.from.index, to: name.to.index) {
       return nil
     }
     throw .notInFlight(name)
   }
 
-  private func sent(kind: Int, from: Int, to: Int) -> Int {
-    kind < sentKinds ? sentCounts[(from * endpointCount + to) * sentKinds + kind] : 0
+  private func sentCount(kind: Int, from: Int, to: Int) -> Int {
+    kind < sendableKindCount ? sentCounts[(from * endpointCount + to) * sendableKindCount + kind] : 0
   }
 
   /// Applies any faults that were waiting for this message to be sent.
   mutating func applyDeferredFaults(to slot: Int) {
-    let name = name(of: flights[slot])
+    let name = name(of: inFlight[slot])
     let faults = deferredFaults.filter { $0.name == name }
     deferredFaults.removeAll { $0.name == name }
     for deferred in faults {
-      let hadEffect = flights[slot].state != .free && act(deferred.fault, on: slot)
+      let hadEffect = inFlight[slot].state != .free && apply(deferred.fault, to: slot)
       if !hadEffect { trace.redundantCommands.append(deferred.record) }
     }
   }
 
   /// Refuses any faults that were waiting for this message, because it was lost as soon as it was sent.
-  mutating func forgetDeferredFaults(_ message: SentMessage) {
+  mutating func refuseDeferredFaults(_ message: SentMessage) {
     let name = name(of: message)
     for deferred in deferredFaults where deferred.name == name {
       record(.fault(deferred.fault), by: .script)
@@ -248,16 +250,16 @@ extension Core {
 
   /// Applies a fault to a message in flight. Returns false if that changes nothing.
   @discardableResult
-  private mutating func act(_ fault: Fault, on slot: Int) -> Bool {
+  private mutating func apply(_ fault: Fault, to slot: Int) -> Bool {
     switch fault {
     case .drop: lose(slot, .dropped)
     case .duplicate: duplicate(slot)
-    case .hold where flights[slot].state != .held: hold(slot)
-    case .release where flights[slot].state == .held: proceed(slot)
-    case .corrupt where !flights[slot].isCorrupt: corrupt(slot)
+    case .hold where inFlight[slot].state != .held: hold(slot)
+    case .release where inFlight[slot].state == .held: release(slot)
+    case .corrupt where !inFlight[slot].isCorrupt: corrupt(slot)
     case .deliver:
-      deliveries.append(UInt32(truncatingIfNeeded: trace.messages.count))
-      handOver(slot)
+      manualDeliveries.append(UInt32(truncatingIfNeeded: trace.messages.count))
+      deliverNow(slot)
     default: return false
     }
     return true

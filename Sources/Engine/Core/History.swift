@@ -6,59 +6,60 @@
 extension Core {
   // MARK: Tracking operations
 
-  mutating func begin(_ operation: Operation) {
+  mutating func addOperation(_ operation: Operation) {
     operations.append(operation)
-    index.append(operation)
+    operationIndex.append(operation)
     // A write that starts at the very instant a read returned still counts as concurrent with it.
     if schema.keepsOnlyLastWrite, operation.effect == .write {
-      judgeReads(overlapping: operation, since: now)
+      recheckReads(overlapping: operation, since: now)
     }
   }
 
   /// Updates the index and rechecks any affected reads, after an operation ends or its client crashes.
   ///
   /// - Precondition: The operation's status is no longer `pending`.
-  mutating func close(_ number: Int) {
+  mutating func operationDidEnd(_ number: Int) {
     let operation = operations[number]
-    index.close(operation)
+    operationIndex.markEnded(operation)
     switch (operation.effect, operation.status) {
-    case (.read, .ok): judge(operation)
-    case (.write, .ok): judgeReads(overlapping: operation, since: now)
+    case (.read, .ok): checkRead(operation)
+    case (.write, .ok): recheckReads(overlapping: operation, since: now)
     case (.write, .refused) where schema.keepsOnlyLastWrite:
       // We now know that the write had no effect, so it no longer excuses reads that returned its value.
-      judgeReads(overlapping: operation, since: operation.invoked)
+      recheckReads(overlapping: operation, since: operation.invoked)
     default: break
     }
   }
 
-  private mutating func judge(_ read: Operation) {
-    let key = Int(index.entries[read.number].key)
-    if key >= 0 { index.mark(read.number, stale: isStale(read, of: index.keys[key])) }
+  private mutating func checkRead(_ read: Operation) {
+    let key = Int(operationIndex.entries[read.number].key)
+    if key >= 0 { operationIndex.mark(read.number, stale: isStale(read, of: operationIndex.keys[key])) }
   }
 
   /// Rechecks the reads of the write's key that returned at or after `time`.
-  private mutating func judgeReads(overlapping write: Operation, since time: Instant) {
-    let key = Int(index.entries[write.number].key)
-    guard key >= 0, index.keys[key].read >= 0, index.keys[key].answered >= time else { return }
-    var number = Int(index.keys[key].read)
+  private mutating func recheckReads(overlapping write: Operation, since time: Instant) {
+    let key = Int(operationIndex.entries[write.number].key)
+    guard key >= 0, operationIndex.keys[key].lastRead >= 0, operationIndex.keys[key].lastReadTime >= time
+    else { return }
+    var number = Int(operationIndex.keys[key].lastRead)
     while number >= 0 {
       let read = operations[number]
       guard let returnTime = read.returned, returnTime >= time else { return }
-      judge(read)
-      number = Int(index.entries[number].previous)
+      checkRead(read)
+      number = Int(operationIndex.entries[number].previous)
     }
   }
 
   // MARK: Stale reads
 
   private func isStale(_ read: Operation, of key: OperationIndex.Key) -> Bool {
-    var ackIndex = key.acknowledgement
-    while ackIndex >= 0, index.acknowledgements[ackIndex].returned > read.invoked {
-      ackIndex = index.acknowledgements[ackIndex].previous
+    var ackIndex = key.lastAcknowledgment
+    while ackIndex >= 0, operationIndex.acknowledgments[ackIndex].returned > read.invoked {
+      ackIndex = operationIndex.acknowledgments[ackIndex].previous
     }
     guard ackIndex >= 0, let returnTime = read.returned else { return false }
-    guard schema.keepsOnlyLastWrite else { return misses(read.output, acknowledgedUpTo: ackIndex) }
-    let cutoff = index.acknowledgements[ackIndex].latest
+    guard schema.keepsOnlyLastWrite else { return isMissingWrite(read.output, acknowledgedUpTo: ackIndex) }
+    let cutoff = operationIndex.acknowledgments[ackIndex].latestInvocation
     return !isCurrent(read.output, of: key, overwrittenBefore: cutoff, until: returnTime)
   }
 
@@ -70,22 +71,25 @@ extension Core {
   private func isCurrent(
     _ value: Value?, of key: OperationIndex.Key, overwrittenBefore cutoff: Instant, until end: Instant
   ) -> Bool {
-    var ackIndex = key.acknowledgement
+    var ackIndex = key.lastAcknowledgment
     while ackIndex >= 0 {
-      let write = index.acknowledgements[ackIndex]
+      let write = operationIndex.acknowledgments[ackIndex]
       if write.returned < cutoff { break }
       if write.invoked <= end, write.input == value { return true }
       ackIndex = write.previous
     }
-    return contains(of: key) { $0.invoked <= end && $0.input == value }
+    return hasIndeterminateWrite(to: key) { $0.invoked <= end && $0.input == value }
   }
 
   /// Returns whether any write to the key with a pending or unknown outcome satisfies the predicate.
-  private func contains(of key: OperationIndex.Key, where predicate: (Operation) -> Bool) -> Bool {
-    var number = Int(key.write)
+  private func hasIndeterminateWrite(to key: OperationIndex.Key, where predicate: (Operation) -> Bool) -> Bool
+  {
+    var number = Int(key.lastWrite)
     while number >= 0 {
-      let entry = index.entries[number]
-      if entry.state == .pending || entry.state == .open, predicate(operations[number]) { return true }
+      let entry = operationIndex.entries[number]
+      if entry.state == .pending || entry.state == .indeterminate, predicate(operations[number]) {
+        return true
+      }
       number = Int(entry.previous)
     }
     return false
@@ -95,13 +99,13 @@ extension Core {
   ///
   /// The list is usually in acknowledgment order, so this walks both backward in step, and only builds a set
   /// if that fails.
-  private func misses(_ output: Value?, acknowledgedUpTo lastAckIndex: Int) -> Bool {
+  private func isMissingWrite(_ output: Value?, acknowledgedUpTo lastAckIndex: Int) -> Bool {
     guard case .list(let values)? = output else { return true }
     var unmatched = values[...]
     var cachedSet: Set<Value>?
     var ackIndex = lastAckIndex
     while ackIndex >= 0 {
-      let write = index.acknowledgements[ackIndex]
+      let write = operationIndex.acknowledgments[ackIndex]
       ackIndex = write.previous
       guard let input = write.input else { continue }
       while let last = unmatched.last, last != input { unmatched.removeLast() }
@@ -123,19 +127,19 @@ extension Core {
   /// - Parameter survivingWrites: Returns the writes that the system would still serve. It's only called if
   ///   some write has been acknowledged.
   func lostWrites(_ survivingWrites: () -> SurvivingWrites) -> [Int] {
-    guard !index.acknowledgements.isEmpty else { return [] }
+    guard !operationIndex.acknowledgments.isEmpty else { return [] }
     let survivors = SurvivingWriteIndex(survivingWrites(), count: operations.count)
     guard schema.keepsOnlyLastWrite else {
       var lost: [Int] = []
-      for number in 0..<index.entries.count {
-        let entry = index.entries[number]
+      for number in 0..<operationIndex.entries.count {
+        let entry = operationIndex.entries[number]
         guard entry.state == .acknowledged, entry.isWrite, entry.key >= 0 else { continue }
         if !survivors.contains(number, of: operations) { lost.append(number) }
       }
       return lost
     }
     var lost: [Int] = []
-    for key in index.keys { lost += lostWrites(of: key, survivors) }
+    for key in operationIndex.keys { lost += lostWrites(of: key, survivors) }
     return lost.sorted()
   }
 
@@ -145,10 +149,10 @@ extension Core {
   /// write that started before then. The search therefore stops at the latest acknowledged write that
   /// survives.
   private func lostWrites(of key: OperationIndex.Key, _ survivors: SurvivingWriteIndex) -> [Int] {
-    var missingWrites: [OperationIndex.Acknowledgement] = []
-    var ackIndex = key.acknowledgement
+    var missingWrites: [OperationIndex.Acknowledgment] = []
+    var ackIndex = key.lastAcknowledgment
     while ackIndex >= 0 {
-      let write = index.acknowledgements[ackIndex]
+      let write = operationIndex.acknowledgments[ackIndex]
       if survivors.contains(write.number, of: operations) {
         missingWrites.removeAll { $0.invoked <= write.returned }
         break
@@ -156,7 +160,9 @@ extension Core {
       missingWrites.append(write)
       ackIndex = write.previous
     }
-    if missingWrites.isEmpty || contains(of: key, where: { survivors.contains($0) }) { return [] }
+    if missingWrites.isEmpty || hasIndeterminateWrite(to: key, where: { survivors.contains($0) }) {
+      return []
+    }
     return missingWrites.map(\.number)
   }
 }
@@ -164,25 +170,25 @@ extension Core {
 /// `SurvivingWrites` in a form that's fast to query repeatedly.
 private struct SurvivingWriteIndex {
   /// Whether each write survives, indexed by operation number. Only used if `predicate` is nil.
-  private var numbers: [Bool] = []
-  private var matches: ((Operation) -> Bool)?
+  private var survivorFlags: [Bool] = []
+  private var predicate: ((Operation) -> Bool)?
 
   init(_ writes: SurvivingWrites, count: Int) {
     switch writes {
-    case .writes(let isSurvivor): matches = isSurvivor
+    case .writes(let isSurvivor): predicate = isSurvivor
     case .numbers(let survivors):
-      numbers = Array(repeating: false, count: count)
-      for number in survivors where numbers.indices.contains(number) { numbers[number] = true }
+      survivorFlags = Array(repeating: false, count: count)
+      for number in survivors where survivorFlags.indices.contains(number) { survivorFlags[number] = true }
     }
   }
 
   func contains(_ write: Operation) -> Bool {
-    if let isSurvivor = matches { return isSurvivor(write) }
-    return numbers[write.number]
+    if let isSurvivor = predicate { return isSurvivor(write) }
+    return survivorFlags[write.number]
   }
 
   func contains(_ number: Int, of operations: ChunkedArray<Operation>) -> Bool {
-    if let isSurvivor = matches { return isSurvivor(operations[number]) }
-    return numbers[number]
+    if let isSurvivor = predicate { return isSurvivor(operations[number]) }
+    return survivorFlags[number]
   }
 }

@@ -8,7 +8,7 @@ extension Core {
     case .call: return false
     // Spelling out a default at the start of a run is not a mistake.
     case .set where now == .zero: return false
-    case .set(scheduling.name, let value): return isManual(after: value) == isManual
+    case .set(schedulingParameter.name, let value): return isManual(whenSetTo: value) == isManual
     case .set(let name, let value): return setting(name) == value
     case .fault(let fault): return isRedundant(fault)
     }
@@ -19,10 +19,10 @@ extension Core {
     switch fault {
     case .partition(let sides): trial.partition(sides)
     case .cut(let set, let kind): trial.cut(set, kind: kind.flatMap(kinds.firstIndex))
-    case .mend(let set, let kind): trial.mend(set, kind: kind.flatMap(kinds.firstIndex))
+    case .restore(let set, let kind): trial.restore(set, kind: kind.flatMap(kinds.firstIndex))
     case .link(let set, let change) where now > .zero: trial.change(set, change, asScenario: false)
-    case .heal: return network.isUsual
-    case .slow(let id, let factor): return nodes[id.index].slowness == factor
+    case .heal: return network.matchesScenario
+    case .slow(let id, let factor): return nodes[id.index].slowdown == factor
     case .clog(_, let duration): return duration == .zero && network.clogs.isEmpty
     case .clock(let id, let jump, let drift):
       return (jump ?? .zero) == .zero && (drift == nil || drift == clocks[id.index].driftPPM)

@@ -11,15 +11,15 @@ public struct LocalClock: Equatable, Sendable {
   /// The sum of all jumps and corrections except the latest slew, in microseconds. Positive means ahead.
   private var offset: Int64 = 0
   /// How many microseconds the oscillator had gained by `driftStart`.
-  private var gained: Int64 = 0
+  private var earlierDrift: Int64 = 0
   /// When the drift last changed, in microseconds.
-  private var since: Int64 = 0
+  private var driftStart: Int64 = 0
   /// How many microseconds the oscillator gains per second of true time.
   public private(set) var driftPPM = 0
   /// The total size of the latest slew in microseconds, or 0 if there is none.
-  private var slew: Int64 = 0
+  private var slewTotal: Int64 = 0
   /// When the latest slew started, in microseconds.
-  private var slewing: Int64 = 0
+  private var slewStart: Int64 = 0
   /// How many microseconds the latest slew adds per second, or 0 if there is none.
   private var slewPPM = 0
 
@@ -35,22 +35,26 @@ public struct LocalClock: Equatable, Sendable {
   }
 
   /// Returns how many microseconds the current slew adds per second, or 0 if none is in progress.
-  public func slewRatePPM(at now: Instant) -> Int { slewed(at: now.microseconds) == slew ? 0 : slewPPM }
+  public func slewRatePPM(at now: Instant) -> Int {
+    slewProgress(at: now.microseconds) == slewTotal ? 0 : slewPPM
+  }
 
   /// Returns the monotonic time, which includes drift but not jumps or corrections.
-  func counted(at now: Instant) -> Instant {
-    Instant(microseconds: now.microseconds + drifted(at: now.microseconds))
+  func monotonicTime(at now: Instant) -> Instant {
+    Instant(microseconds: now.microseconds + totalDrift(at: now.microseconds))
   }
 
   private func errorMicroseconds(at now: Instant) -> Int64 {
-    offset + drifted(at: now.microseconds) + slewed(at: now.microseconds)
+    offset + totalDrift(at: now.microseconds) + slewProgress(at: now.microseconds)
   }
 
-  private func drifted(at now: Int64) -> Int64 { gained + (now - since) * Int64(driftPPM) / 1_000_000 }
+  private func totalDrift(at now: Int64) -> Int64 {
+    earlierDrift + (now - driftStart) * Int64(driftPPM) / 1_000_000
+  }
 
-  private func slewed(at now: Int64) -> Int64 {
-    let progress = (now - slewing) * Int64(slewPPM) / 1_000_000
-    return slew < 0 ? max(slew, progress) : min(slew, progress)
+  private func slewProgress(at now: Int64) -> Int64 {
+    let progress = (now - slewStart) * Int64(slewPPM) / 1_000_000
+    return slewTotal < 0 ? max(slewTotal, progress) : min(slewTotal, progress)
   }
 
   /// Converts a delay from this clock to true time, in microseconds. A positive delay never rounds to 0.
@@ -64,22 +68,22 @@ public struct LocalClock: Equatable, Sendable {
   mutating func jump(by step: Duration) { offset += step.inMicroseconds }
 
   mutating func setDrift(ppm: Int, at now: Instant) {
-    gained = drifted(at: now.microseconds)
-    since = now.microseconds
+    earlierDrift = totalDrift(at: now.microseconds)
+    driftStart = now.microseconds
     driftPPM = ppm
   }
 
   /// Applies a node's correction, abandoning the rest of any slew in progress.
   mutating func correct(_ correction: ClockCorrection, at now: Instant) {
-    offset += slewed(at: now.microseconds)
-    slew = 0
-    slewing = now.microseconds
+    offset += slewProgress(at: now.microseconds)
+    slewTotal = 0
+    slewStart = now.microseconds
     slewPPM = 0
     switch correction {
     case .step(let step): jump(by: step)
     case .slew(let total, let ppm):
-      slew = total.inMicroseconds
-      slewPPM = Int(slew.signum()) * ppm
+      slewTotal = total.inMicroseconds
+      slewPPM = Int(slewTotal.signum()) * ppm
     }
   }
 }

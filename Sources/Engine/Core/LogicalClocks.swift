@@ -13,7 +13,7 @@ struct LogicalClocks: Sendable {
   /// Each endpoint's vector clock, as the rows of a `count` × `count` matrix.
   private var vectors: UniqueBuffer<UInt32>
   /// The vector timestamps of the messages in flight, with one row of `count` entries per slot.
-  private var carried = UniqueBuffer<UInt32>(capacity: 64)
+  private var messageVectors = UniqueBuffer<UInt32>(capacity: 64)
   private let hasVectors: Bool
 
   init(count: Int) {
@@ -31,7 +31,7 @@ struct LogicalClocks: Sendable {
   mutating func setExclusive(_ isExclusive: Bool) {
     lamport.setExclusive(isExclusive)
     vectors.setExclusive(isExclusive)
-    carried.setExclusive(isExclusive)
+    messageVectors.setExclusive(isExclusive)
   }
 
   @inline(__always)
@@ -42,45 +42,45 @@ struct LogicalClocks: Sendable {
 
   /// Attaches the sender's vector timestamp to the message in a slot. Call `tick` first.
   @inline(__always)
-  mutating func stamp(flight: Int, from sender: Int) {
-    if hasVectors { carry(flight, vectorOf: sender) }
+  mutating func stamp(slot: Int, from sender: Int) {
+    if hasVectors { attach(slot, vectorOf: sender) }
   }
 
   @inline(__always)
-  private mutating func carry(_ slot: Int, vectorOf sender: Int) {
-    makeRoom(for: slot)
+  private mutating func attach(_ slot: Int, vectorOf sender: Int) {
+    ensureCapacity(for: slot)
     let clockStart = sender &* count
     let messageStart = slot &* count
-    carried.overwrite(from: messageStart, with: vectors, from: clockStart, count: count)
+    messageVectors.overwrite(from: messageStart, with: vectors, from: clockStart, count: count)
   }
 
   mutating func copyStamp(from slot: Int, to copySlot: Int) {
     guard hasVectors else { return }
-    makeRoom(for: copySlot)
-    for entry in 0..<count { carried[copySlot * count + entry] = carried[slot * count + entry] }
+    ensureCapacity(for: copySlot)
+    for entry in 0..<count { messageVectors[copySlot * count + entry] = messageVectors[slot * count + entry] }
   }
 
   @inline(__always)
-  private mutating func makeRoom(for slot: Int) {
-    if carried.count < (slot &+ 1) &* count { grow(to: (slot + 1) * count) }
+  private mutating func ensureCapacity(for slot: Int) {
+    if messageVectors.count < (slot &+ 1) &* count { grow(to: (slot + 1) * count) }
   }
 
   private mutating func grow(to size: Int) {
-    while carried.count < size { carried.append(0) }
+    while messageVectors.count < size { messageVectors.append(0) }
   }
 
   /// Merges a message's timestamps into the receiver's clocks, and ticks them.
   @inline(__always)
-  mutating func receive(_ receiver: Int, flight: Int, lamport timestamp: UInt32) {
+  mutating func receive(_ receiver: Int, slot: Int, lamport timestamp: UInt32) {
     lamport[receiver] = max(lamport[receiver], timestamp) &+ 1  // IR2: later than both
-    if hasVectors { merge(flight, into: receiver) }
+    if hasVectors { merge(slot, into: receiver) }
   }
 
   @inline(__always)
   private mutating func merge(_ slot: Int, into receiver: Int) {
     let clockStart = receiver &* count
     let messageStart = slot &* count
-    vectors.raise(from: clockStart, to: carried, from: messageStart, count: count)
+    vectors.raise(from: clockStart, to: messageVectors, from: messageStart, count: count)
     vectors[clockStart &+ receiver] &+= 1
   }
 }

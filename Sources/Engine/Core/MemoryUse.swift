@@ -4,7 +4,7 @@
 /// machine.
 struct MemoryUse: Sendable {
   /// The limit for one run. It leaves headroom for screens that show two runs, each with its snapshots.
-  static let most = 160_000_000
+  static let maxBytes = 160_000_000
 
   /// How many times a run's mutable state counts toward `maxBytes`. Snapshots share the trace, but the state
   /// (nodes, queued events, messages in flight) is copied: besides the live run there's always a recent
@@ -15,22 +15,22 @@ struct MemoryUse: Sendable {
   private(set) var nextCheck: Int
   /// The minimum number of events between measurements. It scales with the number of nodes, because measuring
   /// one node takes as long as dozens of events.
-  private let leastGap: Int
+  private let minCheckInterval: Int
   /// The size of the nodes and their disks at the last measurement.
-  private(set) var nodes = 0
+  private(set) var nodeBytes = 0
   /// When the run hit the limit, or nil if it hasn't.
-  private(set) var stop: Instant?
+  private(set) var stoppedAt: Instant?
 
   init(nodeCount: Int) {
-    leastGap = max(16_384, 1_024 * nodeCount)
-    nextCheck = leastGap
+    minCheckInterval = max(16_384, 1_024 * nodeCount)
+    nextCheck = minCheckInterval
   }
 
   /// Records a measurement and schedules the next one.
-  mutating func note(nodes: Int, total: Int, after eventCount: Int, at now: Instant) {
-    self.nodes = nodes
-    nextCheck = eventCount + max(leastGap, eventCount / 8)
-    if total > Self.most { stop = now }
+  mutating func record(nodeBytes: Int, totalBytes: Int, after eventCount: Int, at now: Instant) {
+    self.nodeBytes = nodeBytes
+    nextCheck = eventCount + max(minCheckInterval, eventCount / 8)
+    if totalBytes > Self.maxBytes { stoppedAt = now }
   }
 }
 
@@ -40,38 +40,39 @@ extension Core {
   /// - Parameters:
   ///   - processes: The state and disk of each node.
   ///   - messageBytes: The estimated size of the contents of all messages between nodes.
-  mutating func checkMemory(nodes processes: [Any], contents: Int) {
-    let nodeBytes = processes.reduce(0) { $0 + bytesOutside(of: $1) }
-    let sharedBytes = trace.estimatedBytes + operations.estimatedBytes + contents
-    let totalBytes = sharedBytes + MemoryUse.stateCopies * (nodeBytes + ownBytes)
-    memory.note(nodes: nodeBytes, total: totalBytes, after: eventCount, at: now)
+  mutating func checkMemory(nodes processes: [Any], messageBytes: Int) {
+    let nodeBytes = processes.reduce(0) { $0 + heapBytes(of: $1) }
+    let sharedBytes = trace.estimatedBytes + operations.estimatedBytes + messageBytes
+    let totalBytes = sharedBytes + MemoryUse.stateCopies * (nodeBytes + coreStateBytes)
+    memoryUse.record(nodeBytes: nodeBytes, totalBytes: totalBytes, after: eventCount, at: now)
   }
 
   /// The size of the state that each snapshot has to copy, as opposed to share.
-  var stateBytes: Int { memory.nodes + ownBytes }
+  var stateBytes: Int { memoryUse.nodeBytes + coreStateBytes }
 
-  private var ownBytes: Int {
+  private var coreStateBytes: Int {
     let bytesPerMessage = MemoryLayout<InFlightMessage>.stride + 4 * endpointCount
-    return queue.bytes + flights.count * bytesPerMessage + sentCounts.bytes
+    return queue.bytes + inFlight.count * bytesPerMessage + sentCounts.bytes
   }
 }
 
 extension Trace {
   fileprivate var estimatedBytes: Int {
-    records.bytes + messages.bytes + calls.estimatedBytes + notes.estimatedBytes + commands.estimatedBytes
-      + landmarks.bytes + epochs.bytes + clocks.bytes
+    records.bytes + messages.bytes + clientMessages.estimatedBytes + notes.estimatedBytes
+      + commands.estimatedBytes
+      + landmarks.bytes + epochs.bytes + clockChanges.bytes
   }
 }
 
 extension ChunkedArray {
   /// The size of the elements, including the heap storage that they reference.
-  var estimatedBytes: Int { bytes + bytesOutside(ofElements: self) }
+  var estimatedBytes: Int { bytes + heapBytes(ofElements: self) }
 }
 
 /// Estimates the heap storage that a value references, such as the buffers of its arrays and strings.
 ///
 /// It uses reflection to visit every stored property, but only samples the elements of a long array.
-func bytesOutside(of value: Any) -> Int {
+func heapBytes(of value: Any) -> Int {
   func hasReferences<Content>(_: Content) -> Bool { !_isPOD(Content.self) }
   guard _openExistential(value, do: hasReferences) else { return 0 }
   // A string of up to 15 bytes is stored inline. A longer one needs a buffer with a 32-byte header.
@@ -80,11 +81,11 @@ func bytesOutside(of value: Any) -> Int {
   switch mirror.displayStyle {
   case .collection:
     guard let list = value as? any RandomAccessCollection else { return 0 }
-    return bytes(ofBuffer: list) + bytesOutside(ofElements: list)
+    return bytes(ofBuffer: list) + heapBytes(ofElements: list)
   case .set, .dictionary:
     guard let elements = value as? any Collection else { return 0 }
-    return 2 * bytes(ofBuffer: elements) + bytesOutside(ofUnordered: elements)
-  default: return mirror.children.reduce(0) { $0 + bytesOutside(of: $1.value) }
+    return 2 * bytes(ofBuffer: elements) + heapBytes(ofUnordered: elements)
+  default: return mirror.children.reduce(0) { $0 + heapBytes(of: $1.value) }
   }
 }
 
@@ -93,17 +94,17 @@ private func bytes<List: Collection>(ofBuffer list: List) -> Int {
 }
 
 /// Visits every element, because a sample of a set or dictionary would differ from one process to the next.
-private func bytesOutside<Elements: Collection>(ofUnordered elements: Elements) -> Int {
-  _isPOD(Elements.Element.self) ? 0 : elements.reduce(0) { $0 + bytesOutside(of: $1) }
+private func heapBytes<Elements: Collection>(ofUnordered elements: Elements) -> Int {
+  _isPOD(Elements.Element.self) ? 0 : elements.reduce(0) { $0 + heapBytes(of: $1) }
 }
 
 /// Extrapolates from up to 16 evenly spaced elements.
-private func bytesOutside<List: RandomAccessCollection>(ofElements list: List) -> Int {
+private func heapBytes<List: RandomAccessCollection>(ofElements list: List) -> Int {
   let count = list.count
   let samples = min(count, 16)
   guard samples > 0 else { return 0 }
   let sum = (0..<samples).reduce(0) { sum, sample in
-    sum + bytesOutside(of: list[list.index(list.startIndex, offsetBy: sample * count / samples)])
+    sum + heapBytes(of: list[list.index(list.startIndex, offsetBy: sample * count / samples)])
   }
   return sum * count / samples
 }

@@ -28,9 +28,9 @@ struct Link: Sendable {
 /// has a fast path for them.
 struct PlainLink: Sendable {
   /// The shortest delay, in microseconds.
-  let least: Int64
+  let minDelay: Int64
   /// The number of possible delays, one microsecond apart. It's 0 if the link doesn't qualify as plain.
-  let count: Int64
+  let delayCount: Int64
   let lossPPM: Int
 
   init(_ link: Link) {
@@ -40,21 +40,21 @@ struct PlainLink: Sendable {
       link.isCut || link.isClogged || link.cutKindMask != 0 || rule.duplicatePPM > 0 || rule.reorderPPM > 0
     switch rule.delay {
     case .constant(let delay) where !hasOtherFaults:
-      least = delay
-      count = 1
+      minDelay = delay
+      delayCount = 1
     case .uniform(let low, let high) where !hasOtherFaults:
-      least = low
-      count = high - low + 1
+      minDelay = low
+      delayCount = high - low + 1
     default:
-      least = 0
-      count = 0
+      minDelay = 0
+      delayCount = 0
     }
   }
 
   @inline(__always)
   func delay(_ randomness: MessageRandomness) -> Int64 {
     var random = randomness.stream(.delay)
-    return least &+ random.below(count)
+    return minDelay &+ random.below(delayCount)
   }
 }
 
@@ -71,7 +71,7 @@ struct Clog: Sendable {
   /// When the clog ends, in microseconds.
   let until: Int64
   /// The sequence number of the event that ends it.
-  let order: UInt64
+  let sequence: UInt64
 }
 
 /// The random numbers that decide one message's fate, with a separate stream for each purpose.
@@ -108,7 +108,7 @@ struct MessageRandomness {
 }
 
 /// Derives each message's `MessageRandomness` from the run's seed.
-struct MessageChances: Sendable {
+struct MessageRandomSource: Sendable {
   /// A random value for each endpoint, derived from its name.
   private let endpointSalts: UniqueBuffer<UInt64>
   /// A random value for each kind of message, derived from its name.
@@ -124,18 +124,18 @@ struct MessageChances: Sendable {
   }
 
   @inline(__always)
-  func chance(of message: SentMessage) -> MessageRandomness {
+  func randomness(for message: SentMessage) -> MessageRandomness {
     let from = endpointSalts[Int(message.from)]
     let to = endpointSalts[Int(message.to)]
     let linkSalt = from ^ (to << 32 | to >> 32)
     let serial = UInt64(message.number) << 16 | UInt64(message.copy)
     return MessageRandomness(
-      key: SplitMix64.mix(linkSalt &+ kindSalts[message.kind] &+ serial &* SplitMix64.step))
+      key: SplitMix64.mix(linkSalt &+ kindSalts[message.kind] &+ serial &* SplitMix64.gamma))
   }
 }
 
 extension LinkRule {
-  func doubles(_ randomness: MessageRandomness) -> Bool {
+  func shouldDuplicate(_ randomness: MessageRandomness) -> Bool {
     guard duplicatePPM > 0 else { return false }
     var random = randomness.stream(.duplication)
     return random.chance(ppm: duplicatePPM)
@@ -144,12 +144,12 @@ extension LinkRule {
   /// Returns a message's delay in microseconds. Reordering stretches it to as much as three times its base.
   @inline(__always)
   func delay(_ randomness: MessageRandomness) -> Int64 {
-    let base = copyDelay(randomness)
+    let base = baseDelay(randomness)
     return reorderPPM > 0 ? reordered(base, randomness) : base
   }
 
   /// Returns the delay without reordering, in microseconds. Duplicates always use this.
-  func copyDelay(_ randomness: MessageRandomness) -> Int64 {
+  func baseDelay(_ randomness: MessageRandomness) -> Int64 {
     var random = randomness.stream(.delay)
     return delay.draw(from: &random)
   }
@@ -167,13 +167,13 @@ extension Delay {
     case .constant(let delay): delay
     case .jitter(let base, let spread): max(0, random.microseconds(base - spread, through: base + spread))
     case .uniform(let low, let high): random.microseconds(low, through: high)
-    case .exponential, .logNormal, .pareto: tailed(random.next())
+    case .exponential, .logNormal, .pareto: drawUnbounded(random.next())
     }
   }
 
   /// Samples a distribution that has no upper bound. The result is capped at 1,000 days, the longest duration
   /// that a command can express.
-  private func tailed(_ bits: UInt64) -> Int64 {
+  private func drawUnbounded(_ bits: UInt64) -> Int64 {
     let distribution: Distribution
     switch self {
     case .exponential(let mean): distribution = .exponential(mean: Double(mean))
@@ -183,7 +183,7 @@ extension Delay {
       distribution = .pareto(minimum: Double(minimum), alpha: Double(alphaPPM) / 1_000_000)
     default: return typical
     }
-    return min(distribution.microseconds(Random.unit(bits)), Duration.longest.inMicroseconds)
+    return min(distribution.microseconds(Random.uniform(bits)), Duration.maxParsable.inMicroseconds)
   }
 }
 
@@ -192,11 +192,11 @@ extension Delay {
 /// A directed link is identified by its *pair* number, `from * endpointCount + to`.
 struct Network: Sendable {
   private let roster: Roster
-  private let count: Int
+  private let endpointCount: Int
   /// The rule for every link without an override.
-  private var usual: LinkRule
+  private var defaultRule: LinkRule
   /// The rules for individual links, keyed by pair.
-  private var named: [Int: LinkRule] = [:]
+  private var overrides: [Int: LinkRule] = [:]
   /// The rules that the scenario set up, which `heal` restores.
   private var scenario: (defaultRule: LinkRule, overrides: [Int: LinkRule])
   private var cuts: Set<Int> = []
@@ -204,62 +204,63 @@ struct Network: Sendable {
   private(set) var clogs: [Clog] = []
   /// The default link, followed by every link that differs from it. Derived by `rebuildLinks`.
   private var links: [Link]
-  private var usualLink: PlainLink
+  private var defaultLink: PlainLink
   /// Whether any cut or partition is in effect.
-  private(set) var stopsAny = false
+  private(set) var hasBlockedLinks = false
   /// The index into `links` for each pair.
-  private var places: [UInt32]
+  private var linkIndices: [UInt32]
   /// The sides of the current partition, or empty if there is none.
   private(set) var sides: [[NodeID]] = []
-  private var isParted = false
+  private var isPartitioned = false
   /// For each endpoint, a bit for each side that it's on.
-  private var masks: [UInt64]
-  let chances: MessageChances
+  private var sideMasks: [UInt64]
+  let randomSource: MessageRandomSource
 
   /// Whether every link is as the scenario set it up, with no cuts, partitions or clogs.
-  var isUsual: Bool {
-    !stopsAny && clogs.isEmpty && usual == scenario.defaultRule && named == scenario.overrides
+  var matchesScenario: Bool {
+    !hasBlockedLinks && clogs.isEmpty && defaultRule == scenario.defaultRule
+      && overrides == scenario.overrides
   }
 
   init(setup: Setup, latency: Duration, kinds: [String]) {
     roster = setup.roster
-    count = setup.roster.count
-    usual = LinkRule(delay: .constant(latency.inMicroseconds))
-    links = [Link(rule: usual)]
-    usualLink = PlainLink(links[0])
-    places = Array(repeating: 0, count: count * count)
-    masks = Array(repeating: 0, count: count)
-    chances = MessageChances(setup: setup, kinds: kinds)
+    endpointCount = setup.roster.count
+    defaultRule = LinkRule(delay: .constant(latency.inMicroseconds))
+    links = [Link(rule: defaultRule)]
+    defaultLink = PlainLink(links[0])
+    linkIndices = Array(repeating: 0, count: endpointCount * endpointCount)
+    sideMasks = Array(repeating: 0, count: endpointCount)
+    randomSource = MessageRandomSource(setup: setup, kinds: kinds)
     // Each client is 1 ms away from its nearest node.
     for (index, client) in setup.roster.clients.enumerated() {
       guard let nearest = setup.roster.id(named: client.near)?.index else { continue }
       let endpoint = setup.roster.nodes.count + index
-      named[endpoint * count + nearest] = LinkRule(delay: .constant(1_000))
-      named[nearest * count + endpoint] = LinkRule(delay: .constant(1_000))
+      overrides[endpoint * endpointCount + nearest] = LinkRule(delay: .constant(1_000))
+      overrides[nearest * endpointCount + endpoint] = LinkRule(delay: .constant(1_000))
     }
-    scenario = (usual, named)
-    refresh()
+    scenario = (defaultRule, overrides)
+    rebuildLinks()
   }
 
   // MARK: Sending
 
   @inline(__always)
   func link(from: Int, to: Int) -> Link {
-    links.count == 1 ? links[0] : links[Int(places[from &* count &+ to])]
+    links.count == 1 ? links[0] : links[Int(linkIndices[from &* endpointCount &+ to])]
   }
 
   /// Returns the link's fast-path form, or nil if it has to take the slow path.
   @inline(__always)
   func plainLink(from: Int, to: Int) -> PlainLink? {
-    if isParted { return nil }
-    let index = links.count == 1 ? 0 : Int(places[from &* count &+ to])
-    let link = index == 0 ? usualLink : PlainLink(links[index])
-    return link.count > 0 ? link : nil
+    if isPartitioned { return nil }
+    let index = links.count == 1 ? 0 : Int(linkIndices[from &* endpointCount &+ to])
+    let link = index == 0 ? defaultLink : PlainLink(links[index])
+    return link.delayCount > 0 ? link : nil
   }
 
   /// Returns why the link is blocking a message, or nil if it can get through.
   @inline(__always)
-  func block(from: Int, to: Int, _ link: Link, kind: @autoclosure () -> Int) -> LossReason? {
+  func blockingReason(from: Int, to: Int, _ link: Link, kind: @autoclosure () -> Int) -> LossReason? {
     if link.isCut { return .cut }
     if link.cutKindMask != 0, isCut(from: from, to: to, kind: kind()) { return .kindCut }
     return isParted(from: from, to: to) ? .partition : nil
@@ -267,32 +268,32 @@ struct Network: Sendable {
 
   // MARK: Reading the state
 
-  func rule(from: Int, to: Int) -> LinkRule { named[from * count + to] ?? usual }
+  func rule(from: Int, to: Int) -> LinkRule { overrides[from * endpointCount + to] ?? defaultRule }
 
   func isChanged(from: Int, to: Int) -> Bool {
     rule(from: from, to: to) != scenarioRule(from: from, to: to)
   }
 
   func scenarioRule(from: Int, to: Int) -> LinkRule {
-    scenario.overrides[from * count + to] ?? scenario.defaultRule
+    scenario.overrides[from * endpointCount + to] ?? scenario.defaultRule
   }
-  func isCut(from: Int, to: Int) -> Bool { cuts.contains(from * count + to) }
+  func isCut(from: Int, to: Int) -> Bool { cuts.contains(from * endpointCount + to) }
 
   func isCut(from: Int, to: Int, kind: Int) -> Bool {
-    kindCuts.contains(KindCut(pair: from * count + to, kind: kind))
+    kindCuts.contains(KindCut(pair: from * endpointCount + to, kind: kind))
   }
 
-  func clog(from: Int, to: Int) -> Clog? { clogs.first { $0.pair == from * count + to } }
+  func clog(from: Int, to: Int) -> Clog? { clogs.first { $0.pair == from * endpointCount + to } }
 
   /// Returns the endpoints of a directed pair.
-  func ends(of pair: Int) -> (from: Int, to: Int) { (pair / count, pair % count) }
+  func endpoints(of pair: Int) -> (from: Int, to: Int) { (pair / endpointCount, pair % endpointCount) }
 
-  func isParted(from: Int, to: Int) -> Bool { isParted && masks[from] & masks[to] == 0 }
+  func isParted(from: Int, to: Int) -> Bool { isPartitioned && sideMasks[from] & sideMasks[to] == 0 }
 
   /// Returns whether two networks have the same link rules, cuts and partition. Clogs aren't compared.
   func hasSameLinks(as other: Network) -> Bool {
-    usual == other.usual && cuts == other.cuts && kindCuts == other.kindCuts
-      && named.filter { $0.value != usual } == other.named.filter { $0.value != usual }
+    defaultRule == other.defaultRule && cuts == other.cuts && kindCuts == other.kindCuts
+      && overrides.filter { $0.value != defaultRule } == other.overrides.filter { $0.value != defaultRule }
       && Set(sides.map(Set.init)) == Set(other.sides.map(Set.init))
   }
 
@@ -300,15 +301,15 @@ struct Network: Sendable {
 
   /// Changes the rules of a set of links. If `asScenario` is true, the change survives `heal`.
   mutating func change(_ set: LinkSet, _ change: LinkChange, asScenario: Bool) {
-    if case .all = set { usual.apply(change) }
+    if case .all = set { defaultRule.apply(change) }
     for pair in pairs(of: set) {
-      if case .all = set, named[pair] == nil { continue }
-      var rule = named[pair] ?? usual
+      if case .all = set, overrides[pair] == nil { continue }
+      var rule = overrides[pair] ?? defaultRule
       rule.apply(change)
-      named[pair] = rule
+      overrides[pair] = rule
     }
-    if asScenario { scenario = (usual, named) }
-    refresh()
+    if asScenario { scenario = (defaultRule, overrides) }
+    rebuildLinks()
   }
 
   /// Cuts links for one kind of message, or for all messages if `kind` is nil.
@@ -320,80 +321,81 @@ struct Network: Sendable {
         cuts.insert(pair)
       }
     }
-    refresh()
+    rebuildLinks()
   }
 
   /// Removes the links' cuts for one kind of message, or all of their cuts if `kind` is nil.
-  mutating func mend(_ set: LinkSet, kind: Int?) {
+  mutating func restore(_ set: LinkSet, kind: Int?) {
     let restoredPairs = Set(pairs(of: set))
     if kind == nil { cuts.subtract(restoredPairs) }
     kindCuts = kindCuts.filter { cut in
       let isRestored = restoredPairs.contains(cut.pair) && (kind == nil || kind == cut.kind)
       return !isRestored
     }
-    refresh()
+    rebuildLinks()
   }
 
   /// Adds clogs, replacing any existing ones on the same links.
   mutating func clog(_ newClogs: [Clog]) {
     let pairs = Set(newClogs.map(\.pair))
     clogs = clogs.filter { !pairs.contains($0.pair) } + newClogs
-    refresh()
+    rebuildLinks()
   }
 
   mutating func unclog(_ pair: Int) {
     clogs.removeAll { $0.pair == pair }
-    refresh()
+    rebuildLinks()
   }
 
   /// Partitions the network. Every endpoint must be on a side, and one that's on two sides can reach both.
   mutating func partition(_ sides: [[NodeID]]) {
     self.sides = sides
-    isParted = true
-    stopsAny = true
-    masks = Array(repeating: 0, count: count)
+    isPartitioned = true
+    hasBlockedLinks = true
+    sideMasks = Array(repeating: 0, count: endpointCount)
     for (side, members) in sides.enumerated() {
-      for id in members { masks[id.index] |= 1 << UInt64(side) }
+      for id in members { sideMasks[id.index] |= 1 << UInt64(side) }
     }
   }
 
   mutating func heal() {
-    usual = scenario.defaultRule
-    named = scenario.overrides
+    defaultRule = scenario.defaultRule
+    overrides = scenario.overrides
     cuts = []
     kindCuts = []
     clogs = []
     sides = []
-    isParted = false
-    refresh()
+    isPartitioned = false
+    rebuildLinks()
   }
 
   /// Returns the directed pairs in a set of links. `.all` covers the links between nodes, but not to clients.
   func pairs(of set: LinkSet) -> [Int] {
     switch set {
-    case .one(let from, let to): return [from.index * count + to.index]
-    case .both(let a, let b): return [a.index * count + b.index, b.index * count + a.index]
+    case .one(let from, let to): return [from.index * endpointCount + to.index]
+    case .both(let a, let b): return [a.index * endpointCount + b.index, b.index * endpointCount + a.index]
     case .all:
       let nodes = roster.nodes.indices
-      return nodes.flatMap { a in nodes.filter { $0 != a }.map { a * count + $0 } }
+      return nodes.flatMap { a in nodes.filter { $0 != a }.map { a * endpointCount + $0 } }
     }
   }
 
   /// Recomputes the lookup tables after a change.
-  private mutating func refresh() {
-    places = Array(repeating: 0, count: count * count)
-    links = [Link(rule: usual)]
-    usualLink = PlainLink(links[0])
-    stopsAny = isParted || !cuts.isEmpty || !kindCuts.isEmpty
+  private mutating func rebuildLinks() {
+    linkIndices = Array(repeating: 0, count: endpointCount * endpointCount)
+    links = [Link(rule: defaultRule)]
+    defaultLink = PlainLink(links[0])
+    hasBlockedLinks = isPartitioned || !cuts.isEmpty || !kindCuts.isEmpty
     let cloggedPairs = Set(clogs.map(\.pair))
     var cutKindMasks: [Int: UInt64] = [:]
     // Iterating over a set is deterministic here, because OR is commutative.
     for cut in kindCuts { cutKindMasks[cut.pair, default: 0] |= 1 << UInt64(cut.kind & 63) }
-    for pair in Set(named.keys).union(cuts).union(cloggedPairs).union(cutKindMasks.keys).sorted() {
-      places[pair] = UInt32(links.count)
+    for pair in Set(overrides.keys).union(cuts).union(cloggedPairs).union(cutKindMasks.keys).sorted() {
+      linkIndices[pair] = UInt32(links.count)
       links.append(
         Link(
-          rule: named[pair] ?? usual, isCut: cuts.contains(pair), isClogged: cloggedPairs.contains(pair),
+          rule: overrides[pair] ?? defaultRule, isCut: cuts.contains(pair),
+          isClogged: cloggedPairs.contains(pair),
           cutKindMask: cutKindMasks[pair] ?? 0))
     }
   }

@@ -5,7 +5,7 @@ struct OperationIndex: Sendable {
   enum State: UInt8 {
     case pending, acknowledged, refused
     /// The operation ended, but the client doesn't know whether it took effect.
-    case open
+    case indeterminate
   }
 
   /// What the index stores for each operation.
@@ -20,13 +20,13 @@ struct OperationIndex: Sendable {
   }
 
   /// An acknowledged write.
-  struct Acknowledgement: Sendable {
+  struct Acknowledgment: Sendable {
     let number: Int
     let input: Value?
     let invoked: Instant
     let returned: Instant
     /// The latest invocation time of this write and all earlier acknowledged writes to its key.
-    let latest: Instant
+    let latestInvocation: Instant
     /// The index of the key's previous acknowledgment, or -1 if there is none.
     let previous: Int
   }
@@ -34,89 +34,89 @@ struct OperationIndex: Sendable {
   /// The heads of one key's linked lists. Each is -1 while its list is empty.
   struct Key: Sendable {
     /// The number of the most recently invoked write.
-    var write: Int32 = -1
+    var lastWrite: Int32 = -1
     /// The number of the most recently completed successful read.
-    var read: Int32 = -1
+    var lastRead: Int32 = -1
     /// The index of the most recent acknowledgment.
-    var acknowledgement = -1
+    var lastAcknowledgment = -1
     /// When `lastRead` returned.
-    var answered = Instant.zero
+    var lastReadTime = Instant.zero
   }
 
   /// Indexed by operation number.
   private(set) var entries = ChunkedArray<Entry>()
   /// The acknowledged writes, in the order they returned.
-  private(set) var acknowledgements = ChunkedArray<Acknowledgement>()
+  private(set) var acknowledgments = ChunkedArray<Acknowledgment>()
   private(set) var keys = ChunkedArray<Key>()
   /// Maps each key's name to its index in `keys`.
-  private var places: [String: Int32] = [:]
+  private var keyIndices: [String: Int32] = [:]
   /// The numbers of the stale reads, in ascending order.
-  private(set) var stale: [Int32] = []
-  private(set) var refused = 0
-  private(set) var acknowledged = 0
-  private(set) var finished = 0
+  private(set) var staleReads: [Int32] = []
+  private(set) var refusedCount = 0
+  private(set) var acknowledgedCount = 0
+  private(set) var finishedCount = 0
 
   mutating func append(_ operation: Operation) {
     var entry = Entry(isWrite: operation.effect == .write)
     if operation.effect != .none, let name = operation.key {
-      let key = place(of: name)
+      let key = keyIndex(of: name)
       entry.key = Int32(truncatingIfNeeded: key)
       if entry.isWrite {
-        entry.previous = keys[key].write
-        keys[key].write = Int32(truncatingIfNeeded: operation.number)
+        entry.previous = keys[key].lastWrite
+        keys[key].lastWrite = Int32(truncatingIfNeeded: operation.number)
       }
     }
     entries.append(entry)
   }
 
   /// Returns a key's index in `keys`, adding the key if it's new.
-  private mutating func place(of name: String) -> Int {
-    if let index = places[name] { return Int(index) }
-    places[name] = Int32(truncatingIfNeeded: keys.count)
+  private mutating func keyIndex(of name: String) -> Int {
+    if let index = keyIndices[name] { return Int(index) }
+    keyIndices[name] = Int32(truncatingIfNeeded: keys.count)
     keys.append(Key())
     return keys.count - 1
   }
 
   /// Updates the entry of an operation that has ended.
-  mutating func close(_ operation: Operation) {
-    finished += 1
+  mutating func markEnded(_ operation: Operation) {
+    finishedCount += 1
     let state: State =
       switch operation.status {
       case .pending: .pending
       case .ok: .acknowledged
       case .refused: .refused
-      case .timeout, .unknown, .other: .open
+      case .timeout, .unknown, .other: .indeterminate
       }
-    if state == .refused { refused += 1 }
-    if state == .acknowledged { acknowledged += 1 }
+    if state == .refused { refusedCount += 1 }
+    if state == .acknowledged { acknowledgedCount += 1 }
     let number = operation.number
     let key = Int(entries[number].key)
     entries[number].state = state
     guard key >= 0, state == .acknowledged, let returnTime = operation.returned else { return }
     if entries[number].isWrite {
-      let previous = keys[key].acknowledgement
-      let previousInvocation = previous < 0 ? operation.invoked : acknowledgements[previous].latest
-      acknowledgements.append(
-        Acknowledgement(
+      let previous = keys[key].lastAcknowledgment
+      let previousInvocation = previous < 0 ? operation.invoked : acknowledgments[previous].latestInvocation
+      acknowledgments.append(
+        Acknowledgment(
           number: number, input: operation.input, invoked: operation.invoked, returned: returnTime,
-          latest: max(previousInvocation, operation.invoked), previous: previous))
-      keys[key].acknowledgement = acknowledgements.count - 1
+          latestInvocation: max(previousInvocation, operation.invoked), previous: previous))
+      keys[key].lastAcknowledgment = acknowledgments.count - 1
     } else {
-      entries[number].previous = keys[key].read
-      keys[key].read = Int32(truncatingIfNeeded: number)
-      keys[key].answered = returnTime
+      entries[number].previous = keys[key].lastRead
+      keys[key].lastRead = Int32(truncatingIfNeeded: number)
+      keys[key].lastReadTime = returnTime
     }
   }
 
   func isStale(_ number: Int) -> Bool {
-    let index = stale.partitioningIndex { $0 >= number }
-    return index < stale.count && stale[index] == number
+    let index = staleReads.partitioningIndex { $0 >= number }
+    return index < staleReads.count && staleReads[index] == number
   }
 
   mutating func mark(_ number: Int, stale isStale: Bool) {
-    let index = stale.partitioningIndex { $0 >= number }
-    let isMarked = index < stale.count && stale[index] == number
-    if isStale, !isMarked { stale.insert(Int32(truncatingIfNeeded: number), at: index) }
-    if !isStale, isMarked { stale.remove(at: index) }
+    let index = staleReads.partitioningIndex { $0 >= number }
+    let isMarked = index < staleReads.count && staleReads[index] == number
+    if isStale, !isMarked { staleReads.insert(Int32(truncatingIfNeeded: number), at: index) }
+    if !isStale, isMarked { staleReads.remove(at: index) }
   }
 }

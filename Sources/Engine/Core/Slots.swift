@@ -11,68 +11,68 @@ struct NodeSlot: Sendable {
     let kind: Int
     var state: State = .idle
     /// When the timer was last set, in microseconds.
-    var set: Int64 = 0
+    var setAt: Int64 = 0
     /// When it will fire, in microseconds.
     var due: Int64 = 0
     /// The sequence number that it will fire with.
-    var order: UInt64 = 0
+    var sequence: UInt64 = 0
     /// The time of the timer's event in the queue, which can be earlier than `due`.
     var queuedTime: Int64 = 0
     /// The sequence number of that event, or 0 if there is none.
-    var queuedOrder: UInt64 = 0
+    var queuedSequence: UInt64 = 0
 
     /// Whether the slot can be reused for a different timer.
-    var isFree: Bool { state == .idle && queuedOrder == 0 }
+    var isFree: Bool { state == .idle && queuedSequence == 0 }
 
     /// Marks the timer as fired and returns its sequence number.
     mutating func fire() -> UInt64 {
-      queuedOrder = 0
+      queuedSequence = 0
       state = .fired
-      return order
+      return sequence
     }
 
     /// Sets the timer. Returns true if the caller must queue an event, because none is queued at or before
     /// `due`.
-    mutating func arm(at now: Int64, due: Int64, order: UInt64) -> Bool {
+    mutating func arm(at now: Int64, due: Int64, sequence: UInt64) -> Bool {
       state = .running
-      set = now
+      setAt = now
       self.due = due
-      self.order = order
-      if queuedOrder != 0, queuedTime <= due { return false }
+      self.sequence = sequence
+      if queuedSequence != 0, queuedTime <= due { return false }
       queuedTime = due
-      queuedOrder = order
+      queuedSequence = sequence
       return true
     }
   }
 
   /// Something for a node to handle. It waits in the backlog while the node is busy or frozen.
-  enum Waiting: Sendable {
+  enum Input: Sendable {
     /// A message, by its slot in `Core.inFlight`.
-    case flight(Int)
+    case message(Int)
     /// A timer that has fired, by its index in `timers`.
     case timer(Int, sequence: UInt64)
     /// A request issued directly at the node, by its index in `Trace.clientMessages`.
     case request(UInt32, operation: Int)
   }
 
-  var condition: Condition = .up
+  var condition: NodeCondition = .up
   /// When `condition` last changed, in microseconds.
   var since: Int64 = 0
   var hasStarted = false
-  var crash = CrashKind.plain
+  var lastCrash = CrashKind.plain
   /// Whether any crash has wiped the node's disk.
   var isWiped = false
   var timers: [Timer] = []
   var random: Random
   /// The factor by which a `slow` fault multiplies the node's service time.
-  var slowness = 1
-  var waiting: [Waiting] = []
+  var slowdown = 1
+  var backlog: [Input] = []
   /// The sequence number of the event that ends the current service time, or 0 if the node is idle.
-  var freeOrder: UInt64 = 0
+  var serviceSequence: UInt64 = 0
   /// The sequence number of the event that ends a timed freeze, or 0 if there is none.
-  var thawOrder: UInt64 = 0
+  var thawSequence: UInt64 = 0
   /// The sequence number of the event that restarts the node, or 0 if no restart is scheduled.
-  var restartOrder: UInt64 = 0
+  var restartSequence: UInt64 = 0
 
   init(random: Random) { self.random = random }
 }
@@ -80,11 +80,11 @@ struct NodeSlot: Sendable {
 /// The state of one client.
 struct ClientSlot: Sendable {
   /// Something for a client to handle once it thaws.
-  enum Waiting: Sendable {
+  enum Input: Sendable {
     /// A message, by its slot in `Core.inFlight`.
-    case flight(Int)
+    case message(Int)
     /// A timeout, by operation number.
-    case giveUp(Int)
+    case timeout(Int)
   }
 
   /// An operation that's waiting for a reply.
@@ -93,17 +93,17 @@ struct ClientSlot: Sendable {
     /// The request, followed by its context.
     let words: [Word]
     /// The sequence number of the current attempt's timeout event.
-    var order: UInt64
+    var timeoutSequence: UInt64
   }
 
-  var condition: Condition = .up
+  var condition: NodeCondition = .up
   /// When `condition` last changed, in microseconds.
   var since: Int64 = 0
-  var calls: [Call] = []
+  var pendingCalls: [Call] = []
   /// The messages and timeouts that arrived while the client was frozen.
-  var waiting: [Waiting] = []
+  var backlog: [Input] = []
   /// The sequence number of the event that ends a timed freeze, or 0 if there is none.
-  var thawOrder: UInt64 = 0
+  var thawSequence: UInt64 = 0
 }
 
 /// A message that has been sent, but not yet handled or lost.
@@ -111,42 +111,42 @@ struct InFlightMessage: Sendable {
   enum State: UInt8, Sendable {
     /// The slot is unused.
     case free
-    case flying
+    case inTransit
     /// Stalled by a `hold` command.
     case held
     /// Stalled at the sending end of a clogged link.
     case clogged
     /// Arrived, but the receiver is busy or frozen.
-    case waiting
+    case backlogged
     /// Parked at its destination by manual scheduling.
-    case ready
+    case awaitingDelivery
   }
 
   /// The message's index in `Trace.messages`, which is in sending order.
-  var message: UInt32
+  var traceIndex: UInt32
   /// Locates the message's content. See `SentMessage.content`.
   var content: UInt32
   var lamport: UInt32
   var from: Int32
   var to: Int32
-  var sent: Int64
+  var sentAt: Int64
   /// The arrival time in microseconds or, while the message is held or clogged, its remaining delay.
   var due: Int64
   /// The sequence number of the message's arrival event.
-  var order: UInt64 = 0
+  var sequence: UInt64 = 0
   /// Whether the message is a request or a reply.
-  var isCall: Bool
-  var state: State = .flying
+  var isClientMessage: Bool
+  var state: State = .inTransit
   /// Whether the message has left the sending end of its link.
-  var hasLeft = true
+  var hasLeftSender = true
   /// Whether the message has been cleared for delivery, so manual scheduling won't park it again.
-  var isHandedOver = false
+  var isClearedForDelivery = false
   /// The index of the corrupted version in `Trace.messages`, or 0 if the message is intact.
-  var damage: UInt32 = 0
-  var isCorrupt: Bool { damage != 0 }
-  var isUnderWay: Bool { state != .free && state != .waiting }
+  var corruptedIndex: UInt32 = 0
+  var isCorrupt: Bool { corruptedIndex != 0 }
+  var isInFlight: Bool { state != .free && state != .backlogged }
   /// The index in `Trace.messages` of the version that the receiver will see.
-  var shown: UInt32 { isCorrupt ? damage : message }
+  var receivedIndex: UInt32 { isCorrupt ? corruptedIndex : traceIndex }
 }
 
 /// Tracks how long a message has been held or clogged, so that its drawn position doesn't advance meanwhile.
@@ -155,5 +155,5 @@ struct Hold: Sendable {
   /// When the latest hold started, in microseconds.
   var since: Int64
   /// The total length of the holds that have already ended, in microseconds.
-  var before: Int64
+  var earlierDuration: Int64
 }

@@ -1,17 +1,17 @@
 /// The schemas of the built-in tables and globals. The column order must match the rows that `Core` builds.
 enum CoreTables {
-  static let node: [FieldSchema] = [
+  static let nodeColumns: [FieldSchema] = [
     FieldSchema("name", .node, "the node"),
     FieldSchema("up", .bool, "whether it is running; a frozen node is up"),
     FieldSchema("frozen", .bool, "whether it is alive but handles nothing"),
     FieldSchema("down", .bool, "whether it has crashed"),
     FieldSchema("clock", .time, "what its own clock shows"),
-    FieldSchema("error", .time, "how far its clock is ahead of true time", god: true),
+    FieldSchema("error", .time, "how far its clock is ahead of true time", needsGlobalView: true),
     FieldSchema("lamport", .int, "its Lamport clock"),
     FieldSchema("vector", .clock, "its vector clock"),
   ]
 
-  static let message: [FieldSchema] = [
+  static let messageColumns: [FieldSchema] = [
     FieldSchema("kind", .text, "what kind of message it is"),
     FieldSchema("from", .node, "who sent it"),
     FieldSchema("to", .node, "who it is for"),
@@ -25,7 +25,7 @@ enum CoreTables {
     FieldSchema("damaged", .bool, "whether its contents were corrupted"),
   ]
 
-  static let link: [FieldSchema] = [
+  static let linkColumns: [FieldSchema] = [
     FieldSchema("from", .node, "the sending end"),
     FieldSchema("to", .node, "the receiving end"),
     FieldSchema("latency", .time, "how long a message takes, without jitter"),
@@ -36,7 +36,7 @@ enum CoreTables {
     FieldSchema("clogged", .bool, "whether messages on it are stalled"),
   ]
 
-  static let fault: [FieldSchema] = [
+  static let faultColumns: [FieldSchema] = [
     FieldSchema("verb", .text, "the name of the command"),
     FieldSchema("target", .text, "the rest of the command"),
     FieldSchema("at", .time, "when"),
@@ -45,7 +45,7 @@ enum CoreTables {
 
   static let statuses = ["pending", "ok", "refused", "timeout", "unknown"]
 
-  static func operation(kinds: [String]) -> [FieldSchema] {
+  static func operationColumns(kinds: [String]) -> [FieldSchema] {
     [
       FieldSchema("client", .node, "who sent the request"),
       FieldSchema("kind", .symbol(kinds), "the first word of the operation"),
@@ -58,32 +58,34 @@ enum CoreTables {
       FieldSchema("status", .symbol(statuses), "how it ended"),
       FieldSchema("latency", .time, "how long it took"),
       FieldSchema("attempts", .int, "how many nodes were tried"),
-      FieldSchema("survives", .bool, "whether the system would still serve this write", god: true),
-      FieldSchema("stale", .bool, "whether a newer write was acked before this read began", god: true),
+      FieldSchema(
+        "survives", .bool, "whether the system would still serve this write", needsGlobalView: true),
+      FieldSchema(
+        "stale", .bool, "whether a newer write was acked before this read began", needsGlobalView: true),
     ]
   }
 
   /// Returns the schemas of all built-in tables, given a system's node fields and requests.
   static func all(nodeFields: [FieldSchema], requests: [Usage]) -> [TableSchema] {
-    let operation = operation(kinds: requests.map(\.kind))
+    let operation = operationColumns(kinds: requests.map(\.kind))
     return [
-      TableSchema("nodes", "every node of the system", node + nodeFields),
-      TableSchema("messages", "every message in flight", message),
-      TableSchema("links", "every directed link between two nodes", link),
+      TableSchema("nodes", "every node of the system", nodeColumns + nodeFields),
+      TableSchema("messages", "every message in flight", messageColumns),
+      TableSchema("links", "every directed link between two nodes", linkColumns),
       TableSchema("ops", "every client operation", operation),
       TableSchema(
         "lost_acked", "acknowledged writes that the system would no longer serve", operation),
       TableSchema("stale_reads", "reads that missed a previously acknowledged write", operation),
       TableSchema("events", "everything that happened to a node or client", EventLog.fields),
-      TableSchema("faults", "every command except operations and settings", fault),
+      TableSchema("faults", "every command except operations and settings", faultColumns),
     ]
   }
 
   static let count = all(nodeFields: [], requests: []).count
 
   // Each of these costs more than the rest of its table, so it's only computed when it's requested.
-  static let target = fault.firstIndex { $0.name == "target" } ?? 0
-  static let survives = operation(kinds: []).firstIndex { $0.name == "survives" } ?? 0
+  static let targetColumn = faultColumns.firstIndex { $0.name == "target" } ?? 0
+  static let survivesColumn = operationColumns(kinds: []).firstIndex { $0.name == "survives" } ?? 0
 
   static let globals: [FieldSchema] = [
     FieldSchema("now", .time, "the current time"),
@@ -102,13 +104,13 @@ extension Schema {
   }
 
   /// Returns a global's index among the system's metrics followed by its parameters, or nil if it's neither.
-  func indexOfOwnGlobal(_ name: String) -> Int? {
+  func indexOfSystemGlobal(_ name: String) -> Int? {
     globals.dropFirst(CoreTables.globals.count).firstIndex { $0.name == name }
       .map { $0 - CoreTables.globals.count }
   }
 
   /// Returns a table's index in `System.tables`, or nil if it's built in or unknown.
-  func indexOfOwnTable(_ name: String) -> Int? {
+  func indexOfSystemTable(_ name: String) -> Int? {
     tables.dropFirst(CoreTables.count).firstIndex { $0.name == name }.map { $0 - CoreTables.count }
   }
 }
@@ -122,14 +124,15 @@ extension Core {
   ///   - world: The simulation that owns this core.
   ///   - survivingWrites: Returns the writes that the system would still serve.
   func rows(
-    of table: String, _ columns: Columns, in world: some World, held: () -> SurvivingWrites
+    of table: String, _ columns: ColumnSet, in world: some World, survivingWrites: () -> SurvivingWrites
   ) -> [[Value]]? {
     switch table {
-    case "messages": world.flights.map(row(of:))
+    case "messages": world.inFlightMessages.map(row(of:))
     case "links": linkRows
-    case "ops": operationRows(lost: columns.contains(CoreTables.survives) ? lostWrites(held) : [])
-    case "lost_acked": lostWrites(held).map { row(of: operations[$0], survives: false) }
-    case "stale_reads": index.stale.map { row(of: operations[Int($0)], isStale: true) }
+    case "ops":
+      operationRows(lost: columns.contains(CoreTables.survivesColumn) ? lostWrites(survivingWrites) : [])
+    case "lost_acked": lostWrites(survivingWrites).map { row(of: operations[$0], survives: false) }
+    case "stale_reads": operationIndex.staleReads.map { row(of: operations[Int($0)], isStale: true) }
     case "events": eventRows(of: world)
     case "faults": faultRows(columns)
     default: nil
@@ -141,10 +144,10 @@ extension Core {
     switch name {
     case "now": return .time(now - .zero)
     case "seed": return .int(Int(truncatingIfNeeded: setup.seed))
-    case "refused": return .int(index.refused)
+    case "refused": return .int(operationIndex.refusedCount)
     case "availability":
-      guard index.finished > 0 else { return Value.none }
-      return .percent(ppm: index.acknowledged * 1_000_000 / index.finished)
+      guard operationIndex.finishedCount > 0 else { return Value.none }
+      return .percent(ppm: operationIndex.acknowledgedCount * 1_000_000 / operationIndex.finishedCount)
     default: return nil
     }
   }
@@ -152,15 +155,15 @@ extension Core {
   private func name(_ id: NodeID) -> Value { .text(setup.roster.name(id)) }
 
   /// Returns the rows of the `nodes` table. `field` evaluates one of the system's fields for a node.
-  func nodeRows(_ columns: Columns, field: (_ node: Int, _ field: Int) -> Value) -> [[Value]] {
-    let builtInCount = CoreTables.node.count
+  func nodeRows(_ columns: ColumnSet, field: (_ node: Int, _ field: Int) -> Value) -> [[Value]] {
+    let builtInCount = CoreTables.nodeColumns.count
     let emptyRow = [Value](repeating: .none, count: builtInCount + schema.nodeFields.count)
     return (0..<nodeCount).map { node in
       var row = emptyRow
       for column in row.indices where columns.contains(column) {
         row[column] =
           column < builtInCount
-          ? value(column, of: node) : field(node, column - builtInCount).named(in: setup.roster)
+          ? value(column, of: node) : field(node, column - builtInCount).resolvingNames(in: setup.roster)
       }
       return row
     }
@@ -175,17 +178,17 @@ extension Core {
     case 3: .bool(nodes[node].condition == .down)
     case 4: .time(clocks[node].reading(at: now) - .zero)
     case 5: .time(clocks[node].error(at: now))
-    case 6: .int(Int(stamps.lamport[node]))
-    default: .clock(stamps.vector(of: node))
+    case 6: .int(Int(logicalClocks.lamport[node]))
+    default: .clock(logicalClocks.vector(of: node))
     }
   }
 
   /// Returns the rows with every node ID replaced by that node's name.
-  func named(_ rows: consuming [[Value]]) -> [[Value]] {
+  func resolvingNames(_ rows: consuming [[Value]]) -> [[Value]] {
     for row in rows.indices {
       for column in rows[row].indices {
         switch rows[row][column] {
-        case .node, .list, .table: rows[row][column] = rows[row][column].named(in: setup.roster)
+        case .node, .list, .table: rows[row][column] = rows[row][column].resolvingNames(in: setup.roster)
         default: break
         }
       }
@@ -196,7 +199,8 @@ extension Core {
   private func row(of view: MessageView) -> [Value] {
     [
       .text(view.name.kind), name(view.name.from), name(view.name.to), .int(view.name.number),
-      .time(view.sent - .zero), .time(now - view.sent), .int(view.passedOver), .bool(view.isHeld),
+      .time(view.sentAt - .zero), .time(now - view.sentAt), .int(view.deliveriesSinceSent),
+      .bool(view.isHeld),
       view.name.copy.map(Value.int) ?? .none, .bool(view.isClogged), .bool(view.isCorrupt),
     ]
   }
@@ -212,7 +216,7 @@ extension Core {
           name(from), name(to), .time(.microseconds(outboundDelay)),
           .time(.microseconds(outboundDelay + returnDelay)),
           .percent(ppm: link.lossPPM),
-          .percent(ppm: link.duplicatePPM), .bool(link.isCut || link.isParted),
+          .percent(ppm: link.duplicatePPM), .bool(link.isCut || link.isPartitioned),
           .bool(link.cloggedUntil != nil),
         ]
       }
@@ -228,7 +232,7 @@ extension Core {
       guard operation.isAcknowledged, operation.key != nil else { return row(of: operation) }
       switch operation.effect {
       case .write: return row(of: operation, survives: !isLost)
-      case .read: return row(of: operation, isStale: index.isStale(operation.number))
+      case .read: return row(of: operation, isStale: operationIndex.isStale(operation.number))
       case .none: return row(of: operation)
       }
     }
@@ -250,13 +254,13 @@ extension Core {
 
   private func eventRows(of world: some World) -> [[Value]] {
     var log = EventLog()
-    log.follow(world)
+    log.update(from: world)
     return log.rows
   }
 
-  private func faultRows(_ columns: Columns) -> [[Value]] {
+  private func faultRows(_ columns: ColumnSet) -> [[Value]] {
     let text = CommandText(roster: setup.roster)
-    let needsTarget = columns.contains(CoreTables.target)
+    let needsTarget = columns.contains(CoreTables.targetColumn)
     return trace.landmarks.compactMap { index in
       let record = trace.records[Int(index)]
       guard record.kind == .command, case .fault = trace.commands[Int(record.content)] else { return nil }
@@ -264,7 +268,7 @@ extension Core {
       let origin = Origin(rawValue: record.detail) ?? .script
       return [
         .text(command.name), needsTarget ? .text(text.arguments(of: command)) : .none,
-        .time(.microseconds(record.time)), .text(origin.word),
+        .time(.microseconds(record.time)), .text(origin.name),
       ]
     }
   }
@@ -272,7 +276,7 @@ extension Core {
 
 extension Origin {
   /// The origin as it appears in the `by` column of the `faults` table.
-  public var word: String {
+  public var name: String {
     switch self {
     case .learner: "learner"
     case .script: "script"

@@ -15,7 +15,7 @@ struct TraceRecord: Sendable {
     /// `content` is an index into `Trace.messages`; `detail` is a `LossReason`.
     case lost
     /// `content` is the index of a corrupted message in `Trace.messages`.
-    case damage
+    case corruption
     /// `content` is `node * schema.timers.count + kind`.
     case timer
     /// `content` is an index into `Trace.notes`.
@@ -98,7 +98,7 @@ enum ClientMessage: Sendable {
 struct Reply: Sendable {
   var value: Value
   let status: Operation.Status
-  let context: Context?
+  let context: ClientContext?
 }
 
 /// A note that a handler added with `Effects.note`.
@@ -108,7 +108,7 @@ struct NodeNote: Sendable {
 }
 
 /// The first violation of an invariant.
-struct BrokenInvariant: Sendable {
+struct InvariantViolation: Sendable {
   /// An index into `System.invariants`.
   let invariant: Int
   /// The node that handled the offending event, or -1 if none did.
@@ -121,23 +121,23 @@ struct BrokenInvariant: Sendable {
 struct Trace: Sendable {
   var records = ChunkedArray<TraceRecord>()
   var messages = ChunkedArray<SentMessage>()
-  var calls = ChunkedArray<ClientMessage>()
+  var clientMessages = ChunkedArray<ClientMessage>()
   var notes = ChunkedArray<NodeNote>()
   var commands = ChunkedArray<Command>()
   /// The errors of refused commands.
   var refusals = ChunkedArray<CommandError>()
   /// The indices in `records` of commands that were accepted but changed nothing.
   var redundantCommands = ChunkedArray<Int>()
-  var violations = ChunkedArray<BrokenInvariant>()
+  var violations = ChunkedArray<InvariantViolation>()
   /// The indices in `records` of all commands and invariant violations.
   var landmarks = ChunkedArray<UInt32>()
   /// Each increase in the highest epoch that any node has seen.
   var epochs = ChunkedArray<EpochChange>()
   /// Each change to a physical clock.
-  var clocks = ChunkedArray<ClockChange>()
+  var clockChanges = ChunkedArray<ClockChange>()
 
   /// The size of the arrays that grow with every message or timer.
-  var bytes: Int { records.bytes + messages.bytes + calls.bytes }
+  var bytes: Int { records.bytes + messages.bytes + clientMessages.bytes }
 
   /// Starts or ends a batch of writes to the two busiest arrays. The others check for sharing on every write.
   mutating func setExclusive(_ isExclusive: Bool) {

@@ -7,69 +7,72 @@ extension Core {
     let name = setup.roster.name(id)
     let index = id.index
     let clock = clocks[index]
-    let lamport = Int(stamps.lamport[index])
-    let vector = stamps.vector(of: index)
+    let lamport = Int(logicalClocks.lamport[index])
+    let vector = logicalClocks.vector(of: index)
     guard index < nodeCount else {
       let slot = clients[index - nodeCount]
       return NodeView(
         id: id, name: name, isClient: true, condition: slot.condition,
-        since: Instant(microseconds: slot.since), slowness: 1, clock: clock.reading(at: now),
+        since: Instant(microseconds: slot.since), slowdown: 1, clock: clock.reading(at: now),
         clockError: clock.error(at: now), driftPPM: clock.driftPPM, inspection: nil, timers: [],
-        lamport: lamport, vector: vector, waiting: slot.waiting.count)
+        lamport: lamport, vector: vector, queueLength: slot.backlog.count)
     }
     let slot = nodes[index]
     return NodeView(
       id: id, name: name, isClient: false, condition: slot.condition,
-      since: Instant(microseconds: slot.since), slowness: slot.slowness, clock: clock.reading(at: now),
+      since: Instant(microseconds: slot.since), slowdown: slot.slowdown, clock: clock.reading(at: now),
       clockError: clock.error(at: now), driftPPM: clock.driftPPM,
-      inspection: inspection?.named(in: setup.roster), timers: timers, lamport: lamport, vector: vector,
-      waiting: slot.waiting.count, crash: slot.condition == .down ? slot.crash : nil,
+      inspection: inspection?.resolvingNames(in: setup.roster), timers: timers, lamport: lamport,
+      vector: vector,
+      queueLength: slot.backlog.count, crash: slot.condition == .down ? slot.lastCrash : nil,
       slewRatePPM: clock.slewRatePPM(at: now))
   }
 
   // MARK: Messages in flight
 
-  var hasFlights: Bool { flights.contains { $0.isUnderWay } }
+  var hasInFlightMessages: Bool { inFlight.contains { $0.isInFlight } }
 
   /// Returns the messages in flight, in the order they were sent.
-  func flightViews(_ payloads: @escaping MessagePayloads) -> [MessageView] {
-    flights.filter(\.isUnderWay).sorted { $0.message < $1.message }
+  func inFlightViews(_ payloads: @escaping MessagePayloads) -> [MessageView] {
+    inFlight.filter(\.isInFlight).sorted { $0.traceIndex < $1.traceIndex }
       .map { view(of: $0, payloads) }
   }
 
   private func view(of message: InFlightMessage, _ payloads: @escaping MessagePayloads) -> MessageView {
-    let hold = holds.first { $0.message == message.message }
-    let isStalled = message.state != .flying
-    let isAwaitingDelivery = message.state == .ready
+    let hold = holds.first { $0.message == message.traceIndex }
+    let isStalled = message.state != .inTransit
+    let isAwaitingDelivery = message.state == .awaitingDelivery
     let remainingDelay = isStalled ? message.due : message.due - now.microseconds
     let lastMoved = isStalled ? hold?.since ?? now.microseconds : now.microseconds
-    let travelTime = max(0, lastMoved - message.sent - (hold?.before ?? 0))
-    let header = trace.messages[Int(message.message)]
+    let travelTime = max(0, lastMoved - message.sentAt - (hold?.earlierDuration ?? 0))
+    let header = trace.messages[Int(message.traceIndex)]
     let from = Int(header.from)
     let to = Int(header.to)
     let kind = header.kind
     return MessageView(
-      name: MessageName(header, kinds), place: message.shown, payloads: payloads,
-      sent: Instant(microseconds: message.sent), due: isStalled ? nil : Instant(microseconds: message.due),
+      name: MessageName(header, kinds), index: message.receivedIndex, payloads: payloads,
+      sentAt: Instant(microseconds: message.sentAt),
+      due: isStalled ? nil : Instant(microseconds: message.due),
       progress: isAwaitingDelivery ? 1 : Double(travelTime) / Double(max(1, remainingDelay + travelTime)),
       isRequest: kind >= messageKindCount && kind < kinds.count - 1, isReply: kind == kinds.count - 1,
-      willBeBlocked: network.stopsAny
+      willBeBlocked: network.hasBlockedLinks
         && (network.isCut(from: from, to: to) || network.isParted(from: from, to: to)
           || network.isCut(from: from, to: to, kind: kind)),
-      isClogged: message.state == .clogged, isCorrupt: message.isCorrupt, isReady: isAwaitingDelivery,
-      passedOver: deliveries(since: message.message))
+      isClogged: message.state == .clogged, isCorrupt: message.isCorrupt,
+      isAwaitingDelivery: isAwaitingDelivery,
+      deliveriesSinceSent: manualDeliveryCount(since: message.traceIndex))
   }
 
   func link(from: NodeID, to: NodeID) -> LinkView {
     let rule = network.rule(from: from.index, to: to.index)
     return LinkView(
-      delay: rule.delay, usual: network.scenarioRule(from: from.index, to: to.index).delay,
+      delay: rule.delay, defaultDelay: network.scenarioRule(from: from.index, to: to.index).delay,
       lossPPM: rule.lossPPM, duplicatePPM: rule.duplicatePPM, reorderPPM: rule.reorderPPM,
       isCut: network.isCut(from: from.index, to: to.index),
       cutKinds: kinds.indices.filter { network.isCut(from: from.index, to: to.index, kind: $0) }
         .map { kinds[$0] },
       cloggedUntil: network.clog(from: from.index, to: to.index).map { Instant(microseconds: $0.until) },
-      isParted: network.isParted(from: from.index, to: to.index),
+      isPartitioned: network.isParted(from: from.index, to: to.index),
       isChanged: network.isChanged(from: from.index, to: to.index))
   }
 
@@ -90,10 +93,10 @@ extension Core {
       return .refusal(trace.refusals[content], of: command)
     case .boot: return .boot
     case .send, .receive: return .message(payloads(record.content))
-    case .lost: return .loss(payloads(record.content), LossReason(rawValue: record.detail) ?? .chance)
-    case .damage:
+    case .lost: return .loss(payloads(record.content), LossReason(rawValue: record.detail) ?? .random)
+    case .corruption:
       let corrupted = trace.messages[content]
-      return .damage(name(of: corrupted), from: payloads(corrupted.content), to: payloads(record.content))
+      return .corruption(name(of: corrupted), from: payloads(corrupted.content), to: payloads(record.content))
     case .timer: return .timer(schema.timers[content % schema.timers.count])
     case .serve: return .request(operations[content].words)
     case .note: return .note(trace.notes[content].note)
@@ -101,13 +104,13 @@ extension Core {
       let client = operations[content].client
       let attempts = Int(record.detail)
       return .retry(
-        after: node(asked: attempts, by: client), waited: setup.roster.client(client)?.timeout ?? .zero,
-        next: node(asked: attempts + 1, by: client))
+        after: target(ofAttempt: attempts, by: client), waited: setup.roster.client(client)?.timeout ?? .zero,
+        next: target(ofAttempt: attempts + 1, by: client))
     case .violation: return .violation(schema.guarantees.invariants[trace.violations[content].invariant])
     case .outcome:
       let operation = operations[content]
       return .outcome(
-        of: operation.words, operation.status, answer: operation.output,
+        of: operation.words, operation.status, response: operation.output,
         after: operation.returned.map { $0 - operation.invoked })
     }
   }
@@ -119,18 +122,18 @@ extension Core {
       case .send, .receive, .lost: name(of: trace.messages[Int(record.content)])
       default: nil
       }
-    let (node, other) = ends(of: record)
+    let (node, other) = endpoints(of: record)
     return TraceEvent(
       index: index, time: Instant(microseconds: record.time), kind: TraceView.Kind(record.kind),
-      node: node < 0 ? nil : NodeID(node), other: other < 0 ? nil : NodeID(other), message: message,
+      node: node < 0 ? nil : NodeID(node), peer: other < 0 ? nil : NodeID(other), message: message,
       lamport: Int(record.lamport))
   }
 
   /// Returns the endpoint that a record belongs to and, for a message, the other end. Each is -1 if absent.
-  func ends(of record: TraceRecord) -> (node: Int, other: Int) {
+  func endpoints(of record: TraceRecord) -> (node: Int, other: Int) {
     let content = Int(record.content)
     switch record.kind {
-    case .command, .refusal, .damage: return (-1, -1)
+    case .command, .refusal, .corruption: return (-1, -1)
     case .note: return (Int(trace.notes[content].node), -1)
     case .violation: return (Int(trace.violations[content].node), -1)
     case .boot: return (content, -1)
@@ -165,7 +168,7 @@ extension TraceView.Kind {
     self =
       switch kind {
       case .command: .command
-      case .refusal, .note, .damage, .retry: .note
+      case .refusal, .note, .corruption, .retry: .note
       case .boot: .boot
       case .send: .send
       case .receive: .receive

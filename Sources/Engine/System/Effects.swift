@@ -14,16 +14,16 @@ public struct Effects<N: Node>: Sendable {
   /// How long the current message waited for this node to thaw, or zero if the node wasn't frozen.
   ///
   /// This is for statistics only and must never affect the node's behavior.
-  public var waited: Duration { .microseconds(waitedMicroseconds) }
+  public var timeWaited: Duration { .microseconds(waitedMicroseconds) }
 
   var waitedMicroseconds: Int64 = 0
   /// This node's own stream of random numbers, derived from the run's seed.
   public var random: Random
   /// The pending effects are the first `count` elements. The rest are left over from earlier handlers, and
   /// overwriting them avoids allocating.
-  private(set) var requested: [Effect<N>] = []
+  private(set) var buffer: [Effect<N>] = []
   private(set) var count = 0
-  private(set) var rare: [RareEffect] = []
+  private(set) var rareEffects: [RareEffect] = []
   private let nodeNames: [String]
 
   init(random: Random, nodeNames: [String]) {
@@ -41,11 +41,11 @@ public struct Effects<N: Node>: Sendable {
   ///
   /// - Precondition: `target` is a node. To respond to a client, use `reply`.
   @inline(__always)
-  public mutating func send(_ message: N.Message, to target: NodeID) { request(.send(message, target)) }
+  public mutating func send(_ message: N.Message, to target: NodeID) { enqueue(.send(message, target)) }
 
   /// Sends the same message to each of the targets, in order.
   public mutating func broadcast(_ message: N.Message, to targets: [NodeID]) {
-    for target in targets { request(.send(message, target)) }
+    for target in targets { enqueue(.send(message, target)) }
   }
 
   /// Schedules a call to `wake` after `delay`, as measured by this node's monotonic clock.
@@ -54,11 +54,11 @@ public struct Effects<N: Node>: Sendable {
   /// all of the node's timers.
   @inline(__always)
   public mutating func setTimer(_ timer: N.Timer, after delay: Duration) {
-    request(.setTimer(timer, delay.inMicroseconds))
+    enqueue(.setTimer(timer, delay.inMicroseconds))
   }
 
   /// Stops a timer. Does nothing if it isn't running.
-  public mutating func cancel(_ timer: N.Timer) { request(.cancel(timer)) }
+  public mutating func cancel(_ timer: N.Timer) { enqueue(.cancel(timer)) }
 
   /// Responds to a client's request. The operation completes when the reply reaches the client.
   ///
@@ -69,27 +69,27 @@ public struct Effects<N: Node>: Sendable {
   ///     if it might have had one.
   ///   - context: Data for the client to attach to its later requests.
   public mutating func reply(
-    _ value: Value, to call: CallID, _ status: Operation.Status = .ok, context: Context? = nil
+    _ value: Value, to call: CallID, _ status: Operation.Status = .ok, context: ClientContext? = nil
   ) {
-    request(.reply(Reply(value: value, status: status, context: context), call))
+    enqueue(.reply(Reply(value: value, status: status, context: context), call))
   }
 
   /// Adds a note to the trace that explains what the handler did and why.
   ///
   /// Write a sentence without a subject, because the node's name is put in front of it:
   /// `io.note("suspects \(node), silent for \(silence)")`.
-  public mutating func note(_ note: Note) { request(.note(note)) }
+  public mutating func note(_ note: Note) { enqueue(.note(note)) }
 
   /// Crashes a node, like a chaos monkey. Does nothing if the node is already down.
   ///
   /// The node restarts from its disk after `downtime`, unless a command restarts it first. The `faults` table
   /// attributes the crash to `monkey`.
-  public mutating func crash(_ node: NodeID, for downtime: Duration) { request(.crash(node, for: downtime)) }
+  public mutating func crash(_ node: NodeID, for downtime: Duration) { enqueue(.crash(node, for: downtime)) }
 
   /// Steps this node's wall clock forward, or backward if `step` is negative. `clock` changes immediately.
   public mutating func adjustClock(by step: Duration) {
     clock = clock + step
-    request(.correct(.step(step)))
+    enqueue(.correct(.step(step)))
   }
 
   /// Gradually adjusts this node's wall clock by `total`, at a rate of `ppm` microseconds per second.
@@ -99,25 +99,25 @@ public struct Effects<N: Node>: Sendable {
   /// - Precondition: `ppm` is in `1...100_000`.
   public mutating func slewClock(by total: Duration, ppm: Int) {
     precondition((1...100_000).contains(ppm), "a clock is slewed by 1 to 100,000 ppm")
-    request(.correct(.slew(total, ppm: ppm)))
+    enqueue(.correct(.slew(total, ppm: ppm)))
   }
 
-  private mutating func request(_ effect: Effect<N>) {
-    if count < requested.count { requested[count] = effect } else { requested.append(effect) }
+  private mutating func enqueue(_ effect: Effect<N>) {
+    if count < buffer.count { buffer[count] = effect } else { buffer.append(effect) }
     count &+= 1
   }
 
   @inline(never)
-  private mutating func request(_ effect: RareEffect) {
-    rare.append(effect)
-    request(.rare(rare.count - 1))
+  private mutating func enqueue(_ effect: RareEffect) {
+    rareEffects.append(effect)
+    enqueue(.rare(rareEffects.count - 1))
   }
 
   /// Discards the pending effects, ready for the next handler.
   @inline(__always)
   mutating func clear() {
     count = 0
-    if !rare.isEmpty { rare.removeAll(keepingCapacity: true) }
+    if !rareEffects.isEmpty { rareEffects.removeAll(keepingCapacity: true) }
   }
 }
 

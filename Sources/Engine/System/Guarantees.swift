@@ -6,7 +6,7 @@ public enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case loss, duplicate, reorder, corrupt, clock
 
   /// A one-line description for help text.
-  public var sentence: String {
+  public var summary: String {
     switch self {
     case .crash: "nodes crash and restart from their disks, alone or several at once"
     case .wipe: "nodes crash and lose their disks as well"
@@ -32,7 +32,9 @@ public enum FaultKind: String, Hashable, Sendable, CaseIterable {
 
   /// The kinds that a system is expected to survive unless it says otherwise: everything except corrupted
   /// messages and crashes that lose or damage data on disk.
-  public static let usual = allCases.filter { ![.wipe, .reimage, .unsynced, .torn, .corrupt].contains($0) }
+  public static let defaultKinds = allCases.filter {
+    ![.wipe, .reimage, .unsynced, .torn, .corrupt].contains($0)
+  }
 }
 
 /// A guarantee about the history of client operations that must hold throughout a run.
@@ -44,7 +46,7 @@ public enum HistoryGuarantee: String, Hashable, Sendable, CaseIterable {
   /// The history is linearizable. Checking this requires a search, so it happens after the run.
   case linearizable
 
-  public var promise: String {
+  public var summary: String {
     switch self {
     case .lostAcked: "no acknowledged write is lost"
     case .staleReads: "no read misses a write that was acknowledged before it"
@@ -57,12 +59,12 @@ public enum HistoryGuarantee: String, Hashable, Sendable, CaseIterable {
 public struct ProgressPropertySchema: Equatable, Sendable {
   public let name: String
   /// The longest acceptable time between two occurrences.
-  public let gap: Duration
-  public var promise: String { "\(name) at least every \(gap.text)" }
+  public let maxGap: Duration
+  public var summary: String { "\(name) at least every \(maxGap.text)" }
 
-  public init(name: String, gap: Duration) {
+  public init(name: String, maxGap: Duration) {
     self.name = name
-    self.gap = gap
+    self.maxGap = maxGap
   }
 }
 
@@ -79,23 +81,23 @@ public struct Guarantees: Equatable, Sendable {
   /// The kinds of fault under which the guarantees hold.
   public let survives: [FaultKind]
   /// How long the system may take to recover from the last fault, with its default settings.
-  public let settling: Duration
+  public let recoveryTime: Duration
 
   public init(
     invariants: [String] = [], historyGuarantees: [HistoryGuarantee] = [], eventualInvariants: [String] = [],
-    progressProperties: [ProgressPropertySchema] = [], survives: [FaultKind] = FaultKind.usual,
-    settling: Duration = .seconds(10)
+    progressProperties: [ProgressPropertySchema] = [], survives: [FaultKind] = FaultKind.defaultKinds,
+    recoveryTime: Duration = .seconds(10)
   ) {
     self.invariants = invariants
     self.historyGuarantees = historyGuarantees
     self.eventualInvariants = eventualInvariants
     self.progressProperties = progressProperties
     self.survives = survives
-    self.settling = settling
+    self.recoveryTime = recoveryTime
   }
 
   /// A one-line description of each guarantee.
-  public var sentences: [String] {
-    invariants + historyGuarantees.map(\.promise) + eventualInvariants + progressProperties.map(\.promise)
+  public var summaries: [String] {
+    invariants + historyGuarantees.map(\.summary) + eventualInvariants + progressProperties.map(\.summary)
   }
 }

@@ -34,7 +34,7 @@ public struct Field: Hashable, Sendable {
 /// A disk or message component that chooses which fields to display.
 ///
 /// Types that don't conform are displayed by reflection, using the names of their stored properties.
-package protocol Readable {
+package protocol Inspectable {
   /// The fields in display order. Represent a list of records as a `Value.table` with one row each.
   var fields: [Field] { get }
 }
@@ -70,21 +70,21 @@ public struct Inspection: Equatable, Sendable {
 
 extension Value {
   /// Returns the value with every node ID replaced by that node's name.
-  func named(in roster: Roster) -> Value {
+  func resolvingNames(in roster: Roster) -> Value {
     switch self {
     case .node(let id): .text(roster.name(id))
-    case .list(let values): .list(values.map { $0.named(in: roster) })
-    case .table(let rows): .table(rows.map { $0.map { $0.named(in: roster) } })
+    case .list(let values): .list(values.map { $0.resolvingNames(in: roster) })
+    case .table(let rows): .table(rows.map { $0.map { $0.resolvingNames(in: roster) } })
     default: self
     }
   }
 }
 
 extension Inspection {
-  func named(in roster: Roster) -> Inspection {
+  func resolvingNames(in roster: Roster) -> Inspection {
     Inspection(
       badge: badge, tone: tone, isSpare: isSpare,
-      fields: fields.map { Field(name: $0.name, value: $0.value.named(in: roster)) })
+      fields: fields.map { Field(name: $0.name, value: $0.value.resolvingNames(in: roster)) })
   }
 }
 

@@ -7,10 +7,10 @@ public struct Metric<S: System>: Sendable {
 
   /// Creates a metric. Set `needsGlobalView` if no single node could know its value.
   public init(
-    _ name: String, _ type: ValueType, _ summary: String, god: Bool = false,
+    _ name: String, _ type: ValueType, _ summary: String, needsGlobalView: Bool = false,
     _ value: @escaping @Sendable (Simulation<S>) -> Value
   ) {
-    schema = FieldSchema(name, type, summary, god: god)
+    schema = FieldSchema(name, type, summary, needsGlobalView: needsGlobalView)
     self.value = value
   }
 }
@@ -47,7 +47,7 @@ public struct Series<S: System>: Sendable {
     _ name: String, _ summary: String, unit: SeriesSchema.Unit, chart: String,
     _ values: @escaping @Sendable (Simulation<S>) -> [Int]
   ) {
-    schema = SeriesSchema(name: name, sentence: summary, unit: unit, chart: chart)
+    schema = SeriesSchema(name: name, summary: summary, unit: unit, chart: chart)
     self.values = values
   }
 }
@@ -56,14 +56,14 @@ public struct Series<S: System>: Sendable {
 public struct SeriesSchema: Equatable, Sendable {
   public enum Unit: Hashable, Sendable { case perSecond, count, milliseconds }
   public let name: String
-  public let sentence: String
+  public let summary: String
   public let unit: Unit
   /// The title of the chart that the series appears in.
   public let chart: String
 
-  public init(name: String, sentence: String, unit: Unit, chart: String) {
+  public init(name: String, summary: String, unit: Unit, chart: String) {
     self.name = name
-    self.sentence = sentence
+    self.summary = summary
     self.unit = unit
     self.chart = chart
   }

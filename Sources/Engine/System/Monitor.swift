@@ -25,9 +25,9 @@ public struct Step<N: Node> {
   public let node: NodeID
   public let trigger: Trigger
   /// The messages that the handler sent to other nodes, whether or not they arrive.
-  public let sent: [(message: N.Message, to: NodeID)]
+  public let sentMessages: [(message: N.Message, to: NodeID)]
   /// The requests that the handler replied to.
-  public let answered: [CallID]
+  public let answeredCalls: [CallID]
   /// The time on the node's monotonic clock.
   public let monotonic: Instant
   /// The node's state after the step. Use it to check results for users that a node simulates internally,

@@ -41,7 +41,7 @@ public protocol Node: Sendable {
   /// Called after a restart to copy statistics from the crashed process, so that charts have no gaps.
   ///
   /// A real node would have lost this data, so it must never affect the node's behavior.
-  mutating func keepMeasures(of previous: Self)
+  mutating func inheritStatistics(from previous: Self)
 }
 
 extension Node where Disk == Void {
@@ -55,7 +55,7 @@ extension Node where Request == Never {
 extension Node {
   public mutating func start(_ io: inout Effects<Self>) {}
   public mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {}
-  public mutating func keepMeasures(of previous: Self) {}
+  public mutating func inheritStatistics(from previous: Self) {}
 }
 
 /// A client's request, parsed from the arguments of the `op` command.
@@ -89,7 +89,7 @@ extension ClientRequest {
 ///
 /// A client remembers the latest context for each key. It appends the `words` to every later request with a
 /// matching `contextKey`, whichever node that request goes to.
-public struct Context: Equatable, Sendable {
+public struct ClientContext: Equatable, Sendable {
   public let key: String
   public let words: [Word]
 

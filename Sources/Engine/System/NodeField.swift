@@ -15,10 +15,11 @@ public struct NodeField<N: Node>: Sendable {
   ///   - belief: What the field claims about other nodes, if anything.
   ///   - value: Reads the field from a node.
   public init(
-    _ name: String, _ type: ValueType, _ summary: String, god: Bool = false, believes belief: Belief? = nil,
+    _ name: String, _ type: ValueType, _ summary: String, needsGlobalView: Bool = false,
+    believes belief: Belief? = nil,
     _ value: @escaping @Sendable (N) -> Value
   ) {
-    schema = FieldSchema(name, type, summary, god: god, believes: belief)
+    schema = FieldSchema(name, type, summary, needsGlobalView: needsGlobalView, believes: belief)
     self.value = value
   }
 }

@@ -1,11 +1,11 @@
 /// An opaque snapshot of a node's in-memory state, used to detect whether it has changed since.
 public struct NodeMemory: Sendable {
-  let kept: any Sendable
+  let process: any Sendable
 }
 
 extension Simulation {
   public func memory(of id: NodeID) -> NodeMemory? {
-    id.index < core.nodeCount ? NodeMemory(kept: processes[id.index]) : nil
+    id.index < core.nodeCount ? NodeMemory(process: processes[id.index]) : nil
   }
 
   /// Returns true if the node definitely hasn't changed since the snapshot, and false if it may have.
@@ -13,7 +13,7 @@ extension Simulation {
   /// Comparing bytes is enough: the snapshot keeps the node's copy-on-write storage shared, so any mutation
   /// changes a pointer.
   public func isUnchanged(_ memory: NodeMemory, _ id: NodeID) -> Bool {
-    guard let snapshot = memory.kept as? N, id.index < core.nodeCount else { return false }
+    guard let snapshot = memory.process as? N, id.index < core.nodeCount else { return false }
     return withUnsafeBytes(of: snapshot) { old in
       withUnsafeBytes(of: processes[id.index]) { new in old.elementsEqual(new) }
     }
@@ -22,19 +22,19 @@ extension Simulation {
   /// Returns the fields of a node's disk. Unless it's `Inspectable`, these are its stored properties.
   public func disk(of id: NodeID) -> [Field] {
     guard id.index < core.nodeCount, let disk = disks[id.index].content else { return [] }
-    if let disk = disk as? any Readable {
-      return disk.fields.map { Field(name: $0.name, value: $0.value.named(in: setup.roster)) }
+    if let disk = disk as? any Inspectable {
+      return disk.fields.map { Field(name: $0.name, value: $0.value.resolvingNames(in: setup.roster)) }
     }
     return Mirror(reflecting: disk).children.compactMap { child in
       child.label.map {
-        Field(name: plainName($0), value: Value(reflecting: child.value).named(in: setup.roster))
+        Field(name: displayName($0), value: Value(reflecting: child.value).resolvingNames(in: setup.roster))
       }
     }
   }
 }
 
 /// Converts a property name to a label: `isTorn` becomes `torn`, and `votedFor` becomes `voted for`.
-private func plainName(_ name: String) -> String {
+private func displayName(_ name: String) -> String {
   var label = ""
   for character in name {
     if character.isUppercase { label += " " }
@@ -45,11 +45,11 @@ private func plainName(_ name: String) -> String {
 
 extension World {
   public func node(_ id: NodeID) -> NodeView { nodes[id.index] }
-  public var hasFlights: Bool { !flights.isEmpty }
-  public var areLinksUsual: Bool { false }
+  public var hasInFlightMessages: Bool { !inFlightMessages.isEmpty }
+  public var hasDefaultLinks: Bool { false }
   public func memory(of id: NodeID) -> NodeMemory? { nil }
   public func isUnchanged(_ memory: NodeMemory, _ id: NodeID) -> Bool { false }
-  public func condition(of id: NodeID) -> Condition { node(id).condition }
+  public func condition(of id: NodeID) -> NodeCondition { node(id).condition }
   public func lamport(of id: NodeID) -> Int { node(id).lamport }
   public func timers(of id: NodeID) -> [TimerView] { node(id).timers }
   public func disk(of id: NodeID) -> [Field] { [] }

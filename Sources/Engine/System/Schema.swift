@@ -11,7 +11,7 @@ public struct FieldSchema: Equatable, Sendable {
   public let name: String
   public let type: ValueType
   /// A short description, shown by `netsplit inspect`.
-  public let sentence: String
+  public let summary: String
   /// Whether only an omniscient observer could know the value. Goals can use such a field, but it's hidden
   /// when the screen shows a single node's view.
   public let needsGlobalView: Bool
@@ -19,12 +19,13 @@ public struct FieldSchema: Equatable, Sendable {
   public let belief: Belief?
 
   public init(
-    _ name: String, _ type: ValueType, _ summary: String, god: Bool = false, believes belief: Belief? = nil
+    _ name: String, _ type: ValueType, _ summary: String, needsGlobalView: Bool = false,
+    believes belief: Belief? = nil
   ) {
     self.name = name
     self.type = type
-    self.sentence = summary
-    self.needsGlobalView = god
+    self.summary = summary
+    self.needsGlobalView = needsGlobalView
     self.belief = belief
   }
 }
@@ -40,12 +41,12 @@ public enum Belief: Equatable, Sendable {
 /// Describes a table that conditions can read. The values in each row are in the order of `fields`.
 public struct TableSchema: Equatable, Sendable {
   public let name: String
-  public let sentence: String
+  public let summary: String
   public let fields: [FieldSchema]
 
   public init(_ name: String, _ summary: String, _ fields: [FieldSchema]) {
     self.name = name
-    self.sentence = summary
+    self.summary = summary
     self.fields = fields
   }
 
@@ -59,14 +60,14 @@ public struct Usage: Equatable, Sendable {
   public let kind: String
   /// Placeholders for the remaining words, such as `KEY` and `VALUE`.
   public let arguments: [String]
-  public let sentence: String
+  public let summary: String
   /// Whether even a healthy system may refuse every such request, like a payment from an empty account.
   public let mayBeRefused: Bool
 
   public init(_ kind: String, _ arguments: [String] = [], _ summary: String, mayBeRefused: Bool = false) {
     self.kind = kind
     self.arguments = arguments
-    self.sentence = summary
+    self.summary = summary
     self.mayBeRefused = mayBeRefused
   }
 
@@ -77,9 +78,9 @@ public struct Usage: Equatable, Sendable {
 public struct ParameterSchema: Equatable, Sendable {
   public let name: String
   public let type: ValueType
-  public let sentence: String
+  public let summary: String
   /// The allowed values in words, such as `100ms to 10s`.
-  public let range: String
+  public let rangeText: String
   public let value: Value
   /// The allowed range of an integer, or of a duration in microseconds. Nil for other types.
   let limits: ClosedRange<Int64>?
@@ -87,13 +88,13 @@ public struct ParameterSchema: Equatable, Sendable {
   public let isNodeCount: Bool
 
   public init(
-    name: String, type: ValueType, sentence: String, range: String, value: Value,
+    name: String, type: ValueType, summary: String, rangeText: String, value: Value,
     limits: ClosedRange<Int64>? = nil, isNodeCount: Bool = false
   ) {
     self.name = name
     self.type = type
-    self.sentence = sentence
-    self.range = range
+    self.summary = summary
+    self.rangeText = rangeText
     self.value = value
     self.limits = limits
     self.isNodeCount = isNodeCount
@@ -131,9 +132,9 @@ public final class Schema: Sendable {
   public let tables: [TableSchema]
   public let series: [SeriesSchema]
   /// Whether the system supports the `corrupt` command.
-  public let hasDamage: Bool
+  public let modelsCorruption: Bool
   /// Whether the system supports `crash ... torn`.
-  public let hasTornWrite: Bool
+  public let modelsTornWrites: Bool
   public let guarantees: Guarantees
   /// Whether a write replaces the key's previous value. If not, a key holds a list of all its writes.
   public let keepsOnlyLastWrite: Bool
@@ -143,7 +144,7 @@ public final class Schema: Sendable {
   public init(
     description: SystemDescription, parameters: [ParameterSchema], requests: [Usage], messageKinds: [String],
     timers: [String], nodeFields: [FieldSchema], globals: [FieldSchema], tables: [TableSchema],
-    series: [SeriesSchema] = [], hasDamage: Bool = false, hasTornWrite: Bool = false,
+    series: [SeriesSchema] = [], modelsCorruption: Bool = false, modelsTornWrites: Bool = false,
     guarantees: Guarantees = Guarantees(), keepsOnlyLastWrite: Bool = true, hasOrderedReads: Bool = true
   ) {
     self.description = description
@@ -155,8 +156,8 @@ public final class Schema: Sendable {
     self.globals = globals
     self.tables = tables
     self.series = series
-    self.hasDamage = hasDamage
-    self.hasTornWrite = hasTornWrite
+    self.modelsCorruption = modelsCorruption
+    self.modelsTornWrites = modelsTornWrites
     self.guarantees = guarantees
     self.keepsOnlyLastWrite = keepsOnlyLastWrite
     self.hasOrderedReads = hasOrderedReads
@@ -181,7 +182,7 @@ public struct SystemDescription: Equatable, Sendable {
   /// The papers or documentation that the model is based on.
   public let sources: [String]
   /// What the model leaves out, in one sentence.
-  public let leftOut: String
+  public let omissions: String
   public let shape: Shape
   /// The names of the default nodes.
   public let nodes: [String]
@@ -190,16 +191,16 @@ public struct SystemDescription: Equatable, Sendable {
   /// Sample requests, such as `read greeting`. They're suggested to users and used to generate workloads.
   public let examples: [String]
   /// The node field that holds the epoch or term, if any. It determines the node's color.
-  public let epoch: String?
+  public let epochField: String?
   /// The value of a leader's `role` field, such as `primary`, or nil if the system has no leader.
-  public let leader: String?
+  public let leaderRole: String?
   /// The node field to draw as a one-line strip on each card, such as the node's log.
-  public let strip: String?
+  public let stripField: String?
 
   /// The name of a quantity whose total is the same in every consistent snapshot, such as `coins`.
   ///
   /// It must name both a node field and a kind of message whose first value is the amount in transit.
-  public let conserved: String?
+  public let conservedQuantity: String?
 
   /// The index of the first node that takes part in majority votes. All later nodes vote too. Nil if the
   /// system doesn't vote.
@@ -208,9 +209,10 @@ public struct SystemDescription: Equatable, Sendable {
   public let replicaCount: Int?
 
   public init(
-    name: String, version: Int, title: String, summary: String, sources: [String], leftOut: String,
-    shape: Shape, nodes: [String], clients: [Client] = [], examples: [String] = [], epoch: String? = nil,
-    leader: String? = nil, strip: String? = nil, conserved: String? = nil, firstVoter: Int? = nil,
+    name: String, version: Int, title: String, summary: String, sources: [String], omissions: String,
+    shape: Shape, nodes: [String], clients: [Client] = [], examples: [String] = [], epochField: String? = nil,
+    leaderRole: String? = nil, stripField: String? = nil, conservedQuantity: String? = nil,
+    firstVoter: Int? = nil,
     replicaCount: Int? = nil
   ) {
     self.name = name
@@ -218,15 +220,15 @@ public struct SystemDescription: Equatable, Sendable {
     self.title = title
     self.summary = summary
     self.sources = sources
-    self.leftOut = leftOut
+    self.omissions = omissions
     self.shape = shape
     self.examples = examples
     self.nodes = nodes
     self.clients = clients
-    self.epoch = epoch
-    self.leader = leader
-    self.strip = strip
-    self.conserved = conserved
+    self.epochField = epochField
+    self.leaderRole = leaderRole
+    self.stripField = stripField
+    self.conservedQuantity = conservedQuantity
     self.firstVoter = firstVoter
     self.replicaCount = replicaCount
   }

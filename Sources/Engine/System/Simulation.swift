@@ -23,18 +23,18 @@ public struct Simulation<S: System>: Sendable {
   private var latestEpoch = Int.min
   /// Calls `runEventLoop`. The closure is created where the system's concrete type is known, so callers that
   /// only have a `World` still get specialized code, which is 5 to 20 times faster.
-  private let execution: @Sendable (inout Simulation, Instant, Int) -> Void
+  private let eventLoop: @Sendable (inout Simulation, Instant, Int) -> Void
 
   /// Creates a simulation at time zero, with every node booted and scheduled to start.
   public init(_ system: S, setup: Setup) {
     self.init(system, setup: setup) { simulation, end, maxEvents in
-      simulation.executeAll(until: end, mostEvents: maxEvents)
+      simulation.runEventLoop(until: end, maxEvents: maxEvents)
     }
   }
 
   @_semantics("optimize.sil.specialize.generic.never")
   private init(
-    _ system: S, setup: Setup, execution: @escaping @Sendable (inout Simulation, Instant, Int) -> Void
+    _ system: S, setup: Setup, eventLoop: @escaping @Sendable (inout Simulation, Instant, Int) -> Void
   ) {
     let nodes = Self.nodes(of: setup)
     var system = system
@@ -46,31 +46,31 @@ public struct Simulation<S: System>: Sendable {
     invariants = S.invariants
     hasMonitors = invariants.contains { $0.monitor != nil }
     io = Effects(random: Random(seed: setup.seed, stream: ""), nodeNames: setup.roster.nodes)
-    self.execution = execution
+    self.eventLoop = eventLoop
     processes = UniqueBuffer(nodes.map { system.boot($0, nodes: nodes, .first) })
     disks = UniqueBuffer(repeating: SavedDisk(), count: nodes.count)
     timers = UniqueBuffer(nodes.map { _ in [] })
-    readSettings()
-    for id in nodes { noteEpoch(of: id.index) }
+    updateCoreSettings()
+    for id in nodes { recordEpoch(of: id.index) }
   }
 
   private static func nodes(of setup: Setup) -> [NodeID] { setup.roster.nodes.indices.map(NodeID.init) }
 
   // MARK: Events
 
-  public mutating func run(until end: Instant, mostEvents: Int) -> Bool {
-    let loop = execution
-    loop(&self, end, mostEvents)
-    core.skipOvertaken()
-    return core.isOver(until: end)
+  public mutating func run(until end: Instant, maxEvents: Int) -> Bool {
+    let loop = eventLoop
+    loop(&self, end, maxEvents)
+    core.discardObsoleteEvents()
+    return core.hasFinished(through: end)
   }
 
-  private mutating func executeAll(until end: Instant, mostEvents: Int) {
+  private mutating func runEventLoop(until end: Instant, maxEvents: Int) {
     setExclusive(true)
     defer { setExclusive(false) }
     let hasInvariants = !invariants.isEmpty
     while true {
-      let handlerCall = core.advance(until: end.microseconds, mostEvents: mostEvents)
+      let handlerCall = core.advance(until: end.microseconds, maxEvents: maxEvents)
       if handlerCall.event == .end { break }
       run(handlerCall)
       // One event can run several handlers, so wait for the last of them before checking invariants.
@@ -93,12 +93,12 @@ public struct Simulation<S: System>: Sendable {
   private mutating func run(_ handlerCall: HandlerCall) {
     let node = handlerCall.node
     guard handlerCall.event == .receive || handlerCall.event == .wake else {
-      runRarely(handlerCall, by: node)
+      runRareCall(handlerCall, by: node)
       return
     }
     prepare(node)
     if handlerCall.event == .receive {
-      io.waitedMicroseconds = core.waited
+      io.waitedMicroseconds = core.timeWaited
       processes[node].receive(messages[handlerCall.content], from: NodeID(handlerCall.sender), &io)
     } else {
       processes[node].wake(timers[node][handlerCall.content], &io)
@@ -112,7 +112,7 @@ public struct Simulation<S: System>: Sendable {
   /// it saves a quarter of the time that it takes to compile a system's `Simulation`.
   @inline(never)
   @_semantics("optimize.sil.specialize.generic.never")
-  private mutating func runRarely(_ handlerCall: HandlerCall, by node: Int) {
+  private mutating func runRareCall(_ handlerCall: HandlerCall, by node: Int) {
     switch handlerCall.event {
     case .boot:
       boot(NodeID(node))
@@ -121,21 +121,23 @@ public struct Simulation<S: System>: Sendable {
       prepare(node)
       processes[node].start(&io)
     case .serve:
-      guard case .request(let words, let call) = core.trace.calls[handlerCall.content] else { return }
+      guard case .request(let words, let call) = core.trace.clientMessages[handlerCall.content] else {
+        return
+      }
       serve(words, call, by: node)
     case .receiveCorrupt:
-      switch contents.damaged(handlerCall.content) {
+      switch messageStore.corruptedContent(handlerCall.content) {
       case .message(let message):
         prepare(node)
         processes[node].receive(message, from: NodeID(handlerCall.sender), &io)
       case .request(let words, let call): serve(words, call, by: node)
       case .reply(let reply, let call):
-        core.close(call, with: reply)
+        core.completeCall(call, with: reply)
         return
       }
     case .measure:
       core.checkMemory(
-        nodes: processes.indices.map { (processes[$0], disks[$0]) }, contents: messages.estimatedBytes)
+        nodes: processes.indices.map { (processes[$0], disks[$0]) }, messageBytes: messages.estimatedBytes)
       return
     case .none, .end, .receive, .wake: return
     }
@@ -158,24 +160,24 @@ public struct Simulation<S: System>: Sendable {
     io.clock = reading.clock
     io.monotonic = reading.monotonic
     io.random = core.nodes[node].random
-    core.actor = Int32(truncatingIfNeeded: node)
+    core.activeNode = Int32(truncatingIfNeeded: node)
   }
 
   /// Saves the node's disk after a handler returns, then performs the handler's effects.
   @inline(__always)
   private mutating func finish(_ handlerCall: HandlerCall) {
     let node = handlerCall.node
-    if _slowPath(hasMonitors) { showMonitors(handlerCall) }
+    if _slowPath(hasMonitors) { notifyMonitors(handlerCall) }
     core.nodes[node].random = io.random
     disks[node].save(processes[node].disk)
-    noteEpoch(of: node)
+    recordEpoch(of: node)
     var next = 0
     while next < io.count {
-      perform(io.requested[next], by: node)
+      perform(io.buffer[next], by: node)
       next &+= 1
     }
     io.clear()
-    if core.isServing { core.goOnServing(node) }
+    if core.isServingBacklog { core.resumeService(node) }
   }
 
   @inline(__always)
@@ -186,22 +188,23 @@ public struct Simulation<S: System>: Sendable {
       let content = UInt32(truncatingIfNeeded: messages.count)
       messages.append(message)
       core.send(content: content, kind: message.kind, from: node, to: target.index)
-    case .setTimer(let timer, let delay): core.setTimer(place(of: timer, at: node), of: node, delay: delay)
+    case .setTimer(let timer, let delay):
+      core.setTimer(timerSlot(for: timer, at: node), of: node, delay: delay)
     case .cancel(let timer):
       if let index = timers[node].firstIndex(of: timer) { core.nodes[node].timers[index].state = .idle }
-    case .rare(let index): core.perform(io.rare[index], by: node)
+    case .rare(let index): core.perform(io.rareEffects[index], by: node)
     }
   }
 
   /// Returns the index of a timer's slot, allocating one if necessary.
   @inline(__always)
-  private mutating func place(of timer: N.Timer, at node: Int) -> Int {
+  private mutating func timerSlot(for timer: N.Timer, at node: Int) -> Int {
     for index in timers[node].indices where timers[node][index] == timer { return index }
-    return add(timer, at: node)
+    return addTimer(timer, at: node)
   }
 
   @inline(never)
-  private mutating func add(_ timer: N.Timer, at node: Int) -> Int {
+  private mutating func addTimer(_ timer: N.Timer, at node: Int) -> Int {
     let index = core.addTimer(kind: timer.kind, of: node)
     if index < timers[node].count { timers[node][index] = timer } else { timers[node].append(timer) }
     return index
@@ -209,7 +212,7 @@ public struct Simulation<S: System>: Sendable {
 
   /// Records the node's epoch in the trace if it's the highest so far.
   @inline(__always)
-  private mutating func noteEpoch(of node: Int) {
+  private mutating func recordEpoch(of node: Int) {
     guard let epoch = system.epoch(of: processes[node]), epoch > latestEpoch else { return }
     latestEpoch = epoch
     core.trace.epochs.append(EpochChange(instant: core.now, epoch: epoch))
@@ -218,7 +221,7 @@ public struct Simulation<S: System>: Sendable {
   // MARK: Invariants
 
   /// The nodes that aren't down, including frozen ones.
-  var running: [N] {
+  var runningProcesses: [N] {
     var result: [N] = []
     result.reserveCapacity(core.nodeCount)
     for node in 0..<core.nodeCount where core.nodes[node].condition != .down {
@@ -230,16 +233,17 @@ public struct Simulation<S: System>: Sendable {
   /// Reports a handler's step to the monitors. Call this before the handler's effects are cleared.
   @inline(never)
   @_semantics("optimize.sil.specialize.generic.never")
-  private mutating func showMonitors(_ handlerCall: HandlerCall) {
+  private mutating func notifyMonitors(_ handlerCall: HandlerCall) {
     let node = handlerCall.node
     var sentMessages: [(message: N.Message, to: NodeID)] = []
     for index in 0..<io.count {
-      if case .send(let message, let target) = io.requested[index] { sentMessages.append((message, target)) }
+      if case .send(let message, let target) = io.buffer[index] { sentMessages.append((message, target)) }
     }
     var answeredCalls: [CallID] = []
-    for case .reply(_, let call) in io.rare { answeredCalls.append(call) }
+    for case .reply(_, let call) in io.rareEffects { answeredCalls.append(call) }
     let step = Step(
-      node: NodeID(node), trigger: trigger(of: handlerCall), sent: sentMessages, answered: answeredCalls,
+      node: NodeID(node), trigger: trigger(of: handlerCall), sentMessages: sentMessages,
+      answeredCalls: answeredCalls,
       monotonic: io.monotonic, process: processes[node], nodeCount: core.nodeCount)
     for index in invariants.indices { invariants[index].observe(step) }
   }
@@ -250,7 +254,7 @@ public struct Simulation<S: System>: Sendable {
     case .receive: return .message(messages[handlerCall.content], from: NodeID(handlerCall.sender))
     case .wake: return .timer(timers[handlerCall.node][handlerCall.content])
     case .serve:
-      guard case .request(let words, let call) = core.trace.calls[handlerCall.content],
+      guard case .request(let words, let call) = core.trace.clientMessages[handlerCall.content],
         let request = N.Request(words: words)
       else { return .corrupted }
       return .request(request, call)
@@ -269,17 +273,17 @@ public struct Simulation<S: System>: Sendable {
   // MARK: Commands
 
   public mutating func apply(_ command: Command, by origin: Origin) throws(CommandError) {
-    try check(command)
+    try validate(command)
     let command = core.resolved(command)
     core.record(command, by: origin)
     // Random fault plans overlap their faults on purpose, so their repeats aren't worth reporting.
     if origin != .faultInjector, core.isRedundant(command, setting: { global($0) }) {
       core.trace.redundantCommands.append(core.trace.records.count - 1)
     }
-    core.actor = -1
-    try carryOut(command)
+    core.activeNode = -1
+    try execute(command)
     // A restart, a thaw or a request issued directly at a node triggers handlers outside of any event.
-    _ = run(until: now, mostEvents: 0)
+    _ = run(until: now, maxEvents: 0)
     if !invariants.isEmpty { checkInvariants() }
   }
 
@@ -293,16 +297,16 @@ public struct Simulation<S: System>: Sendable {
   }
 
   /// Throws if the command can't be executed in the current state.
-  private func check(_ command: Command) throws(CommandError) {
+  private func validate(_ command: Command) throws(CommandError) {
     if let stopReason { throw stopReason }
     switch command {
-    case .set(let name, let value) where name != core.scheduling.name:
+    case .set(let name, let value) where name != core.schedulingParameter.name:
       guard let parameter = S.parameters.first(where: { $0.name == name }) else {
         throw .noSuchParameter(name, known: S.parameters.map(\.name))
       }
       var copy = system
       guard parameter.write(&copy, value) else {
-        throw .badValue(parameter: name, value, range: parameter.range)
+        throw .badValue(parameter: name, value, range: parameter.rangeText)
       }
       if parameter.isFixedAfterStart, now > .zero { throw .fixedAfterStart(parameter: name) }
       if parameter.isNodeCount, value != parameter.read(system) {
@@ -310,22 +314,22 @@ public struct Simulation<S: System>: Sendable {
       }
     case .call(_, let words) where N.Request(words: words) == nil:
       throw .badRequest(words.map(\.text).joined(separator: " "), usages: N.Request.usages.map(\.text))
-    default: try core.check(command)
+    default: try core.validate(command)
     }
   }
 
-  private mutating func carryOut(_ command: Command) throws(CommandError) {
+  private mutating func execute(_ command: Command) throws(CommandError) {
     switch command {
     case .set(let name, let value):
-      if name == core.scheduling.name {
-        core.setManual(core.isManual(after: value) ?? isManual)
+      if name == core.schedulingParameter.name {
+        core.setManual(core.isManual(whenSetTo: value) ?? isManualScheduling)
       } else {
         set(name, value)
       }
     case .call(let id, let words):
-      if let request = N.Request(words: words) { core.call(id, words, request) }
+      if let request = N.Request(words: words) { core.invoke(id, words, request) }
     case .fault(let fault):
-      try core.carryOut(fault)
+      try core.execute(fault)
       switch fault {
       case .crash(let id, let kind) where id.index < core.nodeCount:
         disks[id.index].crash(kind, S.tornWrite)
@@ -338,19 +342,19 @@ public struct Simulation<S: System>: Sendable {
   private mutating func set(_ name: String, _ value: Value) {
     guard let parameter = S.parameters.first(where: { $0.name == name }) else { return }
     _ = parameter.write(&system, value)
-    readSettings()
+    updateCoreSettings()
     let nodes = Self.nodes(of: setup)
     for id in nodes {
       if core.nodes[id.index].hasStarted {
-        system.adjust(&processes[id.index])
+        system.reconfigure(&processes[id.index])
       } else {
         processes[id.index] = system.boot(id, nodes: nodes, .first)
       }
     }
   }
 
-  private mutating func readSettings() {
-    core.service = system.service.inMicroseconds
+  private mutating func updateCoreSettings() {
+    core.timePerEvent = system.timePerEvent.inMicroseconds
     core.detectsCorruption = system.detectsCorruption
   }
 
@@ -364,7 +368,7 @@ public struct Simulation<S: System>: Sendable {
       power = core.nodes[id.index].isWiped ? .wiped : .first
     }
     var node = system.boot(id, nodes: Self.nodes(of: setup), power)
-    node.keepMeasures(of: processes[id.index])
+    node.inheritStatistics(from: processes[id.index])
     processes[id.index] = node
   }
 }
@@ -374,11 +378,11 @@ struct SavedDisk<N: Node>: Sendable {
   /// Nil until the node's first handler returns, and after a crash wipes the disk.
   private(set) var content: N.Disk?
   /// The content before the last handler ran, which is what survives if its writes weren't synced.
-  private var unsynced: N.Disk?
+  private var previousContent: N.Disk?
 
   @inline(__always)
   mutating func save(_ disk: N.Disk) {
-    unsynced = content
+    previousContent = content
     content = disk
   }
 
@@ -387,8 +391,8 @@ struct SavedDisk<N: Node>: Sendable {
     switch kind {
     case .plain: break
     case .wipe: content = nil
-    case .unsynced: content = unsynced
-    case .torn: if let tornWrite, let content { self.content = tornWrite(content, unsynced) }
+    case .unsynced: content = previousContent
+    case .torn: if let tornWrite, let content { self.content = tornWrite(content, previousContent) }
     }
   }
 }
@@ -397,18 +401,20 @@ extension Core {
   /// Returns the time on a node's wall clock and on its monotonic clock.
   @inline(__always)
   func readClock(of node: Int) -> (clock: Instant, monotonic: Instant) {
-    clocks.showTrueTime ? (now, now) : readWrongClock(of: node)
+    clocks.showTrueTime ? (now, now) : readSkewedClock(of: node)
   }
 
   @inline(never)
-  private func readWrongClock(of node: Int) -> (clock: Instant, monotonic: Instant) {
-    (clocks[node].reading(at: now), clocks[node].counted(at: now))
+  private func readSkewedClock(of node: Int) -> (clock: Instant, monotonic: Instant) {
+    (clocks[node].reading(at: now), clocks[node].monotonicTime(at: now))
   }
 
   /// Records any newly violated invariants. `holds` evaluates the invariant at the given index.
   @inline(never)
   mutating func checkInvariants(_ holds: (Int) -> Bool) {
-    for index in broken.indices where !broken[index] && !holds(index) { recordViolation(of: index) }
+    for index in violationFlags.indices where !violationFlags[index] && !holds(index) {
+      recordViolation(of: index)
+    }
   }
 
   /// Allocates a slot for a timer, reusing a free one if possible, and returns its index.
@@ -434,7 +440,7 @@ extension Core {
       schedule(.restart, index: target.index, at: now.microseconds + max(0, downtime.inMicroseconds))
     case .correct(let correction):
       clocks[node].correct(correction, at: now)
-      keepClock(of: node, isCorrection: true)
+      recordClockChange(of: node, isCorrection: true)
     }
   }
 }

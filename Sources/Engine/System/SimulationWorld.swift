@@ -6,27 +6,27 @@ extension Simulation: World {
   public var eventCount: Int { core.eventCount }
   public var eventsAtNow: Int { core.eventsAtNow }
   public var nextEventTime: Instant? { core.nextEventTime }
-  public var isManual: Bool { core.isManual }
+  public var isManualScheduling: Bool { core.isManual }
   public var stateBytes: Int { core.stateBytes }
 
   public var stopReason: CommandError? {
-    guard let stopTime = core.memory.stop else { return nil }
+    guard let stopTime = core.memoryUse.stoppedAt else { return nil }
     let changedDefaults = schema.parameters.filter { !$0.isNodeCount && $0.value != global($0.name) }
-    return .runTooLarge(since: stopTime, usual: changedDefaults.map { "\($0.name) \($0.value)" })
+    return .runTooLarge(since: stopTime, defaults: changedDefaults.map { "\($0.name) \($0.value)" })
   }
 
-  public var recovery: Duration { system.recovery }
+  public var recoveryTime: Duration { system.recoveryTime }
   public var unmetAssumption: String? { system.unmetAssumption }
   public var restarted: any World { Simulation(system, setup: setup) }
 
   public mutating func step() -> Bool {
     guard let time = nextEventTime else { return false }
-    _ = run(until: time, mostEvents: eventCount + 1)
+    _ = run(until: time, maxEvents: eventCount + 1)
     return true
   }
 
   public mutating func run(until end: Instant) {
-    if run(until: end, mostEvents: .max) { core.wait(until: end) }
+    if run(until: end, maxEvents: .max) { core.advanceTime(to: end) }
   }
 
   // MARK: Nodes
@@ -38,43 +38,45 @@ extension Simulation: World {
     return core.view(of: id, inspection, timers(of: id))
   }
 
-  public func condition(of id: NodeID) -> Condition { core.condition(of: id.index) }
-  public func lamport(of id: NodeID) -> Int { Int(core.stamps.lamport[id.index]) }
+  public func condition(of id: NodeID) -> NodeCondition { core.condition(of: id.index) }
+  public func lamport(of id: NodeID) -> Int { Int(core.logicalClocks.lamport[id.index]) }
 
   public func timers(of id: NodeID) -> [TimerView] {
     guard id.index < core.nodeCount else { return [] }
     // A `CaseIterable` timer has no associated values, so skip the reflection.
-    let describer = N.Timer.self is any CaseIterable.Type ? nil : Describer(roster: setup.roster)
+    let describer = N.Timer.self is any CaseIterable.Type ? nil : PayloadDescriber(roster: setup.roster)
     let slots = core.nodes[id.index].timers
     return slots.indices.filter { slots[$0].state == .running }.map { slot in
       TimerView(
         name: schema.timers[slots[slot].kind],
-        about: describer?.particular(of: timers[id.index][slot]) ?? "",
-        set: Instant(microseconds: slots[slot].set), due: Instant(microseconds: slots[slot].due))
+        detail: describer?.detail(of: timers[id.index][slot]) ?? "",
+        setAt: Instant(microseconds: slots[slot].setAt), due: Instant(microseconds: slots[slot].due))
     }
   }
 
-  public func clockChanges(of id: NodeID) -> [ClockChange] { core.trace.clocks.filter { $0.node == id } }
+  public func clockChanges(of id: NodeID) -> [ClockChange] {
+    core.trace.clockChanges.filter { $0.node == id }
+  }
   public var epochCount: Int { core.trace.epochs.count }
   public func epochChange(_ index: Int) -> EpochChange { core.trace.epochs[index] }
 
   // MARK: Network
 
-  public var flights: [MessageView] { core.flightViews(payloads) }
-  public var hasFlights: Bool { core.hasFlights }
+  public var inFlightMessages: [MessageView] { core.inFlightViews(payloads) }
+  public var hasInFlightMessages: Bool { core.hasInFlightMessages }
   public func link(from: NodeID, to: NodeID) -> LinkView { core.link(from: from, to: to) }
-  public var areLinksUsual: Bool { core.network.isUsual }
-  public var sides: [[NodeID]] { core.network.sides }
+  public var hasDefaultLinks: Bool { core.network.matchesScenario }
+  public var partitionSides: [[NodeID]] { core.network.sides }
 
   // MARK: Trace
 
   public var traceCount: Int { core.trace.records.count }
   public var traceBytes: Int { core.trace.bytes + messages.bytes }
-  public func traceLine(_ index: Int) -> TraceView { core.traceLine(index, payloads) }
+  public func traceView(_ index: Int) -> TraceView { core.traceLine(index, payloads) }
   public func traceKind(_ index: Int) -> TraceView.Kind { TraceView.Kind(core.trace.records[index].kind) }
   public func traceEvent(_ index: Int) -> TraceEvent { core.traceEvent(index) }
 
-  public func losses(since start: Instant, among limit: Int) -> [Int] {
+  public func losses(since start: Instant, inLast limit: Int) -> [Int] {
     core.losses(since: start, among: limit)
   }
 
@@ -92,44 +94,48 @@ extension Simulation: World {
   public var history: [Operation] { Array(core.operations) }
   public var operationCount: Int { core.operations.count }
   public func operation(_ number: Int) -> Operation { core.operations[number] }
-  public func initial(of key: String) -> Value { S.initial(of: key) }
+  public func initialValue(of key: String) -> Value { S.initialValue(of: key) }
 
   public var violations: [String] {
-    zip(core.broken, schema.guarantees.invariants).compactMap { isViolated, name in isViolated ? name : nil }
+    zip(core.violationFlags, schema.guarantees.invariants).compactMap { isViolated, name in
+      isViolated ? name : nil
+    }
   }
 
-  public var progressProperties: [Int] {
-    let liveNodes = running
+  public var progressCounts: [Int] {
+    let liveNodes = runningProcesses
     return S.progressProperties.map { $0.count(liveNodes) }
   }
 
   public var unmetEventualInvariants: [String] {
-    let liveNodes = running
+    let liveNodes = runningProcesses
     return S.eventualInvariants.filter { !$0.holds(liveNodes) }.map(\.name)
   }
 
   // MARK: Conditions and charts
 
   public var parameters: [ParameterSchema] {
-    S.parameters.map { $0.schema(of: system) } + (isManual ? [core.scheduling] : [])
+    S.parameters.map { $0.schema(of: system) } + (isManualScheduling ? [core.schedulingParameter] : [])
   }
 
-  public func rows(of table: String, columns: Columns) -> [[Value]]? {
+  public func rows(of table: String, columns: ColumnSet) -> [[Value]]? {
     if table == "nodes" {
       return core.nodeRows(columns) { node, field in N.fields[field].value(processes[node]) }
     }
-    if let rows = core.rows(of: table, columns, in: self, held: { system.survivingWrites(in: replicas) }) {
+    if let rows = core.rows(
+      of: table, columns, in: self, survivingWrites: { system.survivingWrites(in: replicas) })
+    {
       return rows
     }
-    guard let index = schema.indexOfOwnTable(table) else { return nil }
-    return core.named(S.tables[index].rows(self))
+    guard let index = schema.indexOfSystemTable(table) else { return nil }
+    return core.resolvingNames(S.tables[index].rows(self))
   }
 
   public func global(_ name: String) -> Value? {
     if let value = core.global(name) { return value }
-    guard let index = schema.indexOfOwnGlobal(name) else { return nil }
+    guard let index = schema.indexOfSystemGlobal(name) else { return nil }
     let metrics = S.metrics
-    if index < metrics.count { return metrics[index].value(self).named(in: setup.roster) }
+    if index < metrics.count { return metrics[index].value(self).resolvingNames(in: setup.roster) }
     return S.parameters[index - metrics.count].read(system)
   }
 
@@ -152,13 +158,13 @@ extension Simulation {
   /// Returns a node's state, or nil for a client.
   ///
   /// If the node is down, this is its state just before the crash, so that its statistics remain available.
-  public func process(lastAt node: NodeID) -> N? {
+  public func latestProcess(at node: NodeID) -> N? {
     node.index < core.nodeCount ? processes[node.index] : nil
   }
 
   /// Returns the arrival times of the messages that are queued at a frozen or busy node, oldest first.
-  public func arrivals(waitingAt node: NodeID) -> [Instant] {
-    node.index < core.nodeCount ? core.arrivals(waitingAt: node.index) : []
+  public func arrivalTimes(queuedAt node: NodeID) -> [Instant] {
+    node.index < core.nodeCount ? core.arrivalTimes(queuedAt: node.index) : []
   }
 
   /// Returns how far a node's clock is ahead of true time. The result is negative if it's behind.
@@ -166,10 +172,10 @@ extension Simulation {
 }
 
 extension Core {
-  fileprivate func arrivals(waitingAt node: Int) -> [Instant] {
-    nodes[node].waiting.compactMap { input in
-      guard case .flight(let slot) = input else { return nil }
-      return Instant(microseconds: flights[slot].due)
+  fileprivate func arrivalTimes(queuedAt node: Int) -> [Instant] {
+    nodes[node].backlog.compactMap { input in
+      guard case .message(let slot) = input else { return nil }
+      return Instant(microseconds: inFlight[slot].due)
     }
   }
 }
@@ -178,7 +184,7 @@ extension Parameter {
   /// Describes this parameter, with its current value in `system`.
   func schema(of system: S) -> ParameterSchema {
     ParameterSchema(
-      name: name, type: type, sentence: sentence, range: range, value: read(system), limits: limits,
+      name: name, type: type, summary: summary, rangeText: rangeText, value: read(system), limits: limits,
       isNodeCount: isNodeCount)
   }
 }

@@ -29,7 +29,7 @@ public protocol System: Sendable {
   static var latency: Duration { get }
 
   /// How long a node takes to handle one event, while later events wait in line. The default is zero.
-  var service: Duration { get }
+  var timePerEvent: Duration { get }
 
   /// Creates a node, either at the start of the run or when it restarts after a crash.
   ///
@@ -40,7 +40,7 @@ public protocol System: Sendable {
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Process.Disk>) -> Process
 
   /// Updates a node that has already started, after a setting has changed.
-  func adjust(_ node: inout Process)
+  func reconfigure(_ node: inout Process)
 
   /// Returns the latest epoch (or term) that a node knows of, or nil if the system has no epochs.
   ///
@@ -62,12 +62,12 @@ public protocol System: Sendable {
 
   /// How long the system may take to recover from the last fault with its default settings. Unless you
   /// override it, this is 10 s.
-  static var settling: Duration { get }
+  static var defaultRecoveryTime: Duration { get }
 
   /// How long the system may take to recover from the last fault with its current settings.
   ///
   /// Override this if a setting, such as a timeout, can make recovery exceed `defaultRecoveryTime`.
-  var recovery: Duration { get }
+  var recoveryTime: Duration { get }
 
   /// Explains why the current settings void the guarantees under faults, or is nil if they don't.
   var unmetAssumption: String? { get }
@@ -82,7 +82,7 @@ public protocol System: Sendable {
   func survivingWrites(in replicas: [Replica<Process>]) -> SurvivingWrites
 
   /// Returns what reading a key yields before it's first written. The default is `Value.none`.
-  static func initial(of key: String) -> Value
+  static func initialValue(of key: String) -> Value
 
   /// Whether a write replaces the key's previous value, as in a register. This is the default.
   ///
@@ -97,7 +97,7 @@ public protocol System: Sendable {
   static var hasOrderedReads: Bool { get }
 
   /// How the `corrupt` command alters a message, or nil if the system doesn't model corruption.
-  static var damage: Damage<Process>? { get }
+  static var messageCorruption: MessageCorruption<Process>? { get }
 
   /// Whether receivers detect corrupted messages and drop them, as with a checksum. The default is false.
   var detectsCorruption: Bool { get }
@@ -107,7 +107,7 @@ public protocol System: Sendable {
 }
 
 /// The content of any kind of message, as the input and output of a `MessageCorruption`.
-public enum Content<N: Node>: Sendable {
+public enum MessageContent<N: Node>: Sendable {
   /// A message between nodes.
   case message(N.Message)
   /// The words of a client's request. They must still parse as a request after they're corrupted.
@@ -117,7 +117,7 @@ public enum Content<N: Node>: Sendable {
 }
 
 /// A function that returns a corrupted version of a message. A result of a different case is ignored.
-public typealias Damage<N: Node> = @Sendable (Content<N>, inout Random) -> Content<N>
+public typealias MessageCorruption<N: Node> = @Sendable (MessageContent<N>, inout Random) -> MessageContent<N>
 
 /// A function that returns what's left on a disk after a crash in the middle of its last write.
 ///
@@ -144,20 +144,20 @@ extension System {
   public static var historyGuarantees: [HistoryGuarantee] { [] }
   public static var eventualInvariants: [Invariant<Process>] { [] }
   public static var progressProperties: [ProgressProperty<Process>] { [] }
-  public static var settling: Duration { .seconds(10) }
-  public var recovery: Duration { Self.settling }
+  public static var defaultRecoveryTime: Duration { .seconds(10) }
+  public var recoveryTime: Duration { Self.defaultRecoveryTime }
   public var unmetAssumption: String? { nil }
-  public static var survives: [FaultKind] { FaultKind.usual }
+  public static var survives: [FaultKind] { FaultKind.defaultKinds }
   public static var latency: Duration { .milliseconds(10) }
-  public var service: Duration { .zero }
+  public var timePerEvent: Duration { .zero }
   public func epoch(of node: Process) -> Int? { nil }
   public static var keepsOnlyLastWrite: Bool { true }
   public static var hasOrderedReads: Bool { true }
-  public static var damage: Damage<Process>? { nil }
+  public static var messageCorruption: MessageCorruption<Process>? { nil }
   public var detectsCorruption: Bool { false }
   public static var tornWrite: TornWrite<Process>? { nil }
   public func survivingWrites(in replicas: [Replica<Process>]) -> SurvivingWrites { .writes { _ in true } }
-  public static func initial(of key: String) -> Value { .none }
+  public static func initialValue(of key: String) -> Value { .none }
 }
 
 /// The client writes that a system would still serve, identified in whichever way is easier for it.
@@ -192,7 +192,7 @@ public struct ProgressProperty<N: Node>: Sendable {
   ///   - maxGap: The longest acceptable time between two occurrences.
   ///   - count: Returns how often it has happened so far, given the nodes that aren't down.
   public init(_ name: String, atLeastEvery maxGap: Duration, _ count: @escaping @Sendable ([N]) -> Int) {
-    schema = ProgressPropertySchema(name: name, gap: maxGap)
+    schema = ProgressPropertySchema(name: name, maxGap: maxGap)
     self.count = count
   }
 }
@@ -207,9 +207,9 @@ public struct Parameter<S: System>: Sendable {
   public let name: String
   public let type: ValueType
   /// A short description for the settings panel and help.
-  public let sentence: String
+  public let summary: String
   /// The allowed values in words, such as `100ms to 10s`.
-  public let range: String
+  public let rangeText: String
   package let read: @Sendable (S) -> Value
   /// Sets the parameter. Returns false if the value has the wrong type or is out of range.
   package let write: @Sendable (inout S, Value) -> Bool
@@ -220,7 +220,7 @@ public struct Parameter<S: System>: Sendable {
   var isFixedAfterStart = false
 
   /// A copy of this parameter that can only be changed before any time has passed in the run.
-  public var beforeStart: Parameter {
+  public var fixedAfterStart: Parameter {
     var copy = self
     copy.isFixedAfterStart = true
     return copy
@@ -236,8 +236,8 @@ extension Parameter {
     _ summary: String
   ) -> Parameter {
     Parameter(
-      name: name, type: .time, sentence: summary,
-      range: "\(range.lowerBound.text) to \(range.upperBound.text)",
+      name: name, type: .time, summary: summary,
+      rangeText: "\(range.lowerBound.text) to \(range.upperBound.text)",
       read: { .time($0[keyPath: keyPath]) },
       write: { system, newValue in
         guard case .time(let value) = newValue, range.contains(value) else { return false }
@@ -252,7 +252,7 @@ extension Parameter {
     _ summary: String
   ) -> Parameter {
     Parameter(
-      name: name, type: .int, sentence: summary, range: "\(range.lowerBound) to \(range.upperBound)",
+      name: name, type: .int, summary: summary, rangeText: "\(range.lowerBound) to \(range.upperBound)",
       read: { .int($0[keyPath: keyPath]) },
       write: { system, newValue in
         guard case .int(let value) = newValue, range.contains(value) else { return false }
@@ -279,7 +279,7 @@ extension Parameter {
     _ name: String, _ keyPath: WritableKeyPath<S, Bool> & Sendable, _ summary: String
   ) -> Parameter {
     Parameter(
-      name: name, type: .bool, sentence: summary, range: "on or off",
+      name: name, type: .bool, summary: summary, rangeText: "on or off",
       read: { .bool($0[keyPath: keyPath]) },
       write: { system, newValue in
         guard case .bool(let value) = newValue else { return false }
@@ -294,7 +294,7 @@ extension Parameter {
   ) -> Parameter where Choice: RawRepresentable<String> & CaseIterable & Sendable {
     let names = Choice.allCases.map(\.rawValue)
     return Parameter(
-      name: name, type: .symbol(names), sentence: summary, range: names.joined(separator: " or "),
+      name: name, type: .symbol(names), summary: summary, rangeText: names.joined(separator: " or "),
       read: { .text($0[keyPath: keyPath].rawValue) },
       write: { system, newValue in
         guard case .text(let word) = newValue, let value = Choice(rawValue: word) else { return false }

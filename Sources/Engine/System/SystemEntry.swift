@@ -2,15 +2,15 @@
 public struct SystemEntry: Sendable {
   public let schema: Schema
   /// Creates a new simulation of the system with its default settings.
-  public let make: @Sendable (Setup) -> any World
+  public let makeWorld: @Sendable (Setup) -> any World
 
   public init<S: System>(_ type: S.Type) {
     self.init(schema: Schema.of(type)) { Simulation(S(), setup: $0) }
   }
 
-  public init(schema: Schema, make: @escaping @Sendable (Setup) -> any World) {
+  public init(schema: Schema, makeWorld: @escaping @Sendable (Setup) -> any World) {
     self.schema = schema
-    self.make = make
+    self.makeWorld = makeWorld
   }
 
   public var name: String { schema.description.name }
@@ -36,7 +36,7 @@ public struct Catalog: Sendable {
 
   /// Returns the system with the given name, or throws an error that suggests the closest match.
   public func entry(named name: String) throws(UnknownSystem) -> SystemEntry {
-    guard let entry = self[name] else { throw UnknownSystem(name: name, known: names) }
+    guard let entry = self[name] else { throw UnknownSystem(name: name, knownNames: names) }
     return entry
   }
 }
@@ -44,11 +44,11 @@ public struct Catalog: Sendable {
 /// The error thrown when a name doesn't match any system in the catalog.
 public struct UnknownSystem: Error, Hashable, Sendable, CustomStringConvertible {
   public let name: String
-  public let known: [String]
+  public let knownNames: [String]
 
   public var description: String {
-    "no system \(quotedForMessage(name))\(didYouMean(name, among: known)) "
-      + "(systems: \(known.joined(separator: ", ")))"
+    "no system \(quotedForMessage(name))\(didYouMean(name, among: knownNames)) "
+      + "(systems: \(knownNames.joined(separator: ", ")))"
   }
 }
 
@@ -63,14 +63,15 @@ extension Schema {
       description: S.description, parameters: parameters, requests: requests,
       messageKinds: S.Process.Message.kinds, timers: S.Process.Timer.kinds, nodeFields: fields,
       globals: CoreTables.globals + S.metrics.map(\.schema)
-        + parameters.map { FieldSchema($0.name, $0.type, $0.sentence) },
+        + parameters.map { FieldSchema($0.name, $0.type, $0.summary) },
       tables: CoreTables.all(nodeFields: fields, requests: requests) + S.tables.map(\.schema),
       series: S.series.map(\.schema),
-      hasDamage: S.damage != nil, hasTornWrite: S.tornWrite != nil,
+      modelsCorruption: S.messageCorruption != nil, modelsTornWrites: S.tornWrite != nil,
       guarantees: Guarantees(
         invariants: S.invariants.map(\.name), historyGuarantees: S.historyGuarantees,
         eventualInvariants: S.eventualInvariants.map(\.name),
-        progressProperties: S.progressProperties.map(\.schema), survives: S.survives, settling: S.settling),
+        progressProperties: S.progressProperties.map(\.schema), survives: S.survives,
+        recoveryTime: S.defaultRecoveryTime),
       keepsOnlyLastWrite: S.keepsOnlyLastWrite, hasOrderedReads: S.hasOrderedReads)
   }
 }

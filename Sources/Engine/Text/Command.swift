@@ -49,7 +49,7 @@ public enum Fault: Hashable, Sendable {
   case cut(LinkSet, kind: String? = nil)
 
   /// Undoes the cut for one message kind, or every cut on the link if `kind` is nil.
-  case mend(LinkSet, kind: String? = nil)
+  case restore(LinkSet, kind: String? = nil)
 
   /// Queues new messages on a link for the given duration, then sends them on in order.
   case clog(LinkSet, for: Duration)
@@ -146,7 +146,7 @@ public struct MessageName: Hashable, Sendable {
   }
 
   /// The name without the link, such as `reply#1`. Messages are numbered per link and kind.
-  public var numbered: String { "\(kind)#\(number)" }
+  public var kindAndNumber: String { "\(kind)#\(number)" }
 
   /// The name of the message that this one duplicates, or the same name if it isn't a duplicate.
   public var original: MessageName { MessageName(from: from, to: to, kind: kind, number: number) }
@@ -155,13 +155,13 @@ public struct MessageName: Hashable, Sendable {
 /// The reason a command was refused. Use `message(in:)` to describe it to the user.
 public enum CommandError: Error, Equatable, Sendable {
   case isUp(NodeID), isDown(NodeID), isFrozen(NodeID), isNotFrozen(NodeID)
-  case clientHasNoDisk(NodeID), clientIsNoNode(NodeID)
+  case clientHasNoDisk(NodeID), notANode(NodeID)
   case noTimer(NodeID, String, running: [String])
-  case nodeOnNoSide(NodeID), sideCount(Int)
+  case nodeNotInPartition(NodeID), invalidSideCount(Int)
   case sameNode(NodeID)
   case notInFlight(MessageName), unknownKind(String, known: [String])
   case alreadyHeld(MessageName), notHeld(MessageName), alreadyCorrupt(MessageName)
-  case noCorruptForm(MessageName, system: String), noTornWrite(NodeID, system: String)
+  case corruptionUnsupported(MessageName, system: String), tornWritesUnsupported(NodeID, system: String)
   case badRequest(String, usages: [String])
   case noSuchParameter(String, known: [String])
   case badValue(parameter: String, Value, range: String)
@@ -173,5 +173,5 @@ public enum CommandError: Error, Equatable, Sendable {
 
   /// The run hit its memory limit and stopped. `defaults` lists each modified parameter with its default
   /// value.
-  case runTooLarge(since: Instant, usual: [String])
+  case runTooLarge(since: Instant, defaults: [String])
 }

@@ -2,13 +2,13 @@ extension CommandError {
   /// Returns the error message for someone who didn't type the command, such as a reader of the trace.
   ///
   /// The message names the command if it would otherwise be unclear: `nothing to drop: ...`.
-  public func sentence(in roster: Roster, of command: Command) -> String {
-    guard case .notInFlight = self else { return sentence(in: roster) }
-    return "nothing to \(command.name): \(sentence(in: roster))"
+  public func message(in roster: Roster, of command: Command) -> String {
+    guard case .notInFlight = self else { return message(in: roster) }
+    return "nothing to \(command.name): \(message(in: roster))"
   }
 
   /// Returns one sentence that explains why the command was refused, often with a suggested fix.
-  public func sentence(in roster: Roster) -> String {
+  public func message(in roster: Roster) -> String {
     func name(_ id: NodeID) -> String { roster.name(id) }
     let text = CommandText(roster: roster)
     switch self {
@@ -17,12 +17,13 @@ extension CommandError {
     case .isFrozen(let id): return "\(name(id)) is already frozen"
     case .isNotFrozen(let id): return "\(name(id)) is not frozen"
     case .clientHasNoDisk(let id): return "\(name(id)) is a client and has no disk: use crash \(name(id))"
-    case .clientIsNoNode(let id): return "\(name(id)) is a client: choose one of the nodes"
+    case .notANode(let id): return "\(name(id)) is a client: choose one of the nodes"
     case .noTimer(let id, let timer, let runningTimers):
       let list = runningTimers.isEmpty ? "none" : runningTimers.joined(separator: ", ")
       return "\(name(id)) has no timer \(quotedForMessage(timer)) running (running: \(list))"
-    case .nodeOnNoSide(let id): return "\(name(id)) isn't on any side of the partition: add it, or use rest"
-    case .sideCount(let count): return "a partition needs 2 to 64 sides, not \(count)"
+    case .nodeNotInPartition(let id):
+      return "\(name(id)) isn't on any side of the partition: add it, or use rest"
+    case .invalidSideCount(let count): return "a partition needs 2 to 64 sides, not \(count)"
     case .sameNode(let id): return "a link can't connect \(name(id)) to itself"
     case .notInFlight(let message):
       return "\(text.print(message)) is no longer in flight: it arrived or was lost"
@@ -32,9 +33,9 @@ extension CommandError {
     case .alreadyHeld(let message): return "\(text.print(message)) is already held: release it"
     case .notHeld(let message): return "\(text.print(message)) is not held"
     case .alreadyCorrupt(let message): return "\(text.print(message)) is already corrupted"
-    case .noCorruptForm(let message, let system):
+    case .corruptionUnsupported(let message, let system):
       return "\(system) can't corrupt \(text.print(message)): drop or duplicate it instead"
-    case .noTornWrite(let id, let system):
+    case .tornWritesUnsupported(let id, let system):
       return "\(system) doesn't model torn writes: use crash \(name(id)), alone or with wipe or unsynced"
     case .badRequest(let words, let usages):
       let hint = usages.isEmpty ? "this system takes none" : "it takes: " + usages.joined(separator: "; ")
@@ -50,7 +51,7 @@ extension CommandError {
       return "\(parameter) can't change mid-run: go back to the start and set it there"
     case .runTooLarge(let stopTime, let defaults):
       let hint = defaults.isEmpty ? "" : ", or set " + defaults.joined(separator: " or ")
-      let time = (stopTime - .zero).roughText
+      let time = (stopTime - .zero).approximateText
       return "nothing happens after \(time), because the run became too large: end it earlier" + hint
     }
   }
@@ -59,7 +60,7 @@ extension CommandError {
 extension Duration {
   /// The duration rounded down to its two largest units, such as `1 min 58 s`. Only durations under a second
   /// are shown in milliseconds.
-  var roughText: String {
+  var approximateText: String {
     let seconds = inMicroseconds / 1_000_000
     guard seconds > 0 else { return "\(inMicroseconds / 1_000) ms" }
     let parts = [

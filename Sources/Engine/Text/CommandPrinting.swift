@@ -21,7 +21,7 @@ extension Fault {
     case .partition: "partition"
     case .isolate: "isolate"
     case .cut: "cut"
-    case .mend: "restore"
+    case .restore: "restore"
     case .clog: "clog"
     case .heal: "heal"
     case .link: "link"
@@ -55,7 +55,7 @@ extension CommandText {
 
   public func print(_ name: MessageName) -> String {
     let copy = name.copy.map { " copy \($0)" } ?? ""
-    return "\(print(name.from))>\(print(name.to)) \(name.numbered)\(copy)"
+    return "\(print(name.from))>\(print(name.to)) \(name.kindAndNumber)\(copy)"
   }
 
   public func print(_ id: NodeID) -> String {
@@ -72,12 +72,12 @@ extension CommandText {
 
   /// Returns a request word, in quotes if it was originally quoted or wouldn't parse without them.
   public func print(_ word: Word) -> String {
-    let canOmitQuotes = !word.text.isEmpty && word.text.utf8.allSatisfy(CommandText.standsBare)
+    let canOmitQuotes = !word.text.isEmpty && word.text.utf8.allSatisfy(CommandText.isAllowedUnquoted)
     return word.isQuoted || !canOmitQuotes ? quotedText(word.text) : word.text
   }
 
   /// Returns whether a byte is valid in an unquoted word: printable ASCII except space, `"`, `#` and `|`.
-  private static func standsBare(_ byte: UInt8) -> Bool {
+  private static func isAllowedUnquoted(_ byte: UInt8) -> Bool {
     (UInt8(ascii: "!")...UInt8(ascii: "~")).contains(byte) && byte != UInt8(ascii: "\"")
       && byte != UInt8(ascii: "#") && byte != UInt8(ascii: "|")
   }
@@ -102,7 +102,7 @@ extension CommandText {
     case .fire(let id, let timer): "\(print(id)) \(timer)"
     case .partition(let sides): sides.map { $0.map(print).joined(separator: " ") }.joined(separator: " | ")
     case .isolate(let ids): ids.map(print).joined(separator: " ")
-    case .cut(let links, let kind), .mend(let links, let kind): print(links) + kindText(kind)
+    case .cut(let links, let kind), .restore(let links, let kind): print(links) + kindText(kind)
     case .clog(let links, let duration): "\(print(links)) for \(duration.text)"
     case .heal: ""
     case .link(let links, let change): print(links) + print(change)

@@ -26,16 +26,18 @@ public struct CommandText: Sendable {
   }
 
   /// The names of all commands.
-  public static let names = [
+  public static let commandNames = [
     "crash", "restart", "freeze", "thaw", "slow", "partition", "isolate", "cut", "restore", "clog", "heal",
     "link", "drop", "duplicate", "hold", "release", "deliver", "corrupt", "clock", "fire", "op", "set",
   ]
 
   /// The old name of `restore`. Saved recordings contain it, so it's accepted but never suggested.
-  static let formerRestore = "mend"
+  static let legacyRestoreName = "mend"
 
   /// Returns whether a command can start with `word`.
-  public static func isCommand(_ word: String) -> Bool { names.contains(word) || word == formerRestore }
+  public static func isCommand(_ word: String) -> Bool {
+    commandNames.contains(word) || word == legacyRestoreName
+  }
 
   /// Keywords that can't be used to name a node, client or group.
   public static let reservedNames = ["rest", "all"]
@@ -55,7 +57,7 @@ public struct CommandText: Sendable {
 
   /// Returns the completions for a partial command, in the order in which the parser tries them.
   public func continuations(after text: String) -> [Continuation] {
-    guard var reader = try? TokenReader(text, isUnfinished: true) else { return [] }
+    guard var reader = try? TokenReader(text, collectsContinuations: true) else { return [] }
     _ = try? parse(&reader)
     return reader.continuations ?? []
   }
@@ -66,7 +68,7 @@ public struct CommandText: Sendable {
     let commands = try parse(&reader)
     guard commands.count == 1 else {
       let message = "expected one command, found a group that expands to \(commands.count)"
-      throw start.problem("\(message); name one node", at: start.peek)
+      throw start.diagnostic("\(message); name one node", at: start.peek)
     }
     return commands[0]
   }
@@ -82,11 +84,11 @@ public struct CommandText: Sendable {
   /// Parses the rest of a line into one or more commands.
   public func parse(_ reader: inout TokenReader) throws(Diagnostic) -> [Command] {
     let start = reader
-    let usesLegacyName = !reader.isAtEnd && reader.take(word: CommandText.formerRestore)
-    let word: String? = usesLegacyName ? "restore" : reader.take(anyOf: CommandText.names)
+    let usesLegacyName = !reader.isAtEnd && reader.take(word: CommandText.legacyRestoreName)
+    let word: String? = usesLegacyName ? "restore" : reader.take(anyOf: CommandText.commandNames)
     guard let name = word else {
       throw reader.unexpected(
-        "a command (\(CommandText.names.joined(separator: ", ")))", among: CommandText.names)
+        "a command (\(CommandText.commandNames.joined(separator: ", ")))", among: CommandText.commandNames)
     }
     let commands: [Command]
     switch name {
@@ -94,7 +96,7 @@ public struct CommandText: Sendable {
     case "set": commands = [try setting(&reader)]
     default: commands = try faults(name, &reader).map { .fault($0) }
     }
-    guard !commands.isEmpty else { throw start.problem("no node or link matches this", at: start.peek) }
+    guard !commands.isEmpty else { throw start.diagnostic("no node or link matches this", at: start.peek) }
     return commands
   }
 
@@ -106,7 +108,7 @@ public struct CommandText: Sendable {
     let start = reader.peek
     let messages = try messages(&reader)
     try reader.expectEnd()
-    guard messages.count == 1 else { throw reader.problem("expected the name of one message", at: start) }
+    guard messages.count == 1 else { throw reader.diagnostic("expected the name of one message", at: start) }
     return messages[0]
   }
 
@@ -124,35 +126,36 @@ public struct CommandText: Sendable {
 
 extension CommandText {
   /// Every name that's accepted where a node or group is expected.
-  private var known: [String] { endpointNames + roster.groups.map(\.name) }
+  private var nodeAndGroupNames: [String] { endpointNames + roster.groups.map(\.name) }
 
   func id(named name: String) -> NodeID? { ids[name] }
 
-  func noNode(_ token: Token, _ reader: TokenReader, of candidates: [String]) -> Diagnostic {
-    reader.unexpected("a node (\(listed(candidates)))", at: token, among: candidates)
+  func unknownNodeDiagnostic(_ token: Token, _ reader: TokenReader, of candidates: [String]) -> Diagnostic {
+    reader.unexpected("a node (\(truncatedList(candidates)))", at: token, among: candidates)
   }
 
   /// Parses the name of one node or client.
   func node(_ reader: inout TokenReader) throws(Diagnostic) -> NodeID {
     reader.offer(words: endpointNames)
-    let token = try reader.bare("a node (\(listed(endpointNames)))")
-    guard let id = ids[token.text] else { throw noNode(token, reader, of: endpointNames) }
+    let token = try reader.unquotedToken("a node (\(truncatedList(endpointNames)))")
+    guard let id = ids[token.text] else { throw unknownNodeDiagnostic(token, reader, of: endpointNames) }
     return id
   }
 
   /// Parses the name of a node, client or group. A group expands to its members.
   func nodes(_ reader: inout TokenReader) throws(Diagnostic) -> [NodeID] {
-    reader.offer(words: known)
-    let token = try reader.bare("a node (\(listed(known)))")
+    reader.offer(words: nodeAndGroupNames)
+    let token = try reader.unquotedToken("a node (\(truncatedList(nodeAndGroupNames)))")
     return try nodes(named: token.text, token, reader)
   }
 
   func nodes(named name: String, _ token: Token, _ reader: TokenReader) throws(Diagnostic) -> [NodeID] {
     if let id = ids[name] { return [id] }
     guard let members = groups[name] else {
-      let suggestion = didYouMean(name, among: known)
+      let suggestion = didYouMean(name, among: nodeAndGroupNames)
       let found = quotedForMessage(token.text)
-      throw reader.problem("expected a node (\(listed(known))), found \(found)\(suggestion)", at: token)
+      throw reader.diagnostic(
+        "expected a node (\(truncatedList(nodeAndGroupNames))), found \(found)\(suggestion)", at: token)
     }
     return members
   }
@@ -161,8 +164,8 @@ extension CommandText {
   /// links.
   func links(_ reader: inout TokenReader) throws(Diagnostic) -> [LinkSet] {
     let expected = "a link such as \(exampleLink), or all"
-    reader.offer(words: everyLink + ["all"])
-    let token = try reader.bare(expected)
+    reader.offer(words: allLinkNames + ["all"])
+    let token = try reader.unquotedToken(expected)
     if token.text == "all" { return [.all] }
     guard let separator = token.text.firstIndex(where: { $0 == ">" || $0 == "-" }) else {
       throw reader.unexpected(expected, at: token)
@@ -182,13 +185,13 @@ extension CommandText {
       }
     }
     guard !links.isEmpty else {
-      throw reader.problem(
+      throw reader.diagnostic(
         "expected two different nodes, found \(quotedForMessage(token.text))", at: token)
     }
     return links
   }
 
-  private var everyLink: [String] {
+  private var allLinkNames: [String] {
     roster.nodes.flatMap { a in roster.nodes.filter { $0 != a }.map { "\(a)>\($0)" } }
   }
 
@@ -200,12 +203,12 @@ extension CommandText {
   func messages(_ reader: inout TokenReader) throws(Diagnostic) -> [MessageName] {
     let expected = "a message such as \(exampleLink) reply#1"
     reader.offer(.messageInFlight)
-    let token = try reader.bare(expected)
+    let token = try reader.unquotedToken(expected)
     let endpoints = token.text.split(separator: ">", omittingEmptySubsequences: false)
     guard endpoints.count == 2 else { throw reader.unexpected(expected, at: token) }
     let senders = try nodes(named: String(endpoints[0]), token, reader)
     let receivers = try nodes(named: String(endpoints[1]), token, reader)
-    let (kind, number) = try numberedKind(&reader)
+    let (kind, number) = try kindAndNumber(&reader)
     var copy: Int?
     // Most messages have no duplicates, so don't suggest `copy` at the end of the line.
     if !reader.isAtEnd, reader.take(word: "copy") {
@@ -220,15 +223,15 @@ extension CommandText {
   }
 
   /// Parses a message's kind and number: `reply#1`, or the legacy form `reply 1`.
-  private func numberedKind(_ reader: inout TokenReader) throws(Diagnostic) -> (kind: String, number: Int) {
-    reader.splitNumber()
-    let kind = try kindOfMessage(&reader)
+  private func kindAndNumber(_ reader: inout TokenReader) throws(Diagnostic) -> (kind: String, number: Int) {
+    reader.splitAtNumberSign()
+    let kind = try messageKind(&reader)
     return (kind, try reader.integer("the number of the message", in: 1...1_000_000_000))
   }
 
-  func kindOfMessage(_ reader: inout TokenReader) throws(Diagnostic) -> String {
+  func messageKind(_ reader: inout TokenReader) throws(Diagnostic) -> String {
     let kinds = schema?.allMessageKinds ?? []
-    let expected = kinds.isEmpty ? "a kind of message" : "a kind of message (\(listed(kinds)))"
+    let expected = kinds.isEmpty ? "a kind of message" : "a kind of message (\(truncatedList(kinds)))"
     let kind = try reader.name(expected, among: kinds)
     guard kinds.isEmpty || kinds.contains(kind.text) else {
       throw reader.unexpected(expected, at: kind, among: kinds)

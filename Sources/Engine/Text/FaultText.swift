@@ -10,10 +10,10 @@ extension CommandText {
       var kind: String?
       if reader.take(word: "kind") {
         reader.offer(words: schema?.allMessageKinds ?? [])
-        kind = try kindOfMessage(&reader)
+        kind = try messageKind(&reader)
       }
       try reader.expectEnd(or: kind == nil ? ["kind"] : [])
-      return links.map { name == "cut" ? .cut($0, kind: kind) : .mend($0, kind: kind) }
+      return links.map { name == "cut" ? .cut($0, kind: kind) : .restore($0, kind: kind) }
     case "clog":
       let links = try links(&reader)
       try reader.expect(word: "for")
@@ -37,8 +37,8 @@ extension CommandText {
   private func messageFaults(_ name: String, _ reader: inout TokenReader) throws(Diagnostic) -> [Fault] {
     let start = reader.peek
     let messages = try messages(&reader)
-    if name == "corrupt", let schema, !schema.hasDamage, let message = messages.first {
-      throw refusal(.noCorruptForm(message, system: schema.description.name), at: start, reader)
+    if name == "corrupt", let schema, !schema.modelsCorruption, let message = messages.first {
+      throw diagnostic(.corruptionUnsupported(message, system: schema.description.name), at: start, reader)
     }
     try reader.expectEnd(or: messages.first?.copy == nil ? ["copy"] : [])
     return messages.map { message in
@@ -59,11 +59,11 @@ extension CommandText {
     case "crash":
       let kinds = CrashKind.allCases.filter { $0 != .plain }.map(\.rawValue)
       let token = reader.peek
-      reader.offer(words: kinds.filter { $0 != CrashKind.torn.rawValue || schema?.hasTornWrite != false })
+      reader.offer(words: kinds.filter { $0 != CrashKind.torn.rawValue || schema?.modelsTornWrites != false })
       let word = reader.isAtEnd ? nil : reader.take(anyOf: kinds)
       let kind = word.flatMap(CrashKind.init) ?? .plain
-      if kind == .torn, let schema, !schema.hasTornWrite, let node = nodes.first {
-        throw refusal(.noTornWrite(node, system: schema.description.name), at: token, reader)
+      if kind == .torn, let schema, !schema.modelsTornWrites, let node = nodes.first {
+        throw diagnostic(.tornWritesUnsupported(node, system: schema.description.name), at: token, reader)
       }
       try reader.expectEnd(or: kind == .plain ? kinds : [])
       return nodes.map { .crash($0, kind) }
@@ -93,13 +93,13 @@ extension CommandText {
 
   /// Reports a fault that the system doesn't support as a parse error, so it's caught before the command
   /// runs.
-  private func refusal(_ error: CommandError, at token: Token?, _ reader: TokenReader) -> Diagnostic {
-    reader.problem(error.sentence(in: roster), at: token)
+  private func diagnostic(_ error: CommandError, at token: Token?, _ reader: TokenReader) -> Diagnostic {
+    reader.diagnostic(error.message(in: roster), at: token)
   }
 
   private func timer(_ reader: inout TokenReader) throws(Diagnostic) -> String {
     let timers = schema?.timers ?? []
-    let expected = timers.isEmpty ? "a timer" : "a timer (\(listed(timers)))"
+    let expected = timers.isEmpty ? "a timer" : "a timer (\(truncatedList(timers)))"
     reader.offer(words: timers)
     let token = try reader.name(expected, among: timers)
     guard schema == nil || timers.contains(token.text) else {
@@ -116,7 +116,7 @@ extension CommandText {
   ) throws(Diagnostic) -> (jump: Duration?, driftPPM: Int?) {
     var jump: Duration?
     reader.offer(words: ["+400ms", "-400ms"])
-    if let token = reader.peek, token.kind == .bare, token.text != "drift" {
+    if let token = reader.peek, token.kind == .unquoted, token.text != "drift" {
       let expected = "a signed jump such as +400ms, or drift"
       guard let sign = token.text.first, sign == "+" || sign == "-" else {
         throw reader.unexpected(expected, among: ["drift"])
@@ -132,7 +132,7 @@ extension CommandText {
     }
     let expected = "a rate from -900000ppm to 900000ppm such as 50ppm"
     reader.offer(words: ["50ppm", "-50ppm"])
-    let token = try reader.bare(expected)
+    let token = try reader.unquotedToken(expected)
     let isNegative = token.text.first == "-"
     let digits = isNegative || token.text.first == "+" ? token.text.dropFirst() : token.text[...]
     guard digits.hasSuffix("ppm") else { throw reader.unexpected(expected, at: token) }
@@ -146,7 +146,7 @@ extension CommandText {
   private func linkChange(_ reader: inout TokenReader) throws(Diagnostic) -> LinkChange {
     var change = LinkChange()
     let rateNames = ["loss", "dup", "reorder"]
-    reader.offer(words: ["uniform"] + CommandText.tailedDelays)
+    reader.offer(words: ["uniform"] + CommandText.unboundedDistributions)
     if let token = reader.peek, !rateNames.contains(token.text) { change.delay = try delay(&reader) }
     var unusedRateNames = rateNames
     while let name = reader.take(anyOf: unusedRateNames) {
@@ -166,20 +166,22 @@ extension CommandText {
   }
 
   private func delay(_ reader: inout TokenReader) throws(Diagnostic) -> Delay {
-    if let name = reader.take(anyOf: CommandText.tailedDelays) { return try tailedDelay(name, &reader) }
+    if let name = reader.take(anyOf: CommandText.unboundedDistributions) {
+      return try unboundedDelay(name, &reader)
+    }
     if reader.take(word: "uniform") {
       let low = try reader.time("the smallest delay such as 5ms").inMicroseconds
       let token = reader.peek
       let high = try reader.time("the largest delay such as 15ms").inMicroseconds
       guard low <= high else {
         let found = quotedForMessage(token?.text ?? "")
-        throw reader.problem("expected the larger delay second, found \(found)", at: token)
+        throw reader.diagnostic("expected the larger delay second, found \(found)", at: token)
       }
       return .uniform(low, high)
     }
-    let names = ["uniform"] + CommandText.tailedDelays + ["loss", "dup"]
+    let names = ["uniform"] + CommandText.unboundedDistributions + ["loss", "dup"]
     let expected = "a delay such as 20ms, or \(names.joined(separator: ", ")) or reorder"
-    if let token = reader.peek, token.kind == .bare, isName(token.text) {
+    if let token = reader.peek, token.kind == .unquoted, isName(token.text) {
       throw reader.unexpected(expected, among: names + ["reorder"])
     }
     let base = try reader.time(expected).inMicroseconds
@@ -188,15 +190,17 @@ extension CommandText {
   }
 
   /// The names of the delay distributions that have no upper bound.
-  static let tailedDelays = ["exponential", "lognormal", "pareto"]
+  static let unboundedDistributions = ["exponential", "lognormal", "pareto"]
 
   /// The keywords that can follow a link in a command.
   public static let linkWords =
-    ["kind", "for", "jitter", "uniform"] + tailedDelays + ["sigma", "alpha", "loss", "dup", "reorder"]
+    ["kind", "for", "jitter", "uniform"] + unboundedDistributions + [
+      "sigma", "alpha", "loss", "dup", "reorder",
+    ]
 
   /// Parses the parameters of an unbounded distribution: `10ms` for `exponential`, `10ms sigma 0.5` for
   /// `lognormal`, or `1ms alpha 2.5` for `pareto`.
-  private func tailedDelay(_ name: String, _ reader: inout TokenReader) throws(Diagnostic) -> Delay {
+  private func unboundedDelay(_ name: String, _ reader: inout TokenReader) throws(Diagnostic) -> Delay {
     switch name {
     case "exponential": return .exponential(mean: try reader.time("the mean such as 10ms").inMicroseconds)
     case "lognormal":
@@ -215,7 +219,7 @@ extension CommandText {
 
 extension CommandText {
   /// The maximum number of names in a partition. A node on two sides counts twice.
-  static let longestPartition = 1_000
+  static let maxPartitionNames = 1_000
 
   /// Parses a partition, such as `n1 west | n2 n3 east`.
   ///
@@ -225,20 +229,21 @@ extension CommandText {
     var rest: (side: Int, token: Token)?
     var nameCount = 0
     while let token = reader.peek {
-      if reader.takeBar() {
+      if reader.takePipe() {
         guard sides[sides.count - 1] != [] || rest?.side == sides.count - 1 else {
           throw reader.unexpected("a node on this side", at: token)
         }
         sides.append([])
       } else if reader.take(word: "rest") {
-        if rest != nil { throw reader.problem("\"rest\" appears twice", at: token) }
+        if rest != nil { throw reader.diagnostic("\"rest\" appears twice", at: token) }
         rest = (sides.count - 1, token)
       } else {
         let members = try nodes(&reader)
         for id in members where !sides[sides.count - 1].contains(id) { sides[sides.count - 1].append(id) }
         nameCount += members.count
-        guard nameCount <= CommandText.longestPartition else {
-          throw reader.problem("a partition can list up to \(CommandText.longestPartition) names", at: token)
+        guard nameCount <= CommandText.maxPartitionNames else {
+          throw reader.diagnostic(
+            "a partition can list up to \(CommandText.maxPartitionNames) names", at: token)
         }
       }
     }
@@ -250,7 +255,7 @@ extension CommandText {
     guard sides[sides.count - 1] != [] || rest?.side == sides.count - 1 else {
       throw reader.unexpected("a node on this side")
     }
-    return .partition(try completed(sides, rest: rest, reader))
+    return .partition(try addingUnlistedEndpoints(sides, rest: rest, reader))
   }
 
   /// Parses the nodes, clients and groups to isolate. They can still reach each other afterward.
@@ -260,16 +265,16 @@ extension CommandText {
     repeat {
       for id in try nodes(&reader) where !targets.contains(id) { targets.append(id) }
     } while reader.peek != nil
-    guard !targets.isEmpty else { throw reader.problem("this group has no members to isolate", at: token) }
+    guard !targets.isEmpty else { throw reader.diagnostic("this group has no members to isolate", at: token) }
     guard roster.nodes.indices.contains(where: { !targets.contains(NodeID($0)) }) else {
-      throw reader.problem("there is no other node to isolate this one from", at: token)
+      throw reader.diagnostic("there is no other node to isolate this one from", at: token)
     }
     return .isolate(targets)
   }
 
   /// Adds the unlisted endpoints to a partition. Nodes go to the side that says `rest`, and each client joins
   /// the node it's near.
-  private func completed(
+  private func addingUnlistedEndpoints(
     _ listedSides: [[NodeID]], rest: (side: Int, token: Token)?, _ reader: TokenReader
   ) throws(Diagnostic) -> [[NodeID]] {
     var sides = listedSides
@@ -279,11 +284,11 @@ extension CommandText {
     if let rest {
       sides[rest.side] += unlistedNodes.map(NodeID.init)
       if sides[rest.side].isEmpty {
-        throw reader.problem("\"rest\" is empty here: every node is already listed", at: rest.token)
+        throw reader.diagnostic("\"rest\" is empty here: every node is already listed", at: rest.token)
       }
     } else if let first = unlistedNodes.first {
       let hint = "add it, or use rest for all the remaining nodes"
-      throw reader.problem("\(endpointNames[first]) isn't on any side; \(hint)", at: nil)
+      throw reader.diagnostic("\(endpointNames[first]) isn't on any side; \(hint)", at: nil)
     }
     for (offset, client) in roster.clients.enumerated() where !isListed[roster.nodes.count + offset] {
       guard let homeNode = id(named: client.near) else { continue }
@@ -291,10 +296,10 @@ extension CommandText {
         sides[side].append(NodeID(roster.nodes.count + offset))
       }
     }
-    guard sides.reduce(0, { $0 + $1.count }) <= CommandText.longestPartition else {
+    guard sides.reduce(0, { $0 + $1.count }) <= CommandText.maxPartitionNames else {
       let found = "this one has more, counting its clients"
-      throw reader.problem(
-        "a partition can list up to \(CommandText.longestPartition) names; \(found)", at: nil)
+      throw reader.diagnostic(
+        "a partition can list up to \(CommandText.maxPartitionNames) names; \(found)", at: nil)
     }
     return sides
   }

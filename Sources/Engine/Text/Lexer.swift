@@ -1,6 +1,6 @@
 /// A token in a line of text, with its location.
 public struct Token: Equatable, Sendable {
-  public enum Kind: Sendable { case bare, quoted, bar }
+  public enum Kind: Sendable { case unquoted, quoted, pipe }
   public let kind: Kind
 
   /// The token's text. For a quoted token, the quotes are removed and escapes are resolved.
@@ -29,7 +29,7 @@ public func quotedText(_ text: String) -> String {
 /// comment, except inside a message name such as `reply#1`.
 struct Lexer {
   /// The maximum length of a line, in bytes.
-  static let longestLine = 65_536
+  static let maxLineBytes = 65_536
 
   private let line: Int
   private var column: Int
@@ -37,7 +37,7 @@ struct Lexer {
   private(set) var tokens: [Token] = []
 
   /// The column just past the last token.
-  private(set) var end: Int
+  private(set) var endColumn: Int
 
   /// Tokenizes `text`, which starts at the given line and column of its source.
   ///
@@ -45,12 +45,12 @@ struct Lexer {
   init(_ text: String, line: Int, column: Int) throws(Diagnostic) {
     self.line = line
     self.column = column
-    end = column
+    endColumn = column
     rest = text[...]
     let byteCount = text.utf8.count
-    guard byteCount <= Lexer.longestLine else {
+    guard byteCount <= Lexer.maxLineBytes else {
       throw Diagnostic(
-        line: line, column: column, "the line has \(byteCount) bytes; the limit is \(Lexer.longestLine)")
+        line: line, column: column, "the line has \(byteCount) bytes; the limit is \(Lexer.maxLineBytes)")
     }
     while try readToken() {}
   }
@@ -61,12 +61,12 @@ struct Lexer {
     guard let first = rest.first, first != "#" else { return false }
     switch first {
     case "|":
-      tokens.append(Token(kind: .bar, text: "|", column: column))
+      tokens.append(Token(kind: .pipe, text: "|", column: column))
       advance()
     case "\"": try readQuoted()
-    default: try readBare()
+    default: try readUnquoted()
     }
-    end = column
+    endColumn = column
     return true
   }
 
@@ -75,22 +75,23 @@ struct Lexer {
     column += 1
   }
 
-  private mutating func readBare() throws(Diagnostic) {
+  private mutating func readUnquoted() throws(Diagnostic) {
     let startColumn = column
     let startIndex = rest.startIndex
     while let next = rest.first, !" \t|".contains(next) {
       if next == "#", !isNumberSign(after: rest.base[startIndex..<rest.startIndex]) { break }
       guard next != "\"" else {
-        throw problem(
-          "expected a space before the opening quote", after: rest.base[startIndex..<rest.startIndex])
+        throw diagnostic(
+          "expected a space before the opening quote", found: rest.base[startIndex..<rest.startIndex])
       }
       guard let byte = next.asciiValue, (0x21...0x7E).contains(byte) else {
-        throw stray(next, "unquoted words can only use a-z, A-Z, 0-9 and punctuation; put it in quotes")
+        throw invalidCharacterDiagnostic(
+          next, "unquoted words can only use a-z, A-Z, 0-9 and punctuation; put it in quotes")
       }
       advance()
     }
     tokens.append(
-      Token(kind: .bare, text: String(rest.base[startIndex..<rest.startIndex]), column: startColumn))
+      Token(kind: .unquoted, text: String(rest.base[startIndex..<rest.startIndex]), column: startColumn))
   }
 
   /// Returns whether the upcoming `#` joins a name to a number, rather than starting a comment.
@@ -107,7 +108,7 @@ struct Lexer {
       if next == "\"" {
         advance()
         if let following = rest.first, !" \t|#".contains(following) {
-          throw problem("expected a space after the closing quote", after: rest.prefix(1))
+          throw diagnostic("expected a space after the closing quote", found: rest.prefix(1))
         }
         tokens.append(Token(kind: .quoted, text: text, column: startColumn))
         return
@@ -115,11 +116,11 @@ struct Lexer {
       if next == "\\" {
         advance()
         guard let escaped = rest.first, escaped == "\"" || escaped == "\\" else {
-          throw problem("a backslash must be followed by \\ or \"", after: rest.prefix(1))
+          throw diagnostic("a backslash must be followed by \\ or \"", found: rest.prefix(1))
         }
       }
       guard let character = rest.first, !character.unicodeScalars.contains(where: isForbiddenInText) else {
-        throw stray(next, "a string can only contain printable characters")
+        throw invalidCharacterDiagnostic(next, "a string can only contain printable characters")
       }
       text.append(character)
       advance()
@@ -128,13 +129,13 @@ struct Lexer {
       line: line, column: startColumn, "expected \" at the end of the string, found the end of the line")
   }
 
-  private func stray(_ character: Character, _ rule: String) -> Diagnostic {
+  private func invalidCharacterDiagnostic(_ character: Character, _ rule: String) -> Diagnostic {
     let forbidden = character.unicodeScalars.first(where: isForbiddenInText)
     let name = forbidden.map(scalarName) ?? quotedForMessage(String(character))
     return Diagnostic(line: line, column: column, "found \(name); \(rule)")
   }
 
-  private func problem(_ rule: String, after text: some StringProtocol) -> Diagnostic {
+  private func diagnostic(_ rule: String, found text: some StringProtocol) -> Diagnostic {
     let found = text.isEmpty ? "the end of the line" : quotedForMessage(text)
     return Diagnostic(line: line, column: column, "\(rule), found \(found)")
   }

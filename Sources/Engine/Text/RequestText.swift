@@ -1,16 +1,16 @@
 /// Parsing the `op` and `set` commands, which depend on the system's requests and parameters.
 extension CommandText {
   /// The maximum number of words in a request.
-  static let mostWords = 64
+  static let maxRequestWords = 64
 
   /// The maximum length of a word, in characters.
-  static let longestWord = 1_000
+  static let maxWordLength = 1_000
 
   /// Parses the arguments of `op`: a client or node, followed by a request.
   func call(_ reader: inout TokenReader) throws(Diagnostic) -> Command {
     let id = try node(&reader)
     let kinds = schema?.requests.map(\.kind) ?? []
-    let expected = kinds.isEmpty ? "a request" : "a request (\(listed(kinds)))"
+    let expected = kinds.isEmpty ? "a request" : "a request (\(truncatedList(kinds)))"
     reader.offer(words: kinds)
     let kind = try reader.name(expected, among: kinds)
     if let schema, !kinds.contains(kind.text) {
@@ -19,25 +19,26 @@ extension CommandText {
     }
     var words = [Word(kind.text)]
     while let token = reader.peek {
-      guard token.kind != .bar else { throw reader.unexpected("a word, a number or a quoted string") }
-      guard token.text.count <= CommandText.longestWord else {
+      guard token.kind != .pipe else { throw reader.unexpected("a word, a number or a quoted string") }
+      guard token.text.count <= CommandText.maxWordLength else {
         let found = quotedForMessage(token.text)
-        throw reader.problem(
-          "a request word can have at most \(CommandText.longestWord) characters, found \(found)", at: token)
+        throw reader.diagnostic(
+          "a request word can have at most \(CommandText.maxWordLength) characters, found \(found)", at: token
+        )
       }
-      guard words.count < CommandText.mostWords else {
-        throw reader.problem("a request can have at most \(CommandText.mostWords) words", at: token)
+      guard words.count < CommandText.maxRequestWords else {
+        throw reader.diagnostic("a request can have at most \(CommandText.maxRequestWords) words", at: token)
       }
       words.append(Word(token.text, quoted: token.kind == .quoted))
       _ = reader.take()
     }
-    try checkCount(words, kind, reader)
+    try checkArgumentCount(words, kind, reader)
     return .call(id, words)
   }
 
   /// Checks the number of arguments against the request's usages, in which `[X]` is optional and `X...` can
   /// repeat.
-  private func checkCount(_ words: [Word], _ kind: Token, _ reader: TokenReader) throws(Diagnostic) {
+  private func checkArgumentCount(_ words: [Word], _ kind: Token, _ reader: TokenReader) throws(Diagnostic) {
     guard let schema else { return }
     let usages = schema.requests.filter { $0.kind == kind.text }
     let matchesUsage = usages.contains { usage in
@@ -47,11 +48,13 @@ extension CommandText {
     }
     guard !matchesUsage else { return }
     let usage = usages.map(\.text).joined(separator: " or ")
-    let found = words.dropFirst().isEmpty ? "no argument" : counted(words.count - 1, "argument")
-    throw reader.problem("expected \(usage), found \(found)", at: kind)
+    let found = words.dropFirst().isEmpty ? "no argument" : pluralized(words.count - 1, "argument")
+    throw reader.diagnostic("expected \(usage), found \(found)", at: kind)
   }
 
-  private func counted(_ count: Int, _ noun: String) -> String { "\(count) \(noun)\(count == 1 ? "" : "s")" }
+  private func pluralized(_ count: Int, _ noun: String) -> String {
+    "\(count) \(noun)\(count == 1 ? "" : "s")"
+  }
 
   /// Parses the arguments of `set`: a parameter name and a value.
   func setting(_ reader: inout TokenReader) throws(Diagnostic) -> Command {
@@ -63,7 +66,7 @@ extension CommandText {
       return .set(parameter: scheduling.name, to: value)
     }
     let parameterNames = schema?.parameters.map(\.name) ?? []
-    let expected = parameterNames.isEmpty ? "a setting" : "a setting (\(listed(parameterNames)))"
+    let expected = parameterNames.isEmpty ? "a setting" : "a setting (\(truncatedList(parameterNames)))"
     let name = try reader.name(expected, among: parameterNames)
     let parameter = schema?.parameters.first { $0.name == name.text }
     if let schema, parameter == nil {
@@ -80,7 +83,7 @@ extension CommandText {
   private func value(
     _ reader: inout TokenReader, of parameter: ParameterSchema?
   ) throws(Diagnostic) -> Value {
-    let expected = parameter.map { "a value of \($0.name): \($0.range)" } ?? "a value"
+    let expected = parameter.map { "a value of \($0.name): \($0.rangeText)" } ?? "a value"
     switch parameter?.type {
     case .symbol(let values): reader.offer(words: values)
     case .bool: reader.offer(words: ["on", "off"])
@@ -88,7 +91,7 @@ extension CommandText {
     case .int: reader.offer(words: (0...9).filter { parameter?.isInRange(.int($0)) == true }.map(String.init))
     default: break
     }
-    guard let token = reader.peek, token.kind != .bar else { throw reader.unexpected(expected) }
+    guard let token = reader.peek, token.kind != .pipe else { throw reader.unexpected(expected) }
     let value = try self.value(of: token, reader, expected)
     _ = reader.take()
     guard let parameter else { return value }
@@ -103,7 +106,7 @@ extension CommandText {
       return .text(flag ? "on" : "off")
     case (.node, .text(let word)) where id(named: word) != nil: return value
     case (.symbol(let names), _): throw reader.unexpected(expected, at: token, among: names)
-    case (.node, _): throw noNode(token, reader, of: endpointNames)
+    case (.node, _): throw unknownNodeDiagnostic(token, reader, of: endpointNames)
     default: throw reader.unexpected(expected, at: token)
     }
   }
@@ -115,7 +118,7 @@ extension CommandText {
     let isNegative = token.text.first == "-"
     let digits = isNegative ? token.text.dropFirst() : token.text[...]
     guard let first = digits.first, ("0"..."9").contains(first) else {
-      guard isName(token.text, dashes: true), token.text.utf8.count <= CommandText.longestWord else {
+      guard isName(token.text, dashes: true), token.text.utf8.count <= CommandText.maxWordLength else {
         throw reader.unexpected(expected, at: token)
       }
       switch token.text {
@@ -124,12 +127,13 @@ extension CommandText {
       default: return .text(token.text)
       }
     }
-    let number: WrittenNumber
+    let number: NumberLiteral
     do throws(QuantityError) {
-      number = try WrittenNumber(digits)
+      number = try NumberLiteral(digits)
     } catch {
-      throw reader.refusal(
-        error, of: token, expected, bounds: "a number is at most \(WrittenNumber.bound), of 48 characters")
+      throw reader.quantityDiagnostic(
+        error, of: token, expected,
+        bounds: "a number is at most \(NumberLiteral.maxInteger), of 48 characters")
     }
     if number.unit.isEmpty {
       if let integer = number.integer { return .int(isNegative ? -integer : integer) }

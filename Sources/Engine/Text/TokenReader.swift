@@ -9,12 +9,12 @@ public enum Continuation: Equatable, Sendable {
 /// Its diagnostics give the line and column, what was expected, and what was found.
 public struct TokenReader: Sendable {
   /// The maximum length of the name of a node, client, group, run or parameter, in characters.
-  public static let longestName = 32
+  public static let maxNameLength = 32
 
   public let line: Int
   private var tokens: [Token]
   private let endColumn: Int
-  private var next = 0
+  private var nextIndex = 0
 
   /// Everything the parser looked for at the end of the line, or nil if the reader isn't collecting this.
   ///
@@ -30,19 +30,19 @@ public struct TokenReader: Sendable {
   ///   - collectsContinuations: Whether to record `continuations` for completion.
   /// - Throws: A `Diagnostic` for a forbidden character, a malformed string, or a line longer than 64 KiB.
   public init(
-    _ text: String, line: Int = 1, column: Int = 1, isUnfinished: Bool = false
+    _ text: String, line: Int = 1, column: Int = 1, collectsContinuations: Bool = false
   ) throws(Diagnostic) {
-    continuations = isUnfinished ? [] : nil
+    continuations = collectsContinuations ? [] : nil
     let lexer = try Lexer(text, line: line, column: column)
     self.line = line
     tokens = lexer.tokens
-    endColumn = lexer.end
+    endColumn = lexer.endColumn
   }
 
-  public var isAtEnd: Bool { next == tokens.count }
+  public var isAtEnd: Bool { nextIndex == tokens.count }
 
   /// The next token, which stays unconsumed, or nil at the end of the line.
-  public var peek: Token? { isAtEnd ? nil : tokens[next] }
+  public var peek: Token? { isAtEnd ? nil : tokens[nextIndex] }
 
   /// The column of the next token, or of the end of the line.
   public var column: Int { peek?.column ?? endColumn }
@@ -50,7 +50,7 @@ public struct TokenReader: Sendable {
   /// Consumes and returns the next token, or returns nil at the end of the line.
   public mutating func take() -> Token? {
     guard let token = peek else { return nil }
-    next += 1
+    nextIndex += 1
     return token
   }
 
@@ -66,23 +66,23 @@ public struct TokenReader: Sendable {
   /// Consumes the next token if it's `word`, unquoted. Returns whether it did.
   public mutating func take(word: String) -> Bool {
     offer(.word(word))
-    guard let token = peek, token.kind == .bare, token.text == word else { return false }
-    next += 1
+    guard let token = peek, token.kind == .unquoted, token.text == word else { return false }
+    nextIndex += 1
     return true
   }
 
   /// Consumes the next token if it's a `|`. Returns whether it did.
-  public mutating func takeBar() -> Bool {
-    guard peek?.kind == .bar else { return false }
-    next += 1
+  public mutating func takePipe() -> Bool {
+    guard peek?.kind == .pipe else { return false }
+    nextIndex += 1
     return true
   }
 
   /// Consumes and returns the next token if it's one of `words`, unquoted.
   public mutating func take(anyOf words: [String]) -> String? {
     offer(words: words)
-    guard let token = peek, token.kind == .bare, words.contains(token.text) else { return nil }
-    next += 1
+    guard let token = peek, token.kind == .unquoted, words.contains(token.text) else { return nil }
+    nextIndex += 1
     return token.text
   }
 
@@ -96,9 +96,9 @@ public struct TokenReader: Sendable {
   public mutating func choice<Choice: CaseIterable & RawRepresentable<String>>(
     of _: Choice.Type
   ) throws(Diagnostic) -> Choice {
-    let word = peek?.kind == .bare ? peek?.text : nil
+    let word = peek?.kind == .unquoted ? peek?.text : nil
     if let choice = Choice.allCases.first(where: { $0.rawValue == word }) {
-      next += 1
+      nextIndex += 1
       return choice
     }
     let words = Choice.allCases.map(\.rawValue)
@@ -107,16 +107,16 @@ public struct TokenReader: Sendable {
   }
 
   /// If the next token has the form `reply#1`, splits it into the tokens `reply` and `1`.
-  mutating func splitNumber() {
-    guard let token = peek, token.kind == .bare, let sign = token.text.firstIndex(of: "#") else { return }
+  mutating func splitAtNumberSign() {
+    guard let token = peek, token.kind == .unquoted, let sign = token.text.firstIndex(of: "#") else { return }
     let name = token.text[..<sign]
     let number = token.text[sign...].dropFirst()
     let column = token.column + name.count + 1
     tokens.replaceSubrange(
-      next...next,
+      nextIndex...nextIndex,
       with: [
-        Token(kind: .bare, text: String(name), column: token.column),
-        Token(kind: .bare, text: String(number), column: column),
+        Token(kind: .unquoted, text: String(name), column: token.column),
+        Token(kind: .unquoted, text: String(number), column: column),
       ])
   }
 
@@ -146,20 +146,22 @@ public struct TokenReader: Sendable {
         line: line, column: endColumn, "expected \(expected), found the end of the line")
     }
     let prefix = token.kind == .quoted ? "the string " : ""
-    let suggestion = token.kind == .bare ? didYouMean(token.text, among: candidates) : ""
-    return problem(
+    let suggestion = token.kind == .unquoted ? didYouMean(token.text, among: candidates) : ""
+    return diagnostic(
       "expected \(expected), found \(prefix)\(quotedForMessage(token.text))\(suggestion)", at: token)
   }
 
   /// Returns a diagnostic with a custom message at `token`, or at the end of the line if it's nil.
-  public func problem(_ message: String, at token: Token?) -> Diagnostic {
+  public func diagnostic(_ message: String, at token: Token?) -> Diagnostic {
     Diagnostic(line: line, column: token?.column ?? endColumn, message)
   }
 
   /// Consumes and returns the next token, or throws if it isn't an unquoted word.
-  public mutating func bare(_ expected: String, among candidates: [String] = []) throws(Diagnostic) -> Token {
-    guard let token = peek, token.kind == .bare else { throw unexpected(expected, among: candidates) }
-    next += 1
+  public mutating func unquotedToken(_ expected: String, among candidates: [String] = []) throws(Diagnostic)
+    -> Token
+  {
+    guard let token = peek, token.kind == .unquoted else { throw unexpected(expected, among: candidates) }
+    nextIndex += 1
     return token
   }
 
@@ -167,16 +169,17 @@ public struct TokenReader: Sendable {
   public mutating func name(
     _ expected: String, dashes: Bool = false, among candidates: [String] = []
   ) throws(Diagnostic) -> Token {
-    let token = try bare(expected, among: candidates)
+    let token = try unquotedToken(expected, among: candidates)
     guard isName(token.text, dashes: dashes) else {
       let rule =
         dashes
         ? "a letter, then letters, digits, _ and -" : "a letter, then letters, digits and _"
       throw unexpected("\(expected) (\(rule))", at: token, among: candidates)
     }
-    guard token.text.utf8.count <= TokenReader.longestName else {
+    guard token.text.utf8.count <= TokenReader.maxNameLength else {
       let found = quotedForMessage(token.text)
-      throw problem("names can have up to \(TokenReader.longestName) characters, found \(found)", at: token)
+      throw diagnostic(
+        "names can have up to \(TokenReader.maxNameLength) characters, found \(found)", at: token)
     }
     return token
   }
@@ -205,6 +208,6 @@ public func alternatives(_ words: [String]) -> String {
 }
 
 /// Joins the first twelve names with commas, and appends `...` if there are more.
-public func listed(_ names: [String]) -> String {
+public func truncatedList(_ names: [String]) -> String {
   names.prefix(12).joined(separator: ", ") + (names.count > 12 ? ", ..." : "")
 }

@@ -10,32 +10,33 @@ struct ChunkedArray<Element: Sendable>: Sendable {
 
   private var groups: [[UniqueBuffer<Element>]] = []
   /// The number of leaves in `groups`.
-  private var grouped = 0
+  private var groupedLeafCount = 0
   /// The full leaves that don't fill a group yet.
   private var leaves: [UniqueBuffer<Element>] = []
   /// The leaf that's being filled.
   private var tail = UniqueBuffer<Element>(capacity: 8)
   /// The index of the first element in `tail`.
-  private var filed = 0
+  private var tailStart = 0
 
-  var count: Int { filed &+ tail.count }
+  var count: Int { tailStart &+ tail.count }
   /// The size of the elements, not counting any heap storage that they reference.
   var bytes: Int { count * MemoryLayout<Element>.stride }
 
   subscript(index: Int) -> Element {
     @inline(__always)
     get {
-      if index >= filed { return tail[index &- filed] }
+      if index >= tailStart { return tail[index &- tailStart] }
       let leaf = index >> Self.leafBits
-      return leaf >= grouped ? leaves[leaf &- grouped][index & (Self.leafSize - 1)] : early(index)
+      return leaf >= groupedLeafCount
+        ? leaves[leaf &- groupedLeafCount][index & (Self.leafSize - 1)] : groupedElement(index)
     }
     set {
       let leaf = index >> Self.leafBits
       let offset = index & (Self.leafSize - 1)
-      if leaf >= grouped + leaves.count {
+      if leaf >= groupedLeafCount + leaves.count {
         tail[offset] = newValue
-      } else if leaf >= grouped {
-        leaves[leaf - grouped][offset] = newValue
+      } else if leaf >= groupedLeafCount {
+        leaves[leaf - groupedLeafCount][offset] = newValue
       } else {
         groups[leaf / Self.groupSize][leaf % Self.groupSize][offset] = newValue
       }
@@ -44,7 +45,7 @@ struct ChunkedArray<Element: Sendable>: Sendable {
 
   /// The subscript's slow path, for elements whose leaf is in `groups`.
   @inline(never)
-  private func early(_ index: Int) -> Element {
+  private func groupedElement(_ index: Int) -> Element {
     let leaf = index >> Self.leafBits
     return groups[leaf / Self.groupSize][leaf % Self.groupSize][index & (Self.leafSize - 1)]
   }
@@ -64,12 +65,12 @@ struct ChunkedArray<Element: Sendable>: Sendable {
     let isExclusive = tail.isExclusive
     tail.setExclusive(false)
     leaves.append(tail)
-    filed += Self.leafSize
+    tailStart += Self.leafSize
     tail = UniqueBuffer(capacity: Self.leafSize)
     tail.setExclusive(isExclusive)
     if leaves.count == Self.groupSize {
       groups.append(leaves)
-      grouped += Self.groupSize
+      groupedLeafCount += Self.groupSize
       leaves = []
     }
   }

@@ -13,7 +13,7 @@ public enum Distribution: Equatable, Sendable {
   case pareto(minimum: Double, alpha: Double)
 
   /// The upper limit on a sample: almost 32 years.
-  public static let longest: Int64 = 1_000_000_000_000_000
+  public static let maxMicroseconds: Int64 = 1_000_000_000_000_000
 
   /// Returns the quantile (inverse CDF) at probability `u`, in microseconds. Requires `0 < u < 1`.
   public func quantile(_ u: Double) -> Double {
@@ -28,7 +28,7 @@ public enum Distribution: Equatable, Sendable {
   public func microseconds(_ u: Double) -> Int64 {
     let time = quantile(u)
     guard time > 0 else { return 0 }
-    guard time < Double(Self.longest) else { return Self.longest }
+    guard time < Double(Self.maxMicroseconds) else { return Self.maxMicroseconds }
     let whole = Int64(time)
     return time - Double(whole) < 0.5 ? whole : whole + 1
   }
@@ -36,15 +36,15 @@ public enum Distribution: Equatable, Sendable {
 
 extension Random {
   /// Returns a uniform random number strictly between 0 and 1.
-  public mutating func unit() -> Double { Self.unit(next()) }
+  public mutating func uniform() -> Double { Self.uniform(next()) }
 
   /// Maps random bits to the midpoint of one of 2^52 equal intervals. With 2^53 intervals, the last midpoint
   /// would round to 1.
-  static func unit(_ bits: UInt64) -> Double { (Double(bits >> 12) + 0.5) * 0x1p-52 }
+  static func uniform(_ bits: UInt64) -> Double { (Double(bits >> 12) + 0.5) * 0x1p-52 }
 
   /// Returns a sample of the distribution, in microseconds.
   public mutating func microseconds(_ distribution: Distribution) -> Int64 {
-    distribution.microseconds(unit())
+    distribution.microseconds(uniform())
   }
 
   /// Returns a sample of the distribution, rounded to whole microseconds.
@@ -59,5 +59,5 @@ extension Random {
 
   /// Returns a sample of the standard normal distribution (mean 0, standard deviation 1). Its magnitude is
   /// always below 8.21.
-  public mutating func normal() -> Double { Numerics.normalQuantile(unit()) }
+  public mutating func normal() -> Double { Numerics.normalQuantile(uniform()) }
 }

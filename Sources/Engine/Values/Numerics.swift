@@ -90,15 +90,15 @@ public enum Numerics {
     let r = (-ln(tail)).squareRoot()
     let x =
       r <= 5
-      ? polynomial(r - 1.6, middle.numerator) / polynomial(r - 1.6, middle.denominator)
-      : polynomial(r - 5, far.numerator) / polynomial(r - 5, far.denominator)
+      ? polynomial(r - 1.6, intermediate.numerator) / polynomial(r - 1.6, intermediate.denominator)
+      : polynomial(r - 5, farTail.numerator) / polynomial(r - 5, farTail.denominator)
     return q < 0 ? -x : x
   }
 
   /// The coefficients of a degree-7 polynomial, starting with the constant term.
-  private typealias Eight = (Double, Double, Double, Double, Double, Double, Double, Double)
+  private typealias Coefficients = (Double, Double, Double, Double, Double, Double, Double, Double)
 
-  private static func polynomial(_ x: Double, _ c: Eight) -> Double {
+  private static func polynomial(_ x: Double, _ c: Coefficients) -> Double {
     var sum = c.7 * x + c.6
     sum = sum * x + c.5
     sum = sum * x + c.4
@@ -109,7 +109,7 @@ public enum Numerics {
   }
 
   // The paper's three rational approximations, with coefficients a/b, c/d and e/f.
-  private static let central: (numerator: Eight, denominator: Eight) = (
+  private static let central: (numerator: Coefficients, denominator: Coefficients) = (
     (
       3.3871328727963666080e0, 1.3314166789178437745e2, 1.9715909503065514427e3, 1.3731693765509461125e4,
       4.5921953931549871457e4, 6.7265770927008700853e4, 3.3430575583588128105e4, 2.5090809287301226727e3
@@ -120,7 +120,7 @@ public enum Numerics {
     )
   )
 
-  private static let middle: (numerator: Eight, denominator: Eight) = (
+  private static let intermediate: (numerator: Coefficients, denominator: Coefficients) = (
     (
       1.42343711074968357734e0, 4.63033784615654529590e0, 5.76949722146069140550e0,
       3.64784832476320460504e0, 1.27045825245236838258e0, 2.41780725177450611770e-1,
@@ -133,7 +133,7 @@ public enum Numerics {
     )
   )
 
-  private static let far: (numerator: Eight, denominator: Eight) = (
+  private static let farTail: (numerator: Coefficients, denominator: Coefficients) = (
     (
       6.65790464350110377720e0, 5.46378491116411436990e0, 1.78482653991729133580e0,
       2.96560571828504891230e-1, 2.65321895265761230930e-2, 1.24266094738807843860e-3,

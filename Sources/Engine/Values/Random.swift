@@ -41,7 +41,7 @@ public struct Random: RandomSource, Equatable, Sendable {
 /// Source: Steele, Lea & Flood, "Fast Splittable Pseudorandom Number Generators" (OOPSLA 2014).
 public struct SplitMix64: RandomSource, Equatable, Sendable {
   /// The state's increment: 2^64 divided by the golden ratio.
-  static var step: UInt64 { 0x9e37_79b9_7f4a_7c15 }
+  static var gamma: UInt64 { 0x9e37_79b9_7f4a_7c15 }
   private var state: UInt64
 
   public init(state: UInt64) { self.state = state }
@@ -55,7 +55,7 @@ public struct SplitMix64: RandomSource, Equatable, Sendable {
   }
 
   public mutating func next() -> UInt64 {
-    state &+= Self.step
+    state &+= Self.gamma
     return Self.mix(state)
   }
 

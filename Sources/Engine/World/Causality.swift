@@ -3,7 +3,7 @@ package enum CausalOrder: String, CaseIterable, Hashable, Sendable {
   case before, after, concurrent
 
   /// The number key that selects this answer, starting at 1.
-  package var number: Int { (Self.allCases.firstIndex(of: self) ?? 0) + 1 }
+  package var shortcutDigit: Int { (Self.allCases.firstIndex(of: self) ?? 0) + 1 }
 }
 
 /// The happened-before relation over the events of a trace.
@@ -19,7 +19,7 @@ package struct Causality: Sendable {
 
   /// Creates the relation for a slice of a trace, oldest first. Ignores events that don't tick a logical
   /// clock.
-  package init(_ events: [TraceEvent]) { self.events = events.filter(\.isCounted) }
+  package init(_ events: [TraceEvent]) { self.events = events.filter(\.ticksLogicalClock) }
 
   /// Creates the relation for the records between two trace indices, inclusive, given in either order.
   package init(_ world: any World, from first: Int, to last: Int) {
@@ -101,4 +101,4 @@ package struct Causality: Sendable {
 }
 
 /// Which logical timestamps the space-time diagram shows next to its events.
-package enum Stamps: String, CaseIterable, Hashable, Sendable { case none, lamport, vector }
+package enum TimestampKind: String, CaseIterable, Hashable, Sendable { case none, lamport, vector }

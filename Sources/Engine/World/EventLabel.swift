@@ -42,14 +42,14 @@ package struct EventLabel: Hashable, Sendable {
   package var text: String { "\(first.text) \(second.text) \(order.rawValue)" }
 
   /// Returns the actual causal order, or nil if either event hasn't happened yet or both are the same event.
-  package func truth(in world: any World) -> CausalOrder? {
+  package func actualOrder(in world: any World) -> CausalOrder? {
     guard first != second, let a = world.event(first), let b = world.event(second) else { return nil }
     return Causality(world, from: a.index, to: b.index).order(a.index, b.index)
   }
 }
 
 extension CausalOrder {
-  package static let words = allCases.map(\.rawValue)
+  package static let names = allCases.map(\.rawValue)
 }
 
 extension World {
@@ -61,7 +61,7 @@ extension World {
     var number = 0
     for index in 0..<traceCount {
       let event = traceEvent(index)
-      guard event.isCounted, event.node == node else { continue }
+      guard event.ticksLogicalClock, event.node == node else { continue }
       number += 1
       if number == name.number { return event }
     }
@@ -72,10 +72,10 @@ extension World {
   ///
   /// - Complexity: O(n), where n is the event's index in the trace.
   package func name(of event: TraceEvent) -> EventName? {
-    guard event.isCounted, let node = event.node else { return nil }
+    guard event.ticksLogicalClock, let node = event.node else { return nil }
     let number = (0...event.index).count { index in
       let other = traceEvent(index)
-      return other.isCounted && other.node == node
+      return other.ticksLogicalClock && other.node == node
     }
     return EventName(roster.name(node), number)
   }

@@ -20,42 +20,42 @@ public struct EventLog: Equatable, Sendable {
   public private(set) var rows: [[Value]] = []
 
   /// The number of trace records processed so far.
-  private var count = 0
+  private var processedCount = 0
 
-  private var stamps: VectorStamps?
+  private var timestamper: VectorTimestamper?
 
   public init() {}
 
   /// Appends the events that have happened since the last call.
   ///
   /// `world` must be the same run as before, at the same or a later moment.
-  public mutating func follow(_ world: any World) {
+  public mutating func update(from world: any World) {
     let total = world.traceCount
-    guard count < total else { return }
+    guard processedCount < total else { return }
     let text = CommandText(roster: world.roster)
-    var timestamper = self.stamps ?? VectorStamps(endpoints: world.roster.count)
+    var timestamper = self.timestamper ?? VectorTimestamper(endpoints: world.roster.count)
     // Keep a single reference, so that updates don't trigger copy-on-write.
-    self.stamps = nil
-    for index in count..<total {
+    self.timestamper = nil
+    for index in processedCount..<total {
       let event = world.traceEvent(index)
       guard let node = event.node else { continue }
       rows.append([
         .text(event.kind.rawValue), .text(world.roster.name(node)), .time(event.time - .zero),
-        .int(event.lamport), timestamper.stamp(event).map(Value.clock) ?? .none,
+        .int(event.lamport), timestamper.timestamp(for: event).map(Value.clock) ?? .none,
         event.message.map { .text(text.print($0)) } ?? .none,
       ])
     }
-    count = total
-    self.stamps = timestamper
+    processedCount = total
+    self.timestamper = timestamper
   }
 }
 
 /// Computes vector timestamps from trace records, which must be passed in order.
-package struct VectorStamps: Equatable, Sendable {
+package struct VectorTimestamper: Equatable, Sendable {
   /// Each endpoint's latest timestamp. Empty if there are too many endpoints to track vector clocks.
   private var vectors: [[Int]]
 
-  private var carried: [MessageName: [Int]] = [:]
+  private var sendVectors: [MessageName: [Int]] = [:]
 
   package init(endpoints: Int) {
     let size = endpoints <= LogicalClocks.vectorLimit ? endpoints : 0
@@ -64,13 +64,13 @@ package struct VectorStamps: Equatable, Sendable {
 
   /// Returns the next record's timestamp, or nil if it doesn't tick a logical clock or the run has too many
   /// endpoints.
-  package mutating func stamp(_ event: TraceEvent) -> [Int]? {
-    guard event.isCounted, let node = event.node?.index, node < vectors.count else { return nil }
-    if event.kind == .receive, let sendVector = event.message.flatMap({ carried[$0.original] }) {
+  package mutating func timestamp(for event: TraceEvent) -> [Int]? {
+    guard event.ticksLogicalClock, let node = event.node?.index, node < vectors.count else { return nil }
+    if event.kind == .receive, let sendVector = event.message.flatMap({ sendVectors[$0.original] }) {
       for entry in sendVector.indices { vectors[node][entry] = max(vectors[node][entry], sendVector[entry]) }
     }
     vectors[node][node] += 1
-    if event.kind == .send, let message = event.message { carried[message.original] = vectors[node] }
+    if event.kind == .send, let message = event.message { sendVectors[message.original] = vectors[node] }
     return vectors[node]
   }
 }

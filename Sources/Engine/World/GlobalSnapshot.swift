@@ -17,7 +17,7 @@ package struct GlobalSnapshot: Hashable, Sendable {
   package init?(at time: Instant, in world: any World) {
     let lastEvents = world.roster.nodes.indices.map { node in
       (0..<world.traceCount).lazy.map(world.traceEvent).last {
-        $0.isCounted && $0.node == NodeID(node) && $0.time <= time
+        $0.ticksLogicalClock && $0.node == NodeID(node) && $0.time <= time
       }
     }
     let names = lastEvents.compactMap { $0.flatMap(world.name(of:)) }
@@ -46,24 +46,24 @@ extension GlobalSnapshot {
     package fileprivate(set) var times: [Instant] = []
 
     /// The first message that was received before the cut but sent after it, or nil if there is none.
-    package fileprivate(set) var effectWithoutCause: MessageName?
+    package fileprivate(set) var orphanMessage: MessageName?
 
     /// How much of the system's conserved quantity is on the nodes, or 0 if it has no such quantity.
-    package fileprivate(set) var held = 0
+    package fileprivate(set) var amountOnNodes = 0
 
     /// How much of the conserved quantity is in messages that cross the cut.
-    package fileprivate(set) var moving = 0
+    package fileprivate(set) var amountInFlight = 0
 
-    package var isConsistent: Bool { effectWithoutCause == nil }
-    package var total: Int { held + moving }
+    package var isConsistent: Bool { orphanMessage == nil }
+    package var total: Int { amountOnNodes + amountInFlight }
 
     /// The time of the earliest node event after the cut, or nil if there is none.
-    fileprivate var next: Instant?
+    fileprivate var nextEventTime: Instant?
 
     /// The shortest time window that the cut fits in. Zero if the system really was in this state at some
     /// instant.
     package var span: Duration {
-      guard let firstTimeAfterCut = next else { return .zero }
+      guard let firstTimeAfterCut = nextEventTime else { return .zero }
       return max(.zero, (times.max() ?? .zero) - firstTimeAfterCut)
     }
   }
@@ -76,7 +76,7 @@ extension GlobalSnapshot {
     let roster = world.roster
     let numbersByNode = roster.nodes.map { name in events.filter { $0.node == name }.map(\.number) }
     guard events.count == roster.nodes.count, numbersByNode.allSatisfy({ $0.count == 1 }) else { return nil }
-    var reader = SnapshotReader(world, last: numbersByNode.map { $0[0] })
+    var reader = SnapshotReader(world, lastEventNumbers: numbersByNode.map { $0[0] })
     for index in 0..<world.traceCount { reader.read(world.traceEvent(index)) }
     return reader.content
   }
@@ -87,84 +87,86 @@ private struct SnapshotReader {
   private let world: any World
 
   /// The sequence number of each node's last event before the cut.
-  private let last: [Int]
+  private let lastEventNumbers: [Int]
 
   /// How many events of each node have been read so far.
-  private var counts: [Int]
+  private var eventCounts: [Int]
 
   private var times: [Instant?]
 
   /// The clients that have received a message sent after the cut. Clients aren't part of a snapshot, but
   /// causality can flow through them.
-  private var informed: Set<NodeID> = []
+  private var clientsPastCut: Set<NodeID> = []
 
-  private var sentBefore: Set<MessageName> = []
-  private var sentAfter: Set<MessageName> = []
+  private var sentBeforeCut: Set<MessageName> = []
+  private var sentAfterCut: Set<MessageName> = []
   private var result = GlobalSnapshot.Content()
 
-  init(_ world: any World, last: [Int]) {
+  init(_ world: any World, lastEventNumbers: [Int]) {
     self.world = world
-    self.last = last
-    counts = last.map { _ in 0 }
-    times = last.map { _ in nil }
-    guard let name = world.schema.description.conserved else { return }
+    self.lastEventNumbers = lastEventNumbers
+    eventCounts = lastEventNumbers.map { _ in 0 }
+    times = lastEventNumbers.map { _ in nil }
+    guard let name = world.schema.description.conservedQuantity else { return }
     // Start from the nodes' current amounts. `read` then undoes every transfer made after the cut.
-    for node in last.indices {
-      if case .int(let amount)? = world.node(NodeID(node)).inspection?[name] { result.held += amount }
+    for node in lastEventNumbers.indices {
+      if case .int(let amount)? = world.node(NodeID(node)).inspection?[name] {
+        result.amountOnNodes += amount
+      }
     }
   }
 
   /// The result, or nil if one of the snapshot's events hasn't happened yet.
   var content: GlobalSnapshot.Content? {
-    guard zip(counts, last).allSatisfy({ $0 >= $1 }) else { return nil }
+    guard zip(eventCounts, lastEventNumbers).allSatisfy({ $0 >= $1 }) else { return nil }
     var content = result
     content.times = times.compactMap { $0 }
     return content
   }
 
   mutating func read(_ event: TraceEvent) {
-    guard event.isCounted, let node = event.node else { return }
-    let isBeforeCut = isBefore(event, node)
+    guard event.ticksLogicalClock, let node = event.node else { return }
+    let isBeforeCut = countEvent(event, node)
     guard let message = event.message?.original else { return }
     if event.kind == .send {
       if isBeforeCut {
-        sentBefore.insert(message)
-        result.moving += amount(event)
+        sentBeforeCut.insert(message)
+        result.amountInFlight += amount(event)
       } else {
-        sentAfter.insert(message)
-        result.held += amount(event)
+        sentAfterCut.insert(message)
+        result.amountOnNodes += amount(event)
       }
     } else if event.kind == .receive {
-      if sentAfter.contains(message) {
+      if sentAfterCut.contains(message) {
         if world.roster.isClient(node) {
-          informed.insert(node)
-        } else if isBeforeCut, result.effectWithoutCause == nil {
-          result.effectWithoutCause = event.message
+          clientsPastCut.insert(node)
+        } else if isBeforeCut, result.orphanMessage == nil {
+          result.orphanMessage = event.message
         }
       }
       let amount = amount(event)
       if !isBeforeCut {
-        result.held -= amount
-      } else if sentBefore.remove(message) != nil {
-        result.moving -= amount
+        result.amountOnNodes -= amount
+      } else if sentBeforeCut.remove(message) != nil {
+        result.amountInFlight -= amount
       }
     }
   }
 
   /// Counts an event toward its node's total, and returns whether it's before the cut.
-  private mutating func isBefore(_ event: TraceEvent, _ node: NodeID) -> Bool {
-    guard counts.indices.contains(node.index) else { return !informed.contains(node) }
-    counts[node.index] += 1
-    if counts[node.index] <= last[node.index] { times[node.index] = event.time }
+  private mutating func countEvent(_ event: TraceEvent, _ node: NodeID) -> Bool {
+    guard eventCounts.indices.contains(node.index) else { return !clientsPastCut.contains(node) }
+    eventCounts[node.index] += 1
+    if eventCounts[node.index] <= lastEventNumbers[node.index] { times[node.index] = event.time }
     if times[node.index] == event.time { return true }
-    result.next = min(result.next ?? event.time, event.time)
+    result.nextEventTime = min(result.nextEventTime ?? event.time, event.time)
     return false
   }
 
   /// Returns how much of the conserved quantity the event's message carries.
   private func amount(_ event: TraceEvent) -> Int {
-    guard let name = world.schema.description.conserved, event.message?.kind == name,
-      case .int(let amount)? = world.traceLine(event.index).payload?.parts.first?.value
+    guard let name = world.schema.description.conservedQuantity, event.message?.kind == name,
+      case .int(let amount)? = world.traceView(event.index).payload?.parts.first?.value
     else { return 0 }
     return amount
   }

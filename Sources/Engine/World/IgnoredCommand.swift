@@ -26,7 +26,7 @@ public struct IgnoredCommand: Equatable, Sendable {
   /// Returns why the command had no effect, without a trailing period.
   public func explanation(in roster: Roster) -> String {
     switch reason {
-    case .refused(let error): error.sentence(in: roster)
+    case .refused(let error): error.message(in: roster)
     case .redundant: "there was nothing for it to change"
     case .messageNotSent: "that message was never sent"
     case .runEnded(let end): "the run ended at \((end - .zero).text), before the command was due"

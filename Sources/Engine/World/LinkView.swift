@@ -3,7 +3,7 @@ public struct LinkView: Sendable {
   public let delay: Delay
 
   /// The delay that the scenario gives this link.
-  public let usual: Delay
+  public let defaultDelay: Delay
 
   public let lossPPM: Int
   public let duplicatePPM: Int
@@ -13,7 +13,7 @@ public struct LinkView: Sendable {
   public let isCut: Bool
 
   /// Whether the link's endpoints are on different sides of a partition.
-  public let isParted: Bool
+  public let isPartitioned: Bool
 
   /// The message kinds that `cut ... kind` commands block on this link.
   public let cutKinds: [String]
@@ -25,16 +25,16 @@ public struct LinkView: Sendable {
   public let isChanged: Bool
 
   public init(
-    delay: Delay, usual: Delay? = nil, lossPPM: Int, duplicatePPM: Int, reorderPPM: Int, isCut: Bool,
-    cutKinds: [String] = [], cloggedUntil: Instant? = nil, isParted: Bool, isChanged: Bool
+    delay: Delay, defaultDelay: Delay? = nil, lossPPM: Int, duplicatePPM: Int, reorderPPM: Int, isCut: Bool,
+    cutKinds: [String] = [], cloggedUntil: Instant? = nil, isPartitioned: Bool, isChanged: Bool
   ) {
     self.delay = delay
-    self.usual = usual ?? delay
+    self.defaultDelay = defaultDelay ?? delay
     self.lossPPM = lossPPM
     self.duplicatePPM = duplicatePPM
     self.reorderPPM = reorderPPM
     self.isCut = isCut
-    self.isParted = isParted
+    self.isPartitioned = isPartitioned
     self.isChanged = isChanged
     self.cutKinds = cutKinds
     self.cloggedUntil = cloggedUntil

@@ -6,13 +6,13 @@ public struct MessageView: Sendable {
   public let name: MessageName
 
   /// The message's index among all the messages of its run. A corrupted message gets a new index.
-  public let place: UInt32
+  public let index: UInt32
 
   /// The message's content. It's computed on demand, because most payloads are never displayed.
-  public var payload: Payload { payloads(place) }
+  public var payload: Payload { payloads(index) }
 
   private let payloads: MessagePayloads
-  public let sent: Instant
+  public let sentAt: Instant
 
   /// When the message will arrive, or nil while it's held, clogged or awaiting manual delivery.
   public let due: Instant?
@@ -32,24 +32,24 @@ public struct MessageView: Sendable {
   public let isCorrupt: Bool
 
   /// Whether the message is waiting at the receiver for a `deliver` command.
-  public let isReady: Bool
+  public let isAwaitingDelivery: Bool
 
   /// How many other messages have been delivered manually since this one was sent.
-  public let passedOver: Int
+  public let deliveriesSinceSent: Int
 
   /// Whether a `hold` command has stopped the message.
-  public var isHeld: Bool { due == nil && !isClogged && !isReady }
+  public var isHeld: Bool { due == nil && !isClogged && !isAwaitingDelivery }
 
   public init(
-    name: MessageName, place: UInt32 = 0, payloads: @escaping @Sendable (UInt32) -> Payload, sent: Instant,
+    name: MessageName, index: UInt32 = 0, payloads: @escaping @Sendable (UInt32) -> Payload, sentAt: Instant,
     due: Instant?, progress: Double, isRequest: Bool, isReply: Bool, willBeBlocked: Bool,
-    isClogged: Bool = false, isCorrupt: Bool = false, isReady: Bool = false,
-    passedOver: Int = 0
+    isClogged: Bool = false, isCorrupt: Bool = false, isAwaitingDelivery: Bool = false,
+    deliveriesSinceSent: Int = 0
   ) {
     self.name = name
-    self.place = place
+    self.index = index
     self.payloads = payloads
-    self.sent = sent
+    self.sentAt = sentAt
     self.due = due
     self.progress = progress
     self.isRequest = isRequest
@@ -57,7 +57,7 @@ public struct MessageView: Sendable {
     self.willBeBlocked = willBeBlocked
     self.isClogged = isClogged
     self.isCorrupt = isCorrupt
-    self.isReady = isReady
-    self.passedOver = passedOver
+    self.isAwaitingDelivery = isAwaitingDelivery
+    self.deliveriesSinceSent = deliveriesSinceSent
   }
 }

@@ -1,18 +1,18 @@
 /// Whether a node or client is running. A frozen one keeps its memory but handles no events.
-public enum Condition: String, Sendable { case up, frozen, down }
+public enum NodeCondition: String, Sendable { case up, frozen, down }
 
 /// The current state of a node or client.
 public struct NodeView: Sendable {
   public let id: NodeID
   public let name: String
   public let isClient: Bool
-  public let condition: Condition
+  public let condition: NodeCondition
 
   /// When the node entered its current condition.
   public let since: Instant
 
   /// How many times slower than normal the node is running, or 1 at normal speed.
-  public let slowness: Int
+  public let slowdown: Int
 
   /// The reading of the node's local clock.
   public let clock: Instant
@@ -39,22 +39,22 @@ public struct NodeView: Sendable {
   public let vector: [Int]
 
   /// The number of messages, timers and requests queued at the node.
-  public let waiting: Int
+  public let queueLength: Int
 
   /// How the node crashed, or nil if it isn't down.
   public let crash: CrashKind?
 
   public init(
-    id: NodeID, name: String, isClient: Bool, condition: Condition, since: Instant, slowness: Int,
+    id: NodeID, name: String, isClient: Bool, condition: NodeCondition, since: Instant, slowdown: Int,
     clock: Instant, clockError: Duration, driftPPM: Int, inspection: Inspection?, timers: [TimerView],
-    lamport: Int, vector: [Int], waiting: Int, crash: CrashKind? = nil, slewRatePPM: Int = 0
+    lamport: Int, vector: [Int], queueLength: Int, crash: CrashKind? = nil, slewRatePPM: Int = 0
   ) {
     self.id = id
     self.name = name
     self.isClient = isClient
     self.condition = condition
     self.since = since
-    self.slowness = slowness
+    self.slowdown = slowdown
     self.clock = clock
     self.clockError = clockError
     self.driftPPM = driftPPM
@@ -62,7 +62,7 @@ public struct NodeView: Sendable {
     self.timers = timers
     self.lamport = lamport
     self.vector = vector
-    self.waiting = waiting
+    self.queueLength = queueLength
     self.crash = crash
     self.slewRatePPM = slewRatePPM
   }
@@ -74,15 +74,15 @@ public struct TimerView: Sendable {
 
   /// The value that distinguishes this timer from others with the same name, or empty if there can be only
   /// one.
-  public let about: String
+  public let detail: String
 
-  public let set: Instant
+  public let setAt: Instant
   public let due: Instant
 
-  public init(name: String, about: String = "", set: Instant, due: Instant) {
+  public init(name: String, detail: String = "", setAt: Instant, due: Instant) {
     self.name = name
-    self.about = about
-    self.set = set
+    self.detail = detail
+    self.setAt = setAt
     self.due = due
   }
 }

@@ -41,10 +41,10 @@ public struct Operation: Equatable, Sendable {
   public let invoked: Instant
 
   /// The length of the trace when the operation started. Trace indices order operations within one instant.
-  public let begun: Int
+  public let startTraceIndex: Int
 
   /// The length of the trace when the operation finished, or nil if it hasn't.
-  public internal(set) var ended: Int?
+  public internal(set) var endTraceIndex: Int?
 
   /// The node that the latest attempt was sent to.
   public internal(set) var node: NodeID
@@ -63,7 +63,7 @@ public struct Operation: Equatable, Sendable {
   public init(
     number: Int, client: NodeID, words: [Word], kind: String, effect: Effect, key: String?, input: Value?,
     invoked: Instant, node: NodeID, returned: Instant? = nil, status: Status = .pending,
-    output: Value? = nil, attempts: Int = 1, begun: Int = 0, ended: Int? = nil
+    output: Value? = nil, attempts: Int = 1, startTraceIndex: Int = 0, endTraceIndex: Int? = nil
   ) {
     self.number = number
     self.client = client
@@ -78,7 +78,7 @@ public struct Operation: Equatable, Sendable {
     self.status = status
     self.output = output
     self.attempts = attempts
-    self.begun = begun
-    self.ended = ended
+    self.startTraceIndex = startTraceIndex
+    self.endTraceIndex = endTraceIndex
   }
 }

@@ -17,13 +17,13 @@ public struct Client: Equatable, Sendable {
   public var timeout: Duration
 
   /// The maximum number of attempts per operation. Each retry goes to the next node.
-  public var tries: Int
+  public var maxAttempts: Int
 
-  public init(name: String, near: String, timeout: Duration = .seconds(1), tries: Int = 1) {
+  public init(name: String, near: String, timeout: Duration = .seconds(1), maxAttempts: Int = 1) {
     self.name = name
     self.near = near
     self.timeout = timeout
-    self.tries = tries
+    self.maxAttempts = maxAttempts
   }
 }
 

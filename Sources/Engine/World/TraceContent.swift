@@ -13,7 +13,7 @@ public enum TraceContent: Equatable, Sendable {
   case loss(Payload, LossReason)
 
   /// A message was corrupted in flight. Includes its payload before and after.
-  case damage(MessageName, from: Payload, to: Payload)
+  case corruption(MessageName, from: Payload, to: Payload)
 
   /// A timer with this name fired.
   case timer(String)
@@ -30,13 +30,13 @@ public enum TraceContent: Equatable, Sendable {
   case violation(String)
 
   /// An operation finished. Includes its request, status, response and latency.
-  case outcome(of: [Word], Operation.Status, answer: Value?, after: Duration?)
+  case outcome(of: [Word], Operation.Status, response: Value?, after: Duration?)
 }
 
 /// Why a message was lost.
 public enum LossReason: UInt8, Hashable, Sendable, CaseIterable {
   /// The link dropped the message at random.
-  case chance
+  case random
 
   case cut
 
@@ -53,7 +53,7 @@ public enum LossReason: UInt8, Hashable, Sendable, CaseIterable {
   case dropped
 
   /// The receiver detected that the message was corrupt.
-  case damaged
+  case corrupted
 }
 
 /// The content of a message: a name and a list of values.

@@ -20,7 +20,7 @@ public struct TraceView: Equatable, Sendable {
   public var time: Instant { event.time }
   public var kind: Kind { event.kind }
   public var node: NodeID? { event.node }
-  public var other: NodeID? { event.other }
+  public var peer: NodeID? { event.peer }
   public var message: MessageName? { event.message }
   public var lamport: Int { event.lamport }
 
@@ -37,7 +37,7 @@ public struct TraceView: Equatable, Sendable {
     }
   }
 
-  public var loss: LossReason? { if case .loss(_, let reason) = content { reason } else { nil } }
+  public var lossReason: LossReason? { if case .loss(_, let reason) = content { reason } else { nil } }
 
   /// Why the preceding command was refused, or nil if this isn't a refusal record.
   public var refusal: CommandError? { if case .refusal(let error, _) = content { error } else { nil } }
@@ -53,20 +53,20 @@ public struct TraceEvent: Equatable, Sendable {
   public let node: NodeID?
 
   /// The other endpoint, if the event involves a message.
-  public let other: NodeID?
+  public let peer: NodeID?
 
   public let message: MessageName?
   public let lamport: Int
 
   public init(
-    index: Int, time: Instant, kind: TraceView.Kind, node: NodeID?, other: NodeID?, message: MessageName?,
+    index: Int, time: Instant, kind: TraceView.Kind, node: NodeID?, peer: NodeID?, message: MessageName?,
     lamport: Int
   ) {
     self.index = index
     self.time = time
     self.kind = kind
     self.node = node
-    self.other = other
+    self.peer = peer
     self.message = message
     self.lamport = lamport
   }
@@ -82,7 +82,7 @@ public struct TraceEvent: Equatable, Sendable {
 
   /// Whether the record is a node event that advances logical clocks. Commands (including crashes), losses,
   /// notes, violations and outcomes don't.
-  public var isCounted: Bool {
+  public var ticksLogicalClock: Bool {
     switch kind {
     case .boot, .send, .receive, .timer, .serve: node != nil
     case .command, .lost, .reply, .note, .violation, .outcome: false

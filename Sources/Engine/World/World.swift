@@ -11,10 +11,10 @@ public protocol World: Sendable {
   var parameters: [ParameterSchema] { get }
 
   /// Whether messages wait at their receiver until a command delivers them.
-  var isManual: Bool { get }
+  var isManualScheduling: Bool { get }
 
   /// How long the system needs to recover fully after the last fault, given its current parameters.
-  var recovery: Duration { get }
+  var recoveryTime: Duration { get }
 
   /// Why the current parameters keep the guarantees from holding under faults, or nil if they don't.
   var unmetAssumption: String? { get }
@@ -50,7 +50,7 @@ public protocol World: Sendable {
   func node(_ id: NodeID) -> NodeView
 
   // These three return one property of `node(_:)`, and are cheap enough to call after every event.
-  func condition(of id: NodeID) -> Condition
+  func condition(of id: NodeID) -> NodeCondition
 
   func lamport(of id: NodeID) -> Int
   func timers(of id: NodeID) -> [TimerView]
@@ -67,19 +67,19 @@ public protocol World: Sendable {
   // MARK: Network
 
   /// The messages in flight, including held ones, in the order they were sent.
-  var flights: [MessageView] { get }
+  var inFlightMessages: [MessageView] { get }
 
   /// Whether any message is in flight.
-  var hasFlights: Bool { get }
+  var hasInFlightMessages: Bool { get }
 
   /// Returns the current state of a directed link.
   func link(from: NodeID, to: NodeID) -> LinkView
 
   /// Whether every link still has the scenario's settings, with no cuts, partitions or clogs.
-  var areLinksUsual: Bool { get }
+  var hasDefaultLinks: Bool { get }
 
   /// The sides of the current partition, or an empty array if there is none.
-  var sides: [[NodeID]] { get }
+  var partitionSides: [[NodeID]] { get }
 
   // MARK: Trace
 
@@ -87,7 +87,7 @@ public protocol World: Sendable {
   var traceCount: Int { get }
 
   /// Returns a trace record with its content. The oldest record is at index 0.
-  func traceLine(_ index: Int) -> TraceView
+  func traceView(_ index: Int) -> TraceView
 
   func traceKind(_ index: Int) -> TraceView.Kind
 
@@ -96,7 +96,7 @@ public protocol World: Sendable {
 
   /// Returns the trace indices of the messages lost since `startTime`, newest first. Searches only the last
   /// `maxRecords` records.
-  func losses(since startTime: Instant, among maxRecords: Int) -> [Int]
+  func losses(since startTime: Instant, inLast maxRecords: Int) -> [Int]
 
   /// The number of landmarks, which are the trace records of commands and invariant violations.
   var landmarkCount: Int { get }
@@ -128,7 +128,7 @@ public protocol World: Sendable {
   func operation(_ number: Int) -> Operation
 
   /// Returns the value that a key has before its first write.
-  func initial(of key: String) -> Value
+  func initialValue(of key: String) -> Value
 
   /// The descriptions of the invariants that have been violated so far.
   var violations: [String] { get }
@@ -139,7 +139,7 @@ public protocol World: Sendable {
 
   /// How many times each progress property's event has occurred, in the order of
   /// `Guarantees.progressProperties`.
-  var progressProperties: [Int] { get }
+  var progressCounts: [Int] { get }
 
   // MARK: Measurements
 
@@ -150,7 +150,7 @@ public protocol World: Sendable {
   ///
   /// Each row has one value per field of the table's schema, in order. Values outside `columns` are
   /// unspecified.
-  func rows(of table: String, columns: Columns) -> [[Value]]?
+  func rows(of table: String, columns: ColumnSet) -> [[Value]]?
 
   /// Returns a run-wide value, such as a metric or parameter, or nil if the schema has none with this name.
   func global(_ name: String) -> Value?
@@ -177,7 +177,7 @@ public protocol World: Sendable {
   /// stays at the last executed event.
   ///
   /// - Returns: False if it stopped before executing every event that was due.
-  mutating func run(until end: Instant, mostEvents: Int) -> Bool
+  mutating func run(until end: Instant, maxEvents: Int) -> Bool
 
   /// Applies a command at the current time.
   ///
@@ -193,18 +193,18 @@ public enum Origin: UInt8, Sendable, CaseIterable { case learner, script, faultI
 
 extension World {
   public var operationCount: Int { history.count }
-  public func traceEvent(_ index: Int) -> TraceEvent { traceLine(index).event }
+  public func traceEvent(_ index: Int) -> TraceEvent { traceView(index).event }
   public func operation(_ number: Int) -> Operation { history[number] }
   public func series(_ name: String) -> [Int] { [] }
-  public var progressProperties: [Int] { [] }
+  public var progressCounts: [Int] { [] }
   public func clockChanges(of id: NodeID) -> [ClockChange] { [] }
   public var ignoredCommands: [IgnoredCommand] { [] }
   public var roster: Roster { setup.roster }
-  public var isManual: Bool { false }
+  public var isManualScheduling: Bool { false }
   public var stopReason: CommandError? { nil }
   public var stateBytes: Int { 0 }
   public func digest(stride: Int) -> UInt64 { digest }
-  public var recovery: Duration { schema.guarantees.settling }
+  public var recoveryTime: Duration { schema.guarantees.recoveryTime }
   public var unmetAssumption: String? { nil }
   public var restarted: any World { self }
 

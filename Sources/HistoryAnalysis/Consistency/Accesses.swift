@@ -14,7 +14,7 @@ extension Consistency {
     let value: Value
     /// Whether the access definitely took effect before its process's next access. False for an indeterminate
     /// write, which is one whose outcome is unknown.
-    let isSure: Bool
+    let isDefinite: Bool
   }
 
   /// Where a read's value came from: the key's initial value, or the write with this access index.
@@ -26,11 +26,11 @@ extension Consistency {
     let history: History
 
     /// The keys, in order of first appearance.
-    var keys: [Value?] { keyNumbers.elements }
+    var keys: [Value?] { keyIndices.elements }
 
-    private var keyNumbers = Interner<Value?>()
+    private var keyIndices = Interner<Value?>()
     /// The initial value of each key.
-    private(set) var initial: [Value] = []
+    private(set) var initialValues: [Value] = []
     /// All accesses, in invocation order.
     private(set) var all: [Access] = []
     /// The accesses of each process.
@@ -38,7 +38,7 @@ extension Consistency {
     /// The writes to each key.
     private(set) var writes: [[Int]] = []
     /// For each read, the sources that could have supplied its value. Empty for writes.
-    private(set) var candidates: [[Source]] = []
+    private(set) var candidateSources: [[Source]] = []
 
     init(_ history: History, initial: (Value?) -> Value) throws(ConsistencyError) {
       self.history = history
@@ -48,9 +48,9 @@ extension Consistency {
         guard isWrite || call.function == "read" || call.function == "get" else {
           throw .notARegister(function: call.function, call: index)
         }
-        let key = keyNumbers.number(of: call.key)
+        let key = keyIndices.number(of: call.key)
         if key == writes.count {
-          self.initial.append(initial(call.key))
+          self.initialValues.append(initial(call.key))
           writes.append([])
         }
         guard call.outcome == .ok || call.outcome == .unknown && isWrite else { continue }
@@ -59,51 +59,51 @@ extension Consistency {
         all.append(
           Access(
             call: index, process: call.process, key: key, isWrite: isWrite,
-            value: isWrite ? call.input : call.output, isSure: call.outcome == .ok))
+            value: isWrite ? call.input : call.output, isDefinite: call.outcome == .ok))
       }
       var writesByValue: [[Value: [Source]]] = Array(repeating: [:], count: writes.count)
       for write in writes.joined() {
         writesByValue[all[write].key][all[write].value, default: []].append(.write(write))
       }
-      candidates = all.map { read in
+      candidateSources = all.map { read in
         guard !read.isWrite else { return [] }
-        return (self.initial[read.key] == read.value ? [.initial] : [])
+        return (self.initialValues[read.key] == read.value ? [.initial] : [])
           + (writesByValue[read.key][read.value] ?? [])
       }
     }
 
     /// Whether both accesses belong to the same process and `first` definitely took effect before `second`.
-    func comesFirst(_ first: Int, _ second: Int) -> Bool {
-      first < second && all[first].isSure && all[first].process == all[second].process
+    func precedesInSession(_ first: Int, _ second: Int) -> Bool {
+      first < second && all[first].isDefinite && all[first].process == all[second].process
     }
 
     /// Returns the accesses that precede this one in its session.
-    func before(_ access: Int) -> [Int] {
-      sessions[all[access].process].filter { comesFirst($0, access) }
+    func sessionPredecessors(of access: Int) -> [Int] {
+      sessions[all[access].process].filter { precedesInSession($0, access) }
     }
   }
 }
 
 extension Consistency.Accesses {
   /// Describes an access and its process, such as `write x 2 by c1`.
-  func words(_ access: Int) -> String { history.words(of: all[access].call) }
+  func describe(_ access: Int) -> String { history.summary(of: all[access].call) }
 
   /// Describes an access without its process, such as `write x 2`.
-  func deed(_ access: Int) -> String { history.calls[all[access].call].words }
+  func describeOperation(_ access: Int) -> String { history.calls[all[access].call].summary }
 
-  func name(_ access: Int) -> String { history.processes[all[access].process] }
+  func processName(of access: Int) -> String { history.processes[all[access].process] }
 
   /// Converts access indices to indices into `History.calls`.
-  func calls(_ accesses: [Int]) -> [Int] { accesses.map { all[$0].call } }
+  func callIndices(of accesses: [Int]) -> [Int] { accesses.map { all[$0].call } }
 
   /// Finds reads of values that were never written, which no consistency model allows.
   func thinAirReads() -> [Finding] {
-    all.indices.filter { !all[$0].isWrite && candidates[$0].isEmpty }.map { read in
+    all.indices.filter { !all[$0].isWrite && candidateSources[$0].isEmpty }.map { read in
       let access = all[read]
-      let (origin, failedWrites) = history.originOfUnwritten(access.call)
+      let (origin, failedWrites) = history.explainThinAirRead(access.call)
       return Finding(
         "thin-air read", key: keys[access.key], calls: [access.call] + failedWrites,
-        "\(words(read)) saw a value that \(origin)")
+        "\(describe(read)) saw a value that \(origin)")
     }
   }
 }
@@ -112,66 +112,69 @@ extension Consistency.Accesses {
 
 extension Consistency.Accesses {
   /// The maximum number of source assignments to try before giving up.
-  static var mostChoices: Int { 1024 }
+  static var maxAssignments: Int { 1024 }
 
   /// Runs `check` on each way of assigning sources to reads, stopping at the first one with no violations. If
   /// every assignment has violations, reports the one with the fewest.
-  func tryingSources(
+  func checkSourceAssignments(
     _ budget: inout Consistency.Budget,
-    _ check: ([Consistency.Source?], inout Consistency.Budget) throws(Consistency.Overrun) -> [Finding]
-  ) throws(Consistency.Overrun) -> Report {
+    _ check: ([Consistency.Source?], inout Consistency.Budget) throws(Consistency.LimitExceeded) -> [Finding]
+  ) throws(Consistency.LimitExceeded) -> Report {
     var assignmentCount = 1
-    for options in candidates where options.count > 1 {
+    for options in candidateSources where options.count > 1 {
       assignmentCount *= options.count
-      guard assignmentCount <= Self.mostChoices else { return tooManyChoices(steps: budget.steps) }
+      guard assignmentCount <= Self.maxAssignments else { return ambiguityReport(steps: budget.steps) }
     }
     var fewestFindings: [Finding] = []
     for assignment in 0..<assignmentCount {
       var remainder = assignment
       var sources: [Consistency.Source?] = []
-      for options in candidates {
+      for options in candidateSources {
         sources.append(options.isEmpty ? nil : options[remainder % options.count])
         remainder /= max(options.count, 1)
       }
       let findings = try check(sources, &budget)
       if findings.isEmpty { return Report(.ok, steps: budget.steps) }
       if assignment == 0 || findings.count < fewestFindings.count {
-        fewestFindings = findings.map { $0.supposing(assignmentCount == 1 ? nil : supposition(sources)) }
+        fewestFindings = findings.map {
+          $0.assuming(assignmentCount == 1 ? nil : describeAssumptions(sources))
+        }
       }
     }
     return Report(.notOk, fewestFindings, steps: budget.steps)
   }
 
   /// Describes the source assumed for each ambiguous read.
-  private func supposition(_ sources: [Consistency.Source?]) -> String {
-    let assumptions = all.indices.filter { candidates[$0].count > 1 }.map { read in
+  private func describeAssumptions(_ sources: [Consistency.Source?]) -> String {
+    let assumptions = all.indices.filter { candidateSources[$0].count > 1 }.map { read in
       switch sources[read] {
-      case .write(let write)?: "\(words(read)) saw \(words(write))"
-      default: "\(words(read)) saw the initial value"
+      case .write(let write)?: "\(describe(read)) saw \(describe(write))"
+      default: "\(describe(read)) saw the initial value"
       }
     }
     return "assuming that \(assumptions.joined(separator: ", ")); no other choice works either"
   }
 
-  private func tooManyChoices(steps: Int) -> Report {
-    let read = candidates.firstIndex { $0.count > 1 } ?? 0
+  private func ambiguityReport(steps: Int) -> Report {
+    let read = candidateSources.firstIndex { $0.count > 1 } ?? 0
     let key = keys[all[read].key].map { " to \($0)" } ?? ""
     return Report(
       .unknown,
-      obstacle: "values were written more than once, such as \(word(all[read].value))\(key), so it's unclear "
-        + "which write each read saw, and there are more than \(Self.mostChoices) choices",
+      unknownReason:
+        "values were written more than once, such as \(describeValue(all[read].value))\(key), so it's unclear "
+        + "which write each read saw, and there are more than \(Self.maxAssignments) choices",
       steps: steps)
   }
 
-  func word(_ value: Value) -> String { value == .none ? "nil" : value.description }
+  func describeValue(_ value: Value) -> String { value == .none ? "nil" : value.description }
 }
 
 extension Finding {
   /// Returns the finding with the assumption, if any, appended to its explanation.
-  fileprivate func supposing(_ assumption: String?) -> Finding {
+  fileprivate func assuming(_ assumption: String?) -> Finding {
     guard let assumption else { return self }
     var finding = self
-    finding.sentence += " (\(assumption))"
+    finding.explanation += " (\(assumption))"
     return finding
   }
 }

@@ -8,20 +8,20 @@ extension Consistency.Accesses {
   /// - Parameter sources: The source of each read, indexed by access. Nil for writes.
   func causalFindings(
     _ sources: [Consistency.Source?], _ budget: inout Consistency.Budget
-  ) throws(Consistency.Overrun) -> [Finding] {
-    var causalOrder = try Consistency.PartialOrder(self, keepsSessions: true, budget)
-    try causalOrder.insertSessions(&budget)
+  ) throws(Consistency.LimitExceeded) -> [Finding] {
+    var causalOrder = try Consistency.PartialOrder(self, includesSessionOrder: true, budget)
+    try causalOrder.insertSessionOrder(&budget)
     for (read, source) in sources.enumerated() {
       guard case .write(let write)? = source else { continue }
-      if let cycle = try causalOrder.insert(.init(write, read, .seen), &budget) {
-        let explanation = "these operations form a cycle: \(reasons(cycle))"
-        return [finding("CyclicCO", cycle, explanation)]
+      if let cycle = try causalOrder.insert(.init(write, read, .readsFrom), &budget) {
+        let explanation = "these operations form a cycle: \(explain(cycle))"
+        return [makeFinding("CyclicCO", cycle: cycle, explanation: explanation)]
       }
     }
     var findings: [Finding] = []
     for session in sessions {
       for read in session {
-        guard let finding = try overwritten(read, sources, causalOrder, &budget) else { continue }
+        guard let finding = try checkForStaleRead(read, sources, causalOrder, &budget) else { continue }
         findings.append(finding)
         break
       }
@@ -30,46 +30,47 @@ extension Consistency.Accesses {
     for (process, session) in sessions.enumerated() {
       var order = causalOrder
       let reads = session.filter { !all[$0].isWrite }
-      guard let cycle = try saturate(&order, reads, sources, &budget) else { continue }
+      guard let cycle = try saturate(&order, reads: reads, sources: sources, &budget) else { continue }
       let initialRead = cycle.firstIndex { edge in
-        guard case .notYetSeen = edge.why else { return false }
+        guard case .readsBefore = edge.reason else { return false }
         return sources[edge.from] == .initial
       }
       // If the cycle includes a read of the initial value, start the explanation there.
       let start = initialRead ?? 0
       let rotatedCycle = Array(cycle[start...] + cycle[..<start])
       findings.append(
-        finding(
-          initialRead == nil ? "CyclicHB" : "WriteHBInitRead", rotatedCycle,
-          "no order of the writes explains everything \(history.processes[process]) read: "
-            + "\(reasons(rotatedCycle))"))
+        makeFinding(
+          initialRead == nil ? "CyclicHB" : "WriteHBInitRead", cycle: rotatedCycle,
+          explanation: "no order of the writes explains everything \(history.processes[process]) read: "
+            + "\(explain(rotatedCycle))"))
     }
     return findings
   }
 
   /// Returns a finding if the read saw a version that had already been overwritten in its causal past.
-  private func overwritten(
+  private func checkForStaleRead(
     _ read: Int, _ sources: [Consistency.Source?], _ causalOrder: Consistency.PartialOrder,
     _ budget: inout Consistency.Budget
-  ) throws(Consistency.Overrun) -> Finding? {
+  ) throws(Consistency.LimitExceeded) -> Finding? {
     guard let source = sources[read] else { return nil }
-    for otherWrite in writes[all[read].key] where causalOrder.has(otherWrite, before: read) {
-      try budget.spend()
+    for otherWrite in writes[all[read].key] where causalOrder.orders(otherWrite, before: read) {
+      try budget.countStep()
       let path = causalOrder.path(from: otherWrite, to: read)
-      let cycle = [Consistency.Edge(read, otherWrite, .notYetSeen)] + path
+      let cycle = [Consistency.Edge(read, otherWrite, .readsBefore)] + path
       switch source {
       case .initial:
-        return finding(
-          "WriteCOInitRead", cycle,
-          "\(words(read)) saw the initial value, although \(words(otherWrite)) "
-            + "causally precedes it: \(reasons(path))"
+        return makeFinding(
+          "WriteCOInitRead", cycle: cycle,
+          explanation: "\(describe(read)) saw the initial value, although \(describe(otherWrite)) "
+            + "causally precedes it: \(explain(path))"
         )
-      case .write(let write) where write != otherWrite && causalOrder.has(write, before: otherWrite):
-        return finding(
-          "WriteCORead", cycle,
-          "\(words(read)) saw \(words(write)), although \(words(otherWrite)) overwrote it "
+      case .write(let write) where write != otherWrite && causalOrder.orders(write, before: otherWrite):
+        return makeFinding(
+          "WriteCORead", cycle: cycle,
+          explanation:
+            "\(describe(read)) saw \(describe(write)), although \(describe(otherWrite)) overwrote it "
             + "and causally precedes the read: "
-            + reasons(causalOrder.path(from: write, to: otherWrite) + path))
+            + explain(causalOrder.path(from: write, to: otherWrite) + path))
       case .write: continue
       }
     }
@@ -80,24 +81,24 @@ extension Consistency.Accesses {
   ///
   /// - Returns: A cycle, which proves that no single order explains the reads, or nil if there is none.
   func saturate(
-    _ order: inout Consistency.PartialOrder, _ reads: [Int], _ sources: [Consistency.Source?],
+    _ order: inout Consistency.PartialOrder, reads: [Int], sources: [Consistency.Source?],
     _ budget: inout Consistency.Budget
-  ) throws(Consistency.Overrun) -> [Consistency.Edge]? {
+  ) throws(Consistency.LimitExceeded) -> [Consistency.Edge]? {
     var didAddEdge = true
     while didAddEdge {
       didAddEdge = false
       for read in reads {
         for otherWrite in writes[all[read].key] {
-          try budget.spend()
+          try budget.countStep()
           let edge: Consistency.Edge
           switch sources[read] {
-          case .initial? where !order.has(read, before: otherWrite):
-            edge = .init(read, otherWrite, .notYetSeen)
+          case .initial? where !order.orders(read, before: otherWrite):
+            edge = .init(read, otherWrite, .readsBefore)
           case .write(let write)? where write != otherWrite:
-            if order.has(otherWrite, before: read), !order.has(otherWrite, before: write) {
-              edge = .init(otherWrite, write, .stillSeen(by: read))
-            } else if order.has(write, before: otherWrite), !order.has(read, before: otherWrite) {
-              edge = .init(read, otherWrite, .notYetSeen)
+            if order.orders(otherWrite, before: read), !order.orders(otherWrite, before: write) {
+              edge = .init(otherWrite, write, .supersededInRead(by: read))
+            } else if order.orders(write, before: otherWrite), !order.orders(read, before: otherWrite) {
+              edge = .init(read, otherWrite, .readsBefore)
             } else {
               continue
             }
@@ -111,11 +112,11 @@ extension Consistency.Accesses {
     return nil
   }
 
-  private func finding(_ name: String, _ cycle: [Consistency.Edge], _ explanation: String) -> Finding {
+  private func makeFinding(_ name: String, cycle: [Consistency.Edge], explanation: String) -> Finding {
     let key = all[cycle[0].from].key
     let involvesOneKey = name.hasSuffix("Read") || cycle.allSatisfy { all[$0.from].key == key }
     return Finding(
-      name, key: involvesOneKey ? keys[key] : nil, calls: calls(cycle.map(\.from)), explanation,
+      name, key: involvesOneKey ? keys[key] : nil, calls: callIndices(of: cycle.map(\.from)), explanation,
       cycle: dependencies(cycle))
   }
 }

@@ -80,7 +80,7 @@ extension Consistency {
   ///   - versions: How to order the versions of a key. Applies only to the session guarantees.
   /// - Throws: `ConsistencyError` if an operation is neither a read nor a write.
   package func check(
-    _ history: History, initial: (Value?) -> Value = { _ in .none }, settled: Int = 0,
+    _ history: History, initial: (Value?) -> Value = { _ in .none }, settledAt: Int = 0,
     versions: VersionOrder = .sessions, within bounds: Bounds = Bounds()
   ) throws(ConsistencyError) -> Report {
     // A write of an unknown value could explain any read. Check the history without such writes, and treat a
@@ -92,12 +92,12 @@ extension Consistency {
         knownHistory.calls[index].outcome = .fail
       }
       let report = try check(
-        knownHistory, initial: initial, settled: settled, versions: versions, within: bounds)
+        knownHistory, initial: initial, settledAt: settledAt, versions: versions, within: bounds)
       if report.verdict != .notOk { return report }
       return Report(
         .unknown,
-        obstacle:
-          "\(history.words(of: unknownWrite)) has no value and no response, so what it wrote is unknown, "
+        unknownReason:
+          "\(history.summary(of: unknownWrite)) has no value and no response, so what it wrote is unknown, "
           + "and the other results can't be explained without it", steps: report.steps)
     }
     let accesses = try Accesses(history, initial: initial)
@@ -106,24 +106,24 @@ extension Consistency {
     var budget = Budget(bounds)
     do {
       switch self {
-      case .sequential: return try accesses.sequential(&budget)
+      case .sequential: return try accesses.checkSequential(&budget)
       case .causal:
-        return try accesses.tryingSources(&budget) { sources, budget throws(Overrun) in
+        return try accesses.checkSourceAssignments(&budget) { sources, budget throws(LimitExceeded) in
           try accesses.causalFindings(sources, &budget)
         }
       case .readYourWrites, .monotonicReads, .monotonicWrites, .writesFollowReads:
-        return try accesses.tryingSources(&budget) { sources, budget throws(Overrun) in
+        return try accesses.checkSourceAssignments(&budget) { sources, budget throws(LimitExceeded) in
           try accesses.sessionFindings(of: self, sources, versions, &budget)
         }
-      case .eventual: return accesses.convergence(after: settled)
+      case .eventual: return accesses.checkConvergence(after: settledAt)
       }
     } catch {
-      return Report(.unknown, obstacle: error.description, steps: budget.steps)
+      return Report(.unknown, unknownReason: error.description, steps: budget.steps)
     }
   }
 
   /// The resource limit that a check exceeded.
-  enum Overrun: Error, CustomStringConvertible {
+  enum LimitExceeded: Error, CustomStringConvertible {
     case steps, memory, time
 
     var description: String {
@@ -143,14 +143,14 @@ extension Consistency {
     init(_ bounds: Bounds) { self.bounds = bounds }
 
     /// Counts one step. Checks the time limit only once every 1,024 steps.
-    mutating func spend() throws(Overrun) {
+    mutating func countStep() throws(LimitExceeded) {
       if steps >= bounds.steps { throw .steps }
       steps += 1
-      if steps & 1023 == 0, bounds.isTimeOver() { throw .time }
+      if steps & 1023 == 0, bounds.hasTimedOut() { throw .time }
     }
 
     /// Throws if a data structure of this size would exceed the memory limit.
-    func fits(bytes: Int) throws(Overrun) {
+    func checkMemory(bytes: Int) throws(LimitExceeded) {
       if bytes > bounds.memory { throw .memory }
     }
   }

@@ -4,34 +4,34 @@ import Engine
 /// The ordering constraints between accesses that the consistency checks derive.
 extension Consistency {
   /// Why one access must precede another.
-  enum Why {
+  enum EdgeReason {
     /// The same process invoked both, in this order.
     case process
     /// The first access completed before the second was invoked.
     case realtime
     /// The second access read the value that the first wrote.
-    case seen
+    case readsFrom
     /// The first access read a version older than the one that the second wrote.
-    case notYetSeen
+    case readsBefore
     /// Both writes precede this read, which returned the second one's value, so the first must be older.
-    case stillSeen(by: Int)
+    case supersededInRead(by: Int)
     /// The second write's process had already seen the first write, in this read.
-    case readFirst(Int)
+    case readBeforeWrite(Int)
     /// This read returned the second write, and a session guarantee forbids it from returning anything older
     /// than the first. The string explains why the guarantee applies.
-    case promised(read: Int, String)
+    case sessionGuarantee(read: Int, String)
   }
 
   /// A constraint that access `from` precedes access `to`.
   struct Edge {
     let from: Int
     let to: Int
-    let why: Why
+    let reason: EdgeReason
 
-    init(_ from: Int, _ to: Int, _ reason: Why) {
+    init(_ from: Int, _ to: Int, _ reason: EdgeReason) {
       self.from = from
       self.to = to
-      self.why = reason
+      self.reason = reason
     }
   }
 
@@ -39,53 +39,55 @@ extension Consistency {
   struct PartialOrder {
     let accesses: Accesses
     /// Whether the order includes each process's session order.
-    let keepsSessions: Bool
+    let includesSessionOrder: Bool
     /// The number of 64-bit words in each row of `closure`.
-    private let width: Int
+    private let wordsPerRow: Int
     /// A bit matrix with one row per access, in which the set bits are the accesses that follow it.
-    private var follows: [UInt64]
+    private var closure: [UInt64]
     /// The outgoing edges of each access.
     private var edges: [[Edge]]
 
-    init(_ accesses: Accesses, keepsSessions: Bool, _ budget: Budget) throws(Overrun) {
+    init(_ accesses: Accesses, includesSessionOrder: Bool, _ budget: Budget) throws(LimitExceeded) {
       let count = accesses.all.count
       self.accesses = accesses
-      self.keepsSessions = keepsSessions
-      width = (count + 63) / 64
+      self.includesSessionOrder = includesSessionOrder
+      wordsPerRow = (count + 63) / 64
       // Budget for two copies, because the causal check extends a copy for each process.
-      try budget.fits(bytes: 2 * count * (width * 8 + 64))
-      follows = Array(repeating: 0, count: count * width)
+      try budget.checkMemory(bytes: 2 * count * (wordsPerRow * 8 + 64))
+      closure = Array(repeating: 0, count: count * wordsPerRow)
       edges = Array(repeating: [], count: count)
     }
 
-    func has(_ first: Int, before second: Int) -> Bool {
-      follows[first * width + second / 64] >> UInt64(second % 64) & 1 == 1
+    func orders(_ first: Int, before second: Int) -> Bool {
+      closure[first * wordsPerRow + second / 64] >> UInt64(second % 64) & 1 == 1
     }
 
     /// Adds an edge, unless that would create a cycle.
     ///
     /// - Returns: The cycle, starting with this edge, or nil if the edge was added.
     /// - Complexity: O(n²/64) for n accesses.
-    mutating func insert(_ edge: Edge, _ budget: inout Budget) throws(Overrun) -> [Edge]? {
+    mutating func insert(_ edge: Edge, _ budget: inout Budget) throws(LimitExceeded) -> [Edge]? {
       if edge.from == edge.to { return [edge] }
-      if has(edge.to, before: edge.from) { return [edge] + path(from: edge.to, to: edge.from) }
+      if orders(edge.to, before: edge.from) { return [edge] + path(from: edge.to, to: edge.from) }
       edges[edge.from].append(edge)
-      guard !has(edge.from, before: edge.to) else { return nil }
-      for access in accesses.all.indices where access == edge.from || has(access, before: edge.from) {
-        try budget.spend()
-        for word in 0..<width { follows[access * width + word] |= follows[edge.to * width + word] }
-        follows[access * width + edge.to / 64] |= 1 << UInt64(edge.to % 64)
+      guard !orders(edge.from, before: edge.to) else { return nil }
+      for access in accesses.all.indices where access == edge.from || orders(access, before: edge.from) {
+        try budget.countStep()
+        for word in 0..<wordsPerRow {
+          closure[access * wordsPerRow + word] |= closure[edge.to * wordsPerRow + word]
+        }
+        closure[access * wordsPerRow + edge.to / 64] |= 1 << UInt64(edge.to % 64)
       }
       return nil
     }
 
     /// Adds each process's session order. The graph must be empty, so that this can't create a cycle.
-    mutating func insertSessions(_ budget: inout Budget) throws(Overrun) {
+    mutating func insertSessionOrder(_ budget: inout Budget) throws(LimitExceeded) {
       for session in accesses.sessions {
         var previous: Int?
         for access in session {
           if let previous { _ = try insert(Edge(previous, access, .process), &budget) }
-          if accesses.all[access].isSure { previous = access }
+          if accesses.all[access].isDefinite { previous = access }
         }
       }
     }
@@ -98,7 +100,7 @@ extension Consistency {
       while head < queue.count, incomingEdges[end] == nil {
         let access = queue[head]
         head += 1
-        for edge in steps(from: access) where incomingEdges[edge.to] == nil && edge.to != start {
+        for edge in outgoingEdges(from: access) where incomingEdges[edge.to] == nil && edge.to != start {
           incomingEdges[edge.to] = edge
           queue.append(edge.to)
         }
@@ -113,10 +115,10 @@ extension Consistency {
     }
 
     /// Returns the outgoing edges, plus a shortcut to each later access in the same session.
-    private func steps(from access: Int) -> [Edge] {
-      guard keepsSessions else { return edges[access] }
+    private func outgoingEdges(from access: Int) -> [Edge] {
+      guard includesSessionOrder else { return edges[access] }
       return edges[access]
-        + accesses.sessions[accesses.all[access].process].filter { accesses.comesFirst(access, $0) }
+        + accesses.sessions[accesses.all[access].process].filter { accesses.precedesInSession(access, $0) }
         .map { Edge(access, $0, .process) }
     }
   }
@@ -126,24 +128,25 @@ extension Consistency.Accesses {
   func dependencies(_ edges: [Consistency.Edge]) -> [Dependency] { edges.map(dependency) }
 
   private func dependency(_ edge: Consistency.Edge) -> Dependency {
-    let from = words(edge.from)
-    let to = words(edge.to)
+    let from = describe(edge.from)
+    let to = describe(edge.to)
     let (kind, reason): (Dependency.Kind, String) =
-      switch edge.why {
-      case .process: (.process, "\(name(edge.from)) issued \(from) before \(to)")
+      switch edge.reason {
+      case .process: (.process, "\(processName(of: edge.from)) issued \(from) before \(to)")
       case .realtime: (.realtime, "\(from) had ended before \(to) began")
-      case .seen: (.wr, "\(to) saw \(from)")
-      case .notYetSeen: (.rw, "\(from) saw the value from before \(to)")
-      case .stillSeen(let read): (.ww, "\(from) comes before \(words(read)), which still saw \(to)")
-      case .readFirst(let read): (.ww, "\(name(edge.to)) had read \(word(all[read].value)) before \(to)")
-      case .promised(let read, let explanation):
-        (.session, "\(explanation), and then \(words(read)) saw \(to)")
+      case .readsFrom: (.wr, "\(to) saw \(from)")
+      case .readsBefore: (.rw, "\(from) saw the value from before \(to)")
+      case .supersededInRead(let read): (.ww, "\(from) comes before \(describe(read)), which still saw \(to)")
+      case .readBeforeWrite(let read):
+        (.ww, "\(processName(of: edge.to)) had read \(describeValue(all[read].value)) before \(to)")
+      case .sessionGuarantee(let read, let explanation):
+        (.session, "\(explanation), and then \(describe(read)) saw \(to)")
       }
     return Dependency(from: all[edge.from].call, to: all[edge.to].call, kind, reason)
   }
 
   /// Explains a chain of edges in the form `a, and b, and c`.
-  func reasons(_ edges: [Consistency.Edge]) -> String {
+  func explain(_ edges: [Consistency.Edge]) -> String {
     dependencies(edges).map(\.reason).joined(separator: ", and ")
   }
 }

@@ -5,72 +5,74 @@ import Engine
 extension Consistency.Accesses {
   /// Checks whether a single total order explains every operation. First looks for a cycle among the edges
   /// that any valid order must contain, which is fast but misses some violations, then searches for an order.
-  func sequential(_ budget: inout Consistency.Budget) throws(Consistency.Overrun) -> Report {
-    let cycle = try forcedCycle(&budget)
+  func checkSequential(_ budget: inout Consistency.Budget) throws(Consistency.LimitExceeded) -> Report {
+    let cycle = try findConstraintCycle(&budget)
     var search = Consistency.SequentialSearch(self)
     if let cycle {
       // The cycle already proves the violation. The search only adds detail to the report, so cap its cost.
       var searchBudget = Consistency.Budget(
         Bounds(
           steps: min(100_000, budget.bounds.steps - budget.steps), memory: budget.bounds.memory,
-          isTimeOver: budget.bounds.isTimeOver))
+          hasTimedOut: budget.bounds.hasTimedOut))
       let deadEnd = try? search.run(&searchBudget)
-      return Report(.notOk, [finding(deadEnd, cycle)], steps: budget.steps + searchBudget.steps)
+      return Report(
+        .notOk, [makeFinding(deadEnd: deadEnd, cycle: cycle)], steps: budget.steps + searchBudget.steps)
     }
     guard let deadEnd = try search.run(&budget) else { return Report(.ok, steps: budget.steps) }
-    return Report(.notOk, [finding(deadEnd, [])], steps: budget.steps)
+    return Report(.notOk, [makeFinding(deadEnd: deadEnd, cycle: [])], steps: budget.steps)
   }
 
   /// Returns a cycle among the edges that any valid order must contain, or nil if there is none. Ignores
   /// reads whose source is ambiguous.
-  private func forcedCycle(
+  private func findConstraintCycle(
     _ budget: inout Consistency.Budget
-  ) throws(Consistency.Overrun) -> [Consistency.Edge]? {
-    let sources = candidates.map { $0.count == 1 ? $0[0] : nil }
-    var order = try Consistency.PartialOrder(self, keepsSessions: true, budget)
-    try order.insertSessions(&budget)
+  ) throws(Consistency.LimitExceeded) -> [Consistency.Edge]? {
+    let sources = candidateSources.map { $0.count == 1 ? $0[0] : nil }
+    var order = try Consistency.PartialOrder(self, includesSessionOrder: true, budget)
+    try order.insertSessionOrder(&budget)
     for (read, source) in sources.enumerated() {
       guard case .write(let write)? = source else { continue }
-      if let cycle = try order.insert(.init(write, read, .seen), &budget) { return cycle }
+      if let cycle = try order.insert(.init(write, read, .readsFrom), &budget) { return cycle }
     }
-    return try saturate(&order, all.indices.filter { !all[$0].isWrite }, sources, &budget)
+    return try saturate(&order, reads: all.indices.filter { !all[$0].isWrite }, sources: sources, &budget)
   }
 
-  private func finding(
-    _ deadEnd: Consistency.SequentialSearch.Deepest?, _ cycle: [Consistency.Edge]
+  private func makeFinding(
+    deadEnd: Consistency.SequentialSearch.DeadEnd?, cycle: [Consistency.Edge]
   ) -> Finding {
     var clauses: [String] = []
     var involvedAccesses: [Int] = []
     var linearization: StuckLinearization?
     if let deadEnd {
-      let order = states(of: deadEnd.order)
-      linearization = StuckLinearization(order: order.steps, stuck: all[deadEnd.stuck].call)
-      involvedAccesses.append(deadEnd.stuck)
-      let access = all[deadEnd.stuck]
+      let order = replay(deadEnd.order)
+      linearization = StuckLinearization(order: order.steps, stuckCall: all[deadEnd.blockedAccess].call)
+      involvedAccesses.append(deadEnd.blockedAccess)
+      let access = all[deadEnd.blockedAccess]
       let subject = keys[access.key].map { "\($0) is" } ?? "the register holds"
       clauses.append(
-        "\(words(deadEnd.stuck)) can't be placed: no total order that preserves each "
-          + "process's order lets it see \(word(access.value)); after the longest valid order, "
-          + "\(subject) \(word(order.values[access.key]))"
+        "\(describe(deadEnd.blockedAccess)) can't be placed: no total order that preserves each "
+          + "process's order lets it see \(describeValue(access.value)); after the longest valid order, "
+          + "\(subject) \(describeValue(order.values[access.key]))"
       )
     }
     if !cycle.isEmpty {
       clauses.append(
-        "the required order has a cycle: \(reasons(cycle))")
+        "the required order has a cycle: \(explain(cycle))")
       involvedAccesses += cycle.map(\.from).filter { !involvedAccesses.contains($0) }
     }
     return Finding(
-      "not sequential", key: deadEnd.flatMap { keys[all[$0.stuck].key] }, calls: calls(involvedAccesses),
+      "not sequential", key: deadEnd.flatMap { keys[all[$0.blockedAccess].key] },
+      calls: callIndices(of: involvedAccesses),
       clauses.joined(separator: "; "), linearization: linearization, cycle: dependencies(cycle))
   }
 
   /// Replays an order, returning the state after each step and the final value of each key.
-  private func states(of order: [Int]) -> (steps: [StuckLinearization.Step], values: [Value]) {
-    var values = initial
+  private func replay(_ order: [Int]) -> (steps: [StuckLinearization.Step], values: [Value]) {
+    var values = initialValues
     let steps = order.map { access in
       if all[access].isWrite { values[all[access].key] = all[access].value }
       let state = zip(keys, values).map { key, value in
-        key.map { "\($0) = \(word(value))" } ?? word(value)
+        key.map { "\($0) = \(describeValue(value))" } ?? describeValue(value)
       }
       return StuckLinearization.Step(call: all[access].call, state: state.joined(separator: ", "))
     }
@@ -86,11 +88,11 @@ extension Consistency {
   /// scheduled immediately, because it can't affect any other operation.
   struct SequentialSearch {
     /// The furthest that a failed search got.
-    struct Deepest {
+    struct DeadEnd {
       /// The valid order with the most definite accesses.
       var order: [Int]
       /// The earliest access that's still unscheduled at the end of that order.
-      var stuck: Int
+      var blockedAccess: Int
     }
 
     private let accesses: Accesses
@@ -98,99 +100,104 @@ extension Consistency {
     private let sessions: [[Int]]
     /// The indeterminate writes that some read may have seen. Each can take effect once the first
     /// `predecessorCount` definite accesses of its process have been scheduled.
-    private let pending: [(write: Int, predecessorCount: Int)]
+    private let indeterminateWrites: [(write: Int, predecessorCount: Int)]
     /// The interned value of each access.
-    private let numbers: [UInt32]
-    private let total: Int
+    private let valueIDs: [UInt32]
+    private let totalDefiniteCount: Int
     /// The search state, packed for hashing: each process's position in its session, then each key's interned
     /// value, then a flag for each indeterminate write that's 1 once the write has taken effect.
     private var state: [UInt32]
     /// The accesses scheduled so far.
     private var order: [Int] = []
-    private var best: [Int] = []
+    private var bestOrder: [Int] = []
     /// The number of definite accesses in `order`.
-    private var certain = 0
-    private var mostCertain = -1
+    private var definiteCount = 0
+    private var bestDefiniteCount = -1
     /// Each process's next access at the end of `bestOrder`.
-    private var waiting: [Int] = []
+    private var blockedAccesses: [Int] = []
 
     init(_ accesses: Accesses) {
       self.accesses = accesses
-      sessions = accesses.sessions.map { $0.filter { accesses.all[$0].isSure } }
-      total = sessions.reduce(0) { $0 + $1.count }
+      sessions = accesses.sessions.map { $0.filter { accesses.all[$0].isDefinite } }
+      totalDefiniteCount = sessions.reduce(0) { $0 + $1.count }
       var mayHaveBeenRead = Array(repeating: false, count: accesses.all.count)
-      for sources in accesses.candidates {
+      for sources in accesses.candidateSources {
         for case .write(let write) in sources { mayHaveBeenRead[write] = true }
       }
-      pending = accesses.all.indices.filter { !accesses.all[$0].isSure && mayHaveBeenRead[$0] }.map {
-        ($0, accesses.before($0).count)
+      indeterminateWrites = accesses.all.indices.filter {
+        !accesses.all[$0].isDefinite && mayHaveBeenRead[$0]
+      }.map {
+        ($0, accesses.sessionPredecessors(of: $0).count)
       }
       var values = Interner<Value>()
-      let initialIDs = accesses.initial.map { UInt32(values.number(of: $0)) }
-      numbers = accesses.all.map { UInt32(values.number(of: $0.value)) }
+      let initialIDs = accesses.initialValues.map { UInt32(values.number(of: $0)) }
+      valueIDs = accesses.all.map { UInt32(values.number(of: $0.value)) }
       state =
-        Array(repeating: 0, count: sessions.count) + initialIDs + Array(repeating: 0, count: pending.count)
+        Array(repeating: 0, count: sessions.count) + initialIDs
+        + Array(repeating: 0, count: indeterminateWrites.count)
     }
 
     /// Returns the furthest dead end, or nil if a valid order exists.
-    mutating func run(_ budget: inout Budget) throws(Overrun) -> Deepest? {
+    mutating func run(_ budget: inout Budget) throws(LimitExceeded) -> DeadEnd? {
       var visited = Interner<[UInt32]>()
       var frames: [(state: [UInt32], orderLength: Int, definiteCount: Int, choices: [Int])] = []
-      takeReads()
+      scheduleMatchingReads()
       while true {
-        if certain == total { return nil }
-        note()
+        if definiteCount == totalDefiniteCount { return nil }
+        updateBestOrder()
         if visited.insert(state) {
-          try budget.fits(bytes: visited.elements.count * (state.count * 4 + 48))
-          frames.append((state, order.count, certain, choices()))
+          try budget.checkMemory(bytes: visited.elements.count * (state.count * 4 + 48))
+          frames.append((state, order.count, definiteCount, choices()))
         }
         while let last = frames.last, last.choices.isEmpty { frames.removeLast() }
-        guard !frames.isEmpty else { return Deepest(order: best, stuck: waiting.min() ?? 0) }
+        guard !frames.isEmpty else {
+          return DeadEnd(order: bestOrder, blockedAccess: blockedAccesses.min() ?? 0)
+        }
         let choice = frames[frames.count - 1].choices.removeLast()
         let frame = frames[frames.count - 1]
         state = frame.state
-        certain = frame.definiteCount
+        definiteCount = frame.definiteCount
         order.removeLast(order.count - frame.orderLength)
-        try budget.spend()
-        place(choice)
-        takeReads()
+        try budget.countStep()
+        scheduleWrite(choice)
+        scheduleMatchingReads()
       }
     }
 
     /// Returns the process's next unscheduled access, or nil if it has none left.
-    private func head(_ process: Int) -> Int? {
+    private func nextAccess(of process: Int) -> Int? {
       let position = Int(state[process])
       return position < sessions[process].count ? sessions[process][position] : nil
     }
 
-    private func held(_ key: Int) -> UInt32 { state[sessions.count + key] }
+    private func currentValueID(of key: Int) -> UInt32 { state[sessions.count + key] }
 
     /// Advances each process past any reads that match the current values.
-    private mutating func takeReads() {
+    private mutating func scheduleMatchingReads() {
       for process in sessions.indices {
-        while let access = head(process), !accesses.all[access].isWrite,
-          held(accesses.all[access].key) == numbers[access]
+        while let access = nextAccess(of: process), !accesses.all[access].isWrite,
+          currentValueID(of: accesses.all[access].key) == valueIDs[access]
         {
           state[process] += 1
           order.append(access)
-          certain += 1
+          definiteCount += 1
         }
       }
     }
 
     /// Schedules a write. `choice` is either a process, meaning that process's next write, or
     /// `sessions.count` plus an index into `indeterminateWrites`.
-    private mutating func place(_ choice: Int) {
+    private mutating func scheduleWrite(_ choice: Int) {
       let access: Int
       if choice < sessions.count {
         access = sessions[choice][Int(state[choice])]
         state[choice] += 1
-        certain += 1
+        definiteCount += 1
       } else {
-        access = pending[choice - sessions.count].write
+        access = indeterminateWrites[choice - sessions.count].write
         state[choice + accesses.keys.count] = 1
       }
-      state[sessions.count + accesses.all[access].key] = numbers[access]
+      state[sessions.count + accesses.all[access].key] = valueIDs[access]
       order.append(access)
     }
 
@@ -201,8 +208,8 @@ extension Consistency {
       var preferredChoices: [Int] = []
       func add(_ choice: Int, _ write: Int) {
         let unblocksRead = sessions.indices.contains { process in
-          guard let read = head(process), !accesses.all[read].isWrite else { return false }
-          return accesses.candidates[read].contains(.write(write))
+          guard let read = nextAccess(of: process), !accesses.all[read].isWrite else { return false }
+          return accesses.candidateSources[read].contains(.write(write))
         }
         if unblocksRead {
 
@@ -212,9 +219,9 @@ extension Consistency {
         }
       }
       for process in sessions.indices {
-        if let access = head(process), accesses.all[access].isWrite { add(process, access) }
+        if let access = nextAccess(of: process), accesses.all[access].isWrite { add(process, access) }
       }
-      for (index, candidate) in pending.enumerated()
+      for (index, candidate) in indeterminateWrites.enumerated()
       where state[sessions.count + accesses.keys.count + index] == 0
         && Int(state[accesses.all[candidate.write].process]) >= candidate.predecessorCount
       {
@@ -223,11 +230,11 @@ extension Consistency {
       return otherChoices + preferredChoices
     }
 
-    private mutating func note() {
-      guard certain > mostCertain else { return }
-      mostCertain = certain
-      best = order
-      waiting = sessions.indices.compactMap { head($0) }
+    private mutating func updateBestOrder() {
+      guard definiteCount > bestDefiniteCount else { return }
+      bestDefiniteCount = definiteCount
+      bestOrder = order
+      blockedAccesses = sessions.indices.compactMap { nextAccess(of: $0) }
     }
   }
 }

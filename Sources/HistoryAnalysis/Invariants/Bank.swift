@@ -53,13 +53,13 @@ package struct Bank: Sendable {
         badReads.append((index, problem, detail))
       }
     }
-    guard readCount > 0 else { return Report(.unknown, obstacle: "no read of the accounts succeeded") }
+    guard readCount > 0 else { return Report(.unknown, unknownReason: "no read of the accounts succeeded") }
     let findings = Problem.allCases.compactMap { problem -> Finding? in
       let matches = badReads.filter { $0.problem == problem }
       guard let first = matches.first else { return nil }
       return Finding(
         problem.rawValue, key: history.calls[first.call].key, calls: matches.map(\.call),
-        "\(history.words(of: first.call)) \(first.detail) (\(matches.count) of \(readCount) reads)")
+        "\(history.summary(of: first.call)) \(first.detail) (\(matches.count) of \(readCount) reads)")
     }
     var report = Report(badReads.isEmpty ? .ok : .notOk, findings)
     report.counts = [Report.Count("reads", readCount), Report.Count("errors", badReads.count)]
@@ -91,15 +91,15 @@ package struct Bank: Sendable {
 
   private func problem(with balances: [Balance]) -> (Problem, detail: String)? {
     if let balance = balances.first(where: { !exists($0.account) }) {
-      return (.unexpectedKey, "has account \(balance.account.inHistory), which doesn't exist")
+      return (.unexpectedKey, "has account \(balance.account.reportText), which doesn't exist")
     }
     if let balance = balances.first(where: { $0.amount == nil }) {
-      return (.nilBalance, "has no balance for account \(balance.account.inHistory)")
+      return (.nilBalance, "has no balance for account \(balance.account.reportText)")
     }
     let sum = balances.reduce(Int128(0)) { $0 + Int128($1.amount ?? 0) }
     if sum != Int128(total) { return (.wrongTotal, "adds up to \(sum) instead of \(total)") }
     if !allowsNegativeBalances, let balance = balances.first(where: { ($0.amount ?? 0) < 0 }) {
-      return (.negativeValue, "has a negative balance in account \(balance.account.inHistory)")
+      return (.negativeValue, "has a negative balance in account \(balance.account.reportText)")
     }
     return nil
   }

@@ -5,7 +5,7 @@ import Engine
 /// the terminology.
 struct ElementTimelines {
   /// How an element is classified at the end of the history.
-  enum Fate {
+  enum Status {
     case stable, stale, lost, neverRead
     var isStable: Bool { self == .stable || self == .stale }
   }
@@ -20,23 +20,23 @@ struct ElementTimelines {
   struct Element {
     let value: Value
     /// The position at which the element's first `add` was invoked.
-    let attempted: Int
+    let firstAttempt: Int
     /// The earliest completion that proves the element exists.
-    var known: Moment?
+    var knownSince: Moment?
     /// The invocation of the last read that included the element.
     var lastPresent: Moment?
     /// The invocation of the last read that omitted it.
     var lastAbsent: Moment?
 
-    var fate: Fate {
+    var status: Status {
       let absentPosition = lastAbsent?.position ?? -1
-      let wasMissed = (known?.position ?? .max) < absentPosition
+      let wasMissed = (knownSince?.position ?? .max) < absentPosition
       if let lastPresent, lastPresent.position > absentPosition { return wasMissed ? .stale : .stable }
       return wasMissed ? .lost : .neverRead
     }
 
-    mutating func learn(_ moment: Moment) {
-      if moment.position < (known?.position ?? .max) { known = moment }
+    mutating func markKnown(at moment: Moment) {
+      if moment.position < (knownSince?.position ?? .max) { knownSince = moment }
     }
   }
 
@@ -45,33 +45,33 @@ struct ElementTimelines {
     let element: Value
     let read: Int
     /// If the read omits the element, the call that proved it exists.
-    var known: Int?
+    var confirmingCall: Int?
   }
 
   private let history: History
-  private var numbers = Interner<Value>()
+  private var elementIndices = Interner<Value>()
   private var reads: [(call: Int, values: [Value])] = []
   /// The elements, in the order they were first added.
   private(set) var elements: [Element] = []
   /// Elements that appeared more than once in a single read.
-  private(set) var duplicated: [Evidence] = []
+  private(set) var duplicates: [Evidence] = []
   /// Elements that were read but never added.
-  private(set) var unexpected: [Evidence] = []
+  private(set) var unexpectedElements: [Evidence] = []
 
   init(_ history: History) { self.history = history }
 
   /// Records the call at this index. Calls must be recorded in invocation order.
-  mutating func include(_ index: Int) throws(ModelError) {
+  mutating func record(callAt index: Int) throws(ModelError) {
     let call = history.calls[index]
     switch (call.function, call.outcome, call.output) {
     case ("add", _, _):
       if call.hasUnknownArgument { return }
-      let elementIndex = numbers.number(of: call.input)
+      let elementIndex = elementIndices.number(of: call.input)
       if elementIndex == elements.count {
-        elements.append(Element(value: call.input, attempted: call.invoked))
+        elements.append(Element(value: call.input, firstAttempt: call.invoked))
       }
       if call.outcome == .ok {
-        elements[elementIndex].learn(Moment(call: index, position: call.returned ?? .max))
+        elements[elementIndex].markKnown(at: Moment(call: index, position: call.returned ?? .max))
       }
     case ("read", .ok, .none): reads.append((index, []))
     case ("read", .ok, .list(let values)): reads.append((index, values))
@@ -82,29 +82,31 @@ struct ElementTimelines {
   }
 
   /// Updates every element's timeline from the recorded reads. Returns false if time runs out.
-  mutating func followReads(until isTimeOver: () -> Bool) -> Bool {
+  mutating func processReads(until isTimeOver: () -> Bool) -> Bool {
     var reportedDuplicates = Interner<Value>()
     var reportedUnexpected = Interner<Value>()
     for (index, values) in reads {
       if isTimeOver() { return false }
       var isPresent = Array(repeating: false, count: elements.count)
       for value in values {
-        guard let elementIndex = numbers.find(value) else {
-          if reportedUnexpected.insert(value) { unexpected.append(Evidence(element: value, read: index)) }
+        guard let elementIndex = elementIndices.find(value) else {
+          if reportedUnexpected.insert(value) {
+            unexpectedElements.append(Evidence(element: value, read: index))
+          }
           continue
         }
         if isPresent[elementIndex], reportedDuplicates.insert(value) {
-          duplicated.append(Evidence(element: value, read: index))
+          duplicates.append(Evidence(element: value, read: index))
         }
         isPresent[elementIndex] = true
       }
       let invocation = Moment(call: index, position: history.calls[index].invoked)
       let completion = Moment(call: index, position: history.calls[index].returned ?? .max)
       for elementIndex in elements.indices {
-        guard elements[elementIndex].attempted <= completion.position else { break }
+        guard elements[elementIndex].firstAttempt <= completion.position else { break }
         if isPresent[elementIndex] {
           elements[elementIndex].lastPresent = invocation
-          elements[elementIndex].learn(completion)
+          elements[elementIndex].markKnown(at: completion)
         } else {
           elements[elementIndex].lastAbsent = invocation
         }
@@ -114,9 +116,11 @@ struct ElementTimelines {
   }
 
   /// Returns, for each element with this status, the last read that omitted it.
-  func evidence(of status: Fate) -> [Evidence] {
-    elements.filter { $0.fate == status }.compactMap { element in
-      element.lastAbsent.map { Evidence(element: element.value, read: $0.call, known: element.known?.call) }
+  func evidence(of status: Status) -> [Evidence] {
+    elements.filter { $0.status == status }.compactMap { element in
+      element.lastAbsent.map {
+        Evidence(element: element.value, read: $0.call, confirmingCall: element.knownSince?.call)
+      }
     }
   }
 }

@@ -29,26 +29,26 @@ package struct SetFull: Sendable {
     for (index, call) in history.calls.enumerated() {
       let keyIndex = keys.number(of: call.key)
       if keyIndex == sets.count { sets.append(ElementTimelines(history)) }
-      try sets[keyIndex].include(index)
+      try sets[keyIndex].record(callAt: index)
     }
     var report = Report(.ok)
     for index in sets.indices {
-      guard sets[index].followReads(until: bounds.isTimeOver) else {
-        return Report(.unknown, obstacle: "the check timed out")
+      guard sets[index].processReads(until: bounds.hasTimedOut) else {
+        return Report(.unknown, unknownReason: "the check timed out")
       }
       let key = keys.elements[index]
       report.findings += findings(sets[index], key: key, history)
-      if report.obstacle == nil, !sets[index].elements.contains(where: { $0.fate.isStable }) {
-        report.obstacle =
-          (key.map { "key \($0.inHistory): " } ?? "") + "no added element shows up in a final read"
+      if report.unknownReason == nil, !sets[index].elements.contains(where: { $0.status.isStable }) {
+        report.unknownReason =
+          (key.map { "key \($0.reportText): " } ?? "") + "no added element shows up in a final read"
       }
     }
     let violations = report.findings.filter { !$0.isAllowed }
     report.findings = violations + report.findings.filter(\.isAllowed)
     if !violations.isEmpty {
       report.verdict = .notOk
-      report.obstacle = nil
-    } else if report.obstacle != nil {
+      report.unknownReason = nil
+    } else if report.unknownReason != nil {
       report.verdict = .unknown
     }
     report.counts = Self.counts(of: sets)
@@ -56,14 +56,14 @@ package struct SetFull: Sendable {
   }
 
   private static func counts(of sets: [ElementTimelines]) -> [Report.Count] {
-    let statuses = sets.flatMap { $0.elements.map(\.fate) }
+    let statuses = sets.flatMap { $0.elements.map(\.status) }
     return [
       Report.Count("attempted", statuses.count),
       Report.Count("stable", statuses.count(where: \.isStable)),
       Report.Count("lost", statuses.count { $0 == .lost }),
       Report.Count("stale", statuses.count { $0 == .stale }),
       Report.Count("never-read", statuses.count { $0 == .neverRead }),
-      Report.Count("duplicated", sets.reduce(0) { $0 + $1.duplicated.count }),
+      Report.Count("duplicated", sets.reduce(0) { $0 + $1.duplicates.count }),
     ]
   }
 
@@ -74,25 +74,25 @@ package struct SetFull: Sendable {
     ) -> Finding? {
       guard let first = occurrences.first else { return nil }
       let maxExamples = 10
-      let examples = occurrences.prefix(maxExamples).map(\.element.inHistory).joined(separator: ", ")
+      let examples = occurrences.prefix(maxExamples).map(\.element.reportText).joined(separator: ", ")
       let list =
         occurrences.count > maxExamples ? "\(examples) and \(occurrences.count - maxExamples) more" : examples
-      let element = first.element.inHistory
+      let element = first.element.reportText
       let observation =
-        first.known.map { "lacks \(element) although \(history.words(of: $0)) had completed" }
+        first.confirmingCall.map { "lacks \(element) although \(history.summary(of: $0)) had completed" }
         ?? "has \(element)"
       var finding = Finding(
-        name, key: key, calls: [first.known, first.read].compactMap { $0 },
-        "\(list); \(history.words(of: first.read)) \(observation)\(suffix)")
+        name, key: key, calls: [first.confirmingCall, first.read].compactMap { $0 },
+        "\(list); \(history.summary(of: first.read)) \(observation)\(suffix)")
       finding.isAllowed = isAllowed
       return finding
     }
     return [
       finding("lost", set.evidence(of: .lost), isAllowed: false, ", and no later read has it"),
-      finding("duplicated", set.duplicated, isAllowed: false, " more than once"),
+      finding("duplicated", set.duplicates, isAllowed: false, " more than once"),
       finding("stale", set.evidence(of: .stale), isAllowed: !isLinearizable, ", but later reads have it"),
       // Allowed, because the set may not have been empty when the test started. Jepsen ignores these too.
-      finding("unexpected", set.unexpected, isAllowed: true, ", which was never added"),
+      finding("unexpected", set.unexpectedElements, isAllowed: true, ", which was never added"),
     ].compactMap { $0 }
   }
 }

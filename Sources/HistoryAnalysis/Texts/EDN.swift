@@ -10,7 +10,7 @@ import Engine
 package struct EDN: Sendable {
   /// An element's type and contents.
   package indirect enum Form: Sendable {
-    case nothing, bool(Bool), int(Int), float(Double), text(String), character(Unicode.Scalar)
+    case null, bool(Bool), int(Int), float(Double), text(String), character(Unicode.Scalar)
     /// A keyword, stored without its leading colon, such as `jepsen/ok`.
     case keyword(String)
     case symbol(String)
@@ -53,7 +53,7 @@ extension EDN: Hashable {
 extension EDN.Form: Hashable {
   package static func == (a: EDN.Form, b: EDN.Form) -> Bool {
     switch (a, b) {
-    case (.nothing, .nothing): true
+    case (.null, .null): true
     case (.bool(let a), .bool(let b)): a == b
     case (.int(let a), .int(let b)): a == b
     case (.float(let a), .float(let b)): a == b
@@ -61,15 +61,15 @@ extension EDN.Form: Hashable {
       a == b
     case (.character(let a), .character(let b)): a == b
     case (.list(let a), .list(let b)), (.vector(let a), .vector(let b)): a == b
-    case (.map(let a), .map(let b)): hasSame(a.map(\.pair), b.map(\.pair))
-    case (.set(let a), .set(let b)): hasSame(a, b)
+    case (.map(let a), .map(let b)): haveSameElements(a.map(\.pair), b.map(\.pair))
+    case (.set(let a), .set(let b)): haveSameElements(a, b)
     case (.tagged(let tag, let a), .tagged(let otherTag, let b)): tag == otherTag && a == b
     default: false
     }
   }
 
   /// Whether two arrays contain the same elements, in any order.
-  private static func hasSame(_ a: [EDN], _ b: [EDN]) -> Bool {
+  private static func haveSameElements(_ a: [EDN], _ b: [EDN]) -> Bool {
     let distinctA = Interner(a)
     let distinctB = Interner(b)
     return a.count == b.count && distinctA.elements.count == distinctB.elements.count
@@ -78,15 +78,15 @@ extension EDN.Form: Hashable {
 
   package func hash(into hasher: inout Hasher) {
     switch self {
-    case .nothing: hasher.combine(0)
+    case .null: hasher.combine(0)
     case .bool(let value): hasher.combine(value)
     case .int(let value): hasher.combine(value)
     case .float(let value): hasher.combine(value)
     case .text(let text), .keyword(let text), .symbol(let text): hasher.combine(text)
     case .character(let scalar): hasher.combine(scalar)
     case .list(let elements), .vector(let elements): hasher.combine(elements)
-    case .map(let entries): hasher.combine(EDN.Form.unordered(entries))
-    case .set(let elements): hasher.combine(EDN.Form.unordered(elements))
+    case .map(let entries): hasher.combine(EDN.Form.unorderedHash(of: entries))
+    case .set(let elements): hasher.combine(EDN.Form.unorderedHash(of: elements))
     case .tagged(let tag, let element):
       hasher.combine(tag)
       hasher.combine(element)
@@ -95,7 +95,7 @@ extension EDN.Form: Hashable {
 
   /// Returns an order-independent hash. Building a `Set` would hash each element twice, doubling the work at
   /// every level of nesting.
-  private static func unordered(_ elements: [some Hashable]) -> Int {
+  private static func unorderedHash(of elements: [some Hashable]) -> Int {
     elements.reduce(into: 0) { result, element in
       var hasher = Hasher()
       hasher.combine(element)
@@ -114,10 +114,10 @@ extension EDN: CustomStringConvertible {
 
   func write(to output: inout String) {
     switch form {
-    case .nothing: output += "nil"
+    case .null: output += "nil"
     case .bool(let value): output += value ? "true" : "false"
     case .int(let value): output += String(value)
-    case .float(let value): output += EDN.text(of: value)
+    case .float(let value): output += EDN.literal(for: value)
     case .text(let text): EDN.write(text, to: &output)
     case .character(let scalar): output += "\\" + EDN.name(of: scalar)
     case .keyword(let name): output += ":" + name
@@ -149,7 +149,7 @@ extension EDN: CustomStringConvertible {
     output += close
   }
 
-  private static func text(of number: Double) -> String {
+  private static func literal(for number: Double) -> String {
     if number.isInfinite { return number < 0 ? "##-Inf" : "##Inf" }
     return number.isNaN ? "##NaN" : String(number)
   }

@@ -10,17 +10,17 @@ import Engine
 /// 1.0 is the integer 1.
 package struct EDNReader {
   /// The maximum nesting depth of collections, tags and discarded elements.
-  package static let deepest = 64
+  package static let maxDepth = 64
 
   let source: SourceText
   private let end: Int
   /// The offset of the next byte to read.
-  private var at: Int
+  private var cursor: Int
   private var line: Int
   private let isJSON: Bool
 
   /// The byte range that hasn't been parsed yet.
-  var rest: Range<Int> { at..<end }
+  var remainingRange: Range<Int> { cursor..<end }
 
   package init(_ text: String) { self.init(SourceText(text)) }
 
@@ -28,7 +28,7 @@ package struct EDNReader {
   init(_ source: SourceText, in range: Range<Int>? = nil, line: Int = 1, isJSON: Bool = false) {
     let range = range ?? 0..<source.bytes.count
     self.source = source
-    at = range.lowerBound
+    cursor = range.lowerBound
     end = range.upperBound
     self.line = line
     self.isJSON = isJSON
@@ -38,8 +38,8 @@ package struct EDNReader {
   ///
   /// - Throws: A `Diagnostic` with the line and column of a syntax error. Don't use the reader afterward.
   package mutating func next() throws(Diagnostic) -> EDN? {
-    try skipBlanks(depth: 1)
-    return at < end ? try element(depth: 1) : nil
+    try skipTrivia(depth: 1)
+    return cursor < end ? try parseElement(depth: 1) : nil
   }
 
   /// Parses every top-level element in the text.
@@ -50,9 +50,9 @@ package struct EDNReader {
     return elements
   }
 
-  func problem(_ message: String, at offset: Int) -> Diagnostic { source.diagnostic(at: offset, message) }
+  func diagnostic(_ message: String, at offset: Int) -> Diagnostic { source.diagnostic(at: offset, message) }
 
-  private static func isBlank(_ byte: UInt8) -> Bool {
+  private static func isWhitespace(_ byte: UInt8) -> Bool {
     switch byte {
     case UInt8(ascii: " "), UInt8(ascii: ","), 0x09...0x0D: true
     default: false
@@ -64,23 +64,23 @@ package struct EDNReader {
     case UInt8(ascii: "("), UInt8(ascii: ")"), UInt8(ascii: "["), UInt8(ascii: "]"), UInt8(ascii: "{"),
       UInt8(ascii: "}"), UInt8(ascii: "\""), UInt8(ascii: ";"):
       true
-    default: isBlank(byte)
+    default: isWhitespace(byte)
     }
   }
 
   /// Skips whitespace, comments and discarded elements.
-  private mutating func skipBlanks(depth: Int) throws(Diagnostic) {
-    while at < end {
-      let byte = source.bytes[at]
+  private mutating func skipTrivia(depth: Int) throws(Diagnostic) {
+    while cursor < end {
+      let byte = source.bytes[cursor]
       if byte == UInt8(ascii: ";") {
-        while at < end, source.bytes[at] != UInt8(ascii: "\n") { at += 1 }
-      } else if Self.isBlank(byte) || isJSON && byte == UInt8(ascii: ":") {
+        while cursor < end, source.bytes[cursor] != UInt8(ascii: "\n") { cursor += 1 }
+      } else if Self.isWhitespace(byte) || isJSON && byte == UInt8(ascii: ":") {
         if byte == UInt8(ascii: "\n") { line += 1 }
-        at += 1
-      } else if byte == UInt8(ascii: "#"), at + 1 < end, source.bytes[at + 1] == UInt8(ascii: "_") {
-        let start = at
-        at += 2
-        _ = try follower(of: "#_", at: start, depth: depth)
+        cursor += 1
+      } else if byte == UInt8(ascii: "#"), cursor + 1 < end, source.bytes[cursor + 1] == UInt8(ascii: "_") {
+        let start = cursor
+        cursor += 2
+        _ = try parseElement(after: "#_", at: start, depth: depth)
       } else {
         return
       }
@@ -88,132 +88,132 @@ package struct EDNReader {
   }
 
   /// Parses the element that must follow `#_` or a tag.
-  private mutating func follower(
-    of prefix: String, at start: Int, depth: Int
+  private mutating func parseElement(
+    after prefix: String, at start: Int, depth: Int
   ) throws(Diagnostic) -> EDN {
-    guard depth < Self.deepest else { throw tooDeep(start) }
-    try skipBlanks(depth: depth + 1)
-    guard at < end else {
-      throw problem("expected an element after \(quotedForMessage(prefix)), found the end", at: start)
+    guard depth < Self.maxDepth else { throw nestingError(at: start) }
+    try skipTrivia(depth: depth + 1)
+    guard cursor < end else {
+      throw diagnostic("expected an element after \(quotedForMessage(prefix)), found the end", at: start)
     }
-    return try element(depth: depth + 1)
+    return try parseElement(depth: depth + 1)
   }
 
-  private func tooDeep(_ offset: Int) -> Diagnostic {
-    problem("elements nest more than \(Self.deepest) levels deep, which is the limit", at: offset)
+  private func nestingError(at offset: Int) -> Diagnostic {
+    diagnostic("elements nest more than \(Self.maxDepth) levels deep, which is the limit", at: offset)
   }
 
-  private mutating func element(depth: Int) throws(Diagnostic) -> EDN {
-    guard depth <= Self.deepest else { throw tooDeep(at) }
-    let start = at
+  private mutating func parseElement(depth: Int) throws(Diagnostic) -> EDN {
+    guard depth <= Self.maxDepth else { throw nestingError(at: cursor) }
+    let start = cursor
     let line = line
-    return EDN(try form(depth: depth), offset: start, line: line)
+    return EDN(try parseForm(depth: depth), offset: start, line: line)
   }
 
-  private mutating func form(depth: Int) throws(Diagnostic) -> EDN.Form {
-    let start = at
-    switch source.bytes[at] {
-    case UInt8(ascii: "("): return .list(try elements(behind: "(", until: ")", depth: depth))
-    case UInt8(ascii: "["): return .vector(try elements(behind: "[", until: "]", depth: depth))
-    case UInt8(ascii: "{"): return .map(try entries(depth: depth))
+  private mutating func parseForm(depth: Int) throws(Diagnostic) -> EDN.Form {
+    let start = cursor
+    switch source.bytes[cursor] {
+    case UInt8(ascii: "("): return .list(try parseElements(open: "(", close: ")", depth: depth))
+    case UInt8(ascii: "["): return .vector(try parseElements(open: "[", close: "]", depth: depth))
+    case UInt8(ascii: "{"): return .map(try parseMapEntries(depth: depth))
     case UInt8(ascii: ")"), UInt8(ascii: "]"), UInt8(ascii: "}"):
-      let found = quotedForMessage(source.text(at..<at + 1))
-      throw problem("expected an element, found \(found) with no opening bracket", at: at)
+      let found = quotedForMessage(source.text(cursor..<cursor + 1))
+      throw diagnostic("expected an element, found \(found) with no opening bracket", at: cursor)
     case UInt8(ascii: "\""):
-      let literal = try source.quoted(from: at, to: end)
-      at = literal.end
+      let literal = try source.parseString(from: cursor, to: end)
+      cursor = literal.end
       line += literal.newlineCount
       return .text(literal.text)
     case UInt8(ascii: "\\"):
       // Consume the character unconditionally, since it may itself be a delimiter.
-      at = at + 1 < end ? at + 1 + source.width(at: at + 1) : end
-      return .character(try source.character(token(from: start)))
-    case UInt8(ascii: "#"): return try dispatch(depth: depth)
+      cursor = cursor + 1 < end ? cursor + 1 + source.scalarLength(at: cursor + 1) : end
+      return .character(try source.parseCharacter(scanToken(from: start)))
+    case UInt8(ascii: "#"): return try parseDispatch(depth: depth)
     default:
-      let form = try source.atom(token(from: start))
-      return isJSON ? form.ofJSON : form
+      let form = try source.parseAtom(scanToken(from: start))
+      return isJSON ? form.interpretedAsJSON : form
     }
   }
 
   /// Advances to the next delimiter, and returns the range of the token that began at `start`.
-  private mutating func token(from start: Int) -> Range<Int> {
-    while at < end, !Self.isDelimiter(source.bytes[at]) { at += 1 }
-    return start..<at
+  private mutating func scanToken(from start: Int) -> Range<Int> {
+    while cursor < end, !Self.isDelimiter(source.bytes[cursor]) { cursor += 1 }
+    return start..<cursor
   }
 
   /// Parses a collection, from its opening bracket through its closing one.
-  private mutating func elements(
-    behind open: String, until close: Character, depth: Int
+  private mutating func parseElements(
+    open: String, close: Character, depth: Int
   ) throws(Diagnostic) -> [EDN] {
-    let start = at
+    let start = cursor
     let firstLine = line
     var elements: [EDN] = []
-    at += open.utf8.count
+    cursor += open.utf8.count
     while true {
-      try skipBlanks(depth: depth)
-      guard at < end else {
-        throw problem("expected \"\(close)\" for this \"\(open)\", found the end", at: start)
+      try skipTrivia(depth: depth)
+      guard cursor < end else {
+        throw diagnostic("expected \"\(close)\" for this \"\(open)\", found the end", at: start)
       }
-      let byte = source.bytes[at]
+      let byte = source.bytes[cursor]
       if byte == close.asciiValue {
-        at += 1
+        cursor += 1
         return elements
       }
       if [UInt8(ascii: ")"), UInt8(ascii: "]"), UInt8(ascii: "}")].contains(byte) {
-        let found = quotedForMessage(source.text(at..<at + 1))
-        throw problem(
-          "expected \"\(close)\" for the \"\(open)\" on line \(firstLine), found \(found)", at: at)
+        let found = quotedForMessage(source.text(cursor..<cursor + 1))
+        throw diagnostic(
+          "expected \"\(close)\" for the \"\(open)\" on line \(firstLine), found \(found)", at: cursor)
       }
-      elements.append(try element(depth: depth + 1))
+      elements.append(try parseElement(depth: depth + 1))
     }
   }
 
-  private mutating func entries(depth: Int) throws(Diagnostic) -> [EDN.Entry] {
-    let elements = try elements(behind: "{", until: "}", depth: depth)
+  private mutating func parseMapEntries(depth: Int) throws(Diagnostic) -> [EDN.Entry] {
+    let elements = try parseElements(open: "{", close: "}", depth: depth)
     guard elements.count.isMultiple(of: 2) else {
       let key = elements[elements.count - 1]
-      throw problem("every map key needs a value, but \(shown(key)) has none", at: key.offset)
+      throw diagnostic("every map key needs a value, but \(quote(key)) has none", at: key.offset)
     }
     let entries = stride(from: 0, to: elements.count, by: 2).map {
       EDN.Entry(elements[$0], elements[$0 + 1])
     }
-    try refuseTwice(entries.map(\.key), "duplicate map key:")
+    try rejectDuplicates(in: entries.map(\.key), message: "duplicate map key:")
     return entries
   }
 
-  private func refuseTwice(_ elements: [EDN], _ message: String) throws(Diagnostic) {
+  private func rejectDuplicates(in elements: [EDN], message: String) throws(Diagnostic) {
     var distinctElements = Interner<EDN>()
     for element in elements where !distinctElements.insert(element) {
       let first = elements.first { $0 == element }
-      throw problem(
-        "\(message) \(shown(element)) already appears on line "
+      throw diagnostic(
+        "\(message) \(quote(element)) already appears on line "
           + "\(first?.line ?? element.line)", at: element.offset)
     }
   }
 
-  private func shown(_ element: EDN) -> String { quotedForMessage(element.description) }
+  private func quote(_ element: EDN) -> String { quotedForMessage(element.description) }
 
   /// Parses an element that starts with `#`: a set, an infinity or a tagged element.
-  private mutating func dispatch(depth: Int) throws(Diagnostic) -> EDN.Form {
-    let start = at
-    if at + 1 < end, source.bytes[at + 1] == UInt8(ascii: "{") {
-      let elements = try elements(behind: "#{", until: "}", depth: depth)
-      try refuseTwice(elements, "duplicate set element:")
+  private mutating func parseDispatch(depth: Int) throws(Diagnostic) -> EDN.Form {
+    let start = cursor
+    if cursor + 1 < end, source.bytes[cursor + 1] == UInt8(ascii: "{") {
+      let elements = try parseElements(open: "#{", close: "}", depth: depth)
+      try rejectDuplicates(in: elements, message: "duplicate set element:")
       return .set(elements)
     }
-    at += 1
-    let range = token(from: start)
-    if let infinity = try source.symbolicNumber(range) { return .float(infinity) }
-    let tag = try source.tag(range)
-    return .tagged(tag, try follower(of: "#" + tag, at: start, depth: depth))
+    cursor += 1
+    let range = scanToken(from: start)
+    if let infinity = try source.parseInfinity(range) { return .float(infinity) }
+    let tag = try source.parseTag(range)
+    return .tagged(tag, try parseElement(after: "#" + tag, at: start, depth: depth))
   }
 }
 
 extension EDN.Form {
   /// The form reinterpreted by JSON's rules. JSON has a single number type, so 1.0 is the same as 1.
-  fileprivate var ofJSON: EDN.Form {
+  fileprivate var interpretedAsJSON: EDN.Form {
     switch self {
-    case .symbol("null"): .nothing
+    case .symbol("null"): .null
     case .float(let value): Int(exactly: value).map(EDN.Form.int) ?? self
     default: self
     }

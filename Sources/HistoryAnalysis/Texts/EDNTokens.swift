@@ -7,22 +7,24 @@ extension SourceText {
     token.contains(offset) && bytes[offset].isASCIIDigit
   }
 
-  private func quoted(_ token: Range<Int>) -> String { quotedForMessage(text(token)) }
+  private func quote(_ token: Range<Int>) -> String { quotedForMessage(text(token)) }
 
   /// Parses `nil`, `true`, `false`, a number, a keyword or a symbol.
-  func atom(_ token: Range<Int>) throws(Diagnostic) -> EDN.Form {
+  func parseAtom(_ token: Range<Int>) throws(Diagnostic) -> EDN.Form {
     let first = bytes[token.lowerBound]
     let isSigned = first == UInt8(ascii: "-") || first == UInt8(ascii: "+")
-    if isDigit(isSigned ? token.lowerBound + 1 : token.lowerBound, in: token) { return try number(token) }
+    if isDigit(isSigned ? token.lowerBound + 1 : token.lowerBound, in: token) {
+      return try parseNumber(token)
+    }
     if first == UInt8(ascii: ":") {
       let name = token.lowerBound + 1..<token.upperBound
       guard isName(name) else {
-        throw diagnostic(at: token.lowerBound, "\(quoted(token)) isn't a valid keyword")
+        throw diagnostic(at: token.lowerBound, "\(quote(token)) isn't a valid keyword")
       }
       return .keyword(text(name))
     }
     switch text(token) {
-    case "nil": return .nothing
+    case "nil": return .null
     case "true": return .bool(true)
     case "false": return .bool(false)
     case let name:
@@ -60,84 +62,95 @@ extension SourceText {
   }
 
   /// Returns the offset just past the run of digits that starts at `offset`.
-  private func digits(from offset: Int, in token: Range<Int>) -> Int {
+  private func endOfDigits(from offset: Int, in token: Range<Int>) -> Int {
     var offset = offset
     while isDigit(offset, in: token) { offset += 1 }
     return offset
   }
 
   /// Whether `offset` is inside the token and the byte there is one of `characters`.
-  private func has(_ characters: String, at offset: Int, in token: Range<Int>) -> Bool {
+  private func matches(anyOf characters: String, at offset: Int, in token: Range<Int>) -> Bool {
     token.contains(offset) && characters.utf8.contains(bytes[offset])
   }
 
   /// Parses an integer (`12`, `-3`, `7N`, `0x1F`) or a float (`1.5`, `2e9`, `0.1M`).
-  private func number(_ token: Range<Int>) throws(Diagnostic) -> EDN.Form {
-    let start = has("+-", at: token.lowerBound, in: token) ? token.lowerBound + 1 : token.lowerBound
-    let integerEnd = digits(from: start, in: token)
-    if integerEnd == start + 1, bytes[start] == UInt8(ascii: "0"), has("xX", at: integerEnd, in: token) {
-      return try integer(token, digits: integerEnd + 1..<token.upperBound, radix: 16)
+  private func parseNumber(_ token: Range<Int>) throws(Diagnostic) -> EDN.Form {
+    let start =
+      matches(anyOf: "+-", at: token.lowerBound, in: token) ? token.lowerBound + 1 : token.lowerBound
+    let integerEnd = endOfDigits(from: start, in: token)
+    if integerEnd == start + 1, bytes[start] == UInt8(ascii: "0"),
+      matches(anyOf: "xX", at: integerEnd, in: token)
+    {
+      return try parseInteger(token, digits: integerEnd + 1..<token.upperBound, radix: 16)
     }
     guard integerEnd == start + 1 || bytes[start] != UInt8(ascii: "0") else {
-      throw diagnostic(at: token.lowerBound, "\(quoted(token)) isn't a valid number: it has a leading zero")
+      throw diagnostic(at: token.lowerBound, "\(quote(token)) isn't a valid number: it has a leading zero")
     }
-    if integerEnd == token.upperBound { return try integer(token, digits: start..<integerEnd, radix: 10) }
-    if integerEnd + 1 == token.upperBound, has("N", at: integerEnd, in: token) {
-      return try integer(token, digits: start..<integerEnd, radix: 10)
+    if integerEnd == token.upperBound {
+      return try parseInteger(token, digits: start..<integerEnd, radix: 10)
     }
-    if has("/", at: integerEnd, in: token) {
+    if integerEnd + 1 == token.upperBound, matches(anyOf: "N", at: integerEnd, in: token) {
+      return try parseInteger(token, digits: start..<integerEnd, radix: 10)
+    }
+    if matches(anyOf: "/", at: integerEnd, in: token) {
       throw diagnostic(
         at: token.lowerBound,
-        "\(quoted(token)) is a ratio, which isn't supported; use a decimal")
+        "\(quote(token)) is a ratio, which isn't supported; use a decimal")
     }
-    return .float(try float(token, from: integerEnd))
+    return .float(try parseFloat(token, integerEnd: integerEnd))
   }
 
-  private func integer(
+  private func parseInteger(
     _ token: Range<Int>, digits: Range<Int>, radix: Int
   ) throws(Diagnostic) -> EDN.Form {
     let sign = bytes[token.lowerBound] == UInt8(ascii: "-") ? "-" : ""
-    if let value = Int(sign + text(digits), radix: radix), !has("+-", at: digits.lowerBound, in: token) {
+    if let value = Int(sign + text(digits), radix: radix),
+      !matches(anyOf: "+-", at: digits.lowerBound, in: token)
+    {
       return .int(value)
     }
     let hasOnlyDigits =
       !digits.isEmpty && digits.allSatisfy { Character(Unicode.Scalar(bytes[$0])).isHexDigit }
     throw diagnostic(
       at: token.lowerBound,
-      hasOnlyDigits ? "the integer \(quoted(token)) doesn't fit in 64 bits" : noNumber(token))
+      hasOnlyDigits ? "the integer \(quote(token)) doesn't fit in 64 bits" : invalidNumberMessage(token))
   }
 
-  private func noNumber(_ token: Range<Int>) -> String {
-    "expected a number such as 12, -3, 7N or 1.5, found \(quoted(token))"
+  private func invalidNumberMessage(_ token: Range<Int>) -> String {
+    "expected a number such as 12, -3, 7N or 1.5, found \(quote(token))"
   }
 
   /// Parses a float whose integer part ends at `integerEnd`.
-  private func float(_ token: Range<Int>, from integerEnd: Int) throws(Diagnostic) -> Double {
+  private func parseFloat(_ token: Range<Int>, integerEnd: Int) throws(Diagnostic) -> Double {
     var offset = integerEnd
-    if has(".", at: offset, in: token) {
-      let fractionEnd = digits(from: offset + 1, in: token)
-      guard fractionEnd > offset + 1 else { throw diagnostic(at: token.lowerBound, noNumber(token)) }
+    if matches(anyOf: ".", at: offset, in: token) {
+      let fractionEnd = endOfDigits(from: offset + 1, in: token)
+      guard fractionEnd > offset + 1 else {
+        throw diagnostic(at: token.lowerBound, invalidNumberMessage(token))
+      }
       offset = fractionEnd
     }
-    if has("eE", at: offset, in: token) {
-      let exponentStart = has("+-", at: offset + 1, in: token) ? offset + 2 : offset + 1
-      let exponentEnd = digits(from: exponentStart, in: token)
-      guard exponentEnd > exponentStart else { throw diagnostic(at: token.lowerBound, noNumber(token)) }
+    if matches(anyOf: "eE", at: offset, in: token) {
+      let exponentStart = matches(anyOf: "+-", at: offset + 1, in: token) ? offset + 2 : offset + 1
+      let exponentEnd = endOfDigits(from: exponentStart, in: token)
+      guard exponentEnd > exponentStart else {
+        throw diagnostic(at: token.lowerBound, invalidNumberMessage(token))
+      }
       offset = exponentEnd
     }
-    let end = has("M", at: offset, in: token) ? offset + 1 : offset
+    let end = matches(anyOf: "M", at: offset, in: token) ? offset + 1 : offset
     guard end == token.upperBound, let value = Double(text(token.lowerBound..<offset)) else {
-      throw diagnostic(at: token.lowerBound, noNumber(token))
+      throw diagnostic(at: token.lowerBound, invalidNumberMessage(token))
     }
     guard value.isFinite else {
-      throw diagnostic(at: token.lowerBound, "the number \(quoted(token)) exceeds the maximum, 1.8e308")
+      throw diagnostic(at: token.lowerBound, "the number \(quote(token)) exceeds the maximum, 1.8e308")
     }
     return value
   }
 
   /// Parses `##Inf` or `##-Inf`. Returns nil if the token doesn't start with `##`.
-  func symbolicNumber(_ token: Range<Int>) throws(Diagnostic) -> Double? {
-    guard has("#", at: token.lowerBound + 1, in: token) else { return nil }
+  func parseInfinity(_ token: Range<Int>) throws(Diagnostic) -> Double? {
+    guard matches(anyOf: "#", at: token.lowerBound + 1, in: token) else { return nil }
     switch text(token) {
     case "##Inf": return .infinity
     case "##-Inf": return -.infinity
@@ -149,34 +162,34 @@ extension SourceText {
   }
 
   /// Parses the tag that follows `#`, such as `inst` or `jepsen.history.Op`.
-  func tag(_ token: Range<Int>) throws(Diagnostic) -> String {
+  func parseTag(_ token: Range<Int>) throws(Diagnostic) -> String {
     let name = token.lowerBound + 1..<token.upperBound
     guard isName(name), let first = text(name).first, first.isLetter else {
       throw diagnostic(
-        at: token.lowerBound, "expected {, _ or a tag such as inst after \"#\", found \(quoted(name))")
+        at: token.lowerBound, "expected {, _ or a tag such as inst after \"#\", found \(quote(name))")
     }
     return text(name)
   }
 
   /// Parses a character, such as `\a`, `\newline` or `\u0041`.
-  func character(_ token: Range<Int>) throws(Diagnostic) -> Unicode.Scalar {
+  func parseCharacter(_ token: Range<Int>) throws(Diagnostic) -> Unicode.Scalar {
     let name = text(token.lowerBound + 1..<token.upperBound)
     if let scalar = name.unicodeScalars.first, name.unicodeScalars.count == 1 { return scalar }
     if let match = EDN.namedCharacters.first(where: { $0.name == name }) { return match.scalar }
     if name.first == "u", name.utf8.count == 5,
-      let codeUnit = hexUnit(at: token.lowerBound + 2, to: token.upperBound),
+      let codeUnit = parseCodeUnit(at: token.lowerBound + 2, to: token.upperBound),
       let scalar = Unicode.Scalar(codeUnit)
     {
       return scalar
     }
     throw diagnostic(
       at: token.lowerBound,
-      "expected a character such as \\a, \\newline or \\u0041, found \(quoted(token))"
+      "expected a character such as \\a, \\newline or \\u0041, found \(quote(token))"
         + didYouMean(name, among: EDN.namedCharacters.map(\.name)))
   }
 
   /// Parses four hexadecimal digits as a UTF-16 code unit. Returns nil if any is missing or invalid.
-  private func hexUnit(at offset: Int, to end: Int) -> UInt16? {
+  private func parseCodeUnit(at offset: Int, to end: Int) -> UInt16? {
     guard offset + 4 <= end, !"+-".utf8.contains(bytes[offset]) else { return nil }
     return Int(text(offset..<offset + 4), radix: 16).map { UInt16($0) }
   }
@@ -185,7 +198,9 @@ extension SourceText {
   ///
   /// - Returns: The unescaped text, the offset just past the closing quote, and the number of lines it
   ///   advances.
-  func quoted(from start: Int, to end: Int) throws(Diagnostic) -> (text: String, end: Int, newlineCount: Int)
+  func parseString(from start: Int, to end: Int) throws(Diagnostic) -> (
+    text: String, end: Int, newlineCount: Int
+  )
 
   {
     var contents: [UInt8] = []
@@ -195,7 +210,7 @@ extension SourceText {
       switch bytes[offset] {
       case UInt8(ascii: "\""): return (String(decoding: contents, as: UTF8.self), offset + 1, newlineCount)
       case UInt8(ascii: "\\"):
-        let (scalar, next) = try escape(at: offset, to: end)
+        let (scalar, next) = try parseEscape(at: offset, to: end)
         contents += Array(String(scalar).utf8)
         offset = next
       case let byte:
@@ -208,7 +223,7 @@ extension SourceText {
   }
 
   /// Parses the escape sequence at `offset`, returning its character and the offset just past it.
-  private func escape(at offset: Int, to end: Int) throws(Diagnostic) -> (Unicode.Scalar, next: Int) {
+  private func parseEscape(at offset: Int, to end: Int) throws(Diagnostic) -> (Unicode.Scalar, next: Int) {
     guard offset + 1 < end else {
       throw diagnostic(at: offset, "expected a character after the backslash, found the end")
     }
@@ -222,9 +237,9 @@ extension SourceText {
     case UInt8(ascii: "\\"): return ("\\", offset + 2)
     // This escape exists only in JSON.
     case UInt8(ascii: "/"): return ("/", offset + 2)
-    case UInt8(ascii: "u"): return try unicodeEscape(at: offset, to: end)
+    case UInt8(ascii: "u"): return try parseUnicodeEscape(at: offset, to: end)
     default:
-      let found = text(offset..<min(end, offset + 1 + width(at: offset + 1)))
+      let found = text(offset..<min(end, offset + 1 + scalarLength(at: offset + 1)))
       throw diagnostic(
         at: offset,
         "expected one of \\n \\t \\r \\b \\f \\\" \\\\ \\u0041 in a string, found \(quotedForMessage(found))")
@@ -232,15 +247,17 @@ extension SourceText {
   }
 
   /// Parses an escape such as `\u0041`, or a surrogate pair of them for a character beyond U+FFFF.
-  private func unicodeEscape(at offset: Int, to end: Int) throws(Diagnostic) -> (Unicode.Scalar, next: Int) {
-    guard let codeUnit = hexUnit(at: offset + 2, to: end) else {
+  private func parseUnicodeEscape(at offset: Int, to end: Int) throws(Diagnostic) -> (
+    Unicode.Scalar, next: Int
+  ) {
+    guard let codeUnit = parseCodeUnit(at: offset + 2, to: end) else {
       let found = text(offset..<min(end, offset + 6))
       throw diagnostic(
         at: offset, "expected four hexadecimal digits after \\u, found \(quotedForMessage(found))")
     }
     if let scalar = Unicode.Scalar(codeUnit) { return (scalar, offset + 6) }
     if UTF16.isLeadSurrogate(codeUnit), offset + 12 <= end, text(offset + 6..<offset + 8) == "\\u",
-      let trailSurrogate = hexUnit(at: offset + 8, to: end), UTF16.isTrailSurrogate(trailSurrogate),
+      let trailSurrogate = parseCodeUnit(at: offset + 8, to: end), UTF16.isTrailSurrogate(trailSurrogate),
       let scalar = Unicode.Scalar(0x10000 + UInt32(codeUnit & 0x3FF) << 10 + UInt32(trailSurrogate & 0x3FF))
     {
       return (scalar, offset + 12)

@@ -9,23 +9,24 @@ extension EDN {
   /// become two-column tables. Maps and sets are sorted, since they have no inherent order.
   package var value: Value {
     switch form {
-    case .nothing: .none
+    case .null: .none
     case .bool(let value): .bool(value)
     case .int(let value): .int(value)
     case .float(let value): .number(value)
     case .text(let text), .keyword(let text), .symbol(let text): .text(text)
     case .character(let scalar): .text(String(scalar))
     case .list(let elements), .vector(let elements): .list(elements.map(\.value))
-    case .set(let elements): .list(EDN.order(of: elements).map { elements[$0].value })
+    case .set(let elements): .list(EDN.sortedIndices(of: elements).map { elements[$0].value })
     case .map(let entries):
-      .table(EDN.order(of: entries.map(\.key)).map { [entries[$0].key.value, entries[$0].value.value] })
+      .table(
+        EDN.sortedIndices(of: entries.map(\.key)).map { [entries[$0].key.value, entries[$0].value.value] })
     // Keep the tag, so that values with different tags aren't equal.
     case .tagged(let tag, let element): .list([.text("#" + tag), element.value])
     }
   }
 
   /// Returns the elements' indices in sorted order: integers first, by value, then the rest by description.
-  private static func order(of elements: [EDN]) -> [Int] {
+  private static func sortedIndices(of elements: [EDN]) -> [Int] {
     let descriptions = elements.map(\.description)
     return elements.indices.sorted { a, b in
       switch (elements[a].form, elements[b].form) {
@@ -41,7 +42,7 @@ extension EDN {
   /// becomes a map if it has two columns and unique keys, or a vector of rows otherwise.
   package init(value: Value) {
     switch value {
-    case .none: self.init(.nothing)
+    case .none: self.init(.null)
     case .bool(let flag): self.init(.bool(flag))
     case .int(let number): self.init(.int(number))
     case .text(let text): self.init(.text(text))

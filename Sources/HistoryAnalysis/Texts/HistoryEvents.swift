@@ -28,19 +28,19 @@ struct HistoryEvent {
 struct HistoryEventReader {
   let source: SourceText
   /// Whether every value is a `[key value]` pair, as in Jepsen's independent tests.
-  let independent: Bool
+  let hasIndependentKeys: Bool
 
   init(_ source: SourceText, independent: Bool) {
     self.source = source
-    self.independent = independent
+    self.hasIndependentKeys = independent
   }
 
   private static let example = "{:process 0, :type :invoke, :f :write, :value 5}"
 
   /// Parses an event from a map, which may be tagged. Its keys can be keywords or, as in JSON, strings.
   /// Returns nil for nemesis events.
-  func event(_ element: EDN) throws(Diagnostic) -> HistoryEvent? {
-    if case .tagged(_, let map) = element.form { return try event(map) }
+  func parseEvent(_ element: EDN) throws(Diagnostic) -> HistoryEvent? {
+    if case .tagged(_, let map) = element.form { return try parseEvent(map) }
     guard case .map(let entries) = element.form else {
       throw source.diagnostic(
         at: element.offset,
@@ -52,15 +52,15 @@ struct HistoryEventReader {
     let process = field("process")
     if let process, isNemesis(process) { return nil }
     let value = field("value")
-    let isTransaction = value.map(isListOfOperations) ?? false
-    guard let kind = field("type"), process != nil || (isTransaction && kind.word != "invoke") else {
+    let isTransaction = value.map(isMicroOperationList) ?? false
+    guard let kind = field("type"), process != nil || (isTransaction && kind.stringValue != "invoke") else {
       let missingFields = ["process", "type"].filter { field($0) == nil }.map { "no :\($0)" }
       throw source.diagnostic(
         at: element.offset,
         "the operation has \(missingFields.joined(separator: " and ")); for example: "
           + "\(Self.example)")
     }
-    var event = try event(process, kind, field("f"), value: value, at: element)
+    var event = try parseEvent(process, kind, field("f"), value: value, at: element)
     if let key = field("key")?.value, key != .none {
       guard event.key == nil else {
         throw source.diagnostic(
@@ -70,8 +70,9 @@ struct HistoryEventReader {
       }
       event.key = key
     }
-    event.time = try integer(field("time"), "expected nanoseconds as :time, such as 12000000").map(Int64.init)
-    event.index = try integer(field("index"), "expected an integer as :index")
+    event.time = try parseInteger(field("time"), "expected nanoseconds as :time, such as 12000000").map(
+      Int64.init)
+    event.index = try parseInteger(field("index"), "expected an integer as :index")
     if event.kind == .info, field("ended")?.form == .bool(true) { event.hasEnded = true }
     return event
   }
@@ -81,14 +82,14 @@ struct HistoryEventReader {
   }
 
   /// Whether the value is a transaction's list of micro-operations, such as `[[:append 1 2] [:r 1 nil]]`.
-  private func isListOfOperations(_ value: EDN) -> Bool {
+  private func isMicroOperationList(_ value: EDN) -> Bool {
     guard let operations = value.elements, !operations.isEmpty else { return false }
-    return operations.allSatisfy { $0.elements?.first?.word != nil }
+    return operations.allSatisfy { $0.elements?.first?.stringValue != nil }
   }
 
-  private func integer(_ element: EDN?, _ expectation: String) throws(Diagnostic) -> Int? {
+  private func parseInteger(_ element: EDN?, _ expectation: String) throws(Diagnostic) -> Int? {
     switch element?.form {
-    case nil, .nothing: return nil
+    case nil, .null: return nil
     case .int(let value): return value
     default:
       let found = quotedForMessage(element?.description ?? "")
@@ -97,25 +98,26 @@ struct HistoryEventReader {
   }
 
   /// Builds an event from the fields that all formats share. `element` supplies its location.
-  func event(
+  func parseEvent(
     _ process: EDN?, _ kind: EDN, _ function: EDN?, value: EDN?, at element: EDN
   ) throws(Diagnostic) -> HistoryEvent {
-    let kind = try self.kind(kind)
+    let kind = try self.parseKind(kind)
     var event = HistoryEvent(
-      process: try process.map(name), kind: kind, function: try function.flatMap(self.function),
+      process: try process.map(parseProcessName), kind: kind,
+      function: try function.flatMap(self.parseFunctionName),
       offset: element.offset, line: element.line)
-    if event.function == nil, let value, isListOfOperations(value) { event.function = "txn" }
+    if event.function == nil, let value, isMicroOperationList(value) { event.function = "txn" }
     if event.function == nil, kind == .invoke {
       throw source.diagnostic(
         at: element.offset, "the operation has no :f (its name); for example: \(Self.example)")
     }
-    guard independent else {
+    guard hasIndependentKeys else {
       event.value = value?.value
       return event
     }
     if let pair = value?.elements, pair.count == 2 {
       event.value = pair[1].value
-      if pair[0].form != .nothing { event.key = pair[0].value }
+      if pair[0].form != .null { event.key = pair[0].value }
     } else if kind == .invoke || kind == .ok {
       // `fail` and `info` events may omit the key, since the invocation already has it.
       throw source.diagnostic(
@@ -126,16 +128,16 @@ struct HistoryEventReader {
     return event
   }
 
-  private func name(of process: EDN) throws(Diagnostic) -> String {
+  private func parseProcessName(_ process: EDN) throws(Diagnostic) -> String {
     if case .int(let number) = process.form { return "process \(number)" }
-    if let name = process.word { return name }
+    if let name = process.stringValue { return name }
     throw source.diagnostic(
       at: process.offset,
       "expected a process number, a name or :nemesis, found \(quotedForMessage(process.description))")
   }
 
-  private func kind(_ element: EDN) throws(Diagnostic) -> HistoryEvent.Kind {
-    if let kind = element.word.flatMap(HistoryEvent.Kind.init) { return kind }
+  private func parseKind(_ element: EDN) throws(Diagnostic) -> HistoryEvent.Kind {
+    if let kind = element.stringValue.flatMap(HistoryEvent.Kind.init) { return kind }
     // Match the input's notation in the message: strings for JSON, keywords for EDN.
     var found = element.description
     var prefix = ":"
@@ -150,9 +152,9 @@ struct HistoryEventReader {
         + "(types: \(validTypes.joined(separator: ", ")))")
   }
 
-  private func function(_ element: EDN) throws(Diagnostic) -> String? {
-    if element.form == .nothing { return nil }
-    if let name = element.word { return name }
+  private func parseFunctionName(_ element: EDN) throws(Diagnostic) -> String? {
+    if element.form == .null { return nil }
+    if let name = element.stringValue { return name }
     throw source.diagnostic(
       at: element.offset,
       "expected the name of an operation such as :write, found \(quotedForMessage(element.description))")
@@ -161,7 +163,7 @@ struct HistoryEventReader {
 
 extension EDN {
   /// The contents of a keyword, symbol or string, or nil for any other element.
-  fileprivate var word: String? {
+  fileprivate var stringValue: String? {
     switch form {
     case .keyword(let name), .symbol(let name), .text(let name): name
     default: nil

@@ -55,7 +55,7 @@ extension HistoryText {
   private static func entries(of line: Line, in history: History, index: Int) -> [EDN.Entry] {
     let call = history.calls[line.call]
     let isInvocation = line.kind == .invocation
-    let value = isInvocation || call.outcome != .ok ? call.input : CallValues.ended(call)
+    let value = isInvocation || call.outcome != .ok ? call.input : CallValues.completionValue(of: call)
     var entries: [EDN.Entry] = []
     func add(_ name: String, _ element: EDN) { entries.append(EDN.Entry(EDN(.keyword(name)), element)) }
     add("type", EDN(.keyword(isInvocation ? "invoke" : call.outcome.rawValue)))

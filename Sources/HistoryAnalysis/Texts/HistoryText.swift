@@ -29,23 +29,23 @@ package enum HistoryText {
     // Some editors start a file with a byte order mark.
     let hasByteOrderMark = text.unicodeScalars.first == "\u{FEFF}"
     var source = SourceText(hasByteOrderMark ? String(text.unicodeScalars.dropFirst()) : text)
-    guard var start = beginning(of: source) else { return History() }
+    guard var start = contentStart(of: source) else { return History() }
     if source.bytes[start].isASCIIDigit {
       let line = source.line(at: start)
-      source.blankLineNumbers()
+      source.eraseLineNumbers()
       start = source.skipSpaces(from: start, to: line.upperBound)
     }
-    var builder = HistoryPairing(source, transactions: transactions)
+    var builder = HistoryBuilder(source, detectsTransactions: transactions)
     let reader = HistoryEventReader(source, independent: independent)
-    if isElement(source, at: start) {
+    if startsElement(source, at: start) {
       let eventCount = try readElements(with: reader, isJSON: isJSON(source, at: start), into: &builder)
       if eventCount == 0 { return History() }
-    } else if var parser = HistoryLines(reader, from: start) {
-      try read(&parser, of: source, into: &builder)
-    } else if HistoryLines.isLogOfJepsen(source) {
+    } else if var parser = HistoryLineParser(reader, from: start) {
+      try readLines(with: &parser, from: source, into: &builder)
+    } else if HistoryLineParser.isJepsenLog(source) {
       throw source.diagnostic(
         at: start,
-        "this Jepsen log has no lines such as jepsen.util: \(HistoryLines.example); check the history.edn "
+        "this Jepsen log has no lines such as jepsen.util: \(HistoryLineParser.example); check the history.edn "
           + "of the same test instead")
     } else {
       throw source.diagnostic(
@@ -54,9 +54,9 @@ package enum HistoryText {
           + "history; expected "
           + (text.hasPrefix("JEPSEN") ? "the history.edn next to this Jepsen file, or " : "")
           + "maps such as {:process 0, :type :invoke, :f :write, :value 5} in EDN or JSON, or lines such as "
-          + "\(HistoryLines.example), alone or in Jepsen's log")
+          + "\(HistoryLineParser.example), alone or in Jepsen's log")
     }
-    let history = builder.finished()
+    let history = builder.build()
     guard !history.calls.isEmpty else {
       throw source.diagnostic(
         at: start, "the file has only nemesis events and no client operations, so there is nothing to check")
@@ -65,7 +65,7 @@ package enum HistoryText {
   }
 
   /// Returns the offset of the first byte that isn't whitespace or part of a comment, if there is one.
-  private static func beginning(of source: SourceText) -> Int? {
+  private static func contentStart(of source: SourceText) -> Int? {
     var isInComment = false
     return source.bytes.firstIndex { byte in
       if byte == UInt8(ascii: ";") { isInComment = true }
@@ -75,7 +75,7 @@ package enum HistoryText {
   }
 
   /// Whether an EDN or JSON element starts here, as opposed to a log line such as `[main] INFO`.
-  private static func isElement(_ source: SourceText, at start: Int) -> Bool {
+  private static func startsElement(_ source: SourceText, at start: Int) -> Bool {
     guard "{[(#".utf8.contains(source.bytes[start]) else { return false }
     // Setting bit 5 lowercases an ASCII letter.
     let next = source.bytes[min(start + 1, source.bytes.count - 1)] | 0x20
@@ -91,27 +91,27 @@ package enum HistoryText {
 
   /// Parses a history of EDN or JSON maps. Returns the number of events, including nemesis events.
   private static func readElements(
-    with reader: HistoryEventReader, isJSON: Bool, into builder: inout HistoryPairing
+    with reader: HistoryEventReader, isJSON: Bool, into builder: inout HistoryBuilder
   ) throws(Diagnostic) -> Int {
     var elements = EDNReader(reader.source, isJSON: isJSON)
     var count = 0
     while let element = try elements.next() {
       for map in element.elements ?? [element] {
         count += 1
-        if let event = try reader.event(map) { try builder.add(event) }
+        if let event = try reader.parseEvent(map) { try builder.add(event) }
       }
     }
     return count
   }
 
-  private static func read(
-    _ parser: inout HistoryLines, of source: SourceText, into builder: inout HistoryPairing
+  private static func readLines(
+    with parser: inout HistoryLineParser, from source: SourceText, into builder: inout HistoryBuilder
   ) throws(Diagnostic) {
     var start = 0
     var lineNumber = 1
     while start < source.bytes.count {
       let line = source.line(at: start)
-      if let event = try parser.event(line, lineNumber) { try builder.add(event) }
+      if let event = try parser.parseLine(line, number: lineNumber) { try builder.add(event) }
       start = line.upperBound + 1
       lineNumber += 1
     }

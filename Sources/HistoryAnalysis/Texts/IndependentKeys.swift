@@ -22,7 +22,8 @@ extension History {
       history.calls[index].output = outputPair?.value ?? .none
       let isKeyedCompareAndSet = call.function == "cas" && !key.isPair && inputPair?.value.isPair == true
       let isKeyedRead =
-        !Call.needArgument.contains(call.function) && (inputPair ?? outputPair)?.value == Value.none
+        !Call.functionsRequiringArgument.contains(call.function)
+        && (inputPair ?? outputPair)?.value == Value.none
       if witness == nil, isKeyedCompareAndSet || isKeyedRead { witness = index }
     }
     return witness.map { (history, $0) }

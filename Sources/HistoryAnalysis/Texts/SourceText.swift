@@ -25,7 +25,7 @@ struct SourceText: Sendable {
   }
 
   /// Returns the length in bytes of the Unicode scalar at `offset`.
-  func width(at offset: Int) -> Int {
+  func scalarLength(at offset: Int) -> Int {
     let width =
       switch bytes[offset] {
       case 0xF0...: 4
@@ -91,7 +91,7 @@ extension SourceText {
 
   /// Replaces line numbers in front of maps with spaces, which preserves all offsets. Handles the output of
   /// both `cat -n` (`12 {...}`) and `grep -n` (`12:{...}`).
-  mutating func blankLineNumbers() {
+  mutating func eraseLineNumbers() {
     var start = 0
     while start < bytes.count {
       let line = line(at: start)

@@ -65,7 +65,7 @@ package enum IsolationLevel: String, CaseIterable, Sendable {
 
 extension IsolationLevel {
   /// Whether this level forbids the anomaly.
-  package func proscribes(_ anomaly: Anomaly) -> Bool {
+  package func forbids(_ anomaly: Anomaly) -> Bool {
     switch anomaly {
     case .garbageRead, .duplicateElements, .g0: true
     // This cycle is inferred from reads. If dirty reads are allowed, a valid version order may still exist.

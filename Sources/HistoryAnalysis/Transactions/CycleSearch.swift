@@ -5,15 +5,15 @@ struct CyclePattern {
   /// The combination of data dependencies in the cycle.
   enum Shape {
     /// Only ww edges.
-    case writes
+    case writesOnly
     /// Only ww and wr edges, including at least one wr.
-    case information
+    case informationFlow
     /// Exactly one rw edge.
-    case single
+    case singleRW
     /// Two or more rw edges, none of them adjacent.
-    case nonadjacent
+    case nonadjacentRW
     /// At least two adjacent rw edges.
-    case adjacent
+    case adjacentRW
   }
 
   var shape: Shape
@@ -21,34 +21,34 @@ struct CyclePattern {
   /// the base anomaly.
   var variant: DependencyGraph.Kind
 
-  var allowed: DependencyGraph.Kind {
+  var allowedKinds: DependencyGraph.Kind {
     let dataKinds: DependencyGraph.Kind =
       switch shape {
-      case .writes: .ww
-      case .information: [.ww, .wr]
-      case .single, .nonadjacent, .adjacent: .data
+      case .writesOnly: .ww
+      case .informationFlow: [.ww, .wr]
+      case .singleRW, .nonadjacentRW, .adjacentRW: .data
       }
     return dataKinds.union(variant)
   }
 
   /// The length of the shortest cycle that could match. A transaction never depends on itself.
-  var shortest: Int {
+  var minLength: Int {
     switch shape {
-    case .nonadjacent: 4
-    case .adjacent: variant.isEmpty || variant.contains(.timed) ? 2 : 3
-    case .writes, .information, .single: 2
+    case .nonadjacentRW: 4
+    case .adjacentRW: variant.isEmpty || variant.contains(.inferredFromTime) ? 2 : 3
+    case .writesOnly, .informationFlow, .singleRW: 2
     }
   }
 
   /// The state of a partial match, which determines the edges that may come next.
-  struct Progress: OptionSet {
+  struct MatchState: OptionSet {
     let rawValue: UInt8
-    static let hasVariant = Progress(rawValue: 1)
-    static let endsInRead = Progress(rawValue: 2)
+    static let hasVariantEdge = MatchState(rawValue: 1)
+    static let endsInRW = MatchState(rawValue: 2)
     /// For `nonadjacentRW`, the path has a second rw edge. For `adjacentRW`, it has its first two edges.
-    static let hasSecond = Progress(rawValue: 4)
+    static let hasSecondRW = MatchState(rawValue: 4)
     /// The path consists of a single edge.
-    static let isFirst = Progress(rawValue: 8)
+    static let hasOneEdge = MatchState(rawValue: 8)
     /// The number of possible flag combinations.
     static let count = 16
   }
@@ -57,38 +57,38 @@ struct CyclePattern {
   ///
   /// Pass a nil state for the first edge, which must be the one that characterizes the pattern: a wr edge, an
   /// rw edge, or the first of two adjacent rw edges.
-  func step(_ state: Progress?, by kind: DependencyGraph.Kind) -> Progress? {
+  func advance(_ state: MatchState?, by kind: DependencyGraph.Kind) -> MatchState? {
     let isFirstEdge = state == nil
     let current = state ?? []
     let isRW = kind.contains(.rw)
-    var next: Progress = []
-    if current.contains(.hasVariant) || !kind.isDisjoint(with: variant) { next.insert(.hasVariant) }
-    if isRW { next.insert(.endsInRead) }
+    var next: MatchState = []
+    if current.contains(.hasVariantEdge) || !kind.isDisjoint(with: variant) { next.insert(.hasVariantEdge) }
+    if isRW { next.insert(.endsInRW) }
     switch shape {
-    case .writes: break
-    case .information:
+    case .writesOnly: break
+    case .informationFlow:
       if isFirstEdge, !kind.contains(.wr) { return nil }
-    case .single:
+    case .singleRW:
       if isRW != isFirstEdge { return nil }
-    case .nonadjacent:
-      if isRW, current.contains(.endsInRead) { return nil }
+    case .nonadjacentRW:
+      if isRW, current.contains(.endsInRW) { return nil }
       if isFirstEdge, !isRW { return nil }
-      if current.contains(.hasSecond) || (isRW && !isFirstEdge) { next.insert(.hasSecond) }
-    case .adjacent:
-      if !isRW, isFirstEdge || current.contains(.isFirst) { return nil }
-      next.insert(isFirstEdge ? .isFirst : .hasSecond)
-      next.remove(.endsInRead)
+      if current.contains(.hasSecondRW) || (isRW && !isFirstEdge) { next.insert(.hasSecondRW) }
+    case .adjacentRW:
+      if !isRW, isFirstEdge || current.contains(.hasOneEdge) { return nil }
+      next.insert(isFirstEdge ? .hasOneEdge : .hasSecondRW)
+      next.remove(.endsInRW)
     }
     return next
   }
 
   /// Whether a path that returns to its start in this state matches the pattern.
-  func isComplete(_ state: Progress) -> Bool {
-    if !variant.isEmpty, !state.contains(.hasVariant) { return false }
+  func accepts(_ state: MatchState) -> Bool {
+    if !variant.isEmpty, !state.contains(.hasVariantEdge) { return false }
     return switch shape {
-    case .writes, .information, .single: true
-    case .nonadjacent: state.contains(.hasSecond) && !state.contains(.endsInRead)
-    case .adjacent: state.contains(.hasSecond)
+    case .writesOnly, .informationFlow, .singleRW: true
+    case .nonadjacentRW: state.contains(.hasSecondRW) && !state.contains(.endsInRW)
+    case .adjacentRW: state.contains(.hasSecondRW)
     }
   }
 }
@@ -110,54 +110,57 @@ struct CycleSearch {
   /// The result of a search.
   enum Outcome {
     case found([Hop])
-    case none
+    case notFound
     /// The search timed out. Carries the best cycle found so far, if any.
-    case outOfTime([Hop]?)
+    case timedOut([Hop]?)
   }
 
   private let graph: DependencyGraph
   /// The last round that visited each vertex. This avoids clearing the arrays between searches.
-  private var seen: [Int]
+  private var lastVisitRounds: [Int]
   /// The vertex from which each vertex was reached, or -1 if it was reached directly from the source.
   private var parents: [Int]
   /// The index of the edge by which each vertex was reached.
-  private var entries: [Int]
+  private var parentEdges: [Int]
   /// The number of breadth-first searches started so far.
   private var round = 0
 
   init(_ graph: DependencyGraph) {
     self.graph = graph
-    let vertexCount = graph.nodes * CyclePattern.Progress.count
-    seen = [Int](repeating: 0, count: vertexCount)
+    let vertexCount = graph.nodeCount * CyclePattern.MatchState.count
+    lastVisitRounds = [Int](repeating: 0, count: vertexCount)
     parents = [Int](repeating: 0, count: vertexCount)
-    entries = [Int](repeating: 0, count: vertexCount)
+    parentEdges = [Int](repeating: 0, count: vertexCount)
   }
 
-  mutating func shortest(_ pattern: CyclePattern, within bounds: Bounds) -> Outcome {
-    let forbidsAdjacentRW = pattern.shape == .single || pattern.shape == .nonadjacent
-    let components = Components(graph, allowed: pattern.allowed, keepsApart: forbidsAdjacentRW)
+  mutating func shortestCycle(matching pattern: CyclePattern, within bounds: Bounds) -> Outcome {
+    let forbidsAdjacentRW = pattern.shape == .singleRW || pattern.shape == .nonadjacentRW
+    let components = StronglyConnectedComponents(
+      graph, allowedKinds: pattern.allowedKinds, forbidsAdjacentRW: forbidsAdjacentRW)
     var best: [Hop]?
-    for source in 0..<graph.transactions where components.isCyclic(source) {
-      if bounds.isTimeOver() { return .outOfTime(best) }
-      if let cycle = cycle(from: source, pattern, components, shorterThan: best?.count ?? .max) {
+    for source in 0..<graph.transactionCount where components.mayBeInCycle(source) {
+      if bounds.hasTimedOut() { return .timedOut(best) }
+      if let cycle = findCycle(from: source, pattern, components, shorterThan: best?.count ?? .max) {
         best = cycle
       }
-      if best?.count == pattern.shortest { break }
+      if best?.count == pattern.minLength { break }
     }
-    return best.map { .found($0) } ?? .none
+    return best.map { .found($0) } ?? .notFound
   }
 
-  private mutating func cycle(
-    from source: Int, _ pattern: CyclePattern, _ components: Components, shorterThan limit: Int
+  private mutating func findCycle(
+    from source: Int, _ pattern: CyclePattern, _ components: StronglyConnectedComponents,
+    shorterThan limit: Int
   ) -> [Hop]? {
     round += 1
-    let sourceComponent = components.number(source, afterRead: false)
+    let sourceComponent = components.component(of: source, isAfterRW: false)
     var length = 1
     var frontier: [Int] = []
     var nextFrontier: [Int] = []
-    for index in graph.starts[source]..<graph.starts[source + 1] {
+    for index in graph.edgeOffsets[source]..<graph.edgeOffsets[source + 1] {
       let edge = graph.edges[index]
-      guard edge.kind.isSubset(of: pattern.allowed), let state = pattern.step(nil, by: edge.kind) else {
+      guard edge.kind.isSubset(of: pattern.allowedKinds), let state = pattern.advance(nil, by: edge.kind)
+      else {
         continue
       }
       visit(edge.to, state, from: -1, by: index, sourceComponent, components, &frontier)
@@ -167,19 +170,19 @@ struct CycleSearch {
       while head < frontier.count {
         let vertex = frontier[head]
         head += 1
-        let node = vertex / CyclePattern.Progress.count
-        let state = CyclePattern.Progress(rawValue: UInt8(vertex % CyclePattern.Progress.count))
+        let node = vertex / CyclePattern.MatchState.count
+        let state = CyclePattern.MatchState(rawValue: UInt8(vertex % CyclePattern.MatchState.count))
         if node == source {
-          if pattern.isComplete(state), let hops = hops(endingAt: vertex, from: source) { return hops }
+          if pattern.accepts(state), let hops = hops(endingAt: vertex, from: source) { return hops }
           continue
         }
-        for index in graph.starts[node]..<graph.starts[node + 1] {
+        for index in graph.edgeOffsets[node]..<graph.edgeOffsets[node + 1] {
           let edge = graph.edges[index]
-          guard edge.kind.isSubset(of: pattern.allowed) else { continue }
+          guard edge.kind.isSubset(of: pattern.allowedKinds) else { continue }
           if edge.kind.isEmpty {
             // Edges out of range nodes don't add to the cycle's length.
             visit(edge.to, state, from: vertex, by: index, sourceComponent, components, &frontier)
-          } else if length + 1 < limit, let state = pattern.step(state, by: edge.kind) {
+          } else if length + 1 < limit, let state = pattern.advance(state, by: edge.kind) {
             visit(edge.to, state, from: vertex, by: index, sourceComponent, components, &nextFrontier)
           }
         }
@@ -193,16 +196,16 @@ struct CycleSearch {
 
   /// Adds a vertex to the queue, unless it has been visited or lies outside the source's component.
   private mutating func visit(
-    _ node: Int, _ state: CyclePattern.Progress, from parent: Int, by edge: Int, _ sourceComponent: Int,
-    _ components: Components, _ queue: inout [Int]
+    _ node: Int, _ state: CyclePattern.MatchState, from parent: Int, by edge: Int, _ sourceComponent: Int,
+    _ components: StronglyConnectedComponents, _ queue: inout [Int]
   ) {
-    let vertex = node * CyclePattern.Progress.count + Int(state.rawValue)
-    guard seen[vertex] != round,
-      components.number(node, afterRead: state.contains(.endsInRead)) == sourceComponent
+    let vertex = node * CyclePattern.MatchState.count + Int(state.rawValue)
+    guard lastVisitRounds[vertex] != round,
+      components.component(of: node, isAfterRW: state.contains(.endsInRW)) == sourceComponent
     else { return }
-    seen[vertex] = round
+    lastVisitRounds[vertex] = round
     parents[vertex] = parent
-    entries[vertex] = edge
+    parentEdges[vertex] = edge
     queue.append(vertex)
   }
 
@@ -214,10 +217,10 @@ struct CycleSearch {
     var vertex = end
     var to = source
     while vertex >= 0 {
-      let edge = graph.edges[entries[vertex]]
+      let edge = graph.edges[parentEdges[vertex]]
       let parent = parents[vertex]
       if !edge.kind.isEmpty {
-        let from = parent < 0 ? source : parent / CyclePattern.Progress.count
+        let from = parent < 0 ? source : parent / CyclePattern.MatchState.count
         hops.append(Hop(from: from, to: to, kind: edge.kind, label: edge.label))
         guard visitedTransactions.insert(from).inserted else { return nil }
         to = from

@@ -20,7 +20,7 @@ struct DependencyGraph {
     /// The source completed before the target was invoked.
     static let realtime = Kind(rawValue: 16)
     /// Combined with `ww` or `rw` when the version order was inferred from real time alone.
-    static let timed = Kind(rawValue: 32)
+    static let inferredFromTime = Kind(rawValue: 32)
     static let data: Kind = [.ww, .wr, .rw]
   }
 
@@ -40,62 +40,62 @@ struct DependencyGraph {
     var label: Label
   }
 
-  let transactions: Int
-  private(set) var nodes: Int
+  let transactionCount: Int
+  private(set) var nodeCount: Int
   /// Whether the graph has any ww, wr or rw edges.
-  private(set) var hasData = false
-  private var loose: [(from: Int, edge: Edge)] = []
+  private(set) var hasDataEdges = false
+  private var unsortedEdges: [(from: Int, edge: Edge)] = []
   /// All edges, grouped by source node. Empty until `seal()` is called.
   private(set) var edges: [Edge] = []
   /// Offsets into `edges`: node n's edges are `edges[edgeOffsets[n]..<edgeOffsets[n + 1]]`.
-  private(set) var starts: [Int] = []
+  private(set) var edgeOffsets: [Int] = []
 
-  init(transactions: Int) {
-    self.transactions = transactions
-    nodes = transactions
+  init(transactionCount: Int) {
+    self.transactionCount = transactionCount
+    nodeCount = transactionCount
   }
 
   mutating func link(_ from: Int, _ to: Int, _ kind: Kind, _ label: Label = Label()) {
-    if !kind.isDisjoint(with: .data) { hasData = true }
-    loose.append((from, Edge(to: to, kind: kind, label: label)))
+    if !kind.isDisjoint(with: .data) { hasDataEdges = true }
+    unsortedEdges.append((from, Edge(to: to, kind: kind, label: label)))
   }
 
   /// Groups the edges by source node with a stable counting sort. Call this once, after adding every edge.
   mutating func seal() {
-    starts = [Int](repeating: 0, count: nodes + 1)
-    for (from, _) in loose { starts[from + 1] += 1 }
-    for node in 0..<nodes { starts[node + 1] += starts[node] }
-    var nextSlots = starts
-    guard let placeholder = loose.first?.edge else { return }
-    edges = [Edge](repeating: placeholder, count: loose.count)
-    for (from, edge) in loose {
+    edgeOffsets = [Int](repeating: 0, count: nodeCount + 1)
+    for (from, _) in unsortedEdges { edgeOffsets[from + 1] += 1 }
+    for node in 0..<nodeCount { edgeOffsets[node + 1] += edgeOffsets[node] }
+    var nextSlots = edgeOffsets
+    guard let placeholder = unsortedEdges.first?.edge else { return }
+    edges = [Edge](repeating: placeholder, count: unsortedEdges.count)
+    for (from, edge) in unsortedEdges {
       edges[nextSlots[from]] = edge
       nextSlots[from] += 1
     }
-    loose = []
+    unsortedEdges = []
   }
 }
 
 /// A segment tree over a sequence of transactions, embedded in a dependency graph, so that linking to any
 /// range of its n members takes only O(log n) edges.
-struct Row {
+struct SegmentTree {
   let members: [Int]
   /// The graph node at the root of the tree.
-  private let base: Int
+  private let root: Int
 
   init(_ members: [Int], in graph: inout DependencyGraph) {
     self.members = members
-    base = graph.addNodes(max(0, members.count - 1))
+    root = graph.addNodes(max(0, members.count - 1))
     for parent in stride(from: 1, to: members.count, by: 1) {
-      graph.link(node(parent), node(2 * parent), [])
-      graph.link(node(parent), node(2 * parent + 1), [])
+      graph.link(node(at: parent), node(at: 2 * parent), [])
+      graph.link(node(at: parent), node(at: 2 * parent + 1), [])
     }
   }
 
   /// Maps a tree index to a graph node. Tree indices start at 1, index i has children 2i and 2i + 1, and the
   /// indices from `members.count` onward are the leaves.
-  private func node(_ treeIndex: Int) -> Int {
-    treeIndex < members.count ? base + treeIndex - 1 : members[treeIndex - members.count]
+  private func node(at treeIndex: Int) -> Int {
+    treeIndex < members.count ? root + treeIndex - 1 : members[treeIndex - members.count]
   }
 
   /// Links a transaction to every member in the range.
@@ -107,12 +107,12 @@ struct Row {
     var high = range.upperBound + members.count
     while low < high {
       if low & 1 == 1 {
-        graph.link(from, node(low), kind, label)
+        graph.link(from, node(at: low), kind, label)
         low += 1
       }
       if high & 1 == 1 {
         high -= 1
-        graph.link(from, node(high), kind, label)
+        graph.link(from, node(at: high), kind, label)
       }
       low /= 2
       high /= 2
@@ -137,7 +137,7 @@ struct Row {
 extension DependencyGraph {
   /// Adds range nodes and returns the index of the first one.
   fileprivate mutating func addNodes(_ count: Int) -> Int {
-    nodes += count
-    return nodes - count
+    nodeCount += count
+    return nodeCount - count
   }
 }

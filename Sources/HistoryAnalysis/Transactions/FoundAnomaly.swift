@@ -8,19 +8,19 @@ struct FoundAnomaly {
   /// The transactions involved, which the explanation calls T1, T2 and so on.
   var transactions: [Int]
   /// Empty if the explanation should be generated from `cycle`.
-  var sentence = ""
+  var explanation = ""
   var cycle: [CycleSearch.Hop] = []
   /// Another anomaly that must also be present, even though we can't identify its edges.
-  var implied: Anomaly?
+  var impliedAnomaly: Anomaly?
 }
 
 /// Collects the first instance of each anomaly, in order of discovery.
 struct FoundAnomalies {
   private(set) var all: [FoundAnomaly] = []
 
-  func has(_ anomaly: Anomaly) -> Bool { all.contains { $0.anomaly == anomaly } }
+  func contains(_ anomaly: Anomaly) -> Bool { all.contains { $0.anomaly == anomaly } }
 
   mutating func add(_ instance: FoundAnomaly) {
-    if !has(instance.anomaly) { all.append(instance) }
+    if !contains(instance.anomaly) { all.append(instance) }
   }
 }

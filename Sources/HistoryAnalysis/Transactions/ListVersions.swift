@@ -10,7 +10,7 @@ struct ListVersions {
   /// For each key, the elements whose order is known, oldest first.
   private var orders: [[Int]]
   /// Each element's position in its key's order, or -1 if it's unknown.
-  private var places: [Int]
+  private var positions: [Int]
   /// The reads of each key.
   private var reads: [[Read]]
   private(set) var anomalies = FoundAnomalies()
@@ -20,22 +20,22 @@ struct ListVersions {
     var transaction: Int
     var step: Int
     /// The length of the longest prefix of the result that contains no duplicates.
-    var distinct: Int
+    var uniquePrefixLength: Int
   }
 
   init(_ history: TransactionHistory) {
     self.history = history
     orders = [[Int]](repeating: [], count: history.keys.count)
-    places = [Int](repeating: -1, count: history.elements.count)
+    positions = [Int](repeating: -1, count: history.elements.count)
     reads = [[Read]](repeating: [], count: history.keys.count)
     collectReads()
     for key in history.keys.indices {
-      order(key)
+      inferOrder(of: key)
       findDirtyUpdate(key)
     }
   }
 
-  private func elements(_ read: Read) -> [Int] {
+  private func elements(of read: Read) -> [Int] {
     history.transactions[read.transaction].steps[read.step].elements
   }
 
@@ -43,7 +43,7 @@ struct ListVersions {
   private mutating func collectReads() {
     var lastReadOfElement = [Int](repeating: -1, count: history.elements.count)
     var readIndex = 0
-    for transaction in history.answered {
+    for transaction in history.acknowledgedTransactions {
       for (index, step) in history.transactions[transaction].steps.enumerated() where !step.isWrite {
         var uniquePrefixLength = step.elements.count
         for (position, element) in step.elements.enumerated() {
@@ -53,30 +53,35 @@ struct ListVersions {
           lastReadOfElement[element] = readIndex
         }
         if uniquePrefixLength < step.elements.count {
-          let duplicate = history.named(step.elements[uniquePrefixLength])
+          let duplicate = history.describeElement(step.elements[uniquePrefixLength])
           anomalies.add(
             FoundAnomaly(
               anomaly: .duplicateElements, key: step.key, transactions: [transaction],
-              sentence: "T1 read \(history.seen(step)), with \(duplicate) twice, "
+              explanation: "T1 read \(history.describeRead(step)), with \(duplicate) twice, "
                 + "though it was appended once."
             ))
         }
-        reads[step.key].append(Read(transaction: transaction, step: index, distinct: uniquePrefixLength))
+        reads[step.key].append(
+          Read(transaction: transaction, step: index, uniquePrefixLength: uniquePrefixLength))
         readIndex += 1
       }
     }
   }
 
   /// Infers a key's order from its longest read, and reports any read that isn't a prefix of that one.
-  private mutating func order(_ key: Int) {
+  private mutating func inferOrder(of key: Int) {
     var longest: Read?
-    for read in reads[key] where read.distinct > (longest?.distinct ?? 0) { longest = read }
+    for read in reads[key] where read.uniquePrefixLength > (longest?.uniquePrefixLength ?? 0) {
+      longest = read
+    }
     guard let longest else { return }
-    let longestPrefix = elements(longest).prefix(longest.distinct)
+    let longestPrefix = elements(of: longest).prefix(longest.uniquePrefixLength)
     var commonLength = longestPrefix.count
     for read in reads[key] {
-      let matchLength = zip(elements(read).prefix(read.distinct), longestPrefix).prefix { $0 == $1 }.count
-      guard matchLength < read.distinct else { continue }
+      let matchLength = zip(elements(of: read).prefix(read.uniquePrefixLength), longestPrefix).prefix {
+        $0 == $1
+      }.count
+      guard matchLength < read.uniquePrefixLength else { continue }
       commonLength = min(commonLength, matchLength)
       let step = history.transactions[read.transaction].steps[read.step]
       let isSameReader = read.transaction == longest.transaction
@@ -84,17 +89,17 @@ struct ListVersions {
         FoundAnomaly(
           anomaly: .incompatibleOrder, key: key,
           transactions: isSameReader ? [read.transaction] : [read.transaction, longest.transaction],
-          sentence: "T1 read \(history.seen(step)) and \(isSameReader ? "T1" : "T2") read it as "
-            + "\(history.list(elements(longest))): neither list is a prefix of the other, "
+          explanation: "T1 read \(history.describeRead(step)) and \(isSameReader ? "T1" : "T2") read it as "
+            + "\(history.describeList(elements(of: longest))): neither list is a prefix of the other, "
             + "so no single order of appends explains both."))
     }
     orders[key] = Array(longestPrefix.prefix(commonLength))
-    for (position, element) in orders[key].enumerated() { places[element] = position }
-    findTurnedAppends(key, in: longest)
+    for (position, element) in orders[key].enumerated() { positions[element] = position }
+    findReorderedAppends(key, in: longest)
   }
 
   /// Reports a list in which one transaction's appends appear out of order.
-  private mutating func findTurnedAppends(_ key: Int, in read: Read) {
+  private mutating func findReorderedAppends(_ key: Int, in read: Read) {
     var lastElementByWriter: [Int: Int] = [:]
     for element in orders[key] {
       guard let writer = history.elements[element].writer else { continue }
@@ -107,8 +112,9 @@ struct ListVersions {
       anomalies.add(
         FoundAnomaly(
           anomaly: .internal, key: key, transactions: readerIsWriter ? [writer] : [read.transaction, writer],
-          sentence: "T1 read \(history.seen(step)), though \(readerIsWriter ? "T1" : "T2") appended "
-            + "\(history.named(element)) before \(history.named(previous))."
+          explanation:
+            "T1 read \(history.describeRead(step)), though \(readerIsWriter ? "T1" : "T2") appended "
+            + "\(history.describeElement(element)) before \(history.describeElement(previous))."
         ))
       return
     }
@@ -122,14 +128,14 @@ struct ListVersions {
       if history.isAborted(element) { lastAbortedElement = element }
       guard let abortedElement = lastAbortedElement,
         let abortedWriter = history.elements[abortedElement].writer,
-        history.call(writer).outcome == .ok
+        history.call(of: writer).outcome == .ok
       else { continue }
       anomalies.add(
         FoundAnomaly(
           anomaly: .dirtyUpdate, key: key, transactions: [abortedWriter, writer],
-          sentence:
-            "T2's append of \(history.named(element)) to \(history.keys[key]) builds on "
-            + "T1's append of \(history.named(abortedElement)), though T1 failed."))
+          explanation:
+            "T2's append of \(history.describeElement(element)) to \(history.keys[key]) builds on "
+            + "T1's append of \(history.describeElement(abortedElement)), though T1 failed."))
       return
     }
   }
@@ -139,34 +145,34 @@ struct ListVersions {
 
 extension ListVersions {
   /// Adds the ww, wr and rw edges for every key.
-  func link(in graph: inout DependencyGraph) {
+  func addDependencies(to graph: inout DependencyGraph) {
     var unreadWriters = [[Int]](repeating: [], count: history.keys.count)
-    for (index, element) in history.elements.enumerated() where places[index] < 0 {
-      guard let writer = history.committedWriter(index), unreadWriters[element.key].last != writer else {
+    for (index, element) in history.elements.enumerated() where positions[index] < 0 {
+      guard let writer = history.committedWriter(of: index), unreadWriters[element.key].last != writer else {
         continue
       }
       unreadWriters[element.key].append(writer)
     }
     for key in history.keys.indices {
-      link(key, rest: Row(unreadWriters[key], in: &graph), in: &graph)
+      addDependencies(for: key, unreadWriters: SegmentTree(unreadWriters[key], in: &graph), to: &graph)
     }
   }
 
   /// Adds the edges for one key. `unreadWriters` holds the transactions whose appends have no known position,
   /// and therefore follow all the others.
-  private func link(_ key: Int, rest unreadWriters: Row, in graph: inout DependencyGraph) {
+  private func addDependencies(for key: Int, unreadWriters: SegmentTree, to graph: inout DependencyGraph) {
     let order = orders[key]
-    let unreadIndices = placesOf(unreadWriters.members)
+    let unreadIndices = indicesByMember(unreadWriters.members)
     // For each position, the writer of the first committed append at or after it.
     var nextWriters = [Int?](repeating: nil, count: order.count + 1)
     var nextWriter: Int?
     for position in order.indices.reversed() {
-      if let writer = history.committedWriter(order[position]) { nextWriter = writer }
+      if let writer = history.committedWriter(of: order[position]) { nextWriter = writer }
       nextWriters[position] = nextWriter
     }
     var previous: (element: Int, writer: Int)?
     for element in order {
-      guard let writer = history.committedWriter(element) else { continue }
+      guard let writer = history.committedWriter(of: element) else { continue }
       if let previous, previous.writer != writer {
         graph.link(previous.writer, writer, .ww, .init(key: key, element: previous.element))
       }
@@ -178,19 +184,19 @@ extension ListVersions {
         .init(key: key, element: previous.element), in: &graph)
     }
     for read in reads[key] {
-      let readElements = elements(read)
+      let readElements = elements(of: read)
       let reader = read.transaction
       let label = DependencyGraph.Label(key: key, step: read.step)
-      if let element = readElements.last(where: { history.committedWriter($0) != nil }),
-        let writer = history.committedWriter(element), writer != reader
+      if let element = readElements.last(where: { history.committedWriter(of: $0) != nil }),
+        let writer = history.committedWriter(of: element), writer != reader
       {
         graph.link(writer, reader, .wr, .init(key: key, element: element, step: read.step))
       }
       // If the list ends with the reader's own append, that append's ww edges already order what follows.
       if let lastElement = readElements.last, history.elements[lastElement].writer == reader { continue }
       // Only a read that's a prefix of the known order tells us which append it missed.
-      guard read.distinct == readElements.count, readElements.count <= order.count else { continue }
-      if let lastElement = readElements.last, places[lastElement] != readElements.count - 1 { continue }
+      guard read.uniquePrefixLength == readElements.count, readElements.count <= order.count else { continue }
+      if let lastElement = readElements.last, positions[lastElement] != readElements.count - 1 { continue }
       if let writer = nextWriters[readElements.count] {
         if writer != reader { graph.link(reader, writer, .rw, label) }
       } else {
@@ -199,7 +205,7 @@ extension ListVersions {
     }
   }
 
-  private func placesOf(_ members: [Int]) -> [Int: Int] {
+  private func indicesByMember(_ members: [Int]) -> [Int: Int] {
     var indices: [Int: Int] = [:]
     for (index, member) in members.enumerated() { indices[member] = index }
     return indices
@@ -207,19 +213,19 @@ extension ListVersions {
 
   /// Returns the transaction's first append to the key that follows `element` or, if `element` is nil, that
   /// follows the elements in `read`.
-  func append(by transaction: Int, to key: Int, after element: Int?, read: [Int]) -> Int? {
+  func firstAppend(by transaction: Int, to key: Int, after element: Int?, read: [Int]) -> Int? {
     let steps = history.transactions[transaction].steps
     return steps.first { step in
       guard step.isWrite, step.key == key else { return false }
-      let position = places[step.elements[0]]
+      let position = positions[step.elements[0]]
       guard position >= 0 else { return true }
-      if let element { return places[element] < position }
+      if let element { return positions[element] < position }
       return position >= read.count
     }?.elements[0]
   }
 }
 
-extension Row {
+extension SegmentTree {
   /// Links a transaction to every member except the one at `excludedIndex`, if given.
   fileprivate func link(
     _ from: Int, except excludedIndex: Int?, _ kind: DependencyGraph.Kind, _ label: DependencyGraph.Label,

@@ -10,13 +10,13 @@ import Engine
 struct RegisterVersions {
   private let history: TransactionHistory
   /// The reads of each element, excluding those by its own writer.
-  private var readers: [[Read]]
+  private var readsByElement: [[Read]]
   /// The reads of each key's initial value.
-  private var firstReaders: [[Read]]
+  private var initialValueReads: [[Read]]
   /// For each element, the transactions that read it and then wrote to its key.
-  private var successors: [[Int]]
+  private var overwriters: [[Int]]
   /// For each key, the committed transactions that wrote to it.
-  private var writers: [[Int]]
+  private var writersByKey: [[Int]]
   private(set) var anomalies = FoundAnomalies()
 
   /// A read, identified by its transaction and its index among that transaction's steps.
@@ -27,11 +27,11 @@ struct RegisterVersions {
 
   init(_ history: TransactionHistory, within bounds: Bounds) {
     self.history = history
-    readers = [[Read]](repeating: [], count: history.elements.count)
-    successors = [[Int]](repeating: [], count: history.elements.count)
-    firstReaders = [[Read]](repeating: [], count: history.keys.count)
-    writers = [[Int]](repeating: [], count: history.keys.count)
-    for (index, transaction) in history.transactions.enumerated() where transaction.fate == .committed {
+    readsByElement = [[Read]](repeating: [], count: history.elements.count)
+    overwriters = [[Int]](repeating: [], count: history.elements.count)
+    initialValueReads = [[Read]](repeating: [], count: history.keys.count)
+    writersByKey = [[Int]](repeating: [], count: history.keys.count)
+    for (index, transaction) in history.transactions.enumerated() where transaction.status == .committed {
       collect(index, transaction)
     }
     findCyclicVersions(within: bounds)
@@ -42,22 +42,22 @@ struct RegisterVersions {
     // For each key, the elements that the transaction read before it first wrote to that key.
     var readsBeforeWrite: [Int: [Int]] = [:]
     var writtenKeys: Set<Int> = []
-    let hasReadResults = history.call(index).outcome == .ok
+    let hasReadResults = history.call(of: index).outcome == .ok
     for (stepIndex, step) in transaction.steps.enumerated() {
       if step.isWrite {
         guard writtenKeys.insert(step.key).inserted else { continue }
-        writers[step.key].append(index)
+        writersByKey[step.key].append(index)
         for element in readsBeforeWrite[step.key] ?? [] where history.elements[element].writer != index {
-          if successors[element].last != index { successors[element].append(index) }
+          if overwriters[element].last != index { overwriters[element].append(index) }
           findDirtyUpdate(of: element, by: index)
         }
       } else if hasReadResults {
         guard let element = step.elements.first else {
-          firstReaders[step.key].append(Read(transaction: index, step: stepIndex))
+          initialValueReads[step.key].append(Read(transaction: index, step: stepIndex))
           continue
         }
         if history.elements[element].writer != index {
-          readers[element].append(Read(transaction: index, step: stepIndex))
+          readsByElement[element].append(Read(transaction: index, step: stepIndex))
         }
         if !writtenKeys.contains(step.key) { readsBeforeWrite[step.key, default: []].append(element) }
       }
@@ -76,16 +76,16 @@ struct RegisterVersions {
     anomalies.add(
       FoundAnomaly(
         anomaly: .dirtyUpdate, key: key, transactions: [abortedWriter, writer],
-        sentence:
-          "T2 replaced T1's \(history.named(element)) in \(history.keys[key]) with "
-          + "\(history.named(newElement)), though T1 failed."))
+        explanation:
+          "T2 replaced T1's \(history.describeElement(element)) in \(history.keys[key]) with "
+          + "\(history.describeElement(newElement)), though T1 failed."))
   }
 
   /// Finds values that overwrote each other in a cycle.
   private mutating func findCyclicVersions(within bounds: Bounds) {
     // Reuse the cycle search on a graph whose nodes are elements rather than transactions.
-    var graph = DependencyGraph(transactions: history.elements.count)
-    for (element, writers) in successors.enumerated() {
+    var graph = DependencyGraph(transactionCount: history.elements.count)
+    for (element, writers) in overwriters.enumerated() {
       for writer in writers {
         for step in history.transactions[writer].steps
         where step.isWrite && step.key == history.elements[element].key {
@@ -95,8 +95,8 @@ struct RegisterVersions {
     }
     graph.seal()
     var search = CycleSearch(graph)
-    let pattern = CyclePattern(shape: .writes, variant: [])
-    guard case .found(let hops) = search.shortest(pattern, within: bounds) else { return }
+    let pattern = CyclePattern(shape: .writesOnly, variant: [])
+    guard case .found(let hops) = search.shortestCycle(matching: pattern, within: bounds) else { return }
     let values = hops.map(\.from)
     let writers = values.compactMap { history.elements[$0].writer }
     guard let key = values.first.map({ history.elements[$0].key }), writers.count == values.count else {
@@ -104,19 +104,19 @@ struct RegisterVersions {
     }
     let clauses = hops.indices.map { index in
       let writerNumber = (index + 1) % hops.count + 1
-      let oldValue = history.named(hops[index].from)
-      let newValue = history.named(hops[index].to)
+      let oldValue = history.describeElement(hops[index].from)
+      let newValue = history.describeElement(hops[index].to)
       return "T\(writerNumber) read \(oldValue) and wrote \(newValue)"
     }
     anomalies.add(
       FoundAnomaly(
         anomaly: .cyclicVersions, key: key, transactions: writers,
-        sentence: "The values of \(history.keys[key]) overwrote each other in a cycle: "
+        explanation: "The values of \(history.keys[key]) overwrote each other in a cycle: "
           + clauses.joined(separator: ", ") + ".",
         cycle: hops.indices.map { index in
           let from = writers[index]
           let to = writers[(index + 1) % writers.count]
-          let step = readers[values[index]].first { $0.transaction == to }?.step ?? -1
+          let step = readsByElement[values[index]].first { $0.transaction == to }?.step ?? -1
           return .init(
             from: from, to: to, kind: .wr, label: .init(key: key, element: values[index], step: step))
         }))
@@ -127,26 +127,29 @@ struct RegisterVersions {
 
 extension RegisterVersions {
   /// Adds the wr and rw edges for every key.
-  func link(in graph: inout DependencyGraph) {
-    for (element, reads) in readers.enumerated() {
+  func addDependencies(to graph: inout DependencyGraph) {
+    for (element, reads) in readsByElement.enumerated() {
       let key = history.elements[element].key
-      if let writer = history.committedWriter(element) {
+      if let writer = history.committedWriter(of: element) {
         for read in reads {
           graph.link(
             writer, read.transaction, .wr, .init(key: key, element: element, step: read.step))
         }
       }
-      link(reads, to: Row(successors[element], in: &graph), element, key, in: &graph)
+      addAntiDependencies(
+        from: reads, to: SegmentTree(overwriters[element], in: &graph), element: element, key: key, in: &graph
+      )
     }
-    for (key, reads) in firstReaders.enumerated() where !reads.isEmpty {
-      link(reads, to: Row(writers[key], in: &graph), -1, key, in: &graph)
+    for (key, reads) in initialValueReads.enumerated() where !reads.isEmpty {
+      addAntiDependencies(
+        from: reads, to: SegmentTree(writersByKey[key], in: &graph), element: -1, key: key, in: &graph)
     }
   }
 
   /// Adds an rw edge from each read to every other transaction in `tree`. `element` is -1 for reads of the
   /// initial value.
-  private func link(
-    _ reads: [Read], to tree: Row, _ element: Int, _ key: Int, in graph: inout DependencyGraph
+  private func addAntiDependencies(
+    from reads: [Read], to tree: SegmentTree, element: Int, key: Int, in graph: inout DependencyGraph
   ) {
     for read in reads {
       // The members are sorted, so binary search finds the reader if it's one of them.
@@ -159,58 +162,66 @@ extension RegisterVersions {
   }
 
   /// Adds the ww and rw edges that follow from real-time order.
-  func linkInTime(in graph: inout DependencyGraph) {
-    var versionsByKey = [[Seen]](repeating: [], count: history.keys.count)
+  func addRealTimeDependencies(to graph: inout DependencyGraph) {
+    var versionsByKey = [[TimedVersion]](repeating: [], count: history.keys.count)
     for element in history.elements.indices {
-      if let version = seen(element) { versionsByKey[history.elements[element].key].append(version) }
+      if let version = timedVersion(of: element) {
+        versionsByKey[history.elements[element].key].append(version)
+      }
     }
     for key in history.keys.indices where versionsByKey[key].count > 1 {
-      let versions = versionsByKey[key].sorted { ($0.lastBegin, $0.element) < ($1.lastBegin, $1.element) }
-      link(versions, key, in: &graph)
+      let versions = versionsByKey[key].sorted {
+        ($0.latestInvocation, $0.element) < ($1.latestInvocation, $1.element)
+      }
+      addRealTimeDependencies(among: versions, key: key, to: &graph)
     }
   }
 
   /// Adds the real-time edges for one key. `versions` must be sorted by `latestInvocation`.
-  private func link(_ versions: [Seen], _ key: Int, in graph: inout DependencyGraph) {
-    let tree = Row(versions.map(\.writer), in: &graph)
+  private func addRealTimeDependencies(
+    among versions: [TimedVersion], key: Int, to graph: inout DependencyGraph
+  ) {
+    let tree = SegmentTree(versions.map(\.writer), in: &graph)
     var indexByWriter: [Int: Int] = [:]
     for (index, version) in versions.enumerated() { indexByWriter[version.writer] = index }
     for (index, version) in versions.enumerated() {
-      guard let completion = version.firstEnd else { continue }
-      let newerRange = versions.partitioningIndex { $0.lastBegin > completion }..<versions.count
+      guard let completion = version.earliestCompletion else { continue }
+      let newerRange = versions.partitioningIndex { $0.latestInvocation > completion }..<versions.count
       var label = DependencyGraph.Label(key: key, element: version.element)
-      tree.link(version.writer, newerRange, except: [index], [.ww, .timed], label, in: &graph)
-      for read in readers[version.element] {
+      tree.link(version.writer, newerRange, except: [index], [.ww, .inferredFromTime], label, in: &graph)
+      for read in readsByElement[version.element] {
         label.step = read.step
         let excludedIndices =
           indexByWriter[read.transaction].map { [min($0, index), max($0, index)] } ?? [index]
-        tree.link(read.transaction, newerRange, except: excludedIndices, [.rw, .timed], label, in: &graph)
+        tree.link(
+          read.transaction, newerRange, except: excludedIndices, [.rw, .inferredFromTime], label, in: &graph)
       }
     }
   }
 
   /// A committed transaction's final write to a key, with timing taken from its writer and all its readers.
-  private struct Seen {
+  private struct TimedVersion {
     var element: Int
     var writer: Int
     /// The position of the earliest successful completion among those transactions, if any.
-    var firstEnd: Int?
+    var earliestCompletion: Int?
     /// The position of the latest invocation among them.
-    var lastBegin: Int
+    var latestInvocation: Int
   }
 
   /// Returns nil unless the element is a committed transaction's final write to its key.
-  private func seen(_ element: Int) -> Seen? {
-    guard let writer = history.committedWriter(element), history.elements[element].successor == nil else {
+  private func timedVersion(of element: Int) -> TimedVersion? {
+    guard let writer = history.committedWriter(of: element), history.elements[element].successor == nil else {
       return nil
     }
-    var version = Seen(
-      element: element, writer: writer, firstEnd: nil, lastBegin: history.call(writer).invoked)
-    for transaction in [writer] + readers[element].map(\.transaction) {
-      let call = history.call(transaction)
-      version.lastBegin = max(version.lastBegin, call.invoked)
+    var version = TimedVersion(
+      element: element, writer: writer, earliestCompletion: nil,
+      latestInvocation: history.call(of: writer).invoked)
+    for transaction in [writer] + readsByElement[element].map(\.transaction) {
+      let call = history.call(of: transaction)
+      version.latestInvocation = max(version.latestInvocation, call.invoked)
       guard call.outcome == .ok, let completion = call.returned else { continue }
-      version.firstEnd = min(version.firstEnd ?? completion, completion)
+      version.earliestCompletion = min(version.earliestCompletion ?? completion, completion)
     }
     return version
   }

@@ -9,10 +9,10 @@ package struct TransactionError: Error, Equatable, Sendable, CustomStringConvert
     case notAList(Value)
     case notAnOperation(Value, of: Transactions.Kind)
     /// The completion's micro-operations don't match the invocation's.
-    case notTheAnswer(Value, to: Value)
+    case mismatchedResponse(Value, to: Value)
     /// A read in a list-append history returned something other than a list.
-    case notAReadList(Value)
-    case nothingWritten(key: Value)
+    case nonListRead(Value)
+    case nilWritten(key: Value)
     case writtenTwice(Value, key: Value)
   }
 
@@ -24,13 +24,13 @@ package struct TransactionError: Error, Equatable, Sendable, CustomStringConvert
 
   package var description: String {
     let location = line.map { "line \($0): " } ?? ""
-    return location + problem.words
+    return location + problem.message
   }
 }
 
 extension TransactionError.Problem {
   /// The error message. Values are quoted because they come from untrusted files.
-  var words: String {
+  var message: String {
     func quoted(_ value: Value) -> String { quotedForMessage(value.description) }
     return switch self {
     case .notATransaction(let function):
@@ -45,13 +45,13 @@ extension TransactionError.Problem {
     case .notAnOperation(let value, .register):
       "\(quoted(value)) isn't a register operation; expected [w KEY VALUE] or [r KEY nil]; the model for "
         + "[append KEY VALUE] is list-append"
-    case .notTheAnswer(let completion, let invocation):
+    case .mismatchedResponse(let completion, let invocation):
       "\(quoted(completion)) doesn't match the invocation \(quoted(invocation)); "
         + "expected the same operations, with the values read"
-    case .notAReadList(let value):
+    case .nonListRead(let value):
       "\(quoted(value)) was read, expected a list of the appended values; the model for single values is "
         + "rw-register"
-    case .nothingWritten(let key): "nil was written to \(quoted(key)), but nil is reserved for unwritten keys"
+    case .nilWritten(let key): "nil was written to \(quoted(key)), but nil is reserved for unwritten keys"
     case .writtenTwice(let value, let key):
       "\(quoted(value)) was already written to \(quoted(key)); values must be unique, so that each read "
         + "identifies the write it saw"

@@ -13,7 +13,7 @@ struct TransactionHistory {
   }
 
   /// Whether a transaction committed, as far as the history shows.
-  enum Fate {
+  enum Status {
     case committed, aborted
     /// The client never learned the outcome, and no read saw the transaction's writes.
     case unknown
@@ -23,7 +23,7 @@ struct TransactionHistory {
   struct Transaction {
     /// An index into `History.calls`.
     var call: Int
-    var fate: Fate
+    var status: Status
     var steps: [Step] = []
   }
 
@@ -41,45 +41,47 @@ struct TransactionHistory {
   let kind: Transactions.Kind
   /// The original history.
   let base: History
-  var keys: [Value] { keyNumbers.elements }
+  var keys: [Value] { keyIndices.elements }
   private(set) var elements: [Element] = []
   private(set) var transactions: [Transaction] = []
-  private var keyNumbers = Interner<Value>()
-  private var names = Interner<Name>()
+  private var keyIndices = Interner<Value>()
+  private var elementIndices = Interner<ElementKey>()
 
   /// What uniquely identifies an element.
-  private struct Name: Hashable {
+  private struct ElementKey: Hashable {
     var key: Int
     var value: Value
   }
 
   /// A register's value before its first write.
-  private let initial: Value
+  private let initialValue: Value
   /// Whether some transaction's operations are unknown, so that it could have written anything.
-  private(set) var isIncomplete = false
+  private(set) var hasUnknownWrites = false
 
   init(_ history: History, as kind: Transactions.Kind, initial: Value = .none) throws(TransactionError) {
     self.kind = kind
     base = history
-    self.initial = initial
+    self.initialValue = initial
     // Collect all the writes first, so that reads can find their writers anywhere in the history.
     for call in base.calls.indices {
-      let steps = try writes(of: call)
-      let status: Fate =
+      let steps = try parseSteps(of: call)
+      let status: Status =
         switch base.calls[call].outcome {
         case .ok: .committed
         case .fail: .aborted
         case .unknown: .unknown
         }
-      transactions.append(Transaction(call: call, fate: status, steps: steps))
+      transactions.append(Transaction(call: call, status: status, steps: steps))
     }
     for call in base.calls.indices where base.calls[call].outcome == .ok { try addReads(of: call) }
     // If a transaction's writes were read, it must have committed, even if its client got no response.
     for index in transactions.indices where base.calls[transactions[index].call].outcome == .ok {
       for step in transactions[index].steps where !step.isWrite {
         for element in step.elements {
-          guard let writer = elements[element].writer, transactions[writer].fate == .unknown else { continue }
-          transactions[writer].fate = .committed
+          guard let writer = elements[element].writer, transactions[writer].status == .unknown else {
+            continue
+          }
+          transactions[writer].status = .committed
         }
       }
     }
@@ -88,21 +90,21 @@ struct TransactionHistory {
 
 extension TransactionHistory {
   /// Returns the transaction that wrote the element, or nil unless that transaction committed.
-  func committedWriter(_ element: Int) -> Int? {
-    guard let writer = elements[element].writer, transactions[writer].fate == .committed else { return nil }
+  func committedWriter(of element: Int) -> Int? {
+    guard let writer = elements[element].writer, transactions[writer].status == .committed else { return nil }
     return writer
   }
 
   /// Whether the element was written by an aborted transaction.
   func isAborted(_ element: Int) -> Bool {
     guard let writer = elements[element].writer else { return false }
-    return transactions[writer].fate == .aborted
+    return transactions[writer].status == .aborted
   }
 
   /// The transactions that completed successfully, which are the only ones whose read results are known.
-  var answered: [Int] { transactions.indices.filter { call($0).outcome == .ok } }
+  var acknowledgedTransactions: [Int] { transactions.indices.filter { call(of: $0).outcome == .ok } }
 
-  func call(_ transaction: Int) -> Call { base.calls[transactions[transaction].call] }
+  func call(of transaction: Int) -> Call { base.calls[transactions[transaction].call] }
 
   /// Returns the last element that the transaction wrote to the key, if any.
   func lastWrite(of transaction: Int, to key: Int) -> Int? {
@@ -124,7 +126,7 @@ extension TransactionHistory {
     TransactionError(call: call, line: base.calls[call].line, problem: problem)
   }
 
-  private func operations(_ list: Value, of call: Int) throws(TransactionError) -> [Operation] {
+  private func parseOperations(_ list: Value, of call: Int) throws(TransactionError) -> [Operation] {
     guard case .list(let items) = list else { throw error(call, .notAList(list)) }
     var operations: [Operation] = []
     for item in items {
@@ -145,26 +147,26 @@ extension TransactionHistory {
   }
 
   /// Parses a call's invocation into steps and registers its writes. Reads are left empty for now.
-  private mutating func writes(of call: Int) throws(TransactionError) -> [Step] {
+  private mutating func parseSteps(of call: Int) throws(TransactionError) -> [Step] {
     let invocation = base.calls[call]
     guard invocation.function == "txn" else {
       throw error(call, .notATransaction(function: invocation.function))
     }
     if invocation.hasUnknownArgument {
-      isIncomplete = true
+      hasUnknownWrites = true
       return []
     }
     var steps: [Step] = []
     var lastWriteByKey: [Int: Int] = [:]
-    for operation in try operations(invocation.input, of: call) {
-      let key = keyNumbers.number(of: operation.key)
+    for operation in try parseOperations(invocation.input, of: call) {
+      let key = keyIndices.number(of: operation.key)
       guard operation.isWrite else {
         steps.append(Step(isWrite: false, key: key, elements: []))
         continue
       }
-      guard operation.value != .none else { throw error(call, .nothingWritten(key: operation.key)) }
-      let element = number(of: operation.value, key)
-      guard elements[element].writer == nil, kind == .listAppend || operation.value != initial else {
+      guard operation.value != .none else { throw error(call, .nilWritten(key: operation.key)) }
+      let element = elementIndex(of: operation.value, key: key)
+      guard elements[element].writer == nil, kind == .listAppend || operation.value != initialValue else {
         throw error(call, .writtenTwice(operation.value, key: operation.key))
       }
       elements[element].writer = call
@@ -180,30 +182,30 @@ extension TransactionHistory {
   private mutating func addReads(of call: Int) throws(TransactionError) {
     let input = base.calls[call].input
     let output = base.calls[call].output
-    let requests = try operations(input, of: call)
-    let responses = try operations(output, of: call)
-    guard requests.count == responses.count else { throw error(call, .notTheAnswer(output, to: input)) }
+    let requests = try parseOperations(input, of: call)
+    let responses = try parseOperations(output, of: call)
+    guard requests.count == responses.count else { throw error(call, .mismatchedResponse(output, to: input)) }
     for (index, (request, response)) in zip(requests, responses).enumerated() {
       guard request.isWrite == response.isWrite, request.key == response.key,
         !request.isWrite || request.value == response.value
-      else { throw error(call, .notTheAnswer(output, to: input)) }
+      else { throw error(call, .mismatchedResponse(output, to: input)) }
       if response.isWrite { continue }
       let key = transactions[call].steps[index].key
       let values: [Value] =
         switch (kind, response.value) {
         case (_, .none): []
-        case (.register, initial): []
+        case (.register, initialValue): []
         case (.listAppend, .list(let values)): values
-        case (.listAppend, let other): throw error(call, .notAReadList(other))
+        case (.listAppend, let other): throw error(call, .nonListRead(other))
         case (.register, let value): [value]
         }
-      transactions[call].steps[index].elements = values.map { number(of: $0, key) }
+      transactions[call].steps[index].elements = values.map { elementIndex(of: $0, key: key) }
     }
   }
 
   /// Returns the index of the element with this key and value, registering it if it's new.
-  private mutating func number(of value: Value, _ key: Int) -> Int {
-    let index = names.number(of: Name(key: key, value: value))
+  private mutating func elementIndex(of value: Value, key: Int) -> Int {
+    let index = elementIndices.number(of: ElementKey(key: key, value: value))
     if index == elements.count { elements.append(Element(key: key, value: value)) }
     return index
   }

@@ -24,67 +24,67 @@ package enum Transactions {
   /// - Parameter initial: A register's value before its first write. Lists always start out empty.
   /// - Throws: `TransactionError` if a call isn't a valid transaction of this kind.
   package static func check(
-    _ history: History, as kind: Kind, proscribing level: IsolationLevel = .strictSerializable,
+    _ history: History, as kind: Kind, isolation level: IsolationLevel = .strictSerializable,
     initial: Value = .none, within bounds: Bounds = Bounds()
   ) throws(TransactionError) -> Report {
     let indexedHistory = try TransactionHistory(history, as: kind, initial: initial)
-    var graph = DependencyGraph(transactions: indexedHistory.transactions.count)
+    var graph = DependencyGraph(transactionCount: indexedHistory.transactions.count)
     var lists: ListVersions?
     var anomalies = FoundAnomalies()
-    for instance in Reads(indexedHistory).anomalies.all { anomalies.add(instance) }
+    for instance in ReadChecker(indexedHistory).anomalies.all { anomalies.add(instance) }
     switch kind {
     case .listAppend:
       let versions = ListVersions(indexedHistory)
-      versions.link(in: &graph)
+      versions.addDependencies(to: &graph)
       for instance in versions.anomalies.all { anomalies.add(instance) }
       lists = versions
     case .register:
       let versions = RegisterVersions(indexedHistory, within: bounds)
-      versions.link(in: &graph)
+      versions.addDependencies(to: &graph)
       for instance in versions.anomalies.all { anomalies.add(instance) }
-      versions.linkInTime(in: &graph)
+      versions.addRealTimeDependencies(to: &graph)
     }
-    let lacksDependencies = !graph.hasData && !history.calls.isEmpty
-    graph.linkCalls(of: indexedHistory)
+    let lacksDependencies = !graph.hasDataEdges && !history.calls.isEmpty
+    graph.addOrderingEdges(from: indexedHistory)
     graph.seal()
     let didTimeOut = addCycles(&anomalies, graph, kind, level, bounds)
     let obstacle: Obstacle? =
       if didTimeOut {
-        .timeIsOver
+        .timedOut
       } else if lacksDependencies {
-        .nothingDepends
+        .noDependencies
       } else {
         nil
       }
     return report(
-      anomalies.all, level, TransactionWords(history: indexedHistory, lists: lists), obstacle: obstacle)
+      anomalies.all, level, AnomalyExplainer(history: indexedHistory, lists: lists), obstacle: obstacle)
   }
 
   /// Why a check that found no violations is inconclusive.
   private enum Obstacle: String {
-    case timeIsOver = "The search for cycles timed out."
-    case nothingDepends = "No transaction depends on another, so there's nothing to check."
+    case timedOut = "The search for cycles timed out."
+    case noDependencies = "No transaction depends on another, so there's nothing to check."
   }
 
   /// Builds a report that lists violations before allowed anomalies, each in order of severity.
   private static func report(
-    _ instances: [FoundAnomaly], _ level: IsolationLevel, _ explainer: TransactionWords,
+    _ instances: [FoundAnomaly], _ level: IsolationLevel, _ explainer: AnomalyExplainer,
     obstacle: Obstacle?
   ) -> Report {
     var violations: [Finding] = []
     var allowedFindings: [Finding] = []
     for anomaly in Anomaly.allCases {
       for instance in instances where instance.anomaly == anomaly {
-        let impliesViolation = instance.implied.map(level.proscribes) ?? false
-        if level.proscribes(anomaly) || impliesViolation {
-          violations.append(explainer.finding(instance, allowed: false))
+        let impliesViolation = instance.impliedAnomaly.map(level.forbids) ?? false
+        if level.forbids(anomaly) || impliesViolation {
+          violations.append(explainer.finding(for: instance, isAllowed: false))
         } else {
-          allowedFindings.append(explainer.finding(instance, allowed: true))
+          allowedFindings.append(explainer.finding(for: instance, isAllowed: true))
         }
       }
     }
     if !violations.isEmpty { return Report(.notOk, violations + allowedFindings) }
-    return Report(obstacle == nil ? .ok : .unknown, allowedFindings, obstacle: obstacle?.rawValue)
+    return Report(obstacle == nil ? .ok : .unknown, allowedFindings, unknownReason: obstacle?.rawValue)
   }
 
   /// Searches for every anomaly that takes the form of a cycle.
@@ -97,18 +97,18 @@ package enum Transactions {
     var search = CycleSearch(graph)
     // Look for forbidden anomalies first, in case time runs out.
     for isForbidden in [true, false] {
-      for anomaly in Anomaly.allCases where level.proscribes(anomaly) == isForbidden {
-        guard let (pattern, subsumingAnomalies) = anomaly.cycle(in: kind),
-          !subsumingAnomalies.contains(where: anomalies.has)
+      for anomaly in Anomaly.allCases where level.forbids(anomaly) == isForbidden {
+        guard let (pattern, subsumingAnomalies) = anomaly.cyclePattern(for: kind),
+          !subsumingAnomalies.contains(where: anomalies.contains)
         else {
           continue
         }
         let hops: [CycleSearch.Hop]
-        switch search.shortest(pattern, within: bounds) {
+        switch search.shortestCycle(matching: pattern, within: bounds) {
         case .found(let cycle): hops = cycle
-        case .none: continue
-        case .outOfTime(let cycle?): hops = cycle
-        case .outOfTime(nil): return isForbidden
+        case .notFound: continue
+        case .timedOut(let cycle?): hops = cycle
+        case .timedOut(nil): return isForbidden
         }
         anomalies.add(FoundAnomaly(anomaly: anomaly, transactions: hops.map(\.from), cycle: hops))
       }
@@ -120,25 +120,26 @@ package enum Transactions {
 extension Anomaly {
   /// Returns the anomaly's cycle pattern, and the anomalies that make it redundant to report. Returns nil if
   /// the anomaly isn't a cycle.
-  fileprivate func cycle(in kind: Transactions.Kind) -> (CyclePattern, subsumingAnomalies: [Anomaly])? {
-    let realTime: DependencyGraph.Kind = kind == .register ? [.realtime, .timed] : .realtime
+  fileprivate func cyclePattern(for kind: Transactions.Kind) -> (CyclePattern, subsumingAnomalies: [Anomaly])?
+  {
+    let realTime: DependencyGraph.Kind = kind == .register ? [.realtime, .inferredFromTime] : .realtime
     return switch self {
-    case .g0: (CyclePattern(shape: .writes, variant: []), [])
-    case .g1c: (CyclePattern(shape: .information, variant: []), [])
-    case .gSingle: (CyclePattern(shape: .single, variant: []), [])
-    case .gNonadjacent: (CyclePattern(shape: .nonadjacent, variant: []), [])
-    case .g2Item: (CyclePattern(shape: .adjacent, variant: []), [])
-    case .g0Process: (CyclePattern(shape: .writes, variant: .process), [.g0])
-    case .g1cProcess: (CyclePattern(shape: .information, variant: .process), [.g1c])
-    case .gSingleProcess: (CyclePattern(shape: .single, variant: .process), [.gSingle])
-    case .gNonadjacentProcess: (CyclePattern(shape: .nonadjacent, variant: .process), [.gNonadjacent])
-    case .g2ItemProcess: (CyclePattern(shape: .adjacent, variant: .process), [.g2Item])
-    case .g0Realtime: (CyclePattern(shape: .writes, variant: realTime), [.g0, .g0Process])
-    case .g1cRealtime: (CyclePattern(shape: .information, variant: realTime), [.g1c, .g1cProcess])
-    case .gSingleRealtime: (CyclePattern(shape: .single, variant: realTime), [.gSingle, .gSingleProcess])
+    case .g0: (CyclePattern(shape: .writesOnly, variant: []), [])
+    case .g1c: (CyclePattern(shape: .informationFlow, variant: []), [])
+    case .gSingle: (CyclePattern(shape: .singleRW, variant: []), [])
+    case .gNonadjacent: (CyclePattern(shape: .nonadjacentRW, variant: []), [])
+    case .g2Item: (CyclePattern(shape: .adjacentRW, variant: []), [])
+    case .g0Process: (CyclePattern(shape: .writesOnly, variant: .process), [.g0])
+    case .g1cProcess: (CyclePattern(shape: .informationFlow, variant: .process), [.g1c])
+    case .gSingleProcess: (CyclePattern(shape: .singleRW, variant: .process), [.gSingle])
+    case .gNonadjacentProcess: (CyclePattern(shape: .nonadjacentRW, variant: .process), [.gNonadjacent])
+    case .g2ItemProcess: (CyclePattern(shape: .adjacentRW, variant: .process), [.g2Item])
+    case .g0Realtime: (CyclePattern(shape: .writesOnly, variant: realTime), [.g0, .g0Process])
+    case .g1cRealtime: (CyclePattern(shape: .informationFlow, variant: realTime), [.g1c, .g1cProcess])
+    case .gSingleRealtime: (CyclePattern(shape: .singleRW, variant: realTime), [.gSingle, .gSingleProcess])
     case .gNonadjacentRealtime:
-      (CyclePattern(shape: .nonadjacent, variant: realTime), [.gNonadjacent, .gNonadjacentProcess])
-    case .g2ItemRealtime: (CyclePattern(shape: .adjacent, variant: realTime), [.g2Item, .g2ItemProcess])
+      (CyclePattern(shape: .nonadjacentRW, variant: realTime), [.gNonadjacent, .gNonadjacentProcess])
+    case .g2ItemRealtime: (CyclePattern(shape: .adjacentRW, variant: realTime), [.g2Item, .g2ItemProcess])
     default: nil
     }
   }
@@ -147,22 +148,26 @@ extension Anomaly {
 extension DependencyGraph {
   /// Adds the real-time and process edges, from each transaction to those invoked after it completed. A
   /// transaction without a response could take effect at any later time, so it gets no such outgoing edges.
-  fileprivate mutating func linkCalls(of history: TransactionHistory) {
+  fileprivate mutating func addOrderingEdges(from history: TransactionHistory) {
     let committedTransactions = history.transactions.indices.filter {
-      history.transactions[$0].fate == .committed
+      history.transactions[$0].status == .committed
     }
     func link(_ members: [Int], _ kind: Kind) {
-      let sortedMembers = members.sorted { (history.call($0).invoked, $0) < (history.call($1).invoked, $1) }
-      let tree = Row(sortedMembers, in: &self)
-      for member in sortedMembers where history.call(member).outcome == .ok {
-        guard let completion = history.call(member).returned else { continue }
-        let firstLater = sortedMembers.partitioningIndex { history.call($0).invoked > completion }
+      let sortedMembers = members.sorted {
+        (history.call(of: $0).invoked, $0) < (history.call(of: $1).invoked, $1)
+      }
+      let tree = SegmentTree(sortedMembers, in: &self)
+      for member in sortedMembers where history.call(of: member).outcome == .ok {
+        guard let completion = history.call(of: member).returned else { continue }
+        let firstLater = sortedMembers.partitioningIndex { history.call(of: $0).invoked > completion }
         tree.link(member, firstLater..<sortedMembers.count, kind, Label(), in: &self)
       }
     }
     link(committedTransactions, .realtime)
     var transactionsByProcess = [[Int]](repeating: [], count: history.base.processes.count)
-    for member in committedTransactions { transactionsByProcess[history.call(member).process].append(member) }
+    for member in committedTransactions {
+      transactionsByProcess[history.call(of: member).process].append(member)
+    }
     for members in transactionsByProcess { link(members, .process) }
   }
 }

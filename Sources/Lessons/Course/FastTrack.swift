@@ -8,7 +8,7 @@ package enum FastTrack {
   ]
 }
 
-extension LessonShelf {
+extension LessonLibrary {
   /// The fast-track lessons that are in this library, in course order.
   package var fastTrack: [Entry] {
     let ids = entries.map { $0.header?.id }

@@ -2,9 +2,9 @@
 package enum FinalReview {
   /// The id of the lesson that the final review follows.
   package static let lastLesson = "design-your-own"
-  package static let length = 12
+  package static let questionCount = 12
   /// The urgency of a question that was never asked. Lower values come first, and answers range from 0 to 3.
-  private static let unasked = 4
+  private static let unaskedUrgency = 4
   /// The highest urgency value that a wrong answer can have.
   private static let wrongAnswerUrgency = 1
 
@@ -14,24 +14,24 @@ package enum FinalReview {
   /// answers, lucky guesses, other correct answers, and questions that were never asked. Within each group,
   /// the chapters take turns.
   package static func questions(
-    of lessons: [Lesson], after progress: Progress
+    of lessons: [Lesson], after progress: CourseProgress
   ) -> [(lesson: Lesson, question: Question)] {
     var candidates: [(rank: [Int], lesson: Lesson, question: Question)] = []
     var turns: [[Int]: Int] = [:]
     for lesson in lessons {
       let answers = progress.answers.filter { $0.lesson == lesson.header.id }
-      for question in lesson.questions where lesson.check(question.id) != nil {
-        var urgency = answers.filter { $0.question == question.id }.map(\.urgency).min() ?? unasked
+      for question in lesson.questions where lesson.quiz(question.id) != nil {
+        var urgency = answers.filter { $0.question == question.id }.map(\.reviewRank).min() ?? unaskedUrgency
         let words = question.allText.split { !$0.isLetter && !$0.isNumber }.map(String.init)
         let isUnsuitable: Bool
-        if urgency == unasked {
+        if urgency == unaskedUrgency {
           // Someone who skipped the lesson won't recognize the names of its nodes.
           isUnsuitable = words.contains(where: lesson.scenario.roster.names.contains)
         } else {
           // The learner just finished the last lesson, so only repeat what they got wrong.
           isUnsuitable = lesson.header.id == lastLesson && urgency > wrongAnswerUrgency
         }
-        if isUnsuitable { urgency = unasked + 1 }
+        if isUnsuitable { urgency = unaskedUrgency + 1 }
         let group = [urgency, lesson.header.chapter]
         let turn = turns[group, default: 0]
         turns[group] = turn + 1
@@ -39,6 +39,6 @@ package enum FinalReview {
       }
     }
     candidates.sort { $0.rank.lexicographicallyPrecedes($1.rank) }
-    return candidates.prefix(length).map { ($0.lesson, $0.question) }
+    return candidates.prefix(questionCount).map { ($0.lesson, $0.question) }
   }
 }

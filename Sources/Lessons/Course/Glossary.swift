@@ -3,17 +3,17 @@ import LessonTexts
 /// The terms that the course teaches, from `lessons/glossary.md`.
 package enum Glossary {
   package struct Entry: Equatable, Sendable {
-    package let word: String
+    package let term: String
     /// Synonyms and inflections, including abbreviations used on screen.
-    package let forms: [String]
-    package let sentence: String
+    package let alternateForms: [String]
+    package let definition: String
     /// The id of the lesson that teaches it.
     package let lesson: String
 
     /// Whether any word of the term or its alternate forms starts with `query`, ignoring case.
-    package func isFound(by query: String) -> Bool {
+    package func matches(_ query: String) -> Bool {
       let needle = query.lowercased()
-      return ([word] + forms).contains { name in
+      return ([term] + alternateForms).contains { name in
         let name = name.lowercased()
         return name.hasPrefix(needle) || name.contains(" " + needle)
       }
@@ -22,7 +22,7 @@ package enum Glossary {
 
   /// Returns the entries that match `query`, in alphabetical order. An empty query matches nothing.
   package static func entries(for query: String) -> [Entry] {
-    query.isEmpty ? [] : all.filter { $0.isFound(by: query) }
+    query.isEmpty ? [] : all.filter { $0.matches(query) }
   }
 
   /// Whether every word of `query` occurs somewhere in `names`, ignoring case.
@@ -31,11 +31,11 @@ package enum Glossary {
     return query.lowercased().split(separator: " ").allSatisfy { haystack.contains($0) }
   }
 
-  package static func entry(of term: String) -> Entry? { all.first { $0.word == term } }
+  package static func entry(of term: String) -> Entry? { all.first { $0.term == term } }
 
   /// Every entry, in alphabetical order.
   package static let all = parse(LessonTexts.all.first { $0.path == "glossary.md" }?.text ?? "")
-    .sorted { $0.word.lowercased() < $1.word.lowercased() }
+    .sorted { $0.term.lowercased() < $1.term.lowercased() }
 
   /// Parses lines such as `- **term** [other, forms]: Definition.`, grouped under `## lesson-id` headings.
   private static func parse(_ text: String) -> [Entry] {
@@ -48,8 +48,8 @@ package enum Glossary {
       let forms = names.drop { $0 != "[" }.dropFirst().dropLast().split(separator: ",")
       entries.append(
         Entry(
-          word: String(names.prefix { $0 != "*" }), forms: forms.map(\.trimmed),
-          sentence: line[colon...].dropFirst().trimmed, lesson: lesson))
+          term: String(names.prefix { $0 != "*" }), alternateForms: forms.map(\.trimmed),
+          definition: line[colon...].dropFirst().trimmed, lesson: lesson))
     }
     return entries
   }

@@ -29,14 +29,14 @@ package struct Languages: Hashable, Sendable {
   package var text: String { tags.joined(separator: ", ") }
 
   /// English, plus the languages of the built-in translations.
-  package static let built: [String] = LessonTexts.all.compactMap { LessonFile.original(of: $0.path)?.lang }
+  package static let builtIn: [String] = LessonTexts.all.compactMap { LessonFile.original(of: $0.path)?.lang }
     .reduce(into: ["en"]) { if !$0.contains($1) { $0.append($1) } }
 
   /// Returns the language of the best translation, or nil if none suits the user better than the original.
   package func best(of translations: [String], original: String) -> String? {
     for tag in tags {
-      for candidate in [tag, Languages.base(tag)] {
-        if Languages.base(original) == candidate || original == candidate { return nil }
+      for candidate in [tag, Languages.primarySubtag(tag)] {
+        if Languages.primarySubtag(original) == candidate || original == candidate { return nil }
         if let match = translations.first(where: { $0.lowercased() == candidate.lowercased() }) {
           return match
         }
@@ -45,7 +45,7 @@ package struct Languages: Hashable, Sendable {
     return nil
   }
 
-  private static func base(_ tag: String) -> String { String(tag.prefix { $0 != "-" }).lowercased() }
+  private static func primarySubtag(_ tag: String) -> String { String(tag.prefix { $0 != "-" }).lowercased() }
 
   /// Converts a locale such as `de_AT.UTF-8@euro` to a tag such as `de-AT`. Returns nil for C and POSIX.
   private static func tag(ofLocale name: String) -> String? {

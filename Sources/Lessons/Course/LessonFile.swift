@@ -11,21 +11,21 @@ package enum LessonFile {
     -> Lesson
   {
     if let original = original(of: path)?.path {
-      let message = "this is a translation; its lesson is \(shownPath(original))"
-      throw .lesson(path, [Diagnostic(line: 1, column: 1, message)])
+      let message = "this is a translation; its lesson is \(printablePath(original))"
+      throw .invalidLesson(path, [Diagnostic(line: 1, column: 1, message)])
     }
     let (lesson, problems) = LessonText.parse(try text(of: path).text, systems: systems, panels: panels)
-    guard let lesson else { throw .lesson(path, problems) }
+    guard let lesson else { throw .invalidLesson(path, problems) }
     return lesson
   }
 
   /// Reads the front matter of a lesson and ignores the rest of the file.
-  package static func header(of path: String) throws(LessonFileError) -> Header {
-    let source = LessonSource(headerOf: try text(of: path, isHead: true).lines)
-    guard source.problems.isEmpty else { throw .lesson(path, source.problems) }
+  package static func header(of path: String) throws(LessonFileError) -> LessonHeader {
+    let source = LessonSource(headerOf: try text(of: path, headOnly: true).lines)
+    guard source.problems.isEmpty else { throw .invalidLesson(path, source.problems) }
     var frontMatter = FrontMatter(source.frontMatter)
     let header = frontMatter.header()
-    guard let header, frontMatter.problems.isEmpty else { throw .lesson(path, frontMatter.problems) }
+    guard let header, frontMatter.problems.isEmpty else { throw .invalidLesson(path, frontMatter.problems) }
     return header
   }
 
@@ -35,23 +35,25 @@ package enum LessonFile {
   ) throws(LessonFileError) -> (lesson: Lesson, missing: [Diagnostic]) {
     let original = try text(of: path).text
     let (originalLesson, originalProblems) = LessonText.parse(original, systems: systems, panels: panels)
-    guard let originalLesson else { throw .lesson(path, originalProblems) }
+    guard let originalLesson else { throw .invalidLesson(path, originalProblems) }
     let (lesson, problems, missing) = LessonTranslation.apply(
       try text(of: translation).text, to: originalLesson, original: original,
       lang: self.original(of: translation)?.lang)
-    guard let lesson else { throw .lesson(translation, problems) }
+    guard let lesson else { throw .invalidLesson(translation, problems) }
     return (lesson, missing)
   }
 
   /// Reads a translation's front matter and applies it to the original header.
   static func header(
-    translating original: Header, _ translation: String
-  ) throws(LessonFileError) -> Header {
-    let source = LessonSource(headerOf: try text(of: translation, isHead: true).lines)
-    guard source.problems.isEmpty else { throw .lesson(translation, source.problems) }
+    translating original: LessonHeader, _ translation: String
+  ) throws(LessonFileError) -> LessonHeader {
+    let source = LessonSource(headerOf: try text(of: translation, headOnly: true).lines)
+    guard source.problems.isEmpty else { throw .invalidLesson(translation, source.problems) }
     var frontMatter = FrontMatter(source.frontMatter)
     let header = frontMatter.header(translating: original, lang: self.original(of: translation)?.lang)
-    guard let header, frontMatter.problems.isEmpty else { throw .lesson(translation, frontMatter.problems) }
+    guard let header, frontMatter.problems.isEmpty else {
+      throw .invalidLesson(translation, frontMatter.problems)
+    }
     return header
   }
 
@@ -67,15 +69,15 @@ package enum LessonFile {
   }
 
   /// The path prefix of built-in lessons, as in `built-in:01-networks-and-messages/...`.
-  static let builtInMark = "built-in:"
+  static let builtInPrefix = "built-in:"
 
   /// Reads a file from disk or from the built-in lessons. `headOnly` reads just the start of a file on disk.
-  static func text(of path: String, isHead: Bool = false) throws(LessonFileError) -> TextFile {
+  static func text(of path: String, headOnly: Bool = false) throws(LessonFileError) -> TextFile {
     do throws(TextFileError) {
-      guard path.hasPrefix(builtInMark) else {
-        return isHead ? try TextFile(readingHeadOf: path) : try TextFile(reading: path)
+      guard path.hasPrefix(builtInPrefix) else {
+        return headOnly ? try TextFile(readingHeadOf: path) : try TextFile(reading: path)
       }
-      guard let text = LessonTexts.all.first(where: { builtInMark + $0.path == path })?.text else {
+      guard let text = LessonTexts.all.first(where: { builtInPrefix + $0.path == path })?.text else {
         throw .cannotOpen(path, reason: "no such built-in file")
       }
       return try TextFile(Array(text.utf8), path: path)
@@ -89,9 +91,9 @@ package enum LessonFile {
 package enum LessonFileError: Error, Equatable, Sendable {
   case file(TextFileError)
   /// The file's path, and its errors in line order.
-  case lesson(String, [Diagnostic])
+  case invalidLesson(String, [Diagnostic])
   /// No lesson in the library has this id.
-  case unknown(String, known: [String])
+  case unknownLesson(String, known: [String])
   /// The lesson has no step with this id or number.
   case unknownStep(String, known: [Step])
 
@@ -99,8 +101,8 @@ package enum LessonFileError: Error, Equatable, Sendable {
   package var lines: [String] {
     switch self {
     case .file(let error): return [error.description]
-    case .lesson(let path, let problems): return problems.map { located(path, $0) }
-    case .unknown(let id, let ids):
+    case .invalidLesson(let path, let problems): return problems.map { locatedMessage(path, $0) }
+    case .unknownLesson(let id, let ids):
       let hint = ids.isEmpty ? "there are none" : "`netsplit lessons` lists them"
       return ["no lesson \(quotedForMessage(id))\(didYouMean(id, among: ids)); \(hint)"]
     case .unknownStep(let name, let steps):
@@ -110,7 +112,7 @@ package enum LessonFileError: Error, Equatable, Sendable {
   }
 
   /// Whether the file couldn't be opened.
-  package var isUnopened: Bool {
+  package var isOpenFailure: Bool {
     if case .file(.cannotOpen) = self { true } else { false }
   }
 }

@@ -24,15 +24,15 @@ package struct ReferenceCard: Equatable, Sendable {
 
   package init(_ lesson: Lesson) {
     title = lesson.header.title
-    addStart(lesson)
+    addSetup(lesson)
     addTerms(lesson)
     addQuestions(lesson)
     addGoals(lesson)
-    add("What if", lesson.blocks.compactMap { Self.contrast($0, lesson) })
+    addSection("What if", lesson.blocks.compactMap { Self.contrast($0, lesson) })
     let stretchGoals = lesson.blocks.flatMap { block -> [Line] in
       if case .stretch(let goal) = block { goal.parts.map { .item($0.label) } } else { [] }
     }
-    add("Stretch goals", stretchGoals)
+    addSection("Stretch goals", stretchGoals)
   }
 
   /// The card as paragraphs of plain text, with an empty paragraph before each heading.
@@ -48,7 +48,7 @@ package struct ReferenceCard: Equatable, Sendable {
       }
   }
 
-  private mutating func add(_ heading: String, _ sectionLines: [Line]) {
+  private mutating func addSection(_ heading: String, _ sectionLines: [Line]) {
     guard !sectionLines.isEmpty else { return }
     lines.append(.heading(heading))
     lines += sectionLines
@@ -56,7 +56,7 @@ package struct ReferenceCard: Equatable, Sendable {
 
   // MARK: Sections
 
-  private mutating func addStart(_ lesson: Lesson) {
+  private mutating func addSetup(_ lesson: Lesson) {
     let scenario = lesson.scenario
     let system = scenario.system.schema.description
     var sectionLines: [Line] = [.text("\(system.title): \(system.summary)")]
@@ -66,13 +66,13 @@ package struct ReferenceCard: Equatable, Sendable {
       .text("Nodes: \(scenario.roster.nodes.joined(separator: ", "))\(clientList). Seed \(scenario.seed)."))
     let commandText = CommandText(roster: scenario.roster)
     sectionLines += scenario.script.map { .code(Self.line($0, commandText.print($0.content))) }
-    add("Start", sectionLines)
+    addSection("Start", sectionLines)
   }
 
   private mutating func addTerms(_ lesson: Lesson) {
     var seenTerms: Set<String> = []
     var entries: [(terms: [String], sentence: String)] = []
-    for case .say(let paragraph) in lesson.blocks {
+    for case .paragraph(let paragraph) in lesson.blocks {
       for (term, sentence) in paragraph.terms where seenTerms.insert(term.lowercased()).inserted {
         if entries.last?.sentence == sentence {
           entries[entries.count - 1].terms.append(term)
@@ -81,20 +81,20 @@ package struct ReferenceCard: Equatable, Sendable {
         }
       }
     }
-    add("Terms", entries.map { .item("\($0.terms.joined(separator: ", ")): \($0.sentence)") })
+    addSection("Terms", entries.map { .item("\($0.terms.joined(separator: ", ")): \($0.sentence)") })
   }
 
   private mutating func addQuestions(_ lesson: Lesson) {
     let questions = lesson.blocks.flatMap { block -> [Line] in
       switch block {
       case .predict(let question), .quiz(let question):
-        let correctOptions = question.options.filter(\.isRight)
+        let correctOptions = question.options.filter(\.isCorrect)
         return [.text(question.prompt)]
           + correctOptions.map { .item("**\($0.text)**\($0.text.hasSuffix(".") ? "" : ".") \($0.reason)") }
       default: return []
       }
     }
-    add("Questions", questions)
+    addSection("Questions", questions)
   }
 
   private mutating func addGoals(_ lesson: Lesson) {
@@ -106,7 +106,7 @@ package struct ReferenceCard: Equatable, Sendable {
       let lines = solutions.map { Self.lines(of: $0, in: lesson) }
       sectionLines += lines.joined(separator: ["reset step"]).map(Line.code)
     }
-    add("Goals", sectionLines)
+    addSection("Goals", sectionLines)
   }
 
   private static func contrast(_ block: Block.Content, _ lesson: Lesson) -> Line? {
@@ -120,7 +120,7 @@ package struct ReferenceCard: Equatable, Sendable {
     let commandText = CommandText(roster: lesson.scenario.roster)
     let commands =
       solution.script.commands.map { Timed($0.position, commandText.print($0.content)) }
-      + solution.views.map { Timed($0.position, Verbs.typed($0.content)) }
+      + solution.viewCommands.map { Timed($0.position, CommandNames.promptSpelling($0.content)) }
       + solution.claims.map { Timed($0.position, $0.content.text) }
       + solution.bookmarks.map { Timed($0.position, "bookmark \($0.content)") }
     return sortedByPosition(commands).map { line($0, $0.content) }

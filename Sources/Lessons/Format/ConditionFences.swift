@@ -7,20 +7,21 @@ extension LessonReader {
   /// Parses and type-checks a condition that extends to the end of the line. `includingLaterRuns` lets it
   /// refer to runs from later steps.
   mutating func condition(
-    _ text: some StringProtocol, at location: SourceLocation, everyRun: Bool = false
+    _ text: some StringProtocol, at location: SourceLocation, includingLaterRuns: Bool = false
   ) -> CheckedCondition? {
-    condition(text, at: location, everyRun: everyRun, arrow: false)?.condition
+    condition(text, at: location, includingLaterRuns: includingLaterRuns, endsWithArrow: false)?.condition
   }
 
   /// Like the overload above, but if `endsWithArrow` is true, it requires a `->` and also returns the text
   /// after it.
   private mutating func condition(
-    _ text: some StringProtocol, at location: SourceLocation, everyRun: Bool = false, arrow: Bool
+    _ text: some StringProtocol, at location: SourceLocation, includingLaterRuns: Bool = false,
+    endsWithArrow: Bool
   ) -> (condition: CheckedCondition?, rest: String)? {
     do {
       let expression: Expression
       var rest: String?
-      if arrow {
+      if endsWithArrow {
         let prefix = try ConditionText.parsePrefix(text, at: location)
         expression = prefix.expression
         rest = prefix.rest
@@ -31,7 +32,7 @@ extension LessonReader {
       } else {
         expression = try ConditionText.parse(text, at: location)
       }
-      guard let scope = scopeHere(everyRun: everyRun) else { return (nil, rest ?? "") }
+      guard let scope = currentScope(includingLaterRuns: includingLaterRuns) else { return (nil, rest ?? "") }
       return (try ConditionCheck.check(expression, in: scope), rest ?? "")
     } catch {
       report([error])
@@ -49,7 +50,7 @@ extension LessonReader {
 
   /// Splits `key: rest` at the first colon, or returns nil if there's none. The returned location is where
   /// `rest` starts.
-  func keyed(
+  func splitAtColon(
     _ text: String, at location: SourceLocation
   ) -> (key: String, rest: String, location: SourceLocation)? {
     guard let colon = text.firstIndex(of: ":") else { return nil }
@@ -60,14 +61,14 @@ extension LessonReader {
 
   mutating func goal(_ fence: LessonSource.Fence) -> Goal? {
     var parts: [Goal.Part] = []
-    var impossibilityClaims: [ImpossibleUnder] = []
+    var impossibilityClaims: [ImpossibilityClaim] = []
     for (text, location) in statements(fence) {
-      guard let (label, rest, start) = keyed(text, at: location), !label.isEmpty else {
+      guard let (label, rest, start) = splitAtColon(text, at: location), !label.isEmpty else {
         report(location, "write a goal line as label: condition")
         continue
       }
       if label == Self.impossibleKey {
-        if let claim = impossible(rest, at: start) { impossibilityClaims.append(claim) }
+        if let claim = impossibilityClaim(rest, at: start) { impossibilityClaims.append(claim) }
         continue
       }
       guard label.count <= LessonLimits.maxLabelLength else {
@@ -83,24 +84,24 @@ extension LessonReader {
       report(fence.line, 1, "a goal needs a line: label: condition")
     }
     guard !parts.isEmpty else { return nil }
-    let goal = Goal(id: fence.id, parts: parts, impossible: impossibilityClaims)
-    checkImpossible(goal)
+    let goal = Goal(id: fence.id, parts: parts, impossibleUnder: impossibilityClaims)
+    checkImpossibilityClaims(of: goal)
     return goal
   }
 
   mutating func watches(_ fence: LessonSource.Fence) -> [(line: Int, watch: Watch)] {
     var watches: [(line: Int, watch: Watch)] = []
     for (text, location) in statements(fence) {
-      guard let (label, rest, start) = keyed(text, at: location), !label.isEmpty else {
+      guard let (label, rest, start) = splitAtColon(text, at: location), !label.isEmpty else {
         report(location, "write a watch line as label: condition -> pause \"sentence\"")
         continue
       }
-      guard let (condition, action) = condition(rest, at: start, arrow: true) else { continue }
+      guard let (condition, action) = condition(rest, at: start, endsWithArrow: true) else { continue }
       let column = location.column + text.count - action.count
-      guard let message = pauseSentence(action, at: SourceLocation(location.line, column)) else { continue }
+      guard let message = pauseMessage(action, at: SourceLocation(location.line, column)) else { continue }
       if let condition {
         rejectOtherRuns(in: condition, of: "watch", at: start)
-        watches.append((location.line, Watch(label: label, condition: condition, sentence: message)))
+        watches.append((location.line, Watch(label: label, condition: condition, message: message)))
       }
     }
     if statements(fence).isEmpty { report(fence.line, 1, "a watch needs a line") }
@@ -112,12 +113,14 @@ extension LessonReader {
   private mutating func rejectOtherRuns(
     in condition: CheckedCondition, of fenceName: String, at location: SourceLocation
   ) {
-    if condition.asksRuns { report(location, "a \(fenceName) can't query other runs with in_run or runs") }
+    if condition.readsOtherRuns {
+      report(location, "a \(fenceName) can't query other runs with in_run or runs")
+    }
   }
 
-  private mutating func pauseSentence(_ text: String, at location: SourceLocation) -> String? {
+  private mutating func pauseMessage(_ text: String, at location: SourceLocation) -> String? {
     do {
-      return try Self.pauseSentence(text, at: location)
+      return try Self.pauseMessage(text, at: location)
     } catch {
       report([error])
       return nil
@@ -125,7 +128,7 @@ extension LessonReader {
   }
 
   /// Parses `pause "message"` and returns the message.
-  static func pauseSentence(_ text: String, at location: SourceLocation) throws(Diagnostic) -> String {
+  static func pauseMessage(_ text: String, at location: SourceLocation) throws(Diagnostic) -> String {
     var lexer = ConditionLexer(text, at: location)
     let keyword = try lexer.next().token
     let argument = try lexer.next().token
@@ -146,7 +149,8 @@ extension LessonReader {
         continue
       }
       let start = SourceLocation(location.line, location.column + keyword.count)
-      guard let (condition, rest) = condition(text.dropFirst(keyword.count), at: start, arrow: true) else {
+      guard let (condition, rest) = condition(text.dropFirst(keyword.count), at: start, endsWithArrow: true)
+      else {
         continue
       }
       let target = SourceLocation(location.line, location.column + text.count - rest.count + rest.indent)
@@ -163,7 +167,7 @@ extension LessonReader {
     return nil
   }
 
-  mutating func awaited(_ fence: LessonSource.Fence) -> Await? {
+  mutating func awaitFence(_ fence: LessonSource.Fence) -> Await? {
     var awaitedCondition: CheckedCondition?
     var timeout: Await.Timeout?
     var hasCondition = false
@@ -201,11 +205,11 @@ extension LessonReader {
   }
 
   mutating func hints(_ fence: LessonSource.Fence) -> Hints? {
-    var hints = Hints(condition: nil, ladder: [])
+    var hints = Hints(condition: nil, texts: [])
     var hasCondition = false
     for (text, location) in statements(fence) {
-      if let (key, rest, start) = keyed(text, at: location), key == "when" {
-        if hasCondition || !hints.ladder.isEmpty {
+      if let (key, rest, start) = splitAtColon(text, at: location), key == "when" {
+        if hasCondition || !hints.texts.isEmpty {
           report(location, "put a single when: before the first hint")
         }
         hasCondition = true
@@ -216,19 +220,19 @@ extension LessonReader {
       let digits = text.prefix { $0.isASCII && $0.isNumber }
       if !digits.isEmpty, text.dropFirst(digits.count).hasPrefix(".") {
         let hint = text.dropFirst(digits.count + 1).trimmed
-        if Int(digits) != hints.ladder.count + 1 {
-          report(location, "the next hint is number \(hints.ladder.count + 1)")
+        if Int(digits) != hints.texts.count + 1 {
+          report(location, "the next hint is number \(hints.texts.count + 1)")
         }
         if hint.isEmpty { report(location, "this hint is empty") }
-        hints.ladder.append(hint)
-      } else if hints.ladder.isEmpty {
+        hints.texts.append(hint)
+      } else if hints.texts.isEmpty {
         report(location, "hints are numbered: 1. Look at ...")
-        hints.ladder.append(text)
+        hints.texts.append(text)
       } else {
-        hints.ladder[hints.ladder.count - 1] += " " + text
+        hints.texts[hints.texts.count - 1] += " " + text
       }
     }
-    if hints.ladder.isEmpty { report(fence.line, 1, "a hint needs a numbered list: 1. Look at ...") }
-    return hints.ladder.isEmpty ? nil : hints
+    if hints.texts.isEmpty { report(fence.line, 1, "a hint needs a numbered list: 1. Look at ...") }
+    return hints.texts.isEmpty ? nil : hints
   }
 }

@@ -2,16 +2,16 @@
 package struct FenceKind: Sendable {
   package let name: String
   /// The info string that follows the opening backticks, such as `run NAME`.
-  package let form: String
+  package let synopsis: String
   /// Example lines for the body.
-  package let lines: [String]
-  package let sentence: String
+  package let exampleLines: [String]
+  package let summary: String
 
   private init(_ name: String, _ synopsis: String, _ exampleLines: [String], _ summary: String) {
     self.name = name
-    self.form = synopsis
-    self.lines = exampleLines
-    self.sentence = summary
+    self.synopsis = synopsis
+    self.exampleLines = exampleLines
+    self.summary = summary
   }
 
   package static let all = [

@@ -7,7 +7,7 @@ import Engine
 /// would pull in all of Foundation and add 40 MB to the executable.
 struct FrontMatter {
   private(set) var problems: [Diagnostic] = []
-  private var values: [(key: String, value: Value, location: SourceLocation)] = []
+  private var entries: [(key: String, value: Value, location: SourceLocation)] = []
 
   private enum Value {
     case scalar(String), list([String])
@@ -18,25 +18,25 @@ struct FrontMatter {
   ]
 
   private static let listKeys = ["needs", "breaks", "concepts"]
-  private static let lineLimit = 50
+  private static let maxLines = 50
   private static let maxLineLength = 1_000
 
   init(_ lines: [LessonSource.Line]) {
-    guard lines.count <= Self.lineLimit, lines.allSatisfy({ $0.text.count <= Self.maxLineLength }) else {
+    guard lines.count <= Self.maxLines, lines.allSatisfy({ $0.text.count <= Self.maxLineLength }) else {
       report(
         SourceLocation(2, 1),
-        "the front matter has more than \(Self.lineLimit) lines "
+        "the front matter has more than \(Self.maxLines) lines "
           + "or a line over \(Self.maxLineLength) characters"
       )
       return
     }
-    var rest = lines.filter { !Self.uncommented($0.text).trimmed.isEmpty }[...]
+    var rest = lines.filter { !Self.strippingComment($0.text).trimmed.isEmpty }[...]
     while let line = rest.popFirst() {
       let continuationLines = rest.prefix {
         $0.text.indent > line.text.indent || $0.text.trimmed.hasPrefix("- ")
       }
       rest = rest.dropFirst(continuationLines.count)
-      read(line, continuedBy: continuationLines.map { Self.uncommented($0.text).trimmed })
+      read(line, continuedBy: continuationLines.map { Self.strippingComment($0.text).trimmed })
     }
   }
 
@@ -45,7 +45,7 @@ struct FrontMatter {
   }
 
   private mutating func read(_ line: LessonSource.Line, continuedBy continuationLines: [String]) {
-    let text = Self.uncommented(line.text)
+    let text = Self.strippingComment(line.text)
     let start = SourceLocation(line.number, text.indent + 1)
     guard let colon = text.firstIndex(of: ":"), !text[..<colon].trimmed.isEmpty else {
       report(start, "write each line of the front matter as key: value")
@@ -59,7 +59,7 @@ struct FrontMatter {
       report(start, "unknown key \(quotedForMessage(key)); keys are \(list)\(suggestion)")
       return
     }
-    if let first = values.first(where: { $0.key == key }) {
+    if let first = entries.first(where: { $0.key == key }) {
       report(SourceLocation(first.location.line, 1), "the key \"\(key)\" appears twice, first here")
       return
     }
@@ -85,10 +85,10 @@ struct FrontMatter {
     }
     let value: Value =
       if let items { .list(items.map(Self.unquoted)) } else { .scalar(Self.unquoted(valueText)) }
-    values.append((key, value, location))
+    entries.append((key, value, location))
   }
 
-  private static func uncommented(_ line: String) -> String {
+  private static func strippingComment(_ line: String) -> String {
     line.contains("#") ? String(split(" " + line, at: " #")[0].dropFirst()) : line
   }
 
@@ -133,43 +133,44 @@ struct FrontMatter {
 
   /// Returns the header, or nil if a required key is missing or a value is invalid. See `problems` for the
   /// errors.
-  mutating func header() -> Header? {
+  mutating func header() -> LessonHeader? {
     let isWellFormed = problems.isEmpty
-    for key in ["id", "title", "chapter", "minutes"] where !values.contains(where: { $0.key == key }) {
+    for key in ["id", "title", "chapter", "minutes"] where !entries.contains(where: { $0.key == key }) {
       if isWellFormed { report(SourceLocation(1, 1), "the front matter has no \"\(key)\"") }
     }
-    var header = Header(id: "", title: "", chapter: 0, minutes: 0)
+    var header = LessonHeader(id: "", title: "", chapter: 0, minutes: 0)
     fill(&header)
     return problems.isEmpty ? header : nil
   }
 
-  private mutating func fill(_ header: inout Header) {
-    for (key, value, location) in values {
+  private mutating func fill(_ header: inout LessonHeader) {
+    for (key, value, location) in entries {
       switch (key, value) {
-      case ("id", .scalar(let text)): header.id = word(text, location)
-      case ("title", .scalar(let text)): header.title = line(text, key, limit: 80, location)
-      case ("subtitle", .scalar(let text)): header.subtitle = line(text, key, limit: 80, location)
-      case ("summary", .scalar(let text)): header.summary = line(text, key, limit: 240, location)
-      case ("was", .scalar(let text)): header.formerID = word(text, location)
-      case ("chapter", .scalar(let text)): header.chapter = number(text, 1...99, key, location)
-      case ("minutes", .scalar(let text)): header.minutes = number(text, 1...240, key, location)
-      case ("lang", .scalar(let text)): header.lang = word(text, location)
-      case ("needs", .list(let items)): header.needs = items.map { word($0, location) }
-      case ("breaks", .list(let items)): header.breaks = items.map { misconception($0, location) }
-      case ("concepts", .list(let items)): header.concepts = items.map { concept($0, location) }
+      case ("id", .scalar(let text)): header.id = parseIdentifier(text, location)
+      case ("title", .scalar(let text)): header.title = parseSingleLine(text, key, limit: 80, location)
+      case ("subtitle", .scalar(let text)): header.subtitle = parseSingleLine(text, key, limit: 80, location)
+      case ("summary", .scalar(let text)): header.summary = parseSingleLine(text, key, limit: 240, location)
+      case ("was", .scalar(let text)): header.formerID = parseIdentifier(text, location)
+      case ("chapter", .scalar(let text)): header.chapter = parseNumber(text, 1...99, key, location)
+      case ("minutes", .scalar(let text)): header.minutes = parseNumber(text, 1...240, key, location)
+      case ("lang", .scalar(let text)): header.lang = parseIdentifier(text, location)
+      case ("needs", .list(let items)): header.prerequisites = items.map { parseIdentifier($0, location) }
+      case ("breaks", .list(let items)):
+        header.misconceptions = items.map { parseMisconception($0, location) }
+      case ("concepts", .list(let items)): header.concepts = items.map { parseConcept($0, location) }
       default: report(location, "\"\(key)\" has the wrong form")
       }
     }
   }
 
-  func has(_ key: String) -> Bool { values.contains { $0.key == key } }
+  func hasKey(_ key: String) -> Bool { entries.contains { $0.key == key } }
 
   /// Returns `original` with the translated text and language applied, or nil if the translation is invalid.
   ///
   /// - Parameter lang: The language in the translation's file name, if any.
-  mutating func header(translating original: Header, lang: String?) -> Header? {
+  mutating func header(translating original: LessonHeader, lang: String?) -> LessonHeader? {
     let isWellFormed = problems.isEmpty
-    for key in ["id", "lang"] where isWellFormed && !has(key) {
+    for key in ["id", "lang"] where isWellFormed && !hasKey(key) {
       report(SourceLocation(1, 1), "the front matter has no \"\(key)\"")
     }
     var header = original
@@ -182,19 +183,19 @@ struct FrontMatter {
     expected.concepts = header.concepts
     expected.lang = lang ?? header.lang
     guard header == expected, header.lang != original.lang else {
-      reportChange(of: original, expected)
+      reportForbiddenChanges(of: original, expected)
       return nil
     }
     return header
   }
 
   /// Reports each key that a translation isn't allowed to change.
-  private mutating func reportChange(of original: Header, _ expected: Header) {
-    for (key, value, location) in values {
+  private mutating func reportForbiddenChanges(of original: LessonHeader, _ expected: LessonHeader) {
+    for (key, value, location) in entries {
       switch (key, value) {
       case ("id", .scalar(original.id)), ("title", _), ("subtitle", _), ("summary", _), ("concepts", _),
-        ("was", .scalar(original.formerID ?? "")), ("needs", .list(original.needs)),
-        ("breaks", .list(original.breaks)), ("chapter", .scalar("\(original.chapter)")),
+        ("was", .scalar(original.formerID ?? "")), ("needs", .list(original.prerequisites)),
+        ("breaks", .list(original.misconceptions)), ("chapter", .scalar("\(original.chapter)")),
         ("minutes", .scalar("\(original.minutes)")):
         break
       case ("lang", .scalar(original.lang)):
@@ -207,14 +208,15 @@ struct FrontMatter {
     }
   }
 
-  private mutating func word(_ text: String, _ location: SourceLocation) -> String {
-    if !text.isIdentifier(dashes: true) {
+  private mutating func parseIdentifier(_ text: String, _ location: SourceLocation) -> String {
+    if !text.isIdentifier(allowingDashes: true) {
       report(location, "\(quotedForMessage(text)) is not an id (a letter, then letters, digits, -)")
     }
     return text
   }
 
-  private mutating func line(_ text: String, _ key: String, limit: Int, _ location: SourceLocation) -> String
+  private mutating func parseSingleLine(_ text: String, _ key: String, limit: Int, _ location: SourceLocation)
+    -> String
   {
     let length = text.count
     if text.trimmed.isEmpty || length > limit || text.contains(where: \.isNewline) {
@@ -223,14 +225,14 @@ struct FrontMatter {
     return text
   }
 
-  private mutating func concept(_ text: String, _ location: SourceLocation) -> String {
+  private mutating func parseConcept(_ text: String, _ location: SourceLocation) -> String {
     if text.trimmed.isEmpty || text.count > 40 || text.contains(where: \.isNewline) {
       report(location, "a concept has 1 to 40 characters, such as Lamport clock")
     }
     return text
   }
 
-  private mutating func number(
+  private mutating func parseNumber(
     _ text: String, _ range: ClosedRange<Int>, _ key: String, _ location: SourceLocation
   )
     -> Int
@@ -243,7 +245,7 @@ struct FrontMatter {
     return number
   }
 
-  private mutating func misconception(_ text: String, _ location: SourceLocation) -> String {
+  private mutating func parseMisconception(_ text: String, _ location: SourceLocation) -> String {
     if Misconception.text(text) == nil {
       let lastCode = Misconception.codes.last ?? ""
       report(

@@ -4,7 +4,7 @@ import Sessions
 
 /// A parsed and validated lesson, with all names resolved and all conditions type-checked.
 package struct Lesson: Equatable, Sendable {
-  package var header: Header
+  package var header: LessonHeader
   package var scenario: Scenario
   /// The steps in file order. Learners see them in this order unless a branch jumps elsewhere.
   package var steps: [Step]
@@ -45,7 +45,7 @@ package struct Lesson: Equatable, Sendable {
 }
 
 /// The front matter of a lesson.
-package struct Header: Equatable, Sendable {
+package struct LessonHeader: Equatable, Sendable {
   package var id: String
   package var title: String
   package var chapter: Int
@@ -57,9 +57,9 @@ package struct Header: Equatable, Sendable {
   /// The id that the lesson used to have. Saved progress and recordings with that id still apply.
   package var formerID: String?
   /// The ids of the lessons recommended first. They never lock this one.
-  package var needs: [String] = []
+  package var prerequisites: [String] = []
   /// The codes of the misconceptions that the lesson corrects, such as `M4`.
-  package var breaks: [String] = []
+  package var misconceptions: [String] = []
   /// The standard terms that the lesson teaches, such as `Lamport clock`. They double as search keywords.
   package var concepts: [String] = []
   package var lang = "en"
@@ -84,7 +84,8 @@ package struct Block: Equatable, Sendable {
 
   package enum Content: Equatable, Sendable {
     case scenario
-    case say(Paragraph), show(Layout), run(ScriptedRun), predict(Question), act(Allowed), await(Await)
+    case paragraph(Paragraph), show(Layout), run(ScriptedRun), predict(Question), activity(Activity), await(
+      Await)
     case goal(Goal), watch(Watch), hint(Hints), branch([Branch]), contrast(ReplayWithChange), quiz(Question)
     case solution(Solution), stretch(Goal), note(String)
   }
@@ -134,7 +135,7 @@ package struct Paragraph: Equatable, Sendable {
   package var spans: [Span]
   package var wordCount: Int
   /// The goal or replay whose outcome the paragraph reports, from a leading `[after NAME]`.
-  package var after: String?
+  package var requiredTask: String?
   package var role = Role.body
 
   /// Returns the paragraph as text with inline markup.
@@ -170,16 +171,16 @@ package struct Layout: Equatable, Sendable {
   /// The columns of the runs table.
   package var columns: [RunColumn] = []
   /// The logical timestamps shown in the space-time diagram, or nil to let the learner choose.
-  package var stamps: Stamps?
+  package var timestamps: TimestampKind?
   /// The events that the space-time diagram labels a, b and so on. They apply only to this step.
   package var events: [EventName] = []
-  package static let mostEvents = 9
+  package static let maxEvents = 9
   /// Who decides whether the clients' history is consistent. Defaults to the program.
   package var judge: Judge?
 
   /// Returns this layout updated by a later `show` fence, which overrides only what it mentions. `events` is
   /// always replaced.
-  func replaced(by later: Layout) -> Layout {
+  func updated(by later: Layout) -> Layout {
     var layout = self
     if !later.fields.isEmpty { layout.fields = later.fields }
     if let showsCluster = later.showsCluster { layout.showsCluster = showsCluster }
@@ -188,7 +189,7 @@ package struct Layout: Equatable, Sendable {
       layout.subjects = later.subjects
     }
     if !later.columns.isEmpty { layout.columns = later.columns }
-    if let stamps = later.stamps { layout.stamps = stamps }
+    if let stamps = later.timestamps { layout.timestamps = stamps }
     if let judge = later.judge { layout.judge = judge }
     layout.events = later.events
     return layout
@@ -211,14 +212,14 @@ package struct ScriptedRun: Equatable, Sendable {
   /// The commands to play. The run ends at the script's `until`, or else when the learner moves on.
   package var script: Script
   /// The id of a goal whose solution is played instead of `script`.
-  package var solutionOf: String?
+  package var solutionGoalID: String?
 }
 
 /// A multiple-choice question with one correct option, used as a prediction or a quiz.
 package struct Question: Equatable, Sendable {
   package struct Option: Equatable, Sendable {
     package var text: String
-    package var isRight: Bool
+    package var isCorrect: Bool
     /// The feedback: why the option is right or wrong.
     package var reason: String
     /// A condition that holds in the simulation if and only if the option is correct.
@@ -229,7 +230,7 @@ package struct Question: Equatable, Sendable {
   }
 
   /// A substitution of one word, usually a number, applied when the question comes up for review.
-  package struct Swap: Equatable, Sendable {
+  package struct Substitution: Equatable, Sendable {
     package var from: String
     package var to: String
   }
@@ -239,19 +240,19 @@ package struct Question: Equatable, Sendable {
   package var options: [Option]
   /// Alternative versions for reviews. A variant's substitutions are applied together, so the answer stays
   /// correct.
-  package var variants: [[Swap]] = []
+  package var variants: [[Substitution]] = []
 }
 
 /// A `do` fence: the commands that the learner may use, and how their run is set up.
-package struct Allowed: Equatable, Sendable {
+package struct Activity: Equatable, Sendable {
   /// The names of the allowed commands. An empty list allows everything.
   package var commands: [String] = []
   /// The name of a fresh run from the start of the scenario, or nil to continue the current run.
-  package var reset: String?
+  package var newRunName: String?
   /// A `set` command to apply at the start of the fresh run.
   package var setting: Command?
   /// Whether the fresh run inherits the previous run's initial settings.
-  package var keepsSettings = false
+  package var inheritsSettings = false
   /// Scripted commands added to the fresh run only, such as a steady stream of client requests.
   package var workload: [Timed<Command>] = []
   /// Whether the clock is already running when the page opens.
@@ -263,7 +264,7 @@ package struct Allowed: Equatable, Sendable {
   }
 
   /// Whether the clock stays stopped because the learner is only choosing settings.
-  package var holdsTime: Bool { reset != nil && commands == ["set"] }
+  package var freezesClock: Bool { newRunName != nil && commands == ["set"] }
 }
 
 /// An `await` fence, which blocks the page until a condition holds.
@@ -290,14 +291,14 @@ package struct Goal: Equatable, Sendable {
   package var id: String?
   package var parts: [Part]
   /// Settings under which no sequence of faults can reach this goal.
-  package var impossible: [ImpossibleUnder] = []
+  package var impossibleUnder: [ImpossibilityClaim] = []
 }
 
 /// A line of a `watch` fence, which pauses the run with a message the first time its condition holds.
 package struct Watch: Equatable, Sendable {
   package var label: String
   package var condition: CheckedCondition
-  package var sentence: String
+  package var message: String
 }
 
 /// Hints that are revealed one at a time.
@@ -305,7 +306,7 @@ package struct Hints: Equatable, Sendable {
   /// When to offer the hints, or nil to offer them at any time.
   package var condition: CheckedCondition?
   /// The hints, from the gentlest nudge to the most explicit.
-  package var ladder: [String]
+  package var texts: [String]
 }
 
 /// A conditional jump to another step. The first branch whose condition holds is taken.
@@ -328,7 +329,7 @@ package struct Solution: Equatable, Sendable {
   package var goal: String
   package var script: Script
   /// Commands that affect only the view. For example, `2s node-view n3` is stored as `node_view` at 2 s.
-  package var views: [Timed<String>] = []
+  package var viewCommands: [Timed<String>] = []
   /// The claims that a learner would make about the run.
   package var claims: [Timed<Claim>] = []
   /// When to bookmark the run, and under which names.

@@ -10,31 +10,31 @@ package enum LessonHelp {
     var lines = intro(width)
     lines += ["", "FENCES", ""]
     for fence in FenceKind.all {
-      lines.append("```\(fence.form)")
-      lines += fence.lines.map { "    \($0)" }
-      lines += flowed(fence.sentence, indent: 2, width: width) + [""]
+      lines.append("```\(fence.synopsis)")
+      lines += fence.exampleLines.map { "    \($0)" }
+      lines += wrapped(fence.summary, indent: 2, width: width) + [""]
     }
     lines += ["PANELS", ""]
-    lines += flowed(panels.joined(separator: ", "), indent: 2, width: width) + [""]
+    lines += wrapped(panels.joined(separator: ", "), indent: 2, width: width) + [""]
     lines += ["CONDITIONS", ""]
-    lines += flowed(conditions, indent: 0, width: width) + [""]
-    for group in ConditionWord.Group.allCases {
+    lines += wrapped(conditionsIntro, indent: 0, width: width) + [""]
+    for group in ConditionKeyword.Group.allCases {
       lines += [group.rawValue, ""]
-      for keyword in ConditionWord.all where keyword.group == group {
-        lines.append("  \(keyword.form)")
-        lines += flowed(keyword.sentence, indent: 6, width: width)
+      for keyword in ConditionKeyword.all where keyword.group == group {
+        lines.append("  \(keyword.synopsis)")
+        lines += wrapped(keyword.summary, indent: 6, width: width)
         lines += ["      \(keyword.example)", ""]
       }
     }
     lines += ["MISCONCEPTIONS", ""]
-    lines += flowed(misconceptions, indent: 0, width: width) + [""]
+    lines += wrapped(misconceptionsIntro, indent: 0, width: width) + [""]
     for code in Misconception.codes { lines.append("  \(code): \(Misconception.text(code) ?? "")") }
     lines += ["", "LIMITS", ""]
-    for limit in LessonLimits.sentences { lines += flowed(limit, indent: 2, width: width) }
+    for limit in LessonLimits.helpLines { lines += wrapped(limit, indent: 2, width: width) }
     return lines.joined(separator: "\n") + "\n"
   }
 
-  private static let conditions =
+  private static let conditionsIntro =
     "A condition queries the simulation directly. It can name the system's nodes, settings and symbols, as "
     + "well as tables (nodes, messages, links, ops, events, faults, lost_acked, stale_reads, and the "
     + "system's own) and their fields; `netsplit inspect SYSTEM` lists them. Conditions are checked "
@@ -42,7 +42,7 @@ package enum LessonHelp {
     + "Goals are evaluated after every event, and rewinding doesn't undo a goal you've reached. Goals can "
     + "also use fields that no node could know (error, survives, stale)."
 
-  private static let misconceptions =
+  private static let misconceptionsIntro =
     "Things learners often believe. `breaks: [M4]` in the front matter says that a lesson challenges the "
     + "fourth one, and the course menu shows it next to the lesson."
 
@@ -56,7 +56,7 @@ package enum LessonHelp {
         + "depend on it. The learner reads everything outside the fences: **term** goes on the reference "
         + "card, `code` is something to type, <kbd>p</kbd> is a key, and {n1.epoch} is a live value from "
         + "the simulation (or its final value, once the run is over). A page holds about 120 words, and "
-        + "\(LessonLimits.words) at most.",
+        + "\(LessonLimits.maxWordsPerPage) at most.",
       "The last step is ## recap · Recap. It scrolls and has no word limit, and it can have ### headings, "
         + "lists and ```text blocks. `netsplit recap ID` prints it. `netsplit check` fails if a lesson has "
         + "no recap, or lists a concept that its text never mentions.",
@@ -77,11 +77,11 @@ package enum LessonHelp {
         + "an error. Anything missing falls back to the original.",
     ]
     return ["WRITING A LESSON", ""]
-      + paragraphs.map { flowed($0, indent: 0, width: width) }.joined(separator: [""])
+      + paragraphs.map { wrapped($0, indent: 0, width: width) }.joined(separator: [""])
   }
 
   /// Word-wraps text into indented lines. Markup is left intact, because this help explains it.
-  private static func flowed(_ text: String, indent: Int, width: Int) -> [String] {
+  private static func wrapped(_ text: String, indent: Int, width: Int) -> [String] {
     let margin = String(repeating: " ", count: indent)
     var lines: [String] = []
     var line = margin

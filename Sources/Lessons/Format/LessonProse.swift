@@ -9,15 +9,16 @@ extension LessonReader {
     var scanner = ProseScanner(lines)
     var spans: [Paragraph.Span] = []
     var wordCount = 0
-    let marker = scanner.takeAfterMarker()
+    let marker = scanner.consumeAfterMarker()
     if let marker, !tasksSoFar.contains(marker.text) {
       let suggestion = didYouMean(marker.text, among: tasksSoFar)
-      report(marker.place, "no earlier goal or replay is named \(quotedForMessage(marker.text))\(suggestion)")
+      report(
+        marker.location, "no earlier goal or replay is named \(quotedForMessage(marker.text))\(suggestion)")
     }
     while let piece = scanner.next() {
       switch piece.kind {
       case .unclosed(let delimiter):
-        report(piece.place, "\(delimiter) is not closed in this paragraph")
+        report(piece.location, "\(delimiter) is not closed in this paragraph")
         return nil
       case .plain: spans.append(.plain(piece.text))
       case .term: spans.append(.term(piece.text))
@@ -25,18 +26,18 @@ extension LessonReader {
       case .key: spans.append(.key(piece.text))
       case .live:
         wordCount += 1
-        if let condition = liveValue(piece.text, at: piece.place) { spans.append(.live(condition)) }
+        if let condition = liveValue(piece.text, at: piece.location) { spans.append(.live(condition)) }
         continue
       }
       wordCount += piece.text.words.filter { $0.text.contains { $0.isLetter || $0.isNumber } }.count
     }
-    return Paragraph(spans: spans, wordCount: wordCount, after: marker?.text, role: role)
+    return Paragraph(spans: spans, wordCount: wordCount, requiredTask: marker?.text, role: role)
   }
 
   private mutating func liveValue(_ text: String, at location: SourceLocation) -> CheckedCondition? {
     do {
       let expression = try ConditionText.parse(text, at: location)
-      guard let scope = scopeHere() else { return nil }
+      guard let scope = currentScope() else { return nil }
       let condition = try ConditionCheck.check(expression, as: nil, in: scope)
       guard !condition.needsTrace else {
         report(location, "a live value shows the current state; it can't query the trace")
@@ -54,7 +55,7 @@ extension LessonReader {
   /// An option whose `why:` and `truth:` lines may still be to come.
   private struct OptionDraft {
     var text: String
-    var isRight: Bool
+    var isCorrect: Bool
     var line: Int
     var reason: String?
     var truth: CheckedCondition?
@@ -65,12 +66,12 @@ extension LessonReader {
     var prompt: [String] = []
     var options: [OptionDraft] = []
     var isInReason = false
-    var variants: [([Question.Swap], SourceLocation)] = []
+    var variants: [([Question.Substitution], SourceLocation)] = []
     for (text, location) in statements(fence) {
-      if let line = keyed(text, at: location), line.key == "variant" {
-        if let swaps = swaps(line.rest, at: line.location) { variants.append((swaps, line.location)) }
+      if let line = splitAtColon(text, at: location), line.key == "variant" {
+        if let swaps = parseSwaps(line.rest, at: line.location) { variants.append((swaps, line.location)) }
       } else if let option = optionStart(text) {
-        options.append(OptionDraft(text: option.text, isRight: option.isCorrect, line: location.line))
+        options.append(OptionDraft(text: option.text, isCorrect: option.isCorrect, line: location.line))
         isInReason = false
         if option.text.isEmpty { report(location, "this option is empty") }
       } else if text.hasPrefix("- [") || text.hasPrefix("-[") {
@@ -81,7 +82,7 @@ extension LessonReader {
         read(text, at: location, into: &options[options.count - 1], &isInReason)
       }
     }
-    if prompt.isEmpty { report(fence.line, 1, "\"\(fence.verb)\" needs a question before its options") }
+    if prompt.isEmpty { report(fence.line, 1, "\"\(fence.kind)\" needs a question before its options") }
     if prompt.joined(separator: " ").count > LessonLimits.maxQuestionLength {
       report(fence.line, 1, "a question has at most \(LessonLimits.maxQuestionLength) characters")
     }
@@ -89,11 +90,11 @@ extension LessonReader {
     guard let id = fence.id else { return nil }
     let finalOptions = options.enumerated().map { index, option in
       Question.Option(
-        text: option.text, isRight: option.isRight, reason: option.reason ?? "", truth: option.truth,
+        text: option.text, isCorrect: option.isCorrect, reason: option.reason ?? "", truth: option.truth,
         line: option.line, number: index + 1)
     }
     var question = Question(id: id, prompt: prompt.joined(separator: " "), options: finalOptions)
-    question.variants = checked(variants, for: question)
+    question.variants = validatedVariants(variants, for: question)
     return question
   }
 
@@ -108,7 +109,7 @@ extension LessonReader {
   private mutating func read(
     _ text: String, at location: SourceLocation, into option: inout OptionDraft, _ isInReason: inout Bool
   ) {
-    let line = keyed(text, at: location)
+    let line = splitAtColon(text, at: location)
     switch line?.key {
     case "why", "because", "right if":
       if line?.key != "why" { report(location, "feedback is now written why: followed by a full sentence") }
@@ -120,7 +121,7 @@ extension LessonReader {
       guard let line else { return }
       if option.hasTruth { report(location, "an option can have only one truth: line") }
       option.hasTruth = true
-      option.truth = condition(line.rest, at: line.location, everyRun: true)
+      option.truth = condition(line.rest, at: line.location, includingLaterRuns: true)
     default:
       if isInReason {
         option.reason = (option.reason ?? "") + " " + text
@@ -135,7 +136,7 @@ extension LessonReader {
       report(fence.line, 1, "a question needs 2 to 9 options, found \(options.count)")
       return
     }
-    let correctCount = options.filter(\.isRight).count
+    let correctCount = options.filter(\.isCorrect).count
     if correctCount != 1 {
       report(fence.line, 1, "a question needs exactly one right option, found \(correctCount)")
     }
@@ -167,38 +168,39 @@ struct ProseScanner {
   struct Piece {
     let kind: Kind
     let text: String
-    let place: SourceLocation
+    let location: SourceLocation
   }
 
   private var characters: [Character] = []
   /// The source location of each character.
-  private var places: [SourceLocation] = []
+  private var locations: [SourceLocation] = []
   private var offset = 0
 
   init(_ lines: [LessonSource.Line]) {
     for line in lines {
       if !characters.isEmpty {
         characters.append(" ")
-        places.append(SourceLocation(line.number, 1))
+        locations.append(SourceLocation(line.number, 1))
       }
       let indent = line.text.indent
       for (column, character) in line.text.enumerated() where column >= indent {
         characters.append(character)
-        places.append(SourceLocation(line.number, column + 1))
+        locations.append(SourceLocation(line.number, column + 1))
       }
     }
   }
 
   /// Consumes a leading `[after NAME]` and returns the name.
-  mutating func takeAfterMarker() -> Piece? {
+  mutating func consumeAfterMarker() -> Piece? {
     let opening = Array("[after ")
     guard characters.starts(with: opening), let end = characters.firstIndex(of: "]") else { return nil }
     offset = characters[(end + 1)...].firstIndex { $0 != " " } ?? characters.count
-    return Piece(kind: .plain, text: String(characters[opening.count..<end]), place: places[opening.count])
+    return Piece(
+      kind: .plain, text: String(characters[opening.count..<end]), location: locations[opening.count])
   }
 
   /// Returns the delimiters of the markup that opens at `index`, if any.
-  private func mark(at index: Int) -> (open: String, close: [Character], kind: Kind)? {
+  private func delimiters(at index: Int) -> (open: String, close: [Character], kind: Kind)? {
     guard index < characters.count else { return nil }
     switch characters[index] {
     case "{": return ("{", ["}"], .live)
@@ -213,21 +215,21 @@ struct ProseScanner {
   mutating func next() -> Piece? {
     guard offset < characters.count else { return nil }
     let start = offset
-    guard let markup = mark(at: offset) else {
-      while offset < characters.count, mark(at: offset) == nil { offset += 1 }
-      return Piece(kind: .plain, text: String(characters[start..<offset]), place: places[start])
+    guard let markup = delimiters(at: offset) else {
+      while offset < characters.count, delimiters(at: offset) == nil { offset += 1 }
+      return Piece(kind: .plain, text: String(characters[start..<offset]), location: locations[start])
     }
     let contentStart = start + markup.open.count
     var end = contentStart
     while end + markup.close.count <= characters.count {
       if Array(characters[end..<(end + markup.close.count)]) == markup.close {
         offset = end + markup.close.count
-        let location = contentStart < places.count ? places[contentStart] : places[start]
-        return Piece(kind: markup.kind, text: String(characters[contentStart..<end]), place: location)
+        let location = contentStart < locations.count ? locations[contentStart] : locations[start]
+        return Piece(kind: markup.kind, text: String(characters[contentStart..<end]), location: location)
       }
       end += 1
     }
     offset = characters.count
-    return Piece(kind: .unclosed(markup.open), text: "", place: places[start])
+    return Piece(kind: .unclosed(markup.open), text: "", location: locations[start])
   }
 }

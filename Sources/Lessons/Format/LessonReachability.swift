@@ -3,13 +3,13 @@ import Engine
 /// Finds the steps that a learner can reach by advancing, by taking a branch, or when an `await` times out.
 extension LessonReader {
   /// Reports unreachable steps, and branches that can never be taken.
-  mutating func checkPaths(_ steps: [Step]) {
+  mutating func checkReachability(_ steps: [Step]) {
     // A fence that failed to parse might hold the only path to a step, so skip this check after any error.
     guard problems.isEmpty, !steps.isEmpty else { return }
     var reachableSteps = [0]
     var index = 0
     while index < reachableSteps.count {
-      for next in followers(of: reachableSteps[index], in: steps) where !reachableSteps.contains(next) {
+      for next in successors(of: reachableSteps[index], in: steps) where !reachableSteps.contains(next) {
         reachableSteps.append(next)
       }
       index += 1
@@ -24,7 +24,7 @@ extension LessonReader {
   }
 
   /// Returns the indices of the steps that can come right after the one at `index`.
-  private mutating func followers(of index: Int, in steps: [Step]) -> [Int] {
+  private mutating func successors(of index: Int, in steps: [Step]) -> [Int] {
     let step = steps[index]
     var targetIDs: [String] = []
     for block in step.blocks {
@@ -34,7 +34,7 @@ extension LessonReader {
     var isExhaustive = false
     for branch in step.branches {
       if isExhaustive {
-        let location = branch.condition.place
+        let location = branch.condition.location
         report(location.line, location.column, "this branch is never taken: an earlier one always matches")
         break
       }

@@ -5,30 +5,32 @@ extension Lesson {
   /// Returns the scenario for the learner's own run.
   ///
   /// - Parameter previousRun: The run whose settings are inherited if the activity has `keep: settings`.
-  func scenario(for activity: Allowed?, after previousRun: Run? = nil) -> Scenario {
+  func scenario(for activity: Activity?, after previousRun: Run? = nil) -> Scenario {
     var result = scenario
-    if let previousRun, activity?.keepsSettings == true { result = scenario(withSettingsOf: previousRun) }
+    if let previousRun, activity?.inheritsSettings == true { result = scenario(withSettingsOf: previousRun) }
     result.script = sortedByPosition(result.script + (activity?.workload ?? []))
     guard let setting = activity?.setting else { return result }
-    return result.beginning(with: setting)
+    return result.starting(with: setting)
   }
 
   /// Returns the lesson's scenario with the settings that another run started with.
   package func scenario(withSettingsOf run: Run) -> Scenario {
     var result = scenario
     for command in run.scenario.script + run.commands where command.position.instant == .zero {
-      if case .set = command.content { result = result.beginning(with: command.content) }
+      if case .set = command.content { result = result.starting(with: command.content) }
     }
     return result
   }
 
   /// Whether any step inherits settings that the learner chose in an earlier one.
-  package var keepsSettings: Bool { steps.flatMap(Page.pages).contains { $0.allowed?.keepsSettings == true } }
+  package var inheritsSettings: Bool {
+    steps.flatMap(Page.pages).contains { $0.activity?.inheritsSettings == true }
+  }
 
   /// Returns the scenario in which the learner attempts a goal.
   func scenario(of goal: Goal, after previousRun: Run? = nil) -> Scenario {
     for page in steps.lazy.flatMap(Page.pages) {
-      if case .goal(goal, _) = page.task { return scenario(for: page.allowed, after: previousRun) }
+      if case .goal(goal, _) = page.task { return scenario(for: page.activity, after: previousRun) }
     }
     return scenario
   }
@@ -36,7 +38,7 @@ extension Lesson {
   /// Returns the lesson's scenario with the commands of a scripted run added to its script.
   package func scenario(of run: ScriptedRun) -> Scenario {
     var result = scenario
-    if let goal = run.solutionOf.flatMap(goal) { result = scenario(of: goal) }
+    if let goal = run.solutionGoalID.flatMap(goal) { result = scenario(of: goal) }
     result.script = sortedByPosition(result.script + script(of: run).commands)
     return result
   }
@@ -50,7 +52,7 @@ extension Lesson {
   }
 
   private func script(of run: ScriptedRun) -> Script {
-    run.solutionOf.flatMap { solution(of: $0)?.script } ?? run.script
+    run.solutionGoalID.flatMap { solution(of: $0)?.script } ?? run.script
   }
 
   /// All predictions and quiz questions, in file order.

@@ -9,7 +9,7 @@ struct LessonSource {
 
     /// Returns the line with `marker` replaced by spaces, which preserves column numbers, or nil if the line
     /// doesn't start with it.
-    func removingPrefix(_ marker: String) -> Line? {
+    func blankingPrefix(_ marker: String) -> Line? {
       guard text.dropFirst(text.indent).hasPrefix(marker) else { return nil }
       let end = text.indent + marker.count
       return Line(number: number, text: String(repeating: " ", count: end) + text.dropFirst(end))
@@ -21,7 +21,7 @@ struct LessonSource {
     let words: [(text: String, column: Int)]
     let line: Int
     let lines: [Line]
-    var verb: String { words.first?.text ?? "" }
+    var kind: String { words.first?.text ?? "" }
     var id: String? { words.count > 1 ? words[1].text : nil }
   }
 
@@ -43,7 +43,7 @@ struct LessonSource {
         case .fence(let fence): fence.words.map(\.text) + fence.lines.map(\.text)
         }
       }
-      return Digest(lines: [title] + lines).bits
+      return Digest(lines: [title] + lines).value
     }
   }
 
@@ -52,15 +52,15 @@ struct LessonSource {
   private(set) var problems: [Diagnostic] = []
 
   /// The maximum number of errors reported for one file.
-  static let problemLimit = 100
+  static let maxProblems = 100
 
   init(_ text: String) {
-    guard text.utf8.count <= LessonLimits.bytes else {
-      report(1, 1, "this file is larger than \(LessonLimits.bytes >> 20) MiB, the limit for a lesson")
+    guard text.utf8.count <= LessonLimits.maxBytes else {
+      report(1, 1, "this file is larger than \(LessonLimits.maxBytes >> 20) MiB, the limit for a lesson")
       return
     }
     let lines = Self.lines(of: text)
-    reportUnseen(lines)
+    reportControlCharacters(in: lines)
     guard problems.isEmpty else { return }
     var rest = lines[...]
     readFrontMatter(&rest)
@@ -72,11 +72,11 @@ struct LessonSource {
     let end = lines.dropFirst().firstIndex { $0.trimmed == "---" } ?? lines.count
     var rest = lines.prefix(end + 1).enumerated().map { Line(number: $0 + 1, text: $1) }[...]
     readFrontMatter(&rest)
-    reportUnseen(frontMatter)
+    reportControlCharacters(in: frontMatter)
   }
 
   private mutating func report(_ line: Int, _ column: Int, _ message: String) {
-    guard problems.count < Self.problemLimit else { return }
+    guard problems.count < Self.maxProblems else { return }
     problems.append(Diagnostic(line: line, column: column, message))
   }
 
@@ -90,7 +90,7 @@ struct LessonSource {
   }
 
   /// Reports control characters, which could corrupt the terminal when the text is displayed.
-  private mutating func reportUnseen(_ lines: [Line]) {
+  private mutating func reportControlCharacters(in lines: [Line]) {
     for line in lines {
       for (index, scalar) in line.text.unicodeScalars.enumerated() {
         guard isForbiddenInText(scalar), scalar != "\t" else { continue }
@@ -127,14 +127,14 @@ struct LessonSource {
         paragraph = []
       }
       if isFence {
-        if let fence = fence(line, &lines) { add(fence, &hasReportedPreamble) }
-      } else if isInRecap, let heading = line.removingPrefix("### ") {
+        if let fence = readFence(line, &lines) { add(fence, &hasReportedPreamble) }
+      } else if isInRecap, let heading = line.blankingPrefix("### ") {
         add([heading], as: .heading)
       } else if isHeading {
         addStep(line)
       } else if !line.text.trimmed.isEmpty {
         if steps.isEmpty {
-          complainBeforeSteps(line.number, &hasReportedPreamble)
+          reportPreamble(line.number, &hasReportedPreamble)
         } else {
           paragraph.append(line)
         }
@@ -146,7 +146,7 @@ struct LessonSource {
 
   private var isInRecap: Bool { steps.last?.id == Lessons.Step.recapID }
 
-  private mutating func complainBeforeSteps(_ line: Int, _ hasReportedPreamble: inout Bool) {
+  private mutating func reportPreamble(_ line: Int, _ hasReportedPreamble: inout Bool) {
     if !hasReportedPreamble { report(line, 1, "text before the first step: begin with ## id · Title") }
     hasReportedPreamble = true
   }
@@ -155,27 +155,27 @@ struct LessonSource {
   /// paragraphs.
   private mutating func add(_ fence: Fence, _ hasReportedPreamble: inout Bool) {
     guard !steps.isEmpty else {
-      complainBeforeSteps(fence.line, &hasReportedPreamble)
+      reportPreamble(fence.line, &hasReportedPreamble)
       return
     }
-    if isInRecap, fence.verb == "text" {
+    if isInRecap, fence.kind == "text" {
       add(fence.lines, as: .codeBlock)
       return
     }
     var lines = fence.lines
-    if fence.verb == "do" {
-      let instructions = lines.compactMap { $0.removingPrefix("try:") }
+    if fence.kind == "do" {
+      let instructions = lines.compactMap { $0.blankingPrefix("try:") }
       if let duplicate = instructions.dropFirst().first {
         report(duplicate.number, 1, "a do fence has one try: line")
       }
       add(instructions, as: .instruction)
-      lines.removeAll { $0.removingPrefix("try:") != nil }
+      lines.removeAll { $0.blankingPrefix("try:") != nil }
     }
     steps[steps.count - 1].parts.append(.fence(Fence(words: fence.words, line: fence.line, lines: lines)))
   }
 
   private mutating func addProse(_ lines: [Line]) {
-    if isInRecap, let first = lines.first?.removingPrefix("- ") {
+    if isInRecap, let first = lines.first?.blankingPrefix("- ") {
       add([first] + lines.dropFirst(), as: .item)
     } else {
       add(lines, as: .body)
@@ -185,8 +185,8 @@ struct LessonSource {
   private mutating func add(_ paragraph: [Line], as role: Paragraph.Role) {
     guard let first = paragraph.first, !steps.isEmpty else { return }
     let length = paragraph.reduce(0) { $0 + $1.text.count + 1 }
-    guard length <= LessonLimits.paragraph else {
-      report(first.number, 1, "this paragraph has more than \(LessonLimits.paragraph) characters")
+    guard length <= LessonLimits.maxParagraphLength else {
+      report(first.number, 1, "this paragraph has more than \(LessonLimits.maxParagraphLength) characters")
       return
     }
     steps[steps.count - 1].parts.append(.paragraph(paragraph, role))
@@ -206,7 +206,7 @@ struct LessonSource {
       report(line.number, column, "a step needs an id and a title: ## id · Title")
       return
     }
-    guard id.isIdentifier(dashes: true) else {
+    guard id.isIdentifier(allowingDashes: true) else {
       report(
         line.number, column, "\(quotedForMessage(id)) is not an id (a letter, then letters, digits, -)")
       return
@@ -214,8 +214,8 @@ struct LessonSource {
     if let duplicate = steps.first(where: { $0.id == id }) {
       report(line.number, column, "the step \"\(id)\" already exists on line \(duplicate.line)")
     }
-    guard steps.count < LessonLimits.steps else {
-      let message = "more than \(LessonLimits.steps) steps"
+    guard steps.count < LessonLimits.maxSteps else {
+      let message = "more than \(LessonLimits.maxSteps) steps"
       if problems.last?.message != message { report(line.number, 1, message) }
       return
     }
@@ -223,7 +223,7 @@ struct LessonSource {
   }
 
   /// Consumes the body and closing line of the fence that `opening` starts.
-  private mutating func fence(_ opening: Line, _ lines: inout ArraySlice<Line>) -> Fence? {
+  private mutating func readFence(_ opening: Line, _ lines: inout ArraySlice<Line>) -> Fence? {
     let fenceLength = opening.text.prefix { $0 == "`" }.count
     let words = opening.text.words.compactMap { word -> (text: String, column: Int)? in
       let body = word.text.drop { $0 == "`" }
@@ -276,11 +276,11 @@ extension StringProtocol {
 
   /// Whether the text is an ASCII letter followed by letters, digits or `_`, up to 64 characters in all. If
   /// `allowingDashes` is true, `-` is accepted too.
-  func isIdentifier(dashes: Bool) -> Bool {
+  func isIdentifier(allowingDashes: Bool) -> Bool {
     guard let first, count <= 64, first.isASCII, first.isLetter else { return false }
     return allSatisfy { character in
       let isAlphanumeric = character.isASCII && (character.isLetter || character.isNumber)
-      return isAlphanumeric || character == "_" || (dashes && character == "-")
+      return isAlphanumeric || character == "_" || (allowingDashes && character == "-")
     }
   }
 }

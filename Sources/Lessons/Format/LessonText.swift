@@ -19,11 +19,11 @@ package enum LessonText {
     reader.readScenario(systems)
     reader.collectNames()
     let steps = reader.readSteps()
-    reader.checkGoals(steps)
-    reader.checkPaths(steps)
+    reader.checkGoalsHaveSolutions(steps)
+    reader.checkReachability(steps)
     let problems = reader.sortedProblems
     guard problems.isEmpty, let header, let scenario = reader.scenario else { return (nil, problems) }
-    return (Lesson(header: header, scenario: scenario, steps: steps, scorecard: reader.gradedBy), [])
+    return (Lesson(header: header, scenario: scenario, steps: steps, scorecard: reader.parsedScorecard), [])
   }
 }
 
@@ -36,7 +36,7 @@ struct LessonReader {
   /// The names that conditions can use. Nil if the scenario is invalid, in which case conditions are parsed
   /// but not type-checked.
   private(set) var scope: ConditionScope?
-  private(set) var commands: CommandText?
+  private(set) var commandText: CommandText?
   /// The ids of all goals in the lesson.
   private(set) var goals: [String] = []
   /// The goal id of each solution in the lesson.
@@ -49,7 +49,7 @@ struct LessonReader {
   var goalsSoFar: [String] = []
   /// The goals, stretch goals and replays read so far, which `[after NAME]` can refer to.
   private(set) var tasksSoFar: [String] = []
-  private(set) var gradedBy: Scorecard?
+  private(set) var parsedScorecard: Scorecard?
 
   init(_ source: LessonSource, panelNames: [String]) {
     self.source = source
@@ -58,7 +58,7 @@ struct LessonReader {
   }
 
   var sortedProblems: [Diagnostic] {
-    Array(problems.sorted { ($0.line, $0.column) < ($1.line, $1.column) }.prefix(LessonSource.problemLimit))
+    Array(problems.sorted { ($0.line, $0.column) < ($1.line, $1.column) }.prefix(LessonSource.maxProblems))
   }
 
   mutating func report(_ diagnostics: [Diagnostic]) { problems += diagnostics }
@@ -85,7 +85,7 @@ struct LessonReader {
   // MARK: Scenario
 
   mutating func readScenario(_ systems: Catalog) {
-    let scenarioFences = fences.map(\.fence).filter { $0.verb == "scenario" }
+    let scenarioFences = fences.map(\.fence).filter { $0.kind == "scenario" }
     guard let fence = scenarioFences.first else {
       report(1, 1, "a lesson needs a scenario: a fence that begins with system and its name")
       return
@@ -110,7 +110,7 @@ struct LessonReader {
       self.scenario = scenario
       let schema = scenario.system.schema
       scope = ConditionScope(schema, roster: scenario.roster)
-      commands = CommandText(roster: scenario.roster, schema: schema)
+      commandText = CommandText(roster: scenario.roster, schema: schema)
     } catch {
       report(fence.line, 1, error.message)
     }
@@ -124,33 +124,36 @@ struct LessonReader {
     var questions: [String] = []
     for (fence, step) in fences {
       let location = SourceLocation(fence.line, fence.words.count > 1 ? fence.words[1].column : 1)
-      switch fence.verb {
+      switch fence.kind {
       case "goal", "stretch":
-        guard let id = checkedID(fence, location, dashes: false, isNeeded: fence.verb == "goal") else {
+        guard let id = validatedID(fence, location, allowingDashes: false, isRequired: fence.kind == "goal")
+        else {
           continue
         }
         if goals.contains(id) { report(location, "the goal \"\(id)\" already exists") }
-        checkIsFree(id, location)
+        checkForNameCollision(id, location)
         goals.append(id)
       case "predict", "quiz":
-        guard let id = checkedID(fence, location, dashes: true, isNeeded: true) else { continue }
+        guard let id = validatedID(fence, location, allowingDashes: true, isRequired: true) else { continue }
         if questions.contains(id) { report(location, "the question \"\(id)\" already exists") }
         questions.append(id)
       case "run":
-        if let id = checkedID(fence, location, dashes: false, isNeeded: true) { runs.append((id, step)) }
+        if let id = validatedID(fence, location, allowingDashes: false, isRequired: true) {
+          runs.append((id, step))
+        }
       case "do":
         if let name = Self.resetName(fence)?.text { runs.append((name, step)) }
       case "contrast":
         if let name = Self.contrastName(fence) { runs.append((name, step)) }
       case "solution":
-        guard let id = checkedID(fence, location, dashes: false, isNeeded: true) else { continue }
-        if solutions.contains(id), !keepsRun(fence) {
+        guard let id = validatedID(fence, location, allowingDashes: false, isRequired: true) else { continue }
+        if solutions.contains(id), !bookmarksRun(fence) {
           report(location, "the goal \"\(id)\" already has a solution")
         }
         solutions.append(id)
       default:
-        guard Self.verbs.contains(fence.verb) else { continue }
-        if fence.words.count > 1 { report(location, "\"\(fence.verb)\" doesn't take a name") }
+        guard Self.fenceKinds.contains(fence.kind) else { continue }
+        if fence.words.count > 1 { report(location, "\"\(fence.kind)\" doesn't take a name") }
       }
       if fence.words.count > 2 { report(fence.line, fence.words[2].column, "expected only one name") }
     }
@@ -158,15 +161,15 @@ struct LessonReader {
     scope?.questions = questions
   }
 
-  private mutating func checkedID(
-    _ fence: LessonSource.Fence, _ location: SourceLocation, dashes: Bool, isNeeded: Bool
+  private mutating func validatedID(
+    _ fence: LessonSource.Fence, _ location: SourceLocation, allowingDashes: Bool, isRequired: Bool
   ) -> String? {
     guard let id = fence.id else {
-      if isNeeded { report(fence.line, 1, "\"\(fence.verb)\" needs a name after it") }
+      if isRequired { report(fence.line, 1, "\"\(fence.kind)\" needs a name after it") }
       return nil
     }
-    guard id.isIdentifier(dashes: dashes) else {
-      let dash = dashes ? "-" : "_"
+    guard id.isIdentifier(allowingDashes: allowingDashes) else {
+      let dash = allowingDashes ? "-" : "_"
       report(location, "\(quotedForMessage(id)) is not a name: use a letter, then letters, digits or \(dash)")
       return nil
     }
@@ -174,7 +177,7 @@ struct LessonReader {
   }
 
   /// Reports a goal id that collides with another name, since conditions refer to goals by bare name.
-  private mutating func checkIsFree(_ id: String, _ location: SourceLocation) {
+  private mutating func checkForNameCollision(_ id: String, _ location: SourceLocation) {
     guard let scope else { return }
     var scopeWithoutGoals = scope
     scopeWithoutGoals.goals = []
@@ -188,14 +191,14 @@ struct LessonReader {
   ///
   /// - Parameter includingLaterRuns: Whether to add runs from later steps, which a prediction's `truth` can
   ///   refer to.
-  func scopeHere(everyRun: Bool = false) -> ConditionScope? {
+  func currentScope(includingLaterRuns: Bool = false) -> ConditionScope? {
     var result = scope
-    result?.runs = runs.filter { everyRun || $0.step <= stepIndex }.map(\.name)
+    result?.runs = runs.filter { includingLaterRuns || $0.step <= stepIndex }.map(\.name)
     return result
   }
 
   /// The names of the runs created in this step or an earlier one.
-  var runsHere: [String] { runs.filter { $0.step <= stepIndex }.map(\.name) }
+  var runsSoFar: [String] { runs.filter { $0.step <= stepIndex }.map(\.name) }
 
   // MARK: Steps
 
@@ -208,11 +211,11 @@ struct LessonReader {
         switch part {
         case .paragraph(let lines, let role):
           guard let first = lines.first, let paragraph = self.paragraph(lines, as: role) else { continue }
-          blocks.append(Block(line: first.number, content: .say(paragraph)))
+          blocks.append(Block(line: first.number, content: .paragraph(paragraph)))
         case .fence(let fence):
           blocks += read(fence).map { Block(line: $0.line, content: $0.content) }
-          if ["goal", "stretch"].contains(fence.verb), let id = fence.id { tasksSoFar.append(id) }
-          if fence.verb == "contrast", let name = Self.contrastName(fence) { tasksSoFar.append(name) }
+          if ["goal", "stretch"].contains(fence.kind), let id = fence.id { tasksSoFar.append(id) }
+          if fence.kind == "contrast", let name = Self.contrastName(fence) { tasksSoFar.append(name) }
         }
       }
       steps.append(
@@ -224,18 +227,18 @@ struct LessonReader {
     return steps
   }
 
-  static let verbs = FenceKind.names
+  static let fenceKinds = FenceKind.names
 
   private mutating func read(_ fence: LessonSource.Fence) -> [(line: Int, content: Block.Content)] {
     let blocks = { (content: Block.Content?) in content.map { [(line: fence.line, content: $0)] } ?? [] }
-    switch fence.verb {
+    switch fence.kind {
     case "scenario": return blocks(.scenario)
     case "show": return blocks(layout(fence).map(Block.Content.show))
     case "run": return blocks(scriptedRun(fence).map(Block.Content.run))
     case "predict": return blocks(question(fence).map(Block.Content.predict))
     case "quiz": return blocks(question(fence).map(Block.Content.quiz))
-    case "do": return blocks(allowed(fence).map(Block.Content.act))
-    case "await": return blocks(awaited(fence).map(Block.Content.await))
+    case "do": return blocks(activity(fence).map(Block.Content.activity))
+    case "await": return blocks(awaitFence(fence).map(Block.Content.await))
     case "goal":
       let goal = self.goal(fence)
       if let id = fence.id { goalsSoFar.append(id) }
@@ -248,27 +251,27 @@ struct LessonReader {
     case "solution": return blocks(solution(fence).map(Block.Content.solution))
     case "note": return blocks(.note(fence.lines.map(\.text).joined(separator: "\n")))
     case "scorecard":
-      if gradedBy != nil { report(fence.line, 1, "a lesson can have only one scorecard") }
-      gradedBy = scorecard(fence)
+      if parsedScorecard != nil { report(fence.line, 1, "a lesson can have only one scorecard") }
+      parsedScorecard = scorecard(fence)
     case "":
-      report(fence.line, 1, "a fence must begin with its type: \(Self.verbs.joined(separator: ", "))")
+      report(fence.line, 1, "a fence must begin with its type: \(Self.fenceKinds.joined(separator: ", "))")
     default:
-      let suggestion = didYouMean(fence.verb, among: Self.verbs)
+      let suggestion = didYouMean(fence.kind, among: Self.fenceKinds)
       let column = fence.words.first?.column ?? 1
-      let list = Self.verbs.joined(separator: ", ")
+      let list = Self.fenceKinds.joined(separator: ", ")
       report(
-        fence.line, column, "unknown fence \(quotedForMessage(fence.verb)); fences are \(list)\(suggestion)")
+        fence.line, column, "unknown fence \(quotedForMessage(fence.kind)); fences are \(list)\(suggestion)")
     }
     return []
   }
 
   /// Reports goals that have no solution to show they're reachable. A goal that only queries other runs is
   /// exempt, because playing those runs reaches it.
-  mutating func checkGoals(_ steps: [Step]) {
+  mutating func checkGoalsHaveSolutions(_ steps: [Step]) {
     for block in steps.flatMap(\.blocks) {
       guard case .goal(let goal) = block.content, let id = goal.id, !solutions.contains(id) else { continue }
       let onlyQueriesRuns = goal.parts.allSatisfy {
-        $0.condition.asksRuns && $0.condition.tables.isEmpty && !$0.condition.needsTrace
+        $0.condition.readsOtherRuns && $0.condition.tables.isEmpty && !$0.condition.needsTrace
       }
       if !onlyQueriesRuns {
         report(block.line, 1, "the goal \"\(id)\" has no solution; add a fence: solution \(id)")

@@ -35,10 +35,10 @@ package enum LessonTranslation {
     var result = lesson
     if let header = frontMatter.header(translating: lesson.header, lang: lang) { result.header = header }
     reader.report(frontMatter.problems)
-    if !frontMatter.has("title") { reader.miss(1, "the title is not translated") }
+    if !frontMatter.hasKey("title") { reader.reportMissing(1, "the title is not translated") }
     reader.read(into: &result.steps)
     let inFileOrder = { (a: Diagnostic, b: Diagnostic) in (a.line, a.column) < (b.line, b.column) }
-    let problems = reader.problems.sorted(by: inFileOrder).prefix(LessonSource.problemLimit)
+    let problems = reader.problems.sorted(by: inFileOrder).prefix(LessonSource.maxProblems)
     return (problems.isEmpty ? result : nil, Array(problems), reader.missing.sorted(by: inFileOrder))
   }
 }
@@ -48,7 +48,7 @@ struct TranslationReader {
   let source: LessonSource
   let original: LessonSource
   /// Parses the line syntax that lessons and translations share.
-  let forms: LessonReader
+  let lineParser: LessonReader
   private(set) var problems: [Diagnostic]
   /// Notes about text that has no translation. These aren't errors.
   private(set) var missing: [Diagnostic] = []
@@ -56,7 +56,7 @@ struct TranslationReader {
   init(_ source: LessonSource, original: LessonSource) {
     self.source = source
     self.original = original
-    forms = LessonReader(source, panelNames: [])
+    lineParser = LessonReader(source, panelNames: [])
     problems = source.problems
   }
 
@@ -70,7 +70,7 @@ struct TranslationReader {
     report(location.line, location.column, message)
   }
 
-  mutating func miss(_ line: Int, _ message: String) {
+  mutating func reportMissing(_ line: Int, _ message: String) {
     missing.append(Diagnostic(line: line, column: 1, message))
   }
 
@@ -86,7 +86,7 @@ struct TranslationReader {
       if let sourceStep = source.steps.first(where: { $0.id == ids[index] }) {
         read(sourceStep, into: &steps[index], &lines)
       } else {
-        miss(1, "the step \"\(ids[index])\" is not translated")
+        reportMissing(1, "the step \"\(ids[index])\" is not translated")
       }
       report(steps[index].overlongPages(lines: lines))
     }
@@ -97,7 +97,7 @@ struct TranslationReader {
     _ sourceStep: LessonSource.Step, into step: inout Step, _ lines: inout [Int?]
   ) {
     step.title = sourceStep.title
-    let paragraphIndices = step.indices { if case .say = $0 { true } else { false } }
+    let paragraphIndices = step.indices { if case .paragraph = $0 { true } else { false } }
     var paragraphCount = 0
     var translatedFences: [[String]] = []
     for part in sourceStep.parts {
@@ -107,12 +107,12 @@ struct TranslationReader {
         paragraphCount += 1
         guard paragraphCount <= paragraphIndices.count else {
           if paragraphCount == paragraphIndices.count + 1 {
-            tooMany(line, "paragraph", paragraphIndices.count, in: sourceStep.id)
+            reportTooMany(line, "paragraph", paragraphIndices.count, in: sourceStep.id)
           }
           continue
         }
         let index = paragraphIndices[paragraphCount - 1]
-        guard case .say(let originalParagraph) = step.blocks[index].content else { continue }
+        guard case .paragraph(let originalParagraph) = step.blocks[index].content else { continue }
         lines[index] = line
         guard role == originalParagraph.role else {
           report(
@@ -120,30 +120,30 @@ struct TranslationReader {
           continue
         }
         if let translation = paragraph(text, originalParagraph) {
-          step.blocks[index].content = .say(translation)
+          step.blocks[index].content = .paragraph(translation)
         }
       case .fence(let fence):
-        guard isKnown(fence) else { continue }
+        guard validateKind(fence) else { continue }
         let name = fence.words.prefix(2).map(\.text)
-        read(fence, number: translatedFences.count { $0 == name }, into: &step)
+        read(fence, occurrence: translatedFences.count { $0 == name }, into: &step)
         translatedFences.append(name)
       }
     }
     if paragraphCount < paragraphIndices.count {
       let total = paragraphIndices.count
-      miss(
+      reportMissing(
         sourceStep.line, "\(paragraphCount) of \(total) paragraphs of the step \"\(step.id)\" are translated")
     }
-    missFences(of: step, sourceStep, translatedFences)
+    reportMissingFences(of: step, sourceStep, translatedFences)
   }
 
-  private mutating func isKnown(_ fence: LessonSource.Fence) -> Bool {
-    if LessonReader.verbs.contains(fence.verb) { return true }
-    let list = LessonReader.verbs.joined(separator: ", ")
-    let suggestion = didYouMean(fence.verb, among: LessonReader.verbs)
+  private mutating func validateKind(_ fence: LessonSource.Fence) -> Bool {
+    if LessonReader.fenceKinds.contains(fence.kind) { return true }
+    let list = LessonReader.fenceKinds.joined(separator: ", ")
+    let suggestion = didYouMean(fence.kind, among: LessonReader.fenceKinds)
     report(
       fence.line, fence.words.first?.column ?? 1,
-      "unknown fence \(quotedForMessage(fence.verb)); fences are \(list)\(suggestion)")
+      "unknown fence \(quotedForMessage(fence.kind)); fences are \(list)\(suggestion)")
     return false
   }
 
@@ -157,20 +157,20 @@ struct TranslationReader {
     return "the step \"\(step)\" has \(amount) in the original; a translation can't add any"
   }
 
-  private mutating func tooMany(_ line: Int, _ noun: String, _ count: Int, in step: String) {
+  private mutating func reportTooMany(_ line: Int, _ noun: String, _ count: Int, in step: String) {
     report(line, 1, tooManyMessage(noun, count, in: step))
   }
 
   /// Reports fences with learner-facing text that the translation omits.
-  private mutating func missFences(
+  private mutating func reportMissingFences(
     of step: Step, _ sourceStep: LessonSource.Step, _ translatedFences: [[String]]
   ) {
     var originalFences: [[String]] = []
-    for fence in fences(of: step.id) where Self.readable.contains(fence.verb) {
+    for fence in fences(of: step.id) where Self.translatableKinds.contains(fence.kind) {
       let name = fence.words.prefix(2).map(\.text)
       originalFences.append(name)
       if translatedFences.count(where: { $0 == name }) < originalFences.count(where: { $0 == name }) {
-        miss(
+        reportMissing(
           sourceStep.line,
           "\"\(name.joined(separator: " "))\" of the step \"\(sourceStep.id)\" is not translated")
       }
@@ -178,7 +178,7 @@ struct TranslationReader {
   }
 
   /// The kinds of fence that contain learner-facing text.
-  private static let readable = ["predict", "quiz", "goal", "stretch", "watch", "hint"]
+  private static let translatableKinds = ["predict", "quiz", "goal", "stretch", "watch", "hint"]
 
   /// Returns the fences of a step in the original.
   func fences(of step: String) -> [LessonSource.Fence] {
@@ -194,26 +194,26 @@ struct TranslationReader {
   {
     if originalParagraph.role == .codeBlock { return Paragraph(codeBlock: lines) }
     var scanner = ProseScanner(lines)
-    if let marker = scanner.takeAfterMarker(), marker.text != originalParagraph.after {
-      report(marker.place, "a translation inherits the [after NAME] of the original; leave it out")
+    if let marker = scanner.consumeAfterMarker(), marker.text != originalParagraph.requiredTask {
+      report(marker.location, "a translation inherits the [after NAME] of the original; leave it out")
     }
     let values = originalParagraph.liveValues
     var translation = Paragraph(
-      spans: [], wordCount: 0, after: originalParagraph.after, role: originalParagraph.role)
+      spans: [], wordCount: 0, requiredTask: originalParagraph.requiredTask, role: originalParagraph.role)
     var usedValues: [String] = []
     let problemCount = problems.count
     while let piece = scanner.next() {
       switch piece.kind {
-      case .unclosed(let delimiter): report(piece.place, "\(delimiter) is not closed in this paragraph")
+      case .unclosed(let delimiter): report(piece.location, "\(delimiter) is not closed in this paragraph")
       case .plain: translation.spans.append(.plain(piece.text))
       case .term: translation.spans.append(.term(piece.text))
       case .code: translation.spans.append(.code(piece.text))
       case .key: translation.spans.append(.key(piece.text))
       case .live:
-        guard let text = parsed(piece.text, at: piece.place) else { continue }
+        guard let text = parseCondition(piece.text, at: piece.location) else { continue }
         guard let value = values.first(where: { $0.text == text }) else {
           let suggestion = didYouMean(text, among: values.map(\.text))
-          report(piece.place, "the original has no live value {\(text)} in this paragraph\(suggestion)")
+          report(piece.location, "the original has no live value {\(text)} in this paragraph\(suggestion)")
           continue
         }
         usedValues.append(text)
@@ -235,13 +235,13 @@ struct TranslationReader {
   }
 
   /// Parses a condition and returns its text in canonical form.
-  func printed(_ text: String, at location: SourceLocation) throws(Diagnostic) -> String {
+  func canonicalText(_ text: String, at location: SourceLocation) throws(Diagnostic) -> String {
     try ConditionText.parse(text, at: location).text
   }
 
-  private mutating func parsed(_ text: String, at location: SourceLocation) -> String? {
+  private mutating func parseCondition(_ text: String, at location: SourceLocation) -> String? {
     do {
-      return try printed(text, at: location)
+      return try canonicalText(text, at: location)
     } catch {
       report([error])
       return nil
@@ -249,8 +249,11 @@ struct TranslationReader {
   }
 
   /// Reports a condition that differs from the original's, since translations can't change conditions.
-  mutating func compare(_ text: String, at location: SourceLocation, with condition: CheckedCondition?) {
-    guard !text.isEmpty, let text = parsed(text, at: location), text != condition?.text else { return }
+  mutating func checkUnchanged(_ text: String, at location: SourceLocation, with condition: CheckedCondition?)
+  {
+    guard !text.isEmpty, let text = parseCondition(text, at: location), text != condition?.text else {
+      return
+    }
     let detail = condition.map { "it is \($0.text) in the original" } ?? "the original has none here"
     report(location, "a translation can't change a condition: \(detail); leave it out")
   }

@@ -2,12 +2,12 @@ import Engine
 
 extension Lesson {
   /// Problems with the questions that don't stop the lesson from running.
-  package var questionAdvice: [Diagnostic] {
-    questions.compactMap(\.guessable) + steps.flatMap(Page.pages).misplacedPredictions
+  package var questionWarnings: [Diagnostic] {
+    questions.compactMap(\.guessabilityWarning) + steps.flatMap(Page.pages).misplacedPredictions
   }
 
   /// Everything that `netsplit check` reports for a lesson that parses successfully.
-  package var advice: [Diagnostic] { unmentionedConcepts + questionAdvice + missingRecap }
+  package var warnings: [Diagnostic] { unmentionedConcepts + questionWarnings + missingRecap }
 
   private var missingRecap: [Diagnostic] {
     guard ReferenceCard(recapOf: self) == nil else { return [] }
@@ -33,11 +33,11 @@ extension Block.Content {
   /// The text that a learner sees.
   fileprivate var visibleText: [String] {
     switch self {
-    case .say(let paragraph): [paragraph.markup()]
+    case .paragraph(let paragraph): [paragraph.markup()]
     case .predict(let question), .quiz(let question): [question.allText]
     case .goal(let goal), .stretch(let goal): goal.parts.map(\.label)
-    case .watch(let watch): [watch.sentence]
-    case .hint(let hints): hints.ladder
+    case .watch(let watch): [watch.message]
+    case .hint(let hints): hints.texts
     default: []
     }
   }
@@ -65,9 +65,9 @@ extension Question {
   ///
   /// Authors tend to word the correct option more carefully than the others, and learners pick up on that
   /// quickly.
-  fileprivate var guessable: Diagnostic? {
-    guard let correctOption = options.first(where: \.isRight) else { return nil }
-    let longestDistractor = options.filter { !$0.isRight }.map(\.text.count).max() ?? 0
+  fileprivate var guessabilityWarning: Diagnostic? {
+    guard let correctOption = options.first(where: \.isCorrect) else { return nil }
+    let longestDistractor = options.filter { !$0.isCorrect }.map(\.text.count).max() ?? 0
     // A single extra word doesn't give the answer away.
     guard correctOption.text.count > longestDistractor * 5 / 4,
       correctOption.text.count > longestDistractor + 8

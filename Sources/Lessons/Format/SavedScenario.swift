@@ -11,8 +11,8 @@ package enum SavedScenario {
     scenario.version = nil
     let end = Position(session.end)
     let script = Script(commands: session.branches.commands.filter { $0.position <= end }, until: end)
-    let name = session.name.isIdentifier(dashes: false) ? session.name : "played"
-    let scriptLines = ScriptText.print(script, text: session.text)
+    let name = session.name.isIdentifier(allowingDashes: false) ? session.name : "played"
+    let scriptLines = ScriptText.print(script, text: session.commandText)
     return """
       ```scenario
       \(ScenarioText.print(scenario).joined(separator: "\n"))

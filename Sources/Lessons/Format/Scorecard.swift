@@ -14,7 +14,7 @@ package struct Scorecard: Equatable, Sendable {
   package struct Grade: Equatable, Sendable {
     /// The table's rows at the end of the graded run, or nil if the learner completed none of the runs.
     package let rows: [Row]?
-    package let isPassed: Bool
+    package let isPassing: Bool
   }
 
   static let columnCount = 4
@@ -24,18 +24,18 @@ package struct Scorecard: Equatable, Sendable {
   /// The name of the system's table that supplies the rows.
   let table: String
   /// The condition that must hold at the end of the run.
-  let passed: CheckedCondition
+  let passCondition: CheckedCondition
   /// The id of the step that contains the fence. A learner who doesn't pass resumes there.
   package let step: String
   let line: Int
 
   /// Replays a run and grades its final state. Without a run, the grade is a fail.
   func grade(_ run: Run?) -> Grade {
-    guard let run else { return Grade(rows: nil, isPassed: false) }
+    guard let run else { return Grade(rows: nil, isPassing: false) }
     let rows = (Playback(playing: run).world.rows(of: table) ?? []).map { cells in
       Row(name: cells[0], target: cells[1], measured: cells[2], result: cells[3])
     }
-    return Grade(rows: rows, isPassed: run.finalValues(of: [passed]) == [.bool(true)])
+    return Grade(rows: rows, isPassing: run.finalValues(of: [passCondition]) == [.bool(true)])
   }
 }
 
@@ -44,7 +44,7 @@ extension LessonReader {
   mutating func scorecard(_ fence: LessonSource.Fence) -> Scorecard? {
     var lines: [String: (rest: String, location: SourceLocation)] = [:]
     for (text, location) in statements(fence) {
-      guard let line = keyed(text, at: location), ["runs", "table", "passed"].contains(line.key),
+      guard let line = splitAtColon(text, at: location), ["runs", "table", "passed"].contains(line.key),
         lines[line.key] == nil
       else {
         report(location, "a scorecard has one line each for runs:, table: and passed:")
@@ -63,11 +63,11 @@ extension LessonReader {
     checkScorecardTable(table.rest, at: table.location)
     guard let condition = condition(passed.rest, at: passed.location) else { return nil }
     return Scorecard(
-      runs: names, table: table.rest, passed: condition, step: stepIDs[stepIndex], line: fence.line)
+      runs: names, table: table.rest, passCondition: condition, step: stepIDs[stepIndex], line: fence.line)
   }
 
   private mutating func checkRuns(_ names: [String], at location: SourceLocation) {
-    guard let runNames = scopeHere(everyRun: true)?.runs else { return }
+    guard let runNames = currentScope(includingLaterRuns: true)?.runs else { return }
     for name in names where !runNames.contains(name) {
       report(location, "this lesson has no run \(quotedForMessage(name))\(didYouMean(name, among: runNames))")
     }

@@ -15,7 +15,7 @@ extension LessonReader {
         report(first.location, "from solution needs a goal before it")
         return nil
       }
-      return fence.id.map { ScriptedRun(name: $0, script: Script(), solutionOf: goal) }
+      return fence.id.map { ScriptedRun(name: $0, script: Script(), solutionGoalID: goal) }
     }
     guard let script = script(fence) else { return nil }
     return fence.id.map { ScriptedRun(name: $0, script: script) }
@@ -34,7 +34,7 @@ extension LessonReader {
           claims.append(claim)
         } else if let bookmark = try bookmark(line) {
           bookmarks.append(bookmark)
-        } else if let view = try view(line) {
+        } else if let view = try viewCommand(line) {
           viewCommands.append(view)
         } else {
           scriptLines.append(line)
@@ -51,22 +51,25 @@ extension LessonReader {
     }
     guard problems.count == problemCount, let script else { return nil }
     return Solution(
-      goal: id, script: script, views: sortedByPosition(viewCommands), claims: sortedByPosition(claims),
+      goal: id, script: script, viewCommands: sortedByPosition(viewCommands),
+      claims: sortedByPosition(claims),
       bookmarks: sortedByPosition(bookmarks))
   }
 
   /// Returns the command name in a timed line, such as `bookmark` in `3s bookmark one`.
-  private func verb(of line: LessonSource.Line) -> String? {
+  private func commandName(in line: LessonSource.Line) -> String? {
     let words = line.text.words.map(\.text)
     return words.dropFirst(words.first == "at" ? 2 : 1).first
   }
 
   /// Whether a `solution` fence bookmarks its run.
-  func keepsRun(_ fence: LessonSource.Fence) -> Bool { fence.lines.contains { verb(of: $0) == "bookmark" } }
+  func bookmarksRun(_ fence: LessonSource.Fence) -> Bool {
+    fence.lines.contains { commandName(in: $0) == "bookmark" }
+  }
 
   /// Parses a line such as `3s bookmark one`. Returns nil for any other line.
   private func bookmark(_ line: LessonSource.Line) throws(Diagnostic) -> Timed<String>? {
-    guard verb(of: line) == "bookmark" else { return nil }
+    guard commandName(in: line) == "bookmark" else { return nil }
     var reader = try TokenReader(line.text, line: line.number)
     let position = try reader.position()
     try reader.expect(word: "bookmark")
@@ -76,14 +79,14 @@ extension LessonReader {
   }
 
   /// The view commands that a solution can contain. They don't affect the run.
-  private static let views = [
+  private static let solutionViewCommands = [
     "play", "pause", "speed", "step", "seek", "mark", "select", "focus", "zoom", "view", "scale",
     "node-view", "why",
   ]
 
   /// Parses a line such as `3s label n1 3 n2 5 before`. Returns nil for any other line.
   private func claim(_ line: LessonSource.Line) throws(Diagnostic) -> Timed<Claim>? {
-    guard let name = verb(of: line), Claim.verbs.contains(name) else { return nil }
+    guard let name = commandName(in: line), Claim.commandNames.contains(name) else { return nil }
     var reader = try TokenReader(line.text, line: line.number)
     let position = try reader.position()
     var start = reader
@@ -92,7 +95,7 @@ extension LessonReader {
     try reader.expectEnd()
     let names = scenario?.roster.names ?? []
     for event in claim.events where !names.isEmpty && !names.contains(event.node) {
-      throw start.unexpected("events of nodes or clients (\(listed(names)))", among: names)
+      throw start.unexpected("events of nodes or clients (\(truncatedList(names)))", among: names)
     }
     if case .label(let label) = claim, label.first == label.second {
       throw start.unexpected("two different events")
@@ -101,22 +104,22 @@ extension LessonReader {
   }
 
   /// Parses a timed line with a view command. Returns nil for any other line.
-  private func view(_ line: LessonSource.Line) throws(Diagnostic) -> Timed<String>? {
+  private func viewCommand(_ line: LessonSource.Line) throws(Diagnostic) -> Timed<String>? {
     guard let first = line.text.words.first?.text, first == "at" || first.first?.isNumber == true,
-      let name = verb(of: line), Self.views.contains(name)
+      let name = commandName(in: line), Self.solutionViewCommands.contains(name)
     else { return nil }
     var reader = try TokenReader(line.text, line: line.number)
     let position = try reader.position()
-    _ = try reader.bare("a command")
+    _ = try reader.unquotedToken("a command")
     if name == "step", reader.take(word: "back") {
       try reader.expectEnd()
       return Timed(position, "step_back")
     }
     if name == "node-view" {
       let nodes = scenario?.roster.nodes ?? []
-      let token = try reader.bare("a node", among: nodes)
+      let token = try reader.unquotedToken("a node", among: nodes)
       guard nodes.isEmpty || nodes.contains(token.text) else {
-        throw reader.unexpected("a node (\(listed(nodes)))", at: token, among: nodes)
+        throw reader.unexpected("a node (\(truncatedList(nodes)))", at: token, among: nodes)
       }
     } else if !reader.isAtEnd, name != "step" {
       _ = reader.take()
@@ -126,7 +129,7 @@ extension LessonReader {
   }
 
   private mutating func script(_ fence: LessonSource.Fence) -> Script? {
-    guard let commands else { return nil }
+    guard let commands = commandText else { return nil }
     var reader = ScriptReader(text: commands)
     let problemCount = problems.count
     for line in fence.lines {
@@ -140,14 +143,14 @@ extension LessonReader {
     do {
       let script = try reader.finish()
       let end = max(script.until?.instant ?? .zero, script.commands.last?.position.instant ?? .zero)
-      if end - .zero > LessonLimits.runTime {
+      if end - .zero > LessonLimits.maxRunDuration {
         report(
           fence.line, 1,
-          "this \(fence.verb) lasts longer than \(LessonLimits.runTime.text), the limit for a lesson")
+          "this \(fence.kind) lasts longer than \(LessonLimits.maxRunDuration.text), the limit for a lesson")
         return nil
       }
       if script.commands.isEmpty, script.until == nil {
-        report(fence.line, 1, "this \(fence.verb) needs a line such as 4s heal or until 12s")
+        report(fence.line, 1, "this \(fence.kind) needs a line such as 4s heal or until 12s")
         return nil
       }
       return script
@@ -167,19 +170,19 @@ extension LessonReader {
     return nil
   }
 
-  mutating func allowed(_ fence: LessonSource.Fence) -> Allowed? {
-    var activity = Allowed()
+  mutating func activity(_ fence: LessonSource.Fence) -> Activity? {
+    var activity = Activity()
     var seenKeys: [String] = []
     for (text, location) in statements(fence) {
-      let (key, rest, start) = keyed(text, at: location) ?? ("", "", location)
+      let (key, rest, start) = splitAtColon(text, at: location) ?? ("", "", location)
       switch key {
       case "allow": activity.commands = commandNames(rest, at: start)
       case "reset":
-        if !rest.isIdentifier(dashes: false) { report(start, "reset: needs the name of one run") }
-        activity.reset = rest
+        if !rest.isIdentifier(allowingDashes: false) { report(start, "reset: needs the name of one run") }
+        activity.newRunName = rest
       case "keep":
         if rest != "settings" { report(start, "write this line as keep: settings") }
-        activity.keepsSettings = true
+        activity.inheritsSettings = true
       case "with": activity.setting = setting(rest, at: start, after: "with")
       case "workload": activity.workload = workload(rest, at: start)
       case "start":
@@ -194,7 +197,7 @@ extension LessonReader {
       if seenKeys.contains(key) { report(location, "\(key): appears twice") }
       seenKeys.append(key)
     }
-    if activity.reset == nil, let key = ["keep", "with", "workload"].first(where: seenKeys.contains) {
+    if activity.newRunName == nil, let key = ["keep", "with", "workload"].first(where: seenKeys.contains) {
       report(fence.line, 1, "\(key): needs reset: NAME, the run that it applies to")
     }
     return activity
@@ -202,11 +205,11 @@ extension LessonReader {
 
   private mutating func commandNames(_ text: String, at start: SourceLocation) -> [String] {
     if text.isEmpty { report(start, "allow: needs command names; omit it to allow everything") }
-    for (word, column) in text.words where !Verbs.all.contains(word.replacing("-", with: "_")) {
-      let suggestion = didYouMean(word, among: Verbs.all)
+    for (word, column) in text.words where !CommandNames.all.contains(word.replacing("-", with: "_")) {
+      let suggestion = didYouMean(word, among: CommandNames.all)
       report(start.line, start.column + column - 1, "\(quotedForMessage(word)) is not a command\(suggestion)")
     }
-    return text.words.map { $0.text.replacing("-", with: "_") }.filter(Verbs.all.contains)
+    return text.words.map { $0.text.replacing("-", with: "_") }.filter(CommandNames.all.contains)
   }
 
   /// Parses one line of a script, such as `every 500ms until 5m op client read greeting`.
@@ -220,7 +223,7 @@ extension LessonReader {
 
   /// Parses a setting such as `set rule majority`.
   mutating func setting(_ text: String, at location: SourceLocation, after key: String) -> Command? {
-    guard let commands else { return nil }
+    guard let commands = commandText else { return nil }
     do {
       let command = try commands.parse(text, at: location.line, column: location.column)
       if case .set = command { return command }
@@ -254,18 +257,18 @@ extension LessonReader {
     }
     let original = words[1].text
     let name = words[3].text
-    let earlierRuns = runsHere.filter { $0 != name }
+    let earlierRuns = runsSoFar.filter { $0 != name }
     if !earlierRuns.contains(original) {
       let suggestion = didYouMean(original, among: earlierRuns)
       let message = "no run \(quotedForMessage(original)) is defined before this line\(suggestion)"
       report(location.line, location.column + words[1].column - 1, message)
     }
-    if !name.isIdentifier(dashes: false) {
+    if !name.isIdentifier(allowingDashes: false) {
       let column = location.column + words[3].column - 1
       report(location.line, column, "\(quotedForMessage(name)) is not a valid run name")
     }
     let column = words[5].column
-    guard let commands else { return nil }
+    guard let commands = commandText else { return nil }
     do {
       let command = try commands.parse(
         String(text.dropFirst(column - 1)), at: location.line, column: location.column + column - 1)

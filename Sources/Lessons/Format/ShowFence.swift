@@ -10,7 +10,7 @@ extension LessonReader {
     // Parse `panel:` lines last, because a curve can plot a column that a later `runs:` line defines.
     var panelLines: [(text: String, location: SourceLocation)] = []
     for (text, location) in statements(fence) {
-      guard let (key, rest, start) = keyed(text, at: location), Self.showKeys.contains(key) else {
+      guard let (key, rest, start) = splitAtColon(text, at: location), Self.showKeys.contains(key) else {
         report(
           location,
           "write a show line as topology: fields, panel: names, runs: name = value, stamps: lamport, "
@@ -20,20 +20,22 @@ extension LessonReader {
       switch key {
       case "topology":
         layout.showsCluster = rest.trimmed != "none"
-        if rest.trimmed != "none" { layout.fields += shownFields(rest, at: start) }
+        if rest.trimmed != "none" { layout.fields += cardFields(rest, at: start) }
       case "panel": panelLines.append((rest, start))
-      case "runs": runColumn(rest, at: start, into: &layout)
-      case "events": eventNames(rest, at: start, into: &layout)
+      case "runs": readRunColumn(rest, at: start, into: &layout)
+      case "events": readEventNames(rest, at: start, into: &layout)
       case "judge":
-        let choices = words(rest, of: Judge.allCases.map(\.rawValue), "not learner or program", at: start)
+        let choices = validatedWords(
+          rest, among: Judge.allCases.map(\.rawValue), "not learner or program", at: start)
         layout.judge = choices.last.flatMap(Judge.init) ?? layout.judge
       default:
-        let kinds = Stamps.allCases.map(\.rawValue)
-        let choices = words(rest, of: kinds, "not one of \(kinds.joined(separator: ", "))", at: start)
-        layout.stamps = choices.last.flatMap(Stamps.init) ?? layout.stamps
+        let kinds = TimestampKind.allCases.map(\.rawValue)
+        let choices = validatedWords(
+          rest, among: kinds, "not one of \(kinds.joined(separator: ", "))", at: start)
+        layout.timestamps = choices.last.flatMap(TimestampKind.init) ?? layout.timestamps
       }
     }
-    for (text, location) in panelLines { panels(text, at: location, into: &layout) }
+    for (text, location) in panelLines { readPanels(text, at: location, into: &layout) }
     if statements(fence).isEmpty {
       report(fence.line, 1, "show needs a line: topology: fields, or panel: names")
     }
@@ -41,7 +43,7 @@ extension LessonReader {
   }
 
   /// Parses a list of panels, each optionally followed by its arguments, as in `bars nodes balance`.
-  private mutating func panels(_ text: String, at location: SourceLocation, into layout: inout Layout) {
+  private mutating func readPanels(_ text: String, at location: SourceLocation, into layout: inout Layout) {
     for (word, column) in text.words {
       if panelNames.contains(word) {
         layout.panels.append(word)
@@ -68,32 +70,33 @@ extension LessonReader {
   private func subjects(of panel: String, after arguments: String?, in layout: Layout) -> [String] {
     let tables = scope?.schema.tables ?? []
     switch (panel, arguments) {
-    case ("curve", nil): return layout.columns.map(\.name) + numbers(in: scope?.schema.globals ?? [])
+    case ("curve", nil):
+      return layout.columns.map(\.name) + numericFieldNames(in: scope?.schema.globals ?? [])
     case ("curve", let first?) where !first.contains(" "): return subjects(of: panel, after: nil, in: layout)
     case ("settings", _): return scope?.schema.globals.map(\.name) ?? []
     case ("matrix", nil), ("bars", nil): return tables.map(\.name)
     case ("tape", nil): return tables.filter { $0.index(of: "index") != nil }.map(\.name)
     case ("gantt", nil): return tables.filter(\.isSchedule).map(\.name)
     case ("bars", let table?):
-      return numbers(in: tables.first { $0.name == table }?.fields ?? [])
+      return numericFieldNames(in: tables.first { $0.name == table }?.fields ?? [])
     default: return []
     }
   }
 
-  private func numbers(in fields: [FieldSchema]) -> [String] {
-    fields.filter(\.type.isNumber).map(\.name)
+  private func numericFieldNames(in fields: [FieldSchema]) -> [String] {
+    fields.filter(\.type.isNumeric).map(\.name)
   }
 
-  private mutating func shownFields(_ text: String, at location: SourceLocation) -> [String] {
+  private mutating func cardFields(_ text: String, at location: SourceLocation) -> [String] {
     guard let scope else { return [] }
     let fields = scope.table(named: "nodes")?.fields.map(\.name) ?? []
     let validWords = fields + scope.schema.nodeFields.map(\.name)
-    return words(text, of: validWords, "not a node field", at: location)
+    return validatedWords(text, among: validWords, "not a node field", at: location)
   }
 
   /// Returns the words in `text` that are valid, and reports the rest.
-  private mutating func words(
-    _ text: String, of validWords: [String], _ problem: String, at location: SourceLocation
+  private mutating func validatedWords(
+    _ text: String, among validWords: [String], _ problem: String, at location: SourceLocation
   ) -> [String] {
     var matches: [String] = []
     for (word, column) in text.words {
@@ -109,7 +112,8 @@ extension LessonReader {
   }
 
   /// Parses a list of events such as `n1 3, n2 5`.
-  private mutating func eventNames(_ text: String, at location: SourceLocation, into layout: inout Layout) {
+  private mutating func readEventNames(_ text: String, at location: SourceLocation, into layout: inout Layout)
+  {
     var column = location.column
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
       do throws(Diagnostic) {
@@ -119,7 +123,7 @@ extension LessonReader {
         try reader.expectEnd()
         let names = scope?.roster.names ?? []
         if !names.isEmpty, !names.contains(name.node) {
-          throw start.unexpected("an event of a node or client (\(listed(names)))", among: names)
+          throw start.unexpected("an event of a node or client (\(truncatedList(names)))", among: names)
         }
         layout.events.append(name)
       } catch {
@@ -127,13 +131,14 @@ extension LessonReader {
       }
       column += part.count + 1
     }
-    if layout.events.count > Layout.mostEvents {
-      report(location, "space-time marks \(Layout.mostEvents) events at most")
+    if layout.events.count > Layout.maxEvents {
+      report(location, "space-time marks \(Layout.maxEvents) events at most")
     }
   }
 
   /// Parses a column such as `client saw = client_view`.
-  private mutating func runColumn(_ text: String, at location: SourceLocation, into layout: inout Layout) {
+  private mutating func readRunColumn(_ text: String, at location: SourceLocation, into layout: inout Layout)
+  {
     guard let equalsSign = text.firstIndex(of: "="), !text[..<equalsSign].trimmed.isEmpty,
       !text[text.index(after: equalsSign)...].trimmed.isEmpty
     else {
@@ -143,12 +148,12 @@ extension LessonReader {
     let name = text[..<equalsSign].trimmed
     let rest = text[text.index(after: equalsSign)...]
     let column = location.column + text.distance(from: text.startIndex, to: rest.startIndex) + rest.indent
-    if name.count > LessonLimits.columnName {
-      report(location, "the name of a column has at most \(LessonLimits.columnName) characters")
+    if name.count > LessonLimits.maxColumnNameLength {
+      report(location, "the name of a column has at most \(LessonLimits.maxColumnNameLength) characters")
     } else if layout.columns.contains(where: { $0.name == name }) {
       report(location, "the column \(quotedForMessage(name)) appears twice")
-    } else if layout.columns.count == LessonLimits.columns {
-      report(location, "a table of runs has at most \(LessonLimits.columns) columns")
+    } else if layout.columns.count == LessonLimits.maxColumns {
+      report(location, "a table of runs has at most \(LessonLimits.maxColumns) columns")
     }
     do {
       let expression = try ConditionText.parse(rest.trimmed, at: SourceLocation(location.line, column))
@@ -163,7 +168,7 @@ extension LessonReader {
 
 extension ValueType {
   /// Whether the type is numeric, so that bar charts and curves can plot it.
-  package var isNumber: Bool { [.int, .number, .percent, .time].contains(self) }
+  package var isNumeric: Bool { [.int, .number, .percent, .time].contains(self) }
 }
 
 extension TableSchema {

@@ -6,43 +6,43 @@ import Sessions
 extension TranslationReader {
   /// Applies one fence. `occurrence` counts the earlier fences in this step with the same kind and id.
   mutating func read(
-    _ fence: LessonSource.Fence, number: Int, into step: inout Step
+    _ fence: LessonSource.Fence, occurrence number: Int, into step: inout Step
   ) {
-    let fences = fences(of: step.id).filter { $0.verb == fence.verb }
+    let fences = fences(of: step.id).filter { $0.kind == fence.kind }
     let matchingFences = fences.filter { $0.id == fence.id }
     guard matchingFences.indices.contains(number) else {
-      if fence.verb != "note" { reportUnknown(fence, fences, in: step.id) }
+      if fence.kind != "note" { reportUnknown(fence, fences, in: step.id) }
       return
     }
-    switch fence.verb {
+    switch fence.kind {
     case "predict", "quiz":
-      change(&step, at: step.indices { $0.question?.id == fence.id }.first) { reader, content in
+      updateBlock(&step, at: step.indices { $0.question?.id == fence.id }.first) { reader, content in
         if let question = content.question { content.question = reader.question(fence, question) }
       }
     case "goal", "stretch":
-      let isStretch = fence.verb == "stretch"
+      let isStretch = fence.kind == "stretch"
       let blockIndices = step.indices { $0.isStretch == isStretch && $0.goal?.id == fence.id }
-      change(&step, at: blockIndices.dropFirst(number).first) { reader, content in
+      updateBlock(&step, at: blockIndices.dropFirst(number).first) { reader, content in
         if let goal = content.goal { content.goal = reader.goal(fence, goal) }
       }
     case "watch":
-      let earlierWatchCount = matchingFences[..<number].reduce(0) { $0 + forms.statements($1).count }
-      let count = forms.statements(matchingFences[number]).count
+      let earlierWatchCount = matchingFences[..<number].reduce(0) { $0 + lineParser.statements($1).count }
+      let count = lineParser.statements(matchingFences[number]).count
       let blockIndices = step.indices { if case .watch = $0 { true } else { false } }
-      watches(fence, Array(blockIndices.dropFirst(earlierWatchCount).prefix(count)), &step)
+      translateWatches(fence, Array(blockIndices.dropFirst(earlierWatchCount).prefix(count)), &step)
     case "hint":
       let blockIndices = step.indices { if case .hint = $0 { true } else { false } }
-      change(&step, at: blockIndices.dropFirst(number).first) { reader, content in
+      updateBlock(&step, at: blockIndices.dropFirst(number).first) { reader, content in
         if case .hint(let hints) = content { content = .hint(reader.hints(fence, hints)) }
       }
     case "note": break
     // The fence had only a `try:` line, which was already read as a paragraph.
-    case "do" where forms.statements(fence).isEmpty: break
-    default: checkIsSame(fence, matchingFences[number])
+    case "do" where lineParser.statements(fence).isEmpty: break
+    default: checkVerbatim(fence, matchingFences[number])
     }
   }
 
-  private mutating func change(
+  private mutating func updateBlock(
     _ step: inout Step, at index: Int?, _ transform: (inout TranslationReader, inout Block.Content) -> Void
   ) {
     if let index { transform(&self, &step.blocks[index].content) }
@@ -53,33 +53,33 @@ extension TranslationReader {
   ) {
     let ids = fences.compactMap(\.id)
     guard let id = fence.id, !ids.contains(id) else {
-      report(fence.line, 1, tooManyMessage("fence \"\(fence.verb)\"", fences.count, in: step))
+      report(fence.line, 1, tooManyMessage("fence \"\(fence.kind)\"", fences.count, in: step))
       return
     }
     let owningStep = original.steps.first { other in
-      self.fences(of: other.id).contains { $0.verb == fence.verb && $0.id == id }
+      self.fences(of: other.id).contains { $0.kind == fence.kind && $0.id == id }
     }
     if let owningStep {
       report(
-        fence.line, 1, "\"\(fence.verb) \(id)\" belongs in the step \"\(owningStep.id)\" of the original")
+        fence.line, 1, "\"\(fence.kind) \(id)\" belongs in the step \"\(owningStep.id)\" of the original")
       return
     }
     let suggestion = didYouMean(id, among: ids)
     let message =
-      "the step \"\(step)\" has no \(fence.verb) \(quotedForMessage(id)) in the original\(suggestion)"
+      "the step \"\(step)\" has no \(fence.kind) \(quotedForMessage(id)) in the original\(suggestion)"
     report(fence.line, fence.words[1].column, message)
   }
 
   /// Checks that a fence with no learner-facing text repeats the original verbatim.
-  private mutating func checkIsSame(_ fence: LessonSource.Fence, _ original: LessonSource.Fence) {
-    let lines = forms.statements(fence)
-    let originalLines = forms.statements(original)
+  private mutating func checkVerbatim(_ fence: LessonSource.Fence, _ original: LessonSource.Fence) {
+    let lines = lineParser.statements(fence)
+    let originalLines = lineParser.statements(original)
     let normalized = { (text: String) in text.words.map(\.text).joined(separator: " ") }
     for (index, line) in lines.enumerated() {
       let expected = originalLines.indices.contains(index) ? originalLines[index].text : nil
       guard expected.map(normalized) != normalized(line.text) else { continue }
       let detail = expected.map { "it is \($0) in the original" } ?? "the original ends before it"
-      report(line.location, "a translation can't change \"\(fence.verb)\": \(detail); leave the fence out")
+      report(line.location, "a translation can't change \"\(fence.kind)\": \(detail); leave the fence out")
       return
     }
     if lines.count < originalLines.count {
@@ -95,16 +95,18 @@ extension TranslationReader {
     var texts: [[String]] = []
     var reasons: [[String]] = []
     var isInReason = false
-    for (text, location) in forms.statements(fence) {
-      if forms.keyed(text, at: location)?.key == "variant" { continue }
-      if let option = forms.optionStart(text) {
+    for (text, location) in lineParser.statements(fence) {
+      if lineParser.splitAtColon(text, at: location)?.key == "variant" { continue }
+      if let option = lineParser.optionStart(text) {
         texts.append(option.text.isEmpty ? [] : [option.text])
         reasons.append([])
         isInReason = false
-        checkMark(option.isCorrect, at: location, original, texts.count - 1)
+        checkCheckbox(option.isCorrect, at: location, original, texts.count - 1)
       } else if texts.isEmpty {
         prompt.append(text)
-      } else if let (key, rest, start) = forms.keyed(text, at: location), Self.optionKeys.contains(key) {
+      } else if let (key, rest, start) = lineParser.splitAtColon(text, at: location),
+        Self.optionKeys.contains(key)
+      {
         isInReason = key != "truth"
         if isInReason, key != "why" {
           report(location, "feedback is now written why: followed by a full sentence")
@@ -112,7 +114,7 @@ extension TranslationReader {
         let option =
           original.options.indices.contains(texts.count - 1) ? original.options[texts.count - 1] : nil
         if key == "truth" {
-          compare(rest, at: start, with: option?.truth)
+          checkUnchanged(rest, at: start, with: option?.truth)
         } else {
           reasons[reasons.count - 1] = rest.isEmpty ? [] : [rest]
         }
@@ -122,14 +124,15 @@ extension TranslationReader {
         texts[texts.count - 1].append(text)
       }
     }
-    let name = "\"\(fence.verb) \(original.id)\""
+    let name = "\"\(fence.kind) \(original.id)\""
     if prompt.isEmpty {
-      miss(fence.line, "the question of \(name) is not translated")
+      reportMissing(fence.line, "the question of \(name) is not translated")
     } else {
-      translation.prompt = limited(prompt, LessonLimits.maxQuestionLength, "a question", fence.line)
+      translation.prompt = joinCheckingLength(
+        prompt, LessonLimits.maxQuestionLength, "a question", fence.line)
     }
     guard !texts.isEmpty else {
-      miss(fence.line, "the options of \(name) are not translated")
+      reportMissing(fence.line, "the options of \(name) are not translated")
       return translation
     }
     guard texts.count == original.options.count else {
@@ -139,7 +142,7 @@ extension TranslationReader {
     }
     for index in texts.indices {
       if texts[index].isEmpty || reasons[index].isEmpty {
-        miss(fence.line, "option \(index + 1) of \(name) is only partly translated")
+        reportMissing(fence.line, "option \(index + 1) of \(name) is only partly translated")
       }
       translateOption(
         &translation.options[index], text: texts[index], reason: reasons[index], line: fence.line)
@@ -152,8 +155,12 @@ extension TranslationReader {
   private mutating func translateOption(
     _ option: inout Question.Option, text: [String], reason: [String], line: Int
   ) {
-    if !text.isEmpty { option.text = limited(text, LessonLimits.maxOptionLength, "an option", line) }
-    if !reason.isEmpty { option.reason = limited(reason, LessonLimits.maxReasonLength, "a reason", line) }
+    if !text.isEmpty {
+      option.text = joinCheckingLength(text, LessonLimits.maxOptionLength, "an option", line)
+    }
+    if !reason.isEmpty {
+      option.reason = joinCheckingLength(reason, LessonLimits.maxReasonLength, "a reason", line)
+    }
   }
 
   private static let optionKeys = ["why", "truth", "because", "right if"]
@@ -161,25 +168,25 @@ extension TranslationReader {
   /// Returns the translated question's variants, or the original's if it lists none.
   private mutating func translatedVariants(
     _ fence: LessonSource.Fence, for question: Question
-  ) -> [[Question.Swap]] {
-    var reader = forms
-    var candidates: [([Question.Swap], SourceLocation)] = []
-    for (text, location) in forms.statements(fence) {
-      guard let line = forms.keyed(text, at: location), line.key == "variant" else { continue }
-      guard let swaps = reader.swaps(line.rest, at: line.location) else { continue }
+  ) -> [[Question.Substitution]] {
+    var reader = lineParser
+    var candidates: [([Question.Substitution], SourceLocation)] = []
+    for (text, location) in lineParser.statements(fence) {
+      guard let line = lineParser.splitAtColon(text, at: location), line.key == "variant" else { continue }
+      guard let swaps = reader.parseSwaps(line.rest, at: line.location) else { continue }
       candidates.append((swaps, line.location))
     }
-    let variants = reader.checked(candidates, for: question)
-    let errors: [Diagnostic] = Array(reader.problems.dropFirst(forms.problems.count))
+    let variants = reader.validatedVariants(candidates, for: question)
+    let errors: [Diagnostic] = Array(reader.problems.dropFirst(lineParser.problems.count))
     report(errors)
     return variants.isEmpty ? question.variants : variants
   }
 
   /// Reports an option whose checkbox doesn't match the original's.
-  private mutating func checkMark(
+  private mutating func checkCheckbox(
     _ isCorrect: Bool, at location: SourceLocation, _ original: Question, _ index: Int
   ) {
-    guard original.options.indices.contains(index), original.options[index].isRight != isCorrect else {
+    guard original.options.indices.contains(index), original.options[index].isCorrect != isCorrect else {
       return
     }
     let expected = isCorrect ? "wrong: - [ ]" : "right: - [x]"
@@ -187,7 +194,9 @@ extension TranslationReader {
   }
 
   /// Joins the lines with spaces, and reports the result if it exceeds `maxLength` characters.
-  private mutating func limited(_ lines: [String], _ maxLength: Int, _ noun: String, _ line: Int) -> String {
+  private mutating func joinCheckingLength(_ lines: [String], _ maxLength: Int, _ noun: String, _ line: Int)
+    -> String
+  {
     let text = lines.joined(separator: " ")
     if text.count > maxLength {
       report(line, 1, "\(noun) has at most \(maxLength) characters, found \(text.count)")
@@ -199,13 +208,15 @@ extension TranslationReader {
 
   private mutating func goal(_ fence: LessonSource.Fence, _ original: Goal) -> Goal {
     var translation = original
-    let lines = forms.statements(fence).filter { !isMark($0.text, at: $0.location, of: original) }
+    let lines = lineParser.statements(fence).filter {
+      !checkImpossibilityLine($0.text, at: $0.location, of: original)
+    }
     for (index, (text, location)) in lines.enumerated() {
       guard original.parts.indices.contains(index) else {
         report(location, "this goal has \(original.parts.count) lines in the original, one for each label")
         break
       }
-      let line = forms.keyed(text, at: location)
+      let line = lineParser.splitAtColon(text, at: location)
       let label = line?.key ?? text
       if label.isEmpty || label.count > LessonLimits.maxLabelLength {
         report(location, "a label has 1 to \(LessonLimits.maxLabelLength) characters, found \(label.count)")
@@ -213,31 +224,36 @@ extension TranslationReader {
       if translation.parts[..<index].contains(where: { $0.label == label }) {
         report(location, "this label appears twice")
       }
-      if let line { compare(line.rest, at: line.location, with: original.parts[index].condition) }
+      if let line { checkUnchanged(line.rest, at: line.location, with: original.parts[index].condition) }
       translation.parts[index].label = label
     }
     if lines.count < original.parts.count {
       let name = fence.words.prefix(2).map(\.text).joined(separator: " ")
-      miss(fence.line, "\(lines.count) of \(original.parts.count) labels of \"\(name)\" are translated")
+      reportMissing(
+        fence.line, "\(lines.count) of \(original.parts.count) labels of \"\(name)\" are translated")
     }
     return translation
   }
 
   /// Returns whether this is an `impossible under:` line, and reports it if the original doesn't make the
   /// same claim.
-  private mutating func isMark(_ text: String, at location: SourceLocation, of original: Goal) -> Bool {
-    guard let (key, rest, start) = forms.keyed(text, at: location), key == LessonReader.impossibleKey else {
+  private mutating func checkImpossibilityLine(_ text: String, at location: SourceLocation, of original: Goal)
+    -> Bool
+  {
+    guard let (key, rest, start) = lineParser.splitAtColon(text, at: location),
+      key == LessonReader.impossibleKey
+    else {
       return false
     }
-    if !original.impossible.contains(where: { $0.text == LessonReader.words(rest) }) {
+    if !original.impossibleUnder.contains(where: { $0.text == LessonReader.normalizingWhitespace(rest) }) {
       report(start, "the original does not say that this goal is impossible under \(rest)")
     }
     return true
   }
 
   /// Translates the messages of a `watch` fence. `indices` locates its watches in `step.blocks`.
-  private mutating func watches(_ fence: LessonSource.Fence, _ indices: [Int], _ step: inout Step) {
-    let lines = forms.statements(fence)
+  private mutating func translateWatches(_ fence: LessonSource.Fence, _ indices: [Int], _ step: inout Step) {
+    let lines = lineParser.statements(fence)
     for (offset, (text, location)) in lines.enumerated() {
       guard indices.indices.contains(offset) else {
         report(location, "this fence has \(indices.count) lines in the original, one for each sentence")
@@ -250,14 +266,14 @@ extension TranslationReader {
         continue
       }
       let head = String(text[..<arrow.lowerBound])
-      if let line = forms.keyed(head, at: location) {
-        compare(line.rest, at: line.location, with: watch.condition)
+      if let line = lineParser.splitAtColon(head, at: location) {
+        checkUnchanged(line.rest, at: line.location, with: watch.condition)
       }
       let action = text[arrow.upperBound...]
       let column =
         location.column + text.distance(from: text.startIndex, to: arrow.upperBound) + action.indent
       do {
-        watch.sentence = try LessonReader.pauseSentence(
+        watch.message = try LessonReader.pauseMessage(
           action.trimmed, at: SourceLocation(location.line, column))
         step.blocks[indices[offset]].content = .watch(watch)
       } catch {
@@ -265,16 +281,16 @@ extension TranslationReader {
       }
     }
     if lines.count < indices.count {
-      miss(fence.line, "\(lines.count) of \(indices.count) sentences of \"watch\" are translated")
+      reportMissing(fence.line, "\(lines.count) of \(indices.count) sentences of \"watch\" are translated")
     }
   }
 
   private mutating func hints(_ fence: LessonSource.Fence, _ original: Hints) -> Hints {
     var translation = original
     var items: [(text: String, location: SourceLocation)] = []
-    for (text, location) in forms.statements(fence) {
-      if let line = forms.keyed(text, at: location), line.key == "when" {
-        compare(line.rest, at: line.location, with: original.condition)
+    for (text, location) in lineParser.statements(fence) {
+      if let line = lineParser.splitAtColon(text, at: location), line.key == "when" {
+        checkUnchanged(line.rest, at: line.location, with: original.condition)
         continue
       }
       let digits = text.prefix { $0.isASCII && $0.isNumber }
@@ -289,18 +305,18 @@ extension TranslationReader {
       }
     }
     for (index, item) in items.enumerated() {
-      guard original.ladder.indices.contains(index) else {
-        report(item.location, "the original has only \(original.ladder.count) hints")
+      guard original.texts.indices.contains(index) else {
+        report(item.location, "the original has only \(original.texts.count) hints")
         break
       }
       if item.text.isEmpty { report(item.location, "this hint is empty") }
-      if original.ladder[index].hasPrefix(":"), item.text != original.ladder[index] {
-        report(item.location, "this hint is a command; keep it as \(original.ladder[index])")
+      if original.texts[index].hasPrefix(":"), item.text != original.texts[index] {
+        report(item.location, "this hint is a command; keep it as \(original.texts[index])")
       }
-      translation.ladder[index] = item.text
+      translation.texts[index] = item.text
     }
-    if items.count < original.ladder.count {
-      miss(fence.line, "\(items.count) of \(original.ladder.count) hints are translated")
+    if items.count < original.texts.count {
+      reportMissing(fence.line, "\(items.count) of \(original.texts.count) hints are translated")
     }
     return translation
   }

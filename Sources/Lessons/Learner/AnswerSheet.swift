@@ -5,8 +5,8 @@ extension LessonRun {
     /// The option's number in the lesson file, counting from 1.
     package let option: Int
     /// The learner's confidence from 1 (a guess) to 3 (certain), or nil if they didn't rate it.
-    package let sure: Int?
-    package let isRight: Bool
+    package let confidence: Int?
+    package let isCorrect: Bool
   }
 }
 
@@ -14,7 +14,7 @@ extension LessonRun {
 struct AnswerSheet: Sendable {
   private(set) var answers: [LessonRun.Answer] = []
   /// The ids of the answered predictions that no run has scored yet.
-  private(set) var unscored: [String] = []
+  private(set) var unscoredPredictions: [String] = []
   /// Whether answers were restored and no step has been opened since.
   private var wasJustRestored = false
 
@@ -24,7 +24,7 @@ struct AnswerSheet: Sendable {
   mutating func record(_ answer: LessonRun.Answer, isPrediction: Bool) {
     answers.removeAll { $0.question == answer.question }
     answers.append(answer)
-    if isPrediction { unscored.append(answer.question) }
+    if isPrediction { unscoredPredictions.append(answer.question) }
   }
 
   /// Restores the answers from an earlier visit.
@@ -42,20 +42,22 @@ struct AnswerSheet: Sendable {
 
   /// Replaces the unscored predictions with those that are pending on a page.
   mutating func resetPredictions(at position: PagePosition, in outline: LessonOutline) {
-    unscored = pendingPredictions(at: position, in: outline)
+    unscoredPredictions = pendingPredictions(at: position, in: outline)
   }
 
   /// Marks the predictions that are pending on a page as unscored, for a learner who comes back to it.
   mutating func reopenPredictions(at position: PagePosition, in outline: LessonOutline) {
-    unscored += pendingPredictions(at: position, in: outline).filter { !unscored.contains($0) }
+    unscoredPredictions += pendingPredictions(at: position, in: outline).filter {
+      !unscoredPredictions.contains($0)
+    }
   }
 
   /// Removes and returns the unscored predictions that were asked before a page. A learner who has paged back
   /// can have later ones too, but this page's run doesn't test those.
   mutating func takePredictions(askedBefore position: PagePosition, in outline: LessonOutline) -> [String] {
     let earlierQuestions = outline.entries(before: position).compactMap(\.page.question?.id)
-    let duePredictions = unscored.filter(earlierQuestions.contains)
-    unscored.removeAll(where: duePredictions.contains)
+    let duePredictions = unscoredPredictions.filter(earlierQuestions.contains)
+    unscoredPredictions.removeAll(where: duePredictions.contains)
     return duePredictions
   }
 

@@ -13,40 +13,40 @@ package struct AnswerStats: Equatable, Sendable {
   /// The tally for one option of a question.
   package struct Option: Equatable, Sendable {
     package let option: Int
-    package let isRight: Bool
+    package let isCorrect: Bool
     /// How often the option was chosen at each confidence level, from a guess to certain.
-    package var counts = [0, 0, 0]
+    package var countsByConfidence = [0, 0, 0]
     /// How often it was chosen without a confidence rating.
-    package var unrated = 0
+    package var unratedCount = 0
   }
 
   /// The learner's accuracy at one confidence level.
   package struct Calibration: Equatable, Sendable {
-    package let sure: Int
-    package var right = 0
+    package let confidence: Int
+    package var correctCount = 0
     package var count = 0
     /// The percentage of correct answers, rounded to the nearest integer, or nil if there are no answers.
-    package var percent: Int? { count == 0 ? nil : (right * 200 + count) / (count * 2) }
+    package var percentCorrect: Int? { count == 0 ? nil : (correctCount * 200 + count) / (count * 2) }
   }
 
   /// The questions, in the order they were first answered.
   package private(set) var questions: [Question] = []
   /// One entry per confidence level, from a guess to certain.
-  package private(set) var calibration = (1...3).map { Calibration(sure: $0) }
+  package private(set) var calibration = (1...3).map { Calibration(confidence: $0) }
 
-  package init(_ answers: [Progress.Answer]) {
+  package init(_ answers: [CourseProgress.Answer]) {
     for answer in answers {
-      count(answer)
-      guard let confidence = answer.sure else { continue }
+      tally(answer)
+      guard let confidence = answer.confidence else { continue }
       calibration[confidence - 1].count += 1
-      if answer.isRight { calibration[confidence - 1].right += 1 }
+      if answer.isCorrect { calibration[confidence - 1].correctCount += 1 }
     }
     for index in questions.indices {
-      questions[index].options.sort { ($0.option, $0.isRight ? 0 : 1) < ($1.option, $1.isRight ? 0 : 1) }
+      questions[index].options.sort { ($0.option, $0.isCorrect ? 0 : 1) < ($1.option, $1.isCorrect ? 0 : 1) }
     }
   }
 
-  private mutating func count(_ answer: Progress.Answer) {
+  private mutating func tally(_ answer: CourseProgress.Answer) {
     let isReview = answer.occasion?.kind == .review
     let questionIndex =
       questions.firstIndex {
@@ -58,15 +58,15 @@ package struct AnswerStats: Equatable, Sendable {
     // Editing a lesson can change which option is correct, so right and wrong answers are tallied separately.
     let optionIndex =
       questions[questionIndex].options.firstIndex {
-        ($0.option, $0.isRight) == (answer.option, answer.isRight)
+        ($0.option, $0.isCorrect) == (answer.option, answer.isCorrect)
       } ?? questions[questionIndex].options.count
     if optionIndex == questions[questionIndex].options.count {
-      questions[questionIndex].options.append(Option(option: answer.option, isRight: answer.isRight))
+      questions[questionIndex].options.append(Option(option: answer.option, isCorrect: answer.isCorrect))
     }
-    if let confidence = answer.sure {
-      questions[questionIndex].options[optionIndex].counts[confidence - 1] += 1
+    if let confidence = answer.confidence {
+      questions[questionIndex].options[optionIndex].countsByConfidence[confidence - 1] += 1
     } else {
-      questions[questionIndex].options[optionIndex].unrated += 1
+      questions[questionIndex].options[optionIndex].unratedCount += 1
     }
   }
 }

@@ -3,11 +3,12 @@ import Sessions
 /// The claims that the learner has made about a run. A new claim replaces an earlier one on the same subject.
 struct Claims: Equatable, Sendable {
   /// The claims, in the order their subjects first came up.
-  private(set) var all: [JudgedClaim] = []
+  private(set) var all: [CheckedClaim] = []
 
-  mutating func note(_ claim: JudgedClaim) {
-    if let index = all.firstIndex(where: { $0.claim.verb == claim.claim.verb && $0.subject == claim.subject })
-    {
+  mutating func record(_ claim: CheckedClaim) {
+    if let index = all.firstIndex(where: {
+      $0.claim.commandName == claim.claim.commandName && $0.subject == claim.subject
+    }) {
       all[index] = claim
     } else {
       all.append(claim)

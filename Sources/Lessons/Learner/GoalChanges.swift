@@ -3,27 +3,27 @@ import Engine
 import Sessions
 
 /// An event that changed whether a part of a goal holds.
-package struct PartChange: Equatable, Sendable {
+package struct GoalPartChange: Equatable, Sendable {
   package let instant: Instant
   /// The index of the event's trace record, or nil if it didn't produce one.
-  package let record: Int?
+  package let traceIndex: Int?
   /// Whether the part holds after the event.
   package let holds: Bool
 }
 
 /// How one part of a goal has changed over the run so far.
-package struct PartChanges: Equatable, Sendable {
+package struct GoalPartHistory: Equatable, Sendable {
   package let label: String
   package let holds: Bool
   /// The first event that changed the part, or nil if none did.
-  package let first: PartChange?
+  package let firstChange: GoalPartChange?
   /// The most recent event that changed the part, or nil if none did.
-  package let last: PartChange?
+  package let lastChange: GoalPartChange?
   /// The other runs that the part queries, if any. Events in this run can't change such a part.
-  package let asked: AskedRuns?
+  package let queriedRuns: QueriedRuns?
 
   /// Either one named run or all of the bookmarked runs.
-  package enum AskedRuns: Equatable, Sendable {
+  package enum QueriedRuns: Equatable, Sendable {
     case run(String), bookmarks
   }
 }
@@ -31,52 +31,55 @@ package struct PartChanges: Equatable, Sendable {
 /// Evaluates the parts of a goal after every event and command, and records when each one changes.
 struct GoalChangeFinder: Observer {
   private var parts: [Evaluator]
-  private var evidence: LearnerState
+  private var learnerState: LearnerState
   /// The names of the learner's commands in this run. Conditions see each one only once it has been executed.
-  private let verbs: [String]
+  private let commandNames: [String]
   /// The number of the scenario's setup commands that have yet to appear in the trace.
-  private var passing: Int
+  private var setupCommandsLeft: Int
   private var traceCount = 0
-  private(set) var holds: [Bool] = []
-  private(set) var first: [PartChange?]
-  private(set) var last: [PartChange?]
+  private(set) var partResults: [Bool] = []
+  private(set) var firstChanges: [GoalPartChange?]
+  private(set) var lastChanges: [GoalPartChange?]
 
   /// - Parameter setupCommandCount: The number of commands that the scenario runs at startup, which don't
   ///   count as the learner's.
-  init(_ goal: Goal, evidence: LearnerState, verbs: [String], passing: Int) {
+  init(_ goal: Goal, learnerState: LearnerState, commandNames: [String], setupCommandCount: Int) {
     parts = goal.parts.map { Evaluator($0.condition) }
-    self.evidence = evidence
-    self.verbs = verbs
-    self.passing = passing
-    self.evidence.verbs.removeAll { verbs.contains($0) }
-    first = goal.parts.map { _ in nil }
-    last = first
+    self.learnerState = learnerState
+    self.commandNames = commandNames
+    self.setupCommandsLeft = setupCommandCount
+    self.learnerState.commandNames.removeAll { commandNames.contains($0) }
+    firstChanges = goal.parts.map { _ in nil }
+    lastChanges = firstChanges
   }
 
   mutating func observe(_ world: any World) {
     let records = min(traceCount, world.traceCount)..<world.traceCount
-    note(world, records)
+    recordCommands(from: world, in: records)
     traceCount = world.traceCount
-    for index in parts.indices { parts[index].observe(world, evidence: evidence) }
-    let results = parts.map { $0.holds(in: world, evidence: evidence) }
-    defer { holds = results }
-    guard holds.count == results.count else { return }
-    for index in results.indices where results[index] != holds[index] {
-      let change = PartChange(instant: world.now, record: world.cause(in: records), holds: results[index])
-      if first[index] == nil { first[index] = change }
-      last[index] = change
+    for index in parts.indices { parts[index].observe(world, learnerState: learnerState) }
+    let results = parts.map { $0.holds(in: world, learnerState: learnerState) }
+    defer { partResults = results }
+    guard partResults.count == results.count else { return }
+    for index in results.indices where results[index] != partResults[index] {
+      let change = GoalPartChange(
+        instant: world.now, traceIndex: world.cause(in: records), holds: results[index])
+      if firstChanges[index] == nil { firstChanges[index] = change }
+      lastChanges[index] = change
     }
   }
 
   /// Adds any of the learner's commands in the given trace records to `learnerState`.
-  private mutating func note(_ world: any World, _ records: Range<Int>) {
+  private mutating func recordCommands(from world: any World, in records: Range<Int>) {
     for index in records where world.traceKind(index) == .command {
-      if passing > 0 {
-        passing -= 1
+      if setupCommandsLeft > 0 {
+        setupCommandsLeft -= 1
         continue
       }
-      guard let name = world.traceLine(index).command?.name else { continue }
-      if verbs.contains(name), !evidence.verbs.contains(name) { evidence.verbs.append(name) }
+      guard let name = world.traceView(index).command?.name else { continue }
+      if commandNames.contains(name), !learnerState.commandNames.contains(name) {
+        learnerState.commandNames.append(name)
+      }
     }
   }
 }
@@ -95,25 +98,27 @@ extension LessonRun {
   /// Returns how each part of a goal has changed over the run so far, or nil if there's no such goal.
   ///
   /// - Complexity: O(*n*) for a run of *n* events, because it replays a copy of the session from the start.
-  package func changes(ofGoal id: String, in session: Session) -> [PartChanges]? {
+  package func changes(ofGoal id: String, in session: Session) -> [GoalPartHistory]? {
     guard let goal = lesson.goal(id) else { return nil }
     let commandNames = session.branches.commands.map(\.content.name)
     let setupCommandCount = session.scenario.script.count { $0.position == .start }
     var replay = session
-    replay.observe(
-      with: GoalChangeFinder(goal, evidence: evidence, verbs: commandNames, passing: setupCommandCount))
+    replay.setObserver(
+      GoalChangeFinder(
+        goal, learnerState: learnerState, commandNames: commandNames, setupCommandCount: setupCommandCount))
     guard let finder = replay.observer as? GoalChangeFinder else { return nil }
     let runs = BookmarkedRuns(runs: session.bookmarks)
     return goal.parts.indices.map { index in
       let part = goal.parts[index]
-      guard part.condition.asksRuns else {
-        return PartChanges(
-          label: part.label, holds: finder.holds[index], first: finder.first[index],
-          last: finder.last[index], asked: nil)
+      guard part.condition.readsOtherRuns else {
+        return GoalPartHistory(
+          label: part.label, holds: finder.partResults[index], firstChange: finder.firstChanges[index],
+          lastChange: finder.lastChanges[index], queriedRuns: nil)
       }
-      let holds = Evaluator(part.condition).holds(in: session.world, evidence: evidence, runs: runs)
-      let queriedRuns = part.condition.runs.first.map(PartChanges.AskedRuns.run) ?? .bookmarks
-      return PartChanges(label: part.label, holds: holds, first: nil, last: nil, asked: queriedRuns)
+      let holds = Evaluator(part.condition).holds(in: session.world, learnerState: learnerState, runs: runs)
+      let queriedRuns = part.condition.runs.first.map(GoalPartHistory.QueriedRuns.run) ?? .bookmarks
+      return GoalPartHistory(
+        label: part.label, holds: holds, firstChange: nil, lastChange: nil, queriedRuns: queriedRuns)
     }
   }
 }

@@ -36,10 +36,10 @@ package enum LessonEdit: Equatable, Sendable {
   }
 
   /// Whether the recorded run is still one that the lesson could have produced.
-  package var keepsRun: Bool { self == .text }
+  package var preservesRun: Bool { self == .text }
 
   /// A one-sentence description of the change, without a final period.
-  package var sentence: String {
+  package var summary: String {
     switch self {
     case .text: "This step's text has changed since you left"
     case .runs: "This lesson's runs have changed since you left"
@@ -52,14 +52,14 @@ package enum LessonEdit: Equatable, Sendable {
 
 extension Lesson {
   /// Returns the reference to a step that's stored in recordings.
-  func place(ofStep index: Int) -> LessonStep {
+  func stepReference(at index: Int) -> LessonStep {
     LessonStep(lesson: header.id, step: steps[index].id, fingerprint: fingerprint(ofStep: index))
   }
 
   fileprivate func fingerprint(ofStep index: Int) -> LessonStep.Fingerprint {
     let runs = steps[...index].flatMap(Page.pages).flatMap(runSetup)
     return LessonStep.Fingerprint(
-      scenario: Digest(lines: ScenarioText.print(scenario)).bits, runs: Digest(lines: runs).bits,
+      scenario: Digest(lines: ScenarioText.print(scenario)).value, runs: Digest(lines: runs).value,
       text: steps[index].sourceHash)
   }
 
@@ -72,11 +72,11 @@ extension Lesson {
     case .contrast(let contrast): lines += [contrast.original, printer.print(contrast.command)]
     default: break
     }
-    if let activity = page.allowed {
+    if let activity = page.activity {
       lines += activity.commands.sorted()
       if let setting = activity.setting { lines.append(printer.print(setting)) }
       lines += activity.workload.map { "\($0.position.text) \(printer.print($0.content))" }
-      if activity.keepsSettings { lines.append("keep settings") }
+      if activity.inheritsSettings { lines.append("keep settings") }
     }
     return lines
   }

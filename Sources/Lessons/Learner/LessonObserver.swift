@@ -15,67 +15,67 @@ struct LessonObserver: Observer {
   /// One evaluator for each part of the goal.
   var parts: [Evaluator]
   /// The cached result of each part that queries other runs, and nil for the rest. `update` refreshes them.
-  var answers: [Bool?]
+  var crossRunResults: [Bool?]
   var watchers: [Watcher]
   /// One evaluator for each column in the table of runs.
   private(set) var columns: [Evaluator]
-  var evidence: LearnerState
+  var learnerState: LearnerState
   /// Whether all parts of the goal have held simultaneously at some point in this run.
   private(set) var isReached = false
   /// The message of a watch that has fired, until `LessonRun.takeAlert` clears it.
   var alert: String?
 
-  init(goal: Goal?, watches: [Watch], columns: [RunColumn] = [], evidence: LearnerState) {
+  init(goal: Goal?, watches: [Watch], columns: [RunColumn] = [], learnerState: LearnerState) {
     self.columns = columns.map { Evaluator($0.condition) }
     parts = goal?.parts.map { Evaluator($0.condition) } ?? []
-    answers = parts.map { $0.condition.asksRuns ? false : nil }
+    crossRunResults = parts.map { $0.condition.readsOtherRuns ? false : nil }
     watchers = watches.map { Watcher(watch: $0, evaluator: Evaluator($0.condition)) }
-    self.evidence = evidence
+    self.learnerState = learnerState
   }
 
   var wantsPause: Bool { alert != nil }
 
   mutating func observe(_ world: any World) {
-    parts.observe(world, evidence: evidence)
+    parts.observe(world, learnerState: learnerState)
     columns.observe(world)
     for index in watchers.indices where !watchers[index].hasFired {
-      watchers[index].evaluator.observe(world, evidence: evidence)
-      guard watchers[index].evaluator.holds(in: world, evidence: evidence) else { continue }
+      watchers[index].evaluator.observe(world, learnerState: learnerState)
+      guard watchers[index].evaluator.holds(in: world, learnerState: learnerState) else { continue }
       watchers[index].hasFired = true
-      alert = watchers[index].watch.sentence
+      alert = watchers[index].watch.message
     }
-    check(world)
+    checkGoal(in: world)
   }
 
   /// Rechecks the goal between events, since the learner's actions, other runs or the passage of time can
   /// also satisfy it.
-  mutating func update(in world: any World, evidence: LearnerState, runs: BookmarkedRuns) {
-    self.evidence = evidence
-    for index in parts.indices where answers[index] == false {
-      answers[index] = parts[index].holds(in: world, evidence: evidence, runs: runs)
+  mutating func update(in world: any World, learnerState: LearnerState, runs: BookmarkedRuns) {
+    self.learnerState = learnerState
+    for index in parts.indices where crossRunResults[index] == false {
+      crossRunResults[index] = parts[index].holds(in: world, learnerState: learnerState, runs: runs)
     }
-    check(world)
+    checkGoal(in: world)
   }
 
   /// Returns whether each part of the goal currently holds.
-  func marks(_ world: any World) -> [Bool] { parts.indices.map { holds($0, in: world) } }
+  func partResults(in world: any World) -> [Bool] { parts.indices.map { holds($0, in: world) } }
 
   private func holds(_ part: Int, in world: any World) -> Bool {
-    answers[part] ?? parts[part].holds(in: world, evidence: evidence)
+    crossRunResults[part] ?? parts[part].holds(in: world, learnerState: learnerState)
   }
 
-  mutating func check(_ world: any World) {
+  mutating func checkGoal(in world: any World) {
     guard !isReached, !parts.isEmpty else { return }
     isReached = parts.indices.allSatisfy { holds($0, in: world) }
   }
 }
 
 /// Exposes a session's bookmarked runs to conditions. Every evaluation replays the run.
-struct BookmarkedRuns: Runs {
+struct BookmarkedRuns: RunProvider {
   let runs: [Run]
   var names: [String] { runs.map(\.name) }
 
-  func final(of name: String, evaluating condition: CheckedCondition) -> Value? {
+  func finalValue(of name: String, evaluating condition: CheckedCondition) -> Value? {
     runs.last { $0.name == name }?.finalValues(of: [condition], among: self).first
   }
 }
@@ -83,24 +83,24 @@ struct BookmarkedRuns: Runs {
 extension Run {
   /// Replays the run and returns the final value of each condition.
   func finalValues(
-    of conditions: [CheckedCondition], among runs: (any Runs)? = nil, mostEvents: Int = .max
+    of conditions: [CheckedCondition], among runs: (any RunProvider)? = nil, maxEvents: Int = .max
   ) -> [Value] {
     // Replays are faster without an observer, and only conditions that depend on the trace need one.
-    let observer = conditions.contains(where: \.needsTrace) ? FollowedConditions(conditions) : nil
-    let playback = Playback(playing: self, mostEvents: mostEvents, observer: observer)
-    let evaluators = (playback.observer as? FollowedConditions)?.evaluators ?? conditions.map(Evaluator.init)
-    let state = evidence(for: conditions)
-    return evaluators.map { $0.value(in: playback.world, evidence: state, runs: runs) }
+    let observer = conditions.contains(where: \.needsTrace) ? ConditionObserver(conditions) : nil
+    let playback = Playback(playing: self, maxEvents: maxEvents, observer: observer)
+    let evaluators = (playback.observer as? ConditionObserver)?.evaluators ?? conditions.map(Evaluator.init)
+    let state = learnerState(for: conditions)
+    return evaluators.map { $0.value(in: playback.world, learnerState: state, runs: runs) }
   }
 
   /// Returns the learner state implied by the run's commands. Printing the commands takes time, so it's
   /// skipped unless a condition needs them.
-  func evidence(for conditions: [CheckedCondition]) -> LearnerState {
-    LearnerState(verbs: conditions.contains(where: \.readsEvidence) ? verbs : [])
+  func learnerState(for conditions: [CheckedCondition]) -> LearnerState {
+    LearnerState(commandNames: conditions.contains(where: \.readsLearnerState) ? commandNames : [])
   }
 
   /// The names of all commands in this run, in the form that conditions use.
-  package var verbs: [String] {
+  package var commandNames: [String] {
     let printer = CommandText(roster: scenario.roster)
     return (scenario.script + commands).map {
       printer.print($0.content).split(separator: " ").first.map(String.init) ?? ""

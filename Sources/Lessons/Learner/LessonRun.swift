@@ -11,28 +11,28 @@ package struct LessonRun: Sendable {
   /// Whether to show every page and paragraph even after a skipped task, so that an author can proofread.
   package let isPreview: Bool
   /// Whether the learner is playing only the stretch goal, to test out of the chapter.
-  package private(set) var isTestOut = false
+  package private(set) var isTestingOut = false
   package private(set) var isFinished = false
   /// The scorecard's result, or nil if the lesson has no scorecard or isn't finished.
   package private(set) var grade: Scorecard.Grade?
 
   let outline: LessonOutline
   /// The maximum number of events in one run.
-  let mostEvents: Int
+  let maxEvents: Int
   private(set) var stepState: StepState
   private(set) var pageState = PageState(Page())
-  private(set) var sheet = AnswerSheet()
+  private(set) var answerSheet = AnswerSheet()
   private(set) var tasks = TaskRecord()
   private(set) var runs = PageRuns()
   /// The indices of the steps that led to this one, which going back retraces.
-  private(set) var path: [Int] = []
+  private(set) var visitedSteps: [Int] = []
   /// The wall-clock time since the learner last pressed a key.
   private(set) var idleTime = Duration.zero
 
-  package init(_ lesson: Lesson, mostEvents: Int = LessonLimits.events, isPreview: Bool = false) {
-    self.lesson = lesson.withReorderedOptions
+  package init(_ lesson: Lesson, maxEvents: Int = LessonLimits.maxEvents, isPreview: Bool = false) {
+    self.lesson = lesson.withShuffledOptions
     self.isPreview = isPreview
-    self.mostEvents = mostEvents
+    self.maxEvents = maxEvents
     outline = LessonOutline(self.lesson)
     stepState = StepState(0, of: self.lesson)
   }
@@ -41,9 +41,9 @@ package struct LessonRun: Sendable {
   package static func session(for lesson: Lesson) -> Session { Session(lesson.scenario) }
 
   /// Restores the answers and goals that were saved for this lesson.
-  package mutating func restore(_ progress: Progress) {
-    sheet.restore(progress.answers(in: lesson.header.id))
-    tasks.earlierGoals = progress.goals(in: lesson.header.id)
+  package mutating func restore(_ progress: CourseProgress) {
+    answerSheet.restore(progress.latestAnswers(in: lesson.header.id))
+    tasks.previouslyCompleted = progress.reachedGoals(in: lesson.header.id)
   }
 
   // MARK: Opening
@@ -52,21 +52,21 @@ package struct LessonRun: Sendable {
   package mutating func open(step id: String?, in session: inout Session) {
     let index = lesson.steps.firstIndex { $0.id == id } ?? 0
     if runs.isEmpty { playRuns(ofStepsBefore: index, in: &session) }
-    path = []
+    visitedSteps = []
     stepState = StepState(index, of: lesson)
-    session.note(lesson: place)
-    sheet.enterStep(at: position, in: outline)
+    session.record(lesson: stepReference)
+    answerSheet.enterStep(at: position, in: outline)
     open(page: 0, in: &session)
   }
 
   /// Plays the earlier runs that later pages refer to, for a learner who starts partway through the lesson.
   private mutating func playRuns(ofStepsBefore end: Int, in session: inout Session) {
-    let names = lesson.runs(neededFrom: end)
+    let names = lesson.runNames(neededFromStep: end)
     for entry in outline.entries where entry.position.step < end {
       guard let name = entry.page.runName, names.contains(name) else { continue }
       stepState = StepState(entry.position.step, of: lesson)
       stepState.pageIndex = entry.position.page
-      if case .run(let run) = page.task { begin(lesson.scenario(of: run), named: run.name, in: &session) }
+      if case .run(let run) = page.task { startRun(lesson.scenario(of: run), named: run.name, in: &session) }
       if page.isContrast { _ = replayContrast(in: &session) }
       finishRun(in: &session)
       pageState.replayEnd = nil
@@ -74,9 +74,9 @@ package struct LessonRun: Sendable {
   }
 
   /// Opens the stretch goal on its own, for testing out. Returns false if the lesson has none.
-  package mutating func openStretch(in session: inout Session) -> Bool {
+  package mutating func openStretchGoal(in session: inout Session) -> Bool {
     guard let stretch = outline.entries.first(where: \.page.isStretch)?.position else { return false }
-    isTestOut = true
+    isTestingOut = true
     open(step: lesson.steps[stretch.step].id, in: &session)
     open(page: stretch.page, in: &session)
     return true
@@ -86,10 +86,10 @@ package struct LessonRun: Sendable {
   /// and recovers the learner's actions from the recording.
   package mutating func resume(step id: String, from recording: Recording, in session: inout Session) {
     stepState = StepState(lesson.steps.firstIndex { $0.id == id } ?? 0, of: lesson)
-    stepState.pageIndex = pages.firstIndex { $0.begins(runNamed: session.name) } ?? 0
+    stepState.pageIndex = pages.firstIndex { $0.startsRun(named: session.name) } ?? 0
     stepState.actions = LearnerActions(recordedIn: recording, replayedBy: session)
     pageState = PageState(page)
-    sheet.resetPredictions(at: position, in: outline)
+    answerSheet.resetPredictions(at: position, in: outline)
     switch page.task {
     case .read: pageState.stage = .done
     case .question(let question, _): if answer(to: question.id) != nil { pageState.stage = .done }
@@ -97,42 +97,42 @@ package struct LessonRun: Sendable {
     default: break
     }
     runs = PageRuns(bookmarkedIn: session, on: outline.entries(before: position))
-    watchAgain(&session)
+    resetObserver(in: &session)
   }
 
   /// Opens a page of the current step. The index is clamped to the step's pages.
   ///
   /// - Parameter restartingRun: Whether to start the page's run over even if it has already been played.
-  package mutating func open(page index: Int, in session: inout Session, afresh: Bool = false) {
+  package mutating func open(page index: Int, in session: inout Session, restartingRun: Bool = false) {
     let wasRunChanged = pageState.hasChangedRun
     stepState.pageIndex = min(max(0, index), pages.count - 1)
-    pageState = PageState(page, answers: sheet, tasks: tasks)
-    if !tasks.isCompleted(page, at: position) { sheet.reopenPredictions(at: position, in: outline) }
-    if !afresh, page.runName != nil, let run = runs[position] {
-      show(played: run, in: &session)
+    pageState = PageState(page, answers: answerSheet, tasks: tasks)
+    if !tasks.isCompleted(page, at: position) { answerSheet.reopenPredictions(at: position, in: outline) }
+    if !restartingRun, page.runName != nil, let run = runs[position] {
+      reopen(run, in: &session)
     } else if case .run(let run) = page.task {
-      begin(lesson.scenario(of: run), named: run.name, in: &session)
-    } else if page.isStretch, page.allowed == nil {
-      begin(lesson.scenario, named: "stretch", in: &session)
-    } else if let activity = page.allowed, let name = activity.reset {
+      startRun(lesson.scenario(of: run), named: run.name, in: &session)
+    } else if page.isStretch, page.activity == nil {
+      startRun(lesson.scenario, named: "stretch", in: &session)
+    } else if let activity = page.activity, let name = activity.newRunName {
       let settingsSource = runs.settingsSource(for: position, in: outline, session: session)
-      begin(lesson.scenario(for: activity, after: settingsSource), named: name, in: &session)
+      startRun(lesson.scenario(for: activity, after: settingsSource), named: name, in: &session)
     } else {
       showEarlierRun(discardingChanges: wasRunChanged, in: &session)
     }
-    watchAgain(&session)
-    pageState.wasDoneAtOnce = stage == .done
+    resetObserver(in: &session)
+    pageState.wasDoneOnOpen = stage == .done
   }
 
   /// Reopens the run from an earlier visit to this page.
-  private mutating func show(played run: Run, in session: inout Session) {
+  private mutating func reopen(_ run: Run, in session: inout Session) {
     session.open(run, observer: observer)
     switch page.task {
     case .run: pageState.stage = .done
     case .contrast:
       pageState.stage = .done
       pageState.replayEnd = run.end.instant
-    default: stepState.actions.verbs = run.verbs
+    default: stepState.actions.commandNames = run.commandNames
     }
   }
 
@@ -153,14 +153,14 @@ package struct LessonRun: Sendable {
     if page.isReadOnly, !isLearnerRun { pageState.earlierRunEnd = run.end.instant }
   }
 
-  private func begin(_ scenario: Scenario, named name: String, in session: inout Session) {
-    session.begin(scenario, name: name, observer: observer)
+  private func startRun(_ scenario: Scenario, named name: String, in session: inout Session) {
+    session.start(scenario, name: name, observer: observer)
   }
 
   /// A new observer for the page's conditions. It's nil if there are none, which saves replaying the run.
   private var observer: LessonObserver? {
     if goal == nil, step.watches.isEmpty, columns.isEmpty { return nil }
-    return LessonObserver(goal: goal, watches: step.watches, columns: columns, evidence: evidence)
+    return LessonObserver(goal: goal, watches: step.watches, columns: columns, learnerState: learnerState)
   }
 
   // MARK: Turning pages
@@ -169,11 +169,11 @@ package struct LessonRun: Sendable {
   /// instead.
   ///
   /// - Returns: A message for the learner if the page didn't change, or nil if it did.
-  package mutating func next(in session: inout Session) -> String? {
+  package mutating func nextPage(in session: inout Session) -> String? {
     if stage == .open, runEnd != nil {
       finishRun(in: &session)
-      return isTooLong(session)
-        ? tooLong : "This is the end of the run. Press Enter to continue, or < to rewind."
+      return hasHitEventLimit(in: session)
+        ? eventLimitMessage : "This is the end of the run. Press Enter to continue, or < to rewind."
     }
     if stage == .open, !pageState.wasWarned {
       pageState.wasWarned = true
@@ -182,19 +182,19 @@ package struct LessonRun: Sendable {
     let isSkipping = stage == .open && page.isSkippable
     var didOmitContent = isSkipping && skipTask()
     leavePage(&session)
-    openNext(in: &session)
+    openNextPage(in: &session)
     while !isFinished, isPageEmpty(in: session) {
       didOmitContent = isSkipping
-      openNext(in: &session)
+      openNextPage(in: &session)
     }
     pageState.followsSkip = didOmitContent
-    if isFinished, !isTestOut { grade = lesson.scorecard?.grade(scorecardRun) }
+    if isFinished, !isTestingOut { grade = lesson.scorecard?.grade(scorecardRun) }
     return nil
   }
 
   /// Moves to the previous page.
-  package mutating func previous(in session: inout Session) {
-    let returnsToSkippedTask = isFinished && tasks.skipped.contains(position)
+  package mutating func previousPage(in session: inout Session) {
+    let returnsToSkippedTask = isFinished && tasks.skippedPages.contains(position)
     isFinished = false
     grade = nil
     if returnsToSkippedTask {
@@ -202,43 +202,43 @@ package struct LessonRun: Sendable {
       return
     }
     leavePage(&session)
-    repeat { openPrevious(in: &session) } while isPageEmpty(in: session) && position != .first
+    repeat { openPreviousPage(in: &session) } while isPageEmpty(in: session) && position != .first
   }
 
-  private mutating func openNext(in session: inout Session) {
-    if isTestOut {
+  private mutating func openNextPage(in session: inout Session) {
+    if isTestingOut {
       isFinished = true
     } else if pageIndex + 1 < pages.count, !endsStep(at: pageIndex) {
       open(page: pageIndex + 1, in: &session)
-    } else if let id = nextStep(in: session) {
-      let extendedPath = path + [stepIndex]
+    } else if let id = nextStepID(in: session) {
+      let extendedPath = visitedSteps + [stepIndex]
       open(step: id, in: &session)
-      path = extendedPath
+      visitedSteps = extendedPath
     } else {
       isFinished = true
     }
   }
 
-  private mutating func openPrevious(in session: inout Session) {
+  private mutating func openPreviousPage(in session: inout Session) {
     if pageIndex > 0 {
       open(page: pageIndex - 1, in: &session)
       return
     }
     // A step that a branch jumped over is skipped on the way back, too.
-    guard let index = path.popLast() ?? (stepIndex > 0 ? stepIndex - 1 : nil) else { return }
+    guard let index = visitedSteps.popLast() ?? (stepIndex > 0 ? stepIndex - 1 : nil) else { return }
     stepState = StepState(index, of: lesson)
-    session.note(lesson: place)
+    session.record(lesson: stepReference)
     open(page: pages.indices.first(where: endsStep) ?? pages.count - 1, in: &session)
   }
 
   /// Returns the id of the next step: the target of an expired timeout, or of the first branch whose
   /// condition holds, or else the following step.
-  private func nextStep(in session: Session) -> String? {
+  private func nextStepID(in session: Session) -> String? {
     if let id = pageState.timeoutStep { return id }
-    let state = evidenceWithGoals
+    let state = learnerStateWithGoals
     let bookmarks = BookmarkedRuns(runs: session.bookmarks)
     let branch = step.branches.first {
-      Evaluator($0.condition).holds(in: session.world, evidence: state, runs: bookmarks)
+      Evaluator($0.condition).holds(in: session.world, learnerState: state, runs: bookmarks)
     }
     return branch?.step ?? lesson.steps.dropFirst(stepIndex + 1).first?.id
   }
@@ -251,8 +251,8 @@ package struct LessonRun: Sendable {
 
   /// Marks the page's task as skipped. Returns whether the learner misses a page or a prediction's result.
   private mutating func skipTask() -> Bool {
-    tasks.skipped.insert(position)
-    let untestedPredictions = sheet.takePredictions(askedBefore: position, in: outline)
+    tasks.skippedPages.insert(position)
+    let untestedPredictions = answerSheet.takePredictions(askedBefore: position, in: outline)
     return !untestedPredictions.isEmpty || pageIndex + 1 < pages.count && endsStep(at: pageIndex)
   }
 
@@ -260,7 +260,7 @@ package struct LessonRun: Sendable {
   /// all of its prose is hidden and its only task, if any, is a quiz about that prose.
   private func isPageEmpty(in session: Session) -> Bool {
     switch page.task {
-    case .goal: wasDoneAtOnce && !page.hasOwnRun && page.prose.isEmpty && scored.isEmpty
+    case .goal: wasDoneOnOpen && !page.hasOwnRun && page.prose.isEmpty && scoredPredictions.isEmpty
     case .read, .question(_, isPrediction: false): !page.prose.isEmpty && prose(in: session).isEmpty
     default: false
     }
@@ -268,149 +268,151 @@ package struct LessonRun: Sendable {
 
   /// Saves the learner's run, if the page has one, before moving to another page.
   private mutating func leavePage(_ session: inout Session) {
-    if stage == .done, pageState.timeoutStep == nil { tasks.skipped.remove(position) }
-    guard goal != nil || page.task == .act, page.allowed?.reset != nil else { return }
+    if stage == .done, pageState.timeoutStep == nil { tasks.skippedPages.remove(position) }
+    guard goal != nil || page.task == .experiment, page.activity?.newRunName != nil else { return }
     // Reaching the goal already saved the run, but on a settings-only page it may have changed since.
-    guard stage == .open || page.allowed?.holdsTime == true, !session.branches.commands.isEmpty else {
+    guard stage == .open || page.activity?.freezesClock == true, !session.branches.commands.isEmpty else {
       return
     }
     // Replays and live values that refer to this run assume that it reached its goal.
     if stage == .done || goal == nil { session.bookmark(session.name) }
-    runs.record(session.kept(as: session.name), at: position)
+    runs.record(session.runUpToPlayhead(named: session.name), at: position)
   }
 
   // MARK: Restarting
 
   /// Restarts the page's run from the beginning of the scenario, with the same seed.
   package mutating func restart(in session: inout Session) {
-    if stage == .open, goal != nil { stepState.tries += 1 }
+    if stage == .open, goal != nil { stepState.restartCount += 1 }
     stepState.actions = LearnerActions()
-    session.note(lesson: place)
+    session.record(lesson: stepReference)
     pageState.replayEnd = nil
-    let isLearnerRun = page.allowed?.reset != nil || goal != nil
-    if !isLearnerRun, let index = pages[..<pageIndex].lastIndex(where: \.beginsRun) {
+    let isLearnerRun = page.activity?.newRunName != nil || goal != nil
+    if !isLearnerRun, let index = pages[..<pageIndex].lastIndex(where: \.startsRun) {
       // This page only discusses an earlier run, so go back to the page that started it.
-      open(page: index, in: &session, afresh: true)
+      open(page: index, in: &session, restartingRun: true)
       return
     }
     if case .run(let run) = page.task {
       pageState.stage = .open
-      begin(lesson.scenario(of: run), named: run.name, in: &session)
+      startRun(lesson.scenario(of: run), named: run.name, in: &session)
     } else if page.runName == nil, let (run, _) = runs.latest(before: position, in: outline) {
       session.open(run)
     } else {
-      let scenario = lesson.scenario(for: page.allowed, after: session.run)
-      begin(scenario, named: page.allowed?.reset ?? session.name, in: &session)
+      let scenario = lesson.scenario(for: page.activity, after: session.run)
+      startRun(scenario, named: page.activity?.newRunName ?? session.name, in: &session)
     }
-    watchAgain(&session)
+    resetObserver(in: &session)
   }
 
   /// Restarts the learner's run with a setting that can't change mid-run, such as the number of nodes.
-  package mutating func begin(with setting: Command, in session: inout Session) {
+  package mutating func restart(with setting: Command, in session: inout Session) {
     stepState.actions = LearnerActions()
-    session.note(lesson: place)
-    let scenario = lesson.scenario(for: page.allowed, after: session.run).beginning(with: setting)
-    begin(scenario, named: page.allowed?.reset ?? session.name, in: &session)
-    watchAgain(&session)
+    session.record(lesson: stepReference)
+    let scenario = lesson.scenario(for: page.activity, after: session.run).starting(with: setting)
+    startRun(scenario, named: page.activity?.newRunName ?? session.name, in: &session)
+    resetObserver(in: &session)
   }
 
   /// Restores the commands and claims that a restart cleared.
-  package mutating func takeBackRestart(from snapshot: LessonRun, in session: inout Session) {
+  package mutating func undoRestart(from snapshot: LessonRun, in session: inout Session) {
     stepState.actions = snapshot.stepState.actions
-    watchAgain(&session)
+    resetObserver(in: &session)
   }
 
   // MARK: Questions and hints
 
   /// Selects an option of the open question by its on-screen number, counting from 1.
-  package mutating func pick(_ option: Int) {
+  package mutating func selectOption(_ option: Int) {
     guard let question = page.question, stage == .open else { return }
-    if (1...question.options.count).contains(option) { pageState.picked = option }
+    if (1...question.options.count).contains(option) { pageState.selectedOption = option }
     pageState.wasWarned = false
   }
 
   /// Sets the confidence in the selected option, from 1 (a guess) to 3 (certain). Pass nil to clear it.
-  package mutating func rate(_ confidence: Int?) {
-    if isQuestionOpen, picked != nil { pageState.confidence = confidence }
+  package mutating func setConfidence(_ confidence: Int?) {
+    if isQuestionOpen, selectedOption != nil { pageState.confidence = confidence }
   }
 
   /// Clears the selection, so that the learner can choose again.
-  package mutating func unpick() {
+  package mutating func clearSelection() {
     guard stage == .open else { return }
-    pageState.picked = nil
+    pageState.selectedOption = nil
     pageState.confidence = nil
   }
 
   /// Submits the selected option. Returns a reminder if nothing is selected.
-  package mutating func commit(in session: inout Session) -> String? {
+  package mutating func submitAnswer(in session: inout Session) -> String? {
     guard case .question(let question, let isPrediction) = page.task, stage == .open else { return nil }
-    guard let number = picked else { return page.reminder }
+    guard let number = selectedOption else { return page.reminder }
     let option = question.options[number - 1]
-    let answer = Answer(question: question.id, option: option.number, sure: sure, isRight: option.isRight)
-    sheet.record(answer, isPrediction: isPrediction)
+    let answer = Answer(
+      question: question.id, option: option.number, confidence: confidence, isCorrect: option.isCorrect)
+    answerSheet.record(answer, isPrediction: isPrediction)
     pageState.stage = .done
     refresh(&session)
     return nil
   }
 
   /// Reveals the next hint. Returns a message if there isn't one.
-  package mutating func hint() -> String? {
+  package mutating func revealHint() -> String? {
     guard !pageState.hints.isEmpty else { return "There is no hint on this page." }
     guard pageState.hints.hasMore else { return "That was the last hint." }
-    pageState.hints.showNext()
+    pageState.hints.revealNext()
     tasks.recordHint(on: page)
     return nil
   }
 
   /// Returns the next command from the last hint, or nil if that hint is prose or hasn't been revealed.
-  package mutating func handOutCommand() -> String? { pageState.hints.nextCommand() }
+  package mutating func nextHintCommand() -> String? { pageState.hints.nextCommand() }
 
   // MARK: Tracking the run
 
   /// Records that the learner ran a command.
-  package mutating func note(verb: String, in session: inout Session) {
-    if playEnd != nil, CommandText.names.contains(verb) { pageState.hasChangedRun = true }
-    stepState.actions.record(verb: verb)
+  package mutating func record(commandName: String, in session: inout Session) {
+    if playbackEnd != nil, CommandText.commandNames.contains(commandName) { pageState.hasChangedRun = true }
+    stepState.actions.record(commandName: commandName)
     pageState.wasWarned = false
     refresh(&session)
   }
 
   /// Records a claim about the run. Goals don't see it until the next `record(commandName:in:)`.
-  package mutating func note(_ claim: JudgedClaim) { stepState.actions.claims.note(claim) }
+  package mutating func record(_ claim: CheckedClaim) { stepState.actions.claims.record(claim) }
 
-  package mutating func note(idle duration: Duration) { idleTime = duration }
+  package mutating func record(idleTime duration: Duration) { idleTime = duration }
 
   /// Reevaluates the page's conditions from the start of the current run, and then after every new event.
-  package mutating func watchAgain(_ session: inout Session) {
-    session.observe(with: observer)
+  package mutating func resetObserver(in session: inout Session) {
+    session.setObserver(observer)
     refresh(&session)
   }
 
   /// Updates everything that depends on the session. Call it after a command and after time has passed.
   package mutating func refresh(_ session: inout Session) {
-    let state = evidenceWithGoals
+    let state = learnerStateWithGoals
     let bookmarks = BookmarkedRuns(runs: session.bookmarks)
     session.updateObserver { (observer: inout LessonObserver, world) in
-      observer.update(in: world, evidence: state, runs: bookmarks)
+      observer.update(in: world, learnerState: state, runs: bookmarks)
     }
     guard stage == .open else { return }
     switch page.task {
     case .goal:
       guard (session.observer as? LessonObserver)?.isReached == true else { return }
-      if page.allowed?.reset != nil {
+      if page.activity?.newRunName != nil {
         session.bookmark(session.name)
-        runs.record(session.kept(as: session.name), at: position)
+        runs.record(session.runUpToPlayhead(named: session.name), at: position)
       }
       completeTask()
     case .await(let wait):
-      let isSatisfied = Evaluator(wait.condition).holds(in: session.world, evidence: state, runs: bookmarks)
+      let isSatisfied = Evaluator(wait.condition).holds(
+        in: session.world, learnerState: state, runs: bookmarks)
       if isSatisfied {
         pageState.stage = .done
       } else if let timeout = wait.timeout {
         apply(timeout, at: session.now)
       }
     case .run, .contrast:
-      if let end = runEnd, session.now >= end || isTooLong(session) { finishRun(in: &session) }
+      if let end = runEnd, session.now >= end || hasHitEventLimit(in: session) { finishRun(in: &session) }
     default: break
     }
   }
@@ -430,7 +432,7 @@ package struct LessonRun: Sendable {
   private mutating func completeTask() {
     pageState.stage = .done
     tasks.recordCompletion(of: page)
-    pageState.scored += sheet.takePredictions(askedBefore: position, in: outline)
+    pageState.scoredPredictions += answerSheet.takePredictions(askedBefore: position, in: outline)
   }
 
   /// Returns and clears the message of a watch that has just fired.
@@ -445,7 +447,7 @@ package struct LessonRun: Sendable {
   }
 
   /// Evaluates the page's live values, so that frames can reuse them until something changes.
-  package mutating func readLiveValues(in session: Session) {
+  package mutating func cacheLiveValues(in session: Session) {
     let conditions = page.prose.flatMap(\.liveValues)
     guard !conditions.isEmpty else { return }
     pageState.liveValues.update(conditions, in: session, context: liveValueContext)
@@ -455,13 +457,13 @@ package struct LessonRun: Sendable {
   package mutating func finishRun(in session: inout Session) {
     guard let end = runEnd else { return }
     // The learner is skipping to the end, so discard the alerts that would normally pause the run.
-    while session.now < end, !isTooLong(session) {
-      let remainingEvents = mostEvents - session.world.eventCount
-      guard session.advance(to: end, mostEvents: remainingEvents) == .paused else { break }
+    while session.now < end, !hasHitEventLimit(in: session) {
+      let remainingEvents = maxEvents - session.world.eventCount
+      guard session.advance(to: end, maxEvents: remainingEvents) == .paused else { break }
       _ = takeAlert(in: &session)
     }
     if case .run(let run) = page.task { session.bookmark(run.name) }
-    runs.record(session.kept(as: session.name), at: position)
+    runs.record(session.runUpToPlayhead(named: session.name), at: position)
     completeTask()
   }
 
@@ -474,12 +476,12 @@ package struct LessonRun: Sendable {
     guard let original = session.bookmark(named: contrast.original) else {
       return "You haven't played the run \(contrast.original) yet. Press Backspace to go back."
     }
-    let run = Session.replay(original, as: contrast.name, with: contrast.command)
+    let run = Session.makeReplay(of: original, named: contrast.name, with: contrast.command)
     session.open(run, observer: observer)
     // Allow up to 10 s more for pending operations to get a response or time out.
     for _ in 0..<100 {
       let hasPendingOperations = session.world.history.contains { $0.status == .pending }
-      guard hasPendingOperations, !isTooLong(session) else { break }
+      guard hasPendingOperations, !hasHitEventLimit(in: session) else { break }
       session.advance(by: .milliseconds(100))
     }
     session.bookmark(contrast.name)

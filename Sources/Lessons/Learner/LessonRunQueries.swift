@@ -13,7 +13,7 @@ extension LessonRun {
   package var pages: [Page] { stepState.pages }
   package var page: Page { stepState.pages[stepState.pageIndex] }
   /// The current step, in the form that recordings use.
-  package var place: LessonStep { lesson.place(ofStep: stepIndex) }
+  package var stepReference: LessonStep { lesson.stepReference(at: stepIndex) }
   package var layout: Layout { stepState.layout }
   package var columns: [RunColumn] { stepState.layout.columns }
   var position: PagePosition { PagePosition(step: stepIndex, page: pageIndex) }
@@ -24,7 +24,7 @@ extension LessonRun {
   /// Whether the learner got to this page by skipping a task, and missed a page or a result because of it.
   package var followsSkip: Bool { pageState.followsSkip }
   /// Whether the task was already complete when the page opened.
-  package var wasDoneAtOnce: Bool { pageState.wasDoneAtOnce }
+  package var wasDoneOnOpen: Bool { pageState.wasDoneOnOpen }
   package var goal: Goal? { page.goal }
   package var isPrediction: Bool { page.isPrediction }
   package var isContrast: Bool { page.isContrast }
@@ -32,7 +32,7 @@ extension LessonRun {
   /// Whether the page is waiting for the learner to start a contrast's replay.
   package var awaitsReplay: Bool { isContrast && stage == .open && runEnd == nil }
   /// Whether the run is on hold until the learner makes a prediction.
-  package var awaitsPrediction: Bool { isPrediction && stage == .open && page.allowed == nil }
+  package var awaitsPrediction: Bool { isPrediction && stage == .open && page.activity == nil }
   /// Whether any earlier page has a contrast.
   package var hasPassedContrast: Bool { outline.entries(before: position).contains(where: \.page.isContrast) }
 
@@ -42,18 +42,18 @@ extension LessonRun {
   }
 
   /// Returns a message explaining why a command isn't allowed on this page, or nil if it is.
-  package func refusal(of commandName: String) -> String? {
+  package func refusalMessage(for commandName: String) -> String? {
     if awaitsPrediction { return "Make your prediction first: press an option's number." }
-    guard let activity = page.allowed, !activity.permits(commandName) else { return nil }
+    guard let activity = page.activity, !activity.permits(commandName) else { return nil }
     return
       "This step uses \(activity.commands.joined(separator: ", ")), so \(commandName) isn't available yet."
   }
 
   /// Returns each part of the page's goal and whether it holds. Once the goal is reached, they all count as
   /// holding.
-  package func marks(in session: Session) -> [(label: String, holds: Bool)] {
+  package func goalStatus(in session: Session) -> [(label: String, holds: Bool)] {
     guard let goal else { return [] }
-    let results = (session.observer as? LessonObserver)?.marks(session.world) ?? []
+    let results = (session.observer as? LessonObserver)?.partResults(in: session.world) ?? []
     return goal.parts.enumerated().map { index, part in
       (part.label, stage == .done || (results.indices.contains(index) && results[index]))
     }
@@ -77,16 +77,17 @@ extension LessonRun {
 
   var liveValueContext: LiveValues.Context {
     LiveValues.Context(
-      isDone: stage == .done, readsEnd: page.isAboutFinishedRun(at: stage), evidence: evidence)
+      isDone: stage == .done, evaluatesAtEnd: page.describesFinishedRun(at: stage), learnerState: learnerState
+    )
   }
 
   /// The identifiers in the prose's code spans, starting with this page and working backward.
-  package var namesInProse: [String] {
-    outline.entries.filter { $0.position <= position }.reversed().flatMap(\.page.namesInProse)
+  package var identifiersInProse: [String] {
+    outline.entries.filter { $0.position <= position }.reversed().flatMap(\.page.identifiersInProse)
   }
 
   /// The client operations that a learner is likely to try in this step.
-  package var operations: [Command] { lesson.operations(upToStep: stepIndex) }
+  package var suggestedOperations: [Command] { lesson.operations(upToStep: stepIndex) }
 
   // MARK: The page's run
 
@@ -101,19 +102,19 @@ extension LessonRun {
 
   /// The time at which playback stops, which is the end of the run that this page shows or discusses. It's
   /// nil if the learner may keep playing.
-  package var playEnd: Instant? {
-    if page.allowed?.holdsTime == true { return .zero }
+  package var playbackEnd: Instant? {
+    if page.activity?.freezesClock == true { return .zero }
     return pageState.hasChangedRun ? nil : runEnd ?? pageState.earlierRunEnd
   }
 
   /// An estimate of when the learner's run will end, based on the longest run so far or else on the solution.
-  package var longestEnd: Instant? {
-    runs.longestEnd ?? goal?.id.flatMap(lesson.solution)?.script.until?.instant
+  package var estimatedRunEnd: Instant? {
+    runs.latestEnd ?? goal?.id.flatMap(lesson.solution)?.script.until?.instant
   }
 
   /// The end of this page's graded run, if the goal is still open and its solution has no commands, which
   /// means that the learner only has to let it play.
-  package var testEnd: Instant? {
+  package var gradedRunEnd: Instant? {
     guard stage == .open, let name = page.runName, lesson.scorecard?.runs.contains(name) == true,
       let id = page.goalID, let script = lesson.solution(of: id)?.script, script.commands.isEmpty
     else { return nil }
@@ -121,11 +122,11 @@ extension LessonRun {
   }
 
   /// Whether the run has hit the lesson's event limit.
-  package func isTooLong(_ session: Session) -> Bool { session.world.eventCount >= mostEvents }
-  package var tooLong: String { "This run hit the lesson's limit of \(mostEvents) events." }
+  package func hasHitEventLimit(in session: Session) -> Bool { session.world.eventCount >= maxEvents }
+  package var eventLimitMessage: String { "This run hit the lesson's limit of \(maxEvents) events." }
 
   /// The message of the watch that last paused the run, and when it fired.
-  package var pause: (sentence: String, time: Instant)? { pageState.alert }
+  package var alert: (sentence: String, time: Instant)? { pageState.alert }
 
   /// Returns the message of the watch that paused the run, as long as the playhead hasn't moved since.
   package func pause(in session: Session) -> String? {
@@ -135,29 +136,30 @@ extension LessonRun {
 
   // MARK: Questions
 
-  package var answers: [Answer] { sheet.answers }
+  package var answers: [Answer] { answerSheet.answers }
   /// The ids of the answered predictions that no run has scored yet.
-  package var unscored: [String] { sheet.unscored }
+  package var unscoredPredictions: [String] { answerSheet.unscoredPredictions }
   /// The ids of the predictions that this page's run has scored.
-  package var scored: [String] { pageState.scored }
+  package var scoredPredictions: [String] { pageState.scoredPredictions }
   /// The on-screen number of the selected option, counting from 1.
-  package var picked: Int? { pageState.picked }
+  package var selectedOption: Int? { pageState.selectedOption }
   /// The learner's confidence in the selected option, from 1 (a guess) to 3 (certain).
-  package var sure: Int? { pageState.confidence }
+  package var confidence: Int? { pageState.confidence }
   package var isQuestionOpen: Bool { page.question != nil && stage == .open }
-  package func answer(to question: String) -> Answer? { sheet.answer(to: question) }
+  package func answer(to question: String) -> Answer? { answerSheet.answer(to: question) }
   package func question(_ id: String) -> Question? { lesson.questions.first { $0.id == id } }
 
   /// The key hint for answering the open question, or nil once an option is selected.
-  package var missing: (key: String, label: String)? {
-    guard let question = page.question, stage == .open, picked == nil else { return nil }
+  package var answerKeyHint: (key: String, label: String)? {
+    guard let question = page.question, stage == .open, selectedOption == nil else { return nil }
     return ("1-\(question.options.count)", "answer")
   }
 
   /// Whether the page is an answered prediction, and the run or replay on the next page will score it.
   package var leadsToRun: Bool {
     guard case .question(let question, isPrediction: true) = page.task, stage == .done,
-      unscored.contains(question.id), !isTestOut, pageIndex + 1 < pages.count || step.branches.isEmpty
+      unscoredPredictions.contains(question.id), !isTestingOut,
+      pageIndex + 1 < pages.count || step.branches.isEmpty
     else { return false }
     switch outline.entries(after: position).first?.page.task {
     case .run, .contrast: return true
@@ -168,19 +170,19 @@ extension LessonRun {
   /// Whether a question can be marked right or wrong yet. A prediction has to wait for the run that tests it,
   /// and stays unmarked if that run is skipped.
   package func hasVerdict(on question: String) -> Bool {
-    !unscored.contains(question)
+    !unscoredPredictions.contains(question)
       && outline.entries(testing: question).allSatisfy { tasks.isCompleted($0.page, at: $0.position) }
   }
 
   // MARK: Hints
 
   /// The hints that have been revealed on this page.
-  package var hints: [String] { pageState.hints.shown }
+  package var hints: [String] { pageState.hints.revealedHints }
   package var hasMoreHints: Bool { pageState.hints.hasMore }
   /// The commands in the last hint, or an empty array if that hint is prose.
   package var hintCommands: [String] { pageState.hints.commands }
   /// Whether `nextHintCommand()` has just returned the last command.
-  package var hasHandedOutAll: Bool { pageState.hints.hasHandedOutAll }
+  package var isAtLastHintCommand: Bool { pageState.hints.isAtLastCommand }
   /// Whether the task is open and has hints, none of which has been revealed.
   package var mayOfferHint: Bool { stage == .open && hints.isEmpty && !page.hints.isEmpty }
 
@@ -188,7 +190,7 @@ extension LessonRun {
   package func offersHint(in session: Session) -> Bool {
     mayOfferHint
       && page.hints.compactMap(\.condition).contains {
-        Evaluator($0).holds(in: session.world, evidence: evidence)
+        Evaluator($0).holds(in: session.world, learnerState: learnerState)
       }
   }
 
@@ -196,30 +198,31 @@ extension LessonRun {
 
   package var reachedGoals: [String] { tasks.reachedGoals }
   package var finishedReplays: [String] { tasks.finishedReplays }
-  package var hintsAsked: Int { tasks.hintCount }
-  package var hasReachedStretch: Bool { tasks.hasReachedStretchUnaided }
+  package var hintCount: Int { tasks.hintCount }
+  package var hasReachedStretchUnaided: Bool { tasks.hasReachedStretchUnaided }
   /// Whether the lesson counts as done: it's finished, and its scorecard, if it has one, is passed.
-  package var isPassed: Bool { isFinished && (lesson.scorecard == nil || grade?.isPassed == true) }
+  package var isPassed: Bool { isFinished && (lesson.scorecard == nil || grade?.isPassing == true) }
 
   /// What conditions can see of the learner, except for the goals they've reached.
-  package var evidence: LearnerState {
+  package var learnerState: LearnerState {
     LearnerState(
-      verbs: stepState.actions.verbs, answers: answers.map { (id: $0.question, value: .int($0.option)) },
-      claims: stepState.actions.claims.all, tries: stepState.tries, idle: idleTime)
+      commandNames: stepState.actions.commandNames,
+      answers: answers.map { (id: $0.question, value: .int($0.option)) },
+      claims: stepState.actions.claims.all, tries: stepState.restartCount, idle: idleTime)
   }
 
-  var evidenceWithGoals: LearnerState {
-    var state = evidence
+  var learnerStateWithGoals: LearnerState {
+    var state = learnerState
     state.goals = reachedGoals
     return state
   }
 
   /// Counts either the stretch goals or the regular ones, ignoring steps that a branch jumped over.
   package func goalCount(stretch: Bool) -> (reached: Int, total: Int) {
-    let earlierSteps = min(path.first ?? stepIndex, stepIndex)..<stepIndex
+    let earlierSteps = min(visitedSteps.first ?? stepIndex, stepIndex)..<stepIndex
     let goals = outline.entries.filter { entry in
       guard case .goal(_, isStretch: stretch) = entry.page.task else { return false }
-      return !earlierSteps.contains(entry.position.step) || path.contains(entry.position.step)
+      return !earlierSteps.contains(entry.position.step) || visitedSteps.contains(entry.position.step)
     }
     return (goals.count { tasks.isCompleted($0.page, at: $0.position) }, goals.count)
   }

@@ -8,8 +8,8 @@ struct LiveValues: Sendable {
   struct Context: Equatable, Sendable {
     let isDone: Bool
     /// Whether to evaluate at the end of the run rather than at the playhead.
-    let readsEnd: Bool
-    let evidence: LearnerState
+    let evaluatesAtEnd: Bool
+    let learnerState: LearnerState
   }
 
   private struct CacheKey: Equatable {
@@ -53,9 +53,9 @@ struct LiveValues: Sendable {
   private static func evaluate(_ condition: CheckedCondition, in session: Session, context: Context) -> Value?
   {
     // Querying other runs replays them, so pass them only when the condition needs them.
-    let runs = condition.asksRuns ? BookmarkedRuns(runs: session.bookmarks) : nil
-    let world = context.readsEnd ? session.worldAtEnd : session.world
-    let value = Evaluator(condition).value(in: world, evidence: context.evidence, runs: runs)
+    let runs = condition.readsOtherRuns ? BookmarkedRuns(runs: session.bookmarks) : nil
+    let world = context.evaluatesAtEnd ? session.worldAtEnd : session.world
+    let value = Evaluator(condition).value(in: world, learnerState: context.learnerState, runs: runs)
     return value == .none ? nil : value
   }
 }

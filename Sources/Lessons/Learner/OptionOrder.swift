@@ -5,13 +5,14 @@ extension Lesson {
   ///
   /// Authors tend to put the correct option in the same position every time. The shuffle makes each position
   /// correct about equally often, so that position gives nothing away.
-  var withReorderedOptions: Lesson {
+  var withShuffledOptions: Lesson {
     var random = Random(seed: scenario.seed, stream: "options \(header.id)")
     var correctCounts: [Int] = []
     var lesson = self
     for step in lesson.steps.indices {
       for block in lesson.steps[step].blocks.indices {
-        lesson.steps[step].blocks[block].content.question?.permute(&correctCounts, with: &random)
+        lesson.steps[step].blocks[block].content.question?.shuffleOptions(
+          balancing: &correctCounts, using: &random)
       }
     }
     return lesson
@@ -22,34 +23,34 @@ extension Question {
   /// Shuffles the options, putting the correct one in a position that has been correct least often.
   ///
   /// - Parameter correctCounts: How often each position has been correct so far. It's updated in place.
-  fileprivate mutating func permute(_ correctCounts: inout [Int], with random: inout Random) {
-    if !speaksOfPlaces, let correctOption = options.first(where: \.isRight) {
+  fileprivate mutating func shuffleOptions(balancing correctCounts: inout [Int], using random: inout Random) {
+    if !refersToOptionOrder, let correctOption = options.first(where: \.isCorrect) {
       correctCounts += Array(repeating: 0, count: max(0, options.count - correctCounts.count))
       let minCount = correctCounts.prefix(options.count).min() ?? 0
       let candidates = options.indices.filter { correctCounts[$0] == minCount }
       let index = candidates[Int(random.below(Int64(candidates.count)))]
-      options.removeAll(where: \.isRight)
+      options.removeAll(where: \.isCorrect)
       options.permute(with: &random)
       options.insert(correctOption, at: index)
     }
-    if let index = options.firstIndex(where: \.isRight), correctCounts.indices.contains(index) {
+    if let index = options.firstIndex(where: \.isCorrect), correctCounts.indices.contains(index) {
       correctCounts[index] += 1
     }
   }
 
   /// Returns the on-screen number of an answer's option, counting from 1, or nil if the option no longer
   /// exists.
-  package func place(of answer: LessonRun.Answer) -> Int? {
+  package func displayNumber(of answer: LessonRun.Answer) -> Int? {
     options.firstIndex { $0.number == answer.option }.map { $0 + 1 }
   }
 
   /// Whether the text might refer to an option by its position, in which case the options mustn't be
   /// shuffled.
-  var speaksOfPlaces: Bool {
-    Renaming.words(of: allText).contains { Self.placeWords.contains($0.text.lowercased()) }
+  var refersToOptionOrder: Bool {
+    Renaming.words(of: allText).contains { Self.positionWords.contains($0.text.lowercased()) }
   }
 
-  private static let placeWords: Set = [
+  private static let positionWords: Set = [
     "above", "below", "former", "latter", "option", "options", "oben", "unten",
   ]
 }

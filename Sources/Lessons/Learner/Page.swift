@@ -11,7 +11,7 @@ package struct Page: Equatable, Sendable {
     case question(Question, isPrediction: Bool)
     case run(ScriptedRun)
     /// The learner experiments with the allowed commands, without a goal.
-    case act
+    case experiment
     case goal(Goal, isStretch: Bool)
     case await(Await)
     case contrast(ReplayWithChange)
@@ -20,7 +20,7 @@ package struct Page: Equatable, Sendable {
   package var prose: [Paragraph] = []
   package var task: Task = .read
   /// The page's `do` fence, which says what the learner may do. If it's nil, every command is allowed.
-  package var allowed: Allowed?
+  package var activity: Activity?
   package var hints: [Hints] = []
 
   var goal: Goal? { if case .goal(let goal, _) = task { goal } else { nil } }
@@ -47,7 +47,7 @@ package struct Page: Equatable, Sendable {
   var isSkippable: Bool {
     switch task {
     case .goal, .contrast, .await: true
-    case .read, .question, .run, .act: false
+    case .read, .question, .run, .experiment: false
     }
   }
 
@@ -55,34 +55,34 @@ package struct Page: Equatable, Sendable {
   var scoresPredictions: Bool {
     switch task {
     case .run, .goal, .contrast: true
-    case .read, .question, .act, .await: false
+    case .read, .question, .experiment, .await: false
     }
   }
 
   /// Whether the page starts a scripted run or a fresh run for the learner.
-  var beginsRun: Bool { if case .run = task { true } else { allowed?.reset != nil } }
+  var startsRun: Bool { if case .run = task { true } else { activity?.newRunName != nil } }
 
   /// The name of the run that this page plays, replays or starts, or nil if it uses an earlier run.
   var runName: String? {
     switch task {
     case .run(let run): run.name
     case .contrast(let contrast): contrast.name
-    default: allowed?.reset ?? (isStretch && allowed == nil ? "stretch" : nil)
+    default: activity?.newRunName ?? (isStretch && activity == nil ? "stretch" : nil)
     }
   }
 
   /// Whether the page's goal comes with a fresh run, which the learner can restart at any time.
-  var hasOwnRun: Bool { goal != nil && (allowed?.reset != nil || isStretch) }
+  var hasOwnRun: Bool { goal != nil && (activity?.newRunName != nil || isStretch) }
 
   /// Whether the page is only for watching, and doesn't invite any command that changes the run.
   var isReadOnly: Bool {
     switch task {
     case .read, .question, .run, .contrast: return true
-    case .act, .await: return false
+    case .experiment, .await: return false
     case .goal(let goal, _):
-      guard let activity = allowed else { return goal.parts.allSatisfy(\.condition.asksRuns) }
-      return activity.reset == nil && !activity.commands.isEmpty
-        && !activity.commands.contains(where: CommandText.names.contains)
+      guard let activity = self.activity else { return goal.parts.allSatisfy(\.condition.readsOtherRuns) }
+      return activity.newRunName == nil && !activity.commands.isEmpty
+        && !activity.commands.contains(where: CommandText.commandNames.contains)
     }
   }
 
@@ -91,7 +91,7 @@ package struct Page: Equatable, Sendable {
     switch task {
     case .read, .run: ""
     case .question: "Pick an option first: press its number."
-    case .act, .await: "Press Enter again to continue."
+    case .experiment, .await: "Press Enter again to continue."
     case .goal(_, isStretch: true): "Press Enter again to skip this for now."
     case .goal: "Not reached yet" + (hints.isEmpty ? "" : " (H for a hint)") + ". Press Enter again to skip."
     case .contrast: "Press R to replay with one setting changed, or Enter again to skip it."
@@ -99,7 +99,7 @@ package struct Page: Equatable, Sendable {
   }
 
   /// The identifiers that appear in the prose's code spans.
-  var namesInProse: [String] {
+  var identifiersInProse: [String] {
     prose.flatMap(\.spans).flatMap { span -> [String] in
       guard case .code(let text) = span else { return [] }
       return text.split { !$0.isLetter && !$0.isNumber && $0 != "_" }.map(String.init)
@@ -107,16 +107,16 @@ package struct Page: Equatable, Sendable {
   }
 
   /// Whether this page starts the named run, either as a scripted run or as a fresh one for the learner.
-  func begins(runNamed name: String) -> Bool {
-    if case .run(let run) = task { run.name == name } else { allowed?.reset == name }
+  func startsRun(named name: String) -> Bool {
+    if case .run(let run) = task { run.name == name } else { activity?.newRunName == name }
   }
 
   /// Whether the prose describes the end of a run rather than the moment at the playhead.
-  func isAboutFinishedRun(at stage: LessonRun.Stage) -> Bool {
+  func describesFinishedRun(at stage: LessonRun.Stage) -> Bool {
     switch task {
     case .read, .question: true
     case .run, .contrast: stage == .done
-    case .act, .await, .goal: false
+    case .experiment, .await, .goal: false
     }
   }
 
@@ -132,8 +132,8 @@ package struct Page: Equatable, Sendable {
     }
     for block in step.blocks {
       switch block.content {
-      case .say(let paragraph): page.prose.append(paragraph)
-      case .act(let activity): page.allowed = activity
+      case .paragraph(let paragraph): page.prose.append(paragraph)
+      case .activity(let activity): page.activity = activity
       case .run(let run): endPage(with: .run(run))
       case .predict(let question): endPage(with: .question(question, isPrediction: true))
       case .quiz(let question): endPage(with: .question(question, isPrediction: false))
@@ -151,8 +151,8 @@ package struct Page: Equatable, Sendable {
       case .scenario, .show, .watch, .branch, .solution, .note: break
       }
     }
-    if page.allowed != nil {
-      endPage(with: .act)
+    if page.activity != nil {
+      endPage(with: .experiment)
     } else if !page.prose.isEmpty {
       endPage(with: .read)
     }
@@ -175,7 +175,7 @@ extension Step {
   package var layout: Layout? {
     blocks.reduce(nil) { layout, block in
       guard case .show(let next) = block.content else { return layout }
-      return layout?.replaced(by: next) ?? next
+      return layout?.updated(by: next) ?? next
     }
   }
 }
@@ -206,14 +206,15 @@ extension Lesson {
   ///
   /// These are the last run before the step, plus any run that a later page replays, queries in a goal,
   /// wait or branch, quotes in its prose or lists in the table of runs.
-  func runs(neededFrom step: Int) -> [String] {
+  func runNames(neededFromStep step: Int) -> [String] {
     let earlierPages = steps[..<step].flatMap(Page.pages)
     let remainingPages = steps[step...].flatMap(Page.pages)
     if steps[step...].contains(where: { $0.layout?.panels.contains("runs") == true }) {
       return earlierPages.compactMap(\.runName)
     }
     var names = remainingPages.flatMap { page -> [String] in
-      let quotedRuns = page.prose.flatMap(\.liveValues).flatMap(\.runs) + page.prose.compactMap(\.after)
+      let quotedRuns =
+        page.prose.flatMap(\.liveValues).flatMap(\.runs) + page.prose.compactMap(\.requiredTask)
       return switch page.task {
       case .contrast(let contrast): quotedRuns + [contrast.original]
       case .goal(let goal, _): quotedRuns + goal.parts.flatMap(\.condition.runs)
@@ -234,7 +235,7 @@ extension Lesson {
   /// Returns the layout in effect at a step. Everything but the highlighted events carries over from earlier
   /// steps.
   func layout(at step: Int) -> Layout {
-    var layout = steps[...step].compactMap(\.layout).reduce(Layout()) { $0.replaced(by: $1) }
+    var layout = steps[...step].compactMap(\.layout).reduce(Layout()) { $0.updated(by: $1) }
     layout.events = steps[step].layout?.events ?? []
     return layout
   }

@@ -4,7 +4,7 @@ import Sessions
 /// The run that was played on each page, saved so that the learner can page back and forth.
 struct PageRuns: Sendable {
   /// Oldest first, with at most one run per page.
-  private var played: [(position: PagePosition, run: Run)] = []
+  private var entries: [(position: PagePosition, run: Run)] = []
 
   init() {}
 
@@ -16,19 +16,19 @@ struct PageRuns: Sendable {
     }
   }
 
-  var isEmpty: Bool { played.isEmpty }
+  var isEmpty: Bool { entries.isEmpty }
   /// The end of the longest run, or nil if no time has passed in any of them.
-  var longestEnd: Instant? { played.map(\.run.end.instant).filter { $0 > .zero }.max() }
+  var latestEnd: Instant? { entries.map(\.run.end.instant).filter { $0 > .zero }.max() }
 
-  subscript(position: PagePosition) -> Run? { played.last { $0.position == position }?.run }
+  subscript(position: PagePosition) -> Run? { entries.last { $0.position == position }?.run }
 
   mutating func record(_ run: Run, at position: PagePosition) {
-    played.removeAll { $0.position == position }
-    played.append((position, run))
+    entries.removeAll { $0.position == position }
+    entries.append((position, run))
   }
 
   func mostRecent(among positions: [PagePosition]) -> Run? {
-    played.last { positions.contains($0.position) }?.run
+    entries.last { positions.contains($0.position) }?.run
   }
 
   /// Returns the earlier run that a page refers to when it has no run of its own, and whether the learner
@@ -36,7 +36,7 @@ struct PageRuns: Sendable {
   func latest(before position: PagePosition, in outline: LessonOutline) -> (run: Run, isLearnerRun: Bool)? {
     for entry in outline.entries(before: position).reversed() where entry.page.runName != nil {
       if let run = self[entry.position] {
-        return (run, entry.page.allowed?.reset != nil || entry.page.isStretch)
+        return (run, entry.page.activity?.newRunName != nil || entry.page.isStretch)
       }
       // A contrast that wasn't replayed leaves the earlier run on screen, but any other page replaces it.
       if !entry.page.isContrast { return nil }

@@ -14,19 +14,19 @@ extension LessonRun {
 struct PageState: Sendable {
   var stage = LessonRun.Stage.open
   /// Whether the task was already done when the page opened, so the learner hasn't read the prose yet.
-  var wasDoneAtOnce = false
+  var wasDoneOnOpen = false
   /// Whether the learner got to this page by skipping a task, and missed a page or a result because of it.
   var followsSkip = false
   /// Whether Enter was pressed while the task was open. The next Enter skips the task.
   var wasWarned = false
 
   /// The on-screen number of the selected option, counting from 1.
-  var picked: Int?
+  var selectedOption: Int?
   /// The learner's confidence in that option, from 1 (a guess) to 3 (certain).
   var confidence: Int?
   /// The ids of the predictions that this page's run has scored.
-  var scored: [String] = []
-  var hints: HintLadder
+  var scoredPredictions: [String] = []
+  var hints: HintSequence
 
   /// The end of a contrast's replay, or nil until the replay starts.
   var replayEnd: Instant?
@@ -44,7 +44,7 @@ struct PageState: Sendable {
 
   /// Creates the state of a page whose task is open.
   init(_ page: Page) {
-    hints = HintLadder(page)
+    hints = HintSequence(page)
   }
 
   /// Creates the state of a page, taking into account what the learner has already answered and reached.
@@ -54,13 +54,13 @@ struct PageState: Sendable {
     case .read: stage = .done
     case .question(let question, _):
       guard let answer = answers.answer(to: question.id) else { break }
-      picked = question.place(of: answer)
-      confidence = answer.sure
+      selectedOption = question.displayNumber(of: answer)
+      confidence = answer.confidence
       stage = .done
     case .goal:
       let isReached = page.goalID.map(tasks.reachedGoals.contains) == true
       if isReached || tasks.reachedStretchEarlier(on: page) { stage = .done }
-    case .act: if page.allowed?.holdsTime == true { stage = .done }
+    case .experiment: if page.activity?.freezesClock == true { stage = .done }
     case .run, .contrast, .await: break
     }
   }

@@ -12,7 +12,7 @@ struct ProseFilter {
   let pageHasRun: Bool
 
   func allows(_ paragraph: Paragraph, in session: Session) -> Bool {
-    if let name = paragraph.after {
+    if let name = paragraph.requiredTask {
       let task = earlierPages.last { $0.page.goalID == name || $0.page.isContrast && $0.page.runName == name }
       guard let task, tasks.hasHappened(task.page, at: task.position) else { return false }
     }
@@ -29,6 +29,6 @@ struct ProseFilter {
       return earlierPages.allSatisfy { $0.page.runName == nil }
     }
     return tasks.isCompleted(earlierPages[runIndex].page, at: earlierPages[runIndex].position)
-      && !earlierPages[runIndex...].contains { tasks.skipped.contains($0.position) }
+      && !earlierPages[runIndex...].contains { tasks.skippedPages.contains($0.position) }
   }
 }

@@ -7,32 +7,32 @@
 package struct ReviewDeck: Equatable, Sendable {
   /// A question, with its latest answer and its place in the schedule.
   package struct Card: Equatable, Sendable {
-    package var answer: Progress.Answer
+    package var answer: CourseProgress.Answer
     /// An index into `intervals`, or one past the end once the question is retired.
-    package var rung = 0
+    package var level = 0
     /// How many other lessons the learner has finished since the latest answer.
-    package var finishedSince = 0
+    package var lessonsFinishedSince = 0
 
     package var lesson: String { answer.lesson }
     package var question: String { answer.question }
     /// Whether the question will come up for review again.
-    package var isOnLadder: Bool { ReviewDeck.ladder.indices.contains(rung) }
+    package var isScheduled: Bool { ReviewDeck.intervals.indices.contains(level) }
     /// The day by which the question comes due, or nil if it's retired or its answer has no date.
     var dueDay: Int? {
-      guard isOnLadder else { return nil }
-      return answer.occasion.map { $0.day + ReviewDeck.ladder[rung].days }
+      guard isScheduled else { return nil }
+      return answer.occasion.map { $0.day + ReviewDeck.intervals[level].days }
     }
 
     /// Whether the question is due. A question whose answer has no date is due immediately.
     package func isDue(on day: Int) -> Bool {
-      guard isOnLadder else { return false }
+      guard isScheduled else { return false }
       guard let dueDay else { return true }
-      return day >= dueDay || finishedSince >= ReviewDeck.ladder[rung].lessons
+      return day >= dueDay || lessonsFinishedSince >= ReviewDeck.intervals[level].lessons
     }
   }
 
   /// For each level, the number of finished lessons or days until a question comes due.
-  package static let ladder = [(lessons: 2, days: 1), (lessons: 6, days: 5), (lessons: 15, days: 21)]
+  package static let intervals = [(lessons: 2, days: 1), (lessons: 6, days: 5), (lessons: 15, days: 21)]
 
   /// The cards, in the order their questions were first answered.
   package var cards: [Card] = []
@@ -41,41 +41,42 @@ package struct ReviewDeck: Equatable, Sendable {
   ///
   /// - Parameter isQuiz: Returns whether a question is a quiz rather than a prediction. It's called only for
   ///   old answers, which didn't record that.
-  package init(_ progress: Progress, isCheck: (_ lesson: String, _ question: String) -> Bool) {
+  package init(_ progress: CourseProgress, isQuiz: (_ lesson: String, _ question: String) -> Bool) {
     var cardIndices: [[String]: Int] = [:]
     for answer in progress.answers {
       let key = [answer.lesson, answer.question]
       guard let index = cardIndices[key] else {
-        let kind = answer.occasion?.kind ?? (isCheck(answer.lesson, answer.question) ? .check : .predict)
+        let kind = answer.occasion?.kind ?? (isQuiz(answer.lesson, answer.question) ? .check : .predict)
         guard kind != .predict else { continue }
         cardIndices[key] = cards.count
         cards.append(Card(answer: answer))
         continue
       }
-      cards[index].take(answer)
+      cards[index].update(with: answer)
     }
     for index in cards.indices {
-      let finishedAtAnswer = cards[index].answer.occasion?.finished ?? 0
-      cards[index].finishedSince = progress.finished(besides: cards[index].lesson) - finishedAtAnswer
+      let finishedAtAnswer = cards[index].answer.occasion?.lessonsFinished ?? 0
+      cards[index].lessonsFinishedSince =
+        progress.finishedCount(excluding: cards[index].lesson) - finishedAtAnswer
     }
   }
 
   /// Returns the questions that are due on a day, most urgent first.
-  package func due(on day: Int) -> [Card] {
+  package func dueCards(on day: Int) -> [Card] {
     let dueCards = cards.enumerated().filter { $0.element.isDue(on: day) }
     return dueCards.sorted {
-      ($0.element.answer.urgency, $0.element.dueDay ?? 0, $0.offset)
-        < ($1.element.answer.urgency, $1.element.dueDay ?? 0, $1.offset)
+      ($0.element.answer.reviewRank, $0.element.dueDay ?? 0, $0.offset)
+        < ($1.element.answer.reviewRank, $1.element.dueDay ?? 0, $1.offset)
     }.map(\.element)
   }
 
   /// Returns how many days or finished lessons it will take for the next question to come due, or nil if all
   /// questions are retired.
-  package func wait(after day: Int) -> (days: Int, lessons: Int)? {
-    let waits = cards.filter(\.isOnLadder).map { card in
+  package func waitUntilNextReview(from day: Int) -> (days: Int, lessons: Int)? {
+    let waits = cards.filter(\.isScheduled).map { card in
       (
         days: max(0, (card.dueDay ?? day) - day),
-        lessons: max(0, Self.ladder[card.rung].lessons - card.finishedSince)
+        lessons: max(0, Self.intervals[card.level].lessons - card.lessonsFinishedSince)
       )
     }
     guard let days = waits.map(\.days).min(), let lessons = waits.map(\.lessons).min() else { return nil }
@@ -86,24 +87,25 @@ package struct ReviewDeck: Equatable, Sendable {
 extension ReviewDeck.Card {
   /// Applies the next answer to the card's question. A correct answer given before the question was due,
   /// perhaps on another machine, doesn't raise the level.
-  fileprivate mutating func take(_ newAnswer: Progress.Answer) {
+  fileprivate mutating func update(with newAnswer: CourseProgress.Answer) {
     var cardAtAnswer = self
-    cardAtAnswer.finishedSince = (newAnswer.occasion?.finished ?? 0) - (answer.occasion?.finished ?? 0)
+    cardAtAnswer.lessonsFinishedSince =
+      (newAnswer.occasion?.lessonsFinished ?? 0) - (answer.occasion?.lessonsFinished ?? 0)
     let wasDue = newAnswer.occasion.map { cardAtAnswer.isDue(on: $0.day) } ?? true
-    if newAnswer.occasion?.kind != .review || !newAnswer.isRight {
-      rung = 0
+    if newAnswer.occasion?.kind != .review || !newAnswer.isCorrect {
+      level = 0
     } else if wasDue {
-      rung += 1
+      level += 1
     }
     answer = newAnswer
   }
 }
 
-extension Progress.Answer {
+extension CourseProgress.Answer {
   /// The sort key for reviews: confident mistakes come first, then other mistakes, lucky guesses and the
   /// rest.
-  var urgency: Int {
-    if !isRight { return sure == 3 ? 0 : 1 }
-    return sure == 1 ? 2 : 3
+  var reviewRank: Int {
+    if !isCorrect { return confidence == 3 ? 0 : 1 }
+    return confidence == 1 ? 2 : 3
   }
 }

@@ -11,13 +11,13 @@ package struct ReviewVariant: Equatable, Sendable {
   private let order: [Int]
 
   /// - Parameter names: The names of the nodes and clients in the lesson's scenario.
-  package init(_ question: Question, names: [String], lesson: String, rung: Int) {
-    var random = Random(seed: UInt64(max(0, rung)), stream: "review \(lesson) \(question.id)")
+  package init(_ question: Question, names: [String], lesson: String, level: Int) {
+    var random = Random(seed: UInt64(max(0, level)), stream: "review \(lesson) \(question.id)")
     let text = question.allText
-    let candidates = question.variants.filter { $0.allSatisfy(question.says) }
+    let candidates = question.variants.filter { $0.allSatisfy(question.canApply) }
     let chosenSwaps = candidates.isEmpty ? [] : candidates[Int(random.below(Int64(candidates.count)))]
-    let renaming = Renaming(names, in: text, chosenSwaps, &random)
-    order = Self.order(of: question, &random)
+    let renaming = Renaming(names, in: text, swaps: chosenSwaps, using: &random)
+    order = Self.shuffledOrder(of: question, using: &random)
     var variant = question
     variant.prompt = renaming.applied(to: question.prompt)
     variant.options = order.map { index in
@@ -30,15 +30,15 @@ package struct ReviewVariant: Equatable, Sendable {
   }
 
   /// Converts an option's number in the review to its number in the lesson. Both count from 1.
-  package func original(of option: Int) -> Int {
+  package func originalNumber(of option: Int) -> Int {
     order.indices.contains(option - 1) ? order[option - 1] + 1 : option
   }
 
   /// Returns a permutation of the options that differs from the original, unless the text might refer to
   /// their positions.
-  private static func order(of question: Question, _ random: inout Random) -> [Int] {
+  private static func shuffledOrder(of question: Question, using random: inout Random) -> [Int] {
     var order = Array(question.options.indices)
-    guard order.count > 1, !question.speaksOfPlaces else { return order }
+    guard order.count > 1, !question.refersToOptionOrder else { return order }
     order.permute(with: &random)
     if order == Array(question.options.indices) { order.append(order.removeFirst()) }
     return order
@@ -51,10 +51,10 @@ struct Renaming: Equatable, Sendable {
   private var names: [String: String] = [:]
   /// The new prefixes for numbered nodes such as `n1`. The numbers don't change, because their order often
   /// matters.
-  private var letters: [String: String] = [:]
+  private var prefixes: [String: String] = [:]
 
   /// Groups of interchangeable names. A name is only ever replaced by another from its group.
-  private static let rows = [
+  private static let nameGroups = [
     ["west", "east", "north", "south"],
     ["alice", "bob", "carol", "dave", "erin", "frank", "grace", "heidi"],
     ["amsterdam", "berlin", "dublin", "lisbon", "madrid", "oslo", "tokyo", "vienna"],
@@ -63,7 +63,7 @@ struct Renaming: Equatable, Sendable {
   /// The prefixes that numbered nodes can have.
   private static let nodePrefixes = ["n", "k", "p", "q", "r", "t", "v", "w"]
   /// Single-letter names that can't be mistaken for words, units or numbers.
-  private static let single = ["b", "c", "e", "g", "j", "q", "v", "w", "z"]
+  private static let singleLetterNames = ["b", "c", "e", "g", "j", "q", "v", "w", "z"]
 
   /// Picks new names at random.
   ///
@@ -71,13 +71,14 @@ struct Renaming: Equatable, Sendable {
   ///   - oldNames: The names to replace.
   ///   - text: All the text to be renamed. New names never collide with words in it.
   ///   - swaps: Additional replacements, which are applied verbatim.
-  init(_ oldNames: [String], in text: String, _ swaps: [Question.Swap] = [], _ random: inout Random) {
+  init(_ oldNames: [String], in text: String, swaps: [Question.Substitution] = [], using random: inout Random)
+  {
     let words = Self.words(of: text).map { $0.text.lowercased() }
     var takenNames = Set(words + oldNames.map { $0.lowercased() } + swaps.map { $0.to.lowercased() })
     for swap in swaps { names[swap.from] = swap.to }
-    for group in Self.rows + [Self.single] {
+    for group in Self.nameGroups + [Self.singleLetterNames] {
       let usedNames = oldNames.filter(group.contains)
-      guard !usedNames.isEmpty, !Self.isDerived(usedNames, in: words) else { continue }
+      guard !usedNames.isEmpty, !Self.hasWordsDerived(from: usedNames, in: words) else { continue }
       let freeNames = group.filter { !takenNames.contains($0) }
       guard freeNames.count >= usedNames.count else { continue }
       let start = Int(random.below(Int64(freeNames.count)))
@@ -90,21 +91,21 @@ struct Renaming: Equatable, Sendable {
     let candidates = Self.nodePrefixes.indices.map {
       Self.nodePrefixes[(start + $0) % Self.nodePrefixes.count]
     }
-    for prefix in Self.nodePrefixes where oldNames.contains(where: { Self.isNumbered($0, prefix) }) {
-      let isFree = { (candidate: String) in !takenNames.contains { Self.isNumbered($0, candidate) } }
+    for prefix in Self.nodePrefixes where oldNames.contains(where: { Self.isNumbered($0, prefix: prefix) }) {
+      let isFree = { (candidate: String) in !takenNames.contains { Self.isNumbered($0, prefix: candidate) } }
       guard let newPrefix = candidates.first(where: isFree) else { continue }
-      letters[prefix] = newPrefix
+      prefixes[prefix] = newPrefix
       takenNames.insert(newPrefix + "1")
     }
   }
 
   /// Whether a name consists of the prefix followed by digits.
-  private static func isNumbered(_ name: String, _ prefix: String) -> Bool {
+  private static func isNumbered(_ name: String, prefix: String) -> Bool {
     name.count > 1 && name.hasPrefix(prefix) && name.dropFirst().allSatisfy { $0.isASCII && $0.isNumber }
   }
 
   /// Whether any word is derived from one of the names, such as `western`, which renaming would leave behind.
-  private static func isDerived(_ names: [String], in words: [String]) -> Bool {
+  private static func hasWordsDerived(from names: [String], in words: [String]) -> Bool {
     names.contains { name in name.count > 1 && words.contains { $0 != name && $0.hasPrefix(name) } }
   }
 
@@ -122,7 +123,9 @@ struct Renaming: Equatable, Sendable {
   private func renamed(_ word: String) -> String {
     if let name = names[word] { return name }
     let prefix = String(word.prefix(1))
-    if let newPrefix = letters[prefix], Self.isNumbered(word, prefix) { return newPrefix + word.dropFirst() }
+    if let newPrefix = prefixes[prefix], Self.isNumbered(word, prefix: prefix) {
+      return newPrefix + word.dropFirst()
+    }
     guard let first = word.first, first.isUppercase, word.count > 1 else { return word }
     guard let name = names[first.lowercased() + word.dropFirst()] else { return word }
     return name.prefix(1).uppercased() + name.dropFirst()
@@ -140,12 +143,12 @@ struct Renaming: Equatable, Sendable {
     var words: [Word] = []
     var index = text.startIndex
     while index < text.endIndex {
-      guard isLetter(text[index]) else {
+      guard isWordCharacter(text[index]) else {
         index = text.index(after: index)
         continue
       }
       let start = index
-      while index < text.endIndex, isLetter(text[index]) { index = text.index(after: index) }
+      while index < text.endIndex, isWordCharacter(text[index]) { index = text.index(after: index) }
       let followsApostrophe = start > text.startIndex && "'’".contains(text[text.index(before: start)])
       guard !followsApostrophe else { continue }
       words.append(Word(text: String(text[start..<index]), startIndex: start, endIndex: index))
@@ -153,7 +156,7 @@ struct Renaming: Equatable, Sendable {
     return words
   }
 
-  private static func isLetter(_ character: Character) -> Bool {
+  private static func isWordCharacter(_ character: Character) -> Bool {
     character.isLetter || character.isNumber || character == "_"
   }
 }
@@ -166,20 +169,22 @@ extension Question {
 
   /// Whether the question contains the word that a swap replaces. A translation might not, in which case
   /// reviews skip that variant.
-  func says(_ swap: Swap) -> Bool { Renaming.words(of: allText).contains { $0.text == swap.from } }
+  func canApply(_ swap: Substitution) -> Bool {
+    Renaming.words(of: allText).contains { $0.text == swap.from }
+  }
 }
 
 extension LessonReader {
   /// The maximum number of words that one variant replaces.
-  private static let mostSwaps = 12
+  private static let maxSwaps = 12
 
   /// Parses the replacements of a variant, such as `4 = 6, 2 = 3`.
-  mutating func swaps(_ text: String, at location: SourceLocation) -> [Question.Swap]? {
+  mutating func parseSwaps(_ text: String, at location: SourceLocation) -> [Question.Substitution]? {
     func isWord(_ text: String) -> Bool {
       let words = Renaming.words(of: text)
       return words.count == 1 && words[0].text == text && text.count <= 32
     }
-    var swaps: [Question.Swap] = []
+    var swaps: [Question.Substitution] = []
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
       let sides = part.split(separator: "=", omittingEmptySubsequences: false).map { $0.trimmed }
       guard sides.count == 2, sides.allSatisfy(isWord), sides[0] != sides[1] else {
@@ -189,18 +194,18 @@ extension LessonReader {
       if swaps.contains(where: { $0.from == sides[0] }) {
         report(location, "\(quotedForMessage(sides[0])) appears twice")
       }
-      swaps.append(Question.Swap(from: sides[0], to: sides[1]))
+      swaps.append(Question.Substitution(from: sides[0], to: sides[1]))
     }
-    if swaps.count > Self.mostSwaps { report(location, "a variant has at most \(Self.mostSwaps) words") }
+    if swaps.count > Self.maxSwaps { report(location, "a variant has at most \(Self.maxSwaps) words") }
     return swaps
   }
 
   /// Returns each variant's swaps, reporting any that replace a word that isn't in the question.
-  mutating func checked(
-    _ variants: [([Question.Swap], SourceLocation)], for question: Question
-  ) -> [[Question.Swap]] {
+  mutating func validatedVariants(
+    _ variants: [([Question.Substitution], SourceLocation)], for question: Question
+  ) -> [[Question.Substitution]] {
     for (swaps, location) in variants {
-      for swap in swaps where !question.says(swap) {
+      for swap in swaps where !question.canApply(swap) {
         let suggestion = didYouMean(swap.from, among: Renaming.words(of: question.allText).map(\.text))
         report(location, "the question has no word \(quotedForMessage(swap.from))\(suggestion)")
       }
@@ -211,7 +216,7 @@ extension LessonReader {
 
 extension Lesson {
   /// Returns the quiz question with this id, or nil if there isn't one. Predictions don't count.
-  package func check(_ id: String) -> Question? {
+  package func quiz(_ id: String) -> Question? {
     for block in steps.flatMap(\.blocks) {
       if case .quiz(let question) = block.content, question.id == id { return question }
     }

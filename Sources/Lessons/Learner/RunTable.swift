@@ -11,30 +11,30 @@ package struct RunTable: Sendable {
     package var name: String
     /// One value for each column.
     package var values: [Value]
-    package var isPresent: Bool
+    package var isCurrent: Bool
 
-    package init(name: String, values: [Value], isPresent: Bool) {
+    package init(name: String, values: [Value], isCurrent: Bool) {
       self.name = name
       self.values = values
-      self.isPresent = isPresent
+      self.isCurrent = isCurrent
     }
   }
 
   package private(set) var columns: [RunColumn] = []
-  private var known: [(run: Run, values: [Value])] = []
+  private var cache: [(run: Run, values: [Value])] = []
 
   package init() {}
 
   /// Evaluates the runs that were bookmarked since the last call, or all of them if the columns have changed.
-  package mutating func follow(_ session: Session, columns: [RunColumn]) {
+  package mutating func update(from session: Session, columns: [RunColumn]) {
     if columns != self.columns {
       self.columns = columns
-      known = []
+      cache = []
     }
-    known = session.bookmarks.map { run in
-      if let cached = known.first(where: { $0.run == run }) { return cached }
-      let isCurrent = session.kept(as: run.name) == run
-      return (run, isCurrent ? present(in: session) : Self.values(of: run, columns))
+    cache = session.bookmarks.map { run in
+      if let cached = cache.first(where: { $0.run == run }) { return cached }
+      let isCurrent = session.runUpToPlayhead(named: run.name) == run
+      return (run, isCurrent ? currentValues(in: session) : Self.finalValues(of: run, columns: columns))
     }
   }
 
@@ -43,11 +43,11 @@ package struct RunTable: Sendable {
   /// The current run replaces a bookmark that has the same name or contents. Otherwise, it comes last.
   package func rows(of session: Session) -> [Row] {
     let currentIndex =
-      known.lastIndex { $0.run.name == session.name }
-      ?? known.lastIndex { $0.run == session.kept(as: $0.run.name) }
-    let name = currentIndex.map { known[$0].run.name } ?? session.name
-    let currentRow = Row(name: name, values: present(in: session), isPresent: true)
-    var rows = known.map { Row(name: $0.run.name, values: $0.values, isPresent: false) }
+      cache.lastIndex { $0.run.name == session.name }
+      ?? cache.lastIndex { $0.run == session.runUpToPlayhead(named: $0.run.name) }
+    let name = currentIndex.map { cache[$0].run.name } ?? session.name
+    let currentRow = Row(name: name, values: currentValues(in: session), isCurrent: true)
+    var rows = cache.map { Row(name: $0.run.name, values: $0.values, isCurrent: false) }
     if let currentIndex {
       rows[currentIndex] = currentRow
     } else {
@@ -57,23 +57,23 @@ package struct RunTable: Sendable {
   }
 
   /// Evaluates the columns at the current run's playhead.
-  private func present(in session: Session) -> [Value] {
+  private func currentValues(in session: Session) -> [Value] {
     let observerColumns = (session.observer as? LessonObserver)?.columns ?? []
     let canUseObserver = observerColumns.map(\.condition) == columns.map(\.condition)
     let evaluators = canUseObserver ? observerColumns : columns.map { Evaluator($0.condition) }
-    let state = session.run.evidence(for: columns.map(\.condition))
-    return evaluators.map { $0.value(in: session.world, evidence: state) }
+    let state = session.run.learnerState(for: columns.map(\.condition))
+    return evaluators.map { $0.value(in: session.world, learnerState: state) }
   }
 
-  private static func values(of run: Run, _ columns: [RunColumn]) -> [Value] {
-    run.finalValues(of: columns.map(\.condition), mostEvents: LessonLimits.events)
+  private static func finalValues(of run: Run, columns: [RunColumn]) -> [Value] {
+    run.finalValues(of: columns.map(\.condition), maxEvents: LessonLimits.maxEvents)
   }
 }
 
 extension RunColumn {
   /// Creates a column from a condition such as `count(ops where acked)`. Returns nil if the condition isn't
   /// valid for the world's system.
-  package init?(_ name: String, asking text: String, of world: any World) {
+  package init?(_ name: String, parsing text: String, in world: any World) {
     let scope = ConditionScope(world.schema, roster: world.roster)
     guard let expression = try? ConditionText.parse(text, at: SourceLocation(1, 1)),
       let condition = try? ConditionCheck.column(expression, in: scope)
@@ -83,7 +83,7 @@ extension RunColumn {
 
   /// Returns the default columns outside a lesson: the system's metrics if it has any, or else generic
   /// counts.
-  package static func usual(of world: any World) -> [RunColumn] {
+  package static func defaults(for world: any World) -> [RunColumn] {
     let metrics = world.schema.metrics.map { ($0.name, $0.name) }
     let genericCounts =
       world.schema.requests.isEmpty
@@ -92,8 +92,9 @@ extension RunColumn {
         ("ok", "count(ops where acked)"), ("not ok", "count(ops where not acked)"),
         ("lost", "count(lost_acked)"),
       ]
-    return (metrics.isEmpty ? genericCounts : metrics).prefix(LessonLimits.columns).compactMap { name, text in
-      RunColumn(name, asking: text, of: world)
+    return (metrics.isEmpty ? genericCounts : metrics).prefix(LessonLimits.maxColumns).compactMap {
+      name, text in
+      RunColumn(name, parsing: text, in: world)
     }
   }
 }

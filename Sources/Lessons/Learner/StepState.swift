@@ -10,7 +10,7 @@ struct StepState: Sendable {
   var pageIndex = 0
   var actions = LearnerActions()
   /// How many times the learner restarted the step before reaching its goal.
-  var tries = 0
+  var restartCount = 0
 
   init(_ index: Int, of lesson: Lesson) {
     self.index = index
@@ -22,24 +22,24 @@ struct StepState: Sendable {
 /// What the learner has done and claimed since the step was opened or restarted.
 struct LearnerActions: Sendable {
   /// Command names in the form that conditions use, such as `node_view`.
-  var verbs: [String] = []
+  var commandNames: [String] = []
   var claims = Claims()
 
   init() {}
 
   /// Recovers the actions from a recording whose last run is open in `session`.
   init(recordedIn recording: Recording, replayedBy session: Session) {
-    verbs = session.run.verbs
+    commandNames = session.run.commandNames
     for claim in recording.claims {
-      guard let checkedClaim = claim.judged(in: session.world) else { continue }
-      claims.note(checkedClaim)
-      verbs.append(claim.verb)
+      guard let checkedClaim = claim.checked(in: session.world) else { continue }
+      claims.record(checkedClaim)
+      commandNames.append(claim.commandName)
     }
-    if recording.wasFogged { verbs.append("node_view") }
+    if recording.hasUsedViewpoint { commandNames.append("node_view") }
   }
 
-  mutating func record(verb: String) {
-    let name = verb.replacing(" ", with: "_")
-    if !verbs.contains(name) { verbs.append(name) }
+  mutating func record(commandName: String) {
+    let name = commandName.replacing(" ", with: "_")
+    if !commandNames.contains(name) { commandNames.append(name) }
   }
 }

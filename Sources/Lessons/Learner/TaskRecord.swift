@@ -5,9 +5,9 @@ struct TaskRecord: Sendable {
   private(set) var finishedReplays: [String] = []
   /// The goals and replays that were completed on an earlier visit. They still count, but only stretch goals
   /// open as done, because later pages may need the other tasks' runs, which weren't saved.
-  var earlierGoals: [String] = []
+  var previouslyCompleted: [String] = []
   /// The pages whose task was skipped during this visit and hasn't been done since.
-  var skipped: Set<PagePosition> = []
+  var skippedPages: Set<PagePosition> = []
   /// The number of hints that the learner asked for on all pages.
   private(set) var hintCount = 0
   /// Whether a stretch goal was reached without a hint.
@@ -16,18 +16,18 @@ struct TaskRecord: Sendable {
 
   /// Whether a page's task was done, during this visit or an earlier one.
   func isCompleted(_ page: Page, at position: PagePosition) -> Bool {
-    guard let id = page.taskID else { return !skipped.contains(position) }
-    return reachedGoals.contains(id) || finishedReplays.contains(id) || earlierGoals.contains(id)
+    guard let id = page.taskID else { return !skippedPages.contains(position) }
+    return reachedGoals.contains(id) || finishedReplays.contains(id) || previouslyCompleted.contains(id)
   }
 
   /// Whether a page's task was done, and the learner didn't skip it the last time through.
   func hasHappened(_ page: Page, at position: PagePosition) -> Bool {
-    isCompleted(page, at: position) && !skipped.contains(position)
+    isCompleted(page, at: position) && !skippedPages.contains(position)
   }
 
   /// Whether the page has a stretch goal that was reached on an earlier visit.
   func reachedStretchEarlier(on page: Page) -> Bool {
-    page.isStretch && page.goalID.map(earlierGoals.contains) == true
+    page.isStretch && page.goalID.map(previouslyCompleted.contains) == true
   }
 
   /// Records that a page's goal was reached, or that its replay was played to the end.

@@ -1,12 +1,12 @@
 /// A learner tests out of a chapter by reaching its last lesson's stretch goal without a hint.
-extension LessonShelf {
+extension LessonLibrary {
   /// Returns the lessons in the same chapter as the given one, in order. User-written lessons never share a
   /// chapter with the course's lessons.
-  package func chapter(of id: String) -> [Header] {
+  package func chapter(of id: String) -> [LessonHeader] {
     guard let entry = entries.first(where: { $0.header?.id == id }), let header = entry.header else {
       return []
     }
-    return entries.filter { $0.isOwn == entry.isOwn }.compactMap(\.header)
+    return entries.filter { $0.isUserLesson == entry.isUserLesson }.compactMap(\.header)
       .filter { $0.chapter == header.chapter }
   }
 }

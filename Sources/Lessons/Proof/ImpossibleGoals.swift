@@ -3,7 +3,7 @@ import Engine
 import Sessions
 
 /// A lesson's claim that no sequence of faults can reach a goal under a particular setting.
-package struct ImpossibleUnder: Equatable, Sendable {
+package struct ImpossibilityClaim: Equatable, Sendable {
   /// The `set` command that applies the setting.
   package var command: Command
   /// The command as written in the lesson, with its whitespace normalized.
@@ -24,42 +24,46 @@ extension LessonReader {
   static let impossibleKey = "impossible under"
 
   /// Parses the rest of a line such as `impossible under: set rule majority`.
-  mutating func impossible(_ text: String, at location: SourceLocation) -> ImpossibleUnder? {
+  mutating func impossibilityClaim(_ text: String, at location: SourceLocation) -> ImpossibilityClaim? {
     setting(text, at: location, after: Self.impossibleKey).map {
-      ImpossibleUnder(command: $0, text: Self.words(text), line: location.line)
+      ImpossibilityClaim(command: $0, text: Self.normalizingWhitespace(text), line: location.line)
     }
   }
 
-  static func words(_ text: String) -> String { text.words.map(\.text).joined(separator: " ") }
+  static func normalizingWhitespace(_ text: String) -> String {
+    text.words.map(\.text).joined(separator: " ")
+  }
 
   /// Reports an error if a goal that's marked impossible queries other runs, since random faults can't affect
   /// those.
-  mutating func checkImpossible(_ goal: Goal) {
-    guard let claim = goal.impossible.first,
-      let part = goal.parts.first(where: \.condition.asksRuns)
+  mutating func checkImpossibilityClaims(of goal: Goal) {
+    guard let claim = goal.impossibleUnder.first,
+      let part = goal.parts.first(where: \.condition.readsOtherRuns)
     else { return }
     let run = part.condition.runs.first.map { "the run \($0)" } ?? "the bookmarked runs"
     report(claim.line, 1, "this goal queries \(run), which random faults can't affect")
   }
 }
 
-extension ProofWalk {
+extension Prover {
   /// Tries to refute the claim that a goal is impossible, using random faults and client operations.
-  mutating func proveImpossible(_ goal: Goal, _ claim: ImpossibleUnder, _ subject: String) {
+  mutating func proveImpossible(_ goal: Goal, claim: ImpossibilityClaim, subject: String) {
     let printer = CommandText(roster: lesson.scenario.roster)
     let setting = printer.print(claim.command)
     var search = GoalSearch(goal, under: claim.command, in: lesson)
     for seed in seeds {
-      guard let solution = search.counterexample(seed) else { continue }
+      guard let solution = search.counterexample(seed: seed) else { continue }
       let message =
         "is marked as impossible under \(setting), but the faults of seed \(seed) reach it at "
         + "\((solution.reachedAt - .zero).text)"
       let lines = ScriptText.print(Script(commands: solution.commands), text: printer)
-      find(claim.line, subject, nil, false, message, counterexample: Counterexample(seed: seed, lines: lines))
+      addFinding(
+        line: claim.line, subject: subject, label: nil, holds: false, message,
+        counterexample: Counterexample(seed: seed, lines: lines))
       return
     }
-    let count = "\(search.played) of \(seeds.count)"
-    if search.isSpent {
+    let count = "\(search.playedCount) of \(seeds.count)"
+    if search.isExhausted {
       fail(subject, line: claim.line, "only \(count) random fault scripts could be played: too many events")
     } else {
       pass(subject, line: claim.line, "is not reached under \(setting) by \(count) random fault scripts")
@@ -76,58 +80,59 @@ struct GoalSearch {
   private let goal: Goal
   private let scenario: Scenario
   /// The names of the commands that the learner may use, or nil if there are no restrictions.
-  private let allowed: [String]?
-  private let evidence: LearnerState
+  private let allowedCommands: [String]?
+  private let learnerState: LearnerState
   private let end: Instant
   /// The number of plans that were played to completion.
-  private(set) var played = 0
+  private(set) var playedCount = 0
   private var eventsLeft: Int
-  var isSpent: Bool { eventsLeft <= 0 }
+  var isExhausted: Bool { eventsLeft <= 0 }
 
   init(
-    _ goal: Goal, under setting: Command? = nil, allowed: [String]? = nil, in lesson: Lesson,
-    mostEvents: Int = LessonLimits.scriptEvents
+    _ goal: Goal, under setting: Command? = nil, allowedCommands: [String]? = nil, in lesson: Lesson,
+    maxEvents: Int = LessonLimits.maxFaultScriptEvents
   ) {
     self.goal = goal
-    self.allowed = allowed
-    eventsLeft = mostEvents
+    self.allowedCommands = allowedCommands
+    eventsLeft = maxEvents
     let scenario = lesson.scenario(of: goal)
-    self.scenario = setting.map(scenario.beginning) ?? scenario
-    var state = LearnerState(verbs: Verbs.noted.filter { !Verbs.world.contains($0) })
+    self.scenario = setting.map(scenario.starting) ?? scenario
+    var state = LearnerState(commandNames: CommandNames.tracked.filter { !CommandNames.world.contains($0) })
     state.answers = lesson.questions.compactMap { question in
-      question.options.firstIndex(where: \.isRight).map { (id: question.id, value: .int($0 + 1)) }
+      question.options.firstIndex(where: \.isCorrect).map { (id: question.id, value: .int($0 + 1)) }
     }
     state.goals = lesson.steps.flatMap(\.blocks).compactMap { block in
       if case .goal(let other) = block.content, other.id != goal.id { other.id } else { nil }
     }
-    evidence = state
+    learnerState = state
     // Inject faults for at least as long as the author's solution takes, then give the system time to settle.
     let solutionEnd = goal.id.flatMap { lesson.solution(of: $0)?.script.commands.last?.position.instant }
     let faultDuration = max((solutionEnd ?? .zero) - .zero, .seconds(10))
     end =
-      .zero + scenario.system.schema.guarantees.settling + faultDuration * 4 / 3 + scenario.roster.grace * 2
+      .zero + scenario.system.schema.guarantees.recoveryTime + faultDuration * 4 / 3 + scenario.roster
+      .maxOperationTime * 2
   }
 
   /// Like `solution(seed:)`, but removes the commands that aren't needed.
-  mutating func counterexample(_ seed: UInt64) -> (commands: [Timed<Command>], reachedAt: Instant)? {
-    guard var result = way(seed) else { return nil }
-    if let reachedAt = shorten(&result.commands) { result.reachedAt = reachedAt }
+  mutating func counterexample(seed: UInt64) -> (commands: [Timed<Command>], reachedAt: Instant)? {
+    guard var result = solution(seed: seed) else { return nil }
+    if let reachedAt = shrink(&result.commands) { result.reachedAt = reachedAt }
     return result
   }
 
   /// Plays the fault plan for a seed, and returns its commands up to the time when it reaches the goal.
   /// Returns nil if it never does, or if the event budget runs out.
-  mutating func way(_ seed: UInt64) -> (commands: [Timed<Command>], reachedAt: Instant)? {
-    guard !isSpent,
+  mutating func solution(seed: UInt64) -> (commands: [Timed<Command>], reachedAt: Instant)? {
+    guard !isExhausted,
       let plan = try? FaultPlan(
         seed: seed, schema: scenario.system.schema, roster: scenario.roster, until: end)
     else { return nil }
     let settings = scenario.script.prefix { $0.position == .start }.map(\.content)
     let plannedRun = PlannedRun(plan, of: scenario.system, setup: scenario.setup, settings: settings)
     eventsLeft -= plannedRun.world.eventCount
-    var commands = plannedRun.commands.filter { allowed?.contains($0.content.name) ?? true }
+    var commands = plannedRun.commands.filter { allowedCommands?.contains($0.content.name) ?? true }
     let reachedAt = play(commands)
-    if !isSpent { played += 1 }
+    if !isExhausted { playedCount += 1 }
     guard let reachedAt else { return nil }
     commands.removeAll { $0.position.instant > reachedAt }
     return (commands, reachedAt)
@@ -135,11 +140,11 @@ struct GoalSearch {
 
   /// Plays the commands and returns the time at which they reach the goal, if they do.
   private mutating func play(_ commands: [Timed<Command>]) -> Instant? {
-    guard !isSpent else { return nil }
+    guard !isExhausted else { return nil }
     let setupCommandCount = scenario.script.count { $0.position == .start }
-    let observer = GoalObserver(goal, evidence: evidence, passing: setupCommandCount)
+    let observer = GoalObserver(goal, learnerState: learnerState, setupCommandCount: setupCommandCount)
     var playback = Playback(scenario, observer: observer)
-    let didFinish = playback.run(commands, to: Position(end), mostEvents: eventsLeft)
+    let didFinish = playback.run(commands, to: Position(end), maxEvents: eventsLeft)
     eventsLeft -= playback.world.eventCount
     if !didFinish { eventsLeft = 0 }
     return (playback.observer as? GoalObserver)?.reachedAt
@@ -149,7 +154,7 @@ struct GoalSearch {
   ///
   /// - Returns: The time at which the remaining commands reach the goal, or nil if none could be removed.
   @discardableResult
-  mutating func shorten(_ commands: inout [Timed<Command>]) -> Instant? {
+  mutating func shrink(_ commands: inout [Timed<Command>]) -> Instant? {
     var reachedAt: Instant?
     var chunkSize = commands.count / 2
     while chunkSize > 0 {
@@ -173,34 +178,34 @@ struct GoalSearch {
 /// Finds the first time at which all parts of a goal hold simultaneously.
 struct GoalObserver: Observer {
   private var parts: [Evaluator]
-  private var evidence: LearnerState
+  private var learnerState: LearnerState
   private(set) var reachedAt: Instant?
   private var traceCount = 0
   /// The number of the scenario's setup commands that have yet to appear in the trace. They don't count as
   /// the learner's.
-  private var passing: Int
+  private var setupCommandsLeft: Int
 
-  init(_ goal: Goal, evidence: LearnerState, passing: Int) {
+  init(_ goal: Goal, learnerState: LearnerState, setupCommandCount: Int) {
     // Conditions on the trace are cheap to check, so they go first and short-circuit the others.
     let conditions = goal.parts.map(\.condition)
     parts = (conditions.filter(\.needsTrace) + conditions.filter { !$0.needsTrace }).map { Evaluator($0) }
-    self.evidence = evidence
-    self.passing = passing
+    self.learnerState = learnerState
+    self.setupCommandsLeft = setupCommandCount
   }
 
   mutating func observe(_ world: any World) {
     guard reachedAt == nil else { return }
     for index in traceCount..<world.traceCount where world.traceKind(index) == .command {
-      if passing > 0 {
-        passing -= 1
+      if setupCommandsLeft > 0 {
+        setupCommandsLeft -= 1
         continue
       }
-      if let name = world.traceLine(index).command?.name, !evidence.verbs.contains(name) {
-        evidence.verbs.append(name)
+      if let name = world.traceView(index).command?.name, !learnerState.commandNames.contains(name) {
+        learnerState.commandNames.append(name)
       }
     }
     traceCount = world.traceCount
-    parts.observe(world, evidence: evidence)
-    if parts.allSatisfy({ $0.holds(in: world, evidence: evidence) }) { reachedAt = world.now }
+    parts.observe(world, learnerState: learnerState)
+    if parts.allSatisfy({ $0.holds(in: world, learnerState: learnerState) }) { reachedAt = world.now }
   }
 }

@@ -12,7 +12,7 @@ package struct LiveCondition: Equatable, Sendable {
   /// This is nil if the condition depends on a missing value or on a run that doesn't exist yet.
   package let holds: Bool?
   /// The values that explain the result, such as `count(ops where acked) is 1`.
-  package let measured: String
+  package let measurements: String
 }
 
 extension ConditionScope {
@@ -24,7 +24,7 @@ extension ConditionScope {
       case .goal(let goal), .stretch(let goal): if let id = goal.id { goals.append(id) }
       case .predict(let question), .quiz(let question): questions.append(question.id)
       case .run(let run): runs.append(run.name)
-      case .act(let activity): if let name = activity.reset { runs.append(name) }
+      case .activity(let activity): if let name = activity.newRunName { runs.append(name) }
       case .contrast(let contrast): runs.append(contrast.name)
       default: break
       }
@@ -35,66 +35,67 @@ extension ConditionScope {
 extension LessonRun {
   /// Evaluates the conditions of the page's task and hints, and of the step's watches and branches.
   package func conditions(in session: Session) -> [LiveCondition] {
-    let context = ConditionReading(
-      session: session, evidence: evidence, reachedGoals: reachedGoals,
+    let context = EvaluationContext(
+      session: session, learnerState: learnerState, reachedGoals: reachedGoals,
       scope: ConditionScope(of: lesson))
     let observer = session.observer as? LessonObserver
     var results: [LiveCondition] = []
     switch page.task {
     case .goal(let goal, _):
       results += zip(goal.parts, observer?.parts ?? []).map { part, evaluator in
-        context.live(.goal, part.label, evaluator)
+        context.evaluate(.goal, part.label, evaluator)
       }
     case .await(let wait):
-      results.append(context.live(.await, wait.condition.text, Evaluator(wait.condition)))
+      results.append(context.evaluate(.await, wait.condition.text, Evaluator(wait.condition)))
     case .question(let question, _):
       results += question.options.compactMap { option in
         option.truth.map { truth in
-          context.live(.truth, (option.isRight ? "right: " : "wrong: ") + option.text, Evaluator(truth))
+          context.evaluate(.truth, (option.isCorrect ? "right: " : "wrong: ") + option.text, Evaluator(truth))
         }
       }
     default: break
     }
     results += (observer?.watchers ?? []).map { watcher in
-      context.live(.watch, watcher.watch.label, watcher.evaluator)
+      context.evaluate(.watch, watcher.watch.label, watcher.evaluator)
     }
     results += page.hints.compactMap { hints in
-      hints.condition.map { context.live(.hint, $0.text, Evaluator($0)) }
+      hints.condition.map { context.evaluate(.hint, $0.text, Evaluator($0)) }
     }
     results += step.branches.map { branch in
-      context.live(.branch, "\(branch.step) when \(branch.condition.text)", Evaluator(branch.condition))
+      context.evaluate(.branch, "\(branch.step) when \(branch.condition.text)", Evaluator(branch.condition))
     }
     return results
   }
 }
 
 /// Everything needed to evaluate a condition at the session's playhead.
-private struct ConditionReading {
+private struct EvaluationContext {
   let session: Session
-  var evidence: LearnerState
+  var learnerState: LearnerState
   let scope: ConditionScope
   private let runs: BookmarkedRuns
 
-  init(session: Session, evidence: LearnerState, reachedGoals: [String], scope: ConditionScope) {
+  init(session: Session, learnerState: LearnerState, reachedGoals: [String], scope: ConditionScope) {
     self.session = session
-    self.evidence = evidence
+    self.learnerState = learnerState
     self.scope = scope
-    self.evidence.goals = reachedGoals
+    self.learnerState.goals = reachedGoals
     runs = BookmarkedRuns(runs: session.bookmarks)
   }
 
-  func live(_ kind: LiveCondition.Kind, _ label: String, _ evaluator: Evaluator) -> LiveCondition {
-    let value = evaluator.value(in: session.world, evidence: evidence, runs: runs)
+  func evaluate(_ kind: LiveCondition.Kind, _ label: String, _ evaluator: Evaluator) -> LiveCondition {
+    let value = evaluator.value(in: session.world, learnerState: learnerState, runs: runs)
     // Subexpressions that depend on other runs or on earlier events can't be evaluated after the fact.
-    let subexpressions = Measure.all(of: evaluator.condition, in: scope).filter { subexpression in
-      subexpression.condition.type != .bool && !subexpression.condition.asksRuns
+    let subexpressions = Subexpression.all(of: evaluator.condition, in: scope).filter { subexpression in
+      subexpression.condition.type != .bool && !subexpression.condition.readsOtherRuns
         && !subexpression.condition.needsTrace
     }
     let descriptions = subexpressions.map { subexpression in
-      subexpression.described(Evaluator(subexpression.condition).value(in: session.world, evidence: evidence))
+      subexpression.describe(
+        Evaluator(subexpression.condition).value(in: session.world, learnerState: learnerState))
     }
     return LiveCondition(
       kind: kind, label: label, holds: value == .none ? nil : value == .bool(true),
-      measured: descriptions.joined(separator: ", "))
+      measurements: descriptions.joined(separator: ", "))
   }
 }

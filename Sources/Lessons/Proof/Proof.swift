@@ -8,7 +8,7 @@ import Sessions
 /// and contrasts must be playable, and watches must fire.
 package enum Proof {
   /// The default seeds for the random fault plans that are played against goals.
-  package static let seeds: Range<UInt64> = 0..<200
+  package static let defaultSeeds: Range<UInt64> = 0..<200
 
   /// The result of checking one of a lesson's claims.
   package struct Finding: Equatable, Sendable {
@@ -20,13 +20,13 @@ package enum Proof {
     package let label: String?
     package let holds: Bool
     /// A one-sentence description of the result.
-    package let sentence: String
+    package let message: String
     /// A random script that reaches the goal, if the finding is about one.
     package var counterexample: Counterexample?
 
     /// The finding on one line, such as `goal g1, "label": message`.
     package var text: String {
-      subject + (label.map { ", " + quotedForMessage($0) } ?? "") + ": " + sentence
+      subject + (label.map { ", " + quotedForMessage($0) } ?? "") + ": " + message
     }
   }
 
@@ -35,11 +35,11 @@ package enum Proof {
   /// - Parameters:
   ///   - eventLimit: The maximum number of events across all scripted runs, replays and solutions.
   ///   - seeds: The seeds for the random fault plans that are played against goals.
-  package static func of(
-    _ lesson: Lesson, eventLimit: Int = LessonLimits.events, seeds: Range<UInt64> = Proof.seeds
+  package static func findings(
+    for lesson: Lesson, eventLimit: Int = LessonLimits.maxEvents, seeds: Range<UInt64> = Proof.defaultSeeds
   ) -> [Finding] {
-    var prover = ProofWalk(lesson, PlayedRuns(eventLimit: eventLimit), seeds)
-    prover.walk()
+    var prover = Prover(lesson, PlayedRuns(eventLimit: eventLimit), seeds)
+    prover.proveLesson()
     let sortedFindings = prover.findings.enumerated().sorted {
       ($0.element.line, $0.offset) < ($1.element.line, $1.offset)
     }
@@ -48,9 +48,9 @@ package enum Proof {
 }
 
 /// Walks through a lesson like a learner who does everything right, collecting findings along the way.
-struct ProofWalk {
+struct Prover {
   /// An option's `truth:` condition, which may have to wait for a later run before it can be checked.
-  private struct OpenTruth {
+  private struct PendingOption {
     let subject: String
     let option: Question.Option
     let truth: CheckedCondition
@@ -58,96 +58,98 @@ struct ProofWalk {
 
   let lesson: Lesson
   let scope: ConditionScope
-  let played: PlayedRuns
+  let playedRuns: PlayedRuns
   let seeds: Range<UInt64>
   private(set) var findings: [Proof.Finding] = []
-  private var open: [OpenTruth] = []
+  private var pendingOptions: [PendingOption] = []
   /// The run that the learner would have on screen, and its final state.
-  var present: (run: Run, world: any World)?
-  var evidence = LearnerState()
+  var current: (run: Run, world: any World)?
+  var learnerState = LearnerState()
   /// The current step's watches. Once a watch fires, `firing` describes when and in which run.
   private var watches: [(watch: Watch, line: Int, firing: String?)] = []
-  var start = Start()
+  var start = StepStart()
 
   /// The prover's state at the start of a step.
-  struct Start {
-    var present: Run?
+  struct StepStart {
+    var currentRun: Run?
     var runCount = 0
-    var evidence = LearnerState()
+    var learnerState = LearnerState()
   }
 
   init(_ lesson: Lesson, _ playedRuns: PlayedRuns, _ seeds: Range<UInt64>) {
     self.lesson = lesson
-    self.played = playedRuns
+    self.playedRuns = playedRuns
     self.seeds = seeds
     scope = ConditionScope(of: lesson)
   }
 
-  var runs: RunsSoFar { RunsSoFar(played: played, count: played.runs.count) }
+  var runs: RunsSoFar { RunsSoFar(playedRuns: playedRuns, count: playedRuns.runs.count) }
 
-  mutating func find(
-    _ line: Int, _ subject: String, _ label: String? = nil, _ holds: Bool, _ message: String,
+  mutating func addFinding(
+    line: Int, subject: String, label: String? = nil, holds: Bool, _ message: String,
     counterexample: Counterexample? = nil
   ) {
     findings.append(
       Proof.Finding(
-        line: line, subject: subject, label: label, holds: holds, sentence: message,
+        line: line, subject: subject, label: label, holds: holds, message: message,
         counterexample: counterexample))
   }
 
   mutating func pass(_ subject: String, line: Int, _ message: String) {
-    find(line, subject, nil, true, message)
+    addFinding(line: line, subject: subject, label: nil, holds: true, message)
   }
 
   mutating func fail(_ subject: String, line: Int, _ message: String) {
-    find(line, subject, nil, false, message)
+    addFinding(line: line, subject: subject, label: nil, holds: false, message)
   }
 
-  func observer(_ goal: Goal? = nil, _ state: LearnerState = LearnerState()) -> ProofObserver {
-    ProofObserver(goal, watches: watches.map(\.watch), evidence: state, scope: scope)
+  func makeObserver(_ goal: Goal? = nil, _ state: LearnerState = LearnerState()) -> ProofObserver {
+    ProofObserver(goal, watches: watches.map(\.watch), learnerState: state, scope: scope)
   }
 
-  mutating func walk() {
+  mutating func proveLesson() {
     for step in lesson.steps {
-      guard walk(step) else { return }
+      guard proveStep(step) else { return }
     }
-    for entry in open { settle(entry) }
+    for entry in pendingOptions { check(entry) }
     if let scorecard = lesson.scorecard { prove(scorecard) }
   }
 
   /// Checks that a learner who follows the solutions passes the lesson.
   private mutating func prove(_ scorecard: Scorecard) {
-    guard let run = played.runs.last(where: { scorecard.runs.contains($0.run.name) })?.run else {
+    guard let run = playedRuns.runs.last(where: { scorecard.runs.contains($0.run.name) })?.run else {
       fail("scorecard", line: scorecard.line, "no solution plays any of its runs")
       return
     }
-    let isPassed = scorecard.grade(run).isPassed
-    find(scorecard.line, "scorecard", nil, isPassed, "the run \(run.name) \(isPassed ? "passes" : "fails")")
+    let isPassed = scorecard.grade(run).isPassing
+    addFinding(
+      line: scorecard.line, subject: "scorecard", label: nil, holds: isPassed,
+      "the run \(run.name) \(isPassed ? "passes" : "fails")")
   }
 
   /// Checks one step. Returns false if the event budget runs out.
-  private mutating func walk(_ step: Step) -> Bool {
-    start = Start(present: present?.run, runCount: played.runs.count, evidence: evidence)
+  private mutating func proveStep(_ step: Step) -> Bool {
+    start = StepStart(currentRun: current?.run, runCount: playedRuns.runs.count, learnerState: learnerState)
     watches = step.blocks.compactMap { block in
       if case .watch(let watch) = block.content { (watch, block.line, nil) } else { nil }
     }
-    var activity: Allowed?
+    var activity: Activity?
     for block in step.blocks {
       switch block.content {
-      case .act(let newActivity):
+      case .activity(let newActivity):
         activity = newActivity
         continue
-      case .run(let run): play(run, block.line)
-      case .contrast(let contrast): play(contrast, block.line)
-      case .predict(let question): ask(question, "predict \(question.id)", isPrediction: true)
-      case .quiz(let question): ask(question, "quiz \(question.id)", isPrediction: false)
-      case .goal(let goal): prove(goal, block.line, activity, isStretch: false)
-      case .stretch(let goal): prove(goal, block.line, activity, isStretch: true)
+      case .run(let run): play(run, line: block.line)
+      case .contrast(let contrast): play(contrast, line: block.line)
+      case .predict(let question): answer(question, subject: "predict \(question.id)", isPrediction: true)
+      case .quiz(let question): answer(question, subject: "quiz \(question.id)", isPrediction: false)
+      case .goal(let goal): prove(goal, line: block.line, activity: activity, isStretch: false)
+      case .stretch(let goal): prove(goal, line: block.line, activity: activity, isStretch: true)
       case .await: break
       default: continue
       }
       activity = nil
-      guard !played.isSpent else {
+      guard !playedRuns.isExhausted else {
         let problem = "its runs have too many events to prove"
         fail("step \(step.id)", line: block.line, "\(problem); end them earlier or lighten the workload")
         return false
@@ -155,117 +157,120 @@ struct ProofWalk {
     }
     for watch in watches {
       let message = watch.firing.map { "fires \($0)" } ?? "never fires in a run of its step"
-      find(watch.line, "watch", watch.watch.label, watch.firing != nil, message)
+      addFinding(
+        line: watch.line, subject: "watch", label: watch.watch.label, holds: watch.firing != nil, message)
     }
     return true
   }
 
   // MARK: Runs
 
-  private mutating func play(_ scripted: ScriptedRun, _ line: Int) {
+  private mutating func play(_ scripted: ScriptedRun, line: Int) {
     let end = Position(lesson.end(of: scripted))
     let run = Run(name: scripted.name, scenario: lesson.scenario(of: scripted), branches: Branches(end: end))
-    play(run, "run \(scripted.name)", line)
+    play(run, subject: "run \(scripted.name)", line: line)
   }
 
-  private mutating func play(_ contrast: ReplayWithChange, _ line: Int) {
+  private mutating func play(_ contrast: ReplayWithChange, line: Int) {
     let subject = "contrast \(contrast.name)"
-    guard let original = runs.run(contrast.original) else {
+    guard let original = runs.run(named: contrast.original) else {
       fail(subject, line: line, "the run \(contrast.original) is not defined before it")
       return
     }
-    let replay = Session.replay(original, as: contrast.name, with: contrast.command)
+    let replay = Session.makeReplay(of: original, named: contrast.name, with: contrast.command)
     // Try the command on its own first. It could be invalid, for example by changing which nodes exist.
     var world = Playback(replay.scenario).world
     do {
       try world.apply(contrast.command, by: .script)
     } catch {
-      fail(subject, line: line, error.sentence(in: world.roster))
+      fail(subject, line: line, error.message(in: world.roster))
       return
     }
-    play(replay, subject, line, isContrast: true)
+    play(replay, subject: subject, line: line, isContrast: true)
   }
 
   /// Plays a run, bookmarks it and makes it the current run.
-  private mutating func play(_ run: Run, _ subject: String, _ line: Int, isContrast: Bool = false) {
-    guard let playback = played.play(run, observer()) else { return }
+  private mutating func play(_ run: Run, subject: String, line: Int, isContrast: Bool = false) {
+    guard let playback = playedRuns.play(run, makeObserver()) else { return }
     let world = playback.world
-    if let refusal = Self.refused(world), !isContrast {
+    if let refusal = Self.firstRefusal(in: world), !isContrast {
       fail(subject, line: line, refusal)
     } else {
       let end = (world.now - .zero).text
       pass(subject, line: line, "plays to \(end), \(world.eventCount) events")
     }
-    note(playback, "in \(subject)")
-    keep(run, world, isNamed: true)
+    recordFiredWatches(in: playback, context: "in \(subject)")
+    finishRun(run, world: world, shouldBookmark: true)
   }
 
   /// Describes the first scripted command that was refused, or returns nil if none was.
-  private static func refused(_ world: any World) -> String? {
+  private static func firstRefusal(in world: any World) -> String? {
     for index in 0..<world.traceCount where world.traceKind(index) == .note {
-      let record = world.traceLine(index)
+      let record = world.traceView(index)
       guard case .refusal(let error, let command) = record.content else { continue }
       return
         "at \((record.time - .zero).text) \(CommandText(roster: world.roster).print(command)) does nothing: "
-        + error.sentence(in: world.roster, of: command)
+        + error.message(in: world.roster, of: command)
     }
     return nil
   }
 
   /// Records which watches fired. `context` names the run, as in "in run first".
-  mutating func note(_ playback: Playback, _ context: String) {
+  mutating func recordFiredWatches(in playback: Playback, context: String) {
     guard let observer = playback.observer as? ProofObserver else { return }
-    for (index, instant) in observer.fired.enumerated() where watches[index].firing == nil {
+    for (index, instant) in observer.firingTimes.enumerated() where watches[index].firing == nil {
       watches[index].firing = instant.map { "at \(($0 - .zero).text) \(context)" }
     }
   }
 
   /// Makes a finished run the current one, and checks the options that were waiting for it.
-  mutating func keep(_ run: Run, _ world: any World, isNamed: Bool) {
-    present = (run, world)
-    if isNamed { played.add(run, world) }
+  mutating func finishRun(_ run: Run, world: any World, shouldBookmark: Bool) {
+    current = (run, world)
+    if shouldBookmark { playedRuns.add(run, world) }
     let runNames = runs.names
-    let isReady = { (entry: OpenTruth) in entry.truth.runs.allSatisfy(runNames.contains) }
-    let readyEntries = open.filter(isReady)
-    open.removeAll(where: isReady)
-    for entry in readyEntries { settle(entry) }
+    let isReady = { (entry: PendingOption) in entry.truth.runs.allSatisfy(runNames.contains) }
+    let readyEntries = pendingOptions.filter(isReady)
+    pendingOptions.removeAll(where: isReady)
+    for entry in readyEntries { check(entry) }
   }
 
   // MARK: Questions
 
   /// Answers a question correctly, and checks its options now or queues them until their runs exist.
-  private mutating func ask(_ question: Question, _ subject: String, isPrediction: Bool) {
+  private mutating func answer(_ question: Question, subject: String, isPrediction: Bool) {
     let runNames = runs.names
     for (index, option) in question.options.enumerated() {
-      if option.isRight { evidence.answers.append((id: question.id, value: .int(index + 1))) }
+      if option.isCorrect { learnerState.answers.append((id: question.id, value: .int(index + 1))) }
       guard let truth = option.truth else { continue }
-      let entry = OpenTruth(subject: subject, option: option, truth: truth)
-      let isReady = !isPrediction && present != nil && truth.runs.allSatisfy { runNames.contains($0) }
+      let entry = PendingOption(subject: subject, option: option, truth: truth)
+      let isReady = !isPrediction && current != nil && truth.runs.allSatisfy { runNames.contains($0) }
       if isReady {
-        settle(entry)
+        check(entry)
       } else {
-        open.append(entry)
+        pendingOptions.append(entry)
       }
     }
   }
 
   /// Checks that an option's `truth:` condition holds if and only if the option is marked correct.
-  private mutating func settle(_ entry: OpenTruth) {
+  private mutating func check(_ entry: PendingOption) {
     let runNames = runs.names
     if let missingRun = entry.truth.runs.first(where: { !runNames.contains($0) }) {
-      find(entry.option.line, entry.subject, entry.option.text, false, "no run \(missingRun) is ever played")
+      addFinding(
+        line: entry.option.line, subject: entry.subject, label: entry.option.text, holds: false,
+        "no run \(missingRun) is ever played")
       return
     }
     let part = Goal.Part(label: "", condition: entry.truth, line: entry.option.line)
     let emptyRun = Run(name: "main", scenario: lesson.scenario, branches: Branches(end: Position(.zero)))
     let initialObserver = ProofObserver(Goal(id: nil, parts: [part]), scope: scope)
-    guard let playback = played.play(present?.run ?? emptyRun, initialObserver),
+    guard let playback = playedRuns.play(current?.run ?? emptyRun, initialObserver),
       var observer = playback.observer as? ProofObserver
     else { return }
     observer.refresh(playback.world, runs)
-    let holds = observer.page.marks(playback.world)[0]
-    let measurements = observer.measured(part: 0, playback.world, runs)
-    let isRight = entry.option.isRight
+    let holds = observer.lessonObserver.partResults(in: playback.world)[0]
+    let measurements = observer.measurements(ofPart: 0, in: playback.world, runs: runs)
+    let isRight = entry.option.isCorrect
     let verdict =
       switch (isRight, holds) {
       case (true, true): "marked right, confirmed"
@@ -273,8 +278,8 @@ struct ProofWalk {
       case (true, false): "marked right, but it is false"
       case (false, true): "marked wrong, but it is true"
       }
-    find(
-      entry.option.line, entry.subject, entry.option.text, isRight == holds,
+    addFinding(
+      line: entry.option.line, subject: entry.subject, label: entry.option.text, holds: isRight == holds,
       measurements.isEmpty ? verdict : "\(verdict): \(measurements)")
   }
 }

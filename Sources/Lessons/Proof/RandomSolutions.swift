@@ -1,35 +1,37 @@
 import Engine
 import Sessions
 
-extension ProofWalk {
+extension Prover {
   /// Looks for solutions that the author didn't intend, by playing random commands that the step allows, and
   /// reports the shortest one.
   ///
   /// A solution that has nothing to do with the lesson's topic suggests that the goal is too easy. That's the
   /// author's call, so it doesn't count as a failure.
-  mutating func findWays(to goal: Goal, _ line: Int, _ subject: String, _ activity: Allowed?) {
+  mutating func findRandomSolutions(to goal: Goal, line: Int, subject: String, activity: Activity?) {
     // Random commands can't create the other runs that a goal may query, and comparing all pairs of events
     // after every event would take minutes.
-    let isSearchable = goal.parts.allSatisfy { !$0.condition.asksRuns && !$0.condition.comparesEvents }
+    let isSearchable = goal.parts.allSatisfy { !$0.condition.readsOtherRuns && !$0.condition.comparesEvents }
     guard isSearchable else { return }
     let commandNames = activity.map(\.commands).flatMap { $0.isEmpty ? nil : $0 }
     var search = GoalSearch(
-      goal, allowed: commandNames, in: lesson, mostEvents: seeds.count * Self.eventsForEachSeed)
+      goal, allowedCommands: commandNames, in: lesson, maxEvents: seeds.count * Self.eventBudgetPerSeed)
     // The search often exhausts its event budget, so shrinking gets a copy with a full one.
     var shrinker = search
-    let solutions = seeds.compactMap { seed in search.way(seed).map { (seed: seed, commands: $0.commands) } }
+    let solutions = seeds.compactMap { seed in
+      search.solution(seed: seed).map { (seed: seed, commands: $0.commands) }
+    }
     // Shrinking takes many runs, so only the shortest solution gets shrunk.
     guard var shortest = solutions.min(by: { $0.commands.count < $1.commands.count }) else { return }
-    shrinker.shorten(&shortest.commands)
+    shrinker.shrink(&shortest.commands)
     let printer = CommandText(roster: lesson.scenario.roster)
     let count = shortest.commands.count == 1 ? "1 command" : "\(shortest.commands.count) commands"
-    let summary = "\(solutions.count) of \(search.played) random runs reach it"
-    find(
-      line, subject, nil, true, "\(summary), the shortest with \(count)",
+    let summary = "\(solutions.count) of \(search.playedCount) random runs reach it"
+    addFinding(
+      line: line, subject: subject, label: nil, holds: true, "\(summary), the shortest with \(count)",
       counterexample: Counterexample(
         seed: shortest.seed, lines: ScriptText.print(Script(commands: shortest.commands), text: printer)))
   }
 
   /// Conditions are evaluated after every event, so this budget largely determines how long a proof takes.
-  private static let eventsForEachSeed = 500
+  private static let eventBudgetPerSeed = 500
 }

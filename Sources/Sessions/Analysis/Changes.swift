@@ -27,37 +27,37 @@ extension ObservedValue {
 }
 
 /// An event that changed an observed value.
-package struct Change: Hashable, Sendable {
+package struct ValueChange: Hashable, Sendable {
   package let instant: Instant
   /// The index of the event's main trace record, or nil if it left no record, as when a freeze expires.
   package let record: Int?
   /// The indices of all the trace records that the event produced.
   package let records: Range<Int>
-  package let old: Reading
-  package let new: Reading
+  package let old: ValueReading
+  package let new: ValueReading
 }
 
 /// The contents of an `ObservedValue` at one moment.
-package enum Reading: Hashable, Sendable {
+package enum ValueReading: Hashable, Sendable {
   case value(Value?)
-  case condition(Condition)
-  case node(Condition, [Field])
-  case timer(set: Instant, due: Instant)
+  case condition(NodeCondition)
+  case node(NodeCondition, [Field])
+  case timer(setAt: Instant, due: Instant)
   case noTimer
   case link([String])
 }
 
 /// An observer that tracks the most recent change to a value.
 struct ChangeFinder: Observer {
-  let observed: ObservedValue
-  private(set) var last: Change?
-  private var reading: Reading?
+  let observedValue: ObservedValue
+  private(set) var lastChange: ValueChange?
+  private var reading: ValueReading?
   private var memory: NodeMemory?
   private var traceCount = 0
   /// When the link's current clog expires, if it's clogged.
-  private var clog: Instant?
+  private var clogEnd: Instant?
 
-  init(_ observedValue: ObservedValue) { self.observed = observedValue }
+  init(_ observedValue: ObservedValue) { self.observedValue = observedValue }
 
   mutating func observe(_ world: any World) {
     defer { traceCount = world.traceCount }
@@ -65,18 +65,18 @@ struct ChangeFinder: Observer {
       reading = read(world)
       return
     }
-    guard mayDiffer(world) else { return }
+    guard mayHaveChanged(in: world) else { return }
     let new = read(world)
     guard new != old else { return }
     reading = new
     let records = traceCount..<world.traceCount
-    last = Change(
+    lastChange = ValueChange(
       instant: world.now, record: world.cause(in: records), records: records, old: old, new: new)
   }
 
   /// Returns false if a cheap check shows that the value is unchanged.
-  private mutating func mayDiffer(_ world: any World) -> Bool {
-    switch observed {
+  private mutating func mayHaveChanged(in world: any World) -> Bool {
+    switch observedValue {
     case .field(let id, _):
       guard let memory else { return true }
       return !world.isUnchanged(memory, id)
@@ -86,24 +86,24 @@ struct ChangeFinder: Observer {
       return !world.isUnchanged(memory, id)
     case .disk(let id, _):
       // The disk is first written when the node's first handler returns, even if its memory is unchanged.
-      if hasCommand(world) || reading == .value(nil) { return true }
+      if hasNewCommand(in: world) || reading == .value(nil) { return true }
       guard let memory else { return true }
       return !world.isUnchanged(memory, id)
     case .link:
-      if hasCommand(world) { return true }
+      if hasNewCommand(in: world) { return true }
       // A clog expiring doesn't count as a change, so just update the baseline.
-      if let expiry = clog, expiry <= world.now { reading = read(world) }
+      if let expiry = clogEnd, expiry <= world.now { reading = read(world) }
       return false
     case .condition, .lamport, .timer: return true
     }
   }
 
-  private func hasCommand(_ world: any World) -> Bool {
+  private func hasNewCommand(in world: any World) -> Bool {
     (traceCount..<world.traceCount).contains { world.traceKind($0) == .command }
   }
 
-  private mutating func read(_ world: any World) -> Reading {
-    switch observed {
+  private mutating func read(_ world: any World) -> ValueReading {
+    switch observedValue {
     case .field(let id, let name):
       memory = world.memory(of: id)
       return .value(world.node(id).inspection?[name])
@@ -117,17 +117,18 @@ struct ChangeFinder: Observer {
     case .lamport(let id): return .value(.int(world.lamport(of: id)))
     case .timer(let id, let name):
       guard let timer = world.timers(of: id).first(where: { $0.name == name }) else { return .noTimer }
-      return .timer(set: timer.set, due: timer.due)
+      return .timer(setAt: timer.setAt, due: timer.due)
     case .link(let from, let to):
       let link = world.link(from: from, to: to)
-      clog = link.cloggedUntil
-      return .link(Self.words(link))
+      clogEnd = link.cloggedUntil
+      return .link(Self.settings(of: link))
     }
   }
 
-  private static func words(_ link: LinkView) -> [String] {
+  private static func settings(of link: LinkView) -> [String] {
     [
-      "\(link.isCut)", "\(link.isParted)", delayText(link.delay), "\(link.lossPPM)", "\(link.duplicatePPM)",
+      "\(link.isCut)", "\(link.isPartitioned)", delayText(link.delay), "\(link.lossPPM)",
+      "\(link.duplicatePPM)",
       "\(link.reorderPPM)", link.cloggedUntil.map { "\($0.microseconds)" } ?? "",
     ] + link.cutKinds
   }
@@ -150,12 +151,12 @@ extension Session {
   /// - Returns: The change, or nil if the value has never changed or the search was canceled.
   package func lastChange(
     of value: ObservedValue, while shouldContinue: (Double) -> Bool = { _ in true }
-  ) -> Change? {
+  ) -> ValueChange? {
     let eventCount = playback.world.eventCount
     var nextSnapshot: Playback?
     for snapshot in snapshots.reversed() {
       // Skip any snapshots that are ahead of the playhead.
-      guard snapshot.world.eventCount <= eventCount, !playback.position.isPast(of: snapshot.position) else {
+      guard snapshot.world.eventCount <= eventCount, !playback.position.precedes(snapshot.position) else {
         continue
       }
       let remainingFraction =
@@ -169,17 +170,17 @@ extension Session {
   }
 
   /// Returns the last change between `snapshot` and `next`, or up to the playhead if `next` is nil.
-  private func change(of value: ObservedValue, from snapshot: Playback, to next: Playback?) -> Change? {
+  private func change(of value: ObservedValue, from snapshot: Playback, to next: Playback?) -> ValueChange? {
     let commands = branches.commands
     let endCount = next?.world.eventCount ?? playback.world.eventCount
     var finder = ChangeFinder(value)
     finder.observe(snapshot.world)
     var copy = snapshot
     copy.observer = finder
-    copy.applyDue(commands)
+    copy.applyDueCommands(commands)
     while copy.world.eventCount < endCount, copy.step(commands, limit: nil) {}
     if next == nil { copy.run(commands, to: playback.position) }
-    return (copy.observer as? ChangeFinder)?.last
+    return (copy.observer as? ChangeFinder)?.lastChange
   }
 
   /// Moves the playhead back to just after the event that produced the trace record at `index`.

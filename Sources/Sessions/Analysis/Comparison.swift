@@ -5,7 +5,7 @@ package struct Comparison: Sendable {
   package private(set) var left: Session
   package private(set) var right: Session
   /// Where the runs first diverge, or nil if they're the same up to `end`.
-  package let first: FirstDifference?
+  package let firstDifference: FirstDifference?
   /// The time at the shared playhead.
   package private(set) var now: Instant
   /// The end of the shorter run.
@@ -22,7 +22,7 @@ package struct Comparison: Sendable {
     self.left = Session(resuming: left)
     self.right = Session(resuming: right)
     end = min(left.end.instant, right.end.instant)
-    first = FirstDifference.find(left, right, until: end, while: shouldContinue)
+    firstDifference = FirstDifference.find(left, right, until: end, while: shouldContinue)
     now = .zero
     seek(to: instant)
   }
@@ -47,12 +47,12 @@ package struct Comparison: Sendable {
   /// Moves to the previous instant at which something happened in either run. Returns false at the start.
   package mutating func stepBack() -> Bool {
     guard now > .zero else { return false }
-    seek(to: [left, right].compactMap(before).max() ?? .zero)
+    seek(to: [left, right].compactMap(previousActivityTime).max() ?? .zero)
     return true
   }
 
   /// Returns the last instant before the playhead at which a run had an event or a command, if any.
-  private func before(_ session: Session) -> Instant? {
+  private func previousActivityTime(_ session: Session) -> Instant? {
     let world = session.world
     let lastRecordTime = stride(from: world.traceCount - 1, through: 0, by: -1).lazy
       .map { world.traceEvent($0).time }.first { $0 < now }
@@ -65,26 +65,27 @@ package struct Comparison: Sendable {
   }
 
   /// The times of both runs' markers and of the first difference, sorted and without duplicates.
-  package var marks: [Instant] {
-    let times = (left.marks.marks + right.marks.marks).map(\.instant) + (first.map { [$0.instant] } ?? [])
+  package var markerTimes: [Instant] {
+    let times =
+      (left.markers.all + right.markers.all).map(\.instant) + (firstDifference.map { [$0.instant] } ?? [])
     return Set(times).filter { $0 <= end }.sorted()
   }
 
   // MARK: Differences
 
   /// The commands in each run that the other run doesn't have at the same position.
-  package var ownCommands: (left: [Timed<Command>], right: [Timed<Command>]) {
-    let leftCommands = Self.commands(left.run)
-    let rightCommands = Self.commands(right.run)
+  package var uniqueCommands: (left: [Timed<Command>], right: [Timed<Command>]) {
+    let leftCommands = Self.allCommands(in: left.run)
+    let rightCommands = Self.allCommands(in: right.run)
     return (
-      Self.rest(of: leftCommands, without: rightCommands), Self.rest(of: rightCommands, without: leftCommands)
+      Self.unmatched(leftCommands, in: rightCommands), Self.unmatched(rightCommands, in: leftCommands)
     )
   }
 
-  private static func commands(_ run: Run) -> [Timed<Command>] { run.scenario.script + run.commands }
+  private static func allCommands(in run: Run) -> [Timed<Command>] { run.scenario.script + run.commands }
 
-  private static func rest(
-    of commands: [Timed<Command>], without others: [Timed<Command>]
+  private static func unmatched(
+    _ commands: [Timed<Command>], in others: [Timed<Command>]
   ) -> [Timed<Command>] {
     var others = others
     return commands.filter { command in
@@ -108,7 +109,7 @@ package struct Difference: Equatable, Sendable {
     /// A field of a node, or its condition.
     case node(NodeID, field: String)
     /// A client operation, with the text of its request.
-    case operation(NodeID, words: String)
+    case operation(NodeID, request: String)
   }
 
   package let subject: Subject
@@ -124,7 +125,8 @@ package struct Difference: Equatable, Sendable {
   }
 
   static func all(_ left: any World, _ right: any World) -> [Difference] {
-    counts(left, right) + left.roster.ids.flatMap { nodes(left, right, $0) } + operations(left, right)
+    countDifferences(left, right) + left.roster.ids.flatMap { nodeDifferences(left, right, $0) }
+      + operationDifferences(left, right)
   }
 
   /// Returns nil if the two values are equal.
@@ -135,14 +137,14 @@ package struct Difference: Equatable, Sendable {
     self.right = right
   }
 
-  private static func counts(_ left: any World, _ right: any World) -> [Difference] {
+  private static func countDifferences(_ left: any World, _ right: any World) -> [Difference] {
     let names = ["leaders", "acknowledged and lost", "stale reads", "violations"]
-    return zip(names, zip(numbers(left), numbers(right))).compactMap { name, pair in
+    return zip(names, zip(countedValues(left), countedValues(right))).compactMap { name, pair in
       Difference(.count(name), String(pair.0), String(pair.1))
     }
   }
 
-  private static func numbers(_ world: any World) -> [Int] {
+  private static func countedValues(_ world: any World) -> [Int] {
     [
       world.nodes.count { $0.condition != .down && $0.inspection?.tone == .strong },
       world.rows(of: "lost_acked")?.count ?? 0, world.rows(of: "stale_reads")?.count ?? 0,
@@ -151,7 +153,7 @@ package struct Difference: Equatable, Sendable {
   }
 
   /// Returns the differences in one node's condition and fields. A node that's missing on the right has none.
-  static func nodes(_ left: any World, _ right: any World, _ id: NodeID) -> [Difference] {
+  static func nodeDifferences(_ left: any World, _ right: any World, _ id: NodeID) -> [Difference] {
     guard id.index < right.roster.count else { return [] }
     let leftNode = left.node(id)
     let rightNode = right.node(id)
@@ -167,7 +169,7 @@ package struct Difference: Equatable, Sendable {
     return (condition.map { [$0] } ?? []) + fields
   }
 
-  private static func operations(_ left: any World, _ right: any World) -> [Difference] {
+  private static func operationDifferences(_ left: any World, _ right: any World) -> [Difference] {
     var unmatchedOperations = right.history
     var differences: [Difference] = []
     for operation in left.history {
@@ -182,7 +184,7 @@ package struct Difference: Equatable, Sendable {
   }
 
   private static func subject(_ operation: Operation) -> Subject {
-    .operation(operation.client, words: operation.words.map(\.text).joined(separator: " "))
+    .operation(operation.client, request: operation.words.map(\.text).joined(separator: " "))
   }
 
   private static func outcome(_ operation: Operation) -> String {

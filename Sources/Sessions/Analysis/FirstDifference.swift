@@ -23,7 +23,7 @@ package struct FirstDifference: Sendable {
     else {
       return FirstDifference(instant: .zero, left: [], right: [], nodes: [])
     }
-    var comparator = TwinNodes()
+    var comparator = NodeComparator()
     let totalMicroseconds = Double(max(1, end.microseconds))
     for stepCount in 0... {
       if stepCount % 1_000 == 0,
@@ -31,32 +31,34 @@ package struct FirstDifference: Sendable {
       {
         return nil
       }
-      let leftRecords = leftCursor.news()
-      let rightRecords = rightCursor.news()
-      if let instant = parting(leftRecords, rightRecords, leftCursor.world, rightCursor.world, &comparator),
+      let leftRecords = leftCursor.takeNewRecords()
+      let rightRecords = rightCursor.takeNewRecords()
+      if let instant = divergenceTime(
+        leftRecords, rightRecords, leftCursor.world, rightCursor.world, &comparator),
         instant <= end
       {
-        return describe(left, right, at: instant)
+        return difference(between: left, and: right, at: instant)
       }
       let didStepLeft = leftCursor.step(until: end)
       let didStepRight = rightCursor.step(until: end)
       guard didStepLeft || didStepRight else { break }
     }
     guard
-      let instant = parting(
-        leftCursor.news(), rightCursor.news(), leftCursor.world, rightCursor.world, &comparator)
+      let instant = divergenceTime(
+        leftCursor.takeNewRecords(), rightCursor.takeNewRecords(), leftCursor.world, rightCursor.world,
+        &comparator)
     else { return nil }
-    return describe(left, right, at: instant)
+    return difference(between: left, and: right, at: instant)
   }
 
   /// Compares the new trace records of two worlds and the nodes they involve. Returns the time of the first
   /// mismatch, or nil if there is none.
-  private static func parting(
+  private static func divergenceTime(
     _ leftRecords: [Int], _ rightRecords: [Int], _ left: any World, _ right: any World,
-    _ comparator: inout TwinNodes
+    _ comparator: inout NodeComparator
   ) -> Instant? {
     for (leftIndex, rightIndex) in zip(leftRecords, rightRecords)
-    where !isSame(left, leftIndex, right, rightIndex) {
+    where !recordsMatch(left, leftIndex, right, rightIndex) {
       return min(left.traceEvent(leftIndex).time, right.traceEvent(rightIndex).time)
     }
     if leftRecords.count > rightRecords.count { return left.traceEvent(leftRecords[rightRecords.count]).time }
@@ -64,53 +66,53 @@ package struct FirstDifference: Sendable {
       return right.traceEvent(rightRecords[leftRecords.count]).time
     }
     let involvedNodes = Set(
-      leftRecords.flatMap { [left.traceEvent($0).node, left.traceEvent($0).other] }.compactMap { $0 })
-    return involvedNodes.contains { !comparator.areSame($0, left, right) } ? left.now : nil
+      leftRecords.flatMap { [left.traceEvent($0).node, left.traceEvent($0).peer] }.compactMap { $0 })
+    return involvedNodes.contains { !comparator.statesMatch($0, left, right) } ? left.now : nil
   }
 
-  private static func isSame(
+  private static func recordsMatch(
     _ left: any World, _ leftIndex: Int, _ right: any World, _ rightIndex: Int
   ) -> Bool {
     let leftEvent = left.traceEvent(leftIndex)
     let rightEvent = right.traceEvent(rightIndex)
     guard leftEvent.time == rightEvent.time, leftEvent.kind == rightEvent.kind,
-      leftEvent.node == rightEvent.node, leftEvent.other == rightEvent.other,
+      leftEvent.node == rightEvent.node, leftEvent.peer == rightEvent.peer,
       leftEvent.message == rightEvent.message, leftEvent.lamport == rightEvent.lamport
     else { return false }
     return leftEvent.kind == .receive
-      || left.traceLine(leftIndex).content == right.traceLine(rightIndex).content
+      || left.traceView(leftIndex).content == right.traceView(rightIndex).content
   }
 
   /// Replays both runs through `instant` and collects the trace records and node states that differ there.
-  private static func describe(
-    _ left: Run, _ right: Run, at instant: Instant
+  private static func difference(
+    between left: Run, and right: Run, at instant: Instant
   ) -> FirstDifference {
     var leftPlayback = Playback(left.scenario)
     var rightPlayback = Playback(right.scenario)
     leftPlayback.run(left.commands, to: Position(instant))
     rightPlayback.run(right.commands, to: Position(instant))
-    let leftRecords = lines(leftPlayback.world, at: instant)
-    let rightRecords = lines(rightPlayback.world, at: instant)
+    let leftRecords = records(in: leftPlayback.world, at: instant)
+    let rightRecords = records(in: rightPlayback.world, at: instant)
     return FirstDifference(
-      instant: instant, left: rest(of: leftRecords, without: rightRecords),
-      right: rest(of: rightRecords, without: leftRecords),
+      instant: instant, left: unmatched(leftRecords, in: rightRecords),
+      right: unmatched(rightRecords, in: leftRecords),
       nodes: leftPlayback.world.roster.ids.flatMap {
-        Difference.nodes(leftPlayback.world, rightPlayback.world, $0)
+        Difference.nodeDifferences(leftPlayback.world, rightPlayback.world, $0)
       })
   }
 
-  private static func lines(_ world: any World, at instant: Instant) -> [TraceView] {
+  private static func records(in world: any World, at instant: Instant) -> [TraceView] {
     let indices = stride(from: world.traceCount - 1, through: 0, by: -1).prefix {
       world.traceEvent($0).time >= instant
     }
-    return indices.reversed().map { world.traceLine($0) }.filter { !$0.isSetting }
+    return indices.reversed().map { world.traceView($0) }.filter { !$0.isSetCommand }
   }
 
-  private static func rest(of records: [TraceView], without others: [TraceView]) -> [TraceView] {
+  private static func unmatched(_ records: [TraceView], in others: [TraceView]) -> [TraceView] {
     var others = others
     return records.filter { record in
       let index = others.firstIndex {
-        $0.kind == record.kind && $0.node == record.node && $0.other == record.other
+        $0.kind == record.kind && $0.node == record.node && $0.peer == record.peer
           && $0.content == record.content
       }
       if let index { others.remove(at: index) }
@@ -120,7 +122,7 @@ package struct FirstDifference: Sendable {
 }
 
 extension TraceView {
-  fileprivate var isSetting: Bool {
+  fileprivate var isSetCommand: Bool {
     guard case .set? = command else { return false }
     return true
   }
@@ -128,23 +130,23 @@ extension TraceView {
 
 /// Compares corresponding nodes in two worlds. Inspecting a node is slow, so it skips nodes whose memory
 /// hasn't changed since they last matched.
-private struct TwinNodes {
-  private var same: [NodeID: (NodeMemory, NodeMemory)] = [:]
+private struct NodeComparator {
+  private var lastMatchingStates: [NodeID: (NodeMemory, NodeMemory)] = [:]
 
-  mutating func areSame(_ id: NodeID, _ left: any World, _ right: any World) -> Bool {
+  mutating func statesMatch(_ id: NodeID, _ left: any World, _ right: any World) -> Bool {
     guard id.index < right.roster.count, left.condition(of: id) == right.condition(of: id) else {
-      return Difference.nodes(left, right, id).isEmpty
+      return Difference.nodeDifferences(left, right, id).isEmpty
     }
     // Clients have no fields to compare.
     if left.roster.isClient(id) { return true }
-    if let (leftMemory, rightMemory) = same[id], left.isUnchanged(leftMemory, id),
+    if let (leftMemory, rightMemory) = lastMatchingStates[id], left.isUnchanged(leftMemory, id),
       right.isUnchanged(rightMemory, id)
     {
       return true
     }
-    guard Difference.nodes(left, right, id).isEmpty else { return false }
+    guard Difference.nodeDifferences(left, right, id).isEmpty else { return false }
     if let leftMemory = left.memory(of: id), let rightMemory = right.memory(of: id) {
-      same[id] = (leftMemory, rightMemory)
+      lastMatchingStates[id] = (leftMemory, rightMemory)
     }
     return true
   }
@@ -155,13 +157,13 @@ private struct RunCursor {
   private var playback: Playback
   private let commands: [Timed<Command>]
   private let end: Position
-  private var seen = 0
+  private var processedCount = 0
 
   init(_ playback: Playback, _ run: Run) {
     self.playback = playback
     commands = run.commands
     end = run.end
-    self.playback.applyDue(commands)
+    self.playback.applyDueCommands(commands)
   }
 
   var world: any World { playback.world }
@@ -171,10 +173,10 @@ private struct RunCursor {
   }
 
   /// Returns the indices of the trace records added since the last call, excluding `set` commands.
-  mutating func news() -> [Int] {
-    defer { seen = world.traceCount }
-    return (seen..<world.traceCount).filter {
-      world.traceKind($0) != .command || !world.traceLine($0).isSetting
+  mutating func takeNewRecords() -> [Int] {
+    defer { processedCount = world.traceCount }
+    return (processedCount..<world.traceCount).filter {
+      world.traceKind($0) != .command || !world.traceView($0).isSetCommand
     }
   }
 }

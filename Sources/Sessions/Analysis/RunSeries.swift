@@ -8,19 +8,19 @@ package struct RunSeries: Sendable {
   /// The statistics for one interval. Bucket `i` covers `bucketWidth * i ..< bucketWidth * (i + 1)`.
   package struct Bucket: Equatable, Sendable {
     /// The number of operations that completed, successfully or not.
-    package var ended = 0
-    package var answered = 0
+    package var completedCount = 0
+    package var successCount = 0
     /// The latencies of the successful operations, in microseconds, unsorted.
     package var latencies: [Int64] = []
     /// The peak number of operations waiting for a response.
-    package var waiting = 0
+    package var maxPending = 0
     /// The peak number of messages in flight, not counting duplicates.
-    package var inFlight = 0
+    package var maxInFlight = 0
     /// The number of boots, sends, receives, timers and direct requests, indexed by node or client ID.
-    package var events: [Int]
+    package var eventCounts: [Int]
 
     /// The fraction of completed operations that succeeded, in thousandths, or nil if none completed.
-    package var availability: Int? { ended == 0 ? nil : answered * 1000 / ended }
+    package var availability: Int? { completedCount == 0 ? nil : successCount * 1000 / completedCount }
 
     /// Returns a latency percentile in microseconds, by the nearest-rank method, or nil if there's no data.
     package func latency(percent: Int) -> Int64? {
@@ -30,93 +30,100 @@ package struct RunSeries: Sendable {
     }
 
     /// Merges the next bucket into this one.
-    mutating func join(_ next: Bucket) {
-      ended += next.ended
-      answered += next.answered
+    mutating func merge(_ next: Bucket) {
+      completedCount += next.completedCount
+      successCount += next.successCount
       latencies += next.latencies
-      waiting = max(waiting, next.waiting)
-      inFlight = max(inFlight, next.inFlight)
-      for node in events.indices { events[node] += next.events[node] }
+      maxPending = max(maxPending, next.maxPending)
+      maxInFlight = max(maxInFlight, next.maxInFlight)
+      for node in eventCounts.indices { eventCounts[node] += next.eventCounts[node] }
     }
   }
 
   package private(set) var buckets: [Bucket] = []
   /// The width of each bucket in microseconds.
-  package private(set) var width: Int64 = Self.leastWidth
-  package static let leastWidth: Int64 = 50_000
-  package static let mostBuckets = 512
+  package private(set) var bucketWidth: Int64 = Self.minBucketWidth
+  package static let minBucketWidth: Int64 = 50_000
+  package static let maxBuckets = 512
 
-  private var roster = 0
-  private var seen = 0
-  private var begun = 0
-  private var last: TraceEvent?
+  private var endpointCount = 0
+  private var processedCount = 0
+  private var startedOperationCount = 0
+  private var lastEvent: TraceEvent?
   private var generation = -1
   /// The numbers of the operations that are still waiting for a response.
-  private var open: [Int] = []
-  private var inFlight = 0
+  private var pendingOperations: [Int] = []
+  private var inFlightCount = 0
 
   package init() {}
 
   /// Returns true if the series reflects the entire trace of `world`.
-  package func isComplete(_ world: any World, generation: Int) -> Bool {
-    generation == self.generation && seen == world.traceCount && isPast(of: world)
+  package func isUpToDate(with world: any World, generation: Int) -> Bool {
+    generation == self.generation && processedCount == world.traceCount && isPrefix(of: world)
   }
 
   /// Returns true if the trace of `world` contains the last record that the series processed.
-  private func isPast(of world: any World) -> Bool {
-    guard let event = last else { return true }
+  private func isPrefix(of world: any World) -> Bool {
+    guard let event = lastEvent else { return true }
     return event.index < world.traceCount && world.traceEvent(event.index) == event
   }
 
   /// Processes up to `maxEvents` new trace records. Starts over if `generation` has changed or the world has
   /// been rewound.
-  package mutating func follow(_ world: any World, generation: Int, mostEvents: Int = .max) {
+  package mutating func update(from world: any World, generation: Int, maxEvents: Int = .max) {
     let traceCount = world.traceCount
-    if generation != self.generation || !isPast(of: world) { self = RunSeries() }
+    if generation != self.generation || !isPrefix(of: world) { self = RunSeries() }
     self.generation = generation
-    roster = world.roster.count
-    let end = mostEvents < traceCount - seen ? seen + mostEvents : traceCount
-    while seen < end {
-      let event = world.traceEvent(seen)
-      reach(event.time)
-      read(event, world)
-      last = event
-      seen += 1
+    endpointCount = world.roster.count
+    let end = maxEvents < traceCount - processedCount ? processedCount + maxEvents : traceCount
+    while processedCount < end {
+      let event = world.traceEvent(processedCount)
+      extend(to: event.time)
+      process(event, world)
+      lastEvent = event
+      processedCount += 1
     }
-    if seen == traceCount { reach(world.now) }
+    if processedCount == traceCount { extend(to: world.now) }
   }
 
-  private mutating func read(_ event: TraceEvent, _ world: any World) {
-    if event.isCounted, let node = event.node { buckets[buckets.count - 1].events[node.index] += 1 }
+  private mutating func process(_ event: TraceEvent, _ world: any World) {
+    if event.ticksLogicalClock, let node = event.node {
+      buckets[buckets.count - 1].eventCounts[node.index] += 1
+    }
     switch event.kind {
-    case .send: count(event.message, 1)
-    case .receive, .lost: count(event.message, -1)
-    case .outcome: closeOperations(world)
+    case .send: adjustInFlightCount(for: event.message, by: 1)
+    case .receive, .lost: adjustInFlightCount(for: event.message, by: -1)
+    case .outcome: countCompletedOperations(world)
     default: break
     }
-    while begun < world.operationCount, world.operation(begun).begun <= event.index {
-      open.append(begun)
-      begun += 1
+    while startedOperationCount < world.operationCount,
+      world.operation(startedOperationCount).startTraceIndex <= event.index
+    {
+      pendingOperations.append(startedOperationCount)
+      startedOperationCount += 1
     }
     // An operation can start and complete in the same record, so check again.
-    if event.kind == .outcome { closeOperations(world) }
-    buckets[buckets.count - 1].waiting = max(buckets[buckets.count - 1].waiting, open.count)
+    if event.kind == .outcome { countCompletedOperations(world) }
+    buckets[buckets.count - 1].maxPending = max(
+      buckets[buckets.count - 1].maxPending, pendingOperations.count)
   }
 
-  private mutating func count(_ message: MessageName?, _ delta: Int) {
+  private mutating func adjustInFlightCount(for message: MessageName?, by delta: Int) {
     guard let message, message.original == message else { return }
-    inFlight += delta
-    buckets[buckets.count - 1].inFlight = max(buckets[buckets.count - 1].inFlight, inFlight)
+    inFlightCount += delta
+    buckets[buckets.count - 1].maxInFlight = max(buckets[buckets.count - 1].maxInFlight, inFlightCount)
   }
 
-  private mutating func closeOperations(_ world: any World) {
+  private mutating func countCompletedOperations(_ world: any World) {
     let bucketIndex = buckets.count - 1
-    open.removeAll { number in
+    pendingOperations.removeAll { number in
       let operation = world.operation(number)
-      guard operation.status != .pending, operation.ended.map({ $0 <= seen }) ?? true else { return false }
-      buckets[bucketIndex].ended += 1
+      guard operation.status != .pending, operation.endTraceIndex.map({ $0 <= processedCount }) ?? true else {
+        return false
+      }
+      buckets[bucketIndex].completedCount += 1
       if operation.isAcknowledged, let returnTime = operation.returned {
-        buckets[bucketIndex].answered += 1
+        buckets[bucketIndex].successCount += 1
         buckets[bucketIndex].latencies.append((returnTime - operation.invoked).inMicroseconds)
       }
       return true
@@ -124,20 +131,20 @@ package struct RunSeries: Sendable {
   }
 
   /// Adds buckets until the last one contains `time`.
-  private mutating func reach(_ time: Instant) {
-    while time.microseconds / width >= Int64(Self.mostBuckets) { halve() }
-    let requiredCount = Int(time.microseconds / width) + 1
+  private mutating func extend(to time: Instant) {
+    while time.microseconds / bucketWidth >= Int64(Self.maxBuckets) { halveResolution() }
+    let requiredCount = Int(time.microseconds / bucketWidth) + 1
     while buckets.count < requiredCount {
-      var bucket = Bucket(events: Array(repeating: 0, count: roster))
-      bucket.waiting = open.count
-      bucket.inFlight = inFlight
+      var bucket = Bucket(eventCounts: Array(repeating: 0, count: endpointCount))
+      bucket.maxPending = pendingOperations.count
+      bucket.maxInFlight = inFlightCount
       buckets.append(bucket)
     }
   }
 
-  private mutating func halve() {
+  private mutating func halveResolution() {
     buckets = merged(by: 2)
-    width *= 2
+    bucketWidth *= 2
   }
 
   /// Returns the buckets merged in groups of `factor`. The last group may be smaller.
@@ -145,7 +152,7 @@ package struct RunSeries: Sendable {
     guard factor > 1 else { return buckets }
     return stride(from: 0, to: buckets.count, by: factor).map { first in
       var bucket = buckets[first]
-      for next in buckets[first..<min(buckets.count, first + factor)].dropFirst() { bucket.join(next) }
+      for next in buckets[first..<min(buckets.count, first + factor)].dropFirst() { bucket.merge(next) }
       return bucket
     }
   }

@@ -4,7 +4,7 @@ import Engine
 /// A violation of one of a system's guarantees, with its time and cause.
 package struct Violation: Equatable, Sendable {
   /// The text of the guarantee that was violated.
-  package let promise: String
+  package let guarantee: String
   /// The time of the offending event, or the end of the run if no single event is responsible.
   package let time: Instant
   package let cause: Cause
@@ -17,27 +17,27 @@ package struct Violation: Equatable, Sendable {
     /// An invariant stopped holding after this node event, which is nil if no event was responsible.
     case event(TraceView?)
     /// Messages are multiplying without bound.
-    case storm(events: Int)
+    case messageStorm(eventCount: Int)
     /// An acknowledged write can no longer be read.
-    case lostWrite(Engine.Operation, others: Int)
+    case lostWrite(Engine.Operation, otherCount: Int)
     /// A read missed a write that was acknowledged before the read started.
-    case staleRead(Engine.Operation, missed: Engine.Operation?, others: Int)
+    case staleRead(Engine.Operation, missedWrite: Engine.Operation?, otherCount: Int)
     /// The history isn't linearizable. Holds the checker's explanation.
-    case disorder(String)
+    case notLinearizable(String)
     /// An eventual invariant still doesn't hold after the system has had time to recover.
-    case unmet(healed: Instant)
+    case unmetEventualInvariant(healedAt: Instant)
     /// Something that must happen at least once every `maxGap` has stopped happening.
-    case stopped(gap: Duration, healed: Instant)
+    case stalled(maxGap: Duration, healedAt: Instant)
     /// An operation that started after recovery never got a response.
-    case unanswered(Engine.Operation, others: Int, healed: Instant)
+    case unanswered(Engine.Operation, otherCount: Int, healedAt: Instant)
     /// Every request of one kind has been refused since `recoveredAt`. Holds the most recent one.
-    case refused(Engine.Operation, settled: Instant, healed: Instant)
+    case refused(Engine.Operation, recoveredAt: Instant, healedAt: Instant)
   }
 
   /// An implicit guarantee that applies to every system.
-  static let stormPromise = "messages do not multiply without bound"
+  static let noStormGuarantee = "messages do not multiply without bound"
   /// A guarantee that's checked for the systems that declare it, and for others on request.
-  package static let orderPromise = HistoryGuarantee.linearizable.promise
+  package static let linearizabilityGuarantee = HistoryGuarantee.linearizable.summary
 }
 
 /// The result of checking a run against its system's guarantees.
@@ -45,9 +45,9 @@ package struct RunVerdict: Equatable, Sendable {
   /// One violation for each guarantee that was broken, in the order they were found.
   package private(set) var violations: [Violation] = []
   /// Messages explaining why some guarantees couldn't be checked.
-  package private(set) var obstacles: [String] = []
+  package private(set) var inconclusiveReasons: [String] = []
   /// The entry in `inconclusiveReasons` that explains why the linearizability check gave up, if it did.
-  package private(set) var orderObstacle: String?
+  package private(set) var linearizabilityUnknownReason: String?
 
   /// Checks a finished run.
   ///
@@ -59,63 +59,71 @@ package struct RunVerdict: Equatable, Sendable {
   ///     guarantee it.
   ///   - bounds: The resource limits for the linearizability check.
   package init(
-    of world: any World, demandsProgress: Bool, demandsOrder: Bool = false, within bounds: Bounds = .verdict
+    of world: any World, requiresProgress: Bool, requiresLinearizability: Bool = false,
+    within bounds: Bounds = .standard
   ) {
     let historyGuarantees = world.schema.guarantees.historyGuarantees
-    violations = world.brokenInvariants + historyGuarantees.compactMap(world.violation)
+    violations = world.invariantViolations + historyGuarantees.compactMap(world.violation)
     let isStorm = world.isStorm
-    if isStorm { violations.append(world.storm) }
-    if demandsOrder || historyGuarantees.contains(.linearizable) { judgeOrder(world, within: bounds) }
-    if let stopReason = world.stopReason { obstacles.append(stopReason.sentence(in: world.roster)) }
-    guard demandsProgress, !isStorm, world.stopReason == nil else { return }
-    let (healedAt, recoveredAt) = world.rest
-    obstacles += world.unhealed
-    if obstacles.isEmpty, recoveredAt > world.now {
-      obstacles = [
-        "the run ends at \((world.now - .zero).inSeconds); the last fault was over at "
-          + "\((healedAt - .zero).inSeconds) and \(world.schema.description.name) settles in "
-          + world.recovery.text
+    if isStorm { violations.append(world.stormViolation) }
+    if requiresLinearizability || historyGuarantees.contains(.linearizable) {
+      checkLinearizability(world, within: bounds)
+    }
+    if let stopReason = world.stopReason { inconclusiveReasons.append(stopReason.message(in: world.roster)) }
+    guard requiresProgress, !isStorm, world.stopReason == nil else { return }
+    let (healedAt, recoveredAt) = world.recoveryWindow
+    inconclusiveReasons += world.unhealedFaults
+    if inconclusiveReasons.isEmpty, recoveredAt > world.now {
+      inconclusiveReasons = [
+        "the run ends at \((world.now - .zero).exactSecondsText); the last fault was over at "
+          + "\((healedAt - .zero).exactSecondsText) and \(world.schema.description.name) settles in "
+          + world.recoveryTime.text
       ]
     }
-    if obstacles.isEmpty { violations += world.unmetProgress(since: recoveredAt, healed: healedAt) }
+    if inconclusiveReasons.isEmpty {
+      violations += world.progressViolations(since: recoveredAt, healedAt: healedAt)
+    }
   }
 
   /// Checks that each key is linearizable.
-  private mutating func judgeOrder(_ world: any World, within bounds: Bounds) {
+  private mutating func checkLinearizability(_ world: any World, within bounds: Bounds) {
     let (history, report) = Linearizability.check(world.history, of: world, within: bounds)
-    orderObstacle = report.obstacle
-    if let reason = orderObstacle { obstacles.append(reason) }
-    guard let finding = report.findings.first, let stuckIndex = finding.linearization?.stuck else { return }
+    linearizabilityUnknownReason = report.unknownReason
+    if let reason = linearizabilityUnknownReason { inconclusiveReasons.append(reason) }
+    guard let finding = report.findings.first, let stuckIndex = finding.linearization?.stuckCall else {
+      return
+    }
     let time = history.calls[stuckIndex].returnedTime.map { Instant(microseconds: $0 / 1_000) } ?? world.now
     violations.append(
       Violation(
-        promise: Violation.orderPromise, time: time, cause: .disorder(finding.sentence), roster: world.roster)
+        guarantee: Violation.linearizabilityGuarantee, time: time,
+        cause: .notLinearizable(finding.explanation), roster: world.roster)
     )
   }
 }
 
 extension Bounds {
   /// The default limits for checking a run. They cap steps instead of time, so verdicts are deterministic.
-  package static let verdict = Bounds(steps: 20_000_000)
+  package static let standard = Bounds(steps: 20_000_000)
 
   /// Returns the standard limits, but also stops the check once `shouldContinue` returns false.
-  package static func verdict(while shouldContinue: @escaping @Sendable () -> Bool) -> Bounds {
-    Bounds(steps: verdict.steps) { !shouldContinue() }
+  package static func standard(while shouldContinue: @escaping @Sendable () -> Bool) -> Bounds {
+    Bounds(steps: standard.steps) { !shouldContinue() }
   }
 }
 
 extension Duration {
   /// The exact duration in seconds, in script syntax, such as `5.2s`.
-  package var inSeconds: String { fixedPointText(inMicroseconds, scale: 1_000_000) + "s" }
+  package var exactSecondsText: String { fixedPointText(inMicroseconds, scale: 1_000_000) + "s" }
 }
 
 extension World {
   // MARK: Invariants
 
-  fileprivate var brokenInvariants: [Violation] {
+  fileprivate var invariantViolations: [Violation] {
     guard !violations.isEmpty else { return [] }
     return (0..<traceCount).filter { traceKind($0) == .violation }.compactMap { index in
-      let record = traceLine(index)
+      let record = traceView(index)
       guard case .violation(let guarantee) = record.content else { return nil }
       return violation(of: guarantee, at: record.time, .event(event(before: index)))
     }
@@ -124,7 +132,7 @@ extension World {
   private func violation(
     of guarantee: String, at time: Instant? = nil, _ cause: Violation.Cause
   ) -> Violation {
-    Violation(promise: guarantee, time: time ?? now, cause: cause, roster: roster)
+    Violation(guarantee: guarantee, time: time ?? now, cause: cause, roster: roster)
   }
 
   /// Returns the node event that led to the violation at `violationIndex` in the trace, such as `n2 received
@@ -135,14 +143,16 @@ extension World {
       let event = traceEvent(index)
       guard event.time == time, event.kind != .command else { return nil }
       switch event.kind {
-      case .boot, .timer, .serve, .receive: return traceLine(index)
+      case .boot, .timer, .serve, .receive: return traceView(index)
       default: continue
       }
     }
     return nil
   }
 
-  fileprivate var storm: Violation { violation(of: Violation.stormPromise, .storm(events: eventCount)) }
+  fileprivate var stormViolation: Violation {
+    violation(of: Violation.noStormGuarantee, .messageStorm(eventCount: eventCount))
+  }
 
   // MARK: History guarantees
 
@@ -151,16 +161,16 @@ extension World {
   fileprivate func violation(of guarantee: HistoryGuarantee) -> Violation? {
     switch guarantee {
     case .lostAcked:
-      let lostWrites = operations(with: "survives", false)
+      let lostWrites = operations(where: "survives", is: false)
       return lostWrites.first.map {
-        violation(of: guarantee.promise, .lostWrite($0, others: lostWrites.count - 1))
+        violation(of: guarantee.summary, .lostWrite($0, otherCount: lostWrites.count - 1))
       }
     case .staleReads:
-      let staleReads = operations(with: "stale", true)
+      let staleReads = operations(where: "stale", is: true)
       guard let first = staleReads.first else { return nil }
       let missedWrite = write(missedBy: first)
       return violation(
-        of: guarantee.promise, .staleRead(first, missed: missedWrite, others: staleReads.count - 1))
+        of: guarantee.summary, .staleRead(first, missedWrite: missedWrite, otherCount: staleReads.count - 1))
     case .linearizable: return nil
     }
   }
@@ -179,7 +189,7 @@ extension World {
   }
 
   /// Returns the operations whose row in the `ops` table has `value` in `column`.
-  private func operations(with column: String, _ value: Bool) -> [Engine.Operation] {
+  private func operations(where column: String, is value: Bool) -> [Engine.Operation] {
     guard let table = schema.tables.first(where: { $0.name == "ops" }), let index = table.index(of: column),
       let rows = rows(of: "ops")
     else { return [] }
@@ -189,36 +199,42 @@ extension World {
   // MARK: Liveness
 
   /// When the last fault ended, and when the system should have recovered from it.
-  fileprivate var rest: (healedAt: Instant, recoveredAt: Instant) {
+  fileprivate var recoveryWindow: (healedAt: Instant, recoveredAt: Instant) {
     var healedAt = nodes.map(\.since).max() ?? .zero
     let timeColumn = schema.tables.first { $0.name == "faults" }?.index(of: "at")
     if let timeColumn, case .time(let time)? = rows(of: "faults")?.last?[timeColumn] {
       healedAt = max(healedAt, .zero + time)
     }
-    return (healedAt, healedAt + recovery)
+    return (healedAt, healedAt + recoveryTime)
   }
 
   /// The progress properties whose counts don't increase when a copy of the world runs for another `maxGap`.
-  private var stopped: [ProgressPropertySchema] {
+  private var stalledProperties: [ProgressPropertySchema] {
     schema.guarantees.progressProperties.enumerated().filter { index, property in
       var future = self
-      let end = now + property.gap
+      let end = now + property.maxGap
       future.run(until: end)
-      return future.progressProperties[index] <= progressProperties[index]
+      return future.progressCounts[index] <= progressCounts[index]
     }.map(\.element)
   }
 
-  fileprivate func unmetProgress(since recoveredAt: Instant, healed: Instant) -> [Violation] {
-    var violations = unmetEventualInvariants.map { violation(of: $0, .unmet(healed: healed)) }
-    violations += stopped.map { violation(of: $0.promise, .stopped(gap: $0.gap, healed: healed)) }
+  fileprivate func progressViolations(since recoveredAt: Instant, healedAt: Instant) -> [Violation] {
+    var violations = unmetEventualInvariants.map {
+      violation(of: $0, .unmetEventualInvariant(healedAt: healedAt))
+    }
+    violations += stalledProperties.map {
+      violation(of: $0.summary, .stalled(maxGap: $0.maxGap, healedAt: healedAt))
+    }
     // Only consider operations that started after recovery and have had time to finish.
-    let operations = history.filter { $0.invoked >= recoveredAt && $0.invoked + roster.grace <= now }
+    let operations = history.filter {
+      $0.invoked >= recoveredAt && $0.invoked + roster.maxOperationTime <= now
+    }
     let unansweredOperations = operations.filter { $0.status != .ok && $0.status != .refused }
     if let first = unansweredOperations.first {
       violations.append(
         violation(
           of: "every operation is answered once all faults heal",
-          .unanswered(first, others: unansweredOperations.count - 1, healed: healed)))
+          .unanswered(first, otherCount: unansweredOperations.count - 1, healedAt: healedAt)))
     }
     for request in schema.requests where !request.mayBeRefused {
       let operationsOfKind = operations.filter { $0.kind == request.kind }
@@ -228,7 +244,7 @@ extension World {
       violations.append(
         violation(
           of: "each kind of request is served once all faults heal",
-          .refused(last, settled: recoveredAt, healed: healed)))
+          .refused(last, recoveredAt: recoveredAt, healedAt: healedAt)))
     }
     return violations
   }

@@ -10,32 +10,33 @@ package struct Chaos: Sendable {
   /// The kinds of fault to inject, or nil for every kind that the system claims to survive.
   package let kinds: [FaultKind]?
   /// Whether to check linearizability even if the system doesn't guarantee it.
-  package let demandsOrder: Bool
+  package let requiresLinearizability: Bool
   /// Explains how these settings break the system's assumptions, or nil if they don't.
   package let unmetAssumption: String?
   /// How long the system gets to recover after the last fault.
-  private let settling: Duration
+  private let recoveryTime: Duration
 
   /// - Parameter end: When each run ends. Defaults to 60 s, or later if the settings require more time.
   package init(
     _ entry: SystemEntry, until end: Instant? = nil, settings: [Command] = [], kinds: [FaultKind]? = nil,
-    demandsOrder: Bool = false
+    requiresLinearizability: Bool = false
   ) {
     self.entry = entry
     self.settings = settings
     self.kinds = kinds
-    self.demandsOrder = demandsOrder
+    self.requiresLinearizability = requiresLinearizability
     let roster = entry.schema.roster(with: settings)
-    var world = entry.make(Setup(seed: 0, roster: roster))
+    var world = entry.makeWorld(Setup(seed: 0, roster: roster))
     for setting in settings { world.replay(setting, by: .script) }
     unmetAssumption = world.unmetAssumption
-    let minDuration = PlanPhases.least(settling: world.recovery, grace: roster.grace)
+    let minDuration = PlanPhases.minDuration(
+      recoveryTime: world.recoveryTime, operationTime: roster.maxOperationTime)
     if let end, end - .zero < minDuration {
       // The run is too short to recover with these settings, so plan with the default recovery time.
       // Liveness won't be checked.
-      settling = entry.schema.guarantees.settling
+      recoveryTime = entry.schema.guarantees.recoveryTime
     } else {
-      settling = world.recovery
+      recoveryTime = world.recoveryTime
     }
     // Add slack, since a run of the minimum length would leave almost no time for faults.
     let defaultDuration: Duration = minDuration <= .seconds(50) ? .seconds(60) : minDuration + .seconds(30)
@@ -43,7 +44,7 @@ package struct Chaos: Sendable {
   }
 
   /// How long each run lasts, such as `60s`.
-  package var length: String { (end - .zero).inSeconds }
+  package var durationText: String { (end - .zero).exactSecondsText }
 
   /// The system's default nodes and clients, resized if `settings` sets the node count.
   package var roster: Roster { entry.schema.roster(with: settings) }
@@ -53,16 +54,17 @@ package struct Chaos: Sendable {
 
   private func plan(_ seed: UInt64, _ kinds: [FaultKind]?) throws(PlanTooShort) -> FaultPlan {
     try FaultPlan(
-      seed: seed, schema: entry.schema, roster: roster, until: end, kinds: kinds, settling: settling)
+      seed: seed, schema: entry.schema, roster: roster, until: end, kinds: kinds, recoveryTime: recoveryTime)
   }
 
   /// Executes `plan` in a new world seeded with `seed`. If `continuesAfterViolation` is false, the run stops
   /// soon after an invariant is violated.
   package func play(
-    _ plan: FaultPlan, seed: UInt64, isWhole: Bool = true, within bounds: Bounds = .verdict
+    _ plan: FaultPlan, seed: UInt64, continuesAfterViolation: Bool = true, within bounds: Bounds = .standard
   ) -> PlannedRun {
     PlannedRun(
-      plan, of: entry, setup: Setup(seed: seed, roster: roster), settings: settings, isWhole: isWhole,
+      plan, of: entry, setup: Setup(seed: seed, roster: roster), settings: settings,
+      continuesAfterViolation: continuesAfterViolation,
       within: bounds)
   }
 
@@ -79,33 +81,34 @@ package struct Chaos: Sendable {
   /// - Returns: The first violation, or nil if there was none or the time limit in `bounds` expired.
   /// - Throws: A `ChaosError` if the run can't produce a meaningful verdict.
   package func failure(
-    of seed: UInt64, within bounds: Bounds = .verdict
-  ) throws(ChaosObstacle) -> FailingSeed? {
+    of seed: UInt64, within bounds: Bounds = .standard
+  ) throws(ChaosError) -> FailingSeed? {
     let plan: FaultPlan
     do {
       plan = try self.plan(seed)
     } catch {
       throw .tooShort(error)
     }
-    let run = play(plan, seed: seed, isWhole: false, within: bounds)
-    guard !run.isCut else { return nil }
+    let run = play(plan, seed: seed, continuesAfterViolation: false, within: bounds)
+    guard !run.isCanceled else { return nil }
     let requiresProgress = run.world.violations.isEmpty
     let verdict = RunVerdict(
-      of: run.world, demandsProgress: requiresProgress, demandsOrder: demandsOrder, within: bounds)
+      of: run.world, requiresProgress: requiresProgress, requiresLinearizability: requiresLinearizability,
+      within: bounds)
     guard let violation = verdict.violations.first else {
-      if let stopReason = run.world.stopReason { throw .tooLarge(stopReason.sentence(in: roster)) }
-      if let reason = verdict.orderObstacle, !bounds.isTimeOver() { throw .undecided(reason) }
+      if let stopReason = run.world.stopReason { throw .tooLarge(stopReason.message(in: roster)) }
+      if let reason = verdict.linearizabilityUnknownReason, !bounds.hasTimedOut() { throw .undecided(reason) }
       return nil
     }
-    if let guarantee = promiseBrokenAnyway(with: seed, violation) {
-      throw .dials(changedDials, promise: guarantee)
+    if let guarantee = guaranteeViolatedWithoutFaults(with: seed, violation) {
+      throw .unworkableSettings(changedNumericSettings, guarantee: guarantee)
     }
     return FailingSeed(seed: seed, violation: violation, commands: run.commands)
   }
 
   /// The numeric settings that differ from their defaults, such as `heartbeat 1s`. Other settings are
   /// excluded because they select behavior, including the deliberate bugs that chaos testing should find.
-  private var changedDials: [String] {
+  private var changedNumericSettings: [String] {
     settings.compactMap { setting in
       guard case .set(let name, let value) = setting,
         let parameter = entry.schema.parameters.first(where: { $0.name == name }), !parameter.isNodeCount,
@@ -120,12 +123,14 @@ package struct Chaos: Sendable {
 
   /// If `violation` is a liveness violation, reruns the seed with no faults and returns the liveness
   /// guarantee that still fails, if any. Such a failure is caused by the settings rather than the faults.
-  private func promiseBrokenAnyway(with seed: UInt64, _ violation: Violation) -> String? {
-    guard violation.isMissingProgress, !changedDials.isEmpty, let faultFreePlan = try? plan(seed, []) else {
+  private func guaranteeViolatedWithoutFaults(with seed: UInt64, _ violation: Violation) -> String? {
+    guard violation.isLivenessViolation, !changedNumericSettings.isEmpty,
+      let faultFreePlan = try? plan(seed, [])
+    else {
       return nil
     }
-    let verdict = RunVerdict(of: play(faultFreePlan, seed: seed).world, demandsProgress: true)
-    return verdict.violations.first(where: \.isMissingProgress)?.promise
+    let verdict = RunVerdict(of: play(faultFreePlan, seed: seed).world, requiresProgress: true)
+    return verdict.violations.first(where: \.isLivenessViolation)?.guarantee
   }
 
   /// Builds a run of `script` with this test's settings and the given seed.
@@ -138,14 +143,14 @@ package struct Chaos: Sendable {
 }
 
 /// An error that prevents a chaos test from reaching a verdict. `description` is the message for the user.
-package enum ChaosObstacle: Error, Equatable, Sendable, CustomStringConvertible {
+package enum ChaosError: Error, Equatable, Sendable, CustomStringConvertible {
   case tooShort(PlanTooShort)
   /// The run exceeded its size limit. The message suggests a fix.
   case tooLarge(String)
   /// The linearizability check gave up for the given reason.
   case undecided(String)
   /// With these settings, the system violates the guarantee even without faults.
-  case dials([String], promise: String)
+  case unworkableSettings([String], guarantee: String)
 
   package var description: String {
     switch self {
@@ -153,7 +158,7 @@ package enum ChaosObstacle: Error, Equatable, Sendable, CustomStringConvertible 
     case .tooLarge(let message): message
     case .undecided(let reason):
       "couldn't determine whether the run is linearizable: \(reason); a shorter run is easier to check"
-    case .dials(let settings, let guarantee):
+    case .unworkableSettings(let settings, let guarantee):
       settings.joined(separator: " and ") + " cannot work " + (settings.count == 1 ? "here" : "together")
         + ": this is violated even without faults: \(guarantee)"
     }
@@ -162,10 +167,10 @@ package enum ChaosObstacle: Error, Equatable, Sendable, CustomStringConvertible 
 
 extension Violation {
   /// Whether the system failed to make progress after all faults had healed.
-  fileprivate var isMissingProgress: Bool {
+  fileprivate var isLivenessViolation: Bool {
     switch cause {
-    case .unmet, .stopped, .unanswered, .refused: true
-    case .event, .storm, .lostWrite, .staleRead, .disorder: false
+    case .unmetEventualInvariant, .stalled, .unanswered, .refused: true
+    case .event, .messageStorm, .lostWrite, .staleRead, .notLinearizable: false
     }
   }
 }

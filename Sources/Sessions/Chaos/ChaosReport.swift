@@ -3,25 +3,25 @@ import Engine
 /// A line of output from `netsplit chaos`. `MergedChaosReport` parses these to combine several reports.
 package enum ChaosLine: Equatable, Sendable {
   /// The first line, which identifies the job and its seeds.
-  case head(job: String, seeds: Range<UInt64>, shard: Shard)
+  case header(job: String, seeds: Range<UInt64>, shard: Shard)
   /// A seed that violated a guarantee.
-  case violated(UInt64, sentence: String)
+  case violation(UInt64, message: String)
   /// The shell command that reproduces the preceding violation.
   case reproduce(String)
   /// The shell command that opens the violating run interactively.
   case show(String)
   /// The last line, which says how many of the shard's seeds were run. Seeds always run in order.
-  case done(UInt64, of: UInt64, violated: Int)
+  case summary(UInt64, of: UInt64, violationCount: Int)
 
   package var text: String {
     switch self {
-    case .head(let job, let seeds, let shard):
+    case .header(let job, let seeds, let shard):
       "chaos: \(job); seeds \(seeds.lowerBound)..<\(seeds.upperBound)"
-        + (shard == .whole ? "" : ", shard \(shard.text)")
-    case .violated(let seed, let message): "seed \(seed): \(message)"
+        + (shard == .unsharded ? "" : ", shard \(shard.text)")
+    case .violation(let seed, let message): "seed \(seed): \(message)"
     case .reproduce(let command): "reproduce: \(command)"
     case .show(let command): "show: \(command)"
-    case .done(let count, let total, let violationCount):
+    case .summary(let count, let total, let violationCount):
       "chaos: \(count) of \(total) seeds, \(violationCount) violated" + (count < total ? ", ended early" : "")
     }
   }
@@ -30,16 +30,16 @@ package enum ChaosLine: Equatable, Sendable {
   package init?(parsing text: String) {
     if let match = text.wholeMatch(of: /chaos: (.*); seeds ([0-9.<]+)(, shard ([0-9\/]+))?/) {
       guard let seeds = try? Range(seeds: String(match.2)),
-        let shard = try? match.4.map({ try Shard(parsing: String($0)) }) ?? .whole
+        let shard = try? match.4.map({ try Shard(parsing: String($0)) }) ?? .unsharded
       else { return nil }
-      self = .head(job: String(match.1), seeds: seeds, shard: shard)
+      self = .header(job: String(match.1), seeds: seeds, shard: shard)
     } else if let match = text.wholeMatch(of: /chaos: ([0-9]+) of ([0-9]+) seeds, ([0-9]+) violated.*/) {
       guard let count = UInt64(match.1), let total = UInt64(match.2), let violationCount = Int(match.3) else {
         return nil
       }
-      self = .done(count, of: total, violated: violationCount)
+      self = .summary(count, of: total, violationCount: violationCount)
     } else if let match = text.wholeMatch(of: /seed ([0-9]+): (.*)/), let seed = UInt64(match.1) {
-      self = .violated(seed, sentence: String(match.2))
+      self = .violation(seed, message: String(match.2))
     } else if let match = text.wholeMatch(of: /reproduce: (.*)/) {
       self = .reproduce(String(match.1))
     } else if let match = text.wholeMatch(of: /show: (.*)/) {
@@ -51,18 +51,18 @@ package enum ChaosLine: Equatable, Sendable {
 }
 
 /// The combined results of several runs of the same chaos job, such as its shards.
-package struct ChaosSum: Sendable {
+package struct MergedChaosReport: Sendable {
   /// A seed that violated a guarantee, as reported in the output.
-  package struct Violated: Equatable, Sendable {
+  package struct Failure: Equatable, Sendable {
     package let seed: UInt64
-    package let sentence: String
-    package var reproduce: String?
-    package var show: String?
+    package let message: String
+    package var reproduceCommand: String?
+    package var showCommand: String?
   }
 
   package private(set) var job: String?
   /// The failures, with at most one per seed.
-  package private(set) var violated: [Violated] = []
+  package private(set) var failures: [Failure] = []
   /// The seed ranges that the job is expected to cover.
   private var ranges: [Range<UInt64>] = []
   private var runs: [(seeds: Range<UInt64>, shard: Shard, count: UInt64)] = []
@@ -70,7 +70,7 @@ package struct ChaosSum: Sendable {
   package init() {}
 
   /// The maximum number of seeds that can be merged.
-  static let mostSeeds: UInt64 = 1 << 28
+  static let maxSeeds: UInt64 = 1 << 28
 
   /// Merges in the output of one or more chaos runs. The seeds of a run with no summary line count as
   /// missing.
@@ -81,7 +81,7 @@ package struct ChaosSum: Sendable {
     for (index, text) in lines.enumerated() {
       func diagnostic(_ message: String) -> Diagnostic { Diagnostic(line: index + 1, column: 1, message) }
       guard let line = ChaosLine(parsing: text) else { continue }
-      if case .head(let job, let seeds, let shard) = line {
+      if case .header(let job, let seeds, let shard) = line {
         guard self.job ?? job == job else {
           throw diagnostic("this is from a different job: \(quotedForMessage(job)), not \(self.job ?? "")")
         }
@@ -89,26 +89,26 @@ package struct ChaosSum: Sendable {
         currentRun = (seeds, shard)
         if !ranges.contains(seeds) { ranges.append(seeds) }
         guard let low = ranges.map(\.lowerBound).min(), let high = ranges.map(\.upperBound).max(),
-          high - low <= Self.mostSeeds
-        else { throw diagnostic("more than \(Self.mostSeeds) seeds, too many to merge") }
+          high - low <= Self.maxSeeds
+        else { throw diagnostic("more than \(Self.maxSeeds) seeds, too many to merge") }
         continue
       }
       guard let run = currentRun else {
         throw diagnostic("the first line of a chaos run is missing above this one")
       }
       switch line {
-      case .head: break
-      case .violated(let seed, let message): note(Violated(seed: seed, sentence: message))
+      case .header: break
+      case .violation(let seed, let message): addFailure(Failure(seed: seed, message: message))
       case .reproduce(let command):
-        if let lastIndex = violated.indices.last, violated[lastIndex].reproduce == nil {
-          violated[lastIndex].reproduce = command
+        if let lastIndex = failures.indices.last, failures[lastIndex].reproduceCommand == nil {
+          failures[lastIndex].reproduceCommand = command
         }
       case .show(let command):
-        if let lastIndex = violated.indices.last, violated[lastIndex].show == nil {
-          violated[lastIndex].show = command
+        if let lastIndex = failures.indices.last, failures[lastIndex].showCommand == nil {
+          failures[lastIndex].showCommand = command
         }
-      case .done(let count, let total, _):
-        guard total == run.shard.share(of: UInt64(run.seeds.count)), count <= total else {
+      case .summary(let count, let total, _):
+        guard total == run.shard.seedCount(outOf: UInt64(run.seeds.count)), count <= total else {
           throw diagnostic("these counts don't match shard \(run.shard.text)")
         }
         runs.append((run.seeds, run.shard, count))
@@ -118,25 +118,25 @@ package struct ChaosSum: Sendable {
     guard job != nil else { throw Diagnostic(line: 1, column: 1, "expected the output of `netsplit chaos`") }
   }
 
-  private mutating func note(_ failure: Violated) {
-    if !violated.contains(where: { $0.seed == failure.seed }) { violated.append(failure) }
+  private mutating func addFailure(_ failure: Failure) {
+    if !failures.contains(where: { $0.seed == failure.seed }) { failures.append(failure) }
   }
 
   /// How completely a set of reports covers its job's seeds.
   package struct Coverage: Sendable {
     /// The number of distinct seeds that were run.
-    package let run: UInt64
+    package let completedCount: UInt64
     /// The number of seeds in the job.
-    package let of: UInt64
+    package let totalCount: UInt64
     /// The seeds that were never run.
     package let missing: [Range<UInt64>]
     /// The seeds that were run more than once.
-    package let twice: [Range<UInt64>]
+    package let repeated: [Range<UInt64>]
   }
 
   package var coverage: Coverage {
     guard let low = ranges.map(\.lowerBound).min(), let high = ranges.map(\.upperBound).max() else {
-      return Coverage(run: 0, of: 0, missing: [], twice: [])
+      return Coverage(completedCount: 0, totalCount: 0, missing: [], repeated: [])
     }
     var runCounts = [UInt8](repeating: 0, count: Int(high - low))
     var isExpected = [Bool](repeating: false, count: runCounts.count)
@@ -162,9 +162,10 @@ package struct ChaosSum: Sendable {
       return result
     }
     return Coverage(
-      run: UInt64(runCounts.count { $0 > 0 }), of: UInt64(isExpected.count { $0 }),
-      missing: seedRanges { isExpected[$0] && runCounts[$0] == 0 }, twice: seedRanges { runCounts[$0] > 1 })
+      completedCount: UInt64(runCounts.count { $0 > 0 }), totalCount: UInt64(isExpected.count { $0 }),
+      missing: seedRanges { isExpected[$0] && runCounts[$0] == 0 }, repeated: seedRanges { runCounts[$0] > 1 }
+    )
   }
 
-  package var sortedViolations: [Violated] { violated.sorted { $0.seed < $1.seed } }
+  package var sortedFailures: [Failure] { failures.sorted { $0.seed < $1.seed } }
 }

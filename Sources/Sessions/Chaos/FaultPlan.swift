@@ -13,14 +13,14 @@ package struct FaultPlan: Equatable, Sendable {
     case command(Command)
     /// Applies a fault to the in-flight message chosen by `selector`. If nothing is in flight, it waits for
     /// the next message.
-    case message(MessageFate, draw: UInt64)
+    case message(MessageFault, selector: UInt64)
     /// Restores the links' default delay.
-    case usualDelay(LinkSet)
+    case restoreDelay(LinkSet)
     case healAll
   }
 
   /// A fault that affects a single message.
-  package enum MessageFate: Hashable, Sendable {
+  package enum MessageFault: Hashable, Sendable {
     case drop, duplicate, deliver, corrupt
     case hold(Duration)
   }
@@ -40,11 +40,11 @@ package struct FaultPlan: Equatable, Sendable {
   /// - Throws: `PlanTooShort` if `end` doesn't leave enough time for every phase.
   package init(
     seed: UInt64, schema: Schema, roster: Roster, until end: Instant, kinds: [FaultKind]? = nil,
-    settling: Duration? = nil
+    recoveryTime: Duration? = nil
   ) throws(PlanTooShort) {
     let phases = try PlanPhases(
-      system: schema.description.name, settling: settling ?? schema.guarantees.settling,
-      grace: roster.grace, end: end)
+      system: schema.description.name, recoveryTime: recoveryTime ?? schema.guarantees.recoveryTime,
+      operationTime: roster.maxOperationTime, end: end)
     let candidateKinds = kinds ?? schema.guarantees.survives
     var swarmRandom = Random(seed: seed, stream: "fault plan swarm")
     let inclusionPPM = [200_000, 500_000, 800_000][Int(swarmRandom.below(3))]
@@ -53,15 +53,15 @@ package struct FaultPlan: Equatable, Sendable {
     for kind in candidateKinds {
       var generator = FaultGenerator(
         random: Random(seed: seed, stream: "fault plan \(kind.rawValue)"), roster: roster,
-        schema: schema, end: phases.healed.microseconds / 1_000)
+        schema: schema, phaseEnd: phases.healedAt.microseconds / 1_000)
       if generator.random.chance(ppm: inclusionPPM) { enabledKinds.append(kind) }
-      generator.draw(kind)
+      generator.generate(kind)
       stepsByKind[kind] = generator.steps
     }
     // A plan with no faults wouldn't test much.
     if enabledKinds.isEmpty { enabledKinds = candidateKinds }
     var steps = enabledKinds.flatMap { stepsByKind[$0] ?? [] }
-    steps.append(Timed(Position(phases.healed), .healAll))
+    steps.append(Timed(Position(phases.healedAt), .healAll))
     var workload = WorkloadGenerator(seed: seed, schema: schema, roster: roster)
     steps += workload.steps(in: phases)
     self.seed = seed
@@ -74,41 +74,43 @@ package struct FaultPlan: Equatable, Sendable {
 /// The boundaries between the fault, recovery and progress phases of a plan.
 package struct PlanPhases: Equatable, Sendable {
   /// When all faults end.
-  package let healed: Instant
+  package let healedAt: Instant
   /// When the system must be making progress again.
-  package let settled: Instant
+  package let recoveredAt: Instant
   /// The latest time that an operation can start and still finish before the end.
-  package let last: Instant
+  package let lastOperationAt: Instant
   package let end: Instant
 
-  init(system: String, settling: Duration, grace: Duration, end: Instant) throws(PlanTooShort) {
-    let minimum = Self.least(settling: settling, grace: grace)
-    guard end - .zero >= minimum else { throw PlanTooShort(system: system, least: minimum) }
-    let progressPhase = max(grace * 2, (end - .zero - settling) / 4)
-    settled = end - progressPhase
+  init(system: String, recoveryTime: Duration, operationTime: Duration, end: Instant) throws(PlanTooShort) {
+    let minimum = Self.minDuration(recoveryTime: recoveryTime, operationTime: operationTime)
+    guard end - .zero >= minimum else { throw PlanTooShort(system: system, minDuration: minimum) }
+    let progressPhase = max(operationTime * 2, (end - .zero - recoveryTime) / 4)
+    recoveredAt = end - progressPhase
     // Round down to whole milliseconds to keep printed plans short.
-    healed = Instant(microseconds: (settled - settling).microseconds / 1_000 * 1_000)
-    last = end - grace
+    healedAt = Instant(microseconds: (recoveredAt - recoveryTime).microseconds / 1_000 * 1_000)
+    lastOperationAt = end - operationTime
     self.end = end
   }
 
   /// Returns the length of the shortest run that has time for every phase.
-  static func least(settling: Duration, grace: Duration) -> Duration { settling + grace * 2 + .seconds(1) }
+  static func minDuration(recoveryTime: Duration, operationTime: Duration) -> Duration {
+    recoveryTime + operationTime * 2 + .seconds(1)
+  }
 }
 
 extension Roster {
   /// The longest that any client waits for an operation, including retries. It's at least 1 s.
-  package var grace: Duration {
-    clients.map { $0.timeout * $0.tries }.reduce(.seconds(1), max)
+  package var maxOperationTime: Duration {
+    clients.map { $0.timeout * $0.maxAttempts }.reduce(.seconds(1), max)
   }
 }
 
 /// An error indicating that a run is too short to fit every phase of a fault plan.
 package struct PlanTooShort: Error, Equatable, Sendable, CustomStringConvertible {
   package let system: String
-  package let least: Duration
+  package let minDuration: Duration
 
   package var description: String {
-    "too short for a fault plan: faults, then \(system) settles, then progress: at least \(least.text)"
+    "too short for a fault plan: faults, then \(system) settles, then progress: at least \(minDuration.text)"
   }
 }

@@ -42,7 +42,7 @@ package struct Shard: Equatable, Sendable {
   package let number: UInt64
   /// The total number of shards.
   package let count: UInt64
-  package static let whole = Shard(number: 1, count: 1)
+  package static let unsharded = Shard(number: 1, count: 1)
 
   private init(number: UInt64, count: UInt64) {
     self.number = number
@@ -58,21 +58,21 @@ package struct Shard: Equatable, Sendable {
   package init(parsing text: String, environment: [String: String] = [:]) throws(SeedError) {
     let parts = text.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
     if parts[0] == "auto", parts.count <= 2 {
-      let count = try parts.count == 2 ? Shard.count(parts[1], of: text) : nil
-      self = try Shard.scheduled(count, environment)
+      let count = try parts.count == 2 ? Shard.parseCount(parts[1], in: text) : nil
+      self = try Shard.fromScheduler(count, environment)
       return
     }
     guard parts.count == 2, let number = UInt64(parts[0]) else {
       throw SeedError("expected a shard such as 2/8, auto or auto/8, found \(quotedForMessage(text))")
     }
-    let count = try Shard.count(parts[1], of: text)
+    let count = try Shard.parseCount(parts[1], in: text)
     guard (1...count).contains(number) else {
       throw SeedError("there is no shard \(number) of \(count): they are numbered from 1 to \(count)")
     }
     self.init(number: number, count: count)
   }
 
-  private static func count(_ word: String, of text: String) throws(SeedError) -> UInt64 {
+  private static func parseCount(_ word: String, in text: String) throws(SeedError) -> UInt64 {
     guard let count = UInt64(word), (1...1_000_000).contains(count) else {
       throw SeedError(
         "expected 1 to 1000000 shards, as in 2/8 or auto/8, found \(quotedForMessage(text))")
@@ -82,7 +82,7 @@ package struct Shard: Equatable, Sendable {
 
   /// Determines the shard from a Slurm job array or a Kubernetes indexed Job. Slurm task IDs can have any
   /// start and step. Kubernetes counts from 0 and doesn't provide the total.
-  private static func scheduled(
+  private static func fromScheduler(
     _ count: UInt64?, _ environment: [String: String]
   ) throws(SeedError) -> Shard {
     func number(_ name: String) throws(SeedError) -> UInt64? {
@@ -126,7 +126,7 @@ package struct Shard: Equatable, Sendable {
   }
 
   /// Returns how many of `total` seeds belong to this shard.
-  package func share(of total: UInt64) -> UInt64 {
+  package func seedCount(outOf total: UInt64) -> UInt64 {
     total >= number ? (total - number) / count + 1 : 0
   }
 

@@ -13,10 +13,10 @@ struct WorkloadGenerator {
 
   private var random: Random
   private let roster: Roster
-  private let forms: [[Part]]
+  private let templates: [[Part]]
   private let keys: [String]
-  private let hasNumbers: Bool
-  private var values = 0
+  private let usesNumericValues: Bool
+  private var valueCount = 0
 
   init(seed: UInt64, schema: Schema, roster: Roster) {
     random = Random(seed: seed, stream: "fault plan operations")
@@ -24,7 +24,7 @@ struct WorkloadGenerator {
     let examples = schema.description.examples.map { $0.split(separator: " ").map(String.init) }
     var keys: [String] = []
     var hasNumericExample = false
-    forms = schema.requests.compactMap { usage in
+    templates = schema.requests.compactMap { usage in
       let matchingExamples = examples.filter {
         $0.first == usage.kind && $0.count == usage.arguments.count + 1
       }
@@ -47,46 +47,48 @@ struct WorkloadGenerator {
       return parts
     }
     self.keys = Array((keys + ["k"]).prefix(3))
-    self.hasNumbers = hasNumericExample
+    self.usesNumericValues = hasNumericExample
   }
 
   /// Returns the plan's operations in chronological order.
   mutating func steps(in phases: PlanPhases) -> [Timed<FaultPlan.Step>] {
-    guard !forms.isEmpty else { return [] }
-    let recoveredMilliseconds = phases.settled.microseconds / 1_000
+    guard !templates.isEmpty else { return [] }
+    let recoveredMilliseconds = phases.recoveredAt.microseconds / 1_000
     var times: [Int64] = []
     let operationCount = 20 << random.below(4)
     for _ in 0..<operationCount { times.append(100 + random.below(max(1, recoveredMilliseconds - 100))) }
     var steps = times.sorted().map { time in
-      let templateIndex = Int(random.below(Int64(forms.count)))
-      return step(templateIndex, by: anybody(), at: Instant(microseconds: time * 1_000))
+      let templateIndex = Int(random.below(Int64(templates.count)))
+      return makeStep(template: templateIndex, by: randomCaller(), at: Instant(microseconds: time * 1_000))
     }
     // After recovery, send rounds of requests from every client and directly to every node. Some may be
     // refused, but each kind must be served at least once.
-    let roundCount = max(4, 2 * forms.count)
+    let roundCount = max(4, 2 * templates.count)
     for round in 0..<roundCount {
-      let gap = (phases.last - phases.settled) / roundCount
-      let time = phases.settled + gap * round
-      for id in roster.ids { steps.append(step(round % forms.count, by: id, at: time)) }
+      let gap = (phases.lastOperationAt - phases.recoveredAt) / roundCount
+      let time = phases.recoveredAt + gap * round
+      for id in roster.ids { steps.append(makeStep(template: round % templates.count, by: id, at: time)) }
     }
     return steps
   }
 
-  private mutating func anybody() -> NodeID {
+  private mutating func randomCaller() -> NodeID {
     let isNode = roster.clients.isEmpty || random.below(3) == 0
     let count = isNode ? roster.nodes.count : roster.clients.count
     return NodeID((isNode ? 0 : roster.nodes.count) + Int(random.below(Int64(count))))
   }
 
-  private mutating func step(_ templateIndex: Int, by id: NodeID, at time: Instant) -> Timed<FaultPlan.Step> {
+  private mutating func makeStep(template templateIndex: Int, by id: NodeID, at time: Instant) -> Timed<
+    FaultPlan.Step
+  > {
     var words: [Word] = []
-    for part in forms[templateIndex] {
+    for part in templates[templateIndex] {
       switch part {
       case .word(let word): words.append(word)
       case .key: words.append(Word(keys[Int(random.below(Int64(keys.count)))]))
       case .value:
-        values += 1
-        words.append(Word(hasNumbers ? "\(values)" : "v\(values)"))
+        valueCount += 1
+        words.append(Word(usesNumericValues ? "\(valueCount)" : "v\(valueCount)"))
       }
     }
     return Timed(Position(time), .command(.call(id, words)))

@@ -7,12 +7,14 @@ package struct TextFile: Equatable, Sendable {
   /// The lines, without their terminators.
   package let lines: [String]
   /// Whether the file ends without a newline.
-  package let isCut: Bool
+  package let hasPartialLastLine: Bool
   /// The full text, with line endings normalized to `\n`.
-  package var text: String { lines.joined(separator: "\n") + (isCut || lines.isEmpty ? "" : "\n") }
+  package var text: String {
+    lines.joined(separator: "\n") + (hasPartialLastLine || lines.isEmpty ? "" : "\n")
+  }
 
   /// The maximum file size, in bytes.
-  package static let mostBytes = 16 << 20
+  package static let maxBytes = 16 << 20
 
   private static let newline = UInt8(ascii: "\n")
   private static let carriageReturn = UInt8(ascii: "\r")
@@ -23,8 +25,8 @@ package struct TextFile: Equatable, Sendable {
   /// - Parameter allowsPartialLastLine: Whether to skip validating an unterminated last line. Use this for
   ///   append-only files, where an interrupted write can end in the middle of a character.
   /// - Throws: `cannotOpen`, `tooLarge`, `empty`, `notUTF8` or `badCharacter`.
-  package init(reading path: String, mayBeCut: Bool = false) throws(TextFileError) {
-    try self.init(try TextFile.bytes(of: path), path: path, mayBeCut: mayBeCut)
+  package init(reading path: String, allowsPartialLastLine: Bool = false) throws(TextFileError) {
+    try self.init(try TextFile.bytes(of: path), path: path, allowsPartialLastLine: allowsPartialLastLine)
   }
 
   /// Checks that `path` is a regular file or doesn't exist. Reading a pipe or device where one of our own
@@ -37,23 +39,23 @@ package struct TextFile: Equatable, Sendable {
   }
 
   /// Reads the complete lines in the first `maxBytes` bytes of a file.
-  package init(readingHeadOf path: String, mostBytes: Int = 65_536) throws(TextFileError) {
-    var (bytes, reachedEnd) = try TextFile.head(of: path, mostBytes: mostBytes)
+  package init(readingHeadOf path: String, maxBytes: Int = 65_536) throws(TextFileError) {
+    var (bytes, reachedEnd) = try TextFile.readBytes(of: path, maxBytes: maxBytes)
     if !reachedEnd, let end = bytes.lastIndex(of: Self.newline) { bytes.removeSubrange((end + 1)...) }
-    try self.init(bytes, path: path, mayBeCut: !reachedEnd)
+    try self.init(bytes, path: path, allowsPartialLastLine: !reachedEnd)
   }
 
   /// Reads the lines that start within the last `maxBytes` bytes of a file.
-  package init(readingTailOf path: String, mostBytes: Int = 65_536) throws(TextFileError) {
-    let offset = max(0, (FilePath(path).metadata?.size ?? 0) - mostBytes)
-    var bytes = try TextFile.head(of: path, from: offset, mostBytes: mostBytes).bytes
+  package init(readingTailOf path: String, maxBytes: Int = 65_536) throws(TextFileError) {
+    let offset = max(0, (FilePath(path).metadata?.size ?? 0) - maxBytes)
+    var bytes = try TextFile.readBytes(of: path, from: offset, maxBytes: maxBytes).bytes
     if offset > 0, let end = bytes.firstIndex(of: Self.newline) { bytes.removeSubrange(...end) }
-    try self.init(bytes, path: path, mayBeCut: true)
+    try self.init(bytes, path: path, allowsPartialLastLine: true)
   }
 
   /// Validates `bytes` and splits them into lines. `path` is only used to identify them in error messages.
-  package init(_ bytes: [UInt8], path: String, mayBeCut: Bool = false) throws(TextFileError) {
-    guard bytes.count <= TextFile.mostBytes else { throw .tooLarge(path) }
+  package init(_ bytes: [UInt8], path: String, allowsPartialLastLine: Bool = false) throws(TextFileError) {
+    guard bytes.count <= TextFile.maxBytes else { throw .tooLarge(path) }
     var rest = bytes[...]
     if rest.starts(with: Self.byteOrderMark) { rest = rest.dropFirst(Self.byteOrderMark.count) }
     guard !rest.isEmpty else { throw .empty(path) }
@@ -65,21 +67,21 @@ package struct TextFile: Equatable, Sendable {
       isPartial = lineEnd == nil
       rest = rest[(lineEnd.map { $0 + 1 } ?? rest.endIndex)...]
       if !isPartial, line.last == Self.carriageReturn { line = line.dropLast() }
-      let shouldValidate = !(isPartial && mayBeCut)
+      let shouldValidate = !(isPartial && allowsPartialLastLine)
       if let invalidIndex = firstInvalidByte(line), shouldValidate {
         let column = String(decoding: line[..<invalidIndex], as: UTF8.self).count + 1
         throw .notUTF8(path, line: lines.count + 1, column: column, byte: line[invalidIndex])
       }
       let text = String(decoding: line, as: UTF8.self)
-      if shouldValidate { try TextFile.check(text, path: path, line: lines.count + 1) }
+      if shouldValidate { try TextFile.validate(text, path: path, line: lines.count + 1) }
       lines.append(text)
     }
     self.path = path
     self.lines = lines
-    self.isCut = isPartial
+    self.hasPartialLastLine = isPartial
   }
 
-  private static func check(_ text: String, path: String, line: Int) throws(TextFileError) {
+  private static func validate(_ text: String, path: String, line: Int) throws(TextFileError) {
     func isForbidden(_ scalar: Unicode.Scalar) -> Bool { scalar != "\t" && isForbiddenInText(scalar) }
     guard text.unicodeScalars.contains(where: isForbidden) else { return }
     for (index, character) in text.enumerated() {
@@ -92,16 +94,16 @@ package struct TextFile: Equatable, Sendable {
   ///
   /// - Throws: `cannotOpen` or `tooLarge`.
   package static func bytes(
-    of path: String, mostBytes: Int = TextFile.mostBytes
+    of path: String, maxBytes: Int = TextFile.maxBytes
   ) throws(TextFileError) -> [UInt8] {
-    let (bytes, reachedEnd) = try head(of: path, mostBytes: mostBytes)
-    guard reachedEnd else { throw .tooLarge(path, mostBytes: mostBytes) }
+    let (bytes, reachedEnd) = try readBytes(of: path, maxBytes: maxBytes)
+    guard reachedEnd else { throw .tooLarge(path, maxBytes: maxBytes) }
     return bytes
   }
 
   /// Reads up to `maxBytes` bytes starting at `offset`, and reports whether it reached the end of the file.
-  private static func head(
-    of path: String, from offset: Int = 0, mostBytes: Int
+  private static func readBytes(
+    of path: String, from offset: Int = 0, maxBytes: Int
   ) throws(TextFileError) -> (bytes: [UInt8], reachedEnd: Bool) {
     guard !path.utf8.contains(0) else { throw .cannotOpen(path, reason: "its name contains a null byte") }
     do {
@@ -113,12 +115,12 @@ package struct TextFile: Equatable, Sendable {
       file.makeBlocking()
       if offset > 0 { _ = try? file.seek(offset: Int64(offset), from: .start) }
       var bytes: [UInt8] = []
-      while bytes.count <= mostBytes {
+      while bytes.count <= maxBytes {
         let chunk = try file.read(upTo: 65_536)
         if chunk.isEmpty { return (bytes, true) }
         bytes += chunk
       }
-      return (Array(bytes[..<mostBytes]), false)
+      return (Array(bytes[..<maxBytes]), false)
     } catch { throw .cannotOpen(path, reason: "\(error)") }
   }
 }
@@ -130,7 +132,7 @@ extension TextFile {
   package static func create(_ path: String, _ text: String) throws(TextFileError) {
     let file = try openForWriting(path, options: .exclusiveCreate)
     do {
-      try fill(file, path, text)
+      try writeAndClose(file, path, text)
     } catch {
       FilePath(path).removeFile()  // A partial file would block the next attempt.
       throw error
@@ -143,7 +145,7 @@ extension TextFile {
   /// - Throws: `cannotWrite`.
   package static func write(_ path: String, _ text: String) throws(TextFileError) {
     let file = try openForWriting(path, options: [.truncate, .noControllingTerminal])
-    try fill(file, path, text)
+    try writeAndClose(file, path, text)
   }
 
   private static func openForWriting(
@@ -162,7 +164,9 @@ extension TextFile {
   }
 
   /// Writes the text and closes the file. Some file systems only report a full disk on close.
-  private static func fill(_ file: FileDescriptor, _ path: String, _ text: String) throws(TextFileError) {
+  private static func writeAndClose(_ file: FileDescriptor, _ path: String, _ text: String)
+    throws(TextFileError)
+  {
     do {
       _ = try file.closeAfter { try file.writeAll(text.utf8) }
     } catch { throw .cannotWrite(path, reason: "\(error)") }
@@ -176,7 +180,7 @@ package enum TextFileError: Error, Equatable, Sendable, CustomStringConvertible 
   /// Creating the file would overwrite an existing one.
   case exists(String)
   case cannotWrite(String, reason: String)
-  case tooLarge(String, mostBytes: Int = TextFile.mostBytes)
+  case tooLarge(String, maxBytes: Int = TextFile.maxBytes)
   case empty(String)
   /// The file isn't valid UTF-8. Holds the location and value of the first invalid byte.
   case notUTF8(String, line: Int, column: Int, byte: UInt8)
@@ -184,18 +188,18 @@ package enum TextFileError: Error, Equatable, Sendable, CustomStringConvertible 
 
   package var description: String {
     switch self {
-    case .cannotOpen(let path, let reason): "cannot open \(shownPath(path)): \(reason)"
-    case .exists(let path): "\(shownPath(path)) already exists and won't be overwritten"
-    case .cannotWrite(let path, let reason): "cannot write \(shownPath(path)): \(reason)"
+    case .cannotOpen(let path, let reason): "cannot open \(printablePath(path)): \(reason)"
+    case .exists(let path): "\(printablePath(path)) already exists and won't be overwritten"
+    case .cannotWrite(let path, let reason): "cannot write \(printablePath(path)): \(reason)"
     case .tooLarge(let path, let maxBytes):
-      located(
+      locatedMessage(
         path,
         Diagnostic(
           line: 1, column: 1, "the file is larger than \(maxBytes >> 20) MiB, which is the limit"
         ))
-    case .empty(let path): located(path, Diagnostic(line: 1, column: 1, "the file is empty"))
+    case .empty(let path): locatedMessage(path, Diagnostic(line: 1, column: 1, "the file is empty"))
     case .notUTF8(let path, let line, let column, let byte):
-      located(
+      locatedMessage(
         path,
         Diagnostic(
           line: line, column: column,
@@ -203,7 +207,7 @@ package enum TextFileError: Error, Equatable, Sendable, CustomStringConvertible 
             + "save the text as UTF-8"
         ))
     case .badCharacter(let path, let line, let column, let scalar):
-      located(
+      locatedMessage(
         path,
         Diagnostic(
           line: line, column: column, "found \(scalarName(scalar)); only printable characters are allowed"))
@@ -212,12 +216,12 @@ package enum TextFileError: Error, Equatable, Sendable, CustomStringConvertible 
 }
 
 /// Formats a diagnostic as `file:line:column: message`.
-package func located(_ path: String, _ diagnostic: Diagnostic) -> String {
-  "\(shownPath(path)):\(escapingControls(diagnostic.description))"
+package func locatedMessage(_ path: String, _ diagnostic: Diagnostic) -> String {
+  "\(printablePath(path)):\(escapingControls(diagnostic.description))"
 }
 
 /// Returns `path` with any terminal control characters replaced by `?`.
-package func shownPath(_ path: String) -> String {
+package func printablePath(_ path: String) -> String {
   String(String.UnicodeScalarView(path.unicodeScalars.map { isForbiddenInText($0) ? "?" : $0 }))
 }
 

@@ -24,9 +24,9 @@ package struct Run: Equatable, Sendable {
   }
 
   /// Records that the run has been simulated up to `position`. Moving the end invalidates the digest.
-  package mutating func reach(_ position: Position) {
+  package mutating func extend(to position: Position) {
     let oldEnd = end
-    branches.reach(position)
+    branches.extend(to: position)
     if end != oldEnd { digest = nil }
   }
 
@@ -46,12 +46,12 @@ package struct Run: Equatable, Sendable {
 
   /// Returns a renamed copy of the run without its undo history. If `position` is before the end, the copy
   /// ends there and omits any later commands.
-  package func kept(until position: Position? = nil, as name: String) -> Run {
-    guard let position, position.isPast(of: end) else {
+  package func copy(upTo position: Position? = nil, named name: String) -> Run {
+    guard let position, position.precedes(end) else {
       return Run(
         name: name, scenario: scenario, branches: Branches(commands: commands, end: end), digest: digest)
     }
-    let earlierCommands = commands.prefix { !position.isPast(of: $0.position) }
+    let earlierCommands = commands.prefix { !position.precedes($0.position) }
     return Run(
       name: name, scenario: scenario, branches: Branches(commands: Array(earlierCommands), end: position))
   }
@@ -98,9 +98,9 @@ package struct Recording: Equatable, Sendable {
   /// The claims that the learner has made during the current lesson step.
   package var claims: [Claim] = []
   /// The name of the node whose view is being shown, or nil for the global view.
-  package var fog: String?
+  package var viewpoint: String?
   /// Whether the learner has switched to a node's view during the current lesson step.
-  package var wasFogged = false
+  package var hasUsedViewpoint = false
 
   package init() {}
 
@@ -119,11 +119,11 @@ package enum RecordingLine: Equatable, Sendable {
   case run(String, from: String?)
   case command(Timed<Command>)
   /// A command that's part of the scenario and executes at the start of the run.
-  case head(Command)
+  case scenarioCommand(Command)
   case undo, redo
   case bookmark(String, at: Position?)
   case claim(Claim)
-  case fog(String?)
+  case viewpoint(String?)
   /// The run has been simulated up to this position.
   case reached(Position)
   case end(Position, digest: RunDigest)

@@ -19,19 +19,19 @@ package struct RecordingSummary: Equatable, Sendable {
     else { return nil }
     self.system = system
     lesson = Self.name(after: "lesson", in: head)
-    let completeLines = tail.lines.dropLast(tail.isCut ? 1 : 0)
-    end = completeLines.reversed().lazy.compactMap(Self.playedTime).first ?? .zero
+    let completeLines = tail.lines.dropLast(tail.hasPartialLastLine ? 1 : 0)
+    end = completeLines.reversed().lazy.compactMap(Self.reachedTime).first ?? .zero
   }
 
   /// Returns the second word of the first line that starts with `keyword`.
   private static func name(after keyword: String, in file: TextFile) -> String? {
     let prefix = keyword + " "
-    let line = file.lines.dropLast(file.isCut ? 1 : 0).first { $0.hasPrefix(prefix) }
+    let line = file.lines.dropLast(file.hasPartialLastLine ? 1 : 0).first { $0.hasPrefix(prefix) }
     return line?.split(separator: " ").dropFirst().first.map(String.init)
   }
 
   /// Returns the timestamp of a line, if it has one. Bookmarks are ignored, since they can be in the past.
-  private static func playedTime(_ line: String) -> Instant? {
+  private static func reachedTime(in line: String) -> Instant? {
     guard var reader = try? TokenReader(line, line: 1), let position = try? reader.position() else {
       return nil
     }

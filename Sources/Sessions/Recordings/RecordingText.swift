@@ -4,11 +4,11 @@ import Engine
 package enum RecordingText {
   /// The current format version. In version 1, a run's digest also depended on the wording of its events.
   static let version = "2"
-  static let oldVersion = "1"
+  static let legacyVersion = "1"
   package static let header = "netsplit recording \(version)"
-  package static let mostLines = 1_000_000
-  package static let mostRuns = 1_000
-  package static let mostBytes = 16 << 20
+  package static let maxLines = 1_000_000
+  package static let maxRuns = 1_000
+  package static let maxBytes = 16 << 20
 
   /// Formats a line, without a trailing newline. `text` must use the run's roster.
   package static func line(_ line: RecordingLine, in text: CommandText) -> String {
@@ -18,12 +18,12 @@ package enum RecordingText {
       "lesson \(step.lesson) step \(step.step)" + (step.fingerprint.map { " " + self.text(of: $0) } ?? "")
     case .run(let name, let baseName): "run \(name)" + (baseName.map { " from \($0)" } ?? "")
     case .command(let timed): "\(timed.position.text) \(text.print(timed.content))"
-    case .head(let command): text.print(command)
+    case .scenarioCommand(let command): text.print(command)
     case .undo: "undo"
     case .redo: "redo"
     case .bookmark(let name, let position): (position.map { "\($0.text) " } ?? "") + "bookmark \(name)"
     case .claim(let claim): claim.text
-    case .fog(let node): "node-view \(node ?? "off")"
+    case .viewpoint(let node): "node-view \(node ?? "off")"
     case .reached(let position): "\(position.text) reached"
     case .end(let position, let digest): "\(position.text) end \(digest.text)"
     }
@@ -46,7 +46,7 @@ package enum RecordingText {
   package static func lines(of session: Session, in lesson: LessonStep?) -> [String] {
     let bookmarkLines = session.bookmarks.flatMap { run in lines(of: run) + ["bookmark \(run.name)"] }
     // The lesson comes first, where `RecordingSummary` looks for it.
-    let lessonLines = lesson.map { [line(.lesson($0), in: session.text)] } ?? []
+    let lessonLines = lesson.map { [line(.lesson($0), in: session.commandText)] } ?? []
     var run = session.run
     run.digest = RunDigest(of: session.worldAtEnd)
     return [header] + lessonLines + bookmarkLines + lines(of: run)
@@ -59,7 +59,7 @@ package enum RecordingText {
   }
 
   /// A parsed recording and any warnings about it.
-  package struct Result: Equatable, Sendable {
+  package struct ParseResult: Equatable, Sendable {
     package var recording: Recording
     /// Recoverable problems, such as a truncated last line or a system whose version has changed.
     package var warnings: [Diagnostic]
@@ -71,11 +71,11 @@ package enum RecordingText {
   /// warning. So is a final run that has no `system` line yet.
   ///
   /// - Throws: A diagnostic for the first invalid line, or if the recording exceeds a size limit.
-  package static func read(_ text: String, systems: Catalog) throws(Diagnostic) -> Result {
+  package static func read(_ text: String, systems: Catalog) throws(Diagnostic) -> ParseResult {
     let byteCount = text.utf8.count
-    guard byteCount <= mostBytes else {
+    guard byteCount <= maxBytes else {
       throw Diagnostic(
-        line: 1, column: 1, "the recording has \(byteCount) bytes; the limit is \(mostBytes)")
+        line: 1, column: 1, "the recording has \(byteCount) bytes; the limit is \(maxBytes)")
     }
     var reader = RecordingReader(systems: systems)
     var lineNumber = 0
@@ -85,12 +85,12 @@ package enum RecordingText {
       if line.last == UInt8(ascii: "\r") { line.removeLast() }
       rest = rest[rest.index(after: lineEnd)...]
       lineNumber += 1
-      guard lineNumber <= mostLines else {
-        throw Diagnostic(line: lineNumber, column: 1, "a recording can have at most \(mostLines) lines")
+      guard lineNumber <= maxLines else {
+        throw Diagnostic(line: lineNumber, column: 1, "a recording can have at most \(maxLines) lines")
       }
       try reader.read(String(Substring(line)), line: lineNumber)
     }
-    return try reader.finish(cut: rest.isEmpty ? nil : String(Substring(rest)), line: lineNumber + 1)
+    return try reader.finish(partialLine: rest.isEmpty ? nil : String(Substring(rest)), line: lineNumber + 1)
   }
 }
 
@@ -101,18 +101,18 @@ struct RecordingReader {
   private var warnings: [Diagnostic] = []
   private var hasHeader = false
   private var hasComparableDigests = true
-  private var open: OpenRun?
+  private var currentRun: PartialRun?
   /// The total number of commands in all finished runs and bookmarks.
   private var commandCount = 0
 
   /// A run that's still being parsed.
-  private struct OpenRun {
+  private struct PartialRun {
     let name: String
-    var head: ScenarioReader
+    var scenarioReader: ScenarioReader
     /// The commands inherited from the run that this one continues, if any.
     var branches = Branches()
     /// Nil until the run's first action, which marks the end of its scenario.
-    var text: CommandText?
+    var commandText: CommandText?
     /// The run so far. It's set at the same time as `commandText`.
     var run: Run?
     /// The line number of the `run` statement.
@@ -129,22 +129,22 @@ struct RecordingReader {
     }
     guard let firstToken = reader.peek else { return }
     let start = reader
-    let keywords = ["lesson", "run", "undo", "redo", "bookmark", "node-view", "fog"] + Claim.verbs
+    let keywords = ["lesson", "run", "undo", "redo", "bookmark", "node-view", "fog"] + Claim.commandNames
     switch reader.take(anyOf: keywords) {
     case "lesson": try readLesson(&reader)
     case "run": try readRun(&reader)
     case "bookmark": try readBookmark(&reader, at: nil, start)
-    case "node-view", "fog": try readFog(&reader)
-    case let keyword? where Claim.verbs.contains(keyword):
+    case "node-view", "fog": try readViewpoint(&reader)
+    case let keyword? where Claim.commandNames.contains(keyword):
       var claimReader = start
       recording.claims.append(try Claim(&claimReader))
       try claimReader.expectEnd()
-    case let keyword?: try readStep(back: keyword == "undo", &reader, start)
+    case let keyword?: try readUndoOrRedo(undo: keyword == "undo", &reader, start)
     case nil:
-      if firstToken.kind == .bare, TimedText.startsWithDigit(firstToken.text) {
-        try readPlayed(&reader, start)
+      if firstToken.kind == .unquoted, TimedLineParser.startsWithDigit(firstToken.text) {
+        try readTimedLine(&reader, start)
       } else {
-        try readHead(&reader, start)
+        try readScenarioLine(&reader, start)
       }
     }
   }
@@ -152,22 +152,22 @@ struct RecordingReader {
   /// Finishes the last run and returns the recording.
   ///
   /// - Parameter partialLine: The unterminated last line, if there is one.
-  mutating func finish(cut: String?, line: Int) throws(Diagnostic) -> RecordingText.Result {
+  mutating func finish(partialLine: String?, line: Int) throws(Diagnostic) -> RecordingText.ParseResult {
     guard hasHeader else {
-      let found = cut.map(quotedForMessage) ?? "the end of the text"
+      let found = partialLine.map(quotedForMessage) ?? "the end of the text"
       throw Diagnostic(line: line, column: 1, "expected \"\(RecordingText.header)\", found \(found)")
     }
-    if let fragment = cut {
+    if let fragment = partialLine {
       let message = "the last line is truncated and was skipped: \(quotedForMessage(fragment))"
       warnings.append(Diagnostic(line: line, column: 1, message))
     }
-    if let lastRun = open, !lastRun.head.hasSystem {
+    if let lastRun = currentRun, !lastRun.scenarioReader.hasSystem {
       let message = "the run \(lastRun.name) has no system yet and was skipped"
       warnings.append(Diagnostic(line: lastRun.line, column: 1, message))
     } else {
-      try close()
+      try finishRun()
     }
-    return RecordingText.Result(recording: recording, warnings: warnings)
+    return RecordingText.ParseResult(recording: recording, warnings: warnings)
   }
 
   private mutating func readHeader(_ reader: inout TokenReader) throws(Diagnostic) {
@@ -175,7 +175,7 @@ struct RecordingReader {
     guard reader.take(word: "netsplit"), reader.take(word: "recording") else {
       throw start.unexpected("\"\(RecordingText.header)\" in the first line")
     }
-    guard let version = reader.take(anyOf: [RecordingText.version, RecordingText.oldVersion]) else {
+    guard let version = reader.take(anyOf: [RecordingText.version, RecordingText.legacyVersion]) else {
       throw reader.unexpected("version \(RecordingText.version), the newest that this program reads")
     }
     hasComparableDigests = version == RecordingText.version
@@ -190,71 +190,72 @@ struct RecordingReader {
     var fingerprint: LessonStep.Fingerprint?
     if !reader.isAtEnd {
       fingerprint = LessonStep.Fingerprint(
-        scenario: try reader.hash("scenario"), runs: try reader.hash("runs"), text: try reader.hash("text"))
+        scenario: try reader.namedHash("scenario"), runs: try reader.namedHash("runs"),
+        text: try reader.namedHash("text"))
     }
     try reader.expectEnd()
     recording.lesson = LessonStep(lesson: lesson.text, step: step.text, fingerprint: fingerprint)
     recording.claims = []
-    recording.wasFogged = false
+    recording.hasUsedViewpoint = false
   }
 
   /// Parses `node-view n3` or `node-view off`. Older recordings call it `fog`.
-  private mutating func readFog(_ reader: inout TokenReader) throws(Diagnostic) {
+  private mutating func readViewpoint(_ reader: inout TokenReader) throws(Diagnostic) {
     let node = try reader.name("a node, or off").text
-    recording.fog = node == "off" ? nil : node
-    recording.wasFogged = recording.wasFogged || recording.fog != nil
+    recording.viewpoint = node == "off" ? nil : node
+    recording.hasUsedViewpoint = recording.hasUsedViewpoint || recording.viewpoint != nil
     try reader.expectEnd()
   }
 
   // MARK: Runs
 
   private mutating func readRun(_ reader: inout TokenReader) throws(Diagnostic) {
-    try close()
+    try finishRun()
     let name = try reader.name("the name of a run", dashes: true)
     // Every restart adds a run with the same name, so at the limit, drop the oldest run that has been
     // superseded.
-    if recording.runs.count == RecordingText.mostRuns {
+    if recording.runs.count == RecordingText.maxRuns {
       let supersededIndex = recording.runs.indices.first { index in
         recording.runs[(index + 1)...].contains { $0.name == recording.runs[index].name }
       }
       guard let supersededIndex else {
-        throw reader.problem("a recording can have at most \(RecordingText.mostRuns) runs", at: name)
+        throw reader.diagnostic("a recording can have at most \(RecordingText.maxRuns) runs", at: name)
       }
       commandCount -= recording.runs.remove(at: supersededIndex).commands.count
     }
-    var newRun = OpenRun(
-      name: name.text, head: ScenarioReader(systems: systems, line: reader.line), line: reader.line)
+    var newRun = PartialRun(
+      name: name.text, scenarioReader: ScenarioReader(systems: systems, line: reader.line), line: reader.line)
     if reader.take(word: "from") {
       let names = recording.bookmarks.map(\.name) + recording.runs.map(\.name)
       let token = try reader.name("a run before this one", dashes: true, among: names)
       guard let baseRun = recording.run(named: token.text) else {
-        let nameList = names.isEmpty ? "" : " (\(listed(names)))"
+        let nameList = names.isEmpty ? "" : " (\(truncatedList(names)))"
         throw reader.unexpected("a run before this one\(nameList)", at: token, among: names)
       }
-      newRun.branches = baseRun.kept(as: name.text).branches
-      newRun.head = ScenarioReader(continuing: baseRun.scenario)
+      newRun.branches = baseRun.copy(named: name.text).branches
+      newRun.scenarioReader = ScenarioReader(continuing: baseRun.scenario)
     }
     try reader.expectEnd(or: ["from"])
-    open = newRun
+    currentRun = newRun
   }
 
   /// Finishes the current run, if any, and adds it to the recording.
-  private mutating func close() throws(Diagnostic) {
-    guard let partialRun = open else { return }
-    open = nil
+  private mutating func finishRun() throws(Diagnostic) {
+    guard let partialRun = currentRun else { return }
+    currentRun = nil
     let run: Run
     if let existingRun = partialRun.run {
       run = existingRun
     } else {
-      run = try self.run(of: partialRun)
+      run = try self.makeRun(from: partialRun)
     }
-    try count(run.commands.count, line: partialRun.line)
+    try countCommands(run.commands.count, line: partialRun.line)
     recording.runs.append(run)
   }
 
   /// Builds a run from its parsed scenario, and warns if the system's version has changed.
-  private mutating func run(of partialRun: OpenRun) throws(Diagnostic) -> Run {
-    let scenario = try partialRun.head.finish()
+  private mutating func makeRun(from partialRun: PartialRun) throws(Diagnostic) -> Run {
+    let scenario = try partialRun.scenarioReader.finish()
     let currentVersion = scenario.system.schema.description.version
     if let version = scenario.version, currentVersion != version {
       let message =
@@ -264,108 +265,110 @@ struct RecordingReader {
     return Run(name: partialRun.name, scenario: scenario, branches: partialRun.branches)
   }
 
-  private mutating func count(_ additionalCount: Int, line: Int) throws(Diagnostic) {
+  private mutating func countCommands(_ additionalCount: Int, line: Int) throws(Diagnostic) {
     commandCount += additionalCount
-    guard commandCount <= RecordingText.mostLines else {
+    guard commandCount <= RecordingText.maxLines else {
       throw Diagnostic(
-        line: line, column: 1, "the runs have more than \(RecordingText.mostLines) commands in total")
+        line: line, column: 1, "the runs have more than \(RecordingText.maxLines) commands in total")
     }
   }
 
   /// Parses a line of the run's scenario.
-  private mutating func readHead(_ reader: inout TokenReader, _ start: TokenReader) throws(Diagnostic) {
-    guard open != nil else { throw start.unexpected("a run line first", among: ["run", "lesson"]) }
-    guard open?.text == nil else {
+  private mutating func readScenarioLine(_ reader: inout TokenReader, _ start: TokenReader) throws(Diagnostic)
+  {
+    guard currentRun != nil else { throw start.unexpected("a run line first", among: ["run", "lesson"]) }
+    guard currentRun?.commandText == nil else {
       let expected = "a time such as 4s, undo, redo, bookmark, lesson or run"
       throw start.unexpected(
         "\(expected) (the run has been played)", among: ["undo", "redo", "bookmark", "lesson", "run"])
     }
-    try open?.head.read(&reader)
+    try currentRun?.scenarioReader.read(&reader)
   }
 
   /// Ends the current run's scenario, if it's still open, and returns the parser for the run's commands.
-  private mutating func play(_ start: TokenReader) throws(Diagnostic) -> CommandText {
-    if let text = open?.text { return text }
-    guard var partialRun = open else {
+  private mutating func finishScenario(at start: TokenReader) throws(Diagnostic) -> CommandText {
+    if let text = currentRun?.commandText { return text }
+    guard var partialRun = currentRun else {
       throw start.unexpected("a run line first", among: ["run", "lesson"])
     }
-    open = nil
-    let text = try partialRun.head.text(at: start)
-    partialRun.run = try run(of: partialRun)
-    partialRun.text = text
-    open = partialRun
+    currentRun = nil
+    let text = try partialRun.scenarioReader.finishRoster(at: start)
+    partialRun.run = try makeRun(from: partialRun)
+    partialRun.commandText = text
+    currentRun = partialRun
     return text
   }
 
   // MARK: Actions
 
   /// Parses `4s CMD`, `4s reached`, `4s end digest=...` or `4s bookmark NAME`.
-  private mutating func readPlayed(_ reader: inout TokenReader, _ start: TokenReader) throws(Diagnostic) {
-    let text = try play(start)
+  private mutating func readTimedLine(_ reader: inout TokenReader, _ start: TokenReader) throws(Diagnostic) {
+    let text = try finishScenario(at: start)
     let position = try reader.position()
     let keyword = reader.peek
     switch reader.take(anyOf: ["reached", "end", "bookmark"]) {
     case "reached":
       try reader.expectEnd()
-      open?.run?.reach(position)
+      currentRun?.run?.extend(to: position)
     case "end": try readEnd(&reader, position, keyword)
     case "bookmark": try readBookmark(&reader, at: position, start)
     default:
       if let keyword, !CommandText.isCommand(keyword.text) {
-        let names = ["reached", "end", "bookmark"] + CommandText.names
+        let names = ["reached", "end", "bookmark"] + CommandText.commandNames
         throw reader.unexpected("reached, end, bookmark or a command", among: names)
       }
       let command = try text.parseOne(&reader)
-      open?.run?.submit(command, at: position)
+      currentRun?.run?.submit(command, at: position)
     }
   }
 
   private mutating func readEnd(
     _ reader: inout TokenReader, _ position: Position, _ keyword: Token?
   ) throws(Diagnostic) {
-    let digest = RunDigest(bits: try reader.hash("digest"), stride: try reader.digestStride())
+    let digest = RunDigest(bits: try reader.namedHash("digest"), stride: try reader.digestStride())
     try reader.expectEnd()
-    if let end = open?.run?.end, position.isPast(of: end) {
-      throw reader.problem("the run ends at \(position.text), but was played up to \(end.text)", at: keyword)
+    if let end = currentRun?.run?.end, position.precedes(end) {
+      throw reader.diagnostic(
+        "the run ends at \(position.text), but was played up to \(end.text)", at: keyword)
     }
-    open?.run?.reach(position)
+    currentRun?.run?.extend(to: position)
     // If the run hasn't changed since an earlier digest, keep that one, since it describes the original run.
-    if hasComparableDigests, open?.run?.digest == nil { open?.run?.digest = digest }
+    if hasComparableDigests, currentRun?.run?.digest == nil { currentRun?.run?.digest = digest }
   }
 
-  private mutating func readStep(
-    back isUndo: Bool, _ reader: inout TokenReader, _ start: TokenReader
+  private mutating func readUndoOrRedo(
+    undo isUndo: Bool, _ reader: inout TokenReader, _ start: TokenReader
   ) throws(Diagnostic) {
-    _ = try play(start)
+    _ = try finishScenario(at: start)
     try reader.expectEnd()
-    let position = isUndo ? open?.run?.undo() : open?.run?.redo()
+    let position = isUndo ? currentRun?.run?.undo() : currentRun?.run?.redo()
     guard position != nil else {
-      throw start.problem("there is nothing to \(isUndo ? "undo" : "redo") here", at: start.peek)
+      throw start.diagnostic("there is nothing to \(isUndo ? "undo" : "redo") here", at: start.peek)
     }
   }
 
   private mutating func readBookmark(
     _ reader: inout TokenReader, at position: Position?, _ start: TokenReader
   ) throws(Diagnostic) {
-    _ = try play(start)
+    _ = try finishScenario(at: start)
     let name = try reader.name("a name for the run", dashes: true)
     try reader.expectEnd()
-    if let position { open?.run?.reach(position) }  // The run must have gotten this far.
-    guard let bookmark = open?.run?.kept(until: position, as: name.text) else { return }
+    if let position { currentRun?.run?.extend(to: position) }  // The run must have gotten this far.
+    guard let bookmark = currentRun?.run?.copy(upTo: position, named: name.text) else { return }
     recording.bookmarks.removeAll { $0.name == name.text }
-    guard recording.bookmarks.count < RecordingText.mostRuns else {
-      throw reader.problem("a recording can have at most \(RecordingText.mostRuns) bookmarks", at: name)
+    guard recording.bookmarks.count < RecordingText.maxRuns else {
+      throw reader.diagnostic("a recording can have at most \(RecordingText.maxRuns) bookmarks", at: name)
     }
     recording.bookmarks.append(bookmark)
-    try count(bookmark.commands.count, line: reader.line)
+    try countCommands(bookmark.commands.count, line: reader.line)
   }
 }
 
 extension TokenReader {
   /// Parses a named hash, such as `digest=9f3c61d2a07be845`.
-  fileprivate mutating func hash(_ name: String) throws(Diagnostic) -> UInt64 {
+  fileprivate mutating func namedHash(_ name: String) throws(Diagnostic) -> UInt64 {
     let expected = "\(name)= and 16 hex digits"
-    let token = try bare(expected)
+    let token = try unquotedToken(expected)
     let digits = token.text.dropFirst(name.count + 1)
     guard token.text.hasPrefix("\(name)="), digits.utf8.count == 16, digits.allSatisfy(\.isHexDigit),
       let bits = UInt64(digits, radix: 16)
@@ -378,7 +381,7 @@ extension TokenReader {
     let prefix = "stride="
     guard peek?.text.hasPrefix(prefix) == true else { return 1 }
     let expected = "\(prefix) and a number from 1 up"
-    let token = try bare(expected)
+    let token = try unquotedToken(expected)
     guard let stride = Int(token.text.dropFirst(prefix.count)), stride >= 1 else {
       throw unexpected(expected, at: token)
     }

@@ -25,7 +25,7 @@ package struct ReplayMismatch: Equatable, Sendable {
   }
 
   /// A one-sentence explanation for the user, without a final period.
-  package var sentence: String {
+  package var summary: String {
     guard let versions else {
       return "This recording is out of sync: replaying it doesn't give the run that was recorded"
     }

@@ -31,9 +31,9 @@ package struct Scenario: Equatable, Sendable {
 
   /// Returns a copy of the scenario with `command` applied at the start. A `set` command replaces the
   /// setting's initial value, and one that sets the node count resizes the roster instead.
-  package func beginning(with command: Command) -> Scenario {
+  package func starting(with command: Command) -> Scenario {
     var copy = self
-    copy.script = script.without(settingOf: command)
+    copy.script = script.removingInitialSettings(replacedBy: command)
     if let newRoster = system.schema.resized(roster, by: command) {
       copy.script = copy.script.translated(from: roster, to: newRoster)
       copy.roster = newRoster
@@ -48,7 +48,7 @@ package struct Scenario: Equatable, Sendable {
 
 extension [Timed<Command>] {
   /// Removes any commands at time zero that set the same parameter as `command` and would override it.
-  func without(settingOf command: Command) -> Self {
+  func removingInitialSettings(replacedBy command: Command) -> Self {
     guard case .set(let parameter, _) = command else { return self }
     return filter {
       guard case .set(let otherParameter, _) = $0.content else { return true }
@@ -70,7 +70,7 @@ extension [Timed<Command>] {
 
 extension Schema {
   /// The parameter that sets the number of nodes, if the system has one.
-  package var nodeCount: ParameterSchema? { parameters.first(where: \.isNodeCount) }
+  package var nodeCountParameter: ParameterSchema? { parameters.first(where: \.isNodeCount) }
 
   /// Returns the system's default nodes and clients, resized if one of `settings` sets the node count.
   package func roster(with settings: [Command] = []) -> Roster {
@@ -83,7 +83,7 @@ extension Schema {
   /// Existing nodes keep their names. Added nodes take the system's default names first, then continue with
   /// letters or with names such as `n13`.
   package func resized(_ roster: Roster, by setting: Command) -> Roster? {
-    guard case .set(let name, .int(let count)) = setting, name == nodeCount?.name else { return nil }
+    guard case .set(let name, .int(let count)) = setting, name == nodeCountParameter?.name else { return nil }
     var result = roster
     result.nodes = Array(roster.nodes.prefix(count))
     if description.nodes.starts(with: result.nodes) { result.nodes = Array(description.nodes.prefix(count)) }

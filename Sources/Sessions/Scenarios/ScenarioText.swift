@@ -41,7 +41,7 @@ package struct ScenarioReader {
   }
 
   /// The keywords of the statements that aren't commands.
-  static let statements = ["system", "seed", "nodes", "client", "region", "rack"]
+  static let statementNames = ["system", "seed", "nodes", "client", "region", "rack"]
 
   var hasSystem: Bool { system != nil }
 
@@ -54,7 +54,7 @@ package struct ScenarioReader {
     lastLine = reader.line
     guard let keyword = reader.peek else { return }
     let start = reader
-    switch reader.take(anyOf: ScenarioReader.statements) {
+    switch reader.take(anyOf: ScenarioReader.statementNames) {
     case "system": try readSystem(&reader, keyword)
     case "seed": try readSeed(&reader, keyword)
     case "nodes": try readNodes(&reader, keyword)
@@ -63,7 +63,7 @@ package struct ScenarioReader {
     case "rack": try readGroup(.rack, &reader, keyword)
     default:
       if keyword.text == "until" {
-        throw reader.problem("until belongs in a run or a script; a scenario has no end", at: keyword)
+        throw reader.diagnostic("until belongs in a run or a script; a scenario has no end", at: keyword)
       }
       try readCommand(&reader, start)
     }
@@ -72,7 +72,7 @@ package struct ScenarioReader {
   /// Finalizes the roster and returns a command parser for it. No nodes or clients can be added afterward.
   ///
   /// - Throws: A diagnostic if there hasn't been a `system` line.
-  mutating func text(at reader: TokenReader) throws(Diagnostic) -> CommandText {
+  mutating func finishRoster(at reader: TokenReader) throws(Diagnostic) -> CommandText {
     if let commandText { return commandText }
     guard let schema = system?.schema else {
       throw reader.unexpected("a system line first", among: ["system"])
@@ -105,19 +105,19 @@ package struct ScenarioReader {
   }
 
   private mutating func readCommand(_ reader: inout TokenReader, _ start: TokenReader) throws(Diagnostic) {
-    let isTimed = TimedText.begins(reader)
-    if !isTimed, let token = reader.peek, !CommandText.isCommand(token.text) || token.kind != .bare {
-      let names = ScenarioReader.statements + CommandText.names
+    let isTimed = TimedLineParser.isTimedLine(reader)
+    if !isTimed, let token = reader.peek, !CommandText.isCommand(token.text) || token.kind != .unquoted {
+      let names = ScenarioReader.statementNames + CommandText.commandNames
       throw reader.unexpected("a statement or a command (\(names.joined(separator: ", ")))", among: names)
     }
     if !isTimed, try readNodeCount(&reader) { return }
-    let text = try text(at: reader)
-    let remainingCapacity = TextLimits.commands - script.count
+    let text = try finishRoster(at: reader)
+    let remainingCapacity = TextLimits.maxCommands - script.count
     if isTimed {
-      script += try TimedText(text: text).read(&reader, room: remainingCapacity)
+      script += try TimedLineParser(text: text).read(&reader, maxCommands: remainingCapacity)
     } else {
       let commands = try text.parse(&reader)
-      guard commands.count <= remainingCapacity else { throw TimedText.tooMany(start) }
+      guard commands.count <= remainingCapacity else { throw TimedLineParser.tooManyCommands(at: start) }
       script += commands.map { Timed(.start, $0) }
     }
   }
@@ -132,7 +132,7 @@ extension ScenarioReader {
   /// printed scenario parses back to exactly the same run.
   private mutating func readNodeCount(_ reader: inout TokenReader) throws(Diagnostic) -> Bool {
     guard commandText == nil, !hasNamedNodes else { return false }
-    guard let schema = system?.schema, let parameter = schema.nodeCount else { return false }
+    guard let schema = system?.schema, let parameter = schema.nodeCountParameter else { return false }
     var lookahead = reader
     guard lookahead.take(word: "set"), lookahead.take(word: parameter.name) else { return false }
     let roster = roster(of: schema)
@@ -147,12 +147,12 @@ extension ScenarioReader {
   }
 
   private mutating func readSystem(_ reader: inout TokenReader, _ keyword: Token) throws(Diagnostic) {
-    guard !hasSystem else { throw reader.problem("system appears twice", at: keyword) }
+    guard !hasSystem else { throw reader.diagnostic("system appears twice", at: keyword) }
     let systemNames = systems.names
     let token = try reader.name(
-      "the name of a system (\(listed(systemNames)))", dashes: true, among: systemNames)
+      "the name of a system (\(truncatedList(systemNames)))", dashes: true, among: systemNames)
     guard let entry = systems[token.text] else {
-      throw reader.unexpected("a system (\(listed(systemNames)))", at: token, among: systemNames)
+      throw reader.unexpected("a system (\(truncatedList(systemNames)))", at: token, among: systemNames)
     }
     if reader.take(word: "version") { version = try reader.integer("a version", in: 1...1_000_000) }
     try reader.expectEnd(or: version == nil ? ["version"] : [])
@@ -160,10 +160,10 @@ extension ScenarioReader {
   }
 
   private mutating func readSeed(_ reader: inout TokenReader, _ keyword: Token) throws(Diagnostic) {
-    guard seed == nil else { throw reader.problem("seed appears twice", at: keyword) }
+    guard seed == nil else { throw reader.diagnostic("seed appears twice", at: keyword) }
     let expected = "a seed from 0 to \(UInt64.max)"
-    let token = try reader.bare(expected)
-    guard TimedText.startsWithDigit(token.text), let value = UInt64(token.text) else {
+    let token = try reader.unquotedToken(expected)
+    guard TimedLineParser.startsWithDigit(token.text), let value = UInt64(token.text) else {
       throw reader.unexpected(expected, at: token)
     }
     try reader.expectEnd()
@@ -171,52 +171,54 @@ extension ScenarioReader {
   }
 
   /// Throws if a node, client or group is declared after the first command, or before `system`.
-  private func checkIsOpen(_ reader: TokenReader, _ keyword: Token) throws(Diagnostic) {
+  private func requireOpenRoster(_ reader: TokenReader, _ keyword: Token) throws(Diagnostic) {
     guard hasSystem else {
       throw reader.unexpected("a system line first", at: keyword, among: ["system"])
     }
     guard commandText == nil else {
-      throw reader.problem("\(keyword.text) must come before the first command", at: keyword)
+      throw reader.diagnostic("\(keyword.text) must come before the first command", at: keyword)
     }
   }
 
   private mutating func readNodes(_ reader: inout TokenReader, _ keyword: Token) throws(Diagnostic) {
-    try checkIsOpen(reader, keyword)
+    try requireOpenRoster(reader, keyword)
     guard nodes == nil, clients == nil, groups.isEmpty else {
-      throw reader.problem("nodes must appear once, before client, region and rack", at: keyword)
+      throw reader.diagnostic("nodes must appear once, before client, region and rack", at: keyword)
     }
     var names: [String] = []
     repeat {
-      let token = try newName("the name of a node", &reader, taken: names)
-      guard names.count < TextLimits.nodes else {
-        throw reader.problem("a run can have at most \(TextLimits.nodes) nodes", at: token)
+      let token = try readNewName("the name of a node", &reader, taken: names)
+      guard names.count < TextLimits.maxNodes else {
+        throw reader.diagnostic("a run can have at most \(TextLimits.maxNodes) nodes", at: token)
       }
       names.append(token.text)
     } while !reader.isAtEnd
-    if let parameter = system?.schema.nodeCount, !parameter.isInRange(.int(names.count)) {
-      throw reader.problem(
-        "\(parameter.name) takes \(parameter.range), but this lists \(names.count) nodes", at: keyword)
+    if let parameter = system?.schema.nodeCountParameter, !parameter.isInRange(.int(names.count)) {
+      throw reader.diagnostic(
+        "\(parameter.name) takes \(parameter.rangeText), but this lists \(names.count) nodes", at: keyword)
     }
     nodes = names
     hasNamedNodes = true
   }
 
   private mutating func readClient(_ reader: inout TokenReader, _ keyword: Token) throws(Diagnostic) {
-    try checkIsOpen(reader, keyword)
-    let token = try newName("the name of a client", &reader, taken: namesSoFar)
-    guard (clients ?? []).count < TextLimits.clients else {
-      throw reader.problem("a run can have at most \(TextLimits.clients) clients", at: token)
+    try requireOpenRoster(reader, keyword)
+    let token = try readNewName("the name of a client", &reader, taken: namesSoFar)
+    guard (clients ?? []).count < TextLimits.maxClients else {
+      throw reader.diagnostic("a run can have at most \(TextLimits.maxClients) clients", at: token)
     }
     try reader.expect(word: "near")
-    var client = Client(name: token.text, near: try node(&reader))
+    var client = Client(name: token.text, near: try readNodeName(&reader))
     if reader.take(word: "timeout") {
       let timeoutToken = reader.peek
       client.timeout = try reader.time("a timeout such as 1s")
       if client.timeout == .zero {
-        throw reader.problem("a timeout must be longer than 0s", at: timeoutToken)
+        throw reader.diagnostic("a timeout must be longer than 0s", at: timeoutToken)
       }
     }
-    if reader.take(word: "tries") { client.tries = try reader.integer("a number of tries", in: 1...100) }
+    if reader.take(word: "tries") {
+      client.maxAttempts = try reader.integer("a number of tries", in: 1...100)
+    }
     try reader.expectEnd(or: ["timeout", "tries"])
     clients = (clients ?? []) + [client]
   }
@@ -224,20 +226,20 @@ extension ScenarioReader {
   private mutating func readGroup(
     _ kind: Group.Kind, _ reader: inout TokenReader, _ keyword: Token
   ) throws(Diagnostic) {
-    try checkIsOpen(reader, keyword)
-    let name = try newName("the name of a \(kind.rawValue)", &reader, taken: namesSoFar)
-    guard groups.count < TextLimits.groups else {
-      throw reader.problem("a run can have at most \(TextLimits.groups) regions and racks", at: name)
+    try requireOpenRoster(reader, keyword)
+    let name = try readNewName("the name of a \(kind.rawValue)", &reader, taken: namesSoFar)
+    guard groups.count < TextLimits.maxGroups else {
+      throw reader.diagnostic("a run can have at most \(TextLimits.maxGroups) regions and racks", at: name)
     }
     var members: [String] = []
     repeat {
       let token = reader.peek
-      let member = try node(&reader)
+      let member = try readNodeName(&reader)
       if members.contains(member) {
-        throw reader.problem("\(member) appears twice", at: token)
+        throw reader.diagnostic("\(member) appears twice", at: token)
       }
       if let otherGroup = groups.first(where: { $0.kind == kind && $0.members.contains(member) }) {
-        throw reader.problem("\(member) is already in the \(kind.rawValue) \(otherGroup.name)", at: token)
+        throw reader.diagnostic("\(member) is already in the \(kind.rawValue) \(otherGroup.name)", at: token)
       }
       members.append(member)
     } while !reader.isAtEnd
@@ -247,24 +249,24 @@ extension ScenarioReader {
   private var nodesSoFar: [String] { nodes ?? system?.schema.description.nodes ?? [] }
   private var namesSoFar: [String] { nodesSoFar + (clients ?? []).map(\.name) + groups.map(\.name) }
 
-  private func node(_ reader: inout TokenReader) throws(Diagnostic) -> String {
-    let expected = "a node (\(listed(nodesSoFar)))"
-    let token = try reader.bare(expected)
+  private func readNodeName(_ reader: inout TokenReader) throws(Diagnostic) -> String {
+    let expected = "a node (\(truncatedList(nodesSoFar)))"
+    let token = try reader.unquotedToken(expected)
     guard nodesSoFar.contains(token.text) else {
       throw reader.unexpected(expected, at: token, among: nodesSoFar)
     }
     return token.text
   }
 
-  private func newName(
+  private func readNewName(
     _ expected: String, _ reader: inout TokenReader, taken: [String]
   ) throws(Diagnostic) -> Token {
     let token = try reader.name(expected)
     guard !CommandText.reservedNames.contains(token.text) else {
-      throw reader.problem("\"\(token.text)\" is a reserved word; choose another name", at: token)
+      throw reader.diagnostic("\"\(token.text)\" is a reserved word; choose another name", at: token)
     }
     guard !taken.contains(token.text) else {
-      throw reader.problem("\"\(token.text)\" is taken; names must be unique", at: token)
+      throw reader.diagnostic("\"\(token.text)\" is taken; names must be unique", at: token)
     }
     return token
   }
@@ -289,7 +291,7 @@ package enum ScenarioText {
     let defaults = Client(name: "", near: "")
     for client in scenario.roster.clients {
       let timeout = client.timeout == defaults.timeout ? "" : " timeout \(client.timeout.text)"
-      let tries = client.tries == defaults.tries ? "" : " tries \(client.tries)"
+      let tries = client.maxAttempts == defaults.maxAttempts ? "" : " tries \(client.maxAttempts)"
       lines.append("client \(client.name) near \(client.near)\(timeout)\(tries)")
     }
     for group in scenario.roster.groups {

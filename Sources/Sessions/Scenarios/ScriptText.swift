@@ -15,39 +15,41 @@ package struct Script: Equatable, Sendable {
 
 /// Parses a script line by line. A script contains only timed commands and an optional `until`.
 package struct ScriptReader {
-  private let timed: TimedText
+  private let parser: TimedLineParser
   private var commands: [Timed<Command>] = []
-  private var lines: [(line: Int, position: Position)] = []
+  private var lastPositionPerLine: [(line: Int, position: Position)] = []
   private var until: Position?
 
-  package init(text: CommandText) { timed = TimedText(text: text) }
+  package init(text: CommandText) { parser = TimedLineParser(text: text) }
 
   package mutating func read(_ text: String, line: Int) throws(Diagnostic) {
     var reader = try TokenReader(text, line: line)
     guard let firstToken = reader.peek else { return }
     if reader.take(word: "until") {
-      guard until == nil else { throw reader.problem("until appears twice", at: firstToken) }
+      guard until == nil else { throw reader.diagnostic("until appears twice", at: firstToken) }
       until = try reader.position()
       try reader.expectEnd()
       return
     }
-    guard TimedText.begins(reader) else {
-      if firstToken.kind == .bare, ScenarioReader.statements.contains(firstToken.text) {
-        throw reader.problem(
+    guard TimedLineParser.isTimedLine(reader) else {
+      if firstToken.kind == .unquoted, ScenarioReader.statementNames.contains(firstToken.text) {
+        throw reader.diagnostic(
           "\(firstToken.text) belongs in a scenario; a script has only timed lines and until", at: firstToken)
       }
       throw reader.unexpected("a time such as 4s, every or until", among: ["every", "until", "at"])
     }
-    let newCommands = try timed.read(&reader, room: TextLimits.commands - commands.count)
+    let newCommands = try parser.read(&reader, maxCommands: TextLimits.maxCommands - commands.count)
     commands += newCommands
-    if let lastPosition = newCommands.map(\.position).max() { lines.append((line, lastPosition)) }
+    if let lastPosition = newCommands.map(\.position).max() {
+      lastPositionPerLine.append((line, lastPosition))
+    }
   }
 
   /// Returns the parsed script.
   ///
   /// - Throws: A diagnostic if a command is scheduled after `until`, where it would never execute.
   package func finish() throws(Diagnostic) -> Script {
-    if let until, let lateLine = lines.first(where: { $0.position > until }) {
+    if let until, let lateLine = lastPositionPerLine.first(where: { $0.position > until }) {
       let message = "\(lateLine.position.text) is after the end, until \(until.text)"
       throw Diagnostic(line: lateLine.line, column: 1, message)
     }

@@ -5,7 +5,7 @@ extension Position {
   ///
   /// Unlike `<`, this treats two positions at the same instant as unordered unless both have an event count.
   /// Commands at such positions run in the order they were issued.
-  package func isPast(of other: Position) -> Bool {
+  package func precedes(_ other: Position) -> Bool {
     guard instant == other.instant else { return instant < other.instant }
     guard let events, let otherEvents = other.events else { return false }
     return events < otherEvents
@@ -18,14 +18,14 @@ extension Position {
 /// that command and restores everything it replaced.
 package struct Branches: Equatable, Sendable {
   /// A version of the run that undo or redo can restore.
-  private struct Course: Equatable, Sendable {
+  private struct Alternative: Equatable, Sendable {
     /// The number of leading commands that it shares with the version it replaces.
-    var prefix: Int
+    var sharedCount: Int
     /// The commands that follow the shared ones.
     var commands: [Timed<Command>]
     var end: Position
     /// The position of the command that undo removes or redo restores.
-    var action: Position
+    var actionPosition: Position
     /// Whether that command was issued in the past, which makes the two versions separate branches.
     var isFork: Bool
   }
@@ -34,8 +34,8 @@ package struct Branches: Equatable, Sendable {
   package private(set) var commands: [Timed<Command>]
   /// How far the current branch has been simulated.
   package private(set) var end: Position
-  private var undone: [Course] = []
-  private var redone: [Course] = []
+  private var undoStack: [Alternative] = []
+  private var redoStack: [Alternative] = []
 
   package init(commands: [Timed<Command>] = [], end: Position = .start) {
     self.commands = commands
@@ -43,95 +43,98 @@ package struct Branches: Equatable, Sendable {
   }
 
   /// The current branch's number, starting at 1.
-  package var number: Int { undone.count(where: \.isFork) + 1 }
+  package var number: Int { undoStack.count(where: \.isFork) + 1 }
   /// The number of branches that undo and redo can reach, including this one.
-  package var count: Int { number + redone.count(where: \.isFork) }
+  package var count: Int { number + redoStack.count(where: \.isFork) }
 
   /// The other branches that undo and redo can reach, each with the time at which it forks (`start`) and how
   /// far it was simulated (`end`).
-  package var others: [(number: Int, start: Instant, end: Instant)] {
-    let earlierBranches = undone.filter(\.isFork).enumerated().map { offset, branch in
-      (offset + 1, branch.action.instant, branch.end.instant)
+  package var otherBranches: [(number: Int, start: Instant, end: Instant)] {
+    let earlierBranches = undoStack.filter(\.isFork).enumerated().map { offset, branch in
+      (offset + 1, branch.actionPosition.instant, branch.end.instant)
     }
-    let laterBranches = redone.filter(\.isFork).reversed().enumerated().map { offset, branch in
-      (number + offset + 1, branch.action.instant, branch.end.instant)
+    let laterBranches = redoStack.filter(\.isFork).reversed().enumerated().map { offset, branch in
+      (number + offset + 1, branch.actionPosition.instant, branch.end.instant)
     }
     return earlierBranches + laterBranches
   }
 
   /// Where this branch forked from the previous one, or nil if it's the first.
-  package var fork: Position? { undone.last(where: \.isFork)?.action }
+  package var forkPosition: Position? { undoStack.last(where: \.isFork)?.actionPosition }
 
   /// The number of undos needed to reach the end of the previous branch, or 0 if there isn't one.
-  package var undosToBranch: Int {
-    guard let forkIndex = undone.lastIndex(where: \.isFork) else { return 0 }
-    return undone.count - forkIndex
+  package var undosToPreviousBranch: Int {
+    guard let forkIndex = undoStack.lastIndex(where: \.isFork) else { return 0 }
+    return undoStack.count - forkIndex
   }
 
   /// The number of redos needed to reach the end of the next branch, or 0 if there isn't one.
-  package var redosToBranch: Int {
-    guard let nextFork = redone.lastIndex(where: \.isFork) else { return 0 }
-    guard let followingFork = redone[..<nextFork].lastIndex(where: \.isFork) else { return redone.count }
-    return redone.count - (followingFork + 1)
+  package var redosToNextBranch: Int {
+    guard let nextFork = redoStack.lastIndex(where: \.isFork) else { return 0 }
+    guard let followingFork = redoStack[..<nextFork].lastIndex(where: \.isFork) else {
+      return redoStack.count
+    }
+    return redoStack.count - (followingFork + 1)
   }
 
   /// The command that the next redo would restore.
-  package var nextRedone: Timed<Command>? { redone.last?.commands.first }
+  package var nextRedoCommand: Timed<Command>? { redoStack.last?.commands.first }
 
-  package var canUndo: Bool { !undone.isEmpty }
-  package var canRedo: Bool { !redone.isEmpty }
+  package var canUndo: Bool { !undoStack.isEmpty }
+  package var canRedo: Bool { !redoStack.isEmpty }
 
   /// Returns true if a command at `position` would be in the past, and so would start a new branch.
-  package func wouldCut(at position: Position) -> Bool {
-    if position.isPast(of: end) { return true }
+  package func wouldFork(at position: Position) -> Bool {
+    if position.precedes(end) { return true }
     guard let lastCommand = commands.last else { return false }
-    return position.isPast(of: lastCommand.position)
+    return position.precedes(lastCommand.position)
   }
 
   /// Adds a command, replacing everything after `position`, and clears the redo history.
   package mutating func submit(_ command: Command, at position: Position) {
     var sharedCount = commands.count
-    while sharedCount > 0, position.isPast(of: commands[sharedCount - 1].position) { sharedCount -= 1 }
-    undone.append(
-      Course(
-        prefix: sharedCount, commands: Array(commands[sharedCount...]), end: end, action: position,
-        isFork: wouldCut(at: position)))
-    redone = []
+    while sharedCount > 0, position.precedes(commands[sharedCount - 1].position) { sharedCount -= 1 }
+    undoStack.append(
+      Alternative(
+        sharedCount: sharedCount, commands: Array(commands[sharedCount...]), end: end,
+        actionPosition: position,
+        isFork: wouldFork(at: position)))
+    redoStack = []
     commands.removeSubrange(sharedCount...)
     commands.append(Timed(position, command))
     end = position
   }
 
   /// Records that the run has been simulated up to `position`. Does nothing if that's in the past.
-  package mutating func reach(_ position: Position) {
+  package mutating func extend(to position: Position) {
     // An end without an event count already covers every event at its instant.
     let isCovered = end.instant == position.instant && end.events == nil
-    guard !position.isPast(of: end), !isCovered else { return }
+    guard !position.precedes(end), !isCovered else { return }
     end = position
   }
 
   /// Removes the last command and restores whatever it replaced. Returns the command's position, or nil if
   /// there's nothing to undo.
   package mutating func undo() -> Position? {
-    guard let alternative = undone.popLast() else { return nil }
-    redone.append(swap(alternative))
-    return alternative.action
+    guard let alternative = undoStack.popLast() else { return nil }
+    redoStack.append(exchange(with: alternative))
+    return alternative.actionPosition
   }
 
   /// Restores the last undone command and everything that followed it. Returns the command's position, or nil
   /// if there's nothing to redo.
   package mutating func redo() -> Position? {
-    guard let alternative = redone.popLast() else { return nil }
-    undone.append(swap(alternative))
-    return alternative.action
+    guard let alternative = redoStack.popLast() else { return nil }
+    undoStack.append(exchange(with: alternative))
+    return alternative.actionPosition
   }
 
   /// Makes `alternative` the current version and returns the one it replaces.
-  private mutating func swap(_ alternative: Course) -> Course {
-    let previous = Course(
-      prefix: alternative.prefix, commands: Array(commands[alternative.prefix...]), end: end,
-      action: alternative.action, isFork: alternative.isFork)
-    commands.replaceSubrange(alternative.prefix..., with: alternative.commands)
+  private mutating func exchange(with alternative: Alternative) -> Alternative {
+    let previous = Alternative(
+      sharedCount: alternative.sharedCount, commands: Array(commands[alternative.sharedCount...]), end: end,
+      actionPosition: alternative.actionPosition, isFork: alternative.isFork)
+    commands.replaceSubrange(alternative.sharedCount..., with: alternative.commands)
     end = alternative.end
     return previous
   }

@@ -6,16 +6,16 @@ package enum Claim: Hashable, Sendable {
   /// The causal relationship between two events.
   case label(EventLabel)
   /// The order in which the clients' operations took effect.
-  case order(GivenOrder)
+  case order(OrderClaim)
   /// A cut through the run, given as one event per node.
   case snapshot(GlobalSnapshot)
   /// Free-form text. It's never checked, but its words are counted.
   case note(String)
 
   /// The keywords that introduce a claim.
-  package static let verbs = ["label", "order", "snapshot", "note"]
+  package static let commandNames = ["label", "order", "snapshot", "note"]
 
-  package var verb: String {
+  package var commandName: String {
     switch self {
     case .label: "label"
     case .order: "order"
@@ -26,31 +26,31 @@ package enum Claim: Hashable, Sendable {
 
   /// Parses a claim, including its keyword, such as `label n1 3 n2 5 before`.
   package init(_ reader: inout TokenReader) throws(Diagnostic) {
-    switch reader.take(anyOf: Self.verbs) {
+    switch reader.take(anyOf: Self.commandNames) {
     case "label": self = .label(try EventLabel(&reader))
-    case "order": self = .order(try GivenOrder(&reader))
+    case "order": self = .order(try OrderClaim(&reader))
     case "snapshot": self = .snapshot(try GlobalSnapshot(&reader))
     case "note":
       guard reader.peek?.kind == .quoted, let token = reader.take() else {
         throw reader.unexpected("a quoted string")
       }
       self = .note(token.text)
-    default: throw reader.unexpected("label, order, snapshot or note", among: Self.verbs)
+    default: throw reader.unexpected("label, order, snapshot or note", among: Self.commandNames)
     }
   }
 
   /// The claim in the syntax that `init(_:)` parses.
   package var text: String {
     switch self {
-    case .label(let label): "\(verb) \(label.text)"
-    case .order(let order): "\(verb) \(order.text)"
-    case .snapshot(let snapshot): "\(verb) \(snapshot.text)"
-    case .note(let text): "\(verb) \(quotedText(text))"
+    case .label(let label): "\(commandName) \(label.text)"
+    case .order(let order): "\(commandName) \(order.text)"
+    case .snapshot(let snapshot): "\(commandName) \(snapshot.text)"
+    case .note(let text): "\(commandName) \(quotedText(text))"
     }
   }
 
   /// The name of the table in which lesson conditions find claims of this kind.
-  package var table: String { verb + "s" }
+  package var tableName: String { commandName + "s" }
 
   /// The events that the claim refers to.
   package var events: [EventName] {
@@ -62,37 +62,37 @@ package enum Claim: Hashable, Sendable {
   }
 
   /// Checks the claim against `world`. Returns nil if it refers to something that hasn't happened yet.
-  package func judged(in world: any World) -> JudgedClaim? {
+  package func checked(in world: any World) -> CheckedClaim? {
     switch self {
-    case .note: return JudgedClaim(self, isRight: true)
+    case .note: return CheckedClaim(self, isCorrect: true)
     case .label(let label):
-      guard let actualOrder = label.truth(in: world) else { return nil }
-      return JudgedClaim(self, isRight: actualOrder == label.order)
+      guard let actualOrder = label.actualOrder(in: world) else { return nil }
+      return CheckedClaim(self, isCorrect: actualOrder == label.order)
     case .order(let order):
-      let flaw = OrderJudge(world).flaw(of: order)
-      if case .unknown = flaw { return nil }
-      return JudgedClaim(self, isRight: flaw == nil)
+      let flaw = OrderChecker(world).flaw(of: order)
+      if case .noSuchOperation = flaw { return nil }
+      return CheckedClaim(self, isCorrect: flaw == nil)
     case .snapshot(let snapshot):
       guard let content = snapshot.content(in: world) else { return nil }
       let measurements: [Value] = [
-        .int(content.total), .int(content.held), .int(content.moving), .time(content.span),
+        .int(content.total), .int(content.amountOnNodes), .int(content.amountInFlight), .time(content.span),
       ]
-      return JudgedClaim(self, isRight: content.isConsistent, measured: measurements)
+      return CheckedClaim(self, isCorrect: content.isConsistent, measurements: measurements)
     }
   }
 }
 
 /// A learner's claim, together with the result of checking it.
-package struct JudgedClaim: Equatable, Sendable {
+package struct CheckedClaim: Equatable, Sendable {
   package let claim: Claim
-  package let isRight: Bool
+  package let isCorrect: Bool
   /// Values measured in the run that become additional columns in `row`.
-  private let measured: [Value]
+  private let measurements: [Value]
 
-  package init(_ claim: Claim, isRight: Bool, measured: [Value] = []) {
+  package init(_ claim: Claim, isCorrect: Bool, measurements: [Value] = []) {
     self.claim = claim
-    self.isRight = isRight
-    self.measured = measured
+    self.isCorrect = isCorrect
+    self.measurements = measurements
   }
 
   /// Identifies what the claim is about. A later claim with the same subject supersedes an earlier one.
@@ -104,17 +104,17 @@ package struct JudgedClaim: Equatable, Sendable {
         .joined(separator: " ")
     case .order(let order): order.text
     case .snapshot(let snapshot): snapshot.text
-    case .note: claim.verb
+    case .note: claim.commandName
     }
   }
 
   /// The claim's row in the table named `claim.tableName`, in column order.
   package var row: [Value] {
     switch claim {
-    case .label(let label): [.bool(isRight), .text(label.order.rawValue), .text(subject)]
-    case .order(.order): [.bool(isRight), .text("possible"), .text(subject)]
-    case .order(.impossible): [.bool(isRight), .text("impossible"), .text(subject)]
-    case .snapshot: [.bool(isRight)] + measured
+    case .label(let label): [.bool(isCorrect), .text(label.order.rawValue), .text(subject)]
+    case .order(.order): [.bool(isCorrect), .text("possible"), .text(subject)]
+    case .order(.impossible): [.bool(isCorrect), .text("impossible"), .text(subject)]
+    case .snapshot: [.bool(isCorrect)] + measurements
     case .note(let text): [.int(text.split(separator: " ").count)]
     }
   }

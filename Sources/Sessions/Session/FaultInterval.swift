@@ -4,7 +4,7 @@ import Engine
 package struct FaultInterval: Equatable, Sendable {
   /// The kinds of fault, in order of increasing severity.
   package enum Kind: Int, Comparable, Sendable {
-    case slow, cut, frozen, down
+    case slow, partition, frozen, down
 
     package static func < (a: Kind, b: Kind) -> Bool { a.rawValue < b.rawValue }
   }
@@ -18,71 +18,72 @@ package struct FaultInterval: Equatable, Sendable {
 }
 
 /// Derives a run's fault intervals from its fault commands, which must be recorded in execution order.
-struct FaultIntervals: Equatable, Sendable {
-  private(set) var all: [FaultInterval] = []
-  private var isParted = false
-  private var cuts: Set<Direction> = []
+struct FaultIntervalTracker: Equatable, Sendable {
+  private(set) var intervals: [FaultInterval] = []
+  private var isPartitioned = false
+  private var cutLinks: Set<DirectedLink> = []
 
-  private struct Direction: Hashable, Sendable {
+  private struct DirectedLink: Hashable, Sendable {
     var from: NodeID
     var to: NodeID
   }
 
-  mutating func read(_ fault: Fault, at time: Instant, _ roster: Roster) {
+  mutating func record(_ fault: Fault, at time: Instant, in roster: Roster) {
     switch fault {
     case .crash(let node, _):
-      end(.frozen, node, at: time)
-      begin(.down, node, at: time)
-    case .restart(let node): end(.down, node, at: time)
-    case .freeze(let node, let duration): begin(.frozen, node, at: time, until: duration.map { time + $0 })
-    case .thaw(let node): end(.frozen, node, at: time)
+      endInterval(.frozen, node, at: time)
+      startInterval(.down, node, at: time)
+    case .restart(let node): endInterval(.down, node, at: time)
+    case .freeze(let node, let duration):
+      startInterval(.frozen, node, at: time, until: duration.map { time + $0 })
+    case .thaw(let node): endInterval(.frozen, node, at: time)
     case .slow(let node, let factor):
       if factor == 1 {
-        end(.slow, node, at: time)
+        endInterval(.slow, node, at: time)
       } else {
-        begin(.slow, node, at: time)
+        startInterval(.slow, node, at: time)
       }
-    case .partition, .isolate: isParted = true
-    case .cut(let links, nil): cuts.formUnion(directions(links, roster))
-    case .mend(let links, nil): cuts.subtract(directions(links, roster))
+    case .partition, .isolate: isPartitioned = true
+    case .cut(let links, nil): cutLinks.formUnion(directedLinks(links, roster))
+    case .restore(let links, nil): cutLinks.subtract(directedLinks(links, roster))
     case .heal:
-      isParted = false
-      cuts = []
+      isPartitioned = false
+      cutLinks = []
     default: return
     }
-    if isParted || !cuts.isEmpty {
-      begin(.cut, nil, at: time)
+    if isPartitioned || !cutLinks.isEmpty {
+      startInterval(.partition, nil, at: time)
     } else {
-      end(.cut, nil, at: time)
+      endInterval(.partition, nil, at: time)
     }
   }
 
-  private func directions(_ links: LinkSet, _ roster: Roster) -> Set<Direction> {
+  private func directedLinks(_ links: LinkSet, _ roster: Roster) -> Set<DirectedLink> {
     switch links {
-    case .one(let from, let to): [Direction(from: from, to: to)]
-    case .both(let a, let b): [Direction(from: a, to: b), Direction(from: b, to: a)]
+    case .one(let from, let to): [DirectedLink(from: from, to: to)]
+    case .both(let a, let b): [DirectedLink(from: a, to: b), DirectedLink(from: b, to: a)]
     case .all:
-      Set(roster.ids.flatMap { a in roster.ids.filter { $0 != a }.map { Direction(from: a, to: $0) } })
+      Set(roster.ids.flatMap { a in roster.ids.filter { $0 != a }.map { DirectedLink(from: a, to: $0) } })
     }
   }
 
-  private func open(_ kind: FaultInterval.Kind, _ node: NodeID?, at time: Instant) -> Int? {
-    all.lastIndex { interval in
+  private func indexOfOpenInterval(_ kind: FaultInterval.Kind, _ node: NodeID?, at time: Instant) -> Int? {
+    intervals.lastIndex { interval in
       guard interval.kind == kind, interval.node == node else { return false }
       guard let endTime = interval.end else { return true }
       return endTime > time
     }
   }
 
-  private mutating func begin(
+  private mutating func startInterval(
     _ kind: FaultInterval.Kind, _ node: NodeID?, at time: Instant, until end: Instant? = nil
   ) {
-    guard open(kind, node, at: time) == nil else { return }
-    all.append(FaultInterval(kind: kind, node: node, start: time, end: end))
+    guard indexOfOpenInterval(kind, node, at: time) == nil else { return }
+    intervals.append(FaultInterval(kind: kind, node: node, start: time, end: end))
   }
 
-  private mutating func end(_ kind: FaultInterval.Kind, _ node: NodeID?, at time: Instant) {
-    guard let index = open(kind, node, at: time) else { return }
-    all[index].end = time
+  private mutating func endInterval(_ kind: FaultInterval.Kind, _ node: NodeID?, at time: Instant) {
+    guard let index = indexOfOpenInterval(kind, node, at: time) else { return }
+    intervals[index].end = time
   }
 }

@@ -19,13 +19,13 @@ package struct Playback: Sendable {
   package internal(set) var world: any World
   package var observer: (any Observer)?
   /// The index of the next command in the scenario's script.
-  private(set) var scripted = 0
+  private(set) var scriptIndex = 0
   /// The index of the next command issued by the user.
-  private(set) var played = 0
+  private(set) var commandIndex = 0
   private let script: [Timed<Command>]
 
   package init(_ scenario: Scenario, observer: (any Observer)? = nil) {
-    world = scenario.system.make(scenario.setup)
+    world = scenario.system.makeWorld(scenario.setup)
     script = scenario.script
     self.observer = observer
     notifyObserver()
@@ -36,11 +36,11 @@ package struct Playback: Sendable {
   package var position: Position { Position(world.now, events: world.eventsAtNow) }
 
   /// The scripted commands that haven't been executed yet.
-  package var remainingScript: [Timed<Command>] { Array(script[scripted...]) }
+  package var remainingScript: [Timed<Command>] { Array(script[scriptIndex...]) }
 
   /// The position to record for a command issued now. It includes an event count only if this instant has
   /// events, whether executed or still pending.
-  package var place: Position {
+  package var commandPosition: Position {
     let hasEventsNow = world.eventsAtNow != 0 || world.nextEventTime == world.now
     return Position(world.now, events: hasEventsNow ? world.eventsAtNow : nil)
   }
@@ -57,14 +57,14 @@ package struct Playback: Sendable {
 
   /// Executes the commands that are due. Scripted commands go first, because the user had already seen their
   /// effects before acting at the same position.
-  package mutating func applyDue(_ commands: [Timed<Command>]) {
+  package mutating func applyDueCommands(_ commands: [Timed<Command>]) {
     while true {
-      if scripted < script.count, hasReached(script[scripted].position) {
-        scripted += 1
-        world.replay(script[scripted - 1].content, by: .script)
-      } else if played < commands.count, hasReached(commands[played].position) {
-        played += 1
-        world.replay(commands[played - 1].content, by: .learner)
+      if scriptIndex < script.count, hasReached(script[scriptIndex].position) {
+        scriptIndex += 1
+        world.replay(script[scriptIndex - 1].content, by: .script)
+      } else if commandIndex < commands.count, hasReached(commands[commandIndex].position) {
+        commandIndex += 1
+        world.replay(commands[commandIndex - 1].content, by: .learner)
       } else {
         return
       }
@@ -74,8 +74,8 @@ package struct Playback: Sendable {
 
   /// Returns the time of the next command, whether scripted or issued by the user.
   private func nextCommandInstant(_ commands: [Timed<Command>]) -> Instant? {
-    let userTime = played < commands.count ? commands[played].position.instant : nil
-    let scriptTime = scripted < script.count ? script[scripted].position.instant : nil
+    let userTime = commandIndex < commands.count ? commands[commandIndex].position.instant : nil
+    let scriptTime = scriptIndex < script.count ? script[scriptIndex].position.instant : nil
     guard let userTime, let scriptTime else { return userTime ?? scriptTime }
     return min(userTime, scriptTime)
   }
@@ -83,7 +83,7 @@ package struct Playback: Sendable {
   /// Executes a new user command. The caller must also add it to the `commands` passed to later calls.
   package mutating func submit(_ command: Command) throws(CommandError) {
     try world.apply(command, by: .learner)
-    played += 1
+    commandIndex += 1
     notifyObserver()
   }
 
@@ -101,14 +101,14 @@ package struct Playback: Sendable {
   /// - Returns: False if nothing is scheduled before `limit`, in which case time advances to `limit`. With no
   ///   limit, time stays at the last event or command.
   package mutating func step(_ commands: [Timed<Command>], limit: Position?) -> Bool {
-    applyDue(commands)
+    applyDueCommands(commands)
     if let limit, hasReached(limit) { return false }
     let commandTime = nextCommandInstant(commands)
     let horizon = limit?.instant ?? Instant(microseconds: .max)
     if let eventTime = world.nextEventTime, eventTime <= horizon, eventTime <= (commandTime ?? horizon) {
       _ = world.step()
       notifyObserver()
-      applyDue(commands)
+      applyDueCommands(commands)
       return true
     }
     guard let commandTime, commandTime <= horizon else {
@@ -116,19 +116,19 @@ package struct Playback: Sendable {
       return false
     }
     world.run(until: commandTime)
-    applyDue(commands)
+    applyDueCommands(commands)
     return true
   }
 
   /// Runs until `target`. Returns false if the world's total event count reaches `maxEvents` first.
   @discardableResult
   package mutating func run(
-    _ commands: [Timed<Command>], to target: Position, mostEvents: Int = .max
+    _ commands: [Timed<Command>], to target: Position, maxEvents: Int = .max
   ) -> Bool {
-    applyDue(commands)
+    applyDueCommands(commands)
     while !hasReached(target) {
-      if world.eventCount >= mostEvents { return false }
-      if runFreely(commands, before: target, mostEvents: mostEvents) { continue }
+      if world.eventCount >= maxEvents { return false }
+      if fastForward(commands, before: target, maxEvents: maxEvents) { continue }
       if !step(commands, limit: target) { break }
     }
     return true
@@ -138,8 +138,8 @@ package struct Playback: Sendable {
   /// an event count, the batch stops short of its instant.
   ///
   /// - Returns: False, without doing anything, if there's an observer or the batch would be empty.
-  package mutating func runFreely(
-    _ commands: [Timed<Command>], before limit: Position?, mostEvents: Int
+  package mutating func fastForward(
+    _ commands: [Timed<Command>], before limit: Position?, maxEvents: Int
   ) -> Bool {
     guard observer == nil, let eventTime = world.nextEventTime else { return false }
     var endMicroseconds = limit?.instant.microseconds ?? .max
@@ -148,25 +148,25 @@ package struct Playback: Sendable {
       endMicroseconds = min(endMicroseconds, commandTime.microseconds - 1)
     }
     guard eventTime.microseconds <= endMicroseconds else { return false }
-    _ = world.run(until: Instant(microseconds: endMicroseconds), mostEvents: mostEvents)
+    _ = world.run(until: Instant(microseconds: endMicroseconds), maxEvents: maxEvents)
     return true
   }
 
   /// Replays a run from start to end, stopping early after `maxEvents` events.
-  package init(playing run: Run, mostEvents: Int = .max, observer: (any Observer)? = nil) {
+  package init(playing run: Run, maxEvents: Int = .max, observer: (any Observer)? = nil) {
     self.init(run.scenario, observer: observer)
-    self.run(run.commands, to: run.end, mostEvents: mostEvents)
+    self.run(run.commands, to: run.end, maxEvents: maxEvents)
   }
 
   /// Replays a run from start to end, stopping early on a message storm or when `shouldContinue` returns
   /// false.
   package init(untilStormOrEndOf run: Run, while shouldContinue: () -> Bool = { true }) {
     self.init(run.scenario)
-    var stormThreshold = PlannedRun.mostEvents(of: run.scenario.roster, until: run.end.instant)
+    var stormThreshold = PlannedRun.stormThreshold(for: run.scenario.roster, until: run.end.instant)
     var eventLimit = 0
     while shouldContinue() {
-      eventLimit = min(stormThreshold, eventLimit + PlannedRun.eventsBetweenLooks)
-      if self.run(run.commands, to: run.end, mostEvents: eventLimit) || world.stopReason != nil { return }
+      eventLimit = min(stormThreshold, eventLimit + PlannedRun.cancellationCheckInterval)
+      if self.run(run.commands, to: run.end, maxEvents: eventLimit) || world.stopReason != nil { return }
       guard eventLimit == stormThreshold else { continue }
       if world.isStorm { return }
       // The system is just busy, so stop checking for a storm.

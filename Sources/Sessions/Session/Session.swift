@@ -11,18 +11,18 @@ package struct Session: Sendable {
   package private(set) var bookmarks: [Run] = []
   package private(set) var branches = Branches()
   /// The timeline's markers, up to the latest moment.
-  package private(set) var marks = Marks()
+  package private(set) var markers = TimelineMarkers()
   /// Incremented by every new run, command, undo and redo. Message names and trace indices are only stable
   /// while this value stays the same.
   package private(set) var generation = 0
   var playback: Playback
   private(set) var snapshots: [Playback] = []
-  private var lines: [String] = []
+  private var pendingLines: [String] = []
   /// The number of events in the scenario's first instant. The user can't rewind past them.
-  private var startCount = 0
+  private var initialEventCount = 0
 
   /// The number of events between snapshots, chosen so that replaying them takes about 0.5 ms.
-  private var stride: Int { playback.observer == nil ? 8_192 : 500 }
+  private var snapshotInterval: Int { playback.observer == nil ? 8_192 : 500 }
 
   /// Starts a run and executes all the events of its first instant.
   package init(
@@ -31,7 +31,7 @@ package struct Session: Sendable {
     self.scenario = scenario.withCurrentVersion
     self.name = name
     playback = Playback(scenario, observer: observer)
-    open(observer)
+    initializeRun(with: observer)
   }
 
   /// Resumes a run at the point where it ended.
@@ -41,7 +41,7 @@ package struct Session: Sendable {
       Run(name: $0.name, scenario: $0.scenario.withCurrentVersion, branches: $0.branches)
     }
     branches = run.branches
-    lines = []
+    pendingLines = []
     replay(from: Array(snapshots.prefix(1)))
   }
 
@@ -55,43 +55,43 @@ package struct Session: Sendable {
   package var worldAtEnd: any World { playbackAtEnd.world }
 
   private var playbackAtEnd: Playback {
-    var copy = isAtEdge ? playback : (snapshots.last ?? playback)
+    var copy = isAtLatest ? playback : (snapshots.last ?? playback)
     copy.observer = nil
     copy.run(branches.commands, to: branches.end)
     return copy
   }
 
-  package var isAtEdge: Bool { !playback.position.isPast(of: branches.end) }
+  package var isAtLatest: Bool { !playback.position.precedes(branches.end) }
   /// The parser and printer for this run's commands.
-  package var text: CommandText { CommandText(roster: scenario.roster, schema: playback.world.schema) }
+  package var commandText: CommandText { CommandText(roster: scenario.roster, schema: playback.world.schema) }
 
   // MARK: Starting a run
 
   /// Starts a new run. Bookmarks are preserved.
-  package mutating func begin(
+  package mutating func start(
     _ scenario: Scenario, name: String, observer: (any Observer)? = nil
   ) {
     playback = Playback(scenario, observer: observer)
     self.scenario = scenario.withCurrentVersion
     self.name = name
     branches = Branches()
-    marks = Marks()
-    open(observer)
+    markers = TimelineMarkers()
+    initializeRun(with: observer)
   }
 
-  private mutating func open(_ observer: (any Observer)?) {
+  private mutating func initializeRun(with observer: (any Observer)?) {
     generation += 1
     snapshots = [playback]
-    lines += RecordingText.lines(of: Run(name: name, scenario: scenario))
+    pendingLines += RecordingText.lines(of: Run(name: name, scenario: scenario))
     playback.run([], to: Position(.zero))
-    startCount = playback.world.eventCount
+    initialEventCount = playback.world.eventCount
     snapshots.append(playback)
-    noteProgress()
+    updateProgress()
   }
 
   /// Replaces the observer, or removes it if `observer` is nil. The run is replayed from the start so that a
   /// new observer sees every event.
-  package mutating func observe(with observer: (any Observer)?) {
+  package mutating func setObserver(_ observer: (any Observer)?) {
     guard observer != nil else {
       playback.observer = nil
       for index in snapshots.indices { snapshots[index].observer = nil }
@@ -104,7 +104,7 @@ package struct Session: Sendable {
     firstSnapshot.observer?.observe(firstSnapshot.world)
     snapshots = [firstSnapshot]
     playback = firstSnapshot
-    run(to: position, orEvent: eventCount)
+    run(to: position, maxEvents: eventCount)
     // Time may have passed since the last event.
     if now < position.instant { run(to: position) }
   }
@@ -127,23 +127,23 @@ package struct Session: Sendable {
   ///
   /// - Throws: A `CommandError` if the world rejects the command, in which case the run is unchanged.
   package mutating func submit(_ command: Command) throws(CommandError) {
-    let commandPosition = playback.place
+    let commandPosition = playback.commandPosition
     let playhead = playback.position
     try playback.submit(command)
     generation += 1
-    snapshots.removeAll { playhead.isPast(of: $0.position) }
-    if branches.wouldCut(at: commandPosition) { marks = Marks() }
+    snapshots.removeAll { playhead.precedes($0.position) }
+    if branches.wouldFork(at: commandPosition) { markers = TimelineMarkers() }
     branches.submit(command, at: commandPosition)
-    playback.applyDue(branches.commands)
-    lines.append(line(.command(Timed(commandPosition, command))))
-    noteProgress()
+    playback.applyDueCommands(branches.commands)
+    pendingLines.append(format(.command(Timed(commandPosition, command))))
+    updateProgress()
   }
 
   /// Undoes the last command and moves the playhead to just before it. Returns false if there's nothing to
   /// undo.
   package mutating func undo() -> Bool {
     guard let position = branches.undo() else { return false }
-    lines.append(line(.undo))
+    pendingLines.append(format(.undo))
     rebuild(to: position)
     return true
   }
@@ -151,7 +151,7 @@ package struct Session: Sendable {
   /// Redoes the last undone command. Returns false if there's nothing to redo.
   package mutating func redo() -> Bool {
     guard let position = branches.redo() else { return false }
-    lines.append(line(.redo))
+    pendingLines.append(format(.redo))
     rebuild(to: position)
     return true
   }
@@ -159,13 +159,13 @@ package struct Session: Sendable {
   /// Switches to the previous or next branch by repeating undo or redo. Returns false if there's no such
   /// branch.
   package mutating func switchBranch(toNext isNext: Bool) -> Bool {
-    let stepCount = isNext ? branches.redosToBranch : branches.undosToBranch
+    let stepCount = isNext ? branches.redosToNextBranch : branches.undosToPreviousBranch
     guard stepCount > 0 else { return false }
     var earliestChange = playback.position
     for _ in 0..<stepCount {
       guard let position = isNext ? branches.redo() : branches.undo() else { break }
       earliestChange = min(earliestChange, position)
-      lines.append(line(isNext ? .redo : .undo))
+      pendingLines.append(format(isNext ? .redo : .undo))
     }
     rebuild(to: earliestChange)
     return true
@@ -179,7 +179,7 @@ package struct Session: Sendable {
   /// Replays the run after a change to its commands at or after `position`, then seeks to `position`.
   private mutating func rebuild(to position: Position) {
     // A snapshot at exactly this position may already contain the old command.
-    let validSnapshots = snapshots.prefix { $0.position.isPast(of: position) }
+    let validSnapshots = snapshots.prefix { $0.position.precedes(position) }
     replay(from: Array(validSnapshots.isEmpty ? snapshots.prefix(1) : validSnapshots))
     seek(to: position)
   }
@@ -190,8 +190,8 @@ package struct Session: Sendable {
     snapshots = validSnapshots
     if let last = validSnapshots.last { playback = last }
     run(to: branches.end)
-    marks = Marks()
-    marks.read(playback.world)
+    markers = TimelineMarkers()
+    markers.update(from: playback.world)
   }
 
   // MARK: Time
@@ -199,7 +199,7 @@ package struct Session: Sendable {
   /// Executes the next event. Returns false if nothing is scheduled.
   package mutating func step() -> Bool {
     let didStep = playback.step(branches.commands, limit: nil)
-    noteProgress()
+    updateProgress()
     return didStep
   }
 
@@ -209,10 +209,10 @@ package struct Session: Sendable {
     let eventCount = playback.world.eventCount
     // If time has passed since the last event, returning to that event counts as a step.
     let targetCount = playback.world.eventsAtNow == 0 ? eventCount : eventCount - 1
-    guard targetCount > startCount || now > .zero else { return false }
+    guard targetCount > initialEventCount || now > .zero else { return false }
     let position = playback.position
-    goBack { $0.world.eventCount <= targetCount && $0.position < position }
-    run(to: nil, orEvent: max(targetCount, startCount))
+    rewindToLastSnapshot { $0.world.eventCount <= targetCount && $0.position < position }
+    run(to: nil, maxEvents: max(targetCount, initialEventCount))
     var next = playback
     while next.step(branches.commands, limit: nil), next.position < position { playback = next }
     return true
@@ -221,47 +221,47 @@ package struct Session: Sendable {
   /// Advances simulated time. Returns false if the observer requested a pause along the way.
   @discardableResult
   package mutating func advance(by duration: Duration) -> Bool {
-    let didFinish = run(to: Position(now + duration), pausing: true)
-    noteProgress()
+    let didFinish = run(to: Position(now + duration), allowsPause: true)
+    updateProgress()
     return didFinish
   }
 
   /// Why `advance(to:maxEvents:)` returned.
-  package enum Advance: Hashable, Sendable {
+  package enum AdvanceResult: Hashable, Sendable {
     /// The playhead reached the target.
     case reached
     /// The observer requested a pause.
     case paused
     /// The event limit was hit first. Call again to continue.
-    case underWay
+    case inProgress
   }
 
   /// Advances to `instant`, executing at most `maxEvents` additional events.
-  package mutating func advance(to instant: Instant, mostEvents: Int) -> Advance {
+  package mutating func advance(to instant: Instant, maxEvents: Int) -> AdvanceResult {
     let eventCount = playback.world.eventCount
-    let limit = eventCount + min(mostEvents, .max - eventCount)
-    let isPaused = !run(to: Position(instant), orEvent: limit, pausing: true)
-    noteProgress()
+    let limit = eventCount + min(maxEvents, .max - eventCount)
+    let isPaused = !run(to: Position(instant), maxEvents: limit, allowsPause: true)
+    updateProgress()
     if isPaused { return .paused }
-    return playback.world.eventCount >= limit ? .underWay : .reached
+    return playback.world.eventCount >= limit ? .inProgress : .reached
   }
 
   /// Moves the playhead to `instant`, clamped to the latest moment.
   package mutating func seek(to instant: Instant) { seek(to: Position(min(instant, end))) }
 
   private mutating func seek(to target: Position) {
-    let nearest = lastSnapshot { !target.isPast(of: $0.position) } ?? snapshots.first
+    let nearest = lastSnapshot { !target.precedes($0.position) } ?? snapshots.first
     // Never skip ahead to a snapshot when there's an observer, since the snapshot's copy of the observer may
     // have missed calls to `updateObserver`.
     let skipAheadThreshold = playback.observer == nil ? playback.world.eventCount : .max
-    if let nearest, target.isPast(of: playback.position) || nearest.world.eventCount > skipAheadThreshold {
+    if let nearest, target.precedes(playback.position) || nearest.world.eventCount > skipAheadThreshold {
       playback = nearest
     }
     run(to: target)
   }
 
   /// Restores the last snapshot that satisfies `predicate`, or the first snapshot if none does.
-  private mutating func goBack(while predicate: (Playback) -> Bool) {
+  private mutating func rewindToLastSnapshot(where predicate: (Playback) -> Bool) {
     if let snapshot = lastSnapshot(where: predicate) ?? snapshots.first { playback = snapshot }
   }
 
@@ -274,21 +274,23 @@ package struct Session: Sendable {
   /// Runs until `target`, or until the total event count reaches `limit`, taking snapshots along the way.
   /// Returns false if it stopped because the observer requested a pause.
   @discardableResult
-  private mutating func run(to target: Position?, orEvent limit: Int = .max, pausing: Bool = false) -> Bool {
+  private mutating func run(to target: Position?, maxEvents limit: Int = .max, allowsPause: Bool = false)
+    -> Bool
+  {
     let commands = branches.commands
-    playback.applyDue(commands)
+    playback.applyDueCommands(commands)
     while playback.world.eventCount < limit {
-      let nextSnapshotCount = (snapshots.last?.world.eventCount ?? 0) + stride
+      let nextSnapshotCount = (snapshots.last?.world.eventCount ?? 0) + snapshotInterval
       // Stop early if another snapshot is due before the limit.
       let batchLimit = playback.world.eventCount < nextSnapshotCount ? min(limit, nextSnapshotCount) : limit
-      if !playback.runFreely(commands, before: target, mostEvents: batchLimit) {
+      if !playback.fastForward(commands, before: target, maxEvents: batchLimit) {
         if !playback.step(commands, limit: target) { break }
       }
       if playback.world.eventCount >= nextSnapshotCount {
         snapshots.append(playback)
         thinSnapshots()
       }
-      if pausing, playback.observer?.wantsPause == true { return false }
+      if allowsPause, playback.observer?.wantsPause == true { return false }
     }
     return true
   }
@@ -296,9 +298,9 @@ package struct Session: Sendable {
   /// Drops every other snapshot until they fit the memory budget. Over time, older snapshots end up farther
   /// apart than recent ones.
   private mutating func thinSnapshots() {
-    guard snapshots.count * playback.world.stateBytes > Self.mostSnapshotBytes else { return }
+    guard snapshots.count * playback.world.stateBytes > Self.maxSnapshotBytes else { return }
     while snapshots.count > 3,
-      snapshots.reduce(0, { $0 + $1.world.stateBytes }) > Self.mostSnapshotBytes
+      snapshots.reduce(0, { $0 + $1.world.stateBytes }) > Self.maxSnapshotBytes
     {
       let lastIndex = snapshots.count - 1
       // Keep the first two, which hold the start of the run, and the last, which determines when the next one
@@ -307,11 +309,11 @@ package struct Session: Sendable {
     }
   }
 
-  private static let mostSnapshotBytes = 60_000_000
+  private static let maxSnapshotBytes = 60_000_000
 
-  private mutating func noteProgress() {
-    branches.reach(playback.position)
-    if isAtEdge { marks.read(playback.world) }
+  private mutating func updateProgress() {
+    branches.extend(to: playback.position)
+    if isAtLatest { markers.update(from: playback.world) }
   }
 
   // MARK: Runs
@@ -320,16 +322,16 @@ package struct Session: Sendable {
   package var run: Run { Run(name: name, scenario: scenario, branches: branches) }
 
   /// Returns a renamed copy of the run that ends at the playhead and has no undo history.
-  package func kept(as name: String) -> Run { run.kept(until: playback.position, as: name) }
+  package func runUpToPlayhead(named name: String) -> Run { run.copy(upTo: playback.position, named: name) }
 
   /// Bookmarks the run up to the playhead, replacing any bookmark with the same name.
   package mutating func bookmark(_ name: String) {
-    keep(kept(as: name))
-    lines.append(line(.bookmark(name, at: playback.position)))
+    addBookmark(runUpToPlayhead(named: name))
+    pendingLines.append(format(.bookmark(name, at: playback.position)))
   }
 
   /// Adds `run` to the bookmarks without writing to the recording.
-  package mutating func keep(_ run: Run) {
+  package mutating func addBookmark(_ run: Run) {
     bookmarks.removeAll { $0.name == run.name }
     bookmarks.append(run)
   }
@@ -337,43 +339,45 @@ package struct Session: Sendable {
   package func bookmark(named name: String) -> Run? { bookmarks.last { $0.name == name } }
 
   /// Returns a copy of `run` with `command` applied at the start, typically to change one setting.
-  package static func replay(_ run: Run, as name: String, with command: Command) -> Run {
-    let scenario = run.scenario.beginning(with: command)
-    let commands = run.commands.without(settingOf: command)
+  package static func makeReplay(of run: Run, named name: String, with command: Command) -> Run {
+    let scenario = run.scenario.starting(with: command)
+    let commands = run.commands.removingInitialSettings(replacedBy: command)
       .translated(from: run.scenario.roster, to: scenario.roster)
     return Run(name: name, scenario: scenario, branches: Branches(commands: commands, end: run.end))
   }
 
   /// Replaces the current run with `run` and moves the playhead to its end.
   package mutating func open(_ run: Run, observer: (any Observer)? = nil) {
-    begin(run.scenario, name: run.name, observer: observer)
-    let text = self.text
-    for timed in run.commands { lines.append(RecordingText.line(.command(timed), in: text)) }
+    start(run.scenario, name: run.name, observer: observer)
+    let text = self.commandText
+    for timed in run.commands { pendingLines.append(RecordingText.line(.command(timed), in: text)) }
     branches = Branches(commands: run.commands, end: run.end)
     replay(from: Array(snapshots.prefix(1)))
-    lines.append(line(.reached(playback.position)))
+    pendingLines.append(format(.reached(playback.position)))
   }
 
   // MARK: Recording
 
   /// Removes and returns the lines that are waiting to be appended to the recording.
   package mutating func takeLines() -> [String] {
-    defer { lines = [] }
-    return lines
+    defer { pendingLines = [] }
+    return pendingLines
   }
 
   /// Records how far the run has been simulated.
-  package mutating func noteReached() { lines.append(line(.reached(branches.end))) }
+  package mutating func recordLatestMoment() { pendingLines.append(format(.reached(branches.end))) }
 
   /// Records the end of the run, along with the digest of its final state.
   package mutating func finish() {
     let finalPlayback = playbackAtEnd
-    lines.append(line(.end(finalPlayback.position, digest: RunDigest(of: finalPlayback.world))))
+    pendingLines.append(format(.end(finalPlayback.position, digest: RunDigest(of: finalPlayback.world))))
   }
 
-  package mutating func note(lesson step: LessonStep) { lines.append(line(.lesson(step))) }
-  package mutating func note(_ claim: Claim) { lines.append(line(.claim(claim))) }
-  package mutating func note(fog node: NodeID?) { lines.append(line(.fog(node.map(text.print)))) }
+  package mutating func record(lesson step: LessonStep) { pendingLines.append(format(.lesson(step))) }
+  package mutating func record(_ claim: Claim) { pendingLines.append(format(.claim(claim))) }
+  package mutating func record(viewpoint node: NodeID?) {
+    pendingLines.append(format(.viewpoint(node.map(commandText.print))))
+  }
 
-  private func line(_ line: RecordingLine) -> String { RecordingText.line(line, in: text) }
+  private func format(_ line: RecordingLine) -> String { RecordingText.line(line, in: commandText) }
 }

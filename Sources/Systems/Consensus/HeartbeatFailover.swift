@@ -34,11 +34,11 @@ struct HeartbeatFailover: System {
       "Oki & Liskov, Viewstamped Replication, PODC 1988",
       "Liskov & Cowling, Viewstamped Replication Revisited, MIT-CSAIL-TR-2012-021",
     ],
-    leftOut: "Raft's log rules (here a new primary just sends its whole log)",
+    omissions: "Raft's log rules (here a new primary just sends its whole log)",
     shape: .ring, nodes: ["n1", "n2", "n3"],
     clients: [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")],
-    examples: ["write cart book", "write cart lamp", "read cart"], epoch: "epoch",
-    leader: "primary", strip: "log", firstVoter: 0)
+    examples: ["write cart book", "write cart lamp", "read cart"], epochField: "epoch",
+    leaderRole: "primary", stripField: "log", firstVoter: 0)
 
   static let latency = Duration.milliseconds(20)
   static let keepsOnlyLastWrite = false
@@ -85,7 +85,7 @@ struct HeartbeatFailover: System {
     }
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
   func epoch(of node: Server) -> Int? { node.disk.epoch }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
@@ -96,13 +96,13 @@ struct HeartbeatFailover: System {
       guard let disk = replica.disk, replica.process?.role == .primary || disk.logEpoch == latestEpoch else {
         continue
       }
-      numbers += disk.log.compactMap(\.call)
+      numbers += disk.log.compactMap(\.callNumber)
     }
     return .numbers(numbers)
   }
 
   /// A read returns every value written to the key, so an unwritten key reads as an empty list.
-  static func initial(of key: String) -> Value { .list([]) }
+  static func initialValue(of key: String) -> Value { .list([]) }
 
   /// A replica, which acts as the primary, a backup or a candidate.
   struct Server: Node {
@@ -135,11 +135,11 @@ struct HeartbeatFailover: System {
 
     /// A response that's held back until a majority has acknowledged `logLength` entries and heartbeat
     /// `round`.
-    private struct Pending: Sendable {
+    private struct PendingReply: Sendable {
       let call: CallID
-      let count: Int
+      let logLength: Int
       let round: Int
-      let answer: Value
+      let response: Value
     }
 
     /// The entry count that a backup reports when it doesn't have the current epoch's log yet.
@@ -155,10 +155,10 @@ struct HeartbeatFailover: System {
     /// The number of the latest heartbeat that this node has sent.
     private var round = 0
     /// On the primary: how many entries each node has acknowledged, by node index.
-    private var held: [Int]
+    private var ackedCounts: [Int]
     /// On the primary: the latest heartbeat round that each node has acknowledged, by node index.
-    private var heard: [Int]
-    private var pending: [Pending] = []
+    private var ackedRounds: [Int]
+    private var pendingReplies: [PendingReply] = []
 
     init(id: NodeID, nodes: [NodeID], settings: HeartbeatFailover, disk: Disk, primary: NodeID?) {
       self.id = id
@@ -167,8 +167,8 @@ struct HeartbeatFailover: System {
       self.disk = disk
       self.primary = primary
       role = primary == id ? .primary : .backup
-      held = nodes.map { _ in primary == id ? 0 : Self.missingLog }
-      heard = nodes.map { _ in 0 }
+      ackedCounts = nodes.map { _ in primary == id ? 0 : Self.missingLog }
+      ackedRounds = nodes.map { _ in 0 }
     }
 
     private var peers: [NodeID] { nodes.filter { $0 != id } }
@@ -201,13 +201,13 @@ struct HeartbeatFailover: System {
     // MARK: Handlers
 
     mutating func start(_ io: inout Effects<Self>) {
-      if role == .primary { beat(&io) } else { waitForPrimary(&io) }
+      if role == .primary { sendHeartbeats(&io) } else { resetFailoverTimer(&io) }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
-      case .heartbeat: if role == .primary { beat(&io) }
-      case .promote: if role != .primary { stand(&io) }
+      case .heartbeat: if role == .primary { sendHeartbeats(&io) }
+      case .promote: if role != .primary { startFailover(&io) }
       }
     }
 
@@ -224,69 +224,75 @@ struct HeartbeatFailover: System {
           return
         }
         round += 1
-        pending.append(Pending(call: call, count: disk.log.count, round: round, answer: .list(values)))
-        for peer in peers { io.send(heartbeatNow, to: peer) }
+        pendingReplies.append(
+          PendingReply(call: call, logLength: disk.log.count, round: round, response: .list(values)))
+        for peer in peers { io.send(currentHeartbeat, to: peer) }
       case .write(let key, let value):
-        let index = place(of: Entry(key: key, value: value, call: call.number), &io)
+        let index = appendAndReplicate(Entry(key: key, value: value, callNumber: call.number), &io)
         if settings.rule == .alone {
           io.reply(.none, to: call)
           return
         }
-        pending.append(Pending(call: call, count: index + 1, round: 0, answer: .none))
+        pendingReplies.append(PendingReply(call: call, logLength: index + 1, round: 0, response: .none))
       }
-      acknowledge(&io)
+      sendConfirmedReplies(&io)
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .heartbeat(let epoch, let count, let round):
-        guard follow(sender, epoch, &io) else { return }
+        guard follow(sender, epoch: epoch, &io) else { return }
         let storedCount = disk.logEpoch == epoch ? disk.log.count : Self.missingLog
         io.send(.ack(epoch: epoch, count: min(storedCount, count), round: round), to: sender)
       case .replicate(let epoch, let index, let entry):
-        guard follow(sender, epoch, &io) else { return }
+        guard follow(sender, epoch: epoch, &io) else { return }
         if disk.logEpoch == epoch, index == disk.log.count { disk.log.append(entry) }
         let storedCount = disk.logEpoch == epoch ? disk.log.count : Self.missingLog
         io.send(.ack(epoch: epoch, count: storedCount, round: 0), to: sender)
       case .syncLog(let epoch, let entries):
-        guard follow(sender, epoch, &io) else { return }
-        adopt(entries, epoch, &io)
+        guard follow(sender, epoch: epoch, &io) else { return }
+        adoptLog(entries, epoch: epoch, &io)
         io.send(.ack(epoch: epoch, count: disk.log.count, round: 0), to: sender)
       case .ack(let epoch, let count, let round):
         if epoch > disk.epoch {
-          stepDown(epoch, &io)
+          stepDown(epoch: epoch, &io)
           return
         }
         guard role == .primary, epoch == disk.epoch else { return }
-        held[sender.index] = max(held[sender.index], count)
-        heard[sender.index] = max(heard[sender.index], round)
+        ackedCounts[sender.index] = max(ackedCounts[sender.index], count)
+        ackedRounds[sender.index] = max(ackedRounds[sender.index], round)
         if count < disk.log.count, round > 0 || count == Self.missingLog {
           io.send(.syncLog(epoch: epoch, entries: disk.log), to: sender)
         }
-        acknowledge(&io)
-      case .requestVote(let epoch, let logEpoch, let count): answer(sender, epoch, logEpoch, count, &io)
+        sendConfirmedReplies(&io)
+      case .requestVote(let epoch, let logEpoch, let count):
+        handleRequestVote(from: sender, epoch: epoch, logEpoch: logEpoch, count: count, &io)
       case .vote(let epoch):
         guard role == .candidate, epoch == disk.epoch, !votes.contains(sender) else { return }
         votes.append(sender)
-        if votes.count >= majority { reign(&io) }
+        if votes.count >= majority { becomePrimary(&io) }
       }
     }
 
     // MARK: The primary
 
-    private var heartbeatNow: Message { .heartbeat(epoch: disk.epoch, count: disk.log.count, round: round) }
+    private var currentHeartbeat: Message {
+      .heartbeat(epoch: disk.epoch, count: disk.log.count, round: round)
+    }
 
-    private mutating func beat(_ io: inout Effects<Self>) {
+    private mutating func sendHeartbeats(_ io: inout Effects<Self>) {
       round += 1
-      io.broadcast(heartbeatNow, to: peers)
+      io.broadcast(currentHeartbeat, to: peers)
       io.setTimer(.heartbeat, after: settings.heartbeat)
     }
 
     /// Appends an entry to the log, sends it to the backups and returns its index.
     ///
     /// With `dedupe` on, a repeated request only returns the index of its existing entry.
-    private mutating func place(of entry: Entry, _ io: inout Effects<Self>) -> Int {
-      if settings.dedupe, let index = disk.log.lastIndex(where: { $0.call == entry.call }) { return index }
+    private mutating func appendAndReplicate(_ entry: Entry, _ io: inout Effects<Self>) -> Int {
+      if settings.dedupe, let index = disk.log.lastIndex(where: { $0.callNumber == entry.callNumber }) {
+        return index
+      }
       disk.log.append(entry)
       let index = disk.log.count - 1
       for peer in peers { io.send(.replicate(epoch: disk.epoch, index: index, entry: entry), to: peer) }
@@ -294,25 +300,27 @@ struct HeartbeatFailover: System {
     }
 
     /// Sends each pending response whose log entries and heartbeat round a majority has acknowledged.
-    private mutating func acknowledge(_ io: inout Effects<Self>) {
-      pending = pending.filter { reply in
-        let confirmers = peers.filter { held[$0.index] >= reply.count && heard[$0.index] >= reply.round }
+    private mutating func sendConfirmedReplies(_ io: inout Effects<Self>) {
+      pendingReplies = pendingReplies.filter { reply in
+        let confirmers = peers.filter {
+          ackedCounts[$0.index] >= reply.logLength && ackedRounds[$0.index] >= reply.round
+        }
         let isConfirmed = settings.rule == .alone || confirmers.count + 1 >= majority
-        if isConfirmed { io.reply(reply.answer, to: reply.call) }
+        if isConfirmed { io.reply(reply.response, to: reply.call) }
         return !isConfirmed
       }
     }
 
-    private mutating func reign(_ io: inout Effects<Self>) {
+    private mutating func becomePrimary(_ io: inout Effects<Self>) {
       role = .primary
       primary = id
       disk.logEpoch = disk.epoch
-      held = nodes.map { _ in Self.missingLog }
-      heard = nodes.map { _ in 0 }
+      ackedCounts = nodes.map { _ in Self.missingLog }
+      ackedRounds = nodes.map { _ in 0 }
       io.cancel(.promote)
       io.note("takes over as primary in epoch \(disk.epoch)")
       io.broadcast(.syncLog(epoch: disk.epoch, entries: disk.log), to: peers)  // StartView (VR Revisited)
-      beat(&io)
+      sendHeartbeats(&io)
     }
 
     // MARK: Backups
@@ -321,65 +329,65 @@ struct HeartbeatFailover: System {
     ///
     /// Timeouts are staggered so that backups don't compete: the first waits `promote_after`, the second
     /// twice as long, and so on. If the primary is unknown, every node counts as a backup.
-    private mutating func waitForPrimary(_ io: inout Effects<Self>) {
+    private mutating func resetFailoverTimer(_ io: inout Effects<Self>) {
       let backups = nodes.filter { $0 != primary }
       let rank = primary == nil ? id.index + 1 : (backups.firstIndex(of: id) ?? id.index) + 1
       io.setTimer(.promote, after: settings.promoteAfter * rank)
     }
 
     /// Starts a new epoch, and either takes over immediately or calls an election.
-    private mutating func stand(_ io: inout Effects<Self>) {
+    private mutating func startFailover(_ io: inout Effects<Self>) {
       disk.epoch += 1
       disk.votedFor = id
       votes = [id]
       primary = nil
       if settings.rule == .alone {
         io.note("gets no heartbeats and promotes itself")
-        reign(&io)
+        becomePrimary(&io)
         return
       }
       role = .candidate
       io.note("gets no heartbeats and requests votes in epoch \(disk.epoch)")
       io.broadcast(
         .requestVote(epoch: disk.epoch, logEpoch: disk.logEpoch, count: disk.log.count), to: peers)
-      waitForPrimary(&io)
+      resetFailoverTimer(&io)
     }
 
-    private mutating func answer(
-      _ candidate: NodeID, _ epoch: Int, _ logEpoch: Int, _ count: Int, _ io: inout Effects<Self>
+    private mutating func handleRequestVote(
+      from candidate: NodeID, epoch: Int, logEpoch: Int, count: Int, _ io: inout Effects<Self>
     ) {
-      if epoch > disk.epoch { stepDown(epoch, &io) }
+      if epoch > disk.epoch { stepDown(epoch: epoch, &io) }
       let isUpToDate = (logEpoch, count) >= (disk.logEpoch, disk.log.count)
       guard epoch == disk.epoch, isUpToDate, (disk.votedFor ?? candidate) == candidate, role != .primary
       else {
         return
       }
       disk.votedFor = candidate  // one vote per epoch
-      waitForPrimary(&io)
+      resetFailoverTimer(&io)
       io.send(.vote(epoch: epoch), to: candidate)
     }
 
     /// Follows `sender` as the primary, or returns false if its claim is outdated.
     ///
     /// A primary from an older epoch is sent the current epoch, so that it steps down.
-    private mutating func follow(_ sender: NodeID, _ epoch: Int, _ io: inout Effects<Self>) -> Bool {
+    private mutating func follow(_ sender: NodeID, epoch: Int, _ io: inout Effects<Self>) -> Bool {
       if epoch < disk.epoch {
         io.send(.ack(epoch: disk.epoch, count: Self.missingLog, round: 0), to: sender)
         return false
       }
-      if epoch > disk.epoch { stepDown(epoch, &io) }
+      if epoch > disk.epoch { stepDown(epoch: epoch, &io) }
       // Only `rule alone` can produce two primaries in one epoch. The lower ID wins.
       if role == .primary {
         if id < sender { return false }
-        stepDown(epoch, &io)
+        stepDown(epoch: epoch, &io)
       }
       role = .backup
       primary = sender
-      waitForPrimary(&io)
+      resetFailoverTimer(&io)
       return true
     }
 
-    private mutating func stepDown(_ epoch: Int, _ io: inout Effects<Self>) {
+    private mutating func stepDown(epoch: Int, _ io: inout Effects<Self>) {
       let wasPrimary = role == .primary
       if wasPrimary { io.note("steps down: epoch \(epoch) is newer than \(disk.epoch)") }
       if epoch > disk.epoch { disk.votedFor = nil }
@@ -387,14 +395,14 @@ struct HeartbeatFailover: System {
       role = .backup
       primary = nil
       votes = []
-      pending = []
+      pendingReplies = []
       io.cancel(.heartbeat)
       // A backup keeps its running timer, or a candidate that can't win could postpone failover forever.
-      if wasPrimary { waitForPrimary(&io) }
+      if wasPrimary { resetFailoverTimer(&io) }
     }
 
     /// Replaces the local log with the primary's, discarding any entries that the primary doesn't have.
-    private mutating func adopt(_ entries: [Entry], _ epoch: Int, _ io: inout Effects<Self>) {
+    private mutating func adoptLog(_ entries: [Entry], epoch: Int, _ io: inout Effects<Self>) {
       if disk.logEpoch == epoch, entries.count < disk.log.count { return }  // a delayed, outdated copy
       let discardedEntries = disk.log.filter { !entries.contains($0) }
       if !discardedEntries.isEmpty {

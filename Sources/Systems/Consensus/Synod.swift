@@ -16,10 +16,10 @@ import Engine
 /// The two phases and the invariants P1a and P2c come from §2.2 and §2.5 of "Paxos Made Simple".
 struct Synod: System {
   /// How much of an acceptor's state survives a crash.
-  enum Memory: String, CaseIterable, Sendable { case all, accepted, nothing }
+  enum Persistence: String, CaseIterable, Sendable { case all, accepted, nothing }
 
   var adopt = true
-  var persists = Memory.all
+  var persists = Persistence.all
   var backoff = Duration.zero
   var retry = Duration.milliseconds(500)
 
@@ -32,9 +32,9 @@ struct Synod: System {
       "Lamport, The Part-Time Parliament, ACM Transactions on Computer Systems 16(2), 1998",
       "Lamport, Paxos Made Simple, ACM SIGACT News 32(4), 2001",
     ],
-    leftOut: "separate learner nodes, and choosing more than one value (Multi-Paxos)",
+    omissions: "separate learner nodes, and choosing more than one value (Multi-Paxos)",
     shape: .tiers, nodes: ["p1", "p2", "a1", "a2", "a3"], examples: ["propose mia", "propose tom"],
-    epoch: "ballot", firstVoter: 2)
+    epochField: "ballot", firstVoter: 2)
 
   static let latency = Duration.milliseconds(50)
 
@@ -56,7 +56,7 @@ struct Synod: System {
       "decisions", "every ballot whose value a majority of acceptors accepted",
       [FieldSchema("ballot", .int, "the ballot"), FieldSchema("value", .text, "its value")]
     ) { run in
-      let records = run.replicas.dropFirst(proposers).map { $0.disk?.record ?? [] }
+      let records = run.replicas.dropFirst(proposerCount).map { $0.disk?.acceptedHistory ?? [] }
       return decisions(records, majority: records.count / 2 + 1).map { [.int($0.ballot), .text($0.value)] }
     }
   ]
@@ -64,7 +64,7 @@ struct Synod: System {
   static let invariants = [
     Invariant<Server>("at most one value is chosen") { servers in
       guard let majority = servers.first?.majority else { return true }
-      let values = decisions(servers.map(\.disk.record), majority: majority).map(\.value)
+      let values = decisions(servers.map(\.disk.acceptedHistory), majority: majority).map(\.value)
       return values.allSatisfy { $0 == values[0] }
     },
     Invariant<Server>("no two proposers learn different values") { servers in
@@ -79,9 +79,9 @@ struct Synod: System {
     }
   ]
 
-  static let settling = Duration.seconds(3)
+  static let defaultRecoveryTime = Duration.seconds(3)
 
-  private static let proposers = 2
+  private static let proposerCount = 2
 
   /// Returns the proposals that a majority has accepted, in ballot order.
   ///
@@ -99,15 +99,15 @@ struct Synod: System {
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var disk = Server.Disk()
     if case .restart(let savedDisk) = power { disk = savedDisk }
-    let isAcceptor = id.index >= Self.proposers
+    let isAcceptor = id.index >= Self.proposerCount
     if isAcceptor, persists != .all { disk.ballot = 0 }
     if isAcceptor, persists == .nothing { disk.accepted = nil }
     return Server(
-      id: id, proposers: Array(nodes.prefix(Self.proposers)),
-      acceptors: Array(nodes.dropFirst(Self.proposers)), settings: self, disk: disk)
+      id: id, proposers: Array(nodes.prefix(Self.proposerCount)),
+      acceptors: Array(nodes.dropFirst(Self.proposerCount)), settings: self, disk: disk)
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
   func epoch(of node: Server) -> Int? { node.disk.ballot }
 
   /// A ballot number and the value proposed in that ballot.
@@ -152,12 +152,12 @@ struct Synod: System {
     enum Timer: String, CaseIterable, NamedKinds { case retry, backoff }
 
     /// The state that survives a crash.
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       /// On a proposer, its latest ballot, so that it never reuses one. On an acceptor, the promised ballot.
       fileprivate(set) var ballot = 0
       fileprivate(set) var accepted: Proposal?
       /// Every proposal that an acceptor has ever accepted. Only the checks read this, not the protocol.
-      fileprivate var record: [Proposal] = []
+      fileprivate var acceptedHistory: [Proposal] = []
 
       var fields: [Field] {
         [
@@ -176,18 +176,18 @@ struct Synod: System {
     fileprivate(set) var settings: Synod
     private(set) var disk: Disk
     /// The value that the first client asked this proposer for.
-    private var wish: String?
+    private var requestedValue: String?
     /// The client requests that are waiting for a decision.
-    private var calls: [CallID] = []
+    private var waitingCalls: [CallID] = []
     private var phase = Phase.none
     /// The acceptors that have promised or accepted in the current phase.
-    private var agreed: [NodeID] = []
+    private var supporters: [NodeID] = []
     /// The highest-ballot proposal reported in the promises so far.
-    private var newest: Proposal?
+    private var highestAccepted: Proposal?
     /// The acceptors that have rejected the current ballot.
-    private var refusing: [NodeID] = []
+    private var rejecters: [NodeID] = []
     /// The highest ballot reported in any rejection.
-    private var highest = 0
+    private var highestRejection = 0
     fileprivate private(set) var decision: String?
 
     init(id: NodeID, proposers: [NodeID], acceptors: [NodeID], settings: Synod, disk: Disk) {
@@ -199,14 +199,14 @@ struct Synod: System {
     }
 
     fileprivate var majority: Int { acceptors.count / 2 + 1 }
-    fileprivate var isWaiting: Bool { wish != nil && decision == nil }
+    fileprivate var isWaiting: Bool { requestedValue != nil && decision == nil }
 
     static let fields: [NodeField<Server>] = [
       NodeField("ballot", .int, "a proposer's latest ballot, or the ballot an acceptor has promised") {
         .int($0.disk.ballot)
       },
       NodeField("wants", .text, "the value a client asked this proposer for") {
-        $0.wish.map(Value.text) ?? .none
+        $0.requestedValue.map(Value.text) ?? .none
       },
       NodeField("proposes", .text, "the value in a proposer's accept requests") {
         ($0.proposal?.value).map(Value.text) ?? .none
@@ -238,48 +238,48 @@ struct Synod: System {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .prepare(let ballot): promise(ballot, from: sender, &io)
-      case .accept(let proposal): accept(proposal, from: sender, &io)
+      case .prepare(let ballot): handlePrepare(ballot, from: sender, &io)
+      case .accept(let proposal): handleAccept(proposal, from: sender, &io)
       case .promise(let accepted, let ballot):
         guard case .prepare = phase, ballot == disk.ballot else { return }
-        hear(of: accepted)
-        count(sender, &io)
+        updateHighestAccepted(with: accepted)
+        recordSupport(from: sender, &io)
       case .accepted(let proposal):
         guard case .accept(proposal) = phase else { return }
-        count(sender, &io)
+        recordSupport(from: sender, &io)
       case .reject(let ballot, let promised):
-        guard ballot == disk.ballot, !refusing.contains(sender) else { return }
-        refusing.append(sender)
-        highest = max(highest, promised)
-        if acceptors.count - refusing.count < majority { giveUp(&io) }
+        guard ballot == disk.ballot, !rejecters.contains(sender) else { return }
+        rejecters.append(sender)
+        highestRejection = max(highestRejection, promised)
+        if acceptors.count - rejecters.count < majority { abandonBallot(&io) }
       }
     }
 
     // MARK: Acceptors
 
-    private mutating func promise(_ ballot: Int, from proposer: NodeID, _ io: inout Effects<Self>) {
+    private mutating func handlePrepare(_ ballot: Int, from proposer: NodeID, _ io: inout Effects<Self>) {
       guard ballot >= disk.ballot else {
-        refuse(ballot, to: proposer, &io)
+        reject(ballot, from: proposer, &io)
         return
       }
       disk.ballot = ballot
       io.send(.promise(accepted: disk.accepted, ballot: ballot), to: proposer)
     }
 
-    private mutating func accept(
+    private mutating func handleAccept(
       _ proposal: Proposal, from proposer: NodeID, _ io: inout Effects<Self>
     ) {
       guard proposal.ballot >= disk.ballot else {  // P1a
-        refuse(proposal.ballot, to: proposer, &io)
+        reject(proposal.ballot, from: proposer, &io)
         return
       }
       disk.ballot = proposal.ballot
       disk.accepted = proposal
-      if !disk.record.contains(proposal) { disk.record.append(proposal) }
+      if !disk.acceptedHistory.contains(proposal) { disk.acceptedHistory.append(proposal) }
       io.send(.accepted(proposal), to: proposer)
     }
 
-    private func refuse(_ ballot: Int, to proposer: NodeID, _ io: inout Effects<Self>) {
+    private func reject(_ ballot: Int, from proposer: NodeID, _ io: inout Effects<Self>) {
       io.note("rejects ballot \(ballot): it has already promised ballot \(disk.ballot)")
       io.send(.reject(ballot: ballot, promised: disk.ballot), to: proposer)
     }
@@ -295,26 +295,26 @@ struct Synod: System {
         io.reply(.text(decision), to: call)
         return
       }
-      calls.append(call)
-      if wish != nil { return }
-      wish = value
-      begin(&io)
+      waitingCalls.append(call)
+      if requestedValue != nil { return }
+      requestedValue = value
+      startBallot(&io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
-      case .backoff: begin(&io)
+      case .backoff: startBallot(&io)
       case .retry:
         // The silent acceptors may be down, and then only a higher ballot can win over those that rejected.
-        if refusing.isEmpty { ask(&io) } else { giveUp(&io) }
+        if rejecters.isEmpty { sendRequests(&io) } else { abandonBallot(&io) }
       }
     }
 
     /// Starts phase 1 with a ballot higher than any this node has seen.
     ///
     /// Proposers never share a ballot number: the first uses the odd ones and the second the even ones.
-    private mutating func begin(_ io: inout Effects<Self>) {
-      let latestBallot = max(disk.ballot, highest)
+    private mutating func startBallot(_ io: inout Effects<Self>) {
+      let latestBallot = max(disk.ballot, highestRejection)
       let firstBallot = (proposers.firstIndex(of: id) ?? 0) + 1
       if latestBallot < firstBallot {
         disk.ballot = firstBallot
@@ -323,16 +323,16 @@ struct Synod: System {
         disk.ballot = firstBallot + attempts * proposers.count
       }
       phase = .prepare
-      agreed = []
-      refusing = []
-      newest = nil
-      ask(&io)
+      supporters = []
+      rejecters = []
+      highestAccepted = nil
+      sendRequests(&io)
     }
 
     /// Sends the current phase's request to each acceptor that hasn't agreed yet, and schedules a retry in
     /// case messages are lost.
-    private func ask(_ io: inout Effects<Self>) {
-      let recipients = acceptors.filter { !agreed.contains($0) }
+    private func sendRequests(_ io: inout Effects<Self>) {
+      let recipients = acceptors.filter { !supporters.contains($0) }
       switch phase {
       case .none: return
       case .prepare: io.broadcast(.prepare(ballot: disk.ballot), to: recipients)
@@ -341,26 +341,26 @@ struct Synod: System {
       io.setTimer(.retry, after: settings.retry)
     }
 
-    private mutating func hear(of proposal: Proposal?) {
-      if let proposal, proposal.ballot > newest?.ballot ?? 0 { newest = proposal }
+    private mutating func updateHighestAccepted(with proposal: Proposal?) {
+      if let proposal, proposal.ballot > highestAccepted?.ballot ?? 0 { highestAccepted = proposal }
     }
 
     /// Records an acceptor's promise or acceptance, and moves on once a majority has agreed.
-    private mutating func count(_ acceptor: NodeID, _ io: inout Effects<Self>) {
-      if !agreed.contains(acceptor) { agreed.append(acceptor) }
-      guard agreed.count >= majority else { return }
+    private mutating func recordSupport(from acceptor: NodeID, _ io: inout Effects<Self>) {
+      if !supporters.contains(acceptor) { supporters.append(acceptor) }
+      guard supporters.count >= majority else { return }
       if case .accept(let proposal) = phase {
         learn(proposal.value, &io)
         return
       }
-      let adoptedValue = settings.adopt ? newest?.value : nil  // P2c
-      guard let value = adoptedValue ?? wish else { return }
-      if let proposal = newest, value != wish {
+      let adoptedValue = settings.adopt ? highestAccepted?.value : nil  // P2c
+      guard let value = adoptedValue ?? requestedValue else { return }
+      if let proposal = highestAccepted, value != requestedValue {
         io.note("adopts \(value): \(proposal) is the highest-ballot proposal in the promises")
       }
       phase = .accept(Proposal(ballot: disk.ballot, value: value))
-      agreed = []
-      ask(&io)
+      supporters = []
+      sendRequests(&io)
     }
 
     private mutating func learn(_ value: String, _ io: inout Effects<Self>) {
@@ -368,15 +368,15 @@ struct Synod: System {
       phase = .none
       io.cancel(.retry)
       io.note("learns that \(value) was chosen")
-      for call in calls { io.reply(.text(value), to: call) }
-      calls = []
+      for call in waitingCalls { io.reply(.text(value), to: call) }
+      waitingCalls = []
     }
 
     /// Abandons a rejected ballot and starts a higher one, after a random backoff if one is configured.
-    private mutating func giveUp(_ io: inout Effects<Self>) {
+    private mutating func abandonBallot(_ io: inout Effects<Self>) {
       if case .none = phase { return }
       if settings.backoff == .zero {
-        begin(&io)
+        startBallot(&io)
         return
       }
       phase = .none

@@ -15,8 +15,8 @@ struct RPC: System {
 
   var dedupe = Dedupe.atomic
   var keyTTL = Duration.seconds(86_400)
-  var service = Duration.milliseconds(10)
-  var opening = 500
+  var timePerEvent = Duration.milliseconds(10)
+  var openingBalance = 500
 
   init() {}
 
@@ -27,8 +27,8 @@ struct RPC: System {
       "Birrell & Nelson, Implementing Remote Procedure Calls, ACM TOCS 2(1), 1984",
       "Helland, Idempotence Is Not a Medical Condition, ACM Queue 10(4), 2012",
     ],
-    leftOut: "overdraft checks (the balance can go negative)", shape: .row, nodes: ["server"],
-    clients: [Client(name: "user", near: "server", timeout: .seconds(1), tries: 3)],
+    omissions: "overdraft checks (the balance can go negative)", shape: .row, nodes: ["server"],
+    clients: [Client(name: "user", near: "server", timeout: .seconds(1), maxAttempts: 3)],
     examples: ["pay o1 100", "check o1"])
 
   static let latency = Duration.milliseconds(50)
@@ -42,22 +42,22 @@ struct RPC: System {
       "key_ttl", \.keyTTL, .milliseconds(1)...(.seconds(2_592_000)),
       "how long idempotency keys are kept, by the server's clock"),
     .time(
-      "service", \.service, .milliseconds(1)...(.seconds(60)),
+      "service", \.timePerEvent, .milliseconds(1)...(.seconds(60)),
       "how long the server takes to process an event"),
-    .count("opening", \.opening, 0...1_000_000, "the opening balance"),
+    .count("opening", \.openingBalance, 0...1_000_000, "the opening balance"),
   ]
 
   static let metrics: [Metric<RPC>] = [
     Metric("balance", .int, "the first server's balance") { run in
-      .int(run.replicas.first?.disk?.balance ?? run.system.opening)
+      .int(run.replicas.first?.disk?.balance ?? run.system.openingBalance)
     },
     Metric(
       "cause", .symbol(TimeoutCause.allCases.map(\.rawValue)),
       "why the last request timed out; nil if it didn't, or is still pending",
-      god: true
+      needsGlobalView: true
     ) { run in TimeoutCause(in: run).map { .text($0.rawValue) } ?? .none },
     Metric("client_view", .text, "everything the first client has observed") { run in
-      .text(notebook(of: run))
+      .text(clientView(of: run))
     },
   ]
 
@@ -71,7 +71,7 @@ struct RPC: System {
       ]
     ) { run in
       run.replicas.flatMap { $0.disk?.ledger ?? [] }.map { entry in
-        [.text(entry.order), .int(entry.amount), .time(entry.at - .zero), .text(name(ofKey: entry.key))]
+        [.text(entry.order), .int(entry.amount), .time(entry.time - .zero), .text(name(ofKey: entry.key))]
       }
     }
   ]
@@ -86,24 +86,26 @@ struct RPC: System {
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
 
   static let eventualInvariants = [
-    Invariant<Server>("every payment gets a response") { servers in servers.allSatisfy(\.open.isEmpty) }
+    Invariant<Server>("every payment gets a response") { servers in
+      servers.allSatisfy(\.unacknowledged.isEmpty)
+    }
   ]
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     switch power {
-    case .restart(let disk): Server(bank: self, disk: disk)
-    case .first, .wiped: Server(bank: self, disk: Server.Disk(balance: opening))
+    case .restart(let disk): Server(settings: self, disk: disk)
+    case .first, .wiped: Server(settings: self, disk: Server.Disk(balance: openingBalance))
     }
   }
 
-  func adjust(_ node: inout Server) { node.bank = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     .numbers(replicas.flatMap { $0.disk?.ledger.map(\.key) ?? [] })
   }
 
   /// `check` returns the amounts paid for an order, which start out as an empty list.
-  static func initial(of key: String) -> Value { .list([]) }
+  static func initialValue(of key: String) -> Value { .list([]) }
 
   fileprivate static func name(ofKey number: Int) -> String { "k\(number + 1)" }
 
@@ -151,32 +153,32 @@ struct RPC: System {
     }
 
     /// One payment in the ledger.
-    struct Entry: Equatable, Sendable {
+    struct LedgerEntry: Equatable, Sendable {
       let order: String
       let amount: Int
-      let at: Instant
+      let time: Instant
       /// The idempotency key: the client's call number, which every attempt shares.
       let key: Int
     }
 
     /// An idempotency key with the balance that was returned for it.
-    struct Known: Equatable, Sendable {
+    struct StoredResult: Equatable, Sendable {
       let key: Int
-      let at: Instant
+      let time: Instant
       let balance: Int
     }
 
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       var balance: Int
-      var ledger: [Entry] = []
-      var keys: [Known] = []
+      var ledger: [LedgerEntry] = []
+      var keys: [StoredResult] = []
 
       /// The balance, followed by the most recent ledger entries and idempotency keys.
       var fields: [Field] {
         let ledgerRows = ledger.suffix(8).map { entry -> [Value] in
           [
             .text("\(entry.order)=\(entry.amount)"), .text(RPC.name(ofKey: entry.key)),
-            .time(entry.at - .zero),
+            .time(entry.time - .zero),
           ]
         }
         let keyRows = keys.suffix(8).map { result -> [Value] in
@@ -189,14 +191,14 @@ struct RPC: System {
       }
     }
 
-    fileprivate(set) var bank: RPC
+    fileprivate(set) var settings: RPC
     private(set) var disk: Disk
     /// Payments that have been applied but not yet acknowledged. They're only in memory, so a crash loses
     /// them.
-    fileprivate private(set) var open: [(call: CallID, result: Known)] = []
+    fileprivate private(set) var unacknowledged: [(call: CallID, result: StoredResult)] = []
 
-    init(bank settings: RPC, disk: Disk) {
-      self.bank = settings
+    init(settings: RPC, disk: Disk) {
+      self.settings = settings
       self.disk = disk
     }
 
@@ -208,13 +210,15 @@ struct RPC: System {
       NodeField("keys", .list(.text), "the idempotency keys in its table, oldest first") { node in
         .list(node.disk.keys.map { .text(RPC.name(ofKey: $0.key)) })
       },
-      NodeField("unacked", .int, "payments applied but not yet acknowledged") { .int($0.open.count) },
+      NodeField("unacked", .int, "payments applied but not yet acknowledged") {
+        .int($0.unacknowledged.count)
+      },
     ]
 
     var badge: Badge {
       let hasDoubleCharge = Set(disk.ledger.map(\.key)).count < disk.ledger.count
       if hasDoubleCharge { return Badge("DUPE", tone: .bad) }
-      return open.isEmpty ? Badge("BANK") : Badge("BUSY", tone: .waiting)
+      return unacknowledged.isEmpty ? Badge("BANK") : Badge("BUSY", tone: .waiting)
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
@@ -229,37 +233,38 @@ struct RPC: System {
 
     private mutating func pay(_ order: String, _ amount: Int, _ call: CallID, _ io: inout Effects<Self>) {
       let name = RPC.name(ofKey: call.number)
-      forgetOldKeys(at: io.clock)
-      if bank.dedupe != .off, let result = known(call.number) {
+      expireKeys(at: io.clock)
+      if settings.dedupe != .off, let result = storedResult(forKey: call.number) {
         io.note("recognizes \(name) as a duplicate and returns the stored result")
         io.reply(.int(result.balance), to: call)
         return
       }
       disk.balance -= amount
-      disk.ledger.append(Entry(order: order, amount: amount, at: io.clock, key: call.number))
-      let result = Known(key: call.number, at: io.clock, balance: disk.balance)
-      if bank.dedupe == .atomic { disk.keys.append(result) }
+      disk.ledger.append(LedgerEntry(order: order, amount: amount, time: io.clock, key: call.number))
+      let result = StoredResult(key: call.number, time: io.clock, balance: disk.balance)
+      if settings.dedupe == .atomic { disk.keys.append(result) }
       io.note("pays \(amount) for \(order) (\(name)): \(disk.balance) left")
-      open.append((call, result))
+      unacknowledged.append((call, result))
       io.setTimer(.respond(call), after: .zero)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      guard case .respond(let call) = timer, let index = open.firstIndex(where: { $0.call == call }) else {
+      guard case .respond(let call) = timer, let index = unacknowledged.firstIndex(where: { $0.call == call })
+      else {
         return
       }
-      let result = open.remove(at: index).result
-      if bank.dedupe == .separate { disk.keys.append(result) }
+      let result = unacknowledged.remove(at: index).result
+      if settings.dedupe == .separate { disk.keys.append(result) }
       io.reply(.int(result.balance), to: call)
     }
 
     /// Looks up a key's result in the table, and then among the unacknowledged payments.
-    private func known(_ key: Int) -> Known? {
-      disk.keys.last { $0.key == key } ?? open.last { $0.result.key == key }?.result
+    private func storedResult(forKey key: Int) -> StoredResult? {
+      disk.keys.last { $0.key == key } ?? unacknowledged.last { $0.result.key == key }?.result
     }
 
-    private mutating func forgetOldKeys(at now: Instant) {
-      disk.keys.removeAll { now - $0.at >= bank.keyTTL }
+    private mutating func expireKeys(at now: Instant) {
+      disk.keys.removeAll { now - $0.time >= settings.keyTTL }
     }
   }
 }
@@ -279,9 +284,10 @@ extension RPC {
       guard run.operationCount > 0 else { return nil }
       let operation = run.operation(run.operationCount - 1)
       guard operation.status == .timeout,
-        let request = (operation.begun..<run.traceCount).reversed().lazy.map(run.traceEvent).first(where: {
-          $0.kind == .send && $0.node == operation.client && $0.message?.kind == operation.kind
-        })
+        let request = (operation.startTraceIndex..<run.traceCount).reversed().lazy.map(run.traceEvent).first(
+          where: {
+            $0.kind == .send && $0.node == operation.client && $0.message?.kind == operation.kind
+          })
       else { return nil }
       let eventsSinceRequest = (request.index..<run.traceCount).map(run.traceEvent)
       let server = operation.node
@@ -291,7 +297,7 @@ extension RPC {
         })
       else {
         let loss = eventsSinceRequest.first { $0.kind == .lost && $0.message?.original == request.message }
-        self = TimeoutCause(losing: loss, in: run)
+        self = TimeoutCause(loss: loss, in: run)
         return
       }
       let eventsAfterArrival = eventsSinceRequest.drop { $0.index <= arrival.index }
@@ -305,18 +311,18 @@ extension RPC {
     }
 
     /// Diagnoses a request that the server never handled. If it wasn't lost, it's still in flight.
-    private init(losing loss: TraceEvent?, in run: Simulation<RPC>) {
+    private init(loss: TraceEvent?, in run: Simulation<RPC>) {
       guard let loss else {
         self = .slow
         return
       }
-      let reason = run.traceLine(loss.index).loss
+      let reason = run.traceView(loss.index).lossReason
       self = reason == .receiverDown || reason == .receiverCrashed ? .crashed : .requestLost
     }
   }
 
   /// Describes the first client's requests and their outcomes, such as `o1: no response in 1s`.
-  private static func notebook(of run: Simulation<RPC>) -> String {
+  private static func clientView(of run: Simulation<RPC>) -> String {
     (0..<run.operationCount).map(run.operation).filter { $0.client.index == run.roster.nodes.count }
       .map { operation in
         let label = (operation.kind == "pay" ? "" : "\(operation.kind) ") + (operation.key ?? "")

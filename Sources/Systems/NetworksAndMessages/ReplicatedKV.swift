@@ -10,18 +10,18 @@ import Engine
 ///
 /// The log follows Schneider, Computing Surveys 1990.
 struct ReplicatedKV: System {
-  enum Acknowledgement: String, CaseIterable, Sendable {
+  enum AckPolicy: String, CaseIterable, Sendable {
     case majority
     case atOnce = "at_once"
   }
 
-  enum Reading: String, CaseIterable, Sendable { case own, leader }
+  enum ReadPolicy: String, CaseIterable, Sendable { case own, leader }
 
-  var ack = Acknowledgement.majority
-  var reads = Reading.own
+  var ack = AckPolicy.majority
+  var reads = ReadPolicy.own
   var persist = true
   var checksum = true
-  var retry = Duration.milliseconds(200)
+  var retryInterval = Duration.milliseconds(200)
 
   init() {}
 
@@ -29,9 +29,9 @@ struct ReplicatedKV: System {
     name: "replicated-kv", version: 4, title: "Replicated key-value store",
     summary: "The leader, n1, replicates every write to n2 and n3. Any replica can serve reads.",
     sources: ["Alsberg & Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976"],
-    leftOut: "leader failover (while n1 is down, no writes are accepted)",
+    omissions: "leader failover (while n1 is down, no writes are accepted)",
     shape: .ring, nodes: ["n1", "n2", "n3"],
-    clients: [Client(name: "user", near: "n2", timeout: .milliseconds(500), tries: 2)],
+    clients: [Client(name: "user", near: "n2", timeout: .milliseconds(500), maxAttempts: 2)],
     examples: ["read greeting", "write greeting bye"], firstVoter: 0)
 
   static let latency = Duration.milliseconds(20)
@@ -43,7 +43,8 @@ struct ReplicatedKV: System {
     .flag("persist", \.persist, "whether a restarted replica recovers its state from disk"),
     .flag("checksum", \.checksum, "whether checksums detect corrupted messages and torn writes"),
     .time(
-      "retry", \.retry, .milliseconds(10)...(.seconds(10)), "how long the leader waits before resending"
+      "retry", \.retryInterval, .milliseconds(10)...(.seconds(10)),
+      "how long the leader waits before resending"
     ),
   ]
 
@@ -56,15 +57,15 @@ struct ReplicatedKV: System {
       }
     },
     Invariant("acknowledged writes are on disk on a majority of replicas") { servers in
-      guard let leader = servers.first(where: \.isLeader), leader.acknowledged > 0 else { return true }
+      guard let leader = servers.first(where: \.isLeader), leader.acknowledgedCount > 0 else { return true }
       // Crashed replicas aren't listed, but their disks may hold the write too.
       let crashedCount = leader.nodes.count - servers.count
-      return servers.count { $0.disk.log.count >= leader.acknowledged } + crashedCount >= leader.majority
+      return servers.count { $0.disk.log.count >= leader.acknowledgedCount } + crashedCount >= leader.majority
     },
   ]
 
   static let historyGuarantees = [HistoryGuarantee.lostAcked]
-  static let survives = FaultKind.allCases.filter { FaultKind.usual.contains($0) || $0 == .corrupt }
+  static let survives = FaultKind.allCases.filter { FaultKind.defaultKinds.contains($0) || $0 == .corrupt }
 
   static let eventualInvariants = [
     Invariant<Server>("all replicas hold the same log") { servers in
@@ -73,27 +74,27 @@ struct ReplicatedKV: System {
   ]
 
   /// Recovery is slow, because a lagging replica catches up by only one write per round trip.
-  static let settling = Duration.seconds(15)
+  static let defaultRecoveryTime = Duration.seconds(15)
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     var disk = Server.Disk(log: [])
     var tornEntry: Entry?
     switch power {
     case .first:
-      disk.log = [Self.first]
-      return Server(id: id, nodes: nodes, store: self, disk: disk, held: 1)
+      disk.log = [Self.initialEntry]
+      return Server(id: id, nodes: nodes, settings: self, disk: disk, initialCount: 1)
     case .restart(let savedDisk) where persist:
       disk = savedDisk
       if disk.isTorn, checksum { tornEntry = disk.log.popLast() }
       disk.isTorn = false
     case .restart, .wiped: break
     }
-    var server = Server(id: id, nodes: nodes, store: self, disk: disk)
-    server.cutOff = tornEntry
+    var server = Server(id: id, nodes: nodes, settings: self, disk: disk)
+    server.discardedEntry = tornEntry
     return server
   }
 
-  func adjust(_ node: inout Server) { node.store = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // The leader's log determines which writes survive, even while the leader is down.
@@ -110,14 +111,16 @@ struct ReplicatedKV: System {
     }
   }
 
-  private static let first = Entry(key: "greeting", value: "hello")
+  private static let initialEntry = Entry(key: "greeting", value: "hello")
 
-  static func initial(of key: String) -> Value { key == first.key ? .text(first.value) : .none }
+  static func initialValue(of key: String) -> Value {
+    key == initialEntry.key ? .text(initialEntry.value) : .none
+  }
 
   var detectsCorruption: Bool { checksum }
 
   /// Corrupts a message by flipping one bit.
-  static let damage: Damage<Server>? = { content, random in
+  static let messageCorruption: MessageCorruption<Server>? = { content, random in
     switch content {
     case .message(.forward(.write(let key, let value), let call)):
       .message(.forward(.write(key: key, value: bitFlipped(value, &random)), call))
@@ -180,35 +183,35 @@ struct ReplicatedKV: System {
 
     let id: NodeID
     let nodes: [NodeID]
-    fileprivate(set) var store: ReplicatedKV
+    fileprivate(set) var settings: ReplicatedKV
     private(set) var disk: Disk
     /// On the leader: how many entries each replica has confirmed.
-    private var held: [Int]
+    private var confirmedCounts: [Int]
     /// On the leader: unacknowledged writes, each with the log length that a majority must reach.
-    private var waiting: [(call: CallID, count: Int)] = []
+    private var pendingWrites: [(call: CallID, count: Int)] = []
     /// On the leader: the log length as of the last write acknowledged since it started.
-    fileprivate private(set) var acknowledged = 0
+    fileprivate private(set) var acknowledgedCount = 0
     /// Whether this replica must report its log length to the leader on startup.
-    private let hasNews: Bool
+    private let needsCatchUp: Bool
     /// The torn entry that was discarded on restart, if any.
-    fileprivate(set) var cutOff: Entry?
+    fileprivate(set) var discardedEntry: Entry?
 
     /// - Parameter initialCount: How many entries the leader assumes each replica already has.
-    init(id: NodeID, nodes: [NodeID], store settings: ReplicatedKV, disk: Disk, held initialCount: Int = 0) {
+    init(id: NodeID, nodes: [NodeID], settings: ReplicatedKV, disk: Disk, initialCount: Int = 0) {
       self.id = id
       self.nodes = nodes
-      self.store = settings
+      self.settings = settings
       self.disk = disk
-      self.held = nodes.map { _ in initialCount }
-      hasNews = initialCount == 0
+      self.confirmedCounts = nodes.map { _ in initialCount }
+      needsCatchUp = initialCount == 0
     }
 
     var isLeader: Bool { id == nodes.first }
     fileprivate var majority: Int { nodes.count / 2 + 1 }
 
     /// The number of entries that a majority holds.
-    private var safeCount: Int {
-      var counts = held
+    private var committedCount: Int {
+      var counts = confirmedCounts
       counts[id.index] = disk.log.count
       return counts.sorted(by: >)[majority - 1]
     }
@@ -224,39 +227,40 @@ struct ReplicatedKV: System {
         .list(node.disk.log.map { .text($0.text) })
       },
       NodeField("acked", .int, "on the leader: how many writes in the log are acknowledged") {
-        $0.isLeader ? .int(min($0.safeCount, $0.disk.log.count)) : .none
+        $0.isLeader ? .int(min($0.committedCount, $0.disk.log.count)) : .none
       },
     ]
 
     var badge: Badge { isLeader ? Badge("LEAD", tone: .strong) : Badge("FOLL") }
 
     mutating func start(_ io: inout Effects<Self>) {
-      if let entry = cutOff { io.note("discards \(entry.text), a torn write") }
+      if let entry = discardedEntry { io.note("discards \(entry.text), a torn write") }
       if isLeader {
         resend(&io)
-      } else if hasNews {
+      } else if needsCatchUp {
         io.send(.catchUp(count: disk.log.count), to: nodes[0])
       }
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
-      case .read where store.reads == .leader && !isLeader:
+      case .read where settings.reads == .leader && !isLeader:
         io.note("forwards the read to the leader")
         io.send(.forward(request, call), to: nodes[0])
-      case .read(let key): answer(key, call, &io)
+      case .read(let key): serveRead(key, call, &io)
       case .write where !isLeader:
         io.note("forwards the write to the leader")
         io.send(.forward(request, call), to: nodes[0])
-      case .write(let key, let value): append(Entry(key: key, value: value, call: call.number), call, &io)
+      case .write(let key, let value):
+        append(Entry(key: key, value: value, callNumber: call.number), call, &io)
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .forward(.write(let key, let value), let call):
-        append(Entry(key: key, value: value, call: call.number), call, &io)
-      case .forward(.read(let key), let call): answer(key, call, &io)
+        append(Entry(key: key, value: value, callNumber: call.number), call, &io)
+      case .forward(.read(let key), let call): serveRead(key, call, &io)
       case .replicate(let index, let entry):
         guard index <= disk.log.count else {
           io.send(.catchUp(count: disk.log.count), to: sender)
@@ -271,18 +275,18 @@ struct ReplicatedKV: System {
       case .ack(let count):
         // Send the next entry only when the count advances. Responding to duplicate acks would multiply
         // messages without bound (Sorcerer's Apprentice Syndrome, RFC 1123, 4.2.3.1).
-        guard isLeader, count > held[sender.index] else { return }
-        held[sender.index] = min(count, disk.log.count)
-        acknowledge(&io)
+        guard isLeader, count > confirmedCounts[sender.index] else { return }
+        confirmedCounts[sender.index] = min(count, disk.log.count)
+        acknowledgeCommittedWrites(&io)
         replicateNext(to: sender, &io)
       case .catchUp(let count):
         guard isLeader else { return }
-        held[sender.index] = min(count, disk.log.count)
+        confirmedCounts[sender.index] = min(count, disk.log.count)
         replicateNext(to: sender, &io)
       }
     }
 
-    private func answer(_ key: String, _ call: CallID, _ io: inout Effects<Self>) {
+    private func serveRead(_ key: String, _ call: CallID, _ io: inout Effects<Self>) {
       io.reply(value(of: key).map(Value.text) ?? .none, to: call)
     }
 
@@ -290,42 +294,42 @@ struct ReplicatedKV: System {
 
     private mutating func append(_ entry: Entry, _ call: CallID, _ io: inout Effects<Self>) {
       // Acknowledge a retried request, but don't append it again: it would overwrite later writes.
-      let existingIndex = disk.log.lastIndex { $0.call == entry.call }
+      let existingIndex = disk.log.lastIndex { $0.callNumber == entry.callNumber }
       if existingIndex == nil {
         disk.log.append(entry)
         for peer in nodes where peer != id { replicateNext(to: peer, &io) }
-        io.setTimer(.retry, after: store.retry)
+        io.setTimer(.retry, after: settings.retryInterval)
       }
-      if store.ack == .atOnce {
+      if settings.ack == .atOnce {
         io.note("acknowledges \(entry.text) before replicating it")
-        acknowledged = disk.log.count
+        acknowledgedCount = disk.log.count
         io.reply(.none, to: call)
       } else {
         let index = existingIndex ?? disk.log.count - 1
-        waiting.append((call, index + 1))
-        acknowledge(&io)
+        pendingWrites.append((call, index + 1))
+        acknowledgeCommittedWrites(&io)
       }
     }
 
-    private mutating func acknowledge(_ io: inout Effects<Self>) {
-      let committed = safeCount
-      for (call, count) in waiting where count <= committed {
+    private mutating func acknowledgeCommittedWrites(_ io: inout Effects<Self>) {
+      let committed = committedCount
+      for (call, count) in pendingWrites where count <= committed {
         io.reply(.none, to: call)
-        acknowledged = max(acknowledged, count)
+        acknowledgedCount = max(acknowledgedCount, count)
       }
-      waiting.removeAll { $0.count <= committed }
+      pendingWrites.removeAll { $0.count <= committed }
     }
 
     private func replicateNext(to peer: NodeID, _ io: inout Effects<Self>) {
-      let index = held[peer.index]
+      let index = confirmedCounts[peer.index]
       if index < disk.log.count { io.send(.replicate(index: index, entry: disk.log[index]), to: peer) }
     }
 
     /// Resends the next entry to each lagging follower, in case the entry or its ack was lost.
     private func resend(_ io: inout Effects<Self>) {
-      let laggingPeers = nodes.filter { $0 != id && held[$0.index] < disk.log.count }
+      let laggingPeers = nodes.filter { $0 != id && confirmedCounts[$0.index] < disk.log.count }
       for peer in laggingPeers { replicateNext(to: peer, &io) }
-      if !laggingPeers.isEmpty { io.setTimer(.retry, after: store.retry) }
+      if !laggingPeers.isEmpty { io.setTimer(.retry, after: settings.retryInterval) }
     }
   }
 }

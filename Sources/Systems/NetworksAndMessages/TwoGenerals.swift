@@ -14,7 +14,7 @@ struct TwoGenerals: System {
 
     /// Returns the required message's number, counting the plan as 1, or nil if an exchange with `k`
     /// acknowledgments has no such message.
-    func message(of k: Int) -> Int? {
+    func messageNumber(acknowledgments k: Int) -> Int? {
       switch self {
       case .last: return k + 1
       case .never: return nil
@@ -43,7 +43,7 @@ struct TwoGenerals: System {
       "Gray, Notes on Data Base Operating Systems, 1978",
       "Halpern & Moses, Knowledge and Common Knowledge in a Distributed Environment, JACM 1990",
     ],
-    leftOut: "generals who lie", shape: .row, nodes: ["g1", "g2"])
+    omissions: "generals who lie", shape: .row, nodes: ["g1", "g2"])
 
   static let latency = Duration.seconds(1)
 
@@ -64,11 +64,11 @@ struct TwoGenerals: System {
 
   static let invariants = [
     Invariant<General>("g2 attacks only if it has received the plan") { generals in
-      generals.allSatisfy { $0.isFirst || $0.disk.decision != true || $0.disk.heard >= 1 }
+      generals.allSatisfy { $0.isFirst || $0.disk.decision != true || $0.disk.lastReceived >= 1 }
     },
     Invariant("the generals' knowledge differs by at most one level") { generals in
       guard generals.count == 2, generals[0].disk.night == generals[1].disk.night else { return true }
-      return abs(generals[0].knows - generals[1].knows) <= 1
+      return abs(generals[0].knowledgeDepth - generals[1].knowledgeDepth) <= 1
     },
   ]
 
@@ -81,15 +81,15 @@ struct TwoGenerals: System {
 
   /// The generals always decide at the first dawn. The extra time allows for a clock that's a few seconds
   /// behind.
-  var recovery: Duration { Self.settling + dawn }
+  var recoveryTime: Duration { Self.defaultRecoveryTime + dawn }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<General.Disk>) -> General {
     var disk = General.Disk()
     if case .restart(let savedDisk) = power { disk = savedDisk }
-    return General(isFirst: id.index == 0, other: nodes.first { $0 != id }, war: self, disk: disk)
+    return General(isFirst: id.index == 0, other: nodes.first { $0 != id }, settings: self, disk: disk)
   }
 
-  func adjust(_ node: inout General) { node.war = self }
+  func reconfigure(_ node: inout General) { node.settings = self }
 }
 
 extension Simulation<TwoGenerals> {
@@ -99,7 +99,9 @@ extension Simulation<TwoGenerals> {
     guard decisions.count == 2 else { return (0, 0, 0) }
     let g1 = decisions[0]
     let g2 = decisions[1]
-    return (count: min(g1.count, g2.count), alone: g1.differences(from: g2), victories: g1.attacks(with: g2))
+    return (
+      count: min(g1.count, g2.count), alone: g1.disagreements(with: g2), victories: g1.jointAttacks(with: g2)
+    )
   }
 }
 
@@ -116,12 +118,12 @@ struct Decisions: Sendable {
   }
 
   /// Returns the number of dawns at which both generals attacked.
-  func attacks(with other: Decisions) -> Int {
+  func jointAttacks(with other: Decisions) -> Int {
     zip(words, other.words).reduce(0) { $0 + ($1.0 & $1.1).nonzeroBitCount }
   }
 
   /// Returns the number of dawns at which both generals decided but only one attacked.
-  func differences(from other: Decisions) -> Int {
+  func disagreements(with other: Decisions) -> Int {
     let sharedCount = min(count, other.count)
     var sum = 0
     for (index, pair) in zip(words, other.words).enumerated() where index * 64 < sharedCount {
@@ -139,7 +141,7 @@ extension TwoGenerals {
     typealias Request = Never
 
     /// Identifies a message's position in the exchange.
-    struct Errand: Equatable, Sendable, Readable {
+    struct MessageID: Equatable, Sendable, Inspectable {
       /// The night on which it was sent, starting from 0.
       let night: Int
       /// Its position in that night's exchange. The plan is 1.
@@ -149,11 +151,11 @@ extension TwoGenerals {
 
     enum Message: NamedKinds {
       /// The plan to attack at dawn.
-      case plan(Errand)
+      case plan(MessageID)
       /// The acknowledgment of the previous message.
-      case ack(Errand)
+      case ack(MessageID)
 
-      fileprivate var errand: Errand {
+      fileprivate var id: MessageID {
         switch self {
         case .plan(let id), .ack(let id): id
         }
@@ -162,15 +164,15 @@ extension TwoGenerals {
 
     enum Timer: String, CaseIterable, NamedKinds { case dawn, dusk }
 
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       /// The current night, starting from 0.
       var night = 0
       /// When the night began, by this general's clock.
       var dusk = Instant.zero
       /// The number of the last message received tonight, or 0 if there's none.
-      var heard = 0
+      var lastReceived = 0
       /// The number of the last message sent or received tonight, or 0 if there's none.
-      var handled = 0
+      var lastSentOrReceived = 0
       /// Whether the general attacks, or nil until dawn.
       var decision: Bool?
       var decisions = Decisions()
@@ -178,7 +180,8 @@ extension TwoGenerals {
       var fields: [Field] {
         [
           Field(name: "night", value: .int(night + 1)), Field(name: "dusk", value: .time(dusk - .zero)),
-          Field(name: "heard", value: .int(heard)), Field(name: "handled", value: .int(handled)),
+          Field(name: "heard", value: .int(lastReceived)),
+          Field(name: "handled", value: .int(lastSentOrReceived)),
           Field(name: "decision", value: decision.map { .text($0 ? "attack" : "wait") } ?? .none),
           Field(name: "dawns", value: .int(decisions.count)),
         ]
@@ -187,31 +190,31 @@ extension TwoGenerals {
 
     let isFirst: Bool
     let other: NodeID?
-    fileprivate(set) var war: TwoGenerals
+    fileprivate(set) var settings: TwoGenerals
     private(set) var disk: Disk
 
-    init(isFirst: Bool, other: NodeID?, war settings: TwoGenerals, disk: Disk) {
+    init(isFirst: Bool, other: NodeID?, settings: TwoGenerals, disk: Disk) {
       self.isFirst = isFirst
       self.other = other
-      self.war = settings
+      self.settings = settings
       self.disk = disk
     }
 
     /// The depth of knowledge. g1 starts at 1, because it made the plan.
-    var knows: Int { isFirst ? max(1, disk.heard) : disk.heard }
+    var knowledgeDepth: Int { isFirst ? max(1, disk.lastReceived) : disk.lastReceived }
 
-    private var ladder: String {
-      if knows == 0 { return "I know nothing" }
-      return (1..<max(1, knows)).reduce("I know") { text, level in
+    private var knowledgeText: String {
+      if knowledgeDepth == 0 { return "I know nothing" }
+      return (1..<max(1, knowledgeDepth)).reduce("I know") { text, level in
         text + (level % 2 == 1 ? " that he knows" : " that I know")
       }
     }
 
     static let fields: [NodeField<General>] = [
       NodeField("knows", .int, "its depth of knowledge: 1 is \"I know\", 2 is \"I know that he knows\"") {
-        .int($0.knows)
+        .int($0.knowledgeDepth)
       },
-      NodeField("ladder", .text, "its depth of knowledge, in words") { .text($0.ladder) },
+      NodeField("ladder", .text, "its depth of knowledge, in words") { .text($0.knowledgeText) },
       NodeField("decision", .symbol(["attack", "wait"]), "what it does at dawn; nil until then") { node in
         node.disk.decision.map { .text($0 ? "attack" : "wait") } ?? .none
       },
@@ -226,66 +229,66 @@ extension TwoGenerals {
     }
 
     mutating func start(_ io: inout Effects<Self>) {
-      if disk.handled == 0, disk.decision == nil {
-        beginNight(&io)
+      if disk.lastSentOrReceived == 0, disk.decision == nil {
+        startNight(&io)
         return
       }
-      awaitSun(&io)
+      scheduleDawnOrDusk(&io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .dawn: if disk.decision == nil { decide(&io) }
       case .dusk:
-        guard disk.decision != nil, disk.night + 1 < war.nights else { return }
+        guard disk.decision != nil, disk.night + 1 < settings.nights else { return }
         disk.night += 1
-        disk.heard = 0
-        disk.handled = 0
+        disk.lastReceived = 0
+        disk.lastSentOrReceived = 0
         disk.decision = nil
         disk.dusk = io.clock
-        beginNight(&io)
+        startNight(&io)
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      let id = message.errand
-      guard id.night == disk.night, id.number > disk.heard else { return }
+      let id = message.id
+      guard id.night == disk.night, id.number > disk.lastReceived else { return }
       guard disk.decision == nil else {
         io.note("receives message \(id.number) too late")
         return
       }
-      disk.heard = id.number
-      disk.handled = id.number
-      io.note("receives message \(id.number): \(ladder)")
-      if id.number <= war.k { send(id.number + 1, &io) }
+      disk.lastReceived = id.number
+      disk.lastSentOrReceived = id.number
+      io.note("receives message \(id.number): \(knowledgeText)")
+      if id.number <= settings.k { send(id.number + 1, &io) }
     }
 
-    private mutating func beginNight(_ io: inout Effects<Self>) {
+    private mutating func startNight(_ io: inout Effects<Self>) {
       if isFirst { send(1, &io) }
-      awaitSun(&io)
+      scheduleDawnOrDusk(&io)
     }
 
     private mutating func send(_ number: Int, _ io: inout Effects<Self>) {
       guard let other else { return }
-      disk.handled = number
-      let id = Errand(night: disk.night, number: number)
-      for _ in 0..<war.copies { io.send(number == 1 ? .plan(id) : .ack(id), to: other) }
+      disk.lastSentOrReceived = number
+      let id = MessageID(night: disk.night, number: number)
+      for _ in 0..<settings.copies { io.send(number == 1 ? .plan(id) : .ack(id), to: other) }
     }
 
     /// Sets the timer for dawn or, once the general has decided, for the next dusk.
-    private func awaitSun(_ io: inout Effects<Self>) {
-      let dawn = disk.dusk + war.dawn
+    private func scheduleDawnOrDusk(_ io: inout Effects<Self>) {
+      let dawn = disk.dusk + settings.dawn
       if disk.decision == nil {
         io.setTimer(.dawn, after: max(.zero, dawn - io.clock))
-      } else if disk.night + 1 < war.nights {
-        io.setTimer(.dusk, after: max(.zero, dawn + TwoGenerals.day - io.clock))
+      } else if disk.night + 1 < settings.nights {
+        io.setTimer(.dusk, after: max(.zero, dawn + TwoGenerals.dayLength - io.clock))
       }
     }
 
     private mutating func decide(_ io: inout Effects<Self>) {
-      let rule = isFirst ? war.g1Rule : war.g2Rule
-      if let message = rule.message(of: war.k) {
-        let attacks = disk.handled >= message
+      let rule = isFirst ? settings.g1Rule : settings.g2Rule
+      if let message = rule.messageNumber(acknowledgments: settings.k) {
+        let attacks = disk.lastSentOrReceived >= message
         let isSender = isFirst == (message % 2 == 1)
         let verb = isSender ? "sent" : "received"
         io.note("\(attacks ? "attacks: it has" : "waits: it has not") \(verb) message \(message)")
@@ -295,9 +298,9 @@ extension TwoGenerals {
         disk.decision = false
       }
       disk.decisions.append(disk.decision == true)
-      awaitSun(&io)
+      scheduleDawnOrDusk(&io)
     }
   }
 
-  private static let day = Duration.seconds(1)
+  private static let dayLength = Duration.seconds(1)
 }

@@ -18,8 +18,8 @@ struct LeaseLock: System {
 
   var fencing = Fencing.all
   var lease = Duration.seconds(3)
-  var edit = Duration.milliseconds(100)
-  var save = Duration.milliseconds(20)
+  var editTime = Duration.milliseconds(100)
+  var saveDelay = Duration.milliseconds(20)
   var retry = Duration.milliseconds(500)
 
   init() {}
@@ -33,7 +33,7 @@ struct LeaseLock: System {
       "Burrows, The Chubby Lock Service for Loosely-Coupled Distributed Systems, OSDI 2006",
       "Kleppmann, How to do distributed locking, 2016",
     ],
-    leftOut: "replication of the lock service and the storage server, and lease renewal",
+    omissions: "replication of the lock service and the storage server, and lease renewal",
     shape: .ring, nodes: ["worker1", "lock", "worker2", "storage"],
     examples: ["add nuts", "add aspirin", "read"])
 
@@ -43,10 +43,10 @@ struct LeaseLock: System {
     .choice("fencing", \.fencing, "which requests storage rejects if their fencing token is stale"),
     .time("lease", \.lease, .milliseconds(100)...(.seconds(600)), "how long a worker may hold the lock"),
     .time(
-      "edit", \.edit, .milliseconds(1)...(.seconds(60)),
+      "edit", \.editTime, .milliseconds(1)...(.seconds(60)),
       "how long a worker spends editing its copy of the file"),
     .time(
-      "save", \.save, .milliseconds(1)...(.seconds(60)),
+      "save", \.saveDelay, .milliseconds(1)...(.seconds(60)),
       "the delay between checking the lease and writing"),
     .time(
       "retry", \.retry, .milliseconds(10)...(.seconds(10)),
@@ -63,20 +63,20 @@ struct LeaseLock: System {
       ]
     ) { run in
       (run.replicas.last?.disk?.writes ?? []).map {
-        [.node($0.worker), .int($0.token), .int($0.highest), .bool($0.isApplied)]
+        [.node($0.worker), .int($0.token), .int($0.highestToken), .bool($0.isApplied)]
       }
     }
   ]
 
   static let invariants = [
     Invariant<Participant>("no two workers have the same token") { participants in
-      let tokens = participants.filter(\.holds).map(\.token)
+      let tokens = participants.filter(\.holdsLock).map(\.token)
       return Set(tokens).count == tokens.count
     },
     Invariant<Participant>("storage never accepts a write with a stale token") { participants in
       participants.allSatisfy { participant in
         guard let write = participant.disk.writes.last, write.isApplied else { return true }
-        return write.token >= write.highest
+        return write.token >= write.highestToken
       }
     },
   ]
@@ -94,14 +94,14 @@ struct LeaseLock: System {
     return Participant(id: id, nodes: nodes, settings: self, disk: disk)
   }
 
-  func adjust(_ node: inout Participant) { node.settings = self }
+  func reconfigure(_ node: inout Participant) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Participant>]) -> SurvivingWrites {
     .numbers(replicas.last?.disk?.lines.map(\.call) ?? [])
   }
 
   /// A read returns the file's lines, and the file starts out empty.
-  static func initial(of key: String) -> Value { .list([]) }
+  static func initialValue(of key: String) -> Value { .list([]) }
 
   /// A client's request to append a line or to read the file.
   enum Request: ClientRequest {
@@ -165,12 +165,12 @@ extension LeaseLock {
       let worker: NodeID
       let token: Int
       /// The highest token that storage had seen before this write.
-      let highest: Int
+      let highestToken: Int
       let isApplied: Bool
     }
 
     /// The persistent state of the lock service and the storage server. Workers persist nothing.
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       /// The last token that the lock service issued, or the highest that storage has seen.
       var token = 0
       var holder: NodeID?
@@ -214,10 +214,10 @@ extension LeaseLock {
     /// The token of the lease that the worker is using.
     fileprivate private(set) var token = 0
     /// The highest token that the worker has been granted. It exceeds `token` if a retry was granted too.
-    private var granted = 0
+    private var latestGrant = 0
     /// When the worker's lease expires, according to its own clock.
-    private var end = Instant.zero
-    private var copy: [Line] = []
+    private var leaseExpiry = Instant.zero
+    private var localCopy: [Line] = []
 
     init(id: NodeID, nodes: [NodeID], settings: LeaseLock, disk: Disk) {
       lock = nodes[min(1, nodes.count - 1)]
@@ -235,7 +235,7 @@ extension LeaseLock {
     }
 
     /// Whether this worker believes that it holds the lock.
-    fileprivate var holds: Bool { [.reading, .editing, .saving, .writing].contains(step) }
+    fileprivate var holdsLock: Bool { [.reading, .editing, .saving, .writing].contains(step) }
 
     static let fields: [NodeField<Participant>] = [
       NodeField(
@@ -244,15 +244,15 @@ extension LeaseLock {
         $0.role == .worker ? .text($0.step.rawValue) : .none
       },
       NodeField("holds", .bool, "whether a worker thinks it holds the lock; nil for other nodes") {
-        $0.role == .worker ? .bool($0.holds) : .none
+        $0.role == .worker ? .bool($0.holdsLock) : .none
       },
       NodeField(
         "token", .int,
         "a worker's fencing token, the last one the lock issued, or the highest storage has seen",
         believes: .latest
-      ) { $0.shownToken == 0 ? .none : .int($0.shownToken) },
+      ) { $0.displayedToken == 0 ? .none : .int($0.displayedToken) },
       NodeField("lines", .list(.text), "the lines of the file, or of a worker's copy") {
-        $0.role == .lock ? .none : $0.shownLines
+        $0.role == .lock ? .none : $0.displayedLines
       },
       NodeField(
         "holder", .node,
@@ -261,16 +261,18 @@ extension LeaseLock {
     ]
 
     var badge: Badge {
-      if holds { return Badge("HOLD", tone: .strong) }
+      if holdsLock { return Badge("HOLD", tone: .strong) }
       return step == .acquiring ? Badge("WAIT", tone: .waiting) : Badge()
     }
 
-    private var shownToken: Int {
+    private var displayedToken: Int {
       guard role == .worker else { return disk.token }
-      return holds ? token : 0
+      return holdsLock ? token : 0
     }
 
-    private var shownLines: Value { .list((role == .storage ? disk.lines : copy).map { .text($0.text) }) }
+    private var displayedLines: Value {
+      .list((role == .storage ? disk.lines : localCopy).map { .text($0.text) })
+    }
 
     mutating func start(_ io: inout Effects<Self>) {
       // There's no telling how much is left of a lease granted before the crash, so wait out a full one.
@@ -283,7 +285,7 @@ extension LeaseLock {
       case (.add(let text), .worker):
         if jobs.contains(where: { $0.line.call == call.number }) { return }
         jobs.append(Job(line: Line(text: text, call: call.number), call: call))
-        if jobs.count == 1 { ask(&io) }
+        if jobs.count == 1 { requestLock(&io) }
       case (.read, _): io.reply(.list([.text("ask"), .node(storage)]), to: call, .refused)
       case (.add, _): io.reply(.list([.text("ask"), .node(nodes[0])]), to: call, .refused)
       }
@@ -291,27 +293,27 @@ extension LeaseLock {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .acquire(let time): give(sender, time, &io)
+      case .acquire(let time): grantLock(to: sender, requestTime: time, &io)
       case .release(let token):
         guard token == disk.token, disk.holder == sender else { return }
         disk.holder = nil
         io.cancel(.lease)
       case .fetch(let token):
-        if isStale(token, isWrite: false) {
+        if shouldReject(token: token, isWrite: false) {
           io.send(.stale(token: token), to: sender)
           return
         }
         io.send(.lines(disk.lines, token: token), to: sender)
-      case .write(let lines, let token): take(lines, token, from: sender, &io)
-      case .grant(let token, let time): accept(token, time, &io)
+      case .write(let lines, let token): handleWrite(lines, token: token, from: sender, &io)
+      case .grant(let token, let time): handleGrant(token: token, requestTime: time, &io)
       case .lines(let lines, let token):
-        if step == .reading, token == self.token { change(lines, &io) }
+        if step == .reading, token == self.token { editCopy(lines, &io) }
       case .written(let token):
-        if step == .writing, token == self.token { finish(&io) }
+        if step == .writing, token == self.token { finishJob(&io) }
       case .stale(let token):
         guard step == .reading || step == .writing, token == self.token else { return }
         io.note("starts over: its token \(token) is stale")
-        ask(&io)
+        requestLock(&io)
       }
     }
 
@@ -320,13 +322,13 @@ extension LeaseLock {
       case (.lease, _):
         disk.holder = nil
         io.note("frees the lock: lease \(disk.token) has expired")
-      case (.edit, .editing), (.retry, .writing): look(&io)
+      case (.edit, .editing), (.retry, .writing): checkLease(&io)
       case (.save, .saving):
         step = .writing
-        io.send(.write(copy, token: token), to: storage)
+        io.send(.write(localCopy, token: token), to: storage)
         io.setTimer(.retry, after: settings.retry)
-      case (.retry, .acquiring): ask(&io)
-      case (.retry, .reading): fetch(&io)
+      case (.retry, .acquiring): requestLock(&io)
+      case (.retry, .reading): fetchFile(&io)
       default: break
       }
     }
@@ -336,65 +338,65 @@ extension LeaseLock {
 // MARK: - Workers
 
 extension LeaseLock.Participant {
-  private mutating func ask(_ io: inout Effects<Self>) {
+  private mutating func requestLock(_ io: inout Effects<Self>) {
     step = .acquiring
-    copy = []
+    localCopy = []
     io.send(.acquire(at: io.monotonic), to: lock)
     io.setTimer(.retry, after: settings.retry)
   }
 
-  private mutating func accept(_ token: Int, _ requestTime: Instant, _ io: inout Effects<Self>) {
-    granted = max(granted, token)
+  private mutating func handleGrant(token: Int, requestTime: Instant, _ io: inout Effects<Self>) {
+    latestGrant = max(latestGrant, token)
     switch step {
     case .idle: io.send(.release(token: token), to: lock)
     case .acquiring:
       self.token = token
-      end = requestTime + settings.lease  // measured from the request (Gray & Cheriton)
-      fetch(&io)
+      leaseExpiry = requestTime + settings.lease  // measured from the request (Gray & Cheriton)
+      fetchFile(&io)
     default: break
     }
   }
 
-  private mutating func fetch(_ io: inout Effects<Self>) {
+  private mutating func fetchFile(_ io: inout Effects<Self>) {
     step = .reading
     io.send(.fetch(token: token), to: storage)
     io.setTimer(.retry, after: settings.retry)
   }
 
   /// Appends the current job's line to a copy of the file.
-  private mutating func change(_ lines: [LeaseLock.Line], _ io: inout Effects<Self>) {
+  private mutating func editCopy(_ lines: [LeaseLock.Line], _ io: inout Effects<Self>) {
     guard let line = jobs.first?.line else { return }
     // An earlier write may have succeeded even though the worker never got the acknowledgment.
     if lines.contains(where: { $0.call == line.call }) {
-      finish(&io)
+      finishJob(&io)
       return
     }
     step = .editing
-    copy = lines + [line]
+    localCopy = lines + [line]
     io.cancel(.retry)
-    io.setTimer(.edit, after: settings.edit)
+    io.setTimer(.edit, after: settings.editTime)
   }
 
   /// Checks that the lease is still valid and schedules the write. The worker can't detect a pause between
   /// the two.
-  private mutating func look(_ io: inout Effects<Self>) {
-    guard io.monotonic < end else {
+  private mutating func checkLease(_ io: inout Effects<Self>) {
+    guard io.monotonic < leaseExpiry else {
       io.note("finds that lease \(token) has expired and requests the lock again")
-      ask(&io)
+      requestLock(&io)
       return
     }
-    io.note("checks lease \(token): \((end - io.monotonic).text) left, so it will write")
+    io.note("checks lease \(token): \((leaseExpiry - io.monotonic).text) left, so it will write")
     step = .saving
-    io.setTimer(.save, after: settings.save)
+    io.setTimer(.save, after: settings.saveDelay)
   }
 
-  private mutating func finish(_ io: inout Effects<Self>) {
+  private mutating func finishJob(_ io: inout Effects<Self>) {
     io.reply(.none, to: jobs.removeFirst().call)
-    io.send(.release(token: granted), to: lock)
+    io.send(.release(token: latestGrant), to: lock)
     io.cancel(.retry)
     step = .idle
-    copy = []
-    if !jobs.isEmpty { ask(&io) }
+    localCopy = []
+    if !jobs.isEmpty { requestLock(&io) }
   }
 }
 
@@ -403,7 +405,7 @@ extension LeaseLock.Participant {
 extension LeaseLock.Participant {
   /// Grants the lock with a new token if it's free or `worker` already holds it. Otherwise there's no reply,
   /// and the worker retries.
-  private mutating func give(_ worker: NodeID, _ requestTime: Instant, _ io: inout Effects<Self>) {
+  private mutating func grantLock(to worker: NodeID, requestTime: Instant, _ io: inout Effects<Self>) {
     guard disk.holder == nil || disk.holder == worker else { return }
     disk.token += 1
     disk.holder = worker
@@ -417,19 +419,20 @@ extension LeaseLock.Participant {
 
 extension LeaseLock.Participant {
   /// Returns whether fencing rejects a request with this token, and updates the highest token seen.
-  private mutating func isStale(_ token: Int, isWrite: Bool) -> Bool {
+  private mutating func shouldReject(token: Int, isWrite: Bool) -> Bool {
     let isOld = token < disk.token
     if isWrite || settings.fencing != .writes { disk.token = max(disk.token, token) }
     let isFenced = settings.fencing == .all || (settings.fencing == .writes && isWrite)
     return isOld && isFenced  // Chubby, §2.4
   }
 
-  private mutating func take(
-    _ lines: [LeaseLock.Line], _ token: Int, from worker: NodeID, _ io: inout Effects<Self>
+  private mutating func handleWrite(
+    _ lines: [LeaseLock.Line], token: Int, from worker: NodeID, _ io: inout Effects<Self>
   ) {
     let highestToken = disk.token
-    let isRejected = isStale(token, isWrite: true)
-    disk.writes.append(Write(worker: worker, token: token, highest: highestToken, isApplied: !isRejected))
+    let isRejected = shouldReject(token: token, isWrite: true)
+    disk.writes.append(
+      Write(worker: worker, token: token, highestToken: highestToken, isApplied: !isRejected))
     if isRejected {
       io.note("rejects the write with token \(token): it has already seen token \(highestToken)")
       io.send(.stale(token: token), to: worker)

@@ -30,14 +30,14 @@ struct SWIM: System {
   /// The protocol period: the time between a member's pings.
   static let period = Duration.milliseconds(500)
   /// How long a member waits for a direct ack before it asks others to ping the target.
-  static let patience = Duration.milliseconds(150)
+  static let ackTimeout = Duration.milliseconds(150)
   /// The maximum number of rumors piggybacked on a message, not counting one about the receiver.
-  static let mostRumors = 6
+  static let maxRumorsPerMessage = 6
 
   /// Returns how many times a member retransmits a rumor: 3 × ⌈log₁₀(members + 1)⌉.
   ///
   /// This is `retransmitLimit` in HashiCorp's memberlist. The paper (§4.1) uses λ log n.
-  static func copies(members: Int) -> Int { members < 1 ? 0 : 3 * String(members).utf8.count }
+  static func retransmitLimit(members: Int) -> Int { members < 1 ? 0 : 3 * String(members).utf8.count }
 
   init() {}
 
@@ -48,7 +48,7 @@ struct SWIM: System {
       "Das, Gupta & Motivala, SWIM: Scalable Weakly-consistent Infection-style Process Group Membership "
         + "Protocol, DSN 2002"
     ],
-    leftOut: "new members joining, and adapting the protocol period to measured delays",
+    omissions: "new members joining, and adapting the protocol period to measured delays",
     shape: .ring, nodes: (1...12).map { "n\($0)" })
 
   static let parameters: [Parameter<SWIM>] = [
@@ -66,8 +66,8 @@ struct SWIM: System {
     Invariant<Member>("every member knows exactly which members are down") { members in
       let liveMembers = Set(members.map(\.id))
       return members.allSatisfy { member in
-        member.suspects.isEmpty && member.dead.count == member.nodes.count - liveMembers.count
-          && liveMembers.isDisjoint(with: member.dead)
+        member.suspects.isEmpty && member.deadMembers.count == member.nodes.count - liveMembers.count
+          && liveMembers.isDisjoint(with: member.deadMembers)
       }
     }
   ]
@@ -76,21 +76,21 @@ struct SWIM: System {
   /// period.
   static let latency = Duration.milliseconds(40)
   /// Enough for two of the longest passes through the ping list, plus the suspicion timeout.
-  static let settling = Duration.seconds(40)
+  static let defaultRecoveryTime = Duration.seconds(40)
 
   static let metrics = [
     Metric<SWIM>("load", .int, "average messages per member per second") { run in
       let seconds = Int((run.now - .zero).inMicroseconds / 1_000_000)
-      let messageCount = messagesEachSecond(in: run).prefix(seconds).reduce(0, +)
+      let messageCount = messagesPerSecond(in: run).prefix(seconds).reduce(0, +)
       let memberSeconds = max(1, seconds * run.setup.roster.nodes.count)
       return .int((messageCount + memberSeconds / 2) / memberSeconds)
     },
     Metric<SWIM>(
-      "wrongly_dead", .int, "live members that another member considers dead", god: true
+      "wrongly_dead", .int, "live members that another member considers dead", needsGlobalView: true
     ) { run in
       let members = run.replicas.compactMap(\.process)
       let liveMembers = Set(members.map(\.id))
-      return .int(Set(members.flatMap(\.dead)).intersection(liveMembers).count)
+      return .int(Set(members.flatMap(\.deadMembers)).intersection(liveMembers).count)
     },
   ]
 
@@ -99,7 +99,7 @@ struct SWIM: System {
       "rumors", "members that any live member suspects or considers dead",
       [
         FieldSchema("member", .node, "who the rumor is about"),
-        FieldSchema("up", .bool, "whether it's up (frozen counts as up)", god: true),
+        FieldSchema("up", .bool, "whether it's up (frozen counts as up)", needsGlobalView: true),
         FieldSchema("suspect", .int, "how many suspect it"),
         FieldSchema("dead", .int, "how many consider it dead"),
         FieldSchema(
@@ -113,7 +113,7 @@ struct SWIM: System {
       "sent", "average messages per member in that second", unit: .perSecond,
       chart: "Messages per member"
     ) { run in
-      messagesEachSecond(in: run).map { $0 / run.setup.roster.nodes.count }
+      messagesPerSecond(in: run).map { $0 / run.setup.roster.nodes.count }
     }
   ]
 
@@ -121,12 +121,12 @@ struct SWIM: System {
     Member(id: id, nodes: nodes, settings: self)
   }
 
-  func adjust(_ node: inout Member) { node.settings = self }
+  func reconfigure(_ node: inout Member) { node.settings = self }
 
-  private static func messagesEachSecond(in run: Simulation<SWIM>) -> [Int] {
+  private static func messagesPerSecond(in run: Simulation<SWIM>) -> [Int] {
     var sums: [Int] = []
     for node in run.setup.roster.nodes.indices {
-      for (second, count) in (run.process(lastAt: NodeID(node))?.sent.values ?? []).enumerated() {
+      for (second, count) in (run.latestProcess(at: NodeID(node))?.sentMessages.values ?? []).enumerated() {
         if second < sums.count { sums[second] += count } else { sums.append(count) }
       }
     }
@@ -135,10 +135,12 @@ struct SWIM: System {
 
   private static func rumors(in run: Simulation<SWIM>) -> [[Value]] {
     let members = run.replicas.compactMap(\.process)
-    let subjects = Set(members.flatMap { $0.suspects + $0.dead }).sorted()
+    let subjects = Set(members.flatMap { $0.suspects + $0.deadMembers }).sorted()
     return subjects.map { id in
       let isUp = members.contains { $0.id == id }
-      let declarationTimes = members.filter { $0.dead.contains(id) }.map { $0.opinions[id.index].since }
+      let declarationTimes = members.filter { $0.deadMembers.contains(id) }.map {
+        $0.membership[id.index].since
+      }
       let isKnownToAll = declarationTimes.count == members.count - (isUp ? 1 : 0)
       var spread: Duration?
       if isKnownToAll, let first = declarationTimes.min(), let last = declarationTimes.max() {
@@ -157,7 +159,7 @@ struct SWIM: System {
   enum State: Sendable, Comparable { case alive, suspected, dead }
 
   /// One entry in a member's membership list.
-  struct Opinion: Sendable {
+  struct MemberStatus: Sendable {
     fileprivate(set) var state = State.alive
     fileprivate(set) var incarnation = 0
     /// When the entry last changed, on the local clock.
@@ -170,13 +172,13 @@ struct SWIM: System {
     let state: State
     let incarnation: Int
 
-    fileprivate func overrides(_ status: Opinion) -> Bool {
+    fileprivate func overrides(_ status: MemberStatus) -> Bool {
       (incarnation, state) > (status.incarnation, status.state)
     }
   }
 
   /// The data piggybacked on every ping and ack: the sender's incarnation number and some rumors.
-  struct News: Sendable, Readable {
+  struct Gossip: Sendable, Inspectable {
     let incarnation: Int
     let rumors: [Rumor]
 
@@ -191,11 +193,11 @@ struct SWIM: System {
   struct Member: Node {
     enum Message: NamedKinds {
       /// A probe on behalf of `by`, which is either the sender or the member that sent it a `pingReq`.
-      case ping(by: NodeID, round: Int, News)
+      case ping(by: NodeID, round: Int, Gossip)
       /// Asks the receiver to ping `about` on the sender's behalf.
-      case pingReq(about: NodeID, round: Int, News)
+      case pingReq(about: NodeID, round: Int, Gossip)
       /// The response of member `of` to a probe by member `to`, possibly relayed by a third.
-      case ack(of: NodeID, to: NodeID, round: Int, News)
+      case ack(of: NodeID, to: NodeID, round: Int, Gossip)
       case heartbeat
     }
 
@@ -209,54 +211,56 @@ struct SWIM: System {
     fileprivate(set) var settings: SWIM {
       didSet {
         guard settings.detector != oldValue.detector else { return }
-        heard = []
-        asked = nil
+        lastHeartbeats = []
+        probeTarget = nil
       }
     }
 
     /// The membership list, by node index. This member's own entry holds its incarnation number.
-    fileprivate private(set) var opinions: [Opinion]
+    fileprivate private(set) var membership: [MemberStatus]
     private(set) var suspects: [NodeID] = []
-    private(set) var dead: [NodeID] = []
+    private(set) var deadMembers: [NodeID] = []
     /// The other members that aren't considered dead, in the order they'll be pinged.
-    private var turns: [NodeID]
+    private var probeOrder: [NodeID]
     /// The index in `probeOrder` of the next member to ping.
-    private var turn: Int
+    private var probeIndex: Int
     /// The member that was pinged in this period, or nil once its ack has arrived.
-    private var asked: NodeID?
+    private var probeTarget: NodeID?
     /// The number of the current protocol period.
     private var round = 0
     /// The members that there's a recent rumor about, and how many more times to send each rumor.
-    private var fresh: [(member: NodeID, sendsLeft: Int)] = []
+    private var gossipQueue: [(member: NodeID, sendsLeft: Int)] = []
     /// With `all_to_all`: when each member's last heartbeat arrived, by node index.
-    private var heard: [Instant] = []
-    fileprivate private(set) var sent = EachSecond()
+    private var lastHeartbeats: [Instant] = []
+    fileprivate private(set) var sentMessages = PerSecondSeries()
 
     init(id: NodeID, nodes: [NodeID], settings: SWIM) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
-      opinions = nodes.map { _ in Opinion() }
-      turns = nodes.filter { $0 != id }
-      turn = turns.count
+      membership = nodes.map { _ in MemberStatus() }
+      probeOrder = nodes.filter { $0 != id }
+      probeIndex = probeOrder.count
     }
 
-    mutating func keepMeasures(of previous: Member) { sent = previous.sent }
+    mutating func inheritStatistics(from previous: Member) { sentMessages = previous.sentMessages }
 
     static let fields: [NodeField<Member>] = [
       NodeField("suspects", .list(.node), "the members it suspects") { .list($0.suspects.map(Value.node)) },
-      NodeField("dead", .list(.node), "the members it considers dead") { .list($0.dead.map(Value.node)) },
+      NodeField("dead", .list(.node), "the members it considers dead") {
+        .list($0.deadMembers.map(Value.node))
+      },
       NodeField("pings", .node, "the member whose ack it's waiting for; nil if none") {
-        $0.asked.map(Value.node) ?? .none
+        $0.probeTarget.map(Value.node) ?? .none
       },
       NodeField("incarnation", .int, "how many times it has refuted a rumor about itself") {
-        .int($0.opinions[$0.id.index].incarnation)
+        .int($0.membership[$0.id.index].incarnation)
       },
     ]
 
     var badge: Badge {
       guard suspects.isEmpty else { return Badge("ALERT", tone: .waiting) }
-      return dead.isEmpty ? Badge() : Badge("EVICT", tone: .strong)
+      return deadMembers.isEmpty ? Badge() : Badge("EVICT", tone: .strong)
     }
 
     mutating func start(_ io: inout Effects<Self>) {
@@ -268,80 +272,80 @@ struct SWIM: System {
       switch timer {
       case .period:
         io.setTimer(.period, after: SWIM.period)
-        if settings.detector == .swim { pingNext(&io) } else { beat(&io) }
-      case .ackTimeout: askOthers(&io)
+        if settings.detector == .swim { pingNext(&io) } else { sendHeartbeats(&io) }
+      case .ackTimeout: requestIndirectPings(&io)
       case .verdict(let member):
-        let status = opinions[member.index]
+        let status = membership[member.index]
         guard status.state == .suspected else { return }
         io.note("declares \(member) dead: no refutation within \(settings.suspicion)")
-        hear(Rumor(member: member, state: .dead, incarnation: status.incarnation), &io)
+        merge(Rumor(member: member, state: .dead, incarnation: status.incarnation), &io)
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .ping(let prober, let round, let gossip):
-        hear(gossip, from: sender, &io)
-        send(.ack(of: id, to: prober, round: round, news(for: sender)), to: sender, &io)
+        merge(gossip, from: sender, &io)
+        send(.ack(of: id, to: prober, round: round, makeGossip(for: sender)), to: sender, &io)
       case .pingReq(let member, let round, let gossip):
-        hear(gossip, from: sender, &io)
-        send(.ping(by: sender, round: round, news(for: member)), to: member, &io)
+        merge(gossip, from: sender, &io)
+        send(.ping(by: sender, round: round, makeGossip(for: member)), to: member, &io)
       case .ack(let member, let prober, let round, let gossip):
-        hear(gossip, from: sender, &io)
+        merge(gossip, from: sender, &io)
         if prober != id {
-          send(.ack(of: member, to: prober, round: round, news(for: prober)), to: prober, &io)
-        } else if member == asked, round == self.round {
-          asked = nil
+          send(.ack(of: member, to: prober, round: round, makeGossip(for: prober)), to: prober, &io)
+        } else if member == probeTarget, round == self.round {
+          probeTarget = nil
           io.cancel(.ackTimeout)
         }
-      case .heartbeat: hearHeartbeat(of: sender, &io)
+      case .heartbeat: handleHeartbeat(from: sender, &io)
       }
     }
 
     private mutating func send(_ message: Message, to target: NodeID, _ io: inout Effects<Self>) {
-      sent.count(at: io.monotonic.microseconds)
+      sentMessages.increment(at: io.monotonic.microseconds)
       io.send(message, to: target)
     }
 
     // MARK: Pings (§3.1 and §4.3)
 
     private mutating func pingNext(_ io: inout Effects<Self>) {
-      if let previousTarget = asked, opinions[previousTarget.index].state == .alive {
+      if let previousTarget = probeTarget, membership[previousTarget.index].state == .alive {
         suspect(previousTarget, &io)
       }
       round += 1
-      let target = next(&io)
-      asked = target
-      send(.ping(by: id, round: round, news(for: target)), to: target, &io)
-      io.setTimer(.ackTimeout, after: SWIM.patience)
+      let target = nextProbeTarget(&io)
+      probeTarget = target
+      send(.ping(by: id, round: round, makeGossip(for: target)), to: target, &io)
+      io.setTimer(.ackTimeout, after: SWIM.ackTimeout)
     }
 
     /// Picks the next member to ping.
     ///
     /// In round-robin order, each pass covers every live member and then one dead member, in case it has come
     /// back. The list is shuffled between passes, so a member is pinged again within two passes.
-    private mutating func next(_ io: inout Effects<Self>) -> NodeID {
+    private mutating func nextProbeTarget(_ io: inout Effects<Self>) -> NodeID {
       if settings.order == .random {
         let index = Int(io.random.below(Int64(nodes.count - 1)))
         return nodes[index < id.index ? index : index + 1]
       }
-      if turn >= turns.count {
-        turn = 0
-        for index in turns.indices.dropFirst() {
-          turns.swapAt(index, Int(io.random.below(Int64(index + 1))))
+      if probeIndex >= probeOrder.count {
+        probeIndex = 0
+        for index in probeOrder.indices.dropFirst() {
+          probeOrder.swapAt(index, Int(io.random.below(Int64(index + 1))))
         }
-        if !dead.isEmpty { return dead[Int(io.random.below(Int64(dead.count)))] }
+        if !deadMembers.isEmpty { return deadMembers[Int(io.random.below(Int64(deadMembers.count)))] }
       }
-      turn += 1
-      return turns[turn - 1]
+      probeIndex += 1
+      return probeOrder[probeIndex - 1]
     }
 
-    private mutating func askOthers(_ io: inout Effects<Self>) {
-      guard let target = asked, opinions[target.index].state != .dead else { return }
-      var candidates = turns.filter { $0 != target }
+    private mutating func requestIndirectPings(_ io: inout Effects<Self>) {
+      guard let target = probeTarget, membership[target.index].state != .dead else { return }
+      var candidates = probeOrder.filter { $0 != target }
       for _ in 0..<min(settings.indirect, candidates.count) {
         let relay = candidates.remove(at: Int(io.random.below(Int64(candidates.count))))
-        send(.pingReq(about: target, round: round, news(for: relay)), to: relay, &io)
+        send(.pingReq(about: target, round: round, makeGossip(for: relay)), to: relay, &io)
       }
     }
 
@@ -350,105 +354,105 @@ struct SWIM: System {
       let verdict: Note = state == .dead ? "declares \(member) dead" : "suspects \(member)"
       let detail = settings.indirect == 0 ? "" : ", directly or indirectly"
       io.note("\(verdict): got no ack\(detail)")
-      hear(Rumor(member: member, state: state, incarnation: opinions[member.index].incarnation), &io)
+      merge(Rumor(member: member, state: state, incarnation: membership[member.index].incarnation), &io)
     }
 
     // MARK: Rumors (§4.1 and §4.2)
 
     /// Returns the data to piggyback on a message: any rumor against `receiver`, so that it can refute it,
     /// and the rumors that have been sent least often.
-    private mutating func news(for receiver: NodeID) -> News {
+    private mutating func makeGossip(for receiver: NodeID) -> Gossip {
       var rumors: [Rumor] = []
-      if opinions[receiver.index].state != .alive { rumors.append(rumor(about: receiver)) }
-      if !fresh.isEmpty {
+      if membership[receiver.index].state != .alive { rumors.append(rumor(about: receiver)) }
+      if !gossipQueue.isEmpty {
         // Most sends left first, with ties going to the lower ID.
-        fresh.sort { ($0.sendsLeft, $1.member) > ($1.sendsLeft, $0.member) }
-        for index in fresh.indices.prefix(SWIM.mostRumors) {
-          fresh[index].sendsLeft -= 1
-          if fresh[index].member != receiver { rumors.append(rumor(about: fresh[index].member)) }
+        gossipQueue.sort { ($0.sendsLeft, $1.member) > ($1.sendsLeft, $0.member) }
+        for index in gossipQueue.indices.prefix(SWIM.maxRumorsPerMessage) {
+          gossipQueue[index].sendsLeft -= 1
+          if gossipQueue[index].member != receiver { rumors.append(rumor(about: gossipQueue[index].member)) }
         }
-        fresh.removeAll { $0.sendsLeft == 0 }
+        gossipQueue.removeAll { $0.sendsLeft == 0 }
       }
-      return News(incarnation: opinions[id.index].incarnation, rumors: rumors)
+      return Gossip(incarnation: membership[id.index].incarnation, rumors: rumors)
     }
 
     private func rumor(about member: NodeID) -> Rumor {
-      let status = opinions[member.index]
+      let status = membership[member.index]
       return Rumor(member: member, state: status.state, incarnation: status.incarnation)
     }
 
-    private mutating func hear(_ gossip: News, from sender: NodeID, _ io: inout Effects<Self>) {
-      hear(Rumor(member: sender, state: .alive, incarnation: gossip.incarnation), &io)
-      for rumor in gossip.rumors { hear(rumor, &io) }
+    private mutating func merge(_ gossip: Gossip, from sender: NodeID, _ io: inout Effects<Self>) {
+      merge(Rumor(member: sender, state: .alive, incarnation: gossip.incarnation), &io)
+      for rumor in gossip.rumors { merge(rumor, &io) }
     }
 
-    private mutating func hear(_ rumor: Rumor, _ io: inout Effects<Self>) {
+    private mutating func merge(_ rumor: Rumor, _ io: inout Effects<Self>) {
       if rumor.member == id {
-        if rumor.state != .alive, settings.refute { contradict(rumor, &io) }
-      } else if rumor.overrides(opinions[rumor.member.index]) {
-        hold(rumor, &io)
-        passOn(rumor.member)
+        if rumor.state != .alive, settings.refute { refute(rumor, &io) }
+      } else if rumor.overrides(membership[rumor.member.index]) {
+        apply(rumor, &io)
+        enqueueRumor(about: rumor.member)
       }
     }
 
-    private mutating func contradict(_ rumor: Rumor, _ io: inout Effects<Self>) {
-      if rumor.incarnation >= opinions[id.index].incarnation {
-        opinions[id.index].incarnation = rumor.incarnation + 1
+    private mutating func refute(_ rumor: Rumor, _ io: inout Effects<Self>) {
+      if rumor.incarnation >= membership[id.index].incarnation {
+        membership[id.index].incarnation = rumor.incarnation + 1
         io.note("hears that it's \(rumor.state == .dead ? "dead" : "suspected"), and refutes the rumor")
       }
-      passOn(id)
+      enqueueRumor(about: id)
     }
 
-    private mutating func passOn(_ member: NodeID) {
-      fresh.removeAll { $0.member == member }
-      fresh.append((member, SWIM.copies(members: nodes.count)))
+    private mutating func enqueueRumor(about member: NodeID) {
+      gossipQueue.removeAll { $0.member == member }
+      gossipQueue.append((member, SWIM.retransmitLimit(members: nodes.count)))
     }
 
     /// Updates the membership list, the suspicion timer and the ping order to match a rumor.
-    private mutating func hold(_ rumor: Rumor, _ io: inout Effects<Self>) {
+    private mutating func apply(_ rumor: Rumor, _ io: inout Effects<Self>) {
       let member = rumor.member
-      let oldState = opinions[member.index].state
-      opinions[member.index] = Opinion(
+      let oldState = membership[member.index].state
+      membership[member.index] = MemberStatus(
         state: rumor.state, incarnation: rumor.incarnation, since: io.monotonic)
       if oldState == .suspected { io.cancel(.verdict(member)) }
       if rumor.state == .suspected { io.setTimer(.verdict(member), after: settings.suspicion) }
       guard oldState != rumor.state else { return }
       suspects.removeAll { $0 == member }
-      dead.removeAll { $0 == member }
+      deadMembers.removeAll { $0 == member }
       if rumor.state == .suspected { suspects.append(member) }
       if rumor.state == .dead {
-        dead.append(member)
-        if let index = turns.firstIndex(of: member) {
-          turns.remove(at: index)
-          if index < turn { turn -= 1 }
+        deadMembers.append(member)
+        if let index = probeOrder.firstIndex(of: member) {
+          probeOrder.remove(at: index)
+          if index < probeIndex { probeIndex -= 1 }
         }
       } else if oldState == .dead {
         // Insert it at a random position, so that the members don't all ping it next.
-        let index = Int(io.random.below(Int64(turns.count + 1)))
-        turns.insert(member, at: index)
-        if index < turn { turn += 1 }
+        let index = Int(io.random.below(Int64(probeOrder.count + 1)))
+        probeOrder.insert(member, at: index)
+        if index < probeIndex { probeIndex += 1 }
       }
     }
 
     // MARK: All to all
 
-    private mutating func beat(_ io: inout Effects<Self>) {
-      if heard.isEmpty { heard = nodes.map { _ in io.monotonic } }
+    private mutating func sendHeartbeats(_ io: inout Effects<Self>) {
+      if lastHeartbeats.isEmpty { lastHeartbeats = nodes.map { _ in io.monotonic } }
       for member in nodes where member != id {
         send(.heartbeat, to: member, &io)
-        let status = opinions[member.index]
-        let silence = io.monotonic - heard[member.index]
+        let status = membership[member.index]
+        let silence = io.monotonic - lastHeartbeats[member.index]
         if status.state == .dead || silence <= SWIM.period * 2 + settings.suspicion { continue }
         io.note("declares \(member) dead: silent for \(silence)")
-        hold(Rumor(member: member, state: .dead, incarnation: status.incarnation), &io)
+        apply(Rumor(member: member, state: .dead, incarnation: status.incarnation), &io)
       }
     }
 
-    private mutating func hearHeartbeat(of sender: NodeID, _ io: inout Effects<Self>) {
-      if !heard.isEmpty { heard[sender.index] = io.monotonic }
-      let status = opinions[sender.index]
+    private mutating func handleHeartbeat(from sender: NodeID, _ io: inout Effects<Self>) {
+      if !lastHeartbeats.isEmpty { lastHeartbeats[sender.index] = io.monotonic }
+      let status = membership[sender.index]
       if status.state == .alive { return }
-      hold(Rumor(member: sender, state: .alive, incarnation: status.incarnation), &io)
+      apply(Rumor(member: sender, state: .alive, incarnation: status.incarnation), &io)
     }
   }
 }

@@ -19,8 +19,8 @@ struct PrimaryBackup: System {
   enum Mode: String, CaseIterable, Sendable { case async, sync }
 
   var mode = Mode.sync
-  var interval = Duration.milliseconds(500)
-  var retry = Duration.milliseconds(500)
+  var batchInterval = Duration.milliseconds(500)
+  var retryInterval = Duration.milliseconds(500)
 
   init() {}
 
@@ -31,10 +31,10 @@ struct PrimaryBackup: System {
       "Alsberg & Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976",
       "Budhiraja, Marzullo, Schneider & Toueg, The Primary-Backup Approach, in Distributed Systems, 1993",
     ],
-    leftOut: "automatic failover, and a second backup", shape: .row,
+    omissions: "automatic failover, and a second backup", shape: .row,
     nodes: ["n1", "n2"],
-    clients: [Client(name: "user", near: "n1", tries: 2)], examples: ["add ana", "read", "promote"],
-    epoch: "epoch", leader: "primary", strip: "log")
+    clients: [Client(name: "user", near: "n1", maxAttempts: 2)], examples: ["add ana", "read", "promote"],
+    epochField: "epoch", leaderRole: "primary", stripField: "log")
 
   static let latency = Duration.milliseconds(20)
   static let keepsOnlyLastWrite = false
@@ -43,10 +43,10 @@ struct PrimaryBackup: System {
     .choice(
       "mode", \.mode, "when a write is acknowledged: once both have it (sync), or the primary does (async)"),
     .time(
-      "interval", \.interval, .milliseconds(1)...(.seconds(60)),
+      "interval", \.batchInterval, .milliseconds(1)...(.seconds(60)),
       "with async: how long the primary batches writes before replicating them"),
     .time(
-      "retry", \.retry, .milliseconds(10)...(.seconds(10)),
+      "retry", \.retryInterval, .milliseconds(10)...(.seconds(10)),
       "how long the primary waits before resending unacknowledged writes"),
   ]
 
@@ -76,20 +76,20 @@ struct PrimaryBackup: System {
     case .restart(let savedDisk): disk = savedDisk
     case .wiped: break
     }
-    return Server(other: nodes.first { $0 != id } ?? id, settings: self, disk: disk)
+    return Server(peer: nodes.first { $0 != id } ?? id, settings: self, disk: disk)
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
   func epoch(of node: Server) -> Int? { node.disk.epoch }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // The latest epoch's primary is authoritative even while it's down, because its disk survives.
     let primaries = replicas.compactMap(\.disk).filter { $0.role == .primary }
-    return .numbers(primaries.max { $0.epoch < $1.epoch }?.log.map(\.call) ?? [])
+    return .numbers(primaries.max { $0.epoch < $1.epoch }?.log.map(\.callNumber) ?? [])
   }
 
   /// A read returns the whole log, which starts out empty.
-  static func initial(of key: String) -> Value { .list([]) }
+  static func initialValue(of key: String) -> Value { .list([]) }
 
   /// A request from a client, or from the operator in the case of `promote`.
   enum Request: ClientRequest {
@@ -128,7 +128,7 @@ struct PrimaryBackup: System {
   /// A log entry. The operation number distinguishes writes of the same value.
   struct Entry: Equatable, Sendable, CustomStringConvertible {
     let value: String
-    let call: Int
+    let callNumber: Int
     var description: String { value }
   }
 }
@@ -171,7 +171,7 @@ extension PrimaryBackup {
     }
 
     /// A client request that is waiting for the backup's acknowledgment.
-    fileprivate struct Pending: Sendable {
+    fileprivate struct PendingRequest: Sendable {
       let call: CallID
       let isRead: Bool
       /// How many log entries the backup must acknowledge first.
@@ -180,26 +180,26 @@ extension PrimaryBackup {
       let round: Int
     }
 
-    private let other: NodeID
+    private let peer: NodeID
     fileprivate(set) var settings: PrimaryBackup
     private(set) var disk: Disk
-    fileprivate private(set) var pending: [Pending] = []
+    fileprivate private(set) var pending: [PendingRequest] = []
     /// The number of entries that the backup has acknowledged in this epoch.
-    private var held = 0
+    private var ackedCount = 0
     /// The latest round that the backup has acknowledged in this epoch.
-    private var heard = 0
+    private var ackedRound = 0
     /// Whether the backup has acknowledged being paired in this epoch.
-    private var isConfirmed = false
+    private var isPairingAcked = false
     /// The number of entries sent to the backup in this epoch.
-    private var sent = 0
+    private var sentCount = 0
     /// Numbers the `check` messages, so that a read can wait for an acknowledgment that's newer than the
     /// read.
     private var round = 0
-    private var isWaiting = false
-    private var isCollecting = false
+    private var isRetryScheduled = false
+    private var isBatchScheduled = false
 
-    init(other peer: NodeID, settings: PrimaryBackup, disk: Disk) {
-      self.other = peer
+    init(peer: NodeID, settings: PrimaryBackup, disk: Disk) {
+      self.peer = peer
       self.settings = settings
       self.disk = disk
     }
@@ -218,7 +218,7 @@ extension PrimaryBackup {
       },
       NodeField("open", .int, "its pending requests") { .int($0.pending.count) },
       NodeField("lag", .int, "on the primary: writes the backup hasn't acknowledged") {
-        $0.isPrimary ? .int($0.disk.log.count - $0.held) : .none
+        $0.isPrimary ? .int($0.disk.log.count - $0.ackedCount) : .none
       },
     ]
 
@@ -233,28 +233,28 @@ extension PrimaryBackup {
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .batch:
-        isCollecting = false
-        if isPrimary { copy(from: sent, &io) }
+        isBatchScheduled = false
+        if isPrimary { replicate(from: sentCount, &io) }
       case .retry:
-        isWaiting = false
+        isRetryScheduled = false
         guard isPrimary, !isSettled else { return }
         if !disk.isPaired {
           sendLog(&io)
-        } else if held < sent {
-          copy(from: held, &io)
+        } else if ackedCount < sentCount {
+          replicate(from: ackedCount, &io)
         } else {
-          check(&io)
+          sendCheck(&io)
         }
       }
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       if case .promote = request, !isPrimary {
-        takeOver(call, &io)
+        becomePrimary(call, &io)
         return
       }
       guard isPrimary else {
-        io.reply(.list([.text("ask"), .node(other)]), to: call, .refused)
+        io.reply(.list([.text("ask"), .node(peer)]), to: call, .refused)
         return
       }
       switch request {
@@ -262,19 +262,19 @@ extension PrimaryBackup {
         io.reply(.text("already primary"), to: call, .refused)
         return
       case .add(let value):
-        let existingIndex = disk.log.firstIndex { $0.call == call.number }
+        let existingIndex = disk.log.firstIndex { $0.callNumber == call.number }
         let index = existingIndex ?? disk.log.count
         if existingIndex == nil {
-          disk.log.append(Entry(value: value, call: call.number))
-          if settings.mode == .sync { copy(from: sent, &io) } else { collect(&io) }
+          disk.log.append(Entry(value: value, callNumber: call.number))
+          if settings.mode == .sync { replicate(from: sentCount, &io) } else { scheduleBatch(&io) }
         }
-        pending.append(Pending(call: call, isRead: false, count: index + 1, round: 0))
+        pending.append(PendingRequest(call: call, isRead: false, count: index + 1, round: 0))
       case .read:
-        if needsBackup { check(&io) }
-        pending.append(Pending(call: call, isRead: true, count: disk.log.count, round: round))
+        if needsBackup { sendCheck(&io) }
+        pending.append(PendingRequest(call: call, isRead: true, count: disk.log.count, round: round))
       }
-      answer(&io)
-      wait(&io)
+      replyToCompletedRequests(&io)
+      scheduleRetry(&io)
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
@@ -283,34 +283,34 @@ extension PrimaryBackup {
         return
       }
       if case .log(let entries, let epoch, let round) = message {
-        if epoch > disk.epoch { follow(epoch, entries, &io) }
+        if epoch > disk.epoch { becomeBackup(epoch, entries, &io) }
         if entries.count > disk.log.count { disk.log = entries }
-        confirm(round, &io)
+        sendAck(round, &io)
         return
       }
       // Messages from a newer epoch are meaningless without its log. A stale ack prompts the primary to send
       // it.
       if message.epoch > disk.epoch {
-        confirm(0, &io)
+        sendAck(0, &io)
         return
       }
       switch message {
       case .replicate(let entries, let index, _):
         if index <= disk.log.count { disk.log += entries.dropFirst(disk.log.count - index) }
-        confirm(0, &io)
+        sendAck(0, &io)
       case .check(_, let round):
         disk.isPaired = true
-        confirm(round, &io)
+        sendAck(round, &io)
       case .ack(let count, _, let round, let isPaired):
-        held = max(held, count)
-        heard = max(heard, round)
-        isConfirmed = isConfirmed || isPaired
-        if !disk.isPaired, held == (settings.mode == .sync ? disk.log.count : sent) {
+        ackedCount = max(ackedCount, count)
+        ackedRound = max(ackedRound, round)
+        isPairingAcked = isPairingAcked || isPaired
+        if !disk.isPaired, ackedCount == (settings.mode == .sync ? disk.log.count : sentCount) {
           io.note("pairs with the backup again: it has caught up")
           disk.isPaired = true
-          check(&io)
+          sendCheck(&io)
         }
-        answer(&io)
+        replyToCompletedRequests(&io)
       case .log: break
       }
     }
@@ -319,41 +319,41 @@ extension PrimaryBackup {
 
     private var needsBackup: Bool { settings.mode == .sync && disk.isPaired }
     /// Whether the backup has acknowledged everything, so there's nothing to retry.
-    private var isSettled: Bool { held >= sent && isConfirmed && pending.isEmpty }
+    private var isSettled: Bool { ackedCount >= sentCount && isPairingAcked && pending.isEmpty }
 
-    private mutating func collect(_ io: inout Effects<Self>) {
-      if isCollecting { return }
-      isCollecting = true
-      io.setTimer(.batch, after: settings.interval)
+    private mutating func scheduleBatch(_ io: inout Effects<Self>) {
+      if isBatchScheduled { return }
+      isBatchScheduled = true
+      io.setTimer(.batch, after: settings.batchInterval)
     }
 
-    private mutating func copy(from index: Int, _ io: inout Effects<Self>) {
-      sent = disk.log.count
-      if index == sent { return }
-      io.send(.replicate(Array(disk.log[index...]), index: index, epoch: disk.epoch), to: other)
-      wait(&io)
+    private mutating func replicate(from index: Int, _ io: inout Effects<Self>) {
+      sentCount = disk.log.count
+      if index == sentCount { return }
+      io.send(.replicate(Array(disk.log[index...]), index: index, epoch: disk.epoch), to: peer)
+      scheduleRetry(&io)
     }
 
     private mutating func sendLog(_ io: inout Effects<Self>) {
-      sent = disk.log.count
-      io.send(.log(disk.log, epoch: disk.epoch, round: round), to: other)
-      wait(&io)
+      sentCount = disk.log.count
+      io.send(.log(disk.log, epoch: disk.epoch, round: round), to: peer)
+      scheduleRetry(&io)
     }
 
-    private mutating func check(_ io: inout Effects<Self>) {
+    private mutating func sendCheck(_ io: inout Effects<Self>) {
       round += 1
-      io.send(.check(epoch: disk.epoch, round: round), to: other)
-      wait(&io)
+      io.send(.check(epoch: disk.epoch, round: round), to: peer)
+      scheduleRetry(&io)
     }
 
-    private mutating func wait(_ io: inout Effects<Self>) {
-      guard !isWaiting, !isSettled else { return }
-      isWaiting = true
-      io.setTimer(.retry, after: settings.retry)
+    private mutating func scheduleRetry(_ io: inout Effects<Self>) {
+      guard !isRetryScheduled, !isSettled else { return }
+      isRetryScheduled = true
+      io.setTimer(.retry, after: settings.retryInterval)
     }
 
     /// Replies to the pending requests that no longer have to wait for the backup.
-    private mutating func answer(_ io: inout Effects<Self>) {
+    private mutating func replyToCompletedRequests(_ io: inout Effects<Self>) {
       for request in pending where isComplete(request) {
         let values = disk.log.prefix(request.count).map { Value.text($0.value) }
         io.reply(request.isRead ? .list(values) : .none, to: request.call)
@@ -361,18 +361,18 @@ extension PrimaryBackup {
       pending = pending.filter { !isComplete($0) }
     }
 
-    private func isComplete(_ request: Pending) -> Bool {
-      !needsBackup || (held >= request.count && heard >= request.round)
+    private func isComplete(_ request: PendingRequest) -> Bool {
+      !needsBackup || (ackedCount >= request.count && ackedRound >= request.round)
     }
 
     // MARK: The backup
 
-    private func confirm(_ round: Int, _ io: inout Effects<Self>) {
+    private func sendAck(_ round: Int, _ io: inout Effects<Self>) {
       io.send(
-        .ack(disk.log.count, epoch: disk.epoch, round: round, paired: disk.isPaired), to: other)
+        .ack(disk.log.count, epoch: disk.epoch, round: round, paired: disk.isPaired), to: peer)
     }
 
-    private mutating func takeOver(_ call: CallID, _ io: inout Effects<Self>) {
+    private mutating func becomePrimary(_ call: CallID, _ io: inout Effects<Self>) {
       guard disk.isPaired else {
         io.reply(.text("may be missing writes"), to: call, .refused)
         return
@@ -380,29 +380,29 @@ extension PrimaryBackup {
       disk.epoch += 1
       disk.role = .primary
       disk.isPaired = false
-      held = 0
-      heard = 0
-      isConfirmed = false
+      ackedCount = 0
+      ackedRound = 0
+      isPairingAcked = false
       io.note("takes over as primary (writes in its log: \(disk.log.count))")
       io.reply(.none, to: call)
       sendLog(&io)
     }
 
     /// Becomes the backup in a later epoch and adopts the new primary's log.
-    private mutating func follow(_ epoch: Int, _ entries: [Entry], _ io: inout Effects<Self>) {
+    private mutating func becomeBackup(_ epoch: Int, _ entries: [Entry], _ io: inout Effects<Self>) {
       let lostCount = disk.log.count { !entries.contains($0) }
-      io.note("becomes \(other)'s backup\(lostCount > 0 ? " and discards \(lostCount) of its writes" : "")")
+      io.note("becomes \(peer)'s backup\(lostCount > 0 ? " and discards \(lostCount) of its writes" : "")")
       disk.epoch = epoch
       disk.role = .backup
       disk.isPaired = false
       disk.log = entries
       for request in pending {
         // A write that the new primary doesn't have by now will never be applied.
-        let didSurvive = !request.isRead && entries.contains { $0.call == request.call.number }
+        let didSurvive = !request.isRead && entries.contains { $0.callNumber == request.call.number }
         if didSurvive {
           io.reply(.none, to: request.call, .ok)
         } else {
-          io.reply(.list([.text("ask"), .node(other)]), to: request.call, .refused)
+          io.reply(.list([.text("ask"), .node(peer)]), to: request.call, .refused)
         }
       }
       pending = []

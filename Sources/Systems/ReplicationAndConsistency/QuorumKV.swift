@@ -18,13 +18,13 @@ import Engine
 /// This is Gifford's weighted voting with one vote per replica. The names N, R and W are Dynamo's (§4.5).
 struct QuorumKV: System {
   /// Which nodes serve a read.
-  enum Reads: String, CaseIterable, Sendable { case quorum, leader, any }
+  enum ReadMode: String, CaseIterable, Sendable { case quorum, leader, any }
 
   var n = 3
   var w = 2
   var r = 2
-  var reads = Reads.quorum
-  var retry = Duration.milliseconds(500)
+  var readMode = ReadMode.quorum
+  var retryInterval = Duration.milliseconds(500)
 
   init() {}
 
@@ -36,7 +36,7 @@ struct QuorumKV: System {
       "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007",
       "Elhemali et al., Amazon DynamoDB, USENIX ATC 2022",
     ],
-    leftOut: "read repair, leader failover, and having the leader order the writes",
+    omissions: "read repair, leader failover, and having the leader order the writes",
     shape: .ring, nodes: ["n1", "n2", "n3", "far"],
     clients: [
       Client(name: "west", near: "n1"), Client(name: "mid", near: "n3"), Client(name: "east", near: "far"),
@@ -49,21 +49,22 @@ struct QuorumKV: System {
     .count("n", \.n, 1...9, "N: how many nodes count as replicas, starting from the first"),
     .count("w", \.w, 1...9, "W: how many replicas must have a write before it's acknowledged"),
     .count("r", \.r, 1...9, "R: how many replicas a read waits for"),
-    .choice("reads", \.reads, "who serves a read: R replicas, the leader, or any node from its local copy"),
+    .choice(
+      "reads", \.readMode, "who serves a read: R replicas, the leader, or any node from its local copy"),
     .time(
-      "retry", \.retry, .milliseconds(10)...(.seconds(10)),
+      "retry", \.retryInterval, .milliseconds(10)...(.seconds(10)),
       "how long a node waits for a reply before resending"),
   ]
 
   static let invariants = [
     Invariant<Server>("no two values share a timestamp") { servers in
-      StampedDisk.agree(servers.map(\.disk))
+      StampedDisk.haveUniqueStamps(servers.map(\.disk))
     },
     Invariant<Server>("a replica that acknowledged a write holds it or a newer one") { servers in
       servers.allSatisfy { server in
-        server.acknowledged.allSatisfy { write in
+        server.acknowledgedWrites.allSatisfy { write in
           servers.allSatisfy {
-            !write.backers.contains($0.id) || $0.disk.value(of: write.value.key).stamp >= write.value.stamp
+            !write.responders.contains($0.id) || $0.disk.value(of: write.value.key).stamp >= write.value.stamp
           }
         }
       }
@@ -76,11 +77,11 @@ struct QuorumKV: System {
     Invariant<Server>("all nodes hold the same values") { servers in
       servers.allSatisfy { $0.disk.values == servers.first?.disk.values }
     },
-    Invariant<Server>("no request is left waiting") { servers in servers.allSatisfy(\.open.isEmpty) },
+    Invariant<Server>("no request is left waiting") { servers in servers.allSatisfy(\.pending.isEmpty) },
   ]
 
   /// A slow clock can give a later write a lower timestamp.
-  static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let survives = FaultKind.defaultKinds.filter { $0 != .clock }
 
   var unmetAssumption: String? {
     r + w > n ? nil : "R + W isn't greater than N, so a read quorum can miss the latest write"
@@ -91,7 +92,7 @@ struct QuorumKV: System {
     return Server(id: id, nodes: nodes, settings: self, disk: StampedDisk())
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // Values are resent until every node has them, so the highest timestamp on any disk will win.
@@ -99,7 +100,7 @@ struct QuorumKV: System {
     for replica in replicas {
       for value in replica.disk?.values ?? [] { winners.merge(value) }
     }
-    return .numbers(winners.compactMap(\.call))
+    return .numbers(winners.compactMap(\.callNumber))
   }
 
   /// A replica or remote copy, which also coordinates the requests that clients send to it.
@@ -109,16 +110,16 @@ struct QuorumKV: System {
     enum Timer: String, CaseIterable, NamedKinds { case retry }
 
     /// A client operation that is waiting for its quorum.
-    fileprivate struct Open: Sendable {
+    fileprivate struct PendingRequest: Sendable {
       let call: CallID
       let effect: Operation.Effect
       /// The value being written, or the newest value that a read has seen so far.
       var value: StampedValue
       /// The nodes that have stored the write or responded to the read.
-      var backers: [NodeID] = []
+      var responders: [NodeID] = []
 
-      mutating func back(_ node: NodeID) {
-        if !backers.contains(node) { backers.append(node) }
+      mutating func addResponder(_ node: NodeID) {
+        if !responders.contains(node) { responders.append(node) }
       }
     }
 
@@ -126,19 +127,19 @@ struct QuorumKV: System {
     let nodes: [NodeID]
     fileprivate(set) var settings: QuorumKV
     private(set) var disk: StampedDisk
-    fileprivate private(set) var open: [Open] = []
+    fileprivate private(set) var pending: [PendingRequest] = []
     /// The values that each peer hasn't acknowledged yet, indexed by node.
-    private var owed: [[StampedValue]]
+    private var unreplicated: [[StampedValue]]
     /// The last write to each key that this node acknowledged to a client.
-    fileprivate private(set) var acknowledged: [Open] = []
-    private var isWaiting = false
+    fileprivate private(set) var acknowledgedWrites: [PendingRequest] = []
+    private var isRetryScheduled = false
 
     init(id: NodeID, nodes: [NodeID], settings: QuorumKV, disk: StampedDisk) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
-      owed = nodes.map { $0 == id ? [] : disk.values }
+      unreplicated = nodes.map { $0 == id ? [] : disk.values }
     }
 
     private var peers: [NodeID] { nodes.filter { $0 != id } }
@@ -150,136 +151,140 @@ struct QuorumKV: System {
         .list(node.disk.values.map { .text($0.description) })
       },
       NodeField("stamps", .list(.any), "each value's timestamp, and the node that accepted the write") {
-        .list($0.disk.values.map($0.stamp(of:)))
+        .list($0.disk.values.map($0.timestampValue(of:)))
       },
-      NodeField("open", .int, "its pending requests") { .int($0.open.count) },
+      NodeField("open", .int, "its pending requests") { .int($0.pending.count) },
     ]
 
     var badge: Badge {
-      guard open.isEmpty else { return Badge("WAIT", tone: .waiting) }
+      guard pending.isEmpty else { return Badge("WAIT", tone: .waiting) }
       guard replicas.contains(id) else { return Badge("FAR") }
-      return Badge(settings.reads != .quorum && id == leader ? "LEAD" : "")
+      return Badge(settings.readMode != .quorum && id == leader ? "LEAD" : "")
     }
 
-    private func stamp(of entry: StampedValue) -> Value {
+    private func timestampValue(of entry: StampedValue) -> Value {
       .list([.time(.microseconds(Int64(entry.stamp.number))), .node(entry.stamp.node)])
     }
 
-    mutating func start(_ io: inout Effects<Self>) { sendAgain(&io) }
+    mutating func start(_ io: inout Effects<Self>) { retransmit(&io) }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      isWaiting = false
-      proceed(&io)  // the settings may have changed
-      sendAgain(&io)
+      isRetryScheduled = false
+      replyToCompletedRequests(&io)  // the settings may have changed
+      retransmit(&io)
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .write(let key, let value):
-        guard disk.takeRequest(call.number) else { return }
+        guard disk.registerRequest(call.number) else { return }
         let number = max(Int(io.clock.microseconds), disk.value(of: key).stamp.number + 1)
         let version = StampedValue(
-          key: key, value: value, stamp: Stamp(number: number, node: id), call: call.number)
-        open.append(Open(call: call, effect: .write, value: version, backers: [id]))
-        take(version, &io)
+          key: key, value: value, stamp: Stamp(number: number, node: id), callNumber: call.number)
+        pending.append(PendingRequest(call: call, effect: .write, value: version, responders: [id]))
+        storeLocally(version, &io)
         for peer in peers {
-          owed[peer.index].merge(version)
+          unreplicated[peer.index].merge(version)
           io.send(.store(version), to: peer)
         }
       case .read(let key):
-        guard !open.contains(where: { $0.call.number == call.number }) else { return }
-        open.append(Open(call: call, effect: .read, value: StampedValue(key: key)))
-        if asked.contains(id) { hear(disk.value(of: key), for: call.number, from: id) }
-        if !isDone(open[open.count - 1]) {
-          io.broadcast(.query(key: key, op: call.number), to: asked.filter { $0 != id })
+        guard !pending.contains(where: { $0.call.number == call.number }) else { return }
+        pending.append(PendingRequest(call: call, effect: .read, value: StampedValue(key: key)))
+        if readTargets.contains(id) { recordRead(disk.value(of: key), for: call.number, from: id) }
+        if !hasQuorum(pending[pending.count - 1]) {
+          io.broadcast(.query(key: key, op: call.number), to: readTargets.filter { $0 != id })
         }
       }
-      proceed(&io)
-      wait(&io)
+      replyToCompletedRequests(&io)
+      scheduleRetry(&io)
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .query(let key, let number): io.send(.response(disk.value(of: key), op: number), to: sender)
-      case .response(let value, let number): hear(value, for: number, from: sender)
+      case .response(let value, let number): recordRead(value, for: number, from: sender)
       case .store(let value):
-        take(value, &io)
+        storeLocally(value, &io)
         io.send(.stored(value), to: sender)
       case .stored(let value):
-        owed[sender.index].remove(confirmed: value)
-        for index in open.indices where open[index].effect == .write && open[index].value.key == value.key {
-          if open[index].value.stamp <= value.stamp { open[index].back(sender) }
+        unreplicated[sender.index].remove(confirmed: value)
+        for index in pending.indices
+        where pending[index].effect == .write && pending[index].value.key == value.key {
+          if pending[index].value.stamp <= value.stamp { pending[index].addResponder(sender) }
         }
       }
-      proceed(&io)
+      replyToCompletedRequests(&io)
     }
 
     // MARK: Quorums
 
     /// The nodes whose values a read may return.
-    private var asked: [NodeID] {
-      switch settings.reads {
+    private var readTargets: [NodeID] {
+      switch settings.readMode {
       case .quorum: Array(replicas)
       case .leader: [leader]
       case .any: [id]
       }
     }
 
-    private func isDone(_ request: Open) -> Bool {
-      let votes = request.backers.count { replicas.contains($0) }
+    private func hasQuorum(_ request: PendingRequest) -> Bool {
+      let votes = request.responders.count { replicas.contains($0) }
       if request.effect == .write {
-        let satisfiesLeader = settings.reads == .quorum || request.backers.contains(leader)
+        let satisfiesLeader = settings.readMode == .quorum || request.responders.contains(leader)
         return satisfiesLeader && votes >= min(settings.w, replicas.count)
       }
-      if settings.reads == .quorum { return votes >= min(settings.r, replicas.count) }
-      return asked.allSatisfy(request.backers.contains)
+      if settings.readMode == .quorum { return votes >= min(settings.r, replicas.count) }
+      return readTargets.allSatisfy(request.responders.contains)
     }
 
-    private mutating func proceed(_ io: inout Effects<Self>) {
-      let completed = open.filter(isDone)
+    private mutating func replyToCompletedRequests(_ io: inout Effects<Self>) {
+      let completed = pending.filter(hasQuorum)
       if completed.isEmpty { return }
-      open.removeAll { request in completed.contains { $0.call == request.call } }
+      pending.removeAll { request in completed.contains { $0.call == request.call } }
       for request in completed {
         if request.effect == .write {
-          acknowledged.removeAll { $0.value.key == request.value.key }
-          acknowledged.append(request)
+          acknowledgedWrites.removeAll { $0.value.key == request.value.key }
+          acknowledgedWrites.append(request)
         }
         let output = request.effect == .read ? request.value.value.map(Value.text) : nil
         io.reply(output ?? .none, to: request.call)
       }
     }
 
-    private mutating func hear(_ value: StampedValue, for number: Int, from node: NodeID) {
-      for index in open.indices where open[index].call.number == number && open[index].effect == .read {
-        if open[index].value.stamp < value.stamp { open[index].value = value }
-        open[index].back(node)
+    private mutating func recordRead(_ value: StampedValue, for number: Int, from node: NodeID) {
+      for index in pending.indices
+      where pending[index].call.number == number && pending[index].effect == .read {
+        if pending[index].value.stamp < value.stamp { pending[index].value = value }
+        pending[index].addResponder(node)
       }
     }
 
     // MARK: Replication
 
-    private mutating func take(_ value: StampedValue, _ io: inout Effects<Self>) {
+    private mutating func storeLocally(_ value: StampedValue, _ io: inout Effects<Self>) {
       let previous = disk.value(of: value.key)
       guard disk.merge(value) else { return }
       io.note("stores \(value)\(previous.value == nil ? "" : ", replacing the older \(previous)")")
     }
 
     /// Resends every unacknowledged message, in case the network lost it or its response.
-    private mutating func sendAgain(_ io: inout Effects<Self>) {
-      for request in open where request.effect == .read {
-        let unresponsive = asked.filter { $0 != id && !request.backers.contains($0) }
+    private mutating func retransmit(_ io: inout Effects<Self>) {
+      for request in pending where request.effect == .read {
+        let unresponsive = readTargets.filter { $0 != id && !request.responders.contains($0) }
         io.broadcast(.query(key: request.value.key, op: request.call.number), to: unresponsive)
       }
       for peer in peers {
-        for value in owed[peer.index] { io.send(.store(value), to: peer) }
+        for value in unreplicated[peer.index] { io.send(.store(value), to: peer) }
       }
-      wait(&io)
+      scheduleRetry(&io)
     }
 
-    private mutating func wait(_ io: inout Effects<Self>) {
-      guard !isWaiting, !open.isEmpty || owed.contains(where: { !$0.isEmpty }) else { return }
-      isWaiting = true
-      io.setTimer(.retry, after: settings.retry)
+    private mutating func scheduleRetry(_ io: inout Effects<Self>) {
+      guard !isRetryScheduled, !pending.isEmpty || unreplicated.contains(where: { !$0.isEmpty }) else {
+        return
+      }
+      isRetryScheduled = true
+      io.setTimer(.retry, after: settings.retryInterval)
     }
   }
 }

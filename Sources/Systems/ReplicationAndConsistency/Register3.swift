@@ -22,8 +22,8 @@ struct Register3: System {
   enum Mode: String, CaseIterable, Sendable { case majority, local }
 
   var mode = Mode.majority
-  var writeBack = true
-  var retry = Duration.milliseconds(500)
+  var writesBack = true
+  var retryInterval = Duration.milliseconds(500)
 
   init() {}
 
@@ -37,7 +37,7 @@ struct Register3: System {
       "Gilbert & Lynch, Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant "
         + "Web Services, SIGACT News 33(2), 2002",
     ],
-    leftOut: "clients that retry a write on a second replica",
+    omissions: "clients that retry a write on a second replica",
     shape: .ring, nodes: ["n1", "n2", "n3"],
     clients: [
       Client(name: "west", near: "n1"), Client(name: "mid", near: "n2"), Client(name: "east", near: "n3"),
@@ -48,9 +48,9 @@ struct Register3: System {
 
   static let parameters: [Parameter<Register3>] = [
     .choice("mode", \.mode, "who serves a request: a majority of replicas, or each replica alone"),
-    .flag("write_back", \.writeBack, "whether a read writes its value back to a majority before returning"),
+    .flag("write_back", \.writesBack, "whether a read writes its value back to a majority before returning"),
     .time(
-      "retry", \.retry, .milliseconds(10)...(.seconds(10)),
+      "retry", \.retryInterval, .milliseconds(10)...(.seconds(10)),
       "how long a replica waits for a reply before resending"),
   ]
 
@@ -59,21 +59,21 @@ struct Register3: System {
       "unanswered", .int,
       "requests that timed out at the client even though the replica was up"
     ) { run in
-      let operations = run.replicas.flatMap { $0.process?.open ?? [] }
+      let operations = run.replicas.flatMap { $0.process?.pending ?? [] }
       return .int(operations.count { run.operation($0.call.number).status == .timeout })
     }
   ]
 
   static let invariants = [
     Invariant<Server>("no two values share a timestamp") { servers in
-      StampedDisk.agree(servers.map(\.disk))
+      StampedDisk.haveUniqueStamps(servers.map(\.disk))
     },
     // This holds even without `write_back`, a bug that only shows in what reads return.
     Invariant<Server>("a write that a majority acknowledged is on the disks of a majority") { servers in
       servers.allSatisfy { server in
         // A crashed replica may have the write on its disk too.
         let crashedCount = server.nodes.count - servers.count
-        return server.acknowledged.allSatisfy { write in
+        return server.acknowledgedWrites.allSatisfy { write in
           servers.count { $0.disk.value(of: write.key).stamp >= write.stamp } + crashedCount
             >= server.majority
         }
@@ -88,7 +88,7 @@ struct Register3: System {
     Invariant<Server>("all replicas hold the same values") { servers in
       servers.allSatisfy { $0.disk.values == servers.first?.disk.values }
     },
-    Invariant<Server>("no request is left waiting") { servers in servers.allSatisfy(\.open.isEmpty) },
+    Invariant<Server>("no request is left waiting") { servers in servers.allSatisfy(\.pending.isEmpty) },
   ]
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
@@ -96,7 +96,7 @@ struct Register3: System {
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // Values are resent until every replica has them, so the highest timestamp on any disk will win.
@@ -104,7 +104,7 @@ struct Register3: System {
     for replica in replicas {
       for version in replica.disk?.values ?? [] { winners.merge(version) }
     }
-    return .numbers(winners.compactMap(\.call))
+    return .numbers(winners.compactMap(\.callNumber))
   }
 
   /// One replica, which also coordinates the requests that clients send to it.
@@ -115,17 +115,17 @@ struct Register3: System {
     typealias Disk = StampedDisk
 
     /// A client operation that is waiting for a majority, in either the query phase or the store phase.
-    fileprivate struct Open: Sendable {
+    fileprivate struct PendingOperation: Sendable {
       let call: CallID
       let request: KeyValueRequest
       /// In the query phase, the newest version seen so far. In the store phase, the version being stored.
       var version: StampedValue
       var isStoring = false
       /// The replicas that have responded in this phase, including this one.
-      var backers: [NodeID]
+      var responders: [NodeID]
 
-      mutating func back(_ node: NodeID) {
-        if !backers.contains(node) { backers.append(node) }
+      mutating func addResponder(_ node: NodeID) {
+        if !responders.contains(node) { responders.append(node) }
       }
     }
 
@@ -133,19 +133,19 @@ struct Register3: System {
     let nodes: [NodeID]
     fileprivate(set) var settings: Register3
     private(set) var disk: Disk
-    fileprivate private(set) var open: [Open] = []
+    fileprivate private(set) var pending: [PendingOperation] = []
     /// The versions that each peer hasn't acknowledged yet, indexed by node.
-    private var owed: [[StampedValue]]
+    private var unreplicated: [[StampedValue]]
     /// The last write to each key that this replica acknowledged after a majority had stored it.
-    fileprivate private(set) var acknowledged: [StampedValue] = []
-    private var isWaiting = false
+    fileprivate private(set) var acknowledgedWrites: [StampedValue] = []
+    private var isRetryScheduled = false
 
     init(id: NodeID, nodes: [NodeID], settings: Register3, disk: Disk) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
-      owed = nodes.map { $0 == id ? [] : disk.values }
+      unreplicated = nodes.map { $0 == id ? [] : disk.values }
     }
 
     private var peers: [NodeID] { nodes.filter { $0 != id } }
@@ -158,108 +158,111 @@ struct Register3: System {
       NodeField("stamps", .list(.any), "each value's timestamp: a counter and the replica that wrote it") {
         .list($0.disk.values.map(\.stamp.value))
       },
-      NodeField("open", .int, "its pending requests") { .int($0.open.count) },
+      NodeField("open", .int, "its pending requests") { .int($0.pending.count) },
     ]
 
-    var badge: Badge { open.isEmpty ? Badge() : Badge("WAIT", tone: .waiting) }
-    mutating func start(_ io: inout Effects<Self>) { sendAgain(&io) }
+    var badge: Badge { pending.isEmpty ? Badge() : Badge("WAIT", tone: .waiting) }
+    mutating func start(_ io: inout Effects<Self>) { retransmit(&io) }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      isWaiting = false
-      if settings.mode == .local { answerOpen(&io) }
-      sendAgain(&io)
+      isRetryScheduled = false
+      if settings.mode == .local { completePendingLocally(&io) }
+      retransmit(&io)
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      if request.effect == .write, !disk.takeRequest(call.number) { return }
+      if request.effect == .write, !disk.registerRequest(call.number) { return }
       if settings.mode == .local {
-        answerAlone(request, call, &io)
+        serveLocally(request, call, &io)
         return
       }
-      guard let key = request.key, !open.contains(where: { $0.call.number == call.number }) else { return }
-      open.append(Open(call: call, request: request, version: disk.value(of: key), backers: [id]))
+      guard let key = request.key, !pending.contains(where: { $0.call.number == call.number }) else { return }
+      pending.append(
+        PendingOperation(call: call, request: request, version: disk.value(of: key), responders: [id]))
       io.broadcast(.query(key: key, op: call.number), to: peers)
-      proceed(&io)
-      wait(&io)
+      advanceOperations(&io)
+      scheduleRetry(&io)
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .query(let key, let number): io.send(.response(disk.value(of: key), op: number), to: sender)
       case .response(let version, let number):
-        for index in open.indices where open[index].call.number == number && !open[index].isStoring {
-          if open[index].version.stamp < version.stamp { open[index].version = version }
-          open[index].back(sender)
+        for index in pending.indices where pending[index].call.number == number && !pending[index].isStoring {
+          if pending[index].version.stamp < version.stamp { pending[index].version = version }
+          pending[index].addResponder(sender)
         }
-        proceed(&io)
+        advanceOperations(&io)
       case .store(let version):
-        take(version, &io)
+        storeLocally(version, &io)
         io.send(.stored(version), to: sender)
       case .stored(let version):
-        owed[sender.index].remove(confirmed: version)
-        for index in open.indices where open[index].isStoring && open[index].version.key == version.key {
-          if open[index].version.stamp <= version.stamp { open[index].back(sender) }
+        unreplicated[sender.index].remove(confirmed: version)
+        for index in pending.indices
+        where pending[index].isStoring && pending[index].version.key == version.key {
+          if pending[index].version.stamp <= version.stamp { pending[index].addResponder(sender) }
         }
-        proceed(&io)
+        advanceOperations(&io)
       }
     }
 
     // MARK: Majority mode
 
     /// Moves every operation that has reached a majority to the next phase, or completes it.
-    private mutating func proceed(_ io: inout Effects<Self>) {
+    private mutating func advanceOperations(_ io: inout Effects<Self>) {
       let majority = majority
-      for index in open.indices where !open[index].isStoring && open[index].backers.count >= majority {
-        beginStoring(index, &io)
+      for index in pending.indices
+      where !pending[index].isStoring && pending[index].responders.count >= majority {
+        startStorePhase(index, &io)
       }
-      let completed = open.filter { $0.isStoring && $0.backers.count >= majority }
+      let completed = pending.filter { $0.isStoring && $0.responders.count >= majority }
       if completed.isEmpty { return }
-      open.removeAll { $0.isStoring && $0.backers.count >= majority }
+      pending.removeAll { $0.isStoring && $0.responders.count >= majority }
       for operation in completed {
-        if operation.request.effect == .write { acknowledged.merge(operation.version) }
-        answer(operation.request, operation.version, operation.call, &io)
+        if operation.request.effect == .write { acknowledgedWrites.merge(operation.version) }
+        reply(operation.request, operation.version, operation.call, &io)
       }
     }
 
-    private mutating func beginStoring(_ index: Int, _ io: inout Effects<Self>) {
-      let operation = open[index]
+    private mutating func startStorePhase(_ index: Int, _ io: inout Effects<Self>) {
+      let operation = pending[index]
       var version = operation.version
       if case .write(let key, let value) = operation.request {
-        version = next(key, value, operation.call, after: version)
+        version = nextVersion(key, value, operation.call, after: version)
       }
-      open[index].version = version
-      open[index].isStoring = true
+      pending[index].version = version
+      pending[index].isStoring = true
       // A key that was never written needs no write-back.
       let isUnwritten = version.stamp.number == 0
-      let skipsWriteBack = operation.request.effect == .read && !settings.writeBack
+      let skipsWriteBack = operation.request.effect == .read && !settings.writesBack
       if isUnwritten || skipsWriteBack { return }
-      open[index].backers = [id]
-      store(version, &io)
+      pending[index].responders = [id]
+      replicate(version, &io)
     }
 
     // MARK: Local mode
 
-    private mutating func answerAlone(
+    private mutating func serveLocally(
       _ request: KeyValueRequest, _ call: CallID, _ io: inout Effects<Self>
     ) {
       switch request {
-      case .read(let key): answer(request, disk.value(of: key), call, &io)
+      case .read(let key): reply(request, disk.value(of: key), call, &io)
       case .write(let key, let value):
-        let version = next(key, value, call, after: disk.value(of: key))
-        store(version, &io)
-        answer(request, version, call, &io)
+        let version = nextVersion(key, value, call, after: disk.value(of: key))
+        replicate(version, &io)
+        reply(request, version, call, &io)
       }
     }
 
     /// Completes the operations that were pending when the mode switched to `local`.
-    private mutating func answerOpen(_ io: inout Effects<Self>) {
-      let operations = open
-      open = []
+    private mutating func completePendingLocally(_ io: inout Effects<Self>) {
+      let operations = pending
+      pending = []
       for operation in operations {
         if operation.isStoring {
-          answer(operation.request, operation.version, operation.call, &io)
+          reply(operation.request, operation.version, operation.call, &io)
         } else {
-          answerAlone(operation.request, operation.call, &io)
+          serveLocally(operation.request, operation.call, &io)
         }
       }
     }
@@ -267,52 +270,55 @@ struct Register3: System {
     // MARK: Both modes
 
     /// Returns a version newer than both `last` and this replica's own, so that no timestamp is used twice.
-    private func next(
+    private func nextVersion(
       _ key: String, _ value: String, _ call: CallID, after last: StampedValue
     ) -> StampedValue {
       let number = max(last.stamp.number, disk.value(of: key).stamp.number) + 1
-      return StampedValue(key: key, value: value, stamp: Stamp(number: number, node: id), call: call.number)
+      return StampedValue(
+        key: key, value: value, stamp: Stamp(number: number, node: id), callNumber: call.number)
     }
 
-    private func answer(
+    private func reply(
       _ request: KeyValueRequest, _ version: StampedValue, _ call: CallID, _ io: inout Effects<Self>
     ) {
       let output = request.effect == .read ? version.value.map(Value.text) : nil
       io.reply(output ?? .none, to: call)
     }
 
-    private mutating func take(_ version: StampedValue, _ io: inout Effects<Self>) {
+    private mutating func storeLocally(_ version: StampedValue, _ io: inout Effects<Self>) {
       let previous = disk.value(of: version.key)
       guard disk.merge(version) else { return }
       let reason = previous.value == nil ? "" : ", which has a higher timestamp than \(previous)"
       io.note("stores \(version)\(reason)")
     }
 
-    private mutating func store(_ version: StampedValue, _ io: inout Effects<Self>) {
-      take(version, &io)
+    private mutating func replicate(_ version: StampedValue, _ io: inout Effects<Self>) {
+      storeLocally(version, &io)
       for peer in peers {
-        owed[peer.index].merge(version)
+        unreplicated[peer.index].merge(version)
         io.send(.store(version), to: peer)
       }
-      wait(&io)
+      scheduleRetry(&io)
     }
 
     /// Resends every unacknowledged message, in case the network lost it or its response.
-    private mutating func sendAgain(_ io: inout Effects<Self>) {
-      for operation in open where !operation.isStoring {
-        let unresponsive = peers.filter { !operation.backers.contains($0) }
+    private mutating func retransmit(_ io: inout Effects<Self>) {
+      for operation in pending where !operation.isStoring {
+        let unresponsive = peers.filter { !operation.responders.contains($0) }
         io.broadcast(.query(key: operation.version.key, op: operation.call.number), to: unresponsive)
       }
       for peer in peers {
-        for version in owed[peer.index] { io.send(.store(version), to: peer) }
+        for version in unreplicated[peer.index] { io.send(.store(version), to: peer) }
       }
-      wait(&io)
+      scheduleRetry(&io)
     }
 
-    private mutating func wait(_ io: inout Effects<Self>) {
-      guard !isWaiting, !open.isEmpty || owed.contains(where: { !$0.isEmpty }) else { return }
-      isWaiting = true
-      io.setTimer(.retry, after: settings.retry)
+    private mutating func scheduleRetry(_ io: inout Effects<Self>) {
+      guard !isRetryScheduled, !pending.isEmpty || unreplicated.contains(where: { !$0.isEmpty }) else {
+        return
+      }
+      isRetryScheduled = true
+      io.setTimer(.retry, after: settings.retryInterval)
     }
   }
 }

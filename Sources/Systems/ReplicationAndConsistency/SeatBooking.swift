@@ -18,9 +18,9 @@ struct SeatBooking: System {
   }
 
   var mode = Mode.compareAndSet
-  var think = Duration.milliseconds(20)
-  var retry = Duration.milliseconds(300)
-  var exchange = Duration.seconds(1)
+  var thinkTime = Duration.milliseconds(20)
+  var retryInterval = Duration.milliseconds(300)
+  var exchangeInterval = Duration.seconds(1)
 
   init() {}
 
@@ -31,7 +31,7 @@ struct SeatBooking: System {
       "Herlihy, Wait-Free Synchronization, ACM TOPLAS 13(1), 1991",
       "Bailis et al., Coordination Avoidance in Database Systems, PVLDB 8(3), 2014",
     ],
-    leftOut: "payments, and replicating the sales record with consensus",
+    omissions: "payments, and replicating the sales record with consensus",
     shape: .tree, nodes: ["dublin", "paris", "boston"],
     clients: [Client(name: "ana", near: "paris"), Client(name: "ben", near: "boston")],
     examples: ["book 12A", "book 12B", "book 12C", "cancel 12A"])
@@ -41,32 +41,32 @@ struct SeatBooking: System {
   static let parameters: [Parameter<Self>] = [
     .choice("mode", \.mode, "when a claim is granted, and which node's records decide"),
     .time(
-      "think", \.think, .zero...(.seconds(10)),
+      "think", \.thinkTime, .zero...(.seconds(10)),
       "how long a passenger looks at a free seat before the server claims it"),
     .time(
-      "retry", \.retry, .milliseconds(10)...(.seconds(10)),
+      "retry", \.retryInterval, .milliseconds(10)...(.seconds(10)),
       "how long a server waits for a reply before retrying"),
     .time(
-      "exchange", \.exchange, .milliseconds(10)...(.seconds(60)),
+      "exchange", \.exchangeInterval, .milliseconds(10)...(.seconds(60)),
       "in per_region mode: how often a server sends its sales to the others"),
   ]
 
   static let metrics = [
-    Metric<Self>("oversold", .int, "seats sold to more than one passenger", god: true) { run in
-      .int(oversold(run.replicas.compactMap(\.disk)).count)
+    Metric<Self>("oversold", .int, "seats sold to more than one passenger", needsGlobalView: true) { run in
+      .int(oversoldSeats(run.replicas.compactMap(\.disk)).count)
     }
   ]
 
   static let invariants = [
     Invariant<Server>("no seat is sold to two passengers") { servers in
-      oversold(servers.map(\.disk)).isEmpty
+      oversoldSeats(servers.map(\.disk)).isEmpty
     }
   ]
 
   static let historyGuarantees = [HistoryGuarantee.lostAcked]
 
   static let eventualInvariants = [
-    Invariant<Server>("every passenger gets a response") { servers in servers.allSatisfy(\.open.isEmpty) }
+    Invariant<Server>("every passenger gets a response") { servers in servers.allSatisfy(\.pending.isEmpty) }
   ]
 
   static let keepsOnlyLastWrite = false
@@ -77,7 +77,7 @@ struct SeatBooking: System {
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     .numbers(replicas.flatMap { $0.disk?.sales.map(\.number) ?? [] })
@@ -92,7 +92,7 @@ struct SeatBooking: System {
   }
 
   /// Returns the seats that are sold to more than one passenger once these records are merged.
-  private static func oversold(_ records: [Server.Disk]) -> [String] {
+  private static func oversoldSeats(_ records: [Server.Disk]) -> [String] {
     var combined = Server.Disk()
     for record in records { combined.merge(record) }
     var seats: Set<String> = []
@@ -157,22 +157,22 @@ struct SeatBooking: System {
     }
 
     /// A node's sales record.
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       /// Every claim that was granted, including those canceled since.
       fileprivate(set) var sales: [Claim] = []
       /// The operation numbers of canceled claims, and of the cancellations themselves.
-      fileprivate(set) var cancelled: Set<Int> = []
-      var sold: [Claim] { sales.filter { !cancelled.contains($0.number) } }
+      fileprivate(set) var canceled: Set<Int> = []
+      var sold: [Claim] { sales.filter { !canceled.contains($0.number) } }
       var fields: [Field] { [Field(name: "sold", value: .list(sold.map { .text($0.seat) }))] }
 
       fileprivate mutating func merge(_ other: Disk) {
         sales += other.sales.filter { !sales.contains($0) }
-        cancelled.formUnion(other.cancelled)
+        canceled.formUnion(other.canceled)
       }
     }
 
     /// A passenger's request that is still in progress.
-    fileprivate struct Open: Sendable {
+    fileprivate struct PendingRequest: Sendable {
       let call: CallID
       let claim: Claim
       var step: Step
@@ -185,8 +185,8 @@ struct SeatBooking: System {
     let nodes: [NodeID]
     fileprivate(set) var settings: SeatBooking
     private(set) var disk: Disk
-    fileprivate private(set) var open: [Open] = []
-    private var saw: String?
+    fileprivate private(set) var pending: [PendingRequest] = []
+    private var lastSeenStatus: String?
 
     init(id: NodeID, nodes: [NodeID], settings: SeatBooking, disk: Disk) {
       self.id = id
@@ -196,25 +196,27 @@ struct SeatBooking: System {
     }
 
     /// The node whose sales record decides.
-    private var keeper: NodeID { settings.mode == .perRegion ? id : nodes[0] }
+    private var authority: NodeID { settings.mode == .perRegion ? id : nodes[0] }
 
     static let fields: [NodeField<Server>] = [
       NodeField(
         "sold", .list(.text), "the seats it has recorded as sold, once per passenger"
       ) { node in .list(node.disk.sold.map { .text($0.seat) }) },
       NodeField("saw", .text, "the last seat status it saw; nil if it hasn't checked one") {
-        $0.saw.map(Value.text) ?? .none
+        $0.lastSeenStatus.map(Value.text) ?? .none
       },
-      NodeField("open", .int, "passengers still waiting for a reply") { .int($0.open.count) },
+      NodeField("open", .int, "passengers still waiting for a reply") { .int($0.pending.count) },
     ]
 
     var badge: Badge {
-      guard SeatBooking.oversold([disk]).isEmpty else { return Badge(tone: .bad) }
-      return Badge(tone: open.isEmpty ? .plain : .waiting)
+      guard SeatBooking.oversoldSeats([disk]).isEmpty else { return Badge(tone: .bad) }
+      return Badge(tone: pending.isEmpty ? .plain : .waiting)
     }
 
     mutating func start(_ io: inout Effects<Self>) {
-      if settings.mode == .perRegion, !disk.sales.isEmpty { io.setTimer(.exchange, after: settings.exchange) }
+      if settings.mode == .perRegion, !disk.sales.isEmpty {
+        io.setTimer(.exchange, after: settings.exchangeInterval)
+      }
     }
 
     // MARK: Serving passengers
@@ -226,57 +228,59 @@ struct SeatBooking: System {
         case .cancel(let seat): (seat, .cancel)
         }
       let claim = Claim(seat: seat, number: call.number)
-      if open.contains(where: { $0.claim == claim }) { return }
-      open.append(Open(call: call, claim: claim, step: step))
-      ask(claim, &io)
+      if pending.contains(where: { $0.claim == claim }) { return }
+      pending.append(PendingRequest(call: call, claim: claim, step: step))
+      sendNextStep(claim, &io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
-      case .press(let claim), .retry(let claim): ask(claim, &io)
+      case .press(let claim), .retry(let claim): sendNextStep(claim, &io)
       case .exchange:
         guard settings.mode == .perRegion else { return }
-        let list = Message.list(sales: disk.sales, cancelled: disk.cancelled.sorted())
+        let list = Message.list(sales: disk.sales, cancelled: disk.canceled.sorted())
         io.broadcast(list, to: nodes.filter { $0 != id })
-        io.setTimer(.exchange, after: settings.exchange)
+        io.setTimer(.exchange, after: settings.exchangeInterval)
       }
     }
 
     /// Sends the request's next step to the authority, or handles it locally if this node is the authority.
-    private mutating func ask(_ claim: Claim, _ io: inout Effects<Self>) {
-      guard let request = open.first(where: { $0.claim == claim }) else { return }
-      io.setTimer(.retry(claim), after: settings.retry)
+    private mutating func sendNextStep(_ claim: Claim, _ io: inout Effects<Self>) {
+      guard let request = pending.first(where: { $0.claim == claim }) else { return }
+      io.setTimer(.retry(claim), after: settings.retryInterval)
       let message: Message =
         switch request.step {
         case .check: .check(claim)
         case .claim: .claim(claim)
         case .cancel: .refund(claim)
         }
-      if keeper == id {
-        hear(answer(message, &io), &io)
+      if authority == id {
+        handleResponse(process(message, &io), &io)
       } else {
-        io.send(message, to: keeper)
+        io.send(message, to: authority)
       }
     }
 
-    private mutating func hear(_ response: Message, _ io: inout Effects<Self>) {
+    private mutating func handleResponse(_ response: Message, _ io: inout Effects<Self>) {
       switch response {
       case .free(let claim):
-        guard let index = open.firstIndex(where: { $0.claim == claim && $0.step == .check }) else { return }
-        open[index].step = .claim
-        saw = "\(claim) free"
+        guard let index = pending.firstIndex(where: { $0.claim == claim && $0.step == .check }) else {
+          return
+        }
+        pending[index].step = .claim
+        lastSeenStatus = "\(claim) free"
         io.cancel(.retry(claim))
-        io.setTimer(.press(claim), after: settings.think)
-      case .granted(let claim): end(claim, .ok, &io)
-      case .taken(let claim): end(claim, .refused, &io)
+        io.setTimer(.press(claim), after: settings.thinkTime)
+      case .granted(let claim): finish(claim, .ok, &io)
+      case .taken(let claim): finish(claim, .refused, &io)
       default: break
       }
     }
 
-    private mutating func end(_ claim: Claim, _ status: Operation.Status, _ io: inout Effects<Self>) {
-      guard let index = open.firstIndex(where: { $0.claim == claim }) else { return }
-      let request = open.remove(at: index)
-      saw = "\(claim) \(request.step == .cancel ? "free" : "sold")"
+    private mutating func finish(_ claim: Claim, _ status: Operation.Status, _ io: inout Effects<Self>) {
+      guard let index = pending.firstIndex(where: { $0.claim == claim }) else { return }
+      let request = pending.remove(at: index)
+      lastSeenStatus = "\(claim) \(request.step == .cancel ? "free" : "sold")"
       io.cancel(.press(claim))
       io.cancel(.retry(claim))
       io.reply(.none, to: request.call, status)
@@ -286,19 +290,19 @@ struct SeatBooking: System {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .check, .claim, .refund: io.send(answer(message, &io), to: sender)
-      case .free, .taken, .granted: hear(message, &io)
+      case .check, .claim, .refund: io.send(process(message, &io), to: sender)
+      case .free, .taken, .granted: handleResponse(message, &io)
       case .list(let sales, let canceledNumbers):
-        let alreadyOversold = SeatBooking.oversold([disk])
-        disk.merge(Disk(sales: sales, cancelled: Set(canceledNumbers)))
-        for seat in SeatBooking.oversold([disk]) where !alreadyOversold.contains(seat) {
+        let alreadyOversold = SeatBooking.oversoldSeats([disk])
+        disk.merge(Disk(sales: sales, canceled: Set(canceledNumbers)))
+        for seat in SeatBooking.oversoldSeats([disk]) where !alreadyOversold.contains(seat) {
           io.note("learns from \(sender) that \(seat) is double-booked")
         }
       }
     }
 
     /// Applies a `check`, `claim` or `refund` to this node's sales record, and returns the response.
-    private mutating func answer(_ message: Message, _ io: inout Effects<Self>) -> Message {
+    private mutating func process(_ message: Message, _ io: inout Effects<Self>) -> Message {
       switch message {
       case .check(let claim):
         if disk.sales.contains(claim) { return .granted(claim) }
@@ -308,13 +312,13 @@ struct SeatBooking: System {
         guard isFree(claim.seat) || settings.mode == .checkThenWrite else { return .taken(claim) }
         if !isFree(claim.seat) { io.note("sells \(claim) a second time") }
         disk.sales.append(claim)
-        if settings.mode == .perRegion { io.setTimer(.exchange, after: settings.exchange) }
+        if settings.mode == .perRegion { io.setTimer(.exchange, after: settings.exchangeInterval) }
         return .granted(claim)
       case .refund(let claim):
         // A duplicate cancellation must not take the seat away from its next passenger.
-        if !disk.cancelled.contains(claim.number) {
+        if !disk.canceled.contains(claim.number) {
           let refundedClaims = disk.sold.filter { $0.seat == claim.seat }.map(\.number)
-          disk.cancelled.formUnion(refundedClaims + [claim.number])
+          disk.canceled.formUnion(refundedClaims + [claim.number])
         }
         return .granted(claim)
       default: return message

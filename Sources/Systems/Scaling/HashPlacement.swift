@@ -20,19 +20,19 @@ struct HashPlacement: System {
   var virtualNodes = 100
   var batch = 10
   var confirm = true
-  var patience = Duration.milliseconds(500)
+  var ackTimeout = Duration.milliseconds(500)
   var servers = 6
 
   /// Each key's position on the ring. The keys are named "1" through "1000".
-  static let places = (1...1_000).map { HashRing.place(of: "\($0)") }
+  static let keyPositions = (1...1_000).map { HashRing.position(of: "\($0)") }
 
   /// The keys in each eighth of the ring.
-  static let eighths = (0..<8).map { eighth in
-    KeySet(places.indices.filter { places[$0].multipliedFullWidth(by: 8).high == eighth })
+  static let keysByEighth = (0..<8).map { eighth in
+    KeySet(keyPositions.indices.filter { keyPositions[$0].multipliedFullWidth(by: 8).high == eighth })
   }
 
   /// How many servers, counting from the first, are members at the start.
-  static let founders = 4
+  static let initialMemberCount = 4
 
   init() {}
 
@@ -43,9 +43,9 @@ struct HashPlacement: System {
       "Karger et al., Consistent Hashing and Random Trees, STOC 1997",
       "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007",
     ],
-    leftOut: "replication, writes during a move, and hot keys",
+    omissions: "replication, writes during a move, and hot keys",
     shape: .ring, nodes: ["A", "B", "C", "D", "E", "F"], clients: [Client(name: "admin", near: "A")],
-    examples: ["join E", "leave B", "reweight E 2", "find 17"], strip: "ring")
+    examples: ["join E", "leave B", "reweight E 2", "find 17"], stripField: "ring")
 
   static let latency = Duration.milliseconds(50)
 
@@ -55,28 +55,28 @@ struct HashPlacement: System {
     .count("batch", \.batch, 1...100, "how many keys move in one message"),
     .flag("confirm", \.confirm, "whether a server keeps a key until its new owner confirms it"),
     .time(
-      "ack_timeout", \.patience, .milliseconds(10)...(.seconds(10)),
+      "ack_timeout", \.ackTimeout, .milliseconds(10)...(.seconds(10)),
       "how long a server waits for confirmation before resending keys"),
     .nodes("servers", \.servers, 5...26, "how many servers exist; the first four start out with the keys"),
   ]
 
   static let metrics: [Metric<HashPlacement>] = [
     Metric("moved", .percent, "keys moved since the last membership change") { run in
-      share(of: run.arrivals.reduce(into: KeySet()) { $0.formUnion($1.keys) }.count)
+      share(of: run.keyTransfers.reduce(into: KeySet()) { $0.formUnion($1.keys) }.count)
     },
     Metric("misses", .percent, "keys that aren't yet where clients look for them") { run in
       let reachableKeys = run.replicas.compactMap(\.process).reduce(into: KeySet()) {
-        $0.formUnion($1.found)
+        $0.formUnion($1.correctlyPlacedKeys)
       }
-      return share(of: places.count - reachableKeys.count)
+      return share(of: keyPositions.count - reachableKeys.count)
     },
     Metric("lost", .int, "keys that aren't on any disk") { run in
       let storedKeys = run.replicas.compactMap(\.disk?.keys).reduce(into: KeySet()) { $0.formUnion($1) }
-      return .int(places.count - storedKeys.count)
+      return .int(keyPositions.count - storedKeys.count)
     },
   ]
 
-  private static func share(of count: Int) -> Value { .percent(ppm: count * 1_000_000 / places.count) }
+  private static func share(of count: Int) -> Value { .percent(ppm: count * 1_000_000 / keyPositions.count) }
 
   static let tables: [Table<HashPlacement>] = [
     Table(
@@ -86,7 +86,7 @@ struct HashPlacement: System {
         FieldSchema("keys", .int, "how many"),
       ]
     ) { run in
-      run.arrivals.map { [.node($0.from), .node($0.to), .int($0.keys.count)] }
+      run.keyTransfers.map { [.node($0.from), .node($0.to), .int($0.keys.count)] }
     }
   ]
 
@@ -94,7 +94,7 @@ struct HashPlacement: System {
     Series<HashPlacement>(
       "arrived", "keys that moved to another server", unit: .perSecond, chart: "Keys on the move"
     ) { run in
-      let countsByServer = run.servers.map(\.arrivedEachSecond.values)
+      let countsByServer = run.servers.map(\.receivedPerSecond.values)
       return (0..<(countsByServer.map(\.count).max() ?? 0)).map { second in
         countsByServer.reduce(0) { $0 + ($1.indices.contains(second) ? $1[second] : 0) }
       }
@@ -105,59 +105,61 @@ struct HashPlacement: System {
     Invariant<Server>("no key is lost") { servers in
       // While a server is down, the missing keys may be on its disk.
       servers.count < (servers.first?.nodes.count ?? 1)
-        || servers.reduce(into: KeySet()) { $0.formUnion($1.disk.keys) }.count == places.count
+        || servers.reduce(into: KeySet()) { $0.formUnion($1.disk.keys) }.count == keyPositions.count
     }
   ]
 
   static let eventualInvariants = [
     Invariant<Server>("all servers agree on the membership") { servers in
-      servers.allSatisfy { $0.disk.list == servers[0].disk.list }
+      servers.allSatisfy { $0.disk.membership == servers[0].disk.membership }
     },
     Invariant<Server>("every key is stored only on its owner") { servers in
-      servers.allSatisfy { $0.found == $0.disk.keys }
+      servers.allSatisfy { $0.correctlyPlacedKeys == $0.disk.keys }
     },
   ]
 
   /// Allows time for one server to hand off every key.
-  var recovery: Duration { Self.settling + .milliseconds(200) * (Self.places.count / batch) }
+  var recoveryTime: Duration {
+    Self.defaultRecoveryTime + .milliseconds(200) * (Self.keyPositions.count / batch)
+  }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     Server(id: id, nodes: nodes, settings: self, power)
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 }
 
 /// The cluster membership as one server knows it. Two lists merge entry by entry, and the later change wins.
-struct ServerList: Equatable, Sendable, Readable {
+struct MembershipList: Equatable, Sendable, Inspectable {
   private struct Entry: Equatable, Sendable {
     /// How many times the weight has been set.
-    var changes = 0
+    var version = 0
     var weight: Int
   }
 
   private var entries: [Entry]
 
-  fileprivate init(nodes: [NodeID], founders memberCount: Int) {
+  fileprivate init(nodes: [NodeID], memberCount: Int) {
     entries = nodes.map { Entry(weight: $0.index < memberCount ? 1 : 0) }
   }
 
   /// A server's weight, or 0 if it isn't a member.
   fileprivate subscript(server: NodeID) -> Int {
     get { entries[server.index].weight }
-    set { entries[server.index] = Entry(changes: entries[server.index].changes + 1, weight: newValue) }
+    set { entries[server.index] = Entry(version: entries[server.index].version + 1, weight: newValue) }
   }
 
   fileprivate var servers: [NodeID] { entries.indices.filter { entries[$0].weight > 0 }.map(NodeID.init) }
 
   /// The total number of changes, which is higher for a later list.
-  fileprivate var changes: Int { entries.reduce(0) { $0 + $1.changes } }
+  fileprivate var version: Int { entries.reduce(0) { $0 + $1.version } }
 
-  fileprivate func joined(with other: ServerList) -> ServerList {
+  fileprivate func merged(with other: MembershipList) -> MembershipList {
     var result = self
     for (index, entry) in other.entries.enumerated() {
       let localEntry = entries[index]
-      if (entry.changes, entry.weight) > (localEntry.changes, localEntry.weight) {
+      if (entry.version, entry.weight) > (localEntry.version, localEntry.weight) {
         result.entries[index] = entry
       }
     }
@@ -175,17 +177,17 @@ private struct KeyMap: Sendable {
   /// The keys that each server owns, by node index.
   private var keys: [KeySet]
 
-  init(of list: ServerList, by settings: HashPlacement) {
+  init(list: MembershipList, settings: HashPlacement) {
     servers = list.servers
     let tokens = servers.flatMap { HashRing.tokens(of: $0, count: settings.virtualNodes * list[$0]) }
     ring = settings.placement == .ring ? HashRing(tokens: tokens) : nil
     keys = Array(repeating: KeySet(), count: (servers.last?.index ?? 0) + 1)
-    for (key, position) in HashPlacement.places.enumerated() {
-      if let server = server(at: position) { keys[server.index].insert(key) }
+    for (key, position) in HashPlacement.keyPositions.enumerated() {
+      if let server = owner(at: position) { keys[server.index].insert(key) }
     }
   }
 
-  func server(at position: UInt64) -> NodeID? {
+  func owner(at position: UInt64) -> NodeID? {
     if let ring { return ring.node(at: position) }
     return servers.isEmpty ? nil : servers[Int(position % UInt64(servers.count))]
   }
@@ -229,25 +231,25 @@ extension HashPlacement {
   /// A storage server, which may or may not currently be a member.
   struct Server: Node {
     enum Message: NamedKinds {
-      case list(ServerList), listAck(ServerList)
-      case keys(KeySet, batch: Int, ServerList)
+      case list(MembershipList), listAck(MembershipList)
+      case keys(KeySet, batch: Int, MembershipList)
       case ack(batch: Int)
     }
 
     enum Timer: String, CaseIterable, NamedKinds { case check, resend }
 
     /// The state that survives a crash.
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       fileprivate(set) var keys = KeySet()
-      fileprivate(set) var list: ServerList
+      fileprivate(set) var membership: MembershipList
       /// The number of the last batch sent, so that a late ack can't be mistaken for that of a newer batch.
-      fileprivate var batch = 0
+      fileprivate var lastBatch = 0
       /// The operation numbers of the membership changes handled here, for ignoring duplicate requests.
-      fileprivate var done: [Int] = []
+      fileprivate var handledCalls: [Int] = []
 
-      fileprivate init(list: ServerList) { self.list = list }
+      fileprivate init(list: MembershipList) { self.membership = list }
 
-      var fields: [Field] { [Field(name: "keys", value: .int(keys.count))] + list.fields }
+      var fields: [Field] { [Field(name: "keys", value: .int(keys.count))] + membership.fields }
     }
 
     let id: NodeID
@@ -256,161 +258,162 @@ extension HashPlacement {
     fileprivate var settings: HashPlacement {
       didSet {
         if settings.placement != oldValue.placement || settings.virtualNodes != oldValue.virtualNodes {
-          findHomes()
+          rebuildKeyMap()
         }
       }
     }
 
     private(set) var disk: Disk
-    private var homes: KeyMap
+    private var keyMap: KeyMap
     /// The batch that's waiting for an ack, if any.
-    private var sent: KeySet?
+    private var unackedKeys: KeySet?
     /// The recipient of the last batch. Every other server gets a turn before it's sent another.
-    private var target: NodeID
+    private var lastRecipient: NodeID
     /// The peers that may not have this server's membership list yet.
-    private var uninformed: [NodeID] = []
+    private var outdatedPeers: [NodeID] = []
     /// The keys received from each server since the last membership change, by node index.
-    fileprivate private(set) var arrived: [KeySet]
-    fileprivate private(set) var arrivedEachSecond = EachSecond()
+    fileprivate private(set) var receivedKeys: [KeySet]
+    fileprivate private(set) var receivedPerSecond = PerSecondSeries()
 
     fileprivate init(id: NodeID, nodes: [NodeID], settings: HashPlacement, _ power: PowerOn<Disk>) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
-      target = id
-      arrived = nodes.map { _ in KeySet() }
-      disk = Disk(list: ServerList(nodes: nodes, founders: HashPlacement.founders))
+      lastRecipient = id
+      receivedKeys = nodes.map { _ in KeySet() }
+      disk = Disk(list: MembershipList(nodes: nodes, memberCount: HashPlacement.initialMemberCount))
       if case .restart(let savedDisk) = power { disk = savedDisk }
-      homes = KeyMap(of: disk.list, by: settings)
+      keyMap = KeyMap(list: disk.membership, settings: settings)
       if case .first = power {
-        disk.keys = homes.keys(of: id)
+        disk.keys = keyMap.keys(of: id)
       } else {
-        uninformed = peers
+        outdatedPeers = peers
       }
     }
 
-    mutating func keepMeasures(of previous: Server) {
-      arrived = previous.arrived
-      arrivedEachSecond = previous.arrivedEachSecond
+    mutating func inheritStatistics(from previous: Server) {
+      receivedKeys = previous.receivedKeys
+      receivedPerSecond = previous.receivedPerSecond
     }
 
     private var peers: [NodeID] { nodes.filter { $0 != id } }
 
     /// The keys that this server both stores and owns.
-    fileprivate var found: KeySet { disk.keys.intersection(homes.keys(of: id)) }
+    fileprivate var correctlyPlacedKeys: KeySet { disk.keys.intersection(keyMap.keys(of: id)) }
 
     static let fields: [NodeField<Server>] = [
       NodeField("keys", .int, "how many keys are on its disk") { .int($0.disk.keys.count) },
-      NodeField("leaving", .int, "how many of them belong to other servers") { .int($0.leavingCount) },
+      NodeField("leaving", .int, "how many of them belong to other servers") { .int($0.misplacedCount) },
       NodeField("weight", .int, "its weight: 0 if not a member, 2 for twice the virtual nodes") {
-        .int($0.disk.list[$0.id])
+        .int($0.disk.membership[$0.id])
       },
       NodeField("ring", .list(.percent), "how much of each eighth of the ring it owns") {
-        $0.disk.list[$0.id] == 0 || $0.settings.placement == .mod ? .none : .list($0.ringShares)
+        $0.disk.membership[$0.id] == 0 || $0.settings.placement == .mod ? .none : .list($0.ringShares)
       },
     ]
 
     var badge: Badge {
-      if leavingCount > 0 { return Badge("MOVE", tone: .waiting) }
-      return Badge(disk.list[id] == 0 ? "OUT" : "")
+      if misplacedCount > 0 { return Badge("MOVE", tone: .waiting) }
+      return Badge(disk.membership[id] == 0 ? "OUT" : "")
     }
 
-    private var leavingCount: Int { disk.keys.count - found.count }
+    private var misplacedCount: Int { disk.keys.count - correctlyPlacedKeys.count }
 
     /// This server's share of each eighth of the ring, in whole percent. It's 0 only if it owns no keys
     /// there.
     private var ringShares: [Value] {
-      let ownedKeys = homes.keys(of: id)
-      return HashPlacement.eighths.map { eighth in
+      let ownedKeys = keyMap.keys(of: id)
+      return HashPlacement.keysByEighth.map { eighth in
         let count = eighth.intersection(ownedKeys).count
         return Value.percent(ppm: count == 0 ? 0 : max(1, 100 * count / eighth.count) * 10_000)
       }
     }
 
-    mutating func start(_ io: inout Effects<Self>) { check(&io) }
+    mutating func start(_ io: inout Effects<Self>) { synchronize(&io) }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
-      case .check: check(&io)
+      case .check: synchronize(&io)
       case .resend:
-        sent = nil
-        sendNext(&io)
+        unackedKeys = nil
+        sendNextBatch(&io)
       }
     }
 
     /// Runs every second to resend the membership list to peers that may lack it, and to resume the handoff.
-    private mutating func check(_ io: inout Effects<Self>) {
-      io.broadcast(.list(disk.list), to: uninformed)
-      sendNext(&io)
+    private mutating func synchronize(_ io: inout Effects<Self>) {
+      io.broadcast(.list(disk.membership), to: outdatedPeers)
+      sendNextBatch(&io)
       io.setTimer(.check, after: .seconds(1))
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .list(let list):
-        join(list)
-        io.send(.listAck(disk.list), to: sender)
+        mergeMembership(list)
+        io.send(.listAck(disk.membership), to: sender)
       case .listAck(let list):
-        join(list)
-        if list == disk.list { uninformed.removeAll { $0 == sender } }
+        mergeMembership(list)
+        if list == disk.membership { outdatedPeers.removeAll { $0 == sender } }
       case .keys(let keys, let batch, let list):
         // Merge the sender's list first, or an outdated list could make this server send the keys right back.
-        join(list)
+        mergeMembership(list)
         store(keys, from: sender, at: io.monotonic)
         io.send(.ack(batch: batch), to: sender)
       case .ack(let batch):
-        guard let keys = sent, batch == disk.batch else { return }
+        guard let keys = unackedKeys, batch == disk.lastBatch else { return }
         disk.keys.subtract(keys)
-        sent = nil
+        unackedKeys = nil
         io.cancel(.resend)
       }
-      sendNext(&io)
+      sendNextBatch(&io)
     }
 
     // MARK: Membership
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
-      case .change(let server, let weight): change(server, to: weight, call, &io)
+      case .change(let server, let weight): setWeight(of: server, to: weight, call: call, &io)
       case .find(let key):
-        io.reply(homes.server(at: HashRing.place(of: key)).map(Value.node) ?? .none, to: call)
+        io.reply(keyMap.owner(at: HashRing.position(of: key)).map(Value.node) ?? .none, to: call)
       }
     }
 
-    private mutating func change(_ name: String, to weight: Int, _ call: CallID, _ io: inout Effects<Self>) {
+    private mutating func setWeight(of name: String, to weight: Int, call: CallID, _ io: inout Effects<Self>)
+    {
       guard let server = io.node(named: name) else {
         io.reply(
           .text("there is no server \(name); the servers setting adds more"), to: call, .refused)
         return
       }
-      guard weight > 0 || disk.list.servers != [server] else {
+      guard weight > 0 || disk.membership.servers != [server] else {
         io.reply(.text("\(name) is the last server, so it can't leave"), to: call, .refused)
         return
       }
       io.reply(.none, to: call)
-      guard !disk.done.contains(call.number) else { return }
-      disk.done.append(call.number)
-      guard disk.list[server] != weight else { return }
-      disk.list[server] = weight
-      findHomes()
-      io.note("updates its membership list: \(Value.list(disk.list.servers.map(Value.node)))")
-      uninformed = peers
-      io.broadcast(.list(disk.list), to: peers)
-      sendNext(&io)
+      guard !disk.handledCalls.contains(call.number) else { return }
+      disk.handledCalls.append(call.number)
+      guard disk.membership[server] != weight else { return }
+      disk.membership[server] = weight
+      rebuildKeyMap()
+      io.note("updates its membership list: \(Value.list(disk.membership.servers.map(Value.node)))")
+      outdatedPeers = peers
+      io.broadcast(.list(disk.membership), to: peers)
+      sendNextBatch(&io)
     }
 
-    private mutating func join(_ list: ServerList) {
-      let mergedList = disk.list.joined(with: list)
-      guard mergedList != disk.list else { return }
-      disk.list = mergedList
-      findHomes()
+    private mutating func mergeMembership(_ list: MembershipList) {
+      let mergedList = disk.membership.merged(with: list)
+      guard mergedList != disk.membership else { return }
+      disk.membership = mergedList
+      rebuildKeyMap()
     }
 
-    private mutating func findHomes() {
-      homes = KeyMap(of: disk.list, by: settings)
-      arrived = nodes.map { _ in KeySet() }
+    private mutating func rebuildKeyMap() {
+      keyMap = KeyMap(list: disk.membership, settings: settings)
+      receivedKeys = nodes.map { _ in KeySet() }
       // The recipient may now send the batch back, and then its late ack must not delete the keys here.
-      sent = nil
+      unackedKeys = nil
     }
 
     // MARK: Key handoff
@@ -419,23 +422,23 @@ extension HashPlacement {
       var newKeys = keys
       newKeys.subtract(disk.keys)
       disk.keys.formUnion(newKeys)
-      arrived[sender.index].formUnion(newKeys)
-      for _ in 0..<newKeys.count { arrivedEachSecond.count(at: now.microseconds) }
+      receivedKeys[sender.index].formUnion(newKeys)
+      for _ in 0..<newKeys.count { receivedPerSecond.increment(at: now.microseconds) }
     }
 
     /// Sends the next batch of keys to their owner, unless the previous batch is still unacknowledged.
-    private mutating func sendNext(_ io: inout Effects<Self>) {
-      guard sent == nil else { return }
-      let candidates = nodes[(target.index + 1)...] + nodes[...target.index]
+    private mutating func sendNextBatch(_ io: inout Effects<Self>) {
+      guard unackedKeys == nil else { return }
+      let candidates = nodes[(lastRecipient.index + 1)...] + nodes[...lastRecipient.index]
       for node in candidates where node != id {
-        let keys = disk.keys.intersection(homes.keys(of: node)).prefix(settings.batch)
+        let keys = disk.keys.intersection(keyMap.keys(of: node)).prefix(settings.batch)
         if keys.isEmpty { continue }
-        disk.batch += 1
-        target = node
-        sent = keys
+        disk.lastBatch += 1
+        lastRecipient = node
+        unackedKeys = keys
         if !settings.confirm { disk.keys.subtract(keys) }
-        io.send(.keys(keys, batch: disk.batch, disk.list), to: node)
-        io.setTimer(.resend, after: settings.patience)
+        io.send(.keys(keys, batch: disk.lastBatch, disk.membership), to: node)
+        io.setTimer(.resend, after: settings.ackTimeout)
         return
       }
     }
@@ -445,15 +448,15 @@ extension HashPlacement {
 extension Simulation<HashPlacement> {
   /// Every server, including those that are down.
   fileprivate var servers: [HashPlacement.Server] {
-    setup.roster.nodes.indices.compactMap { process(lastAt: NodeID($0)) }
+    setup.roster.nodes.indices.compactMap { latestProcess(at: NodeID($0)) }
   }
 
   /// The keys that have moved between each pair of servers since the last membership change. Servers that
   /// haven't learned of that change yet are skipped, because they've received nothing since.
-  fileprivate var arrivals: [(from: NodeID, to: NodeID, keys: KeySet)] {
-    let latestVersion = servers.map(\.disk.list.changes).max()
-    return servers.filter { $0.disk.list.changes == latestVersion }.flatMap { server in
-      server.arrived.enumerated().filter { !$0.element.isEmpty }.map { (NodeID($0), server.id, $1) }
+  fileprivate var keyTransfers: [(from: NodeID, to: NodeID, keys: KeySet)] {
+    let latestVersion = servers.map(\.disk.membership.version).max()
+    return servers.filter { $0.disk.membership.version == latestVersion }.flatMap { server in
+      server.receivedKeys.enumerated().filter { !$0.element.isEmpty }.map { (NodeID($0), server.id, $1) }
     }
   }
 }

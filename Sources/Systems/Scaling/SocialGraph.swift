@@ -35,7 +35,7 @@ struct SocialGraph: System {
       "Silberstein et al., Feeding Frenzy: Selectively Materializing Users' Event Feeds, SIGMOD 2010",
       "Pujol et al., The Little Engine(s) That Could: Scaling Online Social Networks, SIGCOMM 2010",
     ],
-    leftOut: "queuing at busy servers, post ordering, and migrating posts when placement changes",
+    omissions: "queuing at busy servers, post ordering, and migrating posts when placement changes",
     shape: .ring, nodes: ["oslo", "rome", "bonn", "kyiv", "lima", "reno", "quito", "miami"])
 
   static let latency = Duration.milliseconds(1)
@@ -51,12 +51,12 @@ struct SocialGraph: System {
 
   static let metrics: [Metric<SocialGraph>] = [
     Metric("shards_read", .number, "the average number of servers contacted per recent timeline") { run in
-      let serverCounts = run.timelines.map(\.servers)
+      let serverCounts = run.recentTimelines.map(\.serverCount)
       let tenths = serverCounts.reduce(0, +) * 10 / max(1, serverCounts.count)
       return serverCounts.isEmpty ? .none : .number(Double(tenths) / 10)
     },
-    Metric("wait", .time, "median timeline latency") { $0.wait(of: 50) },
-    Metric("latency_p90", .time, "p90 timeline latency") { $0.wait(of: 90) },
+    Metric("wait", .time, "median timeline latency") { $0.latency(percentile: 50) },
+    Metric("latency_p90", .time, "p90 timeline latency") { $0.latency(percentile: 90) },
     Metric("max_load", .int, "operations in the last second on the busiest running server") { run in
       .int(run.replicas.compactMap { $0.process?.load }.max() ?? 0)
     },
@@ -73,8 +73,8 @@ struct SocialGraph: System {
       ]
     ) { run in
       run.servers.flatMap { server in
-        server.timelines.map {
-          [.node(server.id), .int($0.user), .int($0.servers), .time(.microseconds($0.wait))]
+        server.recentTimelines.map {
+          [.node(server.id), .int($0.user), .int($0.serverCount), .time(.microseconds($0.latency))]
         }
       }
     }
@@ -82,26 +82,27 @@ struct SocialGraph: System {
 
   static let invariants = [
     Invariant<Server>("every pending timeline is waiting on a server") { servers in
-      servers.allSatisfy { $0.open.allSatisfy { !$0.missing.isEmpty } }
+      servers.allSatisfy { $0.pendingTimelines.allSatisfy { !$0.pendingServers.isEmpty } }
     }
   ]
 
   static let eventualInvariants = [
     Invariant<Server>("every user's latest post reaches all followers") { servers in
       servers.allSatisfy { server in
-        server.targets.allSatisfy { target, author in
+        server.fanoutTargets.allSatisfy { target, author in
           let reader = servers.first { $0.id == target }
-          return server.isNew(author) || server.disk.written[author] <= reader?.disk.copied[author] ?? .max
+          return server.hasRecentPost(by: author)
+            || server.disk.written[author] <= reader?.disk.copied[author] ?? .max
         }
       }
     }
   ]
 
-  static let settling = Duration.seconds(5)
+  static let defaultRecoveryTime = Duration.seconds(5)
 
   static let progressProperties = [
     ProgressProperty<Server>("a timeline loads", atLeastEvery: .seconds(5)) { servers in
-      servers.reduce(0) { $0 + $1.shown }
+      servers.reduce(0) { $0 + $1.loadedCount }
     }
   ]
 
@@ -111,68 +112,68 @@ struct SocialGraph: System {
     return Server(id: id, nodes: nodes, settings: self, disk: disk)
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 }
 
 /// The follower graph, which is the same in every run. Users are numbered from 0.
-struct Following: Sendable {
-  static let users = 400
-  static let towns = 8
-  static let each = 20
+struct FollowerGraph: Sendable {
+  static let userCount = 400
+  static let townCount = 8
+  static let followsPerUser = 20
   /// The user that everyone follows with `celebrity on`.
   static let celebrity = 0
-  static let usual = Following(hasCelebrity: false)
-  static let withCelebrity = Following(hasCelebrity: true)
+  static let withoutCelebrity = FollowerGraph(hasCelebrity: false)
+  static let withCelebrity = FollowerGraph(hasCelebrity: true)
 
   /// For each user, the people they follow.
-  private(set) var followed: [[Int]] = []
+  private(set) var followees: [[Int]] = []
   /// For each user, the people who follow them.
   private(set) var followers: [[Int]]
 
-  static func town(of user: Int) -> Int { user % towns }
+  static func town(of user: Int) -> Int { user % townCount }
 
   /// A hash of each user's ID that's unrelated to their town.
-  static let hashes = (0..<users).map { user in
+  static let hashes = (0..<userCount).map { user in
     var random = Random(seed: UInt64(user), stream: "place")
     return Int(random.below(1_000_000))
   }
 
   private init(hasCelebrity: Bool) {
-    followers = Array(repeating: [], count: Self.users)
-    for user in 0..<Self.users {
+    followers = Array(repeating: [], count: Self.userCount)
+    for user in 0..<Self.userCount {
       var random = Random(seed: UInt64(user), stream: "follows")
       var people: [Int] = []
-      while people.count < Self.each {
+      while people.count < Self.followsPerUser {
         // On average, 29 out of 30 follows are drawn from the user's own town.
         let isLocal = random.below(30) > 0
-        let randomUser = Int(random.below(Int64(Self.users)))
-        let person = isLocal ? randomUser / Self.towns * Self.towns + Self.town(of: user) : randomUser
+        let randomUser = Int(random.below(Int64(Self.userCount)))
+        let person = isLocal ? randomUser / Self.townCount * Self.townCount + Self.town(of: user) : randomUser
         if person != user, !people.contains(person) { people.append(person) }
       }
       if hasCelebrity, user != Self.celebrity, !people.contains(Self.celebrity) {
-        people[Self.each - 1] = Self.celebrity
+        people[Self.followsPerUser - 1] = Self.celebrity
       }
-      followed.append(people)
+      followees.append(people)
       for person in people { followers[person].append(user) }
     }
   }
 }
 
 extension SocialGraph {
-  var following: Following { celebrity ? .withCelebrity : .usual }
+  var graph: FollowerGraph { celebrity ? .withCelebrity : .withoutCelebrity }
 
   /// Returns the server that stores a user's posts.
-  func home(of user: Int, among nodes: [NodeID]) -> NodeID {
-    nodes[(placement == .hash ? Following.hashes[user] : Following.town(of: user)) % nodes.count]
+  func homeServer(of user: Int, among nodes: [NodeID]) -> NodeID {
+    nodes[(placement == .hash ? FollowerGraph.hashes[user] : FollowerGraph.town(of: user)) % nodes.count]
   }
 
   /// Whether an author's posts are cached once per server and merged into timelines at read time.
-  func isPulled(_ author: Int) -> Bool { fanout == .hybrid && celebrity && author == Following.celebrity }
+  func isPulled(_ author: Int) -> Bool { fanout == .hybrid && celebrity && author == FollowerGraph.celebrity }
 
   /// Returns the distinct servers that store part of a user's timeline.
-  func sources(of user: Int, among nodes: [NodeID]) -> [NodeID] {
-    if fanout != .read { return [home(of: user, among: nodes)] }
-    let homes = following.followed[user].map { home(of: $0, among: nodes) }
+  func timelineServers(of user: Int, among nodes: [NodeID]) -> [NodeID] {
+    if fanout != .read { return [homeServer(of: user, among: nodes)] }
+    let homes = graph.followees[user].map { homeServer(of: $0, among: nodes) }
     return nodes.filter(homes.contains)
   }
 
@@ -193,11 +194,11 @@ extension SocialGraph {
     /// The state that survives a crash.
     struct Disk: Sendable {
       /// For each author, how many posts they've written on this server.
-      fileprivate(set) var written = Array(repeating: 0, count: Following.users)
+      fileprivate(set) var written = Array(repeating: 0, count: FollowerGraph.userCount)
       /// For each author, the number of their latest post in this server's timelines.
-      fileprivate(set) var copied = Array(repeating: 0, count: Following.users)
+      fileprivate(set) var copied = Array(repeating: 0, count: FollowerGraph.userCount)
       /// When each author last posted, in microseconds.
-      fileprivate var times = Array(repeating: Int64(0), count: Following.users)
+      fileprivate var times = Array(repeating: Int64(0), count: FollowerGraph.userCount)
       /// The pushes that haven't been acknowledged yet.
       fileprivate var unconfirmed: [Copy] = []
       /// How many timelines have been opened here. It's persisted so that timeline numbers are never reused,
@@ -214,21 +215,21 @@ extension SocialGraph {
     }
 
     /// A timeline that has loaded, with the number of servers involved and the latency in microseconds.
-    struct Timeline: Sendable {
+    struct LoadedTimeline: Sendable {
       let user: Int
-      let servers: Int
-      let wait: Int64
+      let serverCount: Int
+      let latency: Int64
     }
 
     /// A timeline that's still loading.
-    struct OpenTimeline: Sendable {
+    struct PendingTimeline: Sendable {
       let number: Int
       let user: Int
-      let servers: Int
+      let serverCount: Int
       /// When the timeline was opened, in microseconds.
-      let since: Int64
+      let openedAt: Int64
       /// The servers that haven't responded yet.
-      fileprivate(set) var missing: [NodeID]
+      fileprivate(set) var pendingServers: [NodeID]
     }
 
     /// How many recent timelines each server keeps for the metrics.
@@ -236,35 +237,35 @@ extension SocialGraph {
 
     let id: NodeID
     let nodes: [NodeID]
-    fileprivate var settings: SocialGraph { didSet { findUsers() } }
+    fileprivate var settings: SocialGraph { didSet { updateUsers() } }
     /// The users whose posts are stored on this server.
     private(set) var users: [Int] = []
     private(set) var disk: Disk
-    private(set) var open: [OpenTimeline] = []
-    private(set) var shown = 0
+    private(set) var pendingTimelines: [PendingTimeline] = []
+    private(set) var loadedCount = 0
     /// The most recently loaded timelines, oldest first.
-    private(set) var timelines: [Timeline] = []
+    private(set) var recentTimelines: [LoadedTimeline] = []
     /// The number of operations in the last second.
     private(set) var load = 0
-    private var work = SlidingWindowCounter()
+    private var recentOperations = SlidingWindowCounter()
     /// When the `check` timer last fired, in microseconds.
-    private var checked: Int64 = 0
+    private var lastCheck: Int64 = 0
 
     fileprivate init(id: NodeID, nodes: [NodeID], settings: SocialGraph, disk: Disk) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
-      findUsers()
+      updateUsers()
     }
 
-    mutating func keepMeasures(of previous: Server) {
-      shown = previous.shown
-      timelines = previous.timelines
+    mutating func inheritStatistics(from previous: Server) {
+      loadedCount = previous.loadedCount
+      recentTimelines = previous.recentTimelines
     }
 
-    private mutating func findUsers() {
-      users = (0..<Following.users).filter { settings.home(of: $0, among: nodes) == id }
+    private mutating func updateUsers() {
+      users = (0..<FollowerGraph.userCount).filter { settings.homeServer(of: $0, among: nodes) == id }
     }
 
     static let fields: [NodeField<Server>] = [
@@ -276,24 +277,26 @@ extension SocialGraph {
 
     mutating func start(_ io: inout Effects<Self>) {
       // Start at a random offset, so that the towns don't all act at once.
-      io.setTimer(.open, after: io.random.duration(.zero...pause(settings.rate)))
-      io.setTimer(.post, after: io.random.duration(.zero...pause(settings.posts)))
+      io.setTimer(.open, after: io.random.duration(.zero...interval(forRate: settings.rate)))
+      io.setTimer(.post, after: io.random.duration(.zero...interval(forRate: settings.posts)))
       io.setTimer(.check, after: .milliseconds(100))
     }
 
     /// Returns the time between events on one server, given the cluster's total events per second.
-    private func pause(_ rate: Int) -> Duration { .microseconds(Int64(1_000_000 * nodes.count / rate)) }
+    private func interval(forRate rate: Int) -> Duration {
+      .microseconds(Int64(1_000_000 * nodes.count / rate))
+    }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .open:
         openTimeline(&io)
-        io.setTimer(.open, after: pause(settings.rate))
+        io.setTimer(.open, after: interval(forRate: settings.rate))
       case .post:
-        write(&io)
-        io.setTimer(.post, after: pause(settings.posts))
+        publishPost(&io)
+        io.setTimer(.post, after: interval(forRate: settings.posts))
       case .check:
-        check(&io)
+        updateLoadAndRetry(&io)
         io.setTimer(.check, after: .milliseconds(100))
       }
     }
@@ -301,14 +304,16 @@ extension SocialGraph {
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .request(let timeline, _):
-        work.note(io.monotonic.microseconds)
+        recentOperations.record(io.monotonic.microseconds)
         io.send(.response(timeline: timeline), to: sender)
       case .response(let timeline):
-        guard let index = open.firstIndex(where: { $0.number == timeline }) else { return }
-        open[index].missing.removeAll { $0 == sender }
-        if open[index].missing.isEmpty { show(open.remove(at: index), &io) }
+        guard let index = pendingTimelines.firstIndex(where: { $0.number == timeline }) else { return }
+        pendingTimelines[index].pendingServers.removeAll { $0 == sender }
+        if pendingTimelines[index].pendingServers.isEmpty {
+          finishLoading(pendingTimelines.remove(at: index), &io)
+        }
       case .push(let author, let post):
-        store(author, post, &io)
+        store(author: author, post: post, &io)
         io.send(.ack(author: author, post: post), to: sender)
       case .ack(let author, let post):
         disk.unconfirmed.removeAll { $0.target == sender && $0.author == author && $0.post <= post }
@@ -319,59 +324,61 @@ extension SocialGraph {
 
     /// Opens the timeline of a random user in this town.
     private mutating func openTimeline(_ io: inout Effects<Self>) {
-      let resident = Int(io.random.below(Int64(Following.users / Following.towns)))
-      let user = resident * Following.towns + id.index % Following.towns
-      let sources = settings.sources(of: user, among: nodes)
+      let resident = Int(io.random.below(Int64(FollowerGraph.userCount / FollowerGraph.townCount)))
+      let user = resident * FollowerGraph.townCount + id.index % FollowerGraph.townCount
+      let sources = settings.timelineServers(of: user, among: nodes)
       disk.opened += 1
-      if sources.contains(id) { work.note(io.monotonic.microseconds) }
-      let timeline = OpenTimeline(
-        number: disk.opened, user: user, servers: sources.count, since: io.monotonic.microseconds,
-        missing: sources.filter { $0 != id })
-      if timeline.missing.isEmpty {
-        show(timeline, &io)
+      if sources.contains(id) { recentOperations.record(io.monotonic.microseconds) }
+      let timeline = PendingTimeline(
+        number: disk.opened, user: user, serverCount: sources.count, openedAt: io.monotonic.microseconds,
+        pendingServers: sources.filter { $0 != id })
+      if timeline.pendingServers.isEmpty {
+        finishLoading(timeline, &io)
         return
       }
-      open.append(timeline)
-      io.broadcast(.request(timeline: disk.opened, user: user), to: timeline.missing)
+      pendingTimelines.append(timeline)
+      io.broadcast(.request(timeline: disk.opened, user: user), to: timeline.pendingServers)
     }
 
-    private mutating func show(_ timeline: OpenTimeline, _ io: inout Effects<Self>) {
-      shown += 1
-      if timelines.count == Self.maxRecentTimelines { timelines.removeFirst() }
-      let wait = io.monotonic.microseconds - timeline.since
-      timelines.append(Timeline(user: timeline.user, servers: timeline.servers, wait: wait))
+    private mutating func finishLoading(_ timeline: PendingTimeline, _ io: inout Effects<Self>) {
+      loadedCount += 1
+      if recentTimelines.count == Self.maxRecentTimelines { recentTimelines.removeFirst() }
+      let wait = io.monotonic.microseconds - timeline.openedAt
+      recentTimelines.append(
+        LoadedTimeline(user: timeline.user, serverCount: timeline.serverCount, latency: wait))
     }
 
     // MARK: Writing
 
     /// Each author stored on this server, paired with each server that needs copies of their posts.
-    fileprivate var targets: [(server: NodeID, author: Int)] {
-      settings.fanout == .read ? [] : users.flatMap { author in readers(of: author).map { ($0, author) } }
+    fileprivate var fanoutTargets: [(server: NodeID, author: Int)] {
+      settings.fanout == .read
+        ? [] : users.flatMap { author in followerServers(of: author).map { ($0, author) } }
     }
 
     /// Whether an author's latest post is under 2 s old, and so may still be in flight.
-    fileprivate func isNew(_ author: Int) -> Bool { checked - disk.times[author] < 2_000_000 }
+    fileprivate func hasRecentPost(by author: Int) -> Bool { lastCheck - disk.times[author] < 2_000_000 }
 
     /// Returns the distinct servers that store the timelines of an author's followers.
-    private func readers(of author: Int) -> [NodeID] {
-      let homes = settings.following.followers[author].map { settings.home(of: $0, among: nodes) }
+    private func followerServers(of author: Int) -> [NodeID] {
+      let homes = settings.graph.followers[author].map { settings.homeServer(of: $0, among: nodes) }
       return nodes.filter(homes.contains)
     }
 
     /// Publishes a post by a random user stored on this server, or by the celebrity if they're stored here.
-    private mutating func write(_ io: inout Effects<Self>) {
+    private mutating func publishPost(_ io: inout Effects<Self>) {
       guard !users.isEmpty else { return }
       let randomUser = users[Int(io.random.below(Int64(users.count)))]
-      let hostsCelebrity = settings.celebrity && users.contains(Following.celebrity)
-      let author = hostsCelebrity ? Following.celebrity : randomUser
+      let hostsCelebrity = settings.celebrity && users.contains(FollowerGraph.celebrity)
+      let author = hostsCelebrity ? FollowerGraph.celebrity : randomUser
       disk.written[author] += 1
       disk.times[author] = io.monotonic.microseconds
-      work.note(io.monotonic.microseconds)
+      recentOperations.record(io.monotonic.microseconds)
       guard settings.fanout != .read else { return }
-      for target in readers(of: author) {
+      for target in followerServers(of: author) {
         let post = disk.written[author]
         if target == id {
-          store(author, post, &io)
+          store(author: author, post: post, &io)
         } else {
           let copy = Copy(target: target, author: author, post: post, since: io.monotonic.microseconds)
           if settings.retry { disk.unconfirmed.append(copy) }
@@ -381,26 +388,28 @@ extension SocialGraph {
     }
 
     /// Adds a post to each follower's timeline on this server, or caches it once if readers will pull it.
-    private mutating func store(_ author: Int, _ post: Int, _ io: inout Effects<Self>) {
+    private mutating func store(author: Int, post: Int, _ io: inout Effects<Self>) {
       guard post > disk.copied[author] else { return }
       disk.copied[author] = post
       if settings.isPulled(author) {
-        work.note(io.monotonic.microseconds)
+        recentOperations.record(io.monotonic.microseconds)
         return
       }
-      for follower in settings.following.followers[author]
-      where settings.home(of: follower, among: nodes) == id { work.note(io.monotonic.microseconds) }
+      for follower in settings.graph.followers[author]
+      where settings.homeServer(of: follower, among: nodes) == id {
+        recentOperations.record(io.monotonic.microseconds)
+      }
     }
 
     /// Updates `load` every 100 ms, and resends unanswered requests and pushes twice a second.
-    private mutating func check(_ io: inout Effects<Self>) {
+    private mutating func updateLoadAndRetry(_ io: inout Effects<Self>) {
       let now = io.monotonic.microseconds
       let isOverdue = { (since: Int64) in now - since >= 500_000 }
-      load = work.count(at: now)
-      checked = now
+      load = recentOperations.count(at: now)
+      lastCheck = now
       guard now / 100_000 % 5 == 0 else { return }
-      for timeline in open where isOverdue(timeline.since) {
-        io.broadcast(.request(timeline: timeline.number, user: timeline.user), to: timeline.missing)
+      for timeline in pendingTimelines where isOverdue(timeline.openedAt) {
+        io.broadcast(.request(timeline: timeline.number, user: timeline.user), to: timeline.pendingServers)
       }
       for copy in disk.unconfirmed where settings.retry && isOverdue(copy.since) {
         io.send(.push(author: copy.author, post: copy.post), to: copy.target)
@@ -412,14 +421,14 @@ extension SocialGraph {
 extension Simulation<SocialGraph> {
   /// Every server, including those that are down.
   fileprivate var servers: [SocialGraph.Server] {
-    setup.roster.nodes.indices.compactMap { process(lastAt: NodeID($0)) }
+    setup.roster.nodes.indices.compactMap { latestProcess(at: NodeID($0)) }
   }
 
-  fileprivate var timelines: [SocialGraph.Server.Timeline] { servers.flatMap(\.timelines) }
+  fileprivate var recentTimelines: [SocialGraph.Server.LoadedTimeline] { servers.flatMap(\.recentTimelines) }
 
   /// Returns a percentile (from 0 to 99) of the latency of recent timelines, or `.none` if there are none.
-  fileprivate func wait(of percentile: Int) -> Value {
-    let waits = timelines.map(\.wait).sorted()
+  fileprivate func latency(percentile: Int) -> Value {
+    let waits = recentTimelines.map(\.latency).sorted()
     return waits.isEmpty ? .none : .time(.microseconds(waits[waits.count * percentile / 100]))
   }
 }

@@ -19,18 +19,18 @@ struct ByzantineGenerals: System {
   enum Traitor: String, CaseIterable, Sendable { case nobody, commander, bob, both }
 
   /// What a lieutenant does when there's no majority. `obey` follows the order it got from the commander.
-  enum Tie: String, CaseIterable, Sendable { case retreat, attack, obey }
+  enum TieBreaker: String, CaseIterable, Sendable { case retreat, attack, obey }
 
   /// What a traitor tells one lieutenant.
-  enum Tale: String, CaseIterable, Sendable { case attack, retreat, nothing, random }
+  enum Lie: String, CaseIterable, Sendable { case attack, retreat, nothing, random }
 
   var generals = 4
   var traitor = Traitor.bob
-  var toAnn = Tale.random
-  var toBob = Tale.random
-  var toCal = Tale.random
+  var toAnn = Lie.random
+  var toBob = Lie.random
+  var toCal = Lie.random
   var order = Order.attack
-  var tie = Tie.retreat
+  var tieBreaker = TieBreaker.retreat
   var isSigned = false
 
   init() {}
@@ -39,7 +39,7 @@ struct ByzantineGenerals: System {
     name: "generals", version: 3, title: "Byzantine generals",
     summary: "A commander and the lieutenants must all attack or all retreat, but one of them is a traitor.",
     sources: ["Lamport, Shostak & Pease, The Byzantine Generals Problem, ACM TOPLAS 4(3), 1982"],
-    leftOut: "the extra rounds needed for more traitors, and the math behind signatures",
+    omissions: "the extra rounds needed for more traitors, and the math behind signatures",
     shape: .ring, nodes: ["commander", "ann", "bob", "cal"])
 
   static let latency = Duration.milliseconds(200)
@@ -50,13 +50,15 @@ struct ByzantineGenerals: System {
     .choice("to_bob", \.toBob, "what a traitor tells bob"),
     .choice("to_cal", \.toCal, "what a traitor tells cal"),
     .choice("order", \.order, "what a loyal commander orders"),
-    .choice("tie", \.tie, "what a lieutenant does without a majority"),
+    .choice("tie", \.tieBreaker, "what a lieutenant does without a majority"),
     .flag("signed", \.isSigned, "whether orders must carry the commander's signature"),
     .nodes("generals", \.generals, 3...4, "how many generals there are, including the commander"),
   ]
 
   static let metrics = [
-    Metric<Self>("betrayed", .bool, "whether one loyal general attacks while another retreats", god: true) {
+    Metric<Self>(
+      "betrayed", .bool, "whether one loyal general attacks while another retreats", needsGlobalView: true
+    ) {
       .bool(!agree($0.replicas.compactMap(\.process)))
     }
   ]
@@ -71,12 +73,12 @@ struct ByzantineGenerals: System {
 
   static let progressProperties = [
     ProgressProperty<General>("a general decides", atLeastEvery: .seconds(2)) {
-      $0.reduce(0) { $0 + $1.decisions }
+      $0.reduce(0) { $0 + $1.decisionCount }
     }
   ]
 
   static let survives = [FaultKind.duplicate]
-  static let settling = Duration.seconds(2)
+  static let defaultRecoveryTime = Duration.seconds(2)
 
   var unmetAssumption: String? {
     generals > 3 || isSigned || traitor == .nobody
@@ -87,7 +89,7 @@ struct ByzantineGenerals: System {
     General(id, nodes, self)
   }
 
-  func adjust(_ node: inout General) { node.settings = self }
+  func reconfigure(_ node: inout General) { node.settings = self }
 
   /// Returns false if one general attacks while another retreats in the same battle.
   private static func agree(_ generals: [General]) -> Bool {
@@ -107,7 +109,7 @@ struct ByzantineGenerals: System {
   }
 
   /// Returns the order that a traitor sends to this lieutenant, or nil if it stays silent.
-  private func tale(for id: NodeID, _ random: inout Random) -> Order? {
+  private func falseOrder(for id: NodeID, _ random: inout Random) -> Order? {
     let strategy =
       switch id.index {
       case 1: toAnn
@@ -146,45 +148,45 @@ struct ByzantineGenerals: System {
     private let nodes: [NodeID]
     fileprivate var settings: ByzantineGenerals
     /// The settings at the start of this battle, so that no general switches sides midway.
-    private var rules: ByzantineGenerals
+    private var battleSettings: ByzantineGenerals
     fileprivate private(set) var battle: Int64 = 0
     /// The claim received from each general in this battle, indexed by node.
     private var claims: [Claim?]
     /// Nil until the general has decided, and always nil for a traitor, whose decision doesn't matter.
     fileprivate private(set) var decision: Order?
-    fileprivate private(set) var decisions = 0
-    private var caught: NodeID?
+    fileprivate private(set) var decisionCount = 0
+    private var exposedTraitor: NodeID?
     /// What this general told each lieutenant in this battle, or nil if it didn't lie.
-    private var trick: [Order?]?
+    private var currentLie: [Order?]?
     /// The distinct lies that it has told in completed battles.
-    private var tricks: Set<[Order?]> = []
-    private static let round = Duration.milliseconds(350)
+    private var pastLies: Set<[Order?]> = []
+    private static let roundDuration = Duration.milliseconds(350)
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: ByzantineGenerals) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
-      rules = settings
+      battleSettings = settings
       claims = nodes.map { _ in nil }
     }
 
     fileprivate var isCommander: Bool { id.index == 0 }
-    private var isLoyal: Bool { (battle == 0 ? settings : rules).isLoyal(id) }
-    private var others: [NodeID] { nodes.filter { $0 != id } }
+    private var isLoyal: Bool { (battle == 0 ? settings : battleSettings).isLoyal(id) }
+    private var peers: [NodeID] { nodes.filter { $0 != id } }
 
     static let fields: [NodeField<General>] = [
       NodeField(
         "votes", .text, "a letter from each other general: A attack, R retreat, X forged, ? nothing"
-      ) { $0.isCommander ? .none : .text($0.others.map($0.letter).joined(separator: " ")) },
+      ) { $0.isCommander ? .none : .text($0.peers.map($0.letter).joined(separator: " ")) },
       NodeField("decision", .text, "on a loyal general: attack or retreat, once it has decided") { node in
         node.decision.map { .text($0.rawValue) } ?? .none
       },
       NodeField("caught", .node, "the traitors that signatures have exposed in this battle") {
-        $0.caught.map(Value.node) ?? .none
+        $0.exposedTraitor.map(Value.node) ?? .none
       },
       NodeField("loyal", .bool, "whether it follows the protocol in this battle") { .bool($0.isLoyal) },
       NodeField("tricks", .int, "how many different ways it has lied in past battles") {
-        .int($0.tricks.count)
+        .int($0.pastLies.count)
       },
     ]
 
@@ -192,16 +194,16 @@ struct ByzantineGenerals: System {
 
     private func letter(from general: NodeID) -> String {
       guard let claim = claims[general.index] else { return "?" }
-      if rules.isSigned, !claim.isGenuine { return "X" }
+      if battleSettings.isSigned, !claim.isGenuine { return "X" }
       return claim.order == .attack ? "A" : "R"
     }
 
     mutating func start(_ io: inout Effects<Self>) {
-      awaitBattle(after: (io.monotonic.microseconds + 900_000) / 1_000_000, &io)
+      scheduleBattle(after: (io.monotonic.microseconds + 900_000) / 1_000_000, &io)
     }
 
     /// Starts a battle 100 ms after the given second, so that every whole second shows a finished battle.
-    private func awaitBattle(after second: Int64, _ io: inout Effects<Self>) {
+    private func scheduleBattle(after second: Int64, _ io: inout Effects<Self>) {
       io.setTimer(.begin, after: Instant(microseconds: second * 1_000_000 + 100_000) - io.monotonic)
     }
 
@@ -209,21 +211,21 @@ struct ByzantineGenerals: System {
       switch timer {
       case .begin:
         battle = io.monotonic.microseconds / 1_000_000 + 1
-        rules = settings
+        battleSettings = settings
         decision = nil
-        caught = nil
-        trick = nil
+        exposedTraitor = nil
+        currentLie = nil
         claims = nodes.map { _ in nil }
         if isCommander {
-          tell(rules.order, &io)
+          sendToLieutenants(battleSettings.order, &io)
         } else {
-          io.setTimer(.report, after: Self.round)
+          io.setTimer(.report, after: Self.roundDuration)
         }
-        io.setTimer(.decide, after: Self.round * 2)
-        awaitBattle(after: battle, &io)
+        io.setTimer(.decide, after: Self.roundDuration * 2)
+        scheduleBattle(after: battle, &io)
       case .report:
-        let defaultOrder: Order? = rules.isSigned ? nil : .retreat
-        tell(claims[0]?.order ?? defaultOrder, &io)  // OM(1), step 2
+        let defaultOrder: Order? = battleSettings.isSigned ? nil : .retreat
+        sendToLieutenants(claims[0]?.order ?? defaultOrder, &io)  // OM(1), step 2
       case .decide: decide(&io)
       }
     }
@@ -236,12 +238,12 @@ struct ByzantineGenerals: System {
     }
 
     /// Sends `truth` to the other lieutenants. A traitor sends whatever the settings specify instead.
-    private mutating func tell(_ truth: Order?, _ io: inout Effects<Self>) {
+    private mutating func sendToLieutenants(_ truth: Order?, _ io: inout Effects<Self>) {
       // Traitors share their keys.
-      let hasKey = isCommander || (!isLoyal && rules.traitor == .both)
+      let hasKey = isCommander || (!isLoyal && battleSettings.traitor == .both)
       var sentOrders: [Order?] = []
-      for lieutenant in others where lieutenant.index > 0 {
-        let order = isLoyal ? truth : rules.tale(for: lieutenant, &io.random)
+      for lieutenant in peers where lieutenant.index > 0 {
+        let order = isLoyal ? truth : battleSettings.falseOrder(for: lieutenant, &io.random)
         sentOrders.append(order)
         guard let order else { continue }
         let claim = Claim(battle: battle, order: order, signature: hasKey ? order : claims[0]?.signature)
@@ -249,31 +251,31 @@ struct ByzantineGenerals: System {
       }
       // A commander is free to give any order, so it only lies by giving conflicting ones.
       let isLie = isCommander ? Set(sentOrders).count > 1 : sentOrders.contains { $0 != truth }
-      if isLie { trick = sentOrders }
+      if isLie { currentLie = sentOrders }
     }
 
     private mutating func decide(_ io: inout Effects<Self>) {
-      if let lie = trick { tricks.insert(lie) }
+      if let lie = currentLie { pastLies.insert(lie) }
       guard isLoyal else { return }
       let order =
         if isCommander {
-          rules.order
-        } else if rules.isSigned {
+          battleSettings.order
+        } else if battleSettings.isSigned {
           checkSignatures()
         } else {
-          majority
+          majorityOrder
         }
       decision = order
-      decisions += 1
-      if let traitor = caught { io.note("knows from the signatures that \(traitor) is a traitor") }
+      decisionCount += 1
+      if let traitor = exposedTraitor { io.note("knows from the signatures that \(traitor) is a traitor") }
       io.note("decides to \(order.rawValue)")
     }
 
-    private var majority: Order {
+    private var majorityOrder: Order {
       let attacks = claims.count { $0?.order == .attack }
-      let retreats = others.count - attacks
+      let retreats = peers.count - attacks
       if attacks != retreats { return attacks > retreats ? .attack : .retreat }  // OM(1), step 3
-      switch rules.tie {
+      switch battleSettings.tieBreaker {
       case .retreat: return .retreat
       case .attack: return .attack
       case .obey: return claims[0]?.order ?? .retreat
@@ -283,7 +285,7 @@ struct ByzantineGenerals: System {
     /// Records any traitor that the signatures expose, and returns the order to follow.
     private mutating func checkSignatures() -> Order {
       let orders = Set(claims.compactMap { $0 }.filter(\.isGenuine).map(\.order))
-      caught = orders.count > 1 ? nodes[0] : nodes.first { claims[$0.index]?.isGenuine == false }
+      exposedTraitor = orders.count > 1 ? nodes[0] : nodes.first { claims[$0.index]?.isGenuine == false }
       return orders == [.attack] ? .attack : .retreat  // SM(1), step 3
     }
   }

@@ -15,14 +15,14 @@ struct FactoryFloor: System {
   enum Formats: String, CaseIterable, Sendable { case v1, v2, both }
 
   /// Where the alarm rule is evaluated.
-  enum Rule: String, CaseIterable, Sendable { case cloud, edge }
+  enum AlarmRule: String, CaseIterable, Sendable { case cloud, edge }
 
-  var reads = Formats.both
+  var readableFormats = Formats.both
   var isTolerant = true
   var sendsBattery = true
   var sendsFahrenheit = false
-  var rule = Rule.edge
-  var buffer = 600
+  var alarmRule = AlarmRule.edge
+  var bufferCapacity = 600
   var resends = true
   var fireAt = Duration.seconds(10)
 
@@ -35,26 +35,26 @@ struct FactoryFloor: System {
       "Kleppmann, Designing Data-Intensive Applications, 2017, chapter 4",
       "Satyanarayanan, The Emergence of Edge Computing, IEEE Computer 50(1), 2017",
     ],
-    leftOut: "wireless links, alerts for silent sensors, and putting out the fire",
+    omissions: "wireless links, alerts for silent sensors, and putting out the fire",
     shape: .tiers, nodes: ["s1", "s2", "s3", "gateway", "cloud"], examples: ["upgrade"])
 
   static let latency = Duration.milliseconds(60)
 
   static let parameters: [Parameter<Self>] = [
-    .choice("reads", \.reads, "which formats the gateway can read"),
+    .choice("reads", \.readableFormats, "which formats the gateway can read"),
     .flag("tolerant", \.isTolerant, "whether the gateway skips unknown fields"),
     .flag("battery", \.sendsBattery, "whether v2 sensors add a bat field"),
     .flag("fahrenheit", \.sendsFahrenheit, "whether v2 sensors report temp in Fahrenheit"),
-    .choice("rule", \.rule, "where the alarm rule is evaluated"),
-    .count("buffer", \.buffer, 1...2_000, "how many readings the gateway can buffer"),
+    .choice("rule", \.alarmRule, "where the alarm rule is evaluated"),
+    .count("buffer", \.bufferCapacity, 1...2_000, "how many readings the gateway can buffer"),
     .flag("resend", \.resends, "whether the gateway keeps readings until the cloud acknowledges them"),
     .time("fire_at", \.fireAt, .zero...(.seconds(3_600)), "when the first oven catches fire; 0s for never"),
   ]
 
   static let metrics: [Metric<Self>] = [
     Metric("siren", .bool, "whether the siren is on") { .bool($0.gateway?.sirenSince != nil) },
-    Metric("alarm_delay", .time, "how long the oven burned without the siren", god: true) { run in
-      guard let fireStart = run.system.fire else { return .time(.zero) }
+    Metric("alarm_delay", .time, "how long the oven burned without the siren", needsGlobalView: true) { run in
+      guard let fireStart = run.system.fireStart else { return .time(.zero) }
       let end: Instant = run.gateway?.sirenSince ?? run.now
       return .time(max(.zero, end - fireStart))
     },
@@ -66,7 +66,7 @@ struct FactoryFloor: System {
   static let invariants = [
     Invariant<Device>("the gateway can read every frame") { $0.allSatisfy { $0.disk.rejected == 0 } },
     Invariant<Device>("the siren never sounds a false alarm") { devices in
-      hotFrames(devices) != 0 || devices.allSatisfy { $0.disk.sirenSince == nil }
+      hotFrameCount(devices) != 0 || devices.allSatisfy { $0.disk.sirenSince == nil }
     },
     Invariant<Device>("readings are lost only when the buffer overflows") { devices in
       guard let gateway = devices.first(where: { $0.role == .gateway }) else { return true }
@@ -76,7 +76,7 @@ struct FactoryFloor: System {
 
   static let eventualInvariants = [
     Invariant<Device>("five readings of a fire set off the siren") { devices in
-      (hotFrames(devices) ?? 0) < 5 || devices.contains { $0.disk.sirenSince != nil }
+      (hotFrameCount(devices) ?? 0) < 5 || devices.contains { $0.disk.sirenSince != nil }
     },
     Invariant<Device>("the gateway uploads all but its newest readings") { devices in
       devices.allSatisfy { $0.disk.kept.count <= 2 * devices.count }
@@ -88,12 +88,12 @@ struct FactoryFloor: System {
     return Device(id, nodes, self, Device.Disk())
   }
 
-  func adjust(_ node: inout Device) { node.settings = self }
+  func reconfigure(_ node: inout Device) { node.settings = self }
 
-  private var fire: Instant? { fireAt == .zero ? nil : Instant.zero + fireAt }
+  private var fireStart: Instant? { fireAt == .zero ? nil : Instant.zero + fireAt }
 
   /// Returns how many readings the first sensor has taken during a fire, or nil if it's down.
-  private static func hotFrames(_ devices: [Device]) -> Int? {
+  private static func hotFrameCount(_ devices: [Device]) -> Int? {
     devices.first { $0.id.index == 0 }?.disk.hotFrames
   }
 
@@ -107,8 +107,8 @@ struct FactoryFloor: System {
 
   /// Returns the temperature in a frame, or nil if the gateway can't parse it.
   func decode(_ frame: String) -> Int? {
-    if reads != .v2, frame.count == 4, let degrees = Int(frame, radix: 16) { return degrees }
-    guard reads != .v1 else { return nil }
+    if readableFormats != .v2, frame.count == 4, let degrees = Int(frame, radix: 16) { return degrees }
+    guard readableFormats != .v1 else { return nil }
     var degrees: Int?
     for field in frame.split(separator: ",") {
       let parts = field.split(separator: "=")
@@ -187,11 +187,11 @@ extension FactoryFloor {
     fileprivate var settings: FactoryFloor
     private(set) var disk: Disk
     fileprivate private(set) var isInstalling = false
-    private var frame: String?
+    private var lastFrame: String?
     private var isBurning = false
     /// Each oven's latest temperature, or nil before its first reading.
-    private var ovens: [Int?]
-    private static let largestUpload = 50
+    private var temperatures: [Int?]
+    private static let maxUploadCount = 50
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: FactoryFloor, _ disk: Disk) {
       self.id = id
@@ -204,24 +204,26 @@ extension FactoryFloor {
         case nodes.count - 2: .gateway
         default: .sensor
         }
-      ovens = nodes.dropLast(2).map { _ in nil }
+      temperatures = nodes.dropLast(2).map { _ in nil }
     }
 
     static let fields: [NodeField<Device>] = [
-      NodeField("sends", .text, "on a sensor: its last frame") { $0.frame.map(Value.text) ?? .none },
+      NodeField("sends", .text, "on a sensor: its last frame") { $0.lastFrame.map(Value.text) ?? .none },
       NodeField("ovens", .text, "on the gateway and cloud: each oven's latest temperature") {
-        $0.role == .sensor ? .none : .text($0.ovenTexts.joined(separator: " "))
+        $0.role == .sensor ? .none : .text($0.temperatureTexts.joined(separator: " "))
       },
       NodeField("rejected", .int, "on the gateway: frames it couldn't parse") {
-        $0.number($0.disk.rejected, of: .gateway)
+        $0.fieldValue($0.disk.rejected, onlyOn: .gateway)
       },
       NodeField("buffered", .int, "on the gateway: the readings in its buffer") {
-        $0.number($0.disk.kept.count, of: .gateway)
+        $0.fieldValue($0.disk.kept.count, onlyOn: .gateway)
       },
       NodeField("missing", .int, "on the cloud: readings that will never arrive") {
-        $0.number($0.disk.missing, of: .cloud)
+        $0.fieldValue($0.disk.missing, onlyOn: .cloud)
       },
-      NodeField("version", .int, "on a sensor: its format") { $0.number($0.disk.version, of: .sensor) },
+      NodeField("version", .int, "on a sensor: its format") {
+        $0.fieldValue($0.disk.version, onlyOn: .sensor)
+      },
     ]
 
     var badge: Badge {
@@ -229,15 +231,15 @@ extension FactoryFloor {
       return Badge(badgeText, tone: isInstalling ? .waiting : .plain)
     }
 
-    private func number(_ value: Int, of owner: Role) -> Value { role == owner ? .int(value) : .none }
-    private var ovenTexts: [String] { ovens.map { $0?.description ?? "?" } }
+    private func fieldValue(_ value: Int, onlyOn owner: Role) -> Value { role == owner ? .int(value) : .none }
+    private var temperatureTexts: [String] { temperatures.map { $0?.description ?? "?" } }
 
     private var badgeText: String {
       switch role {
       case .sensor where isInstalling: "BUSY"
       case .sensor where isBurning: "FIRE"
       case .sensor: "v\(disk.version)"
-      case .gateway: disk.sirenSince == nil ? settings.reads.rawValue : "SIREN"
+      case .gateway: disk.sirenSince == nil ? settings.readableFormats.rawValue : "SIREN"
       case .cloud: ""
       }
     }
@@ -252,7 +254,7 @@ extension FactoryFloor {
       io.reply(.none, to: call, role == .sensor ? .ok : .refused)
       guard role == .sensor, disk.version == 1, !isInstalling else { return }
       isInstalling = true
-      frame = nil
+      lastFrame = nil
       io.setTimer(.installed, after: .seconds(1))
     }
 
@@ -269,14 +271,14 @@ extension FactoryFloor {
     }
 
     private mutating func measure(_ io: inout Effects<Self>) {
-      if id.index == 0, let fireStart = settings.fire {
+      if id.index == 0, let fireStart = settings.fireStart {
         isBurning = io.monotonic >= fireStart
       } else {
         isBurning = false
       }
       if isBurning { disk.hotFrames += 1 }
       let text = settings.encode(celsius: isBurning ? 450 : 200, version: disk.version)
-      frame = text
+      lastFrame = text
       io.send(.frame(text), to: nodes[nodes.count - 2])
     }
 
@@ -284,14 +286,14 @@ extension FactoryFloor {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .frame(let text): read(text, from: sender, &io)
-      case .upload(let readings): store(readings, from: sender, &io)
+      case .frame(let text): handleFrame(text, from: sender, &io)
+      case .upload(let readings): handleUpload(readings, from: sender, &io)
       case .ack(let last): disk.kept.removeAll { $0.number <= last }
       case .alarm: soundSiren(&io)
       }
     }
 
-    private mutating func read(_ frame: String, from sensor: NodeID, _ io: inout Effects<Self>) {
+    private mutating func handleFrame(_ frame: String, from sensor: NodeID, _ io: inout Effects<Self>) {
       guard let degrees = settings.decode(frame) else {
         disk.rejected += 1
         io.note("can't parse \(frame) from \(sensor)")
@@ -299,23 +301,24 @@ extension FactoryFloor {
       }
       disk.newest += 1
       let reading = Reading(number: disk.newest, oven: sensor.index, degrees: degrees)
-      ovens[reading.oven] = degrees
-      if reading.isHot, settings.rule == .edge { soundSiren(&io) }
+      temperatures[reading.oven] = degrees
+      if reading.isHot, settings.alarmRule == .edge { soundSiren(&io) }
       disk.kept.append(reading)
-      let excess = max(0, disk.kept.count - settings.buffer)
+      let excess = max(0, disk.kept.count - settings.bufferCapacity)
       disk.kept.removeFirst(excess)
       disk.dropped += excess
-      io.send(.upload(Array(disk.kept.prefix(Self.largestUpload))), to: nodes[nodes.count - 1])
+      io.send(.upload(Array(disk.kept.prefix(Self.maxUploadCount))), to: nodes[nodes.count - 1])
       if !settings.resends { disk.kept = [] }
     }
 
-    private mutating func store(_ readings: [Reading], from gateway: NodeID, _ io: inout Effects<Self>) {
+    private mutating func handleUpload(_ readings: [Reading], from gateway: NodeID, _ io: inout Effects<Self>)
+    {
       let newReadings = readings.filter { $0.number > disk.newest }
       for reading in newReadings {
         // Every upload starts at the gateway's oldest reading, so a gap will never be filled.
         disk.missing += reading.number - disk.newest - 1
         disk.newest = reading.number
-        ovens[reading.oven] = reading.degrees
+        temperatures[reading.oven] = reading.degrees
       }
       if newReadings.contains(where: \.isHot) { io.send(.alarm, to: gateway) }
       io.send(.ack(through: disk.newest), to: gateway)

@@ -18,7 +18,7 @@ struct SecureChannel: System {
 
   var protection = Protection.numbered
   var macCoversNumber = true
-  var persist = true
+  var persistsNumber = true
 
   init() {}
 
@@ -30,7 +30,7 @@ struct SecureChannel: System {
       "Bellare & Namprempre, Authenticated Encryption, ASIACRYPT 2000",
       "Kent, IP Encapsulating Security Payload, RFC 4303, 2005",
     ],
-    leftOut: "key exchange, receipts, and strong cryptography (the cipher and MAC are toys)",
+    omissions: "key exchange, receipts, and strong cryptography (the cipher and MAC are toys)",
     shape: .row, nodes: ["ana", "eve", "bank"], examples: ["pay 100", "flip 128", "renumber", "send"])
 
   static let latency = Duration.milliseconds(100)
@@ -38,27 +38,29 @@ struct SecureChannel: System {
   static let parameters: [Parameter<Self>] = [
     .choice("protection", \.protection, "how orders are protected; each level includes those before it"),
     .flag("mac_seq", \.macCoversNumber, "whether the MAC also covers the sequence number"),
-    .flag("persist", \.persist, "whether the bank stores the highest sequence number on disk"),
+    .flag("persist", \.persistsNumber, "whether the bank stores the highest sequence number on disk"),
   ]
 
   static let metrics: [Metric<Self>] = [
-    Metric("altered", .int, "payments whose amount was tampered with", god: true) {
-      .int($0.replicas.last?.disk?.altered ?? 0)
+    Metric("altered", .int, "payments whose amount was tampered with", needsGlobalView: true) {
+      .int($0.replicas.last?.disk?.alteredCount ?? 0)
     },
-    Metric("repeated", .int, "replayed payments", god: true) {
-      .int($0.replicas.last?.disk?.repeated ?? 0)
+    Metric("repeated", .int, "replayed payments", needsGlobalView: true) {
+      .int($0.replicas.last?.disk?.replayedCount ?? 0)
     },
   ]
 
   static let invariants: [Invariant<Party>] = [
-    Invariant("an eavesdropper can't read any amount") { $0.allSatisfy { $0.copy?.isEncrypted ?? true } },
-    Invariant("the bank pays only amounts that were ordered") { $0.allSatisfy { $0.disk.altered == 0 } },
-    Invariant("the bank never pays an order twice") { $0.allSatisfy { $0.disk.repeated == 0 } },
+    Invariant("an eavesdropper can't read any amount") {
+      $0.allSatisfy { $0.capturedOrder?.isEncrypted ?? true }
+    },
+    Invariant("the bank pays only amounts that were ordered") { $0.allSatisfy { $0.disk.alteredCount == 0 } },
+    Invariant("the bank never pays an order twice") { $0.allSatisfy { $0.disk.replayedCount == 0 } },
   ]
 
-  static let survives = FaultKind.allCases.filter { $0 == .corrupt || FaultKind.usual.contains($0) }
+  static let survives = FaultKind.allCases.filter { $0 == .corrupt || FaultKind.defaultKinds.contains($0) }
 
-  static let damage: Damage<Party>? = { content, random in
+  static let messageCorruption: MessageCorruption<Party>? = { content, random in
     guard case .message(.order(var order)) = content else { return content }
     order.bits ^= UInt8(1) << random.below(8)
     return .message(.order(order))
@@ -75,12 +77,12 @@ struct SecureChannel: System {
     return Party(role, self, disk)
   }
 
-  func adjust(_ node: inout Party) { node.settings = self }
+  func reconfigure(_ node: inout Party) { node.settings = self }
 }
 
 extension SecureChannel {
   /// A payment order as it appears on the wire.
-  struct Order: Sendable, Readable {
+  struct Order: Sendable, Inspectable {
     /// The amount, which may be encrypted.
     var bits: UInt8
     var number: Int
@@ -184,17 +186,17 @@ extension SecureChannel {
     enum Timer: Hashable, NamedKinds {}
 
     /// A party's durable state.
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       /// The highest sequence number that the customer has used or the bank has paid.
       var number = 0
       /// The last eight amounts that the bank paid.
       var paid: [Value] = []
       /// The original sequence numbers of the paid orders, used only to count replays.
-      var settled: Set<Int> = []
+      var paidOrders: Set<Int> = []
       /// The number of payments whose amount was tampered with.
-      var altered = 0
+      var alteredCount = 0
       /// The number of payments for orders that had already been paid.
-      var repeated = 0
+      var replayedCount = 0
 
       var fields: [Field] {
         [Field(name: "seq", value: .int(number)), Field(name: "paid", value: .list(paid))]
@@ -205,7 +207,7 @@ extension SecureChannel {
     fileprivate var settings: SecureChannel
     private(set) var disk: Disk
     /// The attacker's copy of the latest order.
-    fileprivate private(set) var copy: Order?
+    fileprivate private(set) var capturedOrder: Order?
     /// The in-memory counterpart of `Disk.number`.
     private var number: Int
     private var amount: UInt8?
@@ -220,7 +222,7 @@ extension SecureChannel {
 
     static let fields: [NodeField<Party>] = [
       NodeField("bits", .text, "the latest amount in binary, as this node sees it") {
-        ($0.copy?.bits ?? $0.amount).map(SecureChannel.binary) ?? .none
+        ($0.capturedOrder?.bits ?? $0.amount).map(SecureChannel.binary) ?? .none
       },
       NodeField("amount", .int, "on the customer: the latest amount") { node in
         guard node.role == .customer, let amount = node.amount else { return .none }
@@ -228,14 +230,14 @@ extension SecureChannel {
       },
       NodeField(
         "reads", .text, "on the attacker: the amount in her copy, or ??? if it is encrypted"
-      ) { node in node.copy.map { .text($0.isEncrypted ? "???" : String($0.bits)) } ?? .none },
+      ) { node in node.capturedOrder.map { .text($0.isEncrypted ? "???" : String($0.bits)) } ?? .none },
       NodeField("paid", .list(.int), "on the bank: the last eight amounts it paid") {
         $0.role == .bank ? .list($0.disk.paid) : .none
       },
       NodeField(
         "seq", .int, "the sequence number of the latest order or the copy, or the highest one paid"
       ) {
-        .int($0.copy?.number ?? $0.number)
+        .int($0.capturedOrder?.number ?? $0.number)
       },
       NodeField(
         "verdict", .symbol(["ok", "forged", "replayed"]), "on the bank: its verdict on the latest order"
@@ -243,7 +245,7 @@ extension SecureChannel {
     ]
 
     var badge: Badge {
-      Badge(role == .attacker ? "YOU" : "", tone: disk.altered + disk.repeated > 0 ? .bad : .plain)
+      Badge(role == .attacker ? "YOU" : "", tone: disk.alteredCount + disk.replayedCount > 0 ? .bad : .plain)
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
@@ -252,32 +254,32 @@ extension SecureChannel {
         self.amount = amount
         number += 1
         disk.number = number
-        pass(settings.seal(amount, number: number, nonce: io.random.next()), &io)
-      case (.attacker, .flip(let bit)): copy?.bits ^= bit
-      case (.attacker, .renumber): copy?.number += 1
-      case (.attacker, .send): if let order = copy { pass(order, &io) }
+        forward(settings.seal(amount, number: number, nonce: io.random.next()), &io)
+      case (.attacker, .flip(let bit)): capturedOrder?.bits ^= bit
+      case (.attacker, .renumber): capturedOrder?.number += 1
+      case (.attacker, .send): if let order = capturedOrder { forward(order, &io) }
       default:
         io.reply(.none, to: call, .refused)
         return
       }
-      io.reply(role == .attacker && copy == nil ? .text("no copy yet") : .none, to: call)
+      io.reply(role == .attacker && capturedOrder == nil ? .text("no copy yet") : .none, to: call)
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       guard case .order(let order) = message else { return }
       if role == .bank {
-        judge(order, &io)
+        verifyAndPay(order, &io)
         return
       }
-      copy = order
-      pass(order, &io)
+      capturedOrder = order
+      forward(order, &io)
     }
 
-    private func pass(_ order: Order, _ io: inout Effects<Self>) {
+    private func forward(_ order: Order, _ io: inout Effects<Self>) {
       io.send(.order(order), to: NodeID(io.id.index + 1))
     }
 
-    private mutating func judge(_ order: Order, _ io: inout Effects<Self>) {
+    private mutating func verifyAndPay(_ order: Order, _ io: inout Effects<Self>) {
       guard let amount = settings.open(order) else {
         verdict = .forged
         io.note("rejects the order: its MAC is invalid")
@@ -292,11 +294,11 @@ extension SecureChannel {
       verdict = .ok
       // Advance only after verifying the MAC, or a forged number could lock the customer out.
       number = max(number, order.number)  // RFC 4303, §3.4.3
-      disk.number = settings.persist ? number : 0
+      disk.number = settings.persistsNumber ? number : 0
       disk.paid = Array(disk.paid.suffix(7)) + [.int(Int(amount))]
-      if amount != order.intent.amount { disk.altered += 1 }
-      let isReplay = !disk.settled.insert(order.intent.number).inserted
-      if isReplay { disk.repeated += 1 }
+      if amount != order.intent.amount { disk.alteredCount += 1 }
+      let isReplay = !disk.paidOrders.insert(order.intent.number).inserted
+      if isReplay { disk.replayedCount += 1 }
       io.note("pays \(amount)")
     }
   }

@@ -17,9 +17,9 @@ import Engine
 /// A token's subject, scope and expiry follow RFC 9068.
 struct ServiceIdentity: System {
   /// How strictly a service authorizes queries. Each level includes the ones before it.
-  enum Check: String, CaseIterable, Sendable { case nothing, caller, token, scoped }
+  enum CheckLevel: String, CaseIterable, Sendable { case nothing, caller, token, scoped }
 
-  var check = Check.scoped
+  var checkLevel = CheckLevel.scoped
   var lifetime = Duration.seconds(3)
 
   init() {}
@@ -32,7 +32,7 @@ struct ServiceIdentity: System {
       "Saltzer & Schroeder, The Protection of Information in Computer Systems, Proc. IEEE 63(9), 1975",
       "Bertocci, JWT Profile for OAuth 2.0 Access Tokens, RFC 9068, 2021",
     ],
-    leftOut: "login, audiences, revocation, and cryptography (names and tokens can't be forged here)",
+    omissions: "login, audiences, revocation, and cryptography (names and tokens can't be forged here)",
     shape: .row, nodes: Role.allCases.map(\.rawValue),
     examples: [
       "home ana", "account ana", "ask profile card ana", "ask billing card ana", "ask profile movies ana",
@@ -41,22 +41,22 @@ struct ServiceIdentity: System {
   static let latency = Duration.milliseconds(100)
 
   static let parameters: [Parameter<Self>] = [
-    .choice("check", \.check, "what a service checks; each level includes those before it"),
+    .choice("check", \.checkLevel, "what a service checks; each level includes those before it"),
     .time("lifetime", \.lifetime, .seconds(1)...(.seconds(3_600)), "how long a token is valid"),
   ]
 
   static let invariants: [Invariant<Service>] = [
-    Invariant("recs never learns a card number") { $0.allSatisfy(\.cards.isEmpty) }
+    Invariant("recs never learns a card number") { $0.allSatisfy(\.stolenCards.isEmpty) }
   ]
 
   /// A service whose clock is ahead by more than `lifetime` denies every legitimate query.
-  static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let survives = FaultKind.defaultKinds.filter { $0 != .clock }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Service {
     Service(Role(id), nodes: nodes, settings: self)
   }
 
-  func adjust(_ node: inout Service) { node.settings = self }
+  func reconfigure(_ node: inout Service) { node.settings = self }
 }
 
 extension ServiceIdentity {
@@ -86,7 +86,7 @@ extension ServiceIdentity {
   enum Topic: String, Sendable { case movies, card }
 
   /// Why a query was denied.
-  enum Denial: String, Sendable { case caller, token, time, scope, topic }
+  enum DenialReason: String, Sendable { case caller, token, time, scope, topic }
 
   /// An access token, which the gateway issues when a user opens a page.
   struct Token: Sendable {
@@ -97,7 +97,7 @@ extension ServiceIdentity {
   }
 
   /// A request from one service to another for a user's data.
-  struct Question: Sendable, CustomStringConvertible {
+  struct Query: Sendable, CustomStringConvertible {
     let topic: Topic
     let user: User
     let token: Token?
@@ -105,19 +105,21 @@ extension ServiceIdentity {
     /// authorization must not use them.
     let call: CallID
     /// The chain of callers waiting for the response, most recent last.
-    var waiting: [NodeID] = []
+    var returnPath: [NodeID] = []
     var description: String { "\(user.rawValue)'s \(topic.rawValue)" }
   }
 
-  private var hasTokens: Bool { check == .token || check == .scoped }
+  private var usesTokens: Bool { checkLevel == .token || checkLevel == .scoped }
 
   /// Returns why `service` denies the query, or nil if it's authorized. `now` is on the service's own clock.
-  private func denial(of query: Question, from caller: Role, to service: Role, at now: Instant) -> Denial? {
-    if check != .nothing, !service.callers.contains(caller) { return .caller }
-    guard hasTokens else { return nil }
+  private func reasonToDeny(of query: Query, from caller: Role, to service: Role, at now: Instant)
+    -> DenialReason?
+  {
+    if checkLevel != .nothing, !service.callers.contains(caller) { return .caller }
+    guard usesTokens else { return nil }
     guard let token = query.token, token.subject == query.user else { return .token }
     if now >= token.expiry { return .time }  // RFC 9068, §4
-    return check == .scoped && token.scope != query.topic ? .scope : nil
+    return checkLevel == .scoped && token.scope != query.topic ? .scope : nil
   }
 
   /// A page view by a user, or a query by the intruder.
@@ -156,7 +158,7 @@ extension ServiceIdentity {
     typealias Request = ServiceIdentity.Request
 
     enum Message: NamedKinds {
-      case get(Question), data(Question, String), denied(Question, bad: Denial)
+      case get(Query), data(Query, String), denied(Query, bad: DenialReason)
     }
 
     enum Timer: Hashable, NamedKinds {
@@ -168,10 +170,10 @@ extension ServiceIdentity {
     fileprivate var settings: ServiceIdentity
     /// Each user's latest token, most recently seen last.
     private var tokens: [Token] = []
-    fileprivate private(set) var cards: [User] = []
-    private var movies: [User] = []
-    private var denial: Denial?
-    private var page = Value.none
+    fileprivate private(set) var stolenCards: [User] = []
+    private var stolenMovies: [User] = []
+    private var lastDenial: DenialReason?
+    private var pageStatus = Value.none
 
     init(_ role: Role?, nodes: [NodeID], settings: ServiceIdentity) {
       self.role = role
@@ -180,29 +182,29 @@ extension ServiceIdentity {
     }
 
     static let fields: [NodeField<Service>] = [
-      NodeField("page", .text, "on the gateway: whether the latest page could be shown") { $0.page },
+      NodeField("page", .text, "on the gateway: whether the latest page could be shown") { $0.pageStatus },
       NodeField("cards", .list(.text), "on recs: the users whose card numbers the intruder has") {
-        list($0.cards)
+        list($0.stolenCards)
       },
       NodeField("movies", .list(.text), "on recs: the users whose movies the intruder has obtained") {
-        list($0.movies)
+        list($0.stolenMovies)
       },
       NodeField("denial", .text, "why it denied the latest request: caller, token, time, scope or topic") {
-        text($0.denial?.rawValue)
+        text($0.lastDenial?.rawValue)
       },
       NodeField("token", .text, "the user named in the latest request's token, if it's valid") {
-        text($0.shownToken?.subject.rawValue)
+        text($0.displayedToken?.subject.rawValue)
       },
       NodeField("scope", .text, "that token's scope") { node in
-        node.shownToken.map { .text($0.scope?.rawValue ?? "all") } ?? .none
+        node.displayedToken.map { .text($0.scope?.rawValue ?? "all") } ?? .none
       },
       NodeField("expires", .time, "when that token expires") { node in
-        node.shownToken.map { .time($0.expiry - Instant.zero) } ?? .none
+        node.displayedToken.map { .time($0.expiry - Instant.zero) } ?? .none
       },
     ]
 
-    var badge: Badge { Badge(role == .recs ? "YOU" : "", tone: cards.isEmpty ? .plain : .bad) }
-    private var shownToken: Token? { denial == nil || denial == .time ? tokens.last : nil }
+    var badge: Badge { Badge(role == .recs ? "YOU" : "", tone: stolenCards.isEmpty ? .plain : .bad) }
+    private var displayedToken: Token? { lastDenial == nil || lastDenial == .time ? tokens.last : nil }
 
     private static func list(_ users: [User]) -> Value {
       users.isEmpty ? .none : .list(users.map { .text($0.rawValue) })
@@ -214,16 +216,16 @@ extension ServiceIdentity {
       io.setTimer(.timeout(call), after: .seconds(1))
       switch (role, request) {
       case (.gateway, .page(let topic, let user)):
-        let scope = settings.check == .scoped ? topic : nil
+        let scope = settings.checkLevel == .scoped ? topic : nil
         let expiry = io.clock + settings.lifetime
-        let token = settings.hasTokens ? Token(subject: user, scope: scope, expiry: expiry) : nil
-        keep(token)
-        page = .text("loading")
-        let query = Question(topic: topic, user: user, token: token, call: call)
-        ask(topic == .movies ? .recs : .profile, query, &io)
+        let token = settings.usesTokens ? Token(subject: user, scope: scope, expiry: expiry) : nil
+        remember(token)
+        pageStatus = .text("loading")
+        let query = Query(topic: topic, user: user, token: token, call: call)
+        send(topic == .movies ? .recs : .profile, query, &io)
       case (.recs, .ask(let service, let topic, let user)):
         let token = tokens.last { $0.subject == user } ?? tokens.last
-        ask(service, Question(topic: topic, user: user, token: token, call: call), &io)
+        send(service, Query(topic: topic, user: user, token: token, call: call), &io)
       default:
         io.cancel(.timeout(call))
         io.reply(.none, to: call, .refused)
@@ -237,35 +239,35 @@ extension ServiceIdentity {
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .get(var query):
-        query.waiting.append(sender)
-        if let role, let caller = Role(sender) { consider(query, from: caller, as: role, &io) }
+        query.returnPath.append(sender)
+        if let role, let caller = Role(sender) { handle(query, from: caller, as: role, &io) }
       case .data(let query, let data):
         if role == .recs { steal(query, &io) }
-        answer(query, with: data, &io)
+        respond(query, with: data, &io)
       case .denied(let query, let denial): deny(query, denial, &io)
       }
     }
 
-    private mutating func consider(
-      _ query: Question, from caller: Role, as role: Role, _ io: inout Effects<Self>
+    private mutating func handle(
+      _ query: Query, from caller: Role, as role: Role, _ io: inout Effects<Self>
     ) {
-      keep(query.token)
-      denial = settings.denial(of: query, from: caller, to: role, at: io.clock)
-      if denial == nil {
+      remember(query.token)
+      lastDenial = settings.reasonToDeny(of: query, from: caller, to: role, at: io.clock)
+      if lastDenial == nil {
         switch (role, query.topic) {
-        case (.recs, .movies): ask(.profile, query, &io)
-        case (.profile, .card): ask(.billing, query, &io)
-        case (.profile, .movies): answer(query, with: query.user == .ana ? "Alien" : "Up", &io)
-        case (.billing, .card): answer(query, with: query.user == .ana ? "4111-07" : "5500-42", &io)
-        default: denial = .topic
+        case (.recs, .movies): send(.profile, query, &io)
+        case (.profile, .card): send(.billing, query, &io)
+        case (.profile, .movies): respond(query, with: query.user == .ana ? "Alien" : "Up", &io)
+        case (.billing, .card): respond(query, with: query.user == .ana ? "4111-07" : "5500-42", &io)
+        default: lastDenial = .topic
         }
       }
-      guard let reason = denial else { return }
+      guard let reason = lastDenial else { return }
       io.note("denies \(query): bad \(reason.rawValue)")
       deny(query, reason, &io)
     }
 
-    private mutating func keep(_ token: Token?) {
+    private mutating func remember(_ token: Token?) {
       guard let token else { return }
       tokens.removeAll { $0.subject == token.subject }
       tokens.append(token)
@@ -273,14 +275,14 @@ extension ServiceIdentity {
 
     /// Records the data that the intruder gains from a response. Movies only count if the intruder asked for
     /// them.
-    private mutating func steal(_ query: Question, _ io: inout Effects<Self>) {
-      guard query.topic == .card || query.waiting.isEmpty else { return }
+    private mutating func steal(_ query: Query, _ io: inout Effects<Self>) {
+      guard query.topic == .card || query.returnPath.isEmpty else { return }
       io.note("gives \(query) to the intruder")
-      if query.topic == .card, !cards.contains(query.user) { cards.append(query.user) }
-      if query.topic == .movies, !movies.contains(query.user) { movies.append(query.user) }
+      if query.topic == .card, !stolenCards.contains(query.user) { stolenCards.append(query.user) }
+      if query.topic == .movies, !stolenMovies.contains(query.user) { stolenMovies.append(query.user) }
     }
 
-    private mutating func ask(_ service: Role, _ query: Question, _ io: inout Effects<Self>) {
+    private mutating func send(_ service: Role, _ query: Query, _ io: inout Effects<Self>) {
       guard let node = nodes.first(where: { Role($0) == service }) else {
         deny(query, .topic, &io)
         return
@@ -288,18 +290,18 @@ extension ServiceIdentity {
       io.send(.get(query), to: node)
     }
 
-    private mutating func answer(_ query: Question, with data: String, _ io: inout Effects<Self>) {
+    private mutating func respond(_ query: Query, with data: String, _ io: inout Effects<Self>) {
       var query = query
-      if let caller = query.waiting.popLast() {
+      if let caller = query.returnPath.popLast() {
         io.send(.data(query, data), to: caller)
         return
       }
       finish(query.call, .text(data), .ok, &io)
     }
 
-    private mutating func deny(_ query: Question, _ denial: Denial, _ io: inout Effects<Self>) {
+    private mutating func deny(_ query: Query, _ denial: DenialReason, _ io: inout Effects<Self>) {
       var query = query
-      if let caller = query.waiting.popLast() {
+      if let caller = query.returnPath.popLast() {
         io.send(.denied(query, bad: denial), to: caller)
         return
       }
@@ -310,7 +312,7 @@ extension ServiceIdentity {
     private mutating func finish(
       _ call: CallID, _ value: Value, _ status: Operation.Status, _ io: inout Effects<Self>
     ) {
-      if role == .gateway { page = .text(status == .ok ? "shown" : "failed") }
+      if role == .gateway { pageStatus = .text(status == .ok ? "shown" : "failed") }
       io.cancel(.timeout(call))
       io.reply(value, to: call, status)
     }

@@ -21,7 +21,7 @@ struct SharedPool: System {
   var servers = 9
   var weight = 1
   var burst = 750
-  var patience = Duration.seconds(15)
+  var timeout = Duration.seconds(15)
 
   init() {}
 
@@ -32,7 +32,7 @@ struct SharedPool: System {
       "Demers, Keshav & Shenker, Analysis and Simulation of a Fair Queueing Algorithm, SIGCOMM 1989",
       "Goyal, Vin & Cheng, Start-time Fair Queuing, SIGCOMM 1996",
     ],
-    leftOut: "contention for memory, disk and network",
+    omissions: "contention for memory, disk and network",
     shape: .row, nodes: ["shop", "reports", "videos", "pool"])
 
   static let latency = Duration.microseconds(500)
@@ -44,15 +44,15 @@ struct SharedPool: System {
       "weight", \.weight, 1...10,
       "with the fair policy: how many turns the shop gets for each of another tenant's"),
     .count("burst", \.burst, 0...10_000, "how many jobs the video studio submits at noon"),
-    .time("timeout", \.patience, .seconds(1)...(.seconds(86_400)), "how long a tenant waits for a response"),
+    .time("timeout", \.timeout, .seconds(1)...(.seconds(86_400)), "how long a tenant waits for a response"),
   ]
 
   static let metrics: [Metric<SharedPool>] = [
     Metric("shop_worst", .time, "the shop's worst p99 latency so far") {
-      .time(.microseconds($0.tenant(0)?.worst ?? 0))
+      .time(.microseconds($0.tenant(0)?.worstP99 ?? 0))
     },
     Metric("unfinished", .int, "how many of the video studio's jobs are unfinished") {
-      .int($0.tenant(2)?.requests.waiting ?? 0)
+      .int($0.tenant(2)?.requests.outstandingCount ?? 0)
     },
     Metric("unused", .percent, "the share of server time spent idle since the start") {
       .percent(ppm: $0.idlePPM)
@@ -60,13 +60,15 @@ struct SharedPool: System {
   ]
 
   static let series: [Series<SharedPool>] = [
-    Series("shop", "responses to the shop", unit: .perSecond, chart: "Responses") { $0.answers(to: 0) },
+    Series("shop", "responses to the shop", unit: .perSecond, chart: "Responses") {
+      $0.responsesPerSecond(to: 0)
+    },
     Series(
       "reports",
       "responses to the reporting service", unit: .perSecond, chart: "Responses"
-    ) { $0.answers(to: 1) },
+    ) { $0.responsesPerSecond(to: 1) },
     Series("videos", "responses to the video studio", unit: .perSecond, chart: "Responses") {
-      $0.answers(to: 2)
+      $0.responsesPerSecond(to: 2)
     },
     Series("shop_p99", "the shop's p99 latency", unit: .milliseconds, chart: "Shop latency") {
       $0.tenant(0)?.users.latencies.series(until: $0.now) ?? []
@@ -74,24 +76,24 @@ struct SharedPool: System {
   ]
 
   static let invariants = [
-    Invariant<Party>("every request is served, timed out or still pending") { participants in
+    Invariant<Participant>("every request is served, timed out or still pending") { participants in
       participants.compactMap(\.tenant).allSatisfy(\.isAccountedFor)
     },
     Invariant("the pool is never idle while requests are queued") { participants in
-      participants.compactMap(\.pool).allSatisfy { $0.working > 0 || $0.waiting == 0 }
+      participants.compactMap(\.pool).allSatisfy { $0.busyCount > 0 || $0.queuedCount == 0 }
     },
   ]
 
   static let eventualInvariants = [
-    Invariant<Party>("the shop's p99 latency is under a second") { participants in
+    Invariant<Participant>("the shop's p99 latency is under a second") { participants in
       participants.allSatisfy { participant in
-        guard participant.id.index == 0, let p99 = participant.tenant?.users.slowest else { return true }
+        guard participant.id.index == 0, let p99 = participant.tenant?.users.p99Latency else { return true }
         return p99 < 1_000_000
       }
     }
   ]
 
-  static let settling = Duration.seconds(30)
+  static let defaultRecoveryTime = Duration.seconds(30)
 
   /// Returns the hour of the day, from 0 to 23, at a time given in microseconds.
   static func hour(at time: Int64) -> Int { Int((time / 1_000_000 + 8) % 24) }
@@ -109,34 +111,40 @@ struct SharedPool: System {
   }
 
   /// A lost request only affects the measured latency once its tenant times out.
-  var recovery: Duration { max(Self.settling, patience + .seconds(15)) }
+  var recoveryTime: Duration { max(Self.defaultRecoveryTime, timeout + .seconds(15)) }
 
-  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
-    if case .restart(let requestCount) = power { return Party(id, nodes, self, sent: requestCount) }
-    return Party(id, nodes, self, sent: 0)
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Participant {
+    if case .restart(let requestCount) = power {
+      return Participant(id, nodes, self, requestCount: requestCount)
+    }
+    return Participant(id, nodes, self, requestCount: 0)
   }
 
-  func adjust(_ node: inout Party) { node.settings = self }
+  func reconfigure(_ node: inout Participant) { node.settings = self }
 }
 
 extension Simulation<SharedPool> {
   /// Returns a tenant's last known state, even if its node is down.
   fileprivate func tenant(_ index: Int) -> SharedPool.Tenant? {
-    index < replicas.count ? process(lastAt: NodeID(index))?.tenant : nil
+    index < replicas.count ? latestProcess(at: NodeID(index))?.tenant : nil
   }
 
-  fileprivate func answers(to index: Int) -> [Int] { tenant(index)?.users.served.series(until: now) ?? [] }
+  fileprivate func responsesPerSecond(to index: Int) -> [Int] {
+    tenant(index)?.users.successes.series(until: now) ?? []
+  }
 
   /// The share of server time spent idle, in parts per million, rounded down to a whole percent.
   fileprivate var idlePPM: Int {
-    guard let pool = process(lastAt: NodeID(replicas.count - 1))?.pool, pool.offered > 0 else { return 0 }
-    return Int((pool.offered - pool.spent) * 100 / pool.offered) * 10_000
+    guard let pool = latestProcess(at: NodeID(replicas.count - 1))?.pool, pool.availableTime > 0 else {
+      return 0
+    }
+    return Int((pool.availableTime - pool.busyTime) * 100 / pool.availableTime) * 10_000
   }
 }
 
 extension SharedPool {
   /// A node of the system. The last one is the server pool, and the others are tenants.
-  struct Party: Node {
+  struct Participant: Node {
     typealias Request = Never
 
     enum Message: NamedKinds {
@@ -157,56 +165,56 @@ extension SharedPool {
     private var now: Int64 = 0
     private var nextSecond: Int64 = 0
 
-    init(_ id: NodeID, _ nodes: [NodeID], _ settings: SharedPool, sent requestCount: Int) {
+    init(_ id: NodeID, _ nodes: [NodeID], _ settings: SharedPool, requestCount: Int) {
       self.id = id
       self.settings = settings
       if id == nodes.last {
         pool = Pool(tenants: nodes.count)
       } else {
-        tenant = Tenant(pool: nodes[nodes.count - 1], nodes: nodes.count, sent: requestCount)
+        tenant = Tenant(pool: nodes[nodes.count - 1], nodes: nodes.count, requestCount: requestCount)
       }
     }
 
     /// The number of requests sent. It's persisted so that a late response never matches a newer request.
-    var disk: Int { tenant?.requests.count ?? 0 }
+    var disk: Int { tenant?.requests.forwardedCount ?? 0 }
 
-    static let fields: [NodeField<Party>] = [
+    static let fields: [NodeField<Participant>] = [
       NodeField(
         "p99", .time, "on a tenant: p99 latency over the last 5 s"
-      ) { node in (node.tenant?.users.slowest).map { .time(.microseconds($0)) } ?? .none },
+      ) { node in (node.tenant?.users.p99Latency).map { .time(.microseconds($0)) } ?? .none },
       NodeField(
         "waiting", .int, "on a tenant: pending requests; on the pool: queued requests"
-      ) { .int($0.pool?.waiting ?? $0.tenant?.requests.waiting ?? 0) },
+      ) { .int($0.pool?.queuedCount ?? $0.tenant?.requests.outstandingCount ?? 0) },
       NodeField("work", .text, "on the pool: the initial of the tenant each server is working for") { node in
-        node.pool.map { .text($0.signs(of: node.settings.servers)) } ?? .none
+        node.pool.map { .text($0.usageText(serverCount: node.settings.servers)) } ?? .none
       },
     ]
 
     var badge: Badge { Badge(pool == nil ? "" : "\(SharedPool.hour(at: now)):00") }
 
-    mutating func keepMeasures(of previous: Party) {
-      if let previousTenant = previous.tenant { tenant?.keepMeasures(of: previousTenant) }
+    mutating func inheritStatistics(from previous: Participant) {
+      if let previousTenant = previous.tenant { tenant?.inheritStatistics(from: previousTenant) }
     }
 
     mutating func start(_ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       tenant?.users.start(&io.random)
-      beginSecond(&io)
+      startSecond(&io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch timer {
       case .arrive:
-        if let pool = tenant?.ask(id, at: now, &io.random) { io.send(.request(disk), to: pool) }
-        awaitNext(&io)
+        if let pool = tenant?.makeRequest(id, at: now, &io.random) { io.send(.request(disk), to: pool) }
+        scheduleNextArrival(&io)
       case .second:
-        tenant?.measure(at: now, patience: settings.patience.inMicroseconds)
-        pool?.measure(servers: settings.servers)
-        beginSecond(&io)
+        tenant?.measure(at: now, timeout: settings.timeout.inMicroseconds)
+        pool?.endSecond(servers: settings.servers)
+        startSecond(&io)
       case .done(let server):
         if let job = pool?.finish(server) { io.send(.response(job.number), to: job.sender) }
-        begin(&io)
+        startJobs(&io)
       }
     }
 
@@ -214,32 +222,32 @@ extension SharedPool {
       now = io.monotonic.microseconds
       switch message {
       case .request(let number):
-        pool?.take(number, of: sender)
-        begin(&io)
-      case .response(let number): tenant?.close(number, at: now)
+        pool?.enqueue(number, from: sender)
+        startJobs(&io)
+      case .response(let number): tenant?.completeRequest(number, at: now)
       }
     }
 
-    private mutating func beginSecond(_ io: inout Effects<Self>) {
+    private mutating func startSecond(_ io: inout Effects<Self>) {
       nextSecond = now + 1_000_000
       io.setTimer(.second, after: .seconds(1))
-      awaitNext(&io)
+      scheduleNextArrival(&io)
     }
 
     /// Samples the time until the next request, and sets a timer if it falls within the current second.
     /// Otherwise it's resampled at the next second's rate, which is valid because interarrival times are
     /// memoryless.
-    private mutating func awaitNext(_ io: inout Effects<Self>) {
+    private mutating func scheduleNextArrival(_ io: inout Effects<Self>) {
       let rate = settings.rate(of: id.index, at: now)
-      guard rate > 0, let delay = tenant?.users.next(rate: rate) else { return }
+      guard rate > 0, let delay = tenant?.users.nextArrivalDelay(rate: rate) else { return }
       if now + delay.inMicroseconds < nextSecond { io.setTimer(.arrive, after: delay) }
     }
 
     /// Starts queued jobs for as long as the policy allows.
-    private mutating func begin(_ io: inout Effects<Self>) {
-      while let server = pool?.begin(settings) {
+    private mutating func startJobs(_ io: inout Effects<Self>) {
+      while let server = pool?.startNextJob(settings) {
         let serviceTime = io.random.microseconds(20_000, through: 60_000)
-        pool?.spend(serviceTime)
+        pool?.addBusyTime(serviceTime)
         io.setTimer(.done(server), after: .microseconds(serviceTime))
       }
     }
@@ -248,36 +256,40 @@ extension SharedPool {
   /// An open-loop client, which sends requests without waiting for earlier responses.
   struct Tenant: Sendable {
     fileprivate var users = WebTiers.Users()
-    fileprivate private(set) var requests: WebTiers.Dealer
+    fileprivate private(set) var requests: WebTiers.Dispatcher
     /// The highest p99 latency so far, in microseconds.
-    fileprivate private(set) var worst: Int64 = 0
+    fileprivate private(set) var worstP99: Int64 = 0
 
-    fileprivate init(pool: NodeID, nodes: Int, sent requestCount: Int) {
-      requests = WebTiers.Dealer(passed: requestCount, nodes: nodes)
-      requests.serve(by: [pool])
+    fileprivate init(pool: NodeID, nodes: Int, requestCount: Int) {
+      requests = WebTiers.Dispatcher(forwardedCount: requestCount, nodeCount: nodes)
+      requests.setServers([pool])
     }
 
-    fileprivate var isAccountedFor: Bool { users.all == users.over + requests.waiting }
+    fileprivate var isAccountedFor: Bool {
+      users.arrivedCount == users.finishedCount + requests.outstandingCount
+    }
 
-    fileprivate mutating func keepMeasures(of previous: Tenant) {
-      users.keepMeasures(of: previous.users)
-      worst = previous.worst
+    fileprivate mutating func inheritStatistics(from previous: Tenant) {
+      users.inheritMeasurements(from: previous.users)
+      worstP99 = previous.worstP99
     }
 
     /// Records a new request and returns the node to send it to.
-    fileprivate mutating func ask(_ id: NodeID, at now: Int64, _ random: inout Random) -> NodeID? {
-      users.come()
-      return requests.pass(0, of: id, .random, at: now, &random)
+    fileprivate mutating func makeRequest(_ id: NodeID, at now: Int64, _ random: inout Random) -> NodeID? {
+      users.recordArrival()
+      return requests.forward(0, from: id, policy: .random, at: now, &random)
     }
 
-    fileprivate mutating func close(_ number: Int, at now: Int64) {
-      if let request = requests.close(number) { users.get(after: now - request.since, at: now) }
+    fileprivate mutating func completeRequest(_ number: Int, at now: Int64) {
+      if let request = requests.complete(number) {
+        users.recordSuccess(latency: now - request.sentAt, at: now)
+      }
     }
 
-    fileprivate mutating func measure(at now: Int64, patience timeout: Int64) {
-      users.giveUp(requests.giveUp(before: now - timeout), after: timeout, at: now)
+    fileprivate mutating func measure(at now: Int64, timeout: Int64) {
+      users.recordTimeouts(requests.expireRequests(sentBefore: now - timeout), after: timeout, at: now)
       users.measure(at: now)
-      worst = max(worst, users.slowest ?? 0)
+      worstP99 = max(worstP99, users.p99Latency ?? 0)
     }
   }
 
@@ -288,77 +300,78 @@ extension SharedPool {
       let sender: NodeID
       let number: Int
       /// The number of requests that arrived at the pool before this one.
-      let place: Int
+      let arrivalIndex: Int
     }
 
     private var queues: [Deque<Job>]
     /// The virtual time at which each tenant's next job is due. Starting a job advances it by `jobCost`
     /// divided by the tenant's weight.
-    private var next: [Int]
+    private var startTags: [Int]
     /// The start tag of the most recently started job.
-    private var last = 0
+    private var virtualTime = 0
     /// Divisible by every weight from 1 to 10.
-    private static let turn = 2_520
-    private var servers = Workers<Job>()
-    private(set) var waiting = 0
-    private var count = 0
+    private static let jobCost = 2_520
+    private var servers = WorkerPool<Job>()
+    private(set) var queuedCount = 0
+    private var arrivalCount = 0
     /// The total server time available since the start, in microseconds.
-    private(set) var offered: Int64 = 0
+    private(set) var availableTime: Int64 = 0
     /// How much of `availableTime` went to jobs.
-    private(set) var spent: Int64 = 0
+    private(set) var busyTime: Int64 = 0
 
-    var working: Int { servers.working }
+    var busyCount: Int { servers.busyCount }
 
     init(tenants: Int) {
       queues = Array(repeating: Deque(), count: tenants)
-      next = Array(repeating: 0, count: tenants)
+      startTags = Array(repeating: 0, count: tenants)
     }
 
-    mutating func take(_ number: Int, of sender: NodeID) {
+    mutating func enqueue(_ number: Int, from sender: NodeID) {
       // An idle tenant doesn't accumulate credit.
-      if queues[sender.index].isEmpty { next[sender.index] = max(next[sender.index], last) }
-      queues[sender.index].append(Job(sender: sender, number: number, place: count))
-      count += 1
-      waiting += 1
+      if queues[sender.index].isEmpty { startTags[sender.index] = max(startTags[sender.index], virtualTime) }
+      queues[sender.index].append(Job(sender: sender, number: number, arrivalIndex: arrivalCount))
+      arrivalCount += 1
+      queuedCount += 1
     }
 
     /// Starts the next job and returns its server's index, or nil if all servers are busy or no job is
     /// eligible.
-    mutating func begin(_ settings: SharedPool) -> Int? {
-      guard working < settings.servers, let tenant = choose(settings), let job = queues[tenant].popFirst()
+    mutating func startNextJob(_ settings: SharedPool) -> Int? {
+      guard busyCount < settings.servers, let tenant = nextTenant(settings),
+        let job = queues[tenant].popFirst()
       else { return nil }
-      last = next[tenant]
-      next[tenant] += Self.turn / (tenant == 0 ? settings.weight : 1)
-      waiting -= 1
-      return servers.begin(job)
+      virtualTime = startTags[tenant]
+      startTags[tenant] += Self.jobCost / (tenant == 0 ? settings.weight : 1)
+      queuedCount -= 1
+      return servers.start(job)
     }
 
-    private func choose(_ settings: SharedPool) -> Int? {
+    private func nextTenant(_ settings: SharedPool) -> Int? {
       let backlogged = queues.indices.filter { !queues[$0].isEmpty }
       func oldest(of tenants: [Int]) -> Int? {
-        tenants.min { (queues[$0].first?.place ?? 0) < (queues[$1].first?.place ?? 0) }
+        tenants.min { (queues[$0].first?.arrivalIndex ?? 0) < (queues[$1].first?.arrivalIndex ?? 0) }
       }
       switch settings.policy {
       case .fifo: return oldest(of: backlogged)
-      case .fair: return backlogged.min { next[$0] < next[$1] }
+      case .fair: return backlogged.min { startTags[$0] < startTags[$1] }
       case .quota:
         let quota = max(1, settings.servers / 3)
         return oldest(
-          of: backlogged.filter { tenant in servers.current.count { $0.sender.index == tenant } < quota })
+          of: backlogged.filter { tenant in servers.activeJobs.count { $0.sender.index == tenant } < quota })
       }
     }
 
     mutating func finish(_ server: Int) -> Job? { servers.finish(server) }
-    mutating func spend(_ microseconds: Int64) { spent += microseconds }
+    mutating func addBusyTime(_ microseconds: Int64) { busyTime += microseconds }
 
     /// Accounts for one second of server time.
-    mutating func measure(servers: Int) { offered += Int64(servers) * 1_000_000 }
+    mutating func endSecond(servers: Int) { availableTime += Int64(servers) * 1_000_000 }
 
     /// Returns one character per server. `sssv.....` means three are working for the shop and one for videos.
-    func signs(of serverCount: Int) -> String {
+    func usageText(serverCount: Int) -> String {
       let names = SharedPool.description.nodes
-      let busy = servers.current.map(\.sender.index).sorted().map { names[$0].prefix(1) }.joined()
-      return busy + String(repeating: ".", count: max(0, serverCount - working))
+      let busy = servers.activeJobs.map(\.sender.index).sorted().map { names[$0].prefix(1) }.joined()
+      return busy + String(repeating: ".", count: max(0, serverCount - busyCount))
     }
   }
 }

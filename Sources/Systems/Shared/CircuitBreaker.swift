@@ -39,7 +39,7 @@ struct CircuitBreaker: Equatable, Sendable {
   private(set) var state = State.closed
   /// Incremented on every state change, which invalidates outstanding permits.
   private var epoch = 0
-  private var since: Int64 = 0
+  private var lastTransitionTime: Int64 = 0
   private var buckets: [Bucket] = []
 
   /// The number of calls in the window, as of the last recorded call.
@@ -50,7 +50,7 @@ struct CircuitBreaker: Equatable, Sendable {
   /// Returns a permit, or nil if the call should fail fast.
   mutating func admit(at now: Int64, _ settings: Settings = Settings()) -> Permit? {
     if state == .closed { return Permit(epoch: epoch) }
-    guard state == .open, now - since >= settings.sleepWindow else { return nil }
+    guard state == .open, now - lastTransitionTime >= settings.sleepWindow else { return nil }
     enter(.halfOpen, at: now)
     return Permit(epoch: epoch)
   }
@@ -74,7 +74,7 @@ struct CircuitBreaker: Equatable, Sendable {
 
   private mutating func enter(_ newState: State, at now: Int64) {
     state = newState
-    since = now
+    lastTransitionTime = now
     epoch += 1
     if newState == .closed { buckets = [] }
   }

@@ -17,7 +17,7 @@ struct CoursePage: Sendable {
 enum CoursePages {
   /// Every page, in course order.
   static let all =
-    messages + time + failure + copies + agreement + growing + data + services + trust
+    messages + time + failure + replication + consensus + scaling + data + services + security
 
   private static let messages = [
     CoursePage(
@@ -87,7 +87,7 @@ enum CoursePages {
         + "can contradict."),
   ]
 
-  private static let copies = [
+  private static let replication = [
     CoursePage(
       "last-seat",
       "Two people look at the last free seat, and both book it. To look and to book must be one step."),
@@ -114,7 +114,7 @@ enum CoursePages {
       "The network is cut. Now a copy can answer, and perhaps be wrong, or it can refuse to answer."),
   ]
 
-  private static let agreement = [
+  private static let consensus = [
     CoursePage(
       "split-brain",
       "The backup hears nothing and takes over, but the old primary is alive. Now two nodes take orders, and "
@@ -144,7 +144,7 @@ enum CoursePages {
         + "accounts stay locked."),
   ]
 
-  private static let growing = [
+  private static let scaling = [
     CoursePage(
       "scale-out-bottleneck",
       "More servers help until another part is full. The part that is full decides how fast the system is."),
@@ -211,7 +211,7 @@ enum CoursePages {
         + "the users do."),
   ]
 
-  private static let trust = [
+  private static let security = [
     CoursePage(
       "eavesdrop-and-replay",
       "Somebody on the way reads a message, and sends it a second time. Encryption hides it, and a number "

@@ -11,60 +11,60 @@ struct Dot: Hashable, Comparable, Sendable {
 ///
 /// A set usually contains a gapless prefix of each replica's writes. A version vector represents those
 /// prefixes, so only the writes after a gap are stored individually.
-struct KnownWrites: Hashable, Sendable, CustomStringConvertible {
+struct CausalContext: Hashable, Sendable, CustomStringConvertible {
   /// The length of each node's gapless prefix of writes, indexed by node.
-  private var firsts: [Int]
+  private var versionVector: [Int]
   /// The writes that follow a gap, in ascending order.
-  private var others: [Dot] = []
+  private var extraDots: [Dot] = []
 
   /// Creates an empty set for a system with the given number of nodes.
-  init(nodes: Int) { firsts = Array(repeating: 0, count: nodes) }
+  init(nodes: Int) { versionVector = Array(repeating: 0, count: nodes) }
 
   func contains(_ dot: Dot) -> Bool {
-    dot.number <= firsts[dot.node.index] || others.contains(dot)
+    dot.number <= versionVector[dot.node.index] || extraDots.contains(dot)
   }
 
   /// Returns the highest sequence number among the node's writes in the set, or 0 if there are none.
-  func last(of node: NodeID) -> Int {
-    others.last { $0.node == node }?.number ?? firsts[node.index]
+  func maxNumber(of node: NodeID) -> Int {
+    extraDots.last { $0.node == node }?.number ?? versionVector[node.index]
   }
 
   /// The number of writes in the set, indexed by node.
   var counts: [Int] {
-    firsts.enumerated().map { index, length in length + others.count { $0.node.index == index } }
+    versionVector.enumerated().map { index, length in length + extraDots.count { $0.node.index == index } }
   }
 
   mutating func insert(_ dot: Dot) {
     guard !contains(dot) else { return }
-    others.insert(dot, at: others.firstIndex { $0 > dot } ?? others.count)
-    closeGaps()
+    extraDots.insert(dot, at: extraDots.firstIndex { $0 > dot } ?? extraDots.count)
+    compact()
   }
 
-  mutating func formUnion(_ other: KnownWrites) {
-    firsts = zip(firsts, other.firsts).map { max($0, $1) }
-    others = Set(others + other.others).filter { $0.number > firsts[$0.node.index] }.sorted()
-    closeGaps()
+  mutating func formUnion(_ other: CausalContext) {
+    versionVector = zip(versionVector, other.versionVector).map { max($0, $1) }
+    extraDots = Set(extraDots + other.extraDots).filter { $0.number > versionVector[$0.node.index] }.sorted()
+    compact()
   }
 
-  func union(_ other: KnownWrites) -> KnownWrites {
+  func union(_ other: CausalContext) -> CausalContext {
     var union = self
     union.formUnion(other)
     return union
   }
 
   /// Folds every extra dot that no longer follows a gap into the version vector.
-  private mutating func closeGaps() {
-    while let next = others.firstIndex(where: { $0.number == firsts[$0.node.index] + 1 }) {
-      firsts[others[next].node.index] += 1
-      others.remove(at: next)
+  private mutating func compact() {
+    while let next = extraDots.firstIndex(where: { $0.number == versionVector[$0.node.index] + 1 }) {
+      versionVector[extraDots[next].node.index] += 1
+      extraDots.remove(at: next)
     }
   }
 
   /// One entry per node. `[2 0 1]` contains the first node's first two writes and the third node's first. `[2
   /// 0+3 1]` also contains the second node's third write, but not the two before it.
   var description: String {
-    let entries = firsts.enumerated().map { index, length in
-      ([length] + others.filter { $0.node.index == index }.map(\.number)).map(String.init)
+    let entries = versionVector.enumerated().map { index, length in
+      ([length] + extraDots.filter { $0.node.index == index }.map(\.number)).map(String.init)
         .joined(separator: "+")
     }
     return "[\(entries.joined(separator: " "))]"
@@ -76,8 +76,10 @@ struct KnownWrites: Hashable, Sendable, CustomStringConvertible {
     let entries = text.dropFirst().dropLast().split(separator: " ").map { entry in
       entry.split(separator: "+", omittingEmptySubsequences: false).compactMap { Int($0) }
     }
-    firsts = entries.compactMap(\.first)
-    guard firsts.count == entries.count, entries.allSatisfy({ $0.allSatisfy { $0 >= 0 } }) else { return nil }
+    versionVector = entries.compactMap(\.first)
+    guard versionVector.count == entries.count, entries.allSatisfy({ $0.allSatisfy { $0 >= 0 } }) else {
+      return nil
+    }
     for (index, entry) in entries.enumerated() {
       for number in entry.dropFirst() { insert(Dot(node: NodeID(index), number: number)) }
     }
@@ -92,10 +94,10 @@ struct KnownWrites: Hashable, Sendable, CustomStringConvertible {
 struct DottedVersionVector: Hashable, Sendable, CustomStringConvertible {
   let dot: Dot
   /// The writes that the author had seen, excluding this one.
-  let context: KnownWrites
+  let context: CausalContext
 
   /// The context plus the dot: every write that a reader of this value knows about.
-  var known: KnownWrites {
+  var causalHistory: CausalContext {
     var history = context
     history.insert(dot)
     return history
@@ -106,7 +108,7 @@ struct DottedVersionVector: Hashable, Sendable, CustomStringConvertible {
     dot == other.dot || other.context.contains(dot)
   }
 
-  var description: String { known.description }
+  var description: String { causalHistory.description }
 }
 
 /// A value with a dotted version vector.
@@ -114,7 +116,7 @@ protocol Versioned: Hashable, Sendable { var clock: DottedVersionVector { get } 
 
 extension Array where Element: Versioned {
   /// The distinct values that no other element supersedes, sorted by dot.
-  var latest: [Element] {
+  var withoutSuperseded: [Element] {
     var survivors: [Element] = []
     for value in self where !survivors.contains(value) {
       let isSuperseded = contains { $0 != value && value.clock.isKnown(to: $0.clock) }

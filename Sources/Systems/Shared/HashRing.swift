@@ -11,7 +11,7 @@ import Engine
 struct HashRing: Sendable {
   /// A virtual node: one of a node's positions on the ring.
   struct Token: Sendable {
-    let place: UInt64
+    let position: UInt64
     let node: NodeID
   }
 
@@ -19,7 +19,7 @@ struct HashRing: Sendable {
   private let tokens: [Token]
 
   init(tokens: [Token]) {
-    self.tokens = tokens.sorted { ($0.place, $0.node) < ($1.place, $1.node) }
+    self.tokens = tokens.sorted { ($0.position, $0.node) < ($1.position, $1.node) }
   }
 
   init(nodes: [NodeID], virtualNodes: Int) {
@@ -28,7 +28,7 @@ struct HashRing: Sendable {
 
   /// Returns a node's virtual nodes. Increasing `count` doesn't move the existing ones.
   static func tokens(of node: NodeID, count: Int) -> [Token] {
-    (0..<count).map { Token(place: place(of: "node \(node.index), \($0)"), node: node) }
+    (0..<count).map { Token(position: position(of: "node \(node.index), \($0)"), node: node) }
   }
 
   /// Returns the owner of the first token at or after `position`, or nil if the ring is empty.
@@ -36,7 +36,7 @@ struct HashRing: Sendable {
 
   /// Returns every node, in ring order starting from the key. The first N are the key's preference list.
   func nodes(after key: String) -> [NodeID] {
-    let start = index(at: HashRing.place(of: key))
+    let start = index(at: HashRing.position(of: key))
     var nodes: [NodeID] = []
     for token in tokens[start...] + tokens[..<start] where !nodes.contains(token.node) {
       nodes.append(token.node)
@@ -46,13 +46,13 @@ struct HashRing: Sendable {
 
   /// Returns the index of the first token at or after `position`, wrapping around at the end of the ring.
   private func index(at position: UInt64) -> Int {
-    let index = tokens.partitioningIndex { $0.place >= position }
+    let index = tokens.partitioningIndex { $0.position >= position }
     return index == tokens.count ? 0 : index
   }
 
   /// Hashes a string to a position on the ring. FNV-1a alone would cluster strings that differ only at the
   /// end, so its result goes through an extra mixing step.
-  static func place(of text: String) -> UInt64 {
+  static func position(of text: String) -> UInt64 {
     var hash: UInt64 = 0xcbf2_9ce4_8422_2325
     for byte in text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
     var mixer = SplitMix64(state: hash)

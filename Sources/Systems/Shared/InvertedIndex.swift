@@ -14,7 +14,7 @@ struct InvertedIndex: Sendable {
   /// Indexes the given pages of `CoursePages.all`.
   init(of pages: some Sequence<Int>) {
     for page in pages {
-      for word in Self.texts[page] {
+      for word in Self.pageWords[page] {
         if let last = postings[word]?.last, last.page == page {
           postings[word]?.removeLast()
           postings[word]?.append(Posting(page: page, count: last.count + 1))
@@ -33,12 +33,12 @@ struct InvertedIndex: Sendable {
   }
 
   /// The words on each page, including its title.
-  private static let texts = CoursePages.all.map { words(in: "\($0.title) \($0.text)") }
+  private static let pageWords = CoursePages.all.map { words(in: "\($0.title) \($0.text)") }
 
   // MARK: Ranking
 
-  private static let whole = InvertedIndex(of: texts.indices)
-  private static let meanLength = Double(texts.map(\.count).reduce(0, +)) / Double(texts.count)
+  private static let corpusIndex = InvertedIndex(of: pageWords.indices)
+  private static let meanLength = Double(pageWords.map(\.count).reduce(0, +)) / Double(pageWords.count)
 
   /// Returns the Okapi BM25 score of a page on which `word` occurs `count` times. For a query with several
   /// words, add up their scores.
@@ -49,10 +49,10 @@ struct InvertedIndex: Sendable {
   static func score(of word: String, count: Int, on page: Int) -> Double {
     let k = 1.2
     let b = 0.75
-    let pageCount = Double(texts.count)
-    let documentFrequency = Double(whole[word].count)
+    let pageCount = Double(pageWords.count)
+    let documentFrequency = Double(corpusIndex[word].count)
     let idf = Numerics.ln(1 + (pageCount - documentFrequency + 0.5) / (documentFrequency + 0.5))
-    let relativeLength = Double(texts[page].count) / meanLength
+    let relativeLength = Double(pageWords[page].count) / meanLength
     let count = Double(count)
     return idf * count * (k + 1) / (count + k * (1 - b + b * relativeLength))
   }

@@ -2,7 +2,7 @@ import Engine
 
 /// A bit set of keys in `0..<1024`. It's stored inline, with no heap allocation, because a node's disk is
 /// copied after every event.
-struct KeySet: Equatable, Sendable, Readable {
+struct KeySet: Equatable, Sendable, Inspectable {
   private var bits = SIMD16<UInt64>()
 
   init() {}

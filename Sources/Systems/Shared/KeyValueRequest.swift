@@ -44,7 +44,7 @@ struct Entry: Equatable, Sendable, CustomStringConvertible {
   var value: String
   /// The number of the client operation that wrote it, or nil if the log doesn't distinguish identical
   /// writes.
-  var call: Int?
+  var callNumber: Int?
   var text: String { "\(key)=\(value)" }
   var description: String { text }
 }

@@ -5,7 +5,7 @@ struct SlidingWindowCounter: Sendable {
   /// Event times in microseconds, oldest first.
   private var times: [Int64] = []
 
-  mutating func note(_ time: Int64) {
+  mutating func record(_ time: Int64) {
     // Keep the times sorted even if the clock was set back.
     times.append(max(time, times.last ?? time))
     // Discard expired events in batches.

@@ -9,35 +9,35 @@ struct Stamp: Comparable, Sendable {
 }
 
 /// A value and its timestamp. A key that was never written has a nil value and stamp number 0.
-struct StampedValue: Equatable, Sendable, Readable, CustomStringConvertible {
+struct StampedValue: Equatable, Sendable, Inspectable, CustomStringConvertible {
   let key: String
   var value: String?
   var stamp = Stamp()
   /// The number of the client operation that wrote it. Only the checkers use it, never the protocols.
-  var call: Int?
+  var callNumber: Int?
   var description: String { "\(key)=\(value ?? "-")" }
   var fields: [Field] { [Field(name: key, value: value.map(Value.text) ?? .none)] }
 }
 
 /// The disk of a last-writer-wins replica, which stores the newest value of each key.
-struct StampedDisk: Sendable, Readable {
+struct StampedDisk: Sendable, Inspectable {
   /// One value per key, sorted by key.
   private(set) var values: [StampedValue] = []
   /// The operation numbers of the writes that clients sent to this replica, used to drop duplicates.
-  private var taken: Set<Int> = []
+  private var seenRequests: Set<Int> = []
 
   func value(of key: String) -> StampedValue {
     values.first { $0.key == key } ?? StampedValue(key: key)
   }
 
   /// Records a request's operation number. Returns false if the request is a duplicate.
-  mutating func takeRequest(_ number: Int) -> Bool { taken.insert(number).inserted }
+  mutating func registerRequest(_ number: Int) -> Bool { seenRequests.insert(number).inserted }
 
   /// Stores the value if it's newer than its key's current one, and returns whether it was stored.
   mutating func merge(_ value: StampedValue) -> Bool { values.merge(value) }
 
   /// Returns whether every timestamp of a key identifies the same value on all disks.
-  static func agree(_ disks: [StampedDisk]) -> Bool {
+  static func haveUniqueStamps(_ disks: [StampedDisk]) -> Bool {
     let entries = disks.flatMap(\.values)
     return entries.allSatisfy { entry in
       entries.allSatisfy { $0.key != entry.key || $0.stamp != entry.stamp || $0.value == entry.value }

@@ -8,8 +8,8 @@ import Engine
 /// lets a station recognize duplicates. With `check off`, stations accept duplicates too, and one token
 /// becomes two (the classic bug).
 struct TokenRing: System {
-  var hold = Duration.milliseconds(200)
-  var check = true
+  var holdTime = Duration.milliseconds(200)
+  var ignoresDuplicates = true
 
   init() {}
 
@@ -17,17 +17,18 @@ struct TokenRing: System {
     name: "token-ring", version: 2, title: "Token ring",
     summary: "Three stations pass a token around. Only the holder may use the shared resource.",
     sources: ["Le Lann, Distributed Systems: Towards a Formal Approach, IFIP Congress 1977"],
-    leftOut: "bypassing a station that stays down, and regenerating a token lost with a disk",
+    omissions: "bypassing a station that stays down, and regenerating a token lost with a disk",
     shape: .ring, nodes: ["n1", "n2", "n3"],
     clients: [Client(name: "user", near: "n1", timeout: .seconds(2))], examples: ["use"])
 
   static let parameters: [Parameter<Self>] = [
-    .time("hold", \.hold, .milliseconds(10)...(.seconds(1)), "how long a station holds or resends the token"),
-    .flag("check", \.check, "whether a station ignores a token whose number it has already seen"),
+    .time(
+      "hold", \.holdTime, .milliseconds(10)...(.seconds(1)), "how long a station holds or resends the token"),
+    .flag("check", \.ignoresDuplicates, "whether a station ignores a token whose number it has already seen"),
   ]
 
   /// The faults that `chaos` and `prove` inject. A weaker system lists fewer: `[FaultKind.crash, .loss]`.
-  static let survives = FaultKind.usual
+  static let survives = FaultKind.defaultKinds
 
   static let invariants = [
     Invariant<Station>("at most one station holds the token") { stations in
@@ -44,13 +45,14 @@ struct TokenRing: System {
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Station.Disk>) -> Station {
     let next = nodes[(id.index + 1) % nodes.count]
     return switch power {
-    case .first where id == nodes[0]: Station(next: next, ring: self, disk: .init(state: .holds, number: 1))
-    case .first, .wiped: Station(next: next, ring: self, disk: .init(state: .waits, number: 0))
-    case .restart(let disk): Station(next: next, ring: self, disk: disk)
+    case .first where id == nodes[0]:
+      Station(next: next, settings: self, disk: .init(state: .holds, number: 1))
+    case .first, .wiped: Station(next: next, settings: self, disk: .init(state: .waits, number: 0))
+    case .restart(let disk): Station(next: next, settings: self, disk: disk)
     }
   }
 
-  func adjust(_ node: inout Station) { node.ring = self }
+  func reconfigure(_ node: inout Station) { node.settings = self }
 
   /// A client's request to use the shared resource.
   enum Request: ClientRequest {
@@ -89,14 +91,14 @@ struct TokenRing: System {
     }
 
     let next: NodeID
-    fileprivate(set) var ring: TokenRing
+    fileprivate(set) var settings: TokenRing
     private(set) var disk: Disk
     /// The client requests that are waiting for the token.
-    private var calls: [CallID] = []
+    private var waitingCalls: [CallID] = []
 
-    init(next: NodeID, ring settings: TokenRing, disk: Disk) {
+    init(next: NodeID, settings: TokenRing, disk: Disk) {
       self.next = next
-      self.ring = settings
+      self.settings = settings
       self.disk = disk
     }
 
@@ -110,19 +112,19 @@ struct TokenRing: System {
     var badge: Badge { disk.state == .holds ? Badge("TOKEN", tone: .strong) : Badge() }
 
     mutating func start(_ io: inout Effects<Self>) {
-      if disk.state != .waits { io.setTimer(.pass, after: ring.hold) }
+      if disk.state != .waits { io.setTimer(.pass, after: settings.holdTime) }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       disk.state = .passes
       io.send(.token(disk.number + 1), to: next)
-      io.setTimer(.pass, after: ring.hold)
+      io.setTimer(.pass, after: settings.holdTime)
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .token(let number):
-        if number > disk.number || !ring.check { take(number, &io) }
+        if number > disk.number || !settings.ignoresDuplicates { acceptToken(number, &io) }
         io.send(.taken(number), to: sender)
       case .taken(let number):
         guard disk.state == .passes, number == disk.number + 1 else { return }
@@ -135,15 +137,15 @@ struct TokenRing: System {
       if disk.state == .holds {
         io.reply(.int(disk.number), to: call)
       } else {
-        calls.append(call)
+        waitingCalls.append(call)
       }
     }
 
-    private mutating func take(_ number: Int, _ io: inout Effects<Self>) {
+    private mutating func acceptToken(_ number: Int, _ io: inout Effects<Self>) {
       disk = Disk(state: .holds, number: number)
-      for call in calls { io.reply(.int(number), to: call) }
-      calls = []
-      io.setTimer(.pass, after: ring.hold)
+      for call in waitingCalls { io.reply(.int(number), to: call) }
+      waitingCalls = []
+      io.setTimer(.pass, after: settings.holdTime)
     }
   }
 }

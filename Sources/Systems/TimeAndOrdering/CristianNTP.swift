@@ -13,14 +13,14 @@ import Engine
 ///
 /// The timestamps and the 128 ms threshold follow RFC 5905 (see §8 and §10).
 struct CristianNTP: System {
-  enum Measure: String, CaseIterable, Sendable { case wall, monotonic }
+  enum LeaseClock: String, CaseIterable, Sendable { case wall, monotonic }
 
-  var poll = Duration.seconds(16)
-  var samples = 8
-  var stepAbove = Duration.milliseconds(128)
-  var slew = 500
+  var pollInterval = Duration.seconds(16)
+  var filterSize = 8
+  var stepThreshold = Duration.milliseconds(128)
+  var slewRate = 500
   var turnaround = Duration.zero
-  var leaseBy = Measure.monotonic
+  var leaseClock = LeaseClock.monotonic
 
   init() {}
 
@@ -31,22 +31,22 @@ struct CristianNTP: System {
       "Cristian, Probabilistic Clock Synchronization, Distributed Computing 3, 1989",
       "Mills and others, Network Time Protocol Version 4, RFC 5905 (2010)",
     ],
-    leftOut: "strata, server selection, and correcting the clock's frequency",
+    omissions: "strata, server selection, and correcting the clock's frequency",
     shape: .row, nodes: ["server", "site"], examples: ["lease 500ms"])
 
   static let latency = Duration.milliseconds(50)
 
   static let parameters: [Parameter<CristianNTP>] = [
-    .time("poll", \.poll, .seconds(1)...(.seconds(131_072)), "the polling interval"),
+    .time("poll", \.pollInterval, .seconds(1)...(.seconds(131_072)), "the polling interval"),
     .count(
-      "samples", \.samples, 1...64,
+      "samples", \.filterSize, 1...64,
       "how many recent samples are kept; the one with the lowest delay is used"),
     .time(
-      "step_above", \.stepAbove, .zero...(.seconds(86_400)),
+      "step_above", \.stepThreshold, .zero...(.seconds(86_400)),
       "the step threshold: larger offsets are stepped, and smaller ones slewed"),
-    .count("slew", \.slew, 1...100_000, "the slew rate, in microseconds per second"),
+    .count("slew", \.slewRate, 1...100_000, "the slew rate, in microseconds per second"),
     .time("turnaround", \.turnaround, .zero...(.seconds(10)), "how long the server takes to respond"),
-    .choice("lease_by", \.leaseBy, "which clock times a lease: the wall clock or the monotonic clock"),
+    .choice("lease_by", \.leaseClock, "which clock times a lease: the wall clock or the monotonic clock"),
   ]
 
   static let invariants = [
@@ -56,22 +56,22 @@ struct CristianNTP: System {
   static let eventualInvariants = [
     Invariant<Peer>("every client gets the time from the server") { peers in
       // The latest request may still be in flight.
-      peers.allSatisfy { $0.isServer || ($0.missed <= 1 && $0.latest != nil) }
+      peers.allSatisfy { $0.isServer || ($0.unansweredCount <= 1 && $0.currentSample != nil) }
     }
   ]
 
-  static let settling = Duration.seconds(35)
+  static let defaultRecoveryTime = Duration.seconds(35)
 
-  var recovery: Duration {
-    let twoPolls: Duration = poll * 2 + turnaround
-    return max(Self.settling, twoPolls + .seconds(3))
+  var recoveryTime: Duration {
+    let twoPolls: Duration = pollInterval * 2 + turnaround
+    return max(Self.defaultRecoveryTime, twoPolls + .seconds(3))
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
     Peer(server: id == nodes.first ? nil : nodes.first, settings: self)
   }
 
-  func adjust(_ node: inout Peer) { node.settings = self }
+  func reconfigure(_ node: inout Peer) { node.settings = self }
 
   /// The four timestamps of one exchange with the server.
   struct Sample: Equatable, Sendable {
@@ -114,24 +114,24 @@ struct CristianNTP: System {
     }
 
     /// A sample in the clock filter.
-    private struct Received: Sendable {
+    private struct FilterEntry: Sendable {
       let sample: Sample
       /// How far the wall clock was ahead of the monotonic clock when the sample arrived.
-      let lead: Duration
+      let wallClockLead: Duration
     }
 
     /// The server to poll, or nil on the server itself.
     let server: NodeID?
     fileprivate(set) var settings: CristianNTP
     /// When the outstanding request was sent, or nil if there isn't one.
-    private var asked: Instant?
+    private var requestTime: Instant?
     /// The clock filter: the most recent samples, oldest first.
-    private var received: [Received] = []
+    private var clockFilter: [FilterEntry] = []
     /// The sample that was used most recently.
-    fileprivate private(set) var latest: Sample?
+    fileprivate private(set) var currentSample: Sample?
     /// The server's estimated offset at the time that sample was used.
     private var offset = Duration.zero
-    fileprivate private(set) var missed = 0
+    fileprivate private(set) var unansweredCount = 0
     private var leases: [Lease] = []
 
     init(server: NodeID?, settings: CristianNTP) {
@@ -146,20 +146,20 @@ struct CristianNTP: System {
         .text($0.isServer ? "server" : "client")
       },
       NodeField("offset", .time, "how far ahead it thinks the server is, from the last sample it used") {
-        $0.latest == nil ? .none : .time($0.offset)
+        $0.currentSample == nil ? .none : .time($0.offset)
       },
       NodeField("delay", .time, "that sample's round-trip delay") { node in
-        node.latest.map { .time($0.delay) } ?? .none
+        node.currentSample.map { .time($0.delay) } ?? .none
       },
       NodeField("bound", .time, "half the delay: the offset's maximum error") { node in
-        node.latest.map { .time($0.delay / 2) } ?? .none
+        node.currentSample.map { .time($0.delay / 2) } ?? .none
       },
-      NodeField("t1", .time, "when it sent the request, by its own clock") { time($0.latest?.t1) },
-      NodeField("t2", .time, "when the server got the request, by its clock") { time($0.latest?.t2) },
-      NodeField("t3", .time, "when the server replied, by its clock") { time($0.latest?.t3) },
-      NodeField("t4", .time, "when it received the reply, by its own clock") { time($0.latest?.t4) },
+      NodeField("t1", .time, "when it sent the request, by its own clock") { time($0.currentSample?.t1) },
+      NodeField("t2", .time, "when the server got the request, by its clock") { time($0.currentSample?.t2) },
+      NodeField("t3", .time, "when the server replied, by its clock") { time($0.currentSample?.t3) },
+      NodeField("t4", .time, "when it received the reply, by its own clock") { time($0.currentSample?.t4) },
       NodeField("missed", .int, "unanswered requests since the last reply") {
-        $0.isServer ? .none : .int($0.missed)
+        $0.isServer ? .none : .int($0.unansweredCount)
       },
       NodeField("leases", .int, "how many leases it holds") { .int($0.leases.count) },
     ]
@@ -169,15 +169,15 @@ struct CristianNTP: System {
     private static func time(_ instant: Instant?) -> Value { instant.map { .time($0 - .zero) } ?? .none }
 
     mutating func start(_ io: inout Effects<Self>) {
-      if !isServer { io.setTimer(.poll, after: min(settings.poll, .seconds(1))) }
+      if !isServer { io.setTimer(.poll, after: min(settings.pollInterval, .seconds(1))) }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
-      case .poll: ask(&io)
+      case .poll: poll(&io)
       case .respond(let client, let t1, let t2):
         io.send(.response(t1: t1, t2: t2, t3: io.clock), to: client)
-      case .lease: endLeases(&io)
+      case .lease: expireLeases(&io)
       }
     }
 
@@ -191,49 +191,52 @@ struct CristianNTP: System {
         }
       case .response(let t1, let t2, let t3):
         // RFC 5905, section 8: a response that doesn't match the latest request is bogus.
-        guard asked == t1 else { return }
-        asked = nil
-        missed = 0
-        take(Sample(t1, t2, t3, io.clock), &io)
+        guard requestTime == t1 else { return }
+        requestTime = nil
+        unansweredCount = 0
+        addSample(Sample(t1, t2, t3, io.clock), &io)
       }
     }
 
     // MARK: The clock
 
-    private mutating func ask(_ io: inout Effects<Self>) {
+    private mutating func poll(_ io: inout Effects<Self>) {
       guard let server else { return }
-      asked = io.clock
-      missed += 1
+      requestTime = io.clock
+      unansweredCount += 1
       io.send(.request(t1: io.clock), to: server)
-      io.setTimer(.poll, after: settings.poll)
+      io.setTimer(.poll, after: settings.pollInterval)
     }
 
-    private mutating func take(_ sample: Sample, _ io: inout Effects<Self>) {
+    private mutating func addSample(_ sample: Sample, _ io: inout Effects<Self>) {
       // A negative delay means that a clock was stepped during the exchange.
       guard sample.delay >= .zero else {
         io.note("discards a sample with a negative delay")
         return
       }
       let wallClockLead = io.clock - io.monotonic
-      received = received.suffix(settings.samples - 1) + [Received(sample: sample, lead: wallClockLead)]
+      clockFilter =
+        clockFilter.suffix(settings.filterSize - 1) + [
+          FilterEntry(sample: sample, wallClockLead: wallClockLead)
+        ]
       // RFC 5905, section 10: use the sample with the lowest delay, however old it is, but only once. The
       // filter drops its oldest samples first, so a new best sample is always newer than the last one used.
-      guard let best = received.reversed().min(by: { $0.sample.delay < $1.sample.delay }),
-        best.sample != latest
+      guard let best = clockFilter.reversed().min(by: { $0.sample.delay < $1.sample.delay }),
+        best.sample != currentSample
       else {
-        io.note("skips this sample: one of the last \(received.count) had a lower delay")
+        io.note("skips this sample: one of the last \(clockFilter.count) had a lower delay")
         return
       }
-      latest = best.sample
+      currentSample = best.sample
       // Allow for any slewing since that sample arrived.
-      offset = best.sample.offset - (wallClockLead - best.lead)
-      if abs(offset.inMicroseconds) > settings.stepAbove.inMicroseconds {
+      offset = best.sample.offset - (wallClockLead - best.wallClockLead)
+      if abs(offset.inMicroseconds) > settings.stepThreshold.inMicroseconds {
         // RFC 5905: a step clears the filter, because its offsets were measured against the old clock.
-        received = []
+        clockFilter = []
         io.adjustClock(by: offset)
         io.note("steps its clock \(Self.direction(offset)) by \(Self.milliseconds(offset))")
       } else {
-        io.slewClock(by: offset, ppm: settings.slew)
+        io.slewClock(by: offset, ppm: settings.slewRate)
         if offset == .zero {
           io.note("measures an offset of zero")
           return
@@ -253,8 +256,8 @@ struct CristianNTP: System {
 
     // MARK: Leases
 
-    private func reading(_ io: Effects<Self>) -> Instant {
-      settings.leaseBy == .wall ? io.clock : io.monotonic
+    private func leaseTime(_ io: Effects<Self>) -> Instant {
+      settings.leaseClock == .wall ? io.clock : io.monotonic
     }
 
     /// The maximum time between checks for expired leases.
@@ -262,24 +265,24 @@ struct CristianNTP: System {
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       let length = request.length
-      let now = reading(io)
+      let now = leaseTime(io)
       leases.append(Lease(call: call, length: length, end: now + length))
-      lookAgain(&io)
+      scheduleLeaseCheck(&io)
     }
 
-    private mutating func endLeases(_ io: inout Effects<Self>) {
-      let now = reading(io)
+    private mutating func expireLeases(_ io: inout Effects<Self>) {
+      let now = leaseTime(io)
       for lease in leases where now >= lease.end {
         io.reply(.time(lease.length), to: lease.call)
       }
       leases.removeAll { now >= $0.end }
-      lookAgain(&io)
+      scheduleLeaseCheck(&io)
     }
 
-    private func lookAgain(_ io: inout Effects<Self>) {
+    private func scheduleLeaseCheck(_ io: inout Effects<Self>) {
       guard let end = leases.map(\.end).min() else { return }
       // Wait at least 1 ms, because a very short remaining time could round down to zero.
-      io.setTimer(.lease, after: max(.milliseconds(1), min(end - reading(io), Self.leaseCheckInterval)))
+      io.setTimer(.lease, after: max(.milliseconds(1), min(end - leaseTime(io), Self.leaseCheckInterval)))
     }
   }
 }
@@ -320,7 +323,7 @@ private struct LeaseMonitor: Monitor {
       // If the network duplicated the request, the first copy is the first to get a response.
       if earliestEnds[lease] == nil { earliestEnds[lease] = end }
     }
-    return step.answered.allSatisfy { call in
+    return step.answeredCalls.allSatisfy { call in
       let earliestEnd = earliestEnds.removeValue(forKey: Lease(node: step.node, call: call)) ?? .zero
       return earliestEnd <= step.monotonic
     }

@@ -13,10 +13,10 @@ import Engine
 /// IR2. Hybrid timestamps follow Kulkarni et al., "Logical Physical Clocks", OPODIS 2014, with both parts
 /// packed into one number.
 struct LWWRegister: System {
-  enum Stamping: String, CaseIterable, Sendable { case clock, version, hybrid }
+  enum TimestampKind: String, CaseIterable, Sendable { case clock, version, hybrid }
 
-  var stamp = Stamping.clock
-  var retry = Duration.milliseconds(500)
+  var timestampKind = TimestampKind.clock
+  var retryInterval = Duration.milliseconds(500)
 
   init() {}
 
@@ -27,7 +27,7 @@ struct LWWRegister: System {
       "Johnson & Thomas, The Maintenance of Duplicate Databases, RFC 677 (1975)",
       "Lamport, Time, Clocks, and the Ordering of Events, CACM 21(7), 1978",
     ],
-    leftOut: "deletes, and restoring a replica that lost its disk",
+    omissions: "deletes, and restoring a replica that lost its disk",
     shape: .row, nodes: ["A", "B"],
     clients: [Client(name: "ann", near: "A"), Client(name: "ben", near: "B")],
     examples: ["write title draft", "write title final", "read title"])
@@ -35,15 +35,16 @@ struct LWWRegister: System {
   static let latency = Duration.milliseconds(75)
 
   static let parameters: [Parameter<LWWRegister>] = [
-    .choice("stamp", \.stamp, "how writes are ordered: by clock, version number, or both"),
+    .choice("stamp", \.timestampKind, "how writes are ordered: by clock, version number, or both"),
     .time(
-      "retry", \.retry, .milliseconds(10)...(.seconds(10)), "how long a replica waits before resending"
+      "retry", \.retryInterval, .milliseconds(10)...(.seconds(10)),
+      "how long a replica waits before resending"
     ),
   ]
 
   static let invariants = [
     Invariant<Register>("no write loses to a value its replica already had") { registers in
-      registers.allSatisfy { $0.overruled == 0 }
+      registers.allSatisfy { $0.discardedWriteCount == 0 }
     }
   ]
 
@@ -59,7 +60,7 @@ struct LWWRegister: System {
     return Register(id: id, peers: nodes.filter { $0 != id }, settings: self, disk: disk)
   }
 
-  func adjust(_ node: inout Register) { node.settings = self }
+  func reconfigure(_ node: inout Register) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Register>]) -> SurvivingWrites {
     // Replication retries until it succeeds, so the highest timestamp on any replica eventually wins.
@@ -71,7 +72,7 @@ struct LWWRegister: System {
   }
 
   /// A stored value. Versions are ordered by timestamp, then by the replica that accepted the write.
-  struct Version: Hashable, Comparable, Sendable, Readable, CustomStringConvertible {
+  struct Version: Hashable, Comparable, Sendable, Inspectable, CustomStringConvertible {
     /// A clock reading in microseconds or, with `stamp version`, a version number starting from 1.
     var stamp: Int64
     var node: NodeID
@@ -93,7 +94,7 @@ struct LWWRegister: System {
     fileprivate(set) var versions: [Version] = []
     /// The call numbers of accepted writes. Without them, a duplicate would get a fresh timestamp and could
     /// overwrite a later write.
-    fileprivate var taken: Set<Int> = []
+    fileprivate var acceptedCalls: Set<Int> = []
   }
 
   /// One replica, which holds a register for each key.
@@ -113,16 +114,16 @@ struct LWWRegister: System {
     fileprivate(set) var settings: LWWRegister
     private(set) var disk: Disk
     /// For each peer, the versions it hasn't acknowledged yet.
-    private var owed: [[Version]]
+    private var unacknowledged: [[Version]]
     /// How many writes were accepted but immediately lost to a value this replica already had.
-    fileprivate private(set) var overruled = 0
+    fileprivate private(set) var discardedWriteCount = 0
 
     init(id: NodeID, peers: [NodeID], settings: LWWRegister, disk: Disk) {
       self.id = id
       self.peers = peers
       self.settings = settings
       self.disk = disk
-      owed = peers.map { _ in disk.versions }
+      unacknowledged = peers.map { _ in disk.versions }
     }
 
     private func version(of key: String) -> Version? { disk.versions.first { $0.key == key } }
@@ -138,24 +139,24 @@ struct LWWRegister: System {
         .list(node.disk.versions.map { .text($0.description) })
       },
       NodeField("overruled", .int, "writes it accepted but discarded in favor of a value it already had") {
-        .int($0.overruled)
+        .int($0.discardedWriteCount)
       },
     ]
 
     private var title: Version? { version(of: "title") }
 
     private func stampValue(_ version: Version) -> Value {
-      .list([.text(settings.text(version.stamp)), .node(version.node)])
+      .list([.text(settings.format(version.stamp)), .node(version.node)])
     }
 
-    mutating func start(_ io: inout Effects<Self>) { copyAgain(&io) }
-    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { copyAgain(&io) }
+    mutating func start(_ io: inout Effects<Self>) { resendUnacknowledged(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { resendUnacknowledged(&io) }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .read(let key): io.reply(version(of: key).map { .text($0.value) } ?? .none, to: call)
       case .write(let key, let value):
-        if disk.taken.insert(call.number).inserted {
+        if disk.acceptedCalls.insert(call.number).inserted {
           let stamp = self.stamp(for: key, at: io.clock)
           write(Version(stamp: stamp, node: id, key: key, value: value, call: call.number), &io)
         }
@@ -164,7 +165,7 @@ struct LWWRegister: System {
     }
 
     private func stamp(for key: String, at clock: Instant) -> Int64 {
-      switch settings.stamp {
+      switch settings.timestampKind {
       case .clock: clock.microseconds
       case .version: (version(of: key)?.stamp ?? 0) + 1
       case .hybrid: max(clock.microseconds, (disk.versions.map(\.stamp).max() ?? 0) + 1)
@@ -181,37 +182,40 @@ struct LWWRegister: System {
         io.send(.ack(version), to: sender)
       case .ack(let version):
         guard let peer = peers.firstIndex(of: sender) else { return }
-        owed[peer].removeAll { $0.key == version.key && $0 <= version }
+        unacknowledged[peer].removeAll { $0.key == version.key && $0 <= version }
       }
     }
 
     private mutating func write(_ version: Version, _ io: inout Effects<Self>) {
       let current = self.version(of: version.key)
       guard current == version || disk.versions.merge(version) else {
-        overruled += 1
-        let comparison = current.map { "\(settings.text($0.stamp)) > \(settings.text(version.stamp))" } ?? ""
+        discardedWriteCount += 1
+        let comparison =
+          current.map { "\(settings.format($0.stamp)) > \(settings.format(version.stamp))" } ?? ""
         io.note("acks the write but keeps \(current?.description ?? "its old value"): \(comparison)")
         return
       }
       for peer in peers.indices {
-        owed[peer].merge(version)
+        unacknowledged[peer].merge(version)
         io.send(.replicate(version), to: peers[peer])
       }
-      io.setTimer(.retry, after: settings.retry)
+      io.setTimer(.retry, after: settings.retryInterval)
     }
 
     /// Resends unacknowledged versions, in case a message or its ack was lost.
-    private func copyAgain(_ io: inout Effects<Self>) {
-      for (peer, versions) in zip(peers, owed) {
+    private func resendUnacknowledged(_ io: inout Effects<Self>) {
+      for (peer, versions) in zip(peers, unacknowledged) {
         for version in versions { io.send(.replicate(version), to: peer) }
       }
-      if owed.contains(where: { !$0.isEmpty }) { io.setTimer(.retry, after: settings.retry) }
+      if unacknowledged.contains(where: { !$0.isEmpty }) {
+        io.setTimer(.retry, after: settings.retryInterval)
+      }
     }
   }
 
   /// Formats a timestamp, such as `2.201s` or `v2`.
-  fileprivate func text(_ stamp: Int64) -> String {
-    if self.stamp == .version { return "v\(stamp)" }
+  fileprivate func format(_ stamp: Int64) -> String {
+    if self.timestampKind == .version { return "v\(stamp)" }
     let thousandths = String(abs(stamp) / 1_000 % 1_000 + 1_000).dropFirst()
     return "\(stamp < 0 ? "-" : "")\(abs(stamp) / 1_000_000).\(thousandths)s"
   }
@@ -234,7 +238,7 @@ extension [LWWRegister.Version] {
   }
 }
 
-extension LWWRegister.Disk: Readable {
+extension LWWRegister.Disk: Inspectable {
   /// Each key's value and the replica that accepted it.
   var fields: [Field] {
     versions.map { Field(name: $0.key, value: .list([.text($0.value), .text("by"), .node($0.node)])) }

@@ -13,9 +13,9 @@ import Engine
 struct TokenBank: System {
   enum Rule: String, CaseIterable, Sendable { case markers, naive }
 
-  var audit = Rule.markers
-  var senders = 3
-  var every = Duration.milliseconds(300)
+  var auditRule = Rule.markers
+  var senderCount = 3
+  var transferInterval = Duration.milliseconds(300)
 
   init() {}
 
@@ -26,19 +26,20 @@ struct TokenBank: System {
       "Chandy & Lamport, Distributed Snapshots: Determining Global States of Distributed Systems, TOCS 3(1), "
         + "1985"
     ],
-    leftOut: "links that drop, duplicate or reorder messages, and branches that crash during an audit",
+    omissions: "links that drop, duplicate or reorder messages, and branches that crash during an audit",
     shape: .ring, nodes: ["oslo", "bern", "rome"],
     clients: [Client(name: "auditor", near: "oslo", timeout: .seconds(5))],
-    examples: ["audit", "pay bern 50"], conserved: "coins")
+    examples: ["audit", "pay bern 50"], conservedQuantity: "coins")
 
   static let latency = Duration.milliseconds(200)
 
   static let parameters: [Parameter<Self>] = [
-    .choice("audit", \.audit, "how coins are counted: with markers, or by asking each branch what it holds"),
+    .choice(
+      "audit", \.auditRule, "how coins are counted: with markers, or by asking each branch what it holds"),
     .count(
-      "senders", \.senders, 0...10, "how many branches send coins on their own, starting from the first"),
+      "senders", \.senderCount, 0...10, "how many branches send coins on their own, starting from the first"),
     .time(
-      "every", \.every, .milliseconds(50)...(.seconds(60)),
+      "every", \.transferInterval, .milliseconds(50)...(.seconds(60)),
       "the average time between a branch's transfers, give or take 50%"),
   ]
 
@@ -55,8 +56,8 @@ struct TokenBank: System {
     ) { run in
       run.replicas.flatMap { $0.disk?.audits ?? [] }.map { audit in
         [
-          .text(audit.rule.rawValue), .bool(audit.isComplete), .int(audit.held + audit.moving),
-          .int(audit.held), .int(audit.moving),
+          .text(audit.rule.rawValue), .bool(audit.isComplete), .int(audit.balances + audit.inFlight),
+          .int(audit.balances), .int(audit.inFlight),
         ]
       }
     }
@@ -66,17 +67,18 @@ struct TokenBank: System {
     Invariant<Branch>("a completed snapshot counts every coin exactly once") { branches in
       branches.allSatisfy { branch in
         branch.disk.audits.allSatisfy {
-          $0.rule == .naive || !$0.isComplete || $0.held + $0.moving == branch.wealth
+          $0.rule == .naive || !$0.isComplete || $0.balances + $0.inFlight == branch.totalCoins
         }
       }
     },
     Invariant<Branch>("no branch creates coins") { branches in
-      branches.map(\.disk.coins).reduce(0, +) <= branches.first?.wealth ?? 0
+      branches.map(\.disk.coins).reduce(0, +) <= branches.first?.totalCoins ?? 0
     },
   ]
 
   static let eventualInvariants = [
-    Invariant<Branch>("every audit finishes") { branches in branches.allSatisfy { $0.counting == 0 } }
+    Invariant<Branch>("every audit finishes") { branches in branches.allSatisfy { $0.pendingAuditCount == 0 }
+    }
   ]
 
   static let survives: [FaultKind] = [.freeze, .slow, .clog, .clock]
@@ -90,7 +92,7 @@ struct TokenBank: System {
     }
   }
 
-  func adjust(_ node: inout Branch) { node.bank = self }
+  func reconfigure(_ node: inout Branch) { node.settings = self }
 
   enum Request: ClientRequest {
     case audit
@@ -142,70 +144,70 @@ struct TokenBank: System {
     struct Audit: Sendable, CustomStringConvertible {
       let call: CallID
       let rule: Rule
-      var held = 0
-      var moving = 0
+      var balances = 0
+      var inFlight = 0
       /// The number of branches that have not reported yet.
-      var missing: Int
-      var isComplete: Bool { missing == 0 }
-      var description: String { "\(held) + \(moving)\(isComplete ? "" : " so far")" }
+      var missingReports: Int
+      var isComplete: Bool { missingReports == 0 }
+      var description: String { "\(balances) + \(inFlight)\(isComplete ? "" : " so far")" }
     }
 
     /// This branch's part of a snapshot.
-    private struct Recording: Sendable {
+    private struct LocalSnapshot: Sendable {
       let audit: Int
-      let by: NodeID
-      let held: Int
-      var moving = 0
+      let initiator: NodeID
+      let balance: Int
+      var inFlight = 0
       /// The peers whose marker hasn't arrived yet. Coins received from them count as in flight.
-      var open: [NodeID]
+      var awaitingMarkerFrom: [NodeID]
     }
 
     private let id: NodeID
     private let peers: [NodeID]
     /// The total number of coins that the bank started with.
-    fileprivate let wealth: Int
-    fileprivate(set) var bank: TokenBank
+    fileprivate let totalCoins: Int
+    fileprivate(set) var settings: TokenBank
     private(set) var disk: Disk
-    private var recordings: [Recording] = []
-    private var isPaying = false
+    private var snapshots: [LocalSnapshot] = []
+    private var isTransferScheduled = false
 
     fileprivate init(_ id: NodeID, _ nodes: [NodeID], _ settings: TokenBank, _ disk: Disk) {
       self.id = id
-      self.bank = settings
+      self.settings = settings
       self.disk = disk
       peers = nodes.filter { $0 != id }
-      wealth = 100 + 300 * nodes.count
+      totalCoins = 100 + 300 * nodes.count
     }
 
-    fileprivate var counting: Int {
-      recordings.count { !$0.open.isEmpty } + disk.audits.count { !$0.isComplete }
+    fileprivate var pendingAuditCount: Int {
+      snapshots.count { !$0.awaitingMarkerFrom.isEmpty } + disk.audits.count { !$0.isComplete }
     }
 
     static let fields: [NodeField<Branch>] = [
       NodeField("coins", .int, "the coins that this branch holds") { .int($0.disk.coins) },
       NodeField("counting", .int, "how many audits are waiting here for a marker or a reply") {
-        .int($0.counting)
+        .int($0.pendingAuditCount)
       },
     ]
 
-    var badge: Badge { counting > 0 ? Badge("COUNT", tone: .waiting) : Badge() }
+    var badge: Badge { pendingAuditCount > 0 ? Badge("COUNT", tone: .waiting) : Badge() }
 
-    mutating func start(_ io: inout Effects<Self>) { payOn(&io) }
+    mutating func start(_ io: inout Effects<Self>) { scheduleTransfer(&io) }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      isPaying = false
-      guard pays else { return }
+      isTransferScheduled = false
+      guard isSender else { return }
       // Transfer multiples of ten, which are easier to follow on screen.
       let maxTens = min(10, disk.coins / 10)
       let peer = peers[Int(io.random.below(Int64(peers.count)))]
       if maxTens > 0 { pay(10 * (1 + Int(io.random.below(Int64(maxTens)))), to: peer, &io) }
-      payOn(&io)
+      scheduleTransfer(&io)
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      payOn(&io)
+      scheduleTransfer(&io)
       switch request {
-      case .audit: audit(call, &io)
+      case .audit: startAudit(call, &io)
       case .pay(let name, let coins):
         guard let peer = io.node(named: name), peers.contains(peer) else {
           io.reply(.text("no other branch is named \(name)"), to: call, .refused)
@@ -227,27 +229,30 @@ struct TokenBank: System {
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      payOn(&io)
+      scheduleTransfer(&io)
       switch message {
       case .coins(let coins):
         disk.coins += coins
-        for index in recordings.indices where recordings[index].open.contains(sender) {
-          recordings[index].moving += coins
+        for index in snapshots.indices where snapshots[index].awaitingMarkerFrom.contains(sender) {
+          snapshots[index].inFlight += coins
         }
-      case .marker(let audit, let initiator): take(markerOf: audit, begunBy: initiator, from: sender, &io)
+      case .marker(let audit, let initiator):
+        receiveMarker(for: audit, startedBy: initiator, from: sender, &io)
       case .request(let audit): io.send(.report(audit: audit, held: disk.coins, moving: 0), to: sender)
-      case .report(let audit, let balance, let inFlight): add(balance, inFlight, to: audit, &io)
+      case .report(let audit, let balance, let inFlight):
+        addReport(balance: balance, inFlight: inFlight, to: audit, &io)
       }
     }
 
     // MARK: Coins
 
-    private var pays: Bool { id.index < bank.senders && !peers.isEmpty }
+    private var isSender: Bool { id.index < settings.senderCount && !peers.isEmpty }
 
-    private mutating func payOn(_ io: inout Effects<Self>) {
-      guard pays, !isPaying else { return }
-      isPaying = true
-      io.setTimer(.pay, after: io.random.duration(bank.every / 2...bank.every * 3 / 2))
+    private mutating func scheduleTransfer(_ io: inout Effects<Self>) {
+      guard isSender, !isTransferScheduled else { return }
+      isTransferScheduled = true
+      io.setTimer(
+        .pay, after: io.random.duration(settings.transferInterval / 2...settings.transferInterval * 3 / 2))
     }
 
     private mutating func pay(_ coins: Int, to peer: NodeID, _ io: inout Effects<Self>) {
@@ -257,62 +262,63 @@ struct TokenBank: System {
 
     // MARK: Audits
 
-    private mutating func audit(_ call: CallID, _ io: inout Effects<Self>) {
+    private mutating func startAudit(_ call: CallID, _ io: inout Effects<Self>) {
       // Ignore a client's retry of an audit that has already started.
       if disk.audits.contains(where: { $0.call.number == call.number }) { return }
-      disk.audits.append(Audit(call: call, rule: bank.audit, missing: peers.count + 1))
-      switch bank.audit {
-      case .markers: record(call.number, begunBy: id, from: nil, &io)
+      disk.audits.append(Audit(call: call, rule: settings.auditRule, missingReports: peers.count + 1))
+      switch settings.auditRule {
+      case .markers: recordState(for: call.number, startedBy: id, from: nil, &io)
       case .naive:
         io.broadcast(.request(audit: call.number), to: peers)
-        add(disk.coins, 0, to: call.number, &io)
+        addReport(balance: disk.coins, inFlight: 0, to: call.number, &io)
       }
     }
 
-    private mutating func take(
-      markerOf audit: Int, begunBy initiator: NodeID, from sender: NodeID, _ io: inout Effects<Self>
+    private mutating func receiveMarker(
+      for audit: Int, startedBy initiator: NodeID, from sender: NodeID, _ io: inout Effects<Self>
     ) {
-      guard let index = recordings.firstIndex(where: { $0.audit == audit }) else {
-        record(audit, begunBy: initiator, from: sender, &io)
+      guard let index = snapshots.firstIndex(where: { $0.audit == audit }) else {
+        recordState(for: audit, startedBy: initiator, from: sender, &io)
         return
       }
-      guard !recordings[index].open.isEmpty else { return }
-      recordings[index].open.removeAll { $0 == sender }
-      reportIfWhole(recordings[index], &io)  // Marker-Receiving Rule, state already recorded
+      guard !snapshots[index].awaitingMarkerFrom.isEmpty else { return }
+      snapshots[index].awaitingMarkerFrom.removeAll { $0 == sender }
+      reportIfComplete(snapshots[index], &io)  // Marker-Receiving Rule, state already recorded
     }
 
     /// Records this branch's balance and sends its markers. The link that delivered the first marker is
     /// recorded as empty.
-    private mutating func record(
-      _ audit: Int, begunBy initiator: NodeID, from sender: NodeID?, _ io: inout Effects<Self>
+    private mutating func recordState(
+      for audit: Int, startedBy initiator: NodeID, from sender: NodeID?, _ io: inout Effects<Self>
     ) {
-      let snapshot = Recording(
-        audit: audit, by: initiator, held: disk.coins, open: peers.filter { $0 != sender })
-      recordings.append(snapshot)  // Marker-Receiving Rule, state not yet recorded
+      let snapshot = LocalSnapshot(
+        audit: audit, initiator: initiator, balance: disk.coins,
+        awaitingMarkerFrom: peers.filter { $0 != sender })
+      snapshots.append(snapshot)  // Marker-Receiving Rule, state not yet recorded
       io.broadcast(.marker(audit: audit, by: initiator), to: peers)  // Marker-Sending Rule
       io.note("records its balance of \(.int(disk.coins))")
-      reportIfWhole(snapshot, &io)
+      reportIfComplete(snapshot, &io)
     }
 
-    private mutating func reportIfWhole(_ snapshot: Recording, _ io: inout Effects<Self>) {
-      guard snapshot.open.isEmpty else { return }
-      if snapshot.by == id {
-        add(snapshot.held, snapshot.moving, to: snapshot.audit, &io)
+    private mutating func reportIfComplete(_ snapshot: LocalSnapshot, _ io: inout Effects<Self>) {
+      guard snapshot.awaitingMarkerFrom.isEmpty else { return }
+      if snapshot.initiator == id {
+        addReport(balance: snapshot.balance, inFlight: snapshot.inFlight, to: snapshot.audit, &io)
         return
       }
-      let report = Message.report(audit: snapshot.audit, held: snapshot.held, moving: snapshot.moving)
-      io.send(report, to: snapshot.by)
+      let report = Message.report(audit: snapshot.audit, held: snapshot.balance, moving: snapshot.inFlight)
+      io.send(report, to: snapshot.initiator)
     }
 
-    private mutating func add(_ balance: Int, _ inFlight: Int, to audit: Int, _ io: inout Effects<Self>) {
+    private mutating func addReport(balance: Int, inFlight: Int, to audit: Int, _ io: inout Effects<Self>) {
       guard let index = disk.audits.firstIndex(where: { $0.call.number == audit }),
         !disk.audits[index].isComplete
       else { return }
-      disk.audits[index].held += balance
-      disk.audits[index].moving += inFlight
-      disk.audits[index].missing -= 1
+      disk.audits[index].balances += balance
+      disk.audits[index].inFlight += inFlight
+      disk.audits[index].missingReports -= 1
       guard disk.audits[index].isComplete else { return }
-      let total = disk.audits[index].held + disk.audits[index].moving
+      let total = disk.audits[index].balances + disk.audits[index].inFlight
       io.note("has counted \(.int(total)) coins")
       io.reply(.int(total), to: disk.audits[index].call)
     }

@@ -17,7 +17,7 @@ struct VectorKV: System {
   enum Rule: String, CaseIterable, Sendable { case vectors, lamport }
 
   var rule = Rule.vectors
-  var sync = Duration.seconds(1)
+  var syncInterval = Duration.seconds(1)
 
   init() {}
 
@@ -29,7 +29,7 @@ struct VectorKV: System {
       "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007",
       "Preguiça et al., Dotted Version Vectors: Logical Clocks for Optimistic Replication, 2010",
     ],
-    leftOut: "version vector pruning",
+    omissions: "version vector pruning",
     shape: .ring, nodes: ["A", "B", "C"],
     clients: [Client(name: "ann", near: "A"), Client(name: "ben", near: "B")],
     examples: ["read plan", "write plan tea", "write plan cake", "merge plan both"])
@@ -43,7 +43,7 @@ struct VectorKV: System {
     .choice(
       "rule", \.rule, "which values are kept: all concurrent ones, or the one with the highest timestamp"),
     .time(
-      "sync", \.sync, .milliseconds(100)...(.seconds(60)),
+      "sync", \.syncInterval, .milliseconds(100)...(.seconds(60)),
       "how long a replica waits before resending unacknowledged writes"),
   ]
 
@@ -62,7 +62,7 @@ struct VectorKV: System {
         return item.versions.map { version in
           let client = run.operation(version.call).client
           return [
-            .node(id), .text(item.key), .text(version.value), .clock(version.clock.known.counts),
+            .node(id), .text(item.key), .text(version.value), .clock(version.clock.causalHistory.counts),
             .node(client),
           ]
         }
@@ -90,18 +90,18 @@ struct VectorKV: System {
         FieldSchema("merged", .bool, "whether it knowingly replaced two or more siblings"),
       ]
     ) { run in
-      run.replicas.flatMap { $0.disk?.written ?? [] }.map { write in
+      run.replicas.flatMap { $0.disk?.acceptedWrites ?? [] }.map { write in
         [
           .text(write.key), .text(write.version.value), .node(run.operation(write.version.call).client),
-          .node(write.version.clock.dot.node), .clock(write.version.clock.known.counts),
-          .bool(write.replaced > 1),
+          .node(write.version.clock.dot.node), .clock(write.version.clock.causalHistory.counts),
+          .bool(write.replacedCount > 1),
         ]
       }
     },
   ]
 
   private static func rows(
-    of run: Simulation<VectorKV>, _ body: (NodeID, Server.Item) -> [[Value]]
+    of run: Simulation<VectorKV>, _ body: (NodeID, Server.KeyState) -> [[Value]]
   ) -> [[Value]] {
     run.replicas.flatMap { replica in (replica.disk?.items ?? []).flatMap { body(replica.id, $0) } }
   }
@@ -110,7 +110,7 @@ struct VectorKV: System {
     Invariant<Server>("siblings are always concurrent") { servers in
       servers.allSatisfy { server in
         server.settings.rule == .lamport
-          || server.disk.items.allSatisfy { $0.versions == $0.versions.latest }
+          || server.disk.items.allSatisfy { $0.versions == $0.versions.withoutSuperseded }
       }
     },
     Invariant<Server>("each dot identifies exactly one write") { servers in
@@ -134,13 +134,13 @@ struct VectorKV: System {
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   /// A write survives as long as some replica holds it or a causally later value.
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     let disks = replicas.compactMap(\.disk)
     return .numbers(
-      disks.flatMap(\.written).filter { write in
+      disks.flatMap(\.acceptedWrites).filter { write in
         disks.contains { disk in
           disk.versions(of: write.key).contains { write.version.clock.isKnown(to: $0.clock) }
         }
@@ -152,17 +152,17 @@ struct VectorKV: System {
     let value: String
     let clock: DottedVersionVector
     /// The Lamport timestamp: one more than the highest its replica had seen.
-    let count: Int
+    let lamportTime: Int
     /// The number of the operation that wrote it.
     let call: Int
 
     private static func isOlder(_ a: Version, _ b: Version) -> Bool {
-      (a.count, a.clock.dot.node) < (b.count, b.clock.dot.node)
+      (a.lamportTime, a.clock.dot.node) < (b.lamportTime, b.clock.dot.node)
     }
 
     /// Returns the versions that survive under `rule`. The result doesn't depend on the order of `versions`.
     static func latest(of versions: [Version], by rule: Rule) -> [Version] {
-      if rule == .vectors { return versions.latest }
+      if rule == .vectors { return versions.withoutSuperseded }
       guard let winner = versions.max(by: isOlder) else { return [] }
       return [winner]
     }
@@ -170,7 +170,7 @@ struct VectorKV: System {
     var description: String { text(.vectors) }
 
     func text(_ rule: Rule) -> String {
-      rule == .vectors ? "\(value) \(clock)" : "\(value) L\(count)"
+      rule == .vectors ? "\(value) \(clock)" : "\(value) L\(lamportTime)"
     }
   }
 }
@@ -179,8 +179,8 @@ extension VectorKV {
   enum Request: ClientRequest {
     case read(key: String)
     /// `context` is nil if the client hasn't yet received a response for this key.
-    case write(key: String, value: String, context: KnownWrites?)
-    case merge(key: String, value: String, context: KnownWrites?)
+    case write(key: String, value: String, context: CausalContext?)
+    case merge(key: String, value: String, context: CausalContext?)
 
     static var usages: [Usage] {
       [
@@ -192,7 +192,7 @@ extension VectorKV {
 
     init?(words: [Word]) {
       let texts = words.map(\.text)
-      let context = texts.count == 5 && texts[3] == Self.contextWord ? KnownWrites(texts[4]) : nil
+      let context = texts.count == 5 && texts[3] == Self.contextWord ? CausalContext(texts[4]) : nil
       switch (texts.first, texts.count) {
       case ("read", 2): self = .read(key: texts[1])
       case ("write", 3), ("write", 5): self = .write(key: texts[1], value: texts[2], context: context)
@@ -204,8 +204,8 @@ extension VectorKV {
     /// The word that separates a write's value from its context.
     private static let contextWord = "after"
 
-    fileprivate static func context(_ key: String, _ writes: KnownWrites) -> Context {
-      Context(key: key, words: [Word(contextWord), Word(writes.description)])
+    fileprivate static func context(_ key: String, _ writes: CausalContext) -> ClientContext {
+      ClientContext(key: key, words: [Word(contextWord), Word(writes.description)])
     }
 
     var contextKey: String? { key }
@@ -236,34 +236,34 @@ extension VectorKV {
       /// All versions of a key that the sender holds.
       case replicate(key: String, versions: [Version])
       /// Reports which writes the sender has seen.
-      case ack(key: String, vector: KnownWrites)
+      case ack(key: String, vector: CausalContext)
     }
 
     enum Timer: String, CaseIterable, NamedKinds { case sync }
 
     /// The state of one key on a replica.
-    struct Item: Sendable {
+    struct KeyState: Sendable {
       let key: String
       var versions: [Version] = []
       /// Every write that has reached this replica, plus the writes in their contexts.
-      var seen: KnownWrites
+      var seen: CausalContext
     }
 
     /// A write that this replica accepted. Only tables and checks use this record, not the protocol.
-    struct Written: Sendable {
+    struct WriteRecord: Sendable {
       let key: String
       let version: Version
       /// How many versions the write superseded.
-      let replaced: Int
+      let replacedCount: Int
     }
 
-    struct Disk: Sendable, Readable {
-      var items: [Item] = []
+    struct Disk: Sendable, Inspectable {
+      var items: [KeyState] = []
       /// The key whose versions changed last.
-      var changedKey = ""
+      var lastChangedKey = ""
       /// The replica's Lamport clock.
-      var count = 0
-      var written: [Written] = []
+      var lamportTime = 0
+      var acceptedWrites: [WriteRecord] = []
 
       /// Each key's versions and seen writes, followed by a summary of the writes that this replica accepted.
       var fields: [Field] {
@@ -274,9 +274,10 @@ extension VectorKV {
           return Field(
             name: item.key, value: .table(values + [[.text("seen"), .text(item.seen.description)]]))
         }
-        let newest = written.last.map { Value.text("\($0.key)=\($0.version)") } ?? .none
+        let newest = acceptedWrites.last.map { Value.text("\($0.key)=\($0.version)") } ?? .none
         return keys + [
-          Field(name: "count", value: .int(count)), Field(name: "taken", value: .int(written.count)),
+          Field(name: "count", value: .int(lamportTime)),
+          Field(name: "taken", value: .int(acceptedWrites.count)),
           Field(name: "newest", value: newest),
         ]
       }
@@ -299,15 +300,15 @@ extension VectorKV {
     fileprivate(set) var settings: VectorKV
     private(set) var disk: Disk
     /// The writes that each node has acknowledged, by node index and then by key.
-    private var confirmed: [[String: KnownWrites]]
-    private var isWaiting = false
+    private var acknowledgedWrites: [[String: CausalContext]]
+    private var isSyncScheduled = false
 
     init(id: NodeID, nodes: [NodeID], settings: VectorKV, disk: Disk) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
-      confirmed = nodes.map { _ in [:] }
+      acknowledgedWrites = nodes.map { _ in [:] }
     }
 
     private var peers: [NodeID] { nodes.filter { $0 != id } }
@@ -315,8 +316,8 @@ extension VectorKV {
     static let fields: [NodeField<Server>] = [
       NodeField(
         "value", .text, "the value of its most recently changed key, with its vector or timestamp"
-      ) { node in node.changedVersions.first.map { .text($0.text(node.settings.rule)) } ?? .none },
-      NodeField("sibling", .text, "that value's siblings") { $0.otherValues },
+      ) { node in node.lastChangedVersions.first.map { .text($0.text(node.settings.rule)) } ?? .none },
+      NodeField("sibling", .text, "that value's siblings") { $0.siblingsValue },
       NodeField("keys", .int, "how many keys it holds") { .int($0.disk.items.count) },
     ]
 
@@ -326,25 +327,26 @@ extension VectorKV {
       return Badge(disk.items.isEmpty ? "NONE" : "ONE")
     }
 
-    private var changedVersions: [Version] { disk.versions(of: disk.changedKey) }
+    private var lastChangedVersions: [Version] { disk.versions(of: disk.lastChangedKey) }
 
-    private var otherValues: Value {
-      let siblings = changedVersions.dropFirst().map { $0.text(settings.rule) }
+    private var siblingsValue: Value {
+      let siblings = lastChangedVersions.dropFirst().map { $0.text(settings.rule) }
       return siblings.isEmpty ? .none : .text(siblings.joined(separator: ", "))
     }
 
-    mutating func start(_ io: inout Effects<Self>) { copyAgain(&io) }
-    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { copyAgain(&io) }
+    mutating func start(_ io: inout Effects<Self>) { resendUnacknowledged(&io) }
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { resendUnacknowledged(&io) }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .read(let key):
         let versions = disk.versions(of: key)
         io.reply(
-          .list(versions.map { .text($0.value) }), to: call, context: Request.context(key, known(versions)))
-      case .write(let key, let value, let context): write(key, value, after: context ?? nothing, call, &io)
+          .list(versions.map { .text($0.value) }), to: call,
+          context: Request.context(key, knownWrites(in: versions)))
+      case .write(let key, let value, let context): write(key, value, after: context ?? noWrites, call, &io)
       case .merge(let key, let value, let context):
-        var seenWrites = known(disk.versions(of: key))
+        var seenWrites = knownWrites(in: disk.versions(of: key))
         if let context { seenWrites.formUnion(context) }
         write(key, value, after: seenWrites, call, &io)
       }
@@ -353,13 +355,13 @@ extension VectorKV {
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .replicate(let key, let versions):
-        take(versions, of: key, &io)
+        applyReplicated(versions, of: key, &io)
         io.send(.ack(key: key, vector: seen(of: key)), to: sender)
       case .ack(let key, let vector):
-        let previous = confirmed[sender.index][key]
-        confirmed[sender.index][key] = previous?.union(vector) ?? vector
-        if isWaiting, !isBehind {
-          isWaiting = false
+        let previous = acknowledgedWrites[sender.index][key]
+        acknowledgedWrites[sender.index][key] = previous?.union(vector) ?? vector
+        if isSyncScheduled, !hasUnacknowledgedWrites {
+          isSyncScheduled = false
           io.cancel(.sync)
         }
       }
@@ -367,62 +369,62 @@ extension VectorKV {
 
     // MARK: Versions
 
-    private var nothing: KnownWrites { KnownWrites(nodes: nodes.count) }
+    private var noWrites: CausalContext { CausalContext(nodes: nodes.count) }
 
     /// Returns the context that a client gets by reading these versions.
-    private func known(_ versions: [Version]) -> KnownWrites {
-      versions.reduce(into: nothing) { $0.formUnion($1.clock.known) }
+    private func knownWrites(in versions: [Version]) -> CausalContext {
+      versions.reduce(into: noWrites) { $0.formUnion($1.clock.causalHistory) }
     }
 
-    private func seen(of key: String) -> KnownWrites {
-      disk.items.first { $0.key == key }?.seen ?? nothing
+    private func seen(of key: String) -> CausalContext {
+      disk.items.first { $0.key == key }?.seen ?? noWrites
     }
 
     /// Merges versions into a key's stored ones, dropping any that are superseded.
-    private mutating func keep(_ versions: [Version], of key: String) {
+    private mutating func store(_ versions: [Version], of key: String) {
       let index = disk.items.firstIndex { $0.key == key } ?? disk.items.count
-      if index == disk.items.count { disk.items.append(Item(key: key, seen: nothing)) }
-      disk.items[index].seen.formUnion(known(versions))
+      if index == disk.items.count { disk.items.append(KeyState(key: key, seen: noWrites)) }
+      disk.items[index].seen.formUnion(knownWrites(in: versions))
       let latest = Version.latest(of: disk.items[index].versions + versions, by: settings.rule)
-      if latest != disk.items[index].versions { disk.changedKey = key }
+      if latest != disk.items[index].versions { disk.lastChangedKey = key }
       disk.items[index].versions = latest
     }
 
     private mutating func write(
-      _ key: String, _ value: String, after context: KnownWrites, _ call: CallID, _ io: inout Effects<Self>
+      _ key: String, _ value: String, after context: CausalContext, _ call: CallID, _ io: inout Effects<Self>
     ) {
-      if let original = disk.written.first(where: { $0.version.call == call.number }) {
-        io.reply(.none, to: call, context: Request.context(key, original.version.clock.known))
+      if let original = disk.acceptedWrites.first(where: { $0.version.call == call.number }) {
+        io.reply(.none, to: call, context: Request.context(key, original.version.clock.causalHistory))
         return
       }
-      disk.count += 1
-      let dot = Dot(node: id, number: seen(of: key).last(of: id) + 1)
+      disk.lamportTime += 1
+      let dot = Dot(node: id, number: seen(of: key).maxNumber(of: id) + 1)
       let clock = DottedVersionVector(dot: dot, context: context)
-      let version = Version(value: value, clock: clock, count: disk.count, call: call.number)
+      let version = Version(value: value, clock: clock, lamportTime: disk.lamportTime, call: call.number)
       let replacedCount = disk.versions(of: key).count { context.contains($0.clock.dot) }
-      let record = Written(key: key, version: version, replaced: replacedCount)
-      disk.written.append(record)
-      keep([version], of: key)
-      say(record, beside: disk.versions(of: key), &io)
-      io.reply(.none, to: call, context: Request.context(key, clock.known))
+      let record = WriteRecord(key: key, version: version, replacedCount: replacedCount)
+      disk.acceptedWrites.append(record)
+      store([version], of: key)
+      noteWrite(record, among: disk.versions(of: key), &io)
+      io.reply(.none, to: call, context: Request.context(key, clock.causalHistory))
       for peer in peers { io.send(.replicate(key: key, versions: disk.versions(of: key)), to: peer) }
-      waitForOthers(&io)
+      scheduleSync(&io)
     }
 
-    private func say(_ record: Written, beside versions: [Version], _ io: inout Effects<Self>) {
+    private func noteWrite(_ record: WriteRecord, among versions: [Version], _ io: inout Effects<Self>) {
       let text = record.version.text(settings.rule)
       if versions.count > 1 {
         io.note("keeps \(text) as a sibling of values its client hasn't read")
-      } else if record.replaced > 1 {
-        io.note("replaces \(record.replaced) siblings with \(text)")
+      } else if record.replacedCount > 1 {
+        io.note("replaces \(record.replacedCount) siblings with \(text)")
       }
     }
 
-    private mutating func take(_ versions: [Version], of key: String, _ io: inout Effects<Self>) {
+    private mutating func applyReplicated(_ versions: [Version], of key: String, _ io: inout Effects<Self>) {
       let oldVersions = disk.versions(of: key)
       let rule = settings.rule
-      disk.count = versions.map(\.count).reduce(disk.count, max)
-      keep(versions, of: key)
+      disk.lamportTime = versions.map(\.lamportTime).reduce(disk.lamportTime, max)
+      store(versions, of: key)
       let newVersions = disk.versions(of: key)
       let lostVersions = (oldVersions + versions).filter { version in
         !newVersions.contains { version.clock.isKnown(to: $0.clock) }
@@ -441,27 +443,29 @@ extension VectorKV {
 
     /// Whether `peer` has yet to acknowledge a version that this replica wrote. A version's writer is
     /// responsible for resending it until every peer has.
-    private func lacks(_ peer: NodeID, _ item: Item) -> Bool {
-      let peerWrites = confirmed[peer.index][item.key] ?? nothing
+    private func needsResend(_ peer: NodeID, _ item: KeyState) -> Bool {
+      let peerWrites = acknowledgedWrites[peer.index][item.key] ?? noWrites
       return item.versions.contains { $0.clock.dot.node == id && !peerWrites.contains($0.clock.dot) }
     }
 
-    private var isBehind: Bool { disk.items.contains { item in peers.contains { lacks($0, item) } } }
+    private var hasUnacknowledgedWrites: Bool {
+      disk.items.contains { item in peers.contains { needsResend($0, item) } }
+    }
 
-    private mutating func copyAgain(_ io: inout Effects<Self>) {
-      isWaiting = false
+    private mutating func resendUnacknowledged(_ io: inout Effects<Self>) {
+      isSyncScheduled = false
       for item in disk.items {
-        for peer in peers where lacks(peer, item) {
+        for peer in peers where needsResend(peer, item) {
           io.send(.replicate(key: item.key, versions: item.versions), to: peer)
         }
       }
-      waitForOthers(&io)
+      scheduleSync(&io)
     }
 
-    private mutating func waitForOthers(_ io: inout Effects<Self>) {
-      guard !isWaiting, isBehind else { return }
-      isWaiting = true
-      io.setTimer(.sync, after: settings.sync)
+    private mutating func scheduleSync(_ io: inout Effects<Self>) {
+      guard !isSyncScheduled, hasUnacknowledgedWrites else { return }
+      isSyncScheduled = true
+      io.setTimer(.sync, after: settings.syncInterval)
     }
   }
 }

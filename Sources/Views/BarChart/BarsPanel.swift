@@ -13,24 +13,24 @@ struct BarsPanel: Panel {
       parseArgument: parseArgument))
 
   /// The table and column, such as `nodes balance`, or nil for the lesson's choice.
-  private var subject: String?
+  private var requestedColumn: String?
   /// The number of rows scrolled off the top.
   private var offset = 0
   private(set) var preferredSize: PreferredSize? = PreferredSize(size: Size(36, 8), minimumWidth: 28)
 
   private typealias Quantity = (table: TableSchema, field: FieldSchema)
 
-  private static func numbers(of table: TableSchema) -> [FieldSchema] {
-    table.fields.dropFirst().filter { $0.name != "index" && $0.type.isNumber }
+  private static func numericFields(of table: TableSchema) -> [FieldSchema] {
+    table.fields.dropFirst().filter { $0.name != "index" && $0.type.isNumeric }
   }
 
   private func quantity(in context: ViewContext) -> Quantity? {
     let schema = context.world.schema
-    let words = (subject ?? context.lessonArgument(for: Self.id) ?? "").split(separator: " ")
+    let words = (requestedColumn ?? context.lessonArgument(for: Self.id) ?? "").split(separator: " ")
     let name = words.first.map(String.init) ?? "nodes"
     guard let table = schema.tables.first(where: { $0.name == name }) else { return nil }
     // Prefer the system's own fields to the clocks that every node has.
-    let fields = Self.numbers(of: table)
+    let fields = Self.numericFields(of: table)
     let systemField = fields.first(where: schema.nodeFields.contains)
     let field = fields.first { words.count > 1 && $0.name == words[1] } ?? systemField ?? fields.first
     return field.map { (table, $0) }
@@ -71,16 +71,16 @@ struct BarsPanel: Panel {
         let y = inside.y + row * rowHeight
         let fraction = maxAmount > 0 ? max(0, bar.amount) / maxAmount : 0
         let length = fraction > 0 ? max(1, Int((fraction * Double(maxLength)).rounded())) : 0
-        canvas.write(bar.name.fitted(to: nameWidth), at: Point(inside.x + 1, y))
+        canvas.write(bar.name.truncated(to: nameWidth), at: Point(inside.x + 1, y))
         canvas.write(String(repeating: "█", count: length), at: Point(x, y), style: theme.style(.accent))
         canvas.write(bar.text, at: Point(x + length + (length > 0 ? 1 : 0), y))
       }
       if rows.isEmpty {
         let message = "No rows yet."
-        canvas.write(message.fitted(to: max(0, inside.width - 2)), at: Point(inside.x + 1, inside.y))
+        canvas.write(message.truncated(to: max(0, inside.width - 2)), at: Point(inside.x + 1, inside.y))
       }
     }
-    theme.settle(&canvas, in: rect)
+    theme.applyASCIIFallback(&canvas, in: rect)
   }
 
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
@@ -99,21 +99,22 @@ struct BarsPanel: Panel {
   }
 
   private mutating func show(_ argument: String, in context: ViewContext) -> [Intent] {
-    let tables = context.world.schema.tables.filter { !Self.numbers(of: $0).isEmpty }
+    let tables = context.world.schema.tables.filter { !Self.numericFields(of: $0).isEmpty }
     let words = argument.split(separator: " ").map(String.init)
     if let name = words.first {
       guard let table = tables.first(where: { $0.name == name }) else {
-        return [.say(unknownName("No table with numbers", name, among: tables.map(\.name)))]
+        return [.showMessage(unknownNameMessage("No table with numbers", name, among: tables.map(\.name)))]
       }
-      let fields = Self.numbers(of: table).map(\.name)
+      let fields = Self.numericFields(of: table).map(\.name)
       if words.count > 1, !fields.contains(words[1]) {
-        return [.say(unknownName("No column with numbers", words[1], among: fields))]
+        return [.showMessage(unknownNameMessage("No column with numbers", words[1], among: fields))]
       }
-      subject = argument
+      requestedColumn = argument
       offset = 0
     }
     return [
-      .say(quantity(in: context).map { "\($0.field.name): \($0.field.sentence)" } ?? "No numeric data.")
+      .showMessage(
+        quantity(in: context).map { "\($0.field.name): \($0.field.summary)" } ?? "No numeric data.")
     ]
   }
 
@@ -126,7 +127,7 @@ struct BarsPanel: Panel {
       offset = (offset + move.step).clamped(toLast: count - visibleRows)
       return []
     }
-    guard let next = Self.numbers(of: table).cycle(from: field, by: move.step) else { return [] }
+    guard let next = Self.numericFields(of: table).cycle(from: field, by: move.step) else { return [] }
     return show("\(table.name) \(next.name)", in: context)
   }
 }

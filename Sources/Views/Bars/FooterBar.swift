@@ -5,13 +5,13 @@ package struct FooterBar: Pane {
   package var items: [(key: String, label: String)]
 
   /// The number of trailing items, typically help and quit, that stay visible when not everything fits.
-  package var pinned: Int
+  package var pinnedCount: Int
 
   package var theme: Theme
 
-  package init(items: [(key: String, label: String)], pinned: Int = 0, theme: Theme) {
+  package init(items: [(key: String, label: String)], pinnedCount: Int = 0, theme: Theme) {
     self.items = items
-    self.pinned = min(pinned, items.count)
+    self.pinnedCount = min(pinnedCount, items.count)
     self.theme = theme
   }
 
@@ -27,7 +27,7 @@ package struct FooterBar: Pane {
         }
         canvas.write(spans, at: Point(rect.x + 1, rect.y + row), width: rect.width - 2)
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
@@ -38,39 +38,40 @@ package struct FooterBar: Pane {
     guard rows.indices.contains(point.y - rect.y) else { return nil }
     var x = rect.x + 1
     for item in rows[point.y - rect.y] {
-      let itemWidth = Self.columns(item)
+      let itemWidth = Self.displayWidth(of: item)
       // Clicking the ellipsis opens the full list of keys.
-      if (x..<x + itemWidth).contains(point.x) { return Key(item.key == Self.more ? "?" : item.key) }
+      if (x..<x + itemWidth).contains(point.x) { return Key(item.key == Self.ellipsis ? "?" : item.key) }
       x += itemWidth + 2
     }
     return nil
   }
 
   private typealias Item = (key: String, label: String)
-  private static let more = "…"
+  private static let ellipsis = "…"
 
   /// Breaks the items into at most `count` rows. If they don't all fit, an ellipsis replaces the last ones
   /// before the pinned items.
   private func rows(width: Int, count: Int) -> [[Item]] {
-    let itemWidths = items.map(Self.columns)
-    let trailingWidths = [1] + itemWidths.suffix(pinned)
-    if let ends = flow(itemWidths, width: width, count: count) { return Self.cut(items, at: ends) }
+    let itemWidths = items.map(Self.displayWidth)
+    let trailingWidths = [1] + itemWidths.suffix(pinnedCount)
+    if let ends = rowEnds(itemWidths, width: width, count: count) { return Self.split(items, at: ends) }
     // Drop unpinned items from the end until the rest fit along with the ellipsis and the pinned items.
-    var leadingCount = max(0, items.count - pinned - 1)
+    var leadingCount = max(0, items.count - pinnedCount - 1)
     func ends(_ leadingCount: Int) -> [Int]? {
-      flow(Array(itemWidths.prefix(leadingCount)) + trailingWidths, width: width, count: count)
+      rowEnds(Array(itemWidths.prefix(leadingCount)) + trailingWidths, width: width, count: count)
     }
     while leadingCount > 0, ends(leadingCount) == nil { leadingCount -= 1 }
     guard let ends = ends(leadingCount) else { return [] }
-    return Self.cut(items.prefix(leadingCount) + [(Self.more, "")] + items.suffix(pinned), at: ends)
+    return Self.split(
+      items.prefix(leadingCount) + [(Self.ellipsis, "")] + items.suffix(pinnedCount), at: ends)
   }
 
-  private static func columns(_ item: Item) -> Int {
+  private static func displayWidth(of item: Item) -> Int {
     item.key.columns + (item.label.isEmpty ? 0 : item.label.columns + 1)
   }
 
   /// Returns the index just past the last item of each row, or nil if the items don't fit in `count` rows.
-  private func flow(_ itemWidths: [Int], width: Int, count: Int) -> [Int]? {
+  private func rowEnds(_ itemWidths: [Int], width: Int, count: Int) -> [Int]? {
     var ends: [Int] = []
     var usedWidth = 0
     for (index, itemWidth) in itemWidths.enumerated() {
@@ -84,7 +85,7 @@ package struct FooterBar: Pane {
     return ends + [itemWidths.count]
   }
 
-  private static func cut(_ items: [Item], at ends: [Int]) -> [[Item]] {
+  private static func split(_ items: [Item], at ends: [Int]) -> [[Item]] {
     zip([0] + ends, ends).map { Array(items[$0..<$1]) }
   }
 }

@@ -3,13 +3,13 @@ import TUI
 /// The bar that describes what just happened. It grows to two rows for a long message.
 package struct StatusBar: Pane {
   private let text: String
-  private let withoutHint: String
+  private let textWithoutHint: String
   package var theme: Theme
   package init(text: String, theme: Theme) { self.init(StatusLine(text: text), theme: theme) }
 
   package init(_ line: StatusLine, theme: Theme) {
-    text = Self.withoutCodeMarkers(line.whole)
-    withoutHint = Self.withoutCodeMarkers(line.text)
+    text = Self.withoutCodeMarkers(line.fullText)
+    textWithoutHint = Self.withoutCodeMarkers(line.text)
     self.theme = theme
   }
 
@@ -25,25 +25,27 @@ package struct StatusBar: Pane {
       for (row, line) in lines(width: rect.width - 2, rows: rect.height).enumerated() {
         canvas.write([Span(line)], at: Point(rect.x + 1, rect.y + row), width: rect.width - 2)
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   /// Returns the number of rows that the message needs, 1 or 2. The hint alone doesn't justify a second row.
-  package func wantedRows(width: Int) -> Int {
-    width < 3 || text.columns <= width - 2 || withoutHint.columns <= width - 2 ? 1 : 2
+  package func preferredRows(width: Int) -> Int {
+    width < 3 || text.columns <= width - 2 || textWithoutHint.columns <= width - 2 ? 1 : 2
   }
 
   /// Fits the message into `rows` lines, by dropping the hint if necessary and truncating as a last resort.
   func lines(width: Int, rows: Int) -> [String] {
     guard width > 0, rows > 0 else { return [] }
-    for candidate in [text, withoutHint] where candidate.columns <= width { return [candidate] }
-    for candidate in [text, withoutHint] {
+    for candidate in [text, textWithoutHint] where candidate.columns <= width { return [candidate] }
+    for candidate in [text, textWithoutHint] {
       let lines = Self.wrapped(candidate, width: width)
       if lines.count <= rows { return lines }
     }
-    let lines = Self.wrapped(withoutHint, width: width)
-    return lines.prefix(rows - 1) + [lines.dropFirst(rows - 1).joined(separator: " ").cut(to: width)]
+    let lines = Self.wrapped(textWithoutHint, width: width)
+    return lines.prefix(rows - 1) + [
+      lines.dropFirst(rows - 1).joined(separator: " ").truncatedAtWord(to: width)
+    ]
   }
 
   private static func wrapped(_ text: String, width: Int) -> [String] {

@@ -15,16 +15,16 @@ package struct StatusLine: Sendable {
   }
 
   /// The text followed by the hint.
-  package var whole: String { hint.map { "\(text) \($0)" } ?? text }
+  package var fullText: String { hint.map { "\(text) \($0)" } ?? text }
 }
 
 /// The key hints that can follow a status message.
 package enum StatusHint {
-  package static let goesThere = "Enter jumps there."
-  package static let asksOn = "y digs deeper, G returns."
-  package static let labelsAgain = "Try again: 1, 2 or 3."
-  package static let goesBack = "G jumps to the latest moment."
-  package static let findsEarlier = "n finds an earlier one."
+  package static let jumpToCause = "Enter jumps there."
+  package static let digDeeper = "y digs deeper, G returns."
+  package static let labelAgain = "Try again: 1, 2 or 3."
+  package static let returnToLatest = "G jumps to the latest moment."
+  package static let findEarlier = "n finds an earlier one."
 
   /// Returns the hint for a selected link.
   package static func linkKeys(isCut: Bool, isChanged: Bool) -> String {

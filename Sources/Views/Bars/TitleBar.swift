@@ -8,7 +8,7 @@ import Wording
 /// ```
 package struct TitleBar: Pane {
   /// The breadcrumbs, from the most general to the most specific.
-  package var crumbs: [String]
+  package var breadcrumbs: [String]
 
   package var isPlaying: Bool
   package var now: Instant
@@ -17,18 +17,18 @@ package struct TitleBar: Pane {
   package var speed: String
 
   /// Details such as `seed 42`, most important first. They're dropped from the end when space is tight.
-  package var facts: [String]
+  package var details: [String]
 
   package var theme: Theme
 
   package init(
-    crumbs: [String], isPlaying: Bool, now: Instant, speed: String, facts: [String], theme: Theme
+    breadcrumbs: [String], isPlaying: Bool, now: Instant, speed: String, details: [String], theme: Theme
   ) {
-    self.crumbs = crumbs
+    self.breadcrumbs = breadcrumbs
     self.isPlaying = isPlaying
     self.now = now
     self.speed = speed
-    self.facts = facts
+    self.details = details
     self.theme = theme
   }
 
@@ -36,25 +36,25 @@ package struct TitleBar: Pane {
     guard rect.width > 2, rect.height > 0 else { return }
     canvas.clipped(to: rect) { canvas in
       let state = isPlaying ? "> PLAYING" : "|| PAUSED"
-      let clockText = [state, minutes(now), "x\(speed)".padded(to: 6)].joined(separator: "  ")
+      let clockText = [state, stopwatchText(now), "x\(speed)".padded(to: 6)].joined(separator: "  ")
       let availableWidth = rect.width - 2
-      let breadcrumbsWidth = Self.columns(of: crumbs)
+      let breadcrumbsWidth = Self.columns(of: breadcrumbs)
       // The clock is always shown. Details are dropped before the breadcrumbs become unreadable.
       let minBreadcrumbsWidth = min(breadcrumbsWidth, max(18, availableWidth * 2 / 5))
       let maxDetailsWidth = availableWidth - minBreadcrumbsWidth - clockText.columns - 4
-      let detailsText = joined(facts, by: "   ", width: maxDetailsWidth)
+      let detailsText = joinedToFit(details, by: "   ", width: maxDetailsWidth)
       let trailingWidth = clockText.columns + (detailsText.isEmpty ? 0 : detailsText.columns + 2)
       let defaultStart = rect.x + rect.width * 38 / 100
       let maxStart = rect.maxX - 1 - trailingWidth
       let breadcrumbsEnd = rect.x + 1 + breadcrumbsWidth + 3
       let start = max(rect.x + 1, min(max(defaultStart, breadcrumbsEnd), maxStart))
-      write(on: &canvas, from: rect.x + 1, to: start - 2, y: rect.y)
+      drawBreadcrumbs(on: &canvas, from: rect.x + 1, to: start - 2, y: rect.y)
       let stateStyle = theme.style(isPlaying ? .good : .accent).adding(.bold)
       var x = canvas.write(state, at: Point(start, rect.y), style: stateStyle)
-      x = canvas.write("  \(minutes(now))", at: Point(x, rect.y))
+      x = canvas.write("  \(stopwatchText(now))", at: Point(x, rect.y))
       x = canvas.write("  x\(speed)".padded(to: 8), at: Point(x, rect.y), style: theme.style(.muted))
       canvas.write("  \(detailsText)", at: Point(x, rect.y), style: theme.style(.muted))
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
@@ -63,12 +63,12 @@ package struct TitleBar: Pane {
   }
 
   /// Draws the breadcrumbs. If they don't fit, the most general ones are truncated or dropped first.
-  private func write(on canvas: inout Canvas, from x: Int, to end: Int, y: Int) {
-    var names = crumbs
+  private func drawBreadcrumbs(on canvas: inout Canvas, from x: Int, to end: Int, y: Int) {
+    var names = breadcrumbs
     while names.count > 1, Self.columns(of: names) > end - x {
       let overflow = Self.columns(of: names) - (end - x)
       if names[0].columns - overflow >= 8 {
-        names[0] = names[0].fitted(to: names[0].columns - overflow)
+        names[0] = names[0].truncated(to: names[0].columns - overflow)
       } else {
         names.removeFirst()
       }

@@ -6,20 +6,20 @@ import Wording
 /// A quantity plotted over time, with one value per screen column.
 struct Chart {
   /// What the values measure. Latencies are in microseconds, and fractions in thousandths.
-  enum Unit { case perSecond, latency, share, count }
+  enum Unit { case perSecond, latency, fraction, count }
 
   var title: String
   var unit: Unit
   /// A title of about six characters, for single-row charts.
-  var short: String
+  var shortTitle: String
   /// One value per column, or nil for a column without data.
   var values: [Int?]
   /// For a gauge, its value right now, which the columns don't show until their interval ends.
-  var present: Int?
+  var currentValue: Int?
   /// A second series, drawn as a line above the filled one, along with the names of both.
   var line: (values: [Int?], name: String, fillName: String)?
   /// Whether the system defines this chart, as opposed to the built-in ones.
-  var isOwn = false
+  var isSystemDefined = false
   /// The series of a stacked chart, from the bottom up. `values` holds their sums.
   var layers: [Layer] = []
 
@@ -30,10 +30,10 @@ struct Chart {
 
   /// The top of the y axis. It's rounded up to 1, 2, 5, 10 and so on, so that the axis rarely changes. A
   /// system's own charts are often a single row high, so they use finer steps.
-  var top: Int {
-    if unit == .share { return 1000 }
+  var axisMax: Int {
+    if unit == .fraction { return 1000 }
     let maximum = (values + (line?.values ?? [])).compactMap { $0 }.max() ?? 0
-    if isOwn { return Self.ceiling(max(maximum, 10), by: Self.fine) }
+    if isSystemDefined { return Self.ceiling(max(maximum, 10), by: Self.fineSteps) }
     return Self.ceiling(max(maximum, unit == .latency ? 1000 : 5))
   }
 
@@ -47,14 +47,14 @@ struct Chart {
     return value
   }
 
-  private static let fine = [10, 12, 15, 20, 25, 30, 40, 50, 60, 80]
+  private static let fineSteps = [10, 12, 15, 20, 25, 30, 40, 50, 60, 80]
 
   func text(_ value: Int?) -> String {
     guard let value else { return "-" }
     return switch unit {
     case .perSecond: "\(value)/s"
-    case .latency: brief(Duration.microseconds(Int64(value)))
-    case .share: "\(value / 10)%"
+    case .latency: abbreviated(Duration.microseconds(Int64(value)))
+    case .fraction: "\(value / 10)%"
     case .count: "\(value)"
     }
   }
@@ -68,7 +68,7 @@ struct Chart {
   }
 
   /// Returns the character for one row of a bar that's up to `rows` high. Row 0 is at the bottom.
-  static func sign(_ value: Int?, of top: Int, row: Int, rows: Int, _ glyphs: GlyphLevel)
+  static func barSymbol(_ value: Int?, of top: Int, row: Int, rows: Int, _ glyphs: GlyphLevel)
     -> Unicode.Scalar
   {
     let levels: [Unicode.Scalar] =
@@ -91,20 +91,20 @@ package struct ChartColumns {
   package let width: Int64
 
   /// Merges buckets until there are at most `maxColumns`, and each lasts at least 100 ms.
-  package init(_ series: RunSeries, room: Int) {
+  package init(_ series: RunSeries, maxColumns: Int) {
     var factor = 1
     let factors = [2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 24, 30, 40, 50, 60, 80, 100, 150, 200, 300, 500, 1000]
     for candidate in factors {
       factor = candidate
       let columns = (series.buckets.count + candidate - 1) / candidate
-      if columns <= max(1, room), series.width * Int64(candidate) >= 100_000 { break }
+      if columns <= max(1, maxColumns), series.bucketWidth * Int64(candidate) >= 100_000 { break }
     }
     buckets = series.merged(by: factor)
-    width = series.width * Int64(factor)
+    width = series.bucketWidth * Int64(factor)
   }
 
   /// The last column whose interval has ended, or 0 if there is none.
-  var lastWhole: Int { max(0, buckets.count - 2) }
+  var lastComplete: Int { max(0, buckets.count - 2) }
 
   func column(of time: Instant) -> Int { Int(time.microseconds / width) }
 
@@ -114,24 +114,29 @@ package struct ChartColumns {
     if hasClients {
       charts = [
         Chart(
-          title: "Throughput (ok)", unit: .perSecond, short: "ok", values: buckets.map { rate($0.answered) }),
+          title: "Throughput (ok)", unit: .perSecond, shortTitle: "ok",
+          values: buckets.map { rate($0.successCount) }),
         Chart(
-          title: "Latency", unit: .latency, short: "took",
+          title: "Latency", unit: .latency, shortTitle: "took",
           values: buckets.map { $0.latency(percent: 50).map(Int.init) },
           line: (buckets.map { $0.latency(percent: 99).map(Int.init) }, "p99", "p50")),
         Chart(
-          title: "Availability: share that succeeded", unit: .share, short: "up",
+          title: "Availability: share that succeeded", unit: .fraction, shortTitle: "up",
           values: buckets.map(\.availability)),
-        Chart(title: "Pending operations", unit: .count, short: "waits", values: buckets.map(\.waiting)),
+        Chart(
+          title: "Pending operations", unit: .count, shortTitle: "waits", values: buckets.map(\.maxPending)),
       ]
     }
     charts.append(
-      Chart(title: "Messages in flight", unit: .count, short: "flying", values: buckets.map(\.inFlight)))
+      Chart(
+        title: "Messages in flight", unit: .count, shortTitle: "flying", values: buckets.map(\.maxInFlight)))
     return charts
   }
 
   func load(of node: NodeID) -> Chart {
-    Chart(title: "Load", unit: .perSecond, short: "load", values: buckets.map { rate($0.events[node.index]) })
+    Chart(
+      title: "Load", unit: .perSecond, shortTitle: "load",
+      values: buckets.map { rate($0.eventCounts[node.index]) })
   }
 
   private func rate(_ count: Int) -> Int? { Int(Int64(count) * 1_000_000 / width) }

@@ -8,39 +8,40 @@ package struct ChartsPane: Pane {
   var series: RunSeries
   var roster: Roster
   /// The series that the system defines. They're drawn first.
-  var own: [OwnSeries] = []
+  var systemSeries: [SystemSeries] = []
   var hasClients: Bool
   /// Whether any client has sent a request yet.
-  var hasAsked: Bool
+  var hasRequests: Bool
   /// The number of messages in flight right now.
-  package var flying = 0
+  package var inFlightCount = 0
   /// The number of operations pending right now.
-  package var waiting = 0
+  package var pendingCount = 0
   var now: Instant
-  var marks: [TimelinePane.Mark]
+  var markers: [TimelinePane.Marker]
   /// The instant whose values are shown, or nil for the last complete column.
   var cursor: Instant?
   var theme: Theme
   var isFocused: Bool
 
   package init(
-    series: RunSeries, roster: Roster, own: [OwnSeries] = [], hasClients: Bool, hasAsked: Bool, now: Instant,
-    marks: [TimelinePane.Mark], cursor: Instant? = nil, theme: Theme, isFocused: Bool
+    series: RunSeries, roster: Roster, systemSeries: [SystemSeries] = [], hasClients: Bool, hasRequests: Bool,
+    now: Instant,
+    markers: [TimelinePane.Marker], cursor: Instant? = nil, theme: Theme, isFocused: Bool
   ) {
     self.series = series
     self.roster = roster
-    self.own = own
+    self.systemSeries = systemSeries
     self.hasClients = hasClients
-    self.hasAsked = hasAsked
+    self.hasRequests = hasRequests
     self.now = now
-    self.marks = marks
+    self.markers = markers
     self.cursor = cursor
     self.theme = theme
     self.isFocused = isFocused
   }
 
   /// The number of rows that a chart needs to be legible.
-  private static let readable = 5
+  private static let legibleHeight = 5
 
   /// Returns the width of the y axis and its labels, to the left of a plot.
   private static func labelWidth(of width: Int) -> Int { width >= 40 ? 12 : 7 }
@@ -73,9 +74,9 @@ package struct ChartsPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
-    let columns = ChartColumns(series, room: Self.timeColumns(in: rect))
+    let columns = ChartColumns(series, maxColumns: Self.timeColumns(in: rect))
     canvas.clipped(to: rect) { canvas in
-      let unit = "\(brief(Duration.microseconds(columns.width))) per column"
+      let unit = "\(abbreviated(Duration.microseconds(columns.width))) per column"
       let title = rect.width >= 12 ? "Charts" : ""
       let frame = theme.frame(
         title, right: rect.width >= 40 ? unit : "", note: note(columns),
@@ -85,40 +86,42 @@ package struct ChartsPane: Pane {
         x: inside.x + 1, y: inside.y, width: max(0, inside.width - 2), height: inside.height)
       canvas.clipped(to: content) { canvas in
         if !content.isEmpty {
-          drawAll(columns, on: &canvas, in: content)
+          drawContent(columns, on: &canvas, in: content)
         }
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   /// Describes the interval that the displayed values cover.
   private func note(_ columns: ChartColumns) -> String {
-    let column = Int64(shownColumn(columns))
+    let column = Int64(selectedColumn(columns))
     let width = columns.width
-    let bounds = [column, column + 1].map { clock(Instant(microseconds: $0 * width)) }
+    let bounds = [column, column + 1].map { timestampText(Instant(microseconds: $0 * width)) }
     return (cursor == nil ? "counts are live, others for " : "values for ") + "\(bounds[0]) to \(bounds[1]) s"
   }
 
-  private func drawAll(_ columns: ChartColumns, on canvas: inout Canvas, in content: Rect) {
+  private func drawContent(_ columns: ChartColumns, on canvas: inout Canvas, in content: Rect) {
     var content = content
-    if hasClients, !hasAsked {
+    if hasClients, !hasRequests {
       let message = "No requests yet. Press i to send one."
       canvas.write(
-        message.fitted(to: content.width), at: Point(content.x, content.y), style: theme.style(.muted))
+        message.truncated(to: content.width), at: Point(content.x, content.y), style: theme.style(.muted))
       content = content.split(top: 1).1
     }
-    let systemCharts = columns.charts(of: own)
-    var charts = columns.charts(hasClients: hasAsked)
-    for index in charts.indices where cursor == nil { charts[index].present = present(charts[index].short) }
+    let systemCharts = columns.charts(of: systemSeries)
+    var charts = columns.charts(hasClients: hasRequests)
+    for index in charts.indices where cursor == nil {
+      charts[index].currentValue = gaugeValue(charts[index].shortTitle)
+    }
     let areas = Self.areas(content)
     if areas.count == 1 {
       let (chartArea, axis) = content.split(bottom: content.height >= 6 ? 1 : 0)
       // The system's own charts take priority over the built-in ones.
       let isTight =
-        !systemCharts.isEmpty && chartArea.height < systemCharts.count * Self.readable + charts.count
+        !systemCharts.isEmpty && chartArea.height < systemCharts.count * Self.legibleHeight + charts.count
       if isTight { charts = [] }
-      let remaining = max(0, chartArea.height - systemCharts.count * Self.readable)
+      let remaining = max(0, chartArea.height - systemCharts.count * Self.legibleHeight)
       let preferredLoadHeight = max(roster.nodes.count + 1, chartArea.height / 4)
       let loadHeight = isTight ? 0 : min(preferredLoadHeight, max(0, remaining - charts.count))
       let builtInHeight =
@@ -129,7 +132,7 @@ package struct ChartsPane: Pane {
       draw(systemCharts, columns, on: &canvas, in: top)
       draw(charts, columns, on: &canvas, in: above)
       drawLoad(columns, on: &canvas, in: below)
-      drawAxis(columns, on: &canvas, in: axis)
+      drawTimeAxis(columns, on: &canvas, in: axis)
       return
     }
     let left = areas[0]
@@ -149,28 +152,28 @@ package struct ChartsPane: Pane {
         upper = above
       }
       draw(group, columns, on: &canvas, in: upper)
-      drawAxis(columns, on: &canvas, in: axis)
+      drawTimeAxis(columns, on: &canvas, in: axis)
 
     }
   }
 
-  private func shownColumn(_ columns: ChartColumns) -> Int {
-    cursor.map { max(0, min(columns.buckets.count - 1, columns.column(of: $0))) } ?? columns.lastWhole
+  private func selectedColumn(_ columns: ChartColumns) -> Int {
+    cursor.map { max(0, min(columns.buckets.count - 1, columns.column(of: $0))) } ?? columns.lastComplete
   }
 
   /// Returns the current value of a gauge, given its chart's short title.
-  private func present(_ name: String) -> Int? {
+  private func gaugeValue(_ name: String) -> Int? {
     switch name {
-    case "flying": flying
-    case "waits": waiting
+    case "flying": inFlightCount
+    case "waits": pendingCount
     default: nil
     }
   }
 
   /// Returns the column whose values are printed next to a chart.
-  private func told(_ chart: Chart, _ columns: ChartColumns) -> Int {
-    let column = shownColumn(columns)
-    return cursor == nil ? chart.told(column) : column
+  private func reportedColumn(_ chart: Chart, _ columns: ChartColumns) -> Int {
+    let column = selectedColumn(columns)
+    return cursor == nil ? chart.lastColumnWithData(column) : column
   }
 
   /// Returns each chart's height. Space is split evenly, unless it's short and only some charts are stacked.
@@ -178,12 +181,12 @@ package struct ChartsPane: Pane {
   private func heights(_ charts: [Chart], in height: Int) -> [Int] {
     let stackedCount = charts.count { !$0.layers.isEmpty }
     let plainCount = charts.count - stackedCount
-    if stackedCount == 0 || plainCount == 0 || height >= charts.count * Self.readable {
+    if stackedCount == 0 || plainCount == 0 || height >= charts.count * Self.legibleHeight {
       let evenHeight = height / charts.count
       let spare = height % charts.count
       return charts.indices.map { max(1, evenHeight + ($0 < spare && evenHeight > 0 ? 1 : 0)) }
     }
-    let plainHeight = max(1, (height - stackedCount * Self.readable) / plainCount)
+    let plainHeight = max(1, (height - stackedCount * Self.legibleHeight) / plainCount)
     let stackedHeight = max(1, (height - plainHeight * plainCount) / stackedCount)
     return charts.map { $0.layers.isEmpty ? plainHeight : stackedHeight }
   }
@@ -198,7 +201,7 @@ package struct ChartsPane: Pane {
       if area.isEmpty { continue }
       if height < 2 {
         let row = Rect(x: area.x, y: area.y, width: area.width, height: 1)
-        drawRow(chart, chart.short, top: chart.top, columns, on: &canvas, in: row)
+        drawRow(chart, chart.shortTitle, top: chart.axisMax, columns, on: &canvas, in: row)
       } else {
         drawPlot(chart, columns, on: &canvas, in: area)
       }
@@ -210,7 +213,7 @@ package struct ChartsPane: Pane {
       drawStack(chart, columns, on: &canvas, in: rect)
       return
     }
-    let value = words(chart, columns)
+    let value = valueText(chart, columns)
     var title = chart.title
     if let line = chart.line {
       let swatch =
@@ -222,27 +225,27 @@ package struct ChartsPane: Pane {
       title += "  \(swatch) \(line.fillName)  ─ \(line.name)"
     }
     let titleWidth = max(0, rect.width - value.columns - 2)
-    canvas.write(title.fitted(to: titleWidth), at: Point(rect.x, rect.y), style: theme.style(.muted))
+    canvas.write(title.truncated(to: titleWidth), at: Point(rect.x, rect.y), style: theme.style(.muted))
     canvas.write(
       value, at: Point(rect.maxX - value.columns, rect.y), style: Style(attributes: .bold))
-    drawColumns(chart, top: chart.top, columns, on: &canvas, in: drawScale(chart, on: &canvas, in: rect))
+    drawColumns(chart, top: chart.axisMax, columns, on: &canvas, in: drawScale(chart, on: &canvas, in: rect))
   }
 
   /// Returns the value that's printed next to a chart.
-  private func words(_ chart: Chart, _ columns: ChartColumns) -> String {
-    if let value = chart.present { return chart.text(value) }
-    return chart.text(at: told(chart, columns))
+  private func valueText(_ chart: Chart, _ columns: ChartColumns) -> String {
+    if let value = chart.currentValue { return chart.text(value) }
+    return chart.text(at: reportedColumn(chart, columns))
   }
 
   /// Draws the y axis below the title, and returns the area that's left for the plot.
   private func drawScale(_ chart: Chart, on canvas: inout Canvas, in rect: Rect) -> Rect {
     let plot = Self.plot(in: rect.split(top: 1).1)
-    drawAxis(besides: plot, to: chart.text(chart.top), on: &canvas)
+    drawYAxis(beside: plot, topLabel: chart.text(chart.axisMax), on: &canvas)
     return plot
   }
 
   /// Draws a y axis, with a label such as `100/s┤` at the top and `0┤` at the bottom.
-  private func drawAxis(besides plot: Rect, to top: String, on canvas: inout Canvas) {
+  private func drawYAxis(beside plot: Rect, topLabel top: String, on canvas: inout Canvas) {
     let muted = theme.style(.muted)
     for y in plot.y..<plot.maxY {
       let label = if y == plot.y { top } else if y == plot.maxY - 1 { "0" } else { "" }
@@ -255,17 +258,17 @@ package struct ChartsPane: Pane {
 
   /// Draws a stacked chart under a legend such as `Work, per second  █ goodput 12  ▒ wasted 88`.
   private func drawStack(_ chart: Chart, _ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect) {
-    let column = told(chart, columns)
+    let column = reportedColumn(chart, columns)
     let legend = chart.layers.enumerated().flatMap { index, layer -> [Span] in
       let style = layerStyle(index)
       return [
         Span(index == 0 ? "" : "  "), Span(Chart.pattern(index), style),
         Span(" \(layer.name) ", theme.style(.muted)),
-        Span(chart.number(layer, at: column), Style(attributes: .bold)),
+        Span(chart.legendValue(layer, at: column), Style(attributes: .bold)),
       ]
     }
     let length = legend.reduce(0) { $0 + $1.text.columns }
-    let title = chart.title + chart.unitWords
+    let title = chart.title + chart.unitSuffix
     let titles = [title, chart.title].filter { $0.columns + 2 + length <= rect.width }
     let heading = titles.first.map { [Span($0 + "  ", theme.style(.muted))] } ?? []
     canvas.write(heading + legend, at: Point(rect.x, rect.y), width: rect.width)
@@ -275,9 +278,9 @@ package struct ChartsPane: Pane {
       let rows = chart.rows(at: column, of: plot.height)
       for row in 0..<plot.height {
         let layer = row < rows.count ? rows[row] : nil
-        var cell = layer.map { Cell(Chart.sign($0), layerStyle($0)) } ?? Cell(" ")
+        var cell = layer.map { Cell(Chart.layerSymbol($0), layerStyle($0)) } ?? Cell(" ")
         if column == cursorColumn {
-          cell = layer == nil ? Cell("┊", chosenStyle) : Cell(cell.scalar, chosenStyle)
+          cell = layer == nil ? Cell("┊", cursorStyle) : Cell(cell.scalar, cursorStyle)
         }
         canvas[Point(plot.x + column, plot.maxY - 1 - row)] = cell
       }
@@ -285,19 +288,19 @@ package struct ChartsPane: Pane {
   }
 
   /// The style of the cursor's column. The bar keeps its height, and a dotted line fills the space above it.
-  private var chosenStyle: Style { theme.style(.accent).adding(.bold) }
+  private var cursorStyle: Style { theme.style(.accent).adding(.bold) }
 
-  private func layerStyle(_ index: Int) -> Style { theme.palette.identity(index) }
+  private func layerStyle(_ index: Int) -> Style { theme.palette.identityColor(index) }
 
   private func drawColumns(
     _ chart: Chart, top: Int, _ columns: ChartColumns, on canvas: inout Canvas, in plot: Rect
   ) {
-    let cursorColumn = cursor.map { _ in shownColumn(columns) }
+    let cursorColumn = cursor.map { _ in selectedColumn(columns) }
     for column in 0..<min(max(0, plot.width), chart.values.count) {
       for row in 0..<plot.height {
         let point = Point(plot.x + column, plot.maxY - 1 - row)
         var cell = Cell(
-          Chart.sign(chart.values[column], of: top, row: row, rows: plot.height, theme.glyphs),
+          Chart.barSymbol(chart.values[column], of: top, row: row, rows: plot.height, theme.glyphs),
           theme.style(.good))
         if let value = chart.line?.values[column], cell.scalar == " ", plot.height > 1,
           min(plot.height - 1, value * plot.height / max(1, top)) == row
@@ -305,8 +308,10 @@ package struct ChartsPane: Pane {
           cell = Cell("─", theme.style(.waiting))
         }
         // Distinguish a column in which every request failed from one with no requests.
-        if row == 0, chart.unit == .share, chart.values[column] == 0 { cell = Cell("×", theme.style(.bad)) }
-        if column == cursorColumn { cell = Cell(cell.scalar == " " ? "┊" : cell.scalar, chosenStyle) }
+        if row == 0, chart.unit == .fraction, chart.values[column] == 0 {
+          cell = Cell("×", theme.style(.bad))
+        }
+        if column == cursorColumn { cell = Cell(cell.scalar == " " ? "┊" : cell.scalar, cursorStyle) }
         canvas[point] = cell
       }
     }
@@ -319,18 +324,19 @@ package struct ChartsPane: Pane {
     var primary = chart
     // There's only space for one value, so drop the second series.
     primary.line = nil
-    let value = words(primary, columns)
+    let value = valueText(primary, columns)
     let labelWidth = Self.labelWidth(of: rect.width)
     guard rect.width >= labelWidth + Self.numberWidth + 8 else {
       let nameWidth = max(0, rect.width - value.columns - 1)
-      canvas.write("\(name.fitted(to: nameWidth)) \(value)".fitted(to: rect.width), at: Point(rect.x, rect.y))
+      canvas.write(
+        "\(name.truncated(to: nameWidth)) \(value)".truncated(to: rect.width), at: Point(rect.x, rect.y))
       return
     }
     let plot = Self.plot(in: rect)
     let topLabel = labelWidth >= 12 ? chart.text(top) : ""
-    drawAxis(besides: plot, to: topLabel, on: &canvas)
+    drawYAxis(beside: plot, topLabel: topLabel, on: &canvas)
     canvas.write(
-      name.fitted(to: labelWidth - 2 - topLabel.columns), at: Point(rect.x, rect.y),
+      name.truncated(to: labelWidth - 2 - topLabel.columns), at: Point(rect.x, rect.y),
       style: theme.style(.muted))
     drawColumns(chart, top: top, columns, on: &canvas, in: plot)
     canvas.write(
@@ -344,14 +350,14 @@ package struct ChartsPane: Pane {
     let loads = roster.nodes.indices.map { columns.load(of: NodeID($0)) }
     let top = max(1, loads.flatMap(\.values).compactMap { $0 }.max() ?? 1)
     let title = "Load: events per node, full height is \(top)/s"
-    canvas.write(title.fitted(to: rect.width), at: Point(rect.x, rect.y), style: theme.style(.muted))
+    canvas.write(title.truncated(to: rect.width), at: Point(rect.x, rect.y), style: theme.style(.muted))
     var remaining = rect.split(top: 1).1
     let isTruncated = loads.count > remaining.height
     let visibleCount = isTruncated ? remaining.height - 1 : loads.count
     if isTruncated {
       let message = "and \(loads.count - visibleCount) more nodes" + (isFocused ? ": Z zooms" : "")
       canvas.write(
-        message.fitted(to: remaining.width), at: Point(remaining.x, remaining.maxY - 1),
+        message.truncated(to: remaining.width), at: Point(remaining.x, remaining.maxY - 1),
         style: theme.style(.muted))
     }
     for (index, chart) in loads.prefix(visibleCount).enumerated() {
@@ -366,15 +372,15 @@ package struct ChartsPane: Pane {
     _ chart: Chart, of node: NodeID, top: Int, _ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect
   ) {
     let labelWidth = Self.labelWidth(of: rect.width)
-    let value = words(chart, columns)
+    let value = valueText(chart, columns)
     guard rect.width >= labelWidth + Self.numberWidth + 8 else {
       drawRow(chart, roster.name(node), top: top, columns, on: &canvas, in: rect)
       return
     }
     let plot = Self.plot(in: rect)
-    drawAxis(besides: plot, to: "", on: &canvas)
+    drawYAxis(beside: plot, topLabel: "", on: &canvas)
     canvas.write(
-      roster.name(node).fitted(to: labelWidth - 2), at: Point(rect.x, rect.y), style: theme.style(.muted))
+      roster.name(node).truncated(to: labelWidth - 2), at: Point(rect.x, rect.y), style: theme.style(.muted))
     drawColumns(chart, top: top, columns, on: &canvas, in: plot)
     canvas.write(
       value, at: Point(max(plot.maxX + 1, rect.maxX - value.columns), rect.y),
@@ -382,15 +388,15 @@ package struct ChartsPane: Pane {
   }
 
   /// Draws the time axis, with labels at round times, the run's markers, the playhead and the cursor.
-  private func drawAxis(_ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect) {
+  private func drawTimeAxis(_ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect) {
     let plot = Self.plot(in: rect)
     let x = plot.x
     let width = plot.width
     guard !plot.isEmpty else { return }
-    var symbols: [Int: TimelinePane.Sign] = [:]
-    for marker in marks where marker.time <= now && !marker.sign.isOperation {
+    var symbols: [Int: TimelinePane.MarkerKind] = [:]
+    for marker in markers where marker.time <= now && !marker.kind.isOperation {
       let column = columns.column(of: marker.time)
-      symbols[column] = max(symbols[column] ?? marker.sign, marker.sign)
+      symbols[column] = max(symbols[column] ?? marker.kind, marker.kind)
     }
     let playhead = columns.column(of: now)
     let occupied = Set(symbols.keys).union([playhead]).union(cursor.map { [columns.column(of: $0)] } ?? [])
@@ -405,7 +411,7 @@ package struct ChartsPane: Pane {
       canvas.write(label, at: Point(x + column, rect.y), style: theme.style(.muted))
     }
     for (column, symbol) in symbols where column < width {
-      canvas[Point(x + column, rect.y)] = Cell(symbol.scalar, symbol.style(theme))
+      canvas[Point(x + column, rect.y)] = Cell(symbol.symbol, symbol.style(theme))
     }
     let accent = theme.style(.accent).adding(.bold)
     if playhead < width { canvas[Point(x + playhead, rect.y)] = Cell("▲", accent) }

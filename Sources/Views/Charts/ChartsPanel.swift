@@ -35,11 +35,13 @@ struct ChartsPanel: Panel {
 
   mutating func refresh(in context: ViewContext) {
     guard mayBeVisible(in: context) else { return }
-    series.follow(context.world, generation: context.session.generation, mostEvents: Self.eventsPerRefresh)
+    series.update(
+      from: context.world, generation: context.session.generation, maxEvents: Self.eventsPerRefresh)
   }
 
   func isLoading(in context: ViewContext) -> Bool {
-    mayBeVisible(in: context) && !series.isComplete(context.world, generation: context.session.generation)
+    mayBeVisible(in: context)
+      && !series.isUpToDate(with: context.world, generation: context.session.generation)
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
@@ -49,14 +51,14 @@ struct ChartsPanel: Panel {
   func pane(in context: ViewContext, _ theme: Theme, isFocused: Bool = false) -> ChartsPane {
     let world = context.world
     var pane = ChartsPane(
-      series: series, roster: context.roster, own: OwnSeries.all(of: world),
-      hasClients: !world.schema.requests.isEmpty, hasAsked: world.operationCount > 0, now: world.now,
-      marks: context.session.marks.marks.map {
-        TimelinePane.Mark($0.instant, TimelinePanel.sign(of: $0.kind))
+      series: series, roster: context.roster, systemSeries: SystemSeries.all(of: world),
+      hasClients: !world.schema.requests.isEmpty, hasRequests: world.operationCount > 0, now: world.now,
+      markers: context.session.markers.all.map {
+        TimelinePane.Marker($0.instant, TimelinePanel.markerKind(of: $0.kind))
       },
       cursor: validCursor(in: context), theme: theme, isFocused: isFocused)
-    pane.flying = world.flights.count
-    pane.waiting = world.history.suffix(2_000).count { $0.status == .pending }
+    pane.inFlightCount = world.inFlightMessages.count
+    pane.pendingCount = world.history.suffix(2_000).count { $0.status == .pending }
     return pane
   }
 
@@ -66,11 +68,11 @@ struct ChartsPanel: Panel {
 
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
     switch event {
-    case .show: return [.say("Charts: left and right move through time, and Enter jumps there.")]
+    case .show: return [.showMessage("Charts: left and right move through time, and Enter jumps there.")]
     case .move(let move): return move.isVertical ? [] : moveCursor(by: move.step, in: context)
     case .key(.enter):
       guard let time = validCursor(in: context) else {
-        return [.say("Choose a time with left and right first.")]
+        return [.showMessage("Choose a time with left and right first.")]
       }
       cursor = nil
       return [.seek(time)]
@@ -84,12 +86,15 @@ struct ChartsPanel: Panel {
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> [Intent] {
     let columns = ChartsPane.timeColumns(in: context.rect ?? Rect(context.size))
     let now = context.world.now
-    let width = ChartColumns(series, room: columns).width
+    let width = ChartColumns(series, maxColumns: columns).width
     let current = min(cursor ?? now, now).microseconds / width
     let time = Instant(microseconds: max(0, current + Int64(step)) * width)
     cursor = time <= now ? time : nil
-    guard cursor != nil else { return [.say("Showing the latest values.")] }
+    guard cursor != nil else { return [.showMessage("Showing the latest values.")] }
     let end = time + .microseconds(width)
-    return [.say("Values from \(seconds(time - .zero)) to \(seconds(end - .zero)). Enter jumps there.")]
+    return [
+      .showMessage(
+        "Values from \(secondsText(time - .zero)) to \(secondsText(end - .zero)). Enter jumps there.")
+    ]
   }
 }

@@ -1,21 +1,21 @@
 import Engine
 
 /// A time series that the system defines, with one value per completed second.
-package struct OwnSeries {
+package struct SystemSeries {
   package var schema: SeriesSchema
   package var values: [Int]
 
   /// Returns all of a system's series up to the current time, so rewinding shows them as they were.
-  package static func all(of world: any World) -> [OwnSeries] {
+  package static func all(of world: any World) -> [SystemSeries] {
     let seconds = Int(world.now.microseconds / 1_000_000)
     return world.schema.series.map { schema in
-      OwnSeries(schema: schema, values: Array(world.series(schema.name).prefix(seconds)))
+      SystemSeries(schema: schema, values: Array(world.series(schema.name).prefix(seconds)))
     }
   }
 }
 
 extension SeriesSchema.Unit {
-  fileprivate var chart: Chart.Unit {
+  fileprivate var chartUnit: Chart.Unit {
     switch self {
     case .perSecond: .perSecond
     case .count: .count
@@ -29,16 +29,17 @@ extension SeriesSchema.Unit {
 
 extension ChartColumns {
   /// Returns one chart per title, in the system's order. Series that share a title are stacked.
-  func charts(of allSeries: [OwnSeries]) -> [Chart] {
+  func charts(of allSeries: [SystemSeries]) -> [Chart] {
     var titles: [String] = []
     for series in allSeries where !titles.contains(series.schema.chart) { titles.append(series.schema.chart) }
     return titles.map { title in
       let group = allSeries.filter { $0.schema.chart == title }
-      let unit = group[0].schema.unit.chart
+      let unit = group[0].schema.unit.chartUnit
       if group.count == 1 {
         let name = group[0].schema.name
         let fullTitle = name.lowercased() == title.lowercased() ? title : "\(title): \(name)"
-        return Chart(title: fullTitle, unit: unit, short: name, values: values(of: group[0]), isOwn: true)
+        return Chart(
+          title: fullTitle, unit: unit, shortTitle: name, values: values(of: group[0]), isSystemDefined: true)
       }
       let layers = group.map { Chart.Layer(name: $0.schema.name, values: values(of: $0)) }
       let sums = buckets.indices.map { column -> Int? in
@@ -46,13 +47,14 @@ extension ChartColumns {
         return layerValues.isEmpty ? nil : layerValues.reduce(0, +)
       }
       return Chart(
-        title: title, unit: unit, short: title.lowercased(), values: sums, isOwn: true, layers: layers)
+        title: title, unit: unit, shortTitle: title.lowercased(), values: sums, isSystemDefined: true,
+        layers: layers)
     }
   }
 
   /// Returns a series' value for each column. A column that spans several seconds gets their mean for a rate,
   /// and their maximum otherwise.
-  private func values(of series: OwnSeries) -> [Int?] {
+  private func values(of series: SystemSeries) -> [Int?] {
     buckets.indices.map { column in
       let first = Int(Int64(column) * width / 1_000_000)
       let last = Int((Int64(column + 1) * width - 1) / 1_000_000)
@@ -69,26 +71,26 @@ extension Chart {
   private static let patterns: [Unicode.Scalar] = ["█", "▒", "░", "·"]
 
   /// Returns a layer's fill character, which distinguishes it even without color.
-  static func sign(_ layer: Int) -> Unicode.Scalar { patterns[layer % patterns.count] }
+  static func layerSymbol(_ layer: Int) -> Unicode.Scalar { patterns[layer % patterns.count] }
 
-  static func pattern(_ layer: Int) -> String { String(Character(sign(layer))) }
+  static func pattern(_ layer: Int) -> String { String(Character(layerSymbol(layer))) }
 
-  var unitWords: String {
+  var unitSuffix: String {
     switch unit {
     case .perSecond: ", per second"
     case .latency: ", time"
-    case .share, .count: ""
+    case .fraction, .count: ""
     }
   }
 
   /// Returns the last column up to `column` that has data. A system's series has none for the current second.
-  func told(_ column: Int) -> Int {
-    guard isOwn else { return column }
+  func lastColumnWithData(_ column: Int) -> Int {
+    guard isSystemDefined else { return column }
     return values.prefix(column + 1).lastIndex { $0 != nil } ?? column
   }
 
   /// Formats a layer's value for the legend. Rates omit their unit, which is in the title.
-  func number(_ layer: Layer, at column: Int) -> String {
+  func legendValue(_ layer: Layer, at column: Int) -> String {
     guard layer.values.indices.contains(column), let value = layer.values[column] else { return "-" }
     return unit == .perSecond ? "\(value)" : text(value)
   }
@@ -101,7 +103,7 @@ extension Chart {
     for (index, layer) in layers.enumerated() {
       guard let value = layer.values[column], value > 0 else { continue }
       sum += value
-      let end = min(height, max(rows.count + 1, (sum * height + top / 2) / max(1, top)))
+      let end = min(height, max(rows.count + 1, (sum * height + axisMax / 2) / max(1, axisMax)))
       if end > rows.count { rows += Array(repeating: index, count: end - rows.count) }
     }
     return rows

@@ -11,35 +11,35 @@ package struct ComparePane: Pane {
     var name: String
 
     /// The commands that only this run has, such as `with set rule majority`.
-    var own: String
+    var uniqueCommands: String
 
     var scene: Scene
-    var tape: TimelinePane
+    var timeline: TimelinePane
 
-    package init(name: String, own: String, scene: Scene, tape: TimelinePane) {
+    package init(name: String, uniqueCommands: String, scene: Scene, timeline: TimelinePane) {
       self.name = name
-      self.own = own
+      self.uniqueCommands = uniqueCommands
       self.scene = scene
-      self.tape = tape
+      self.timeline = timeline
     }
   }
 
   let sides: [Side]
 
   /// A sentence that describes where the runs diverge.
-  let sentence: String
+  let summary: String
 
   let differences: [Difference]
   let roster: Roster
 
   /// The index of the focused run, which is the one shown if only one fits.
-  package var shown = 0
+  package var focusedIndex = 0
 
   let theme: Theme
 
-  package init(sides: [Side], sentence: String, differences: [Difference], roster: Roster, theme: Theme) {
+  package init(sides: [Side], summary: String, differences: [Difference], roster: Roster, theme: Theme) {
     self.sides = sides
-    self.sentence = sentence
+    self.summary = summary
     self.differences = differences
     self.roster = roster
     self.theme = theme
@@ -48,61 +48,61 @@ package struct ComparePane: Pane {
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty, sides.count == 2 else { return }
     canvas.clipped(to: rect) { canvas in
-      let lines = rect.width > 2 ? TextFlow(sentence, width: rect.width - 2).lines.map(\.text) : []
-      let sections = Rows(
-        rect, sentence: rect.height < 18 ? 1 : min(2, lines.count),
-        hasSpells: sides.contains { !$0.tape.bands.isEmpty && !$0.tape.spells.isEmpty })
-      for (row, line) in lines.prefix(sections.sentence.height).enumerated() {
-        let isLast = row == sections.sentence.height - 1
+      let lines = rect.width > 2 ? TextFlow(summary, width: rect.width - 2).lines.map(\.text) : []
+      let sections = Sections(
+        rect, summaryLines: rect.height < 18 ? 1 : min(2, lines.count),
+        hasFaultRows: sides.contains { !$0.timeline.bands.isEmpty && !$0.timeline.faultSpans.isEmpty })
+      for (row, line) in lines.prefix(sections.summary.height).enumerated() {
+        let isLast = row == sections.summary.height - 1
         let text = isLast ? lines[row...].joined(separator: " ") : line
         canvas.write(
           [Span(text, theme.style(.accent))], at: Point(rect.x + 1, rect.y + row), width: rect.width - 2)
       }
-      for (index, area) in sections.diagramRects(focusedIndex: shown) {
+      for (index, area) in sections.diagramRects(focusedIndex: focusedIndex) {
         drawDiagram(index, on: &canvas, in: area)
       }
-      drawList(on: &canvas, in: sections.list)
+      drawDifferences(on: &canvas, in: sections.differences)
       let nameWidth = min(sides.map(\.name.columns).max() ?? 0, rect.width / 4)
-      for (index, area) in sections.timelineRects(focusedIndex: shown) {
-        var timeline = sides[index].tape
+      for (index, area) in sections.timelineRects(focusedIndex: focusedIndex) {
+        var timeline = sides[index].timeline
         timeline.heading = (sides[index].name, nameWidth)
-        timeline.isFocused = index == shown
+        timeline.isFocused = index == focusedIndex
         timeline.draw(on: &canvas, in: area)
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   /// The sections of the pane, from top to bottom.
-  struct Rows {
-    let sentence: Rect
+  struct Sections {
+    let summary: Rect
     let diagrams: Rect
-    let list: Rect
-    let tapes: Rect
+    let differences: Rect
+    let timelines: Rect
 
     /// Whether only one run fits at a time.
-    let isSingle: Bool
+    let showsOneRun: Bool
 
     /// - Parameter hasFaultRows: Whether the timelines could use a third row for faults. They get it only on
     ///   a tall screen.
-    init(_ rect: Rect, sentence lineCount: Int, hasSpells: Bool = false) {
-      isSingle = rect.width < 80
+    init(_ rect: Rect, summaryLines lineCount: Int, hasFaultRows: Bool = false) {
+      showsOneRun = rect.width < 80
       let (top, rest) = rect.split(top: min(max(1, lineCount), rect.height))
-      let rowsPerTimeline = hasSpells && rect.height >= 34 ? 3 : 2
-      let timelineRows = isSingle ? rowsPerTimeline : 2 * rowsPerTimeline
+      let rowsPerTimeline = hasFaultRows && rect.height >= 34 ? 3 : 2
+      let timelineRows = showsOneRun ? rowsPerTimeline : 2 * rowsPerTimeline
       let (upper, bottom) = rest.split(bottom: rest.height >= timelineRows + 8 ? timelineRows : 0)
-      sentence = top
-      self.tapes = bottom
+      summary = top
+      self.timelines = bottom
       let listRows = upper.height < 12 ? 0 : min(14, max(5, upper.height * 3 / 10))
       let (diagrams, list) = upper.split(bottom: listRows)
       self.diagrams = diagrams
-      self.list = list
+      self.differences = list
     }
 
     /// Returns each visible run's index and the area for its cluster. The clusters go side by side unless the
     /// area looks taller than it is wide.
     func diagramRects(focusedIndex: Int) -> [(Int, Rect)] {
-      if isSingle { return [(focusedIndex, diagrams)] }
+      if showsOneRun { return [(focusedIndex, diagrams)] }
       let isTall = diagrams.height * 2 > diagrams.width
       let (first, second) =
         isTall ? diagrams.split(top: diagrams.height / 2) : diagrams.split(left: diagrams.width / 2)
@@ -111,9 +111,9 @@ package struct ComparePane: Pane {
 
     /// Returns each visible run's index and the area for its timeline.
     func timelineRects(focusedIndex: Int) -> [(Int, Rect)] {
-      if tapes.isEmpty { return [] }
-      if isSingle { return [(focusedIndex, tapes)] }
-      let (first, second) = tapes.split(top: tapes.height / 2)
+      if timelines.isEmpty { return [] }
+      if showsOneRun { return [(focusedIndex, timelines)] }
+      let (first, second) = timelines.split(top: timelines.height / 2)
       return [(0, first), (1, second)]
     }
   }
@@ -122,13 +122,13 @@ package struct ComparePane: Pane {
 
   private func drawDiagram(_ index: Int, on canvas: inout Canvas, in rect: Rect) {
     let side = sides[index]
-    let title = side.own.isEmpty ? side.name : "\(side.name) \(side.own)"
-    let pane = DiagramPane(side.scene, theme: theme, isFocused: index == shown, title: title)
-    let linkLayer = pane.drawGround(on: &canvas, in: rect)
-    pane.drawTraffic(on: &canvas, in: rect, linkLayer, pane.colours)
-    canvas.clipped(to: linkLayer.lines.room) { canvas in
+    let title = side.uniqueCommands.isEmpty ? side.name : "\(side.name) \(side.uniqueCommands)"
+    let pane = DiagramPane(side.scene, theme: theme, isFocused: index == focusedIndex, title: title)
+    let linkLayer = pane.drawBackdrop(on: &canvas, in: rect)
+    pane.drawTraffic(on: &canvas, in: rect, linkLayer, pane.endpointColors)
+    canvas.clipped(to: linkLayer.geometry.bounds) { canvas in
       for id in Set(differences.compactMap(\.node)) {
-        guard let card = linkLayer.lines.arrangement.cards[id.index], card.width > 0 else { continue }
+        guard let card = linkLayer.geometry.arrangement.cards[id.index], card.width > 0 else { continue }
         // Mark the card's top right corner, or the end of the text if the card has no border.
         let lastColumn = (card.x..<card.maxX).last { canvas[Point($0, card.y)].scalar != " " } ?? card.x
         let position = Point(min(card.maxX - 1, lastColumn + 2), card.y)
@@ -139,7 +139,7 @@ package struct ComparePane: Pane {
 
   // MARK: - The differences
 
-  private func drawList(on canvas: inout Canvas, in rect: Rect) {
+  private func drawDifferences(on canvas: inout Canvas, in rect: Rect) {
     guard rect.height >= 3 else { return }
     let names = sides.map(\.name).joined(separator: " | ")
     let count = differences.isEmpty ? "" : "\(differences.count)"
@@ -154,12 +154,12 @@ package struct ComparePane: Pane {
           at: Point(bounds.x, bounds.y), width: bounds.width)
         return
       }
-      drawRows(on: &canvas, in: bounds)
+      drawDifferenceRows(on: &canvas, in: bounds)
     }
   }
 
   /// Lists the differences in columns. If they don't all fit, the last slot shows how many were left out.
-  private func drawRows(on canvas: inout Canvas, in bounds: Rect) {
+  private func drawDifferenceRows(on canvas: inout Canvas, in bounds: Rect) {
     // Use as few columns as possible, to avoid truncating values, and balance their heights.
     let neededColumns = (differences.count + bounds.height - 1) / max(1, bounds.height)
     let columns = max(1, min(neededColumns, bounds.width / 38))
@@ -186,7 +186,7 @@ package struct ComparePane: Pane {
     let valuesWidth = max(8, width - label.columns - 7)
     let leftWidth = min(difference.left.columns, max(valuesWidth / 2, valuesWidth - difference.right.columns))
     let values = [
-      difference.left.fitted(to: leftWidth), difference.right.fitted(to: valuesWidth - leftWidth),
+      difference.left.truncated(to: leftWidth), difference.right.truncated(to: valuesWidth - leftWidth),
     ]
     let style = isCount ? theme.style(.bad).adding(.bold) : theme.style(.waiting)
     return [

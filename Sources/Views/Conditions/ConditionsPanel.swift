@@ -42,13 +42,13 @@ struct ConditionsPane: Pane {
       let inside = frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       let content = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
       canvas.clipped(to: content) { canvas in rows(content.width).draw(on: &canvas, in: content) }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   private func rows(_ width: Int) -> TextRows {
     var rows = TextRows(width: width, theme: theme)
-    for problem in problems { rows.add(problem.withoutMarks, style: theme.style(.bad)) }
+    for problem in problems { rows.add(problem.withoutMarkup, style: theme.style(.bad)) }
     if conditions.isEmpty, problems.isEmpty {
       rows.add("No conditions on this page.", style: theme.style(.muted))
     }
@@ -59,12 +59,12 @@ struct ConditionsPane: Pane {
       let marker =
         switch condition.holds {
         case true: Span("\(theme.glyph(.done)) ", theme.style(.good))
-        case false: Span("\(theme.glyph(.open)) ", theme.style(.text))
+        case false: Span("\(theme.glyph(.pending)) ", theme.style(.text))
         case nil: Span("? ", theme.style(.muted))
         }
-      rows.add(condition.label.withoutMarks, lead: [marker])
-      guard !condition.measured.isEmpty else { continue }
-      rows.add(condition.measured.withoutMarks, lead: [Span("  ")], style: theme.style(.muted))
+      rows.add(condition.label.withoutMarkup, prefix: [marker])
+      guard !condition.measurements.isEmpty else { continue }
+      rows.add(condition.measurements.withoutMarkup, prefix: [Span("  ")], style: theme.style(.muted))
     }
     return rows
   }
@@ -72,5 +72,5 @@ struct ConditionsPane: Pane {
 
 extension String {
   /// The text with its inline markup neutralized.
-  fileprivate var withoutMarks: String { String(map { $0 == "`" ? "'" : $0 }).replacing("**", with: "*") }
+  fileprivate var withoutMarkup: String { String(map { $0 == "`" ? "'" : $0 }).replacing("**", with: "*") }
 }

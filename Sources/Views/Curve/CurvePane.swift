@@ -8,22 +8,22 @@ struct CurvePane: Pane {
     var x: Double
     var y: Double
     /// The formatted x and y values, in that order.
-    var words: [String]
+    var labels: [String]
     /// Whether the run is still going, so the point may yet move.
-    var isOpen: Bool
+    var isInProgress: Bool
   }
 
   /// The name of the x axis.
-  var x = ""
+  var xName = ""
   /// The name of the y axis.
-  var y = ""
+  var yName = ""
   var points: [Sample] = []
   var theme = Theme()
   var isFocused = false
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
-    let title = "\(y) vs. \(x)"
+    let title = "\(yName) vs. \(xName)"
     let count = points.count == 1 ? "1 run" : "\(points.count) runs"
     theme.frame(
       title, right: count, note: isFocused ? "arrows change axes" : "", isFocused: isFocused
@@ -33,22 +33,22 @@ struct CurvePane: Pane {
       if points.isEmpty {
         let message = "No run has this data yet."
         canvas.write(
-          message.fitted(to: content.width), at: Point(content.x, content.y), style: theme.style(.muted))
+          message.truncated(to: content.width), at: Point(content.x, content.y), style: theme.style(.muted))
       } else if content.height >= 4, content.width >= 16 {
         drawCurve(on: &canvas, in: content)
       }
     }
-    theme.settle(&canvas, in: rect)
+    theme.applyASCIIFallback(&canvas, in: rect)
   }
 
   private func drawCurve(on canvas: inout Canvas, in area: Rect) {
-    let maxYLabel = points.max { $0.y < $1.y }?.words[1] ?? ""
+    let maxYLabel = points.max { $0.y < $1.y }?.labels[1] ?? ""
     let gutter = min(maxYLabel.columns, area.width / 4) + 1
     let plot = Rect(
       x: area.x + gutter, y: area.y, width: area.width - gutter, height: area.height - 2)
     drawAxes(maxYLabel, on: &canvas, around: plot)
-    let positions = self.places(in: plot)
-    let finished = zip(points, positions).filter { !$0.0.isOpen }.map(\.1).sorted {
+    let positions = self.positions(in: plot)
+    let finished = zip(points, positions).filter { !$0.0.isInProgress }.map(\.1).sorted {
       ($0.x, $0.y) < ($1.x, $1.y)
     }
     for (previous, next) in zip(finished, finished.dropFirst()) where next.x - previous.x > 1 {
@@ -59,13 +59,13 @@ struct CurvePane: Pane {
       }
     }
     for (point, position) in zip(points, positions) {
-      canvas[position] = Cell(point.isOpen ? "○" : "●", theme.style(.accent).adding(.bold))
+      canvas[position] = Cell(point.isInProgress ? "○" : "●", theme.style(.accent).adding(.bold))
     }
-    for (point, position) in zip(points, positions) { label(point, at: position, on: &canvas, in: plot) }
+    for (point, position) in zip(points, positions) { drawLabel(point, at: position, on: &canvas, in: plot) }
   }
 
   /// Returns each point's cell, leaving space for a label to the right of the last one.
-  private func places(in plot: Rect) -> [Point] {
+  private func positions(in plot: Rect) -> [Point] {
     let labelWidth = points.map { label($0).columns }.max() ?? 0
     let width = Double(plot.width - 1 - min(labelWidth + 2, plot.width / 3))
     let height = Double(plot.height - 1)
@@ -78,11 +78,11 @@ struct CurvePane: Pane {
     }
   }
 
-  private func label(_ point: Sample) -> String { "\(point.name) \(point.words[1])" }
+  private func label(_ point: Sample) -> String { "\(point.name) \(point.labels[1])" }
 
   /// Draws a point's label wherever it covers the least, preferably above and to the right. Skips the label
   /// if it would cover text or another point.
-  private func label(_ point: Sample, at position: Point, on canvas: inout Canvas, in plot: Rect) {
+  private func drawLabel(_ point: Sample, at position: Point, on canvas: inout Canvas, in plot: Rect) {
     let text = label(point)
     let length = text.columns
     let candidates = [(1, -1), (2, 0), (1, 1), (-length, -1), (-1 - length, 0), (-length, 1)].map {
@@ -102,7 +102,7 @@ struct CurvePane: Pane {
       }
     }
     guard let best = candidates.min(by: { cost($0) < cost($1) }), cost(best) < overlapCost else { return }
-    canvas.write(text, at: best, style: point.isOpen ? theme.style(.accent) : .plain)
+    canvas.write(text, at: best, style: point.isInProgress ? theme.style(.accent) : .plain)
   }
 
   /// Draws both axes, with the y range on the left and each point's x value underneath.
@@ -118,15 +118,15 @@ struct CurvePane: Pane {
     canvas[Point(plot.x - 1, axisY)] = Cell("└", axisStyle)
     for x in plot.x..<plot.maxX { canvas[Point(x, axisY)] = Cell("─", axisStyle) }
     var nextFreeX = plot.x - 1
-    for (point, position) in zip(points, places(in: plot)).sorted(by: { $0.1.x < $1.1.x }) {
-      let text = point.words[0]
+    for (point, position) in zip(points, positions(in: plot)).sorted(by: { $0.1.x < $1.1.x }) {
+      let text = point.labels[0]
       let start = max(plot.x - 1, position.x - text.columns / 2)
       guard start >= nextFreeX else { continue }
       canvas[Point(position.x, axisY)] = Cell("┬", axisStyle)
       nextFreeX = canvas.write(text, at: Point(start, axisY + 1), style: muted) + 1
     }
-    if plot.maxX - x.columns > nextFreeX {
-      canvas.write(x, at: Point(plot.maxX - x.columns, axisY + 1), style: muted)
+    if plot.maxX - xName.columns > nextFreeX {
+      canvas.write(xName, at: Point(plot.maxX - xName.columns, axisY + 1), style: muted)
     }
   }
 }

@@ -15,27 +15,28 @@ struct CurvePanel: Panel {
       placement: .stageOnSmallScreens))
 
   /// The x and y axes, such as `servers throughput`, or nil for the lesson's choice.
-  private var subject: String?
+  private var requestedAxes: String?
   private var table = RunTable()
   private var pane = CurvePane()
   let preferredSize: PreferredSize? = PreferredSize(size: Size(56, 12), minimumWidth: 40)
 
   /// Returns everything that can go on an axis, starting with the columns of the lesson's table of runs.
-  private static func numbers(in context: ViewContext) -> [String] {
+  private static func plottableNames(in context: ViewContext) -> [String] {
     let schema = context.world.schema
-    let lessonColumns = (context.lesson?.columns ?? []).filter { $0.condition.type.isNumber }.map(\.name)
+    let lessonColumns = (context.lesson?.columns ?? []).filter { $0.condition.type.isNumeric }.map(\.name)
     let schemaNames =
       (schema.parameters.map { ($0.name, $0.type) } + schema.metrics.map { ($0.name, $0.type) })
-      .filter { $0.1.isNumber }.map(\.0)
+      .filter { $0.1.isNumeric }.map(\.0)
     return lessonColumns + schemaNames.filter { !lessonColumns.contains($0) } + ["availability"]
   }
 
   private func axes(in context: ViewContext) -> (x: String, y: String) {
-    let words = (subject ?? context.lessonArgument(for: Self.id) ?? "").split(separator: " ").map(String.init)
+    let words = (requestedAxes ?? context.lessonArgument(for: Self.id) ?? "").split(separator: " ").map(
+      String.init)
     let schema = context.world.schema
     let setting =
-      schema.parameters.first(where: \.isNodeCount) ?? schema.parameters.first { $0.type.isNumber }
-    let metric = schema.metrics.first { $0.type.isNumber }
+      schema.parameters.first(where: \.isNodeCount) ?? schema.parameters.first { $0.type.isNumeric }
+    let metric = schema.metrics.first { $0.type.isNumeric }
     return (words.first ?? setting?.name ?? "now", words.dropFirst().first ?? metric?.name ?? "availability")
   }
 
@@ -44,23 +45,23 @@ struct CurvePanel: Panel {
     let axes = axes(in: context)
     let lessonColumns = context.lesson?.columns ?? []
     let axisColumns = [axes.x, axes.y].compactMap { name in
-      lessonColumns.first { $0.name == name } ?? RunColumn(name, asking: name, of: context.world)
+      lessonColumns.first { $0.name == name } ?? RunColumn(name, parsing: name, in: context.world)
     }
-    pane.x = axes.x
-    pane.y = axes.y
+    pane.xName = axes.x
+    pane.yName = axes.y
     pane.points = []
     guard axisColumns.count == 2 else { return }
     // The lesson already tracks its own columns for the current run, so reuse them if possible.
     let columns = axisColumns.allSatisfy(lessonColumns.contains) ? lessonColumns : axisColumns
-    table.follow(context.session, columns: columns)
+    table.update(from: context.session, columns: columns)
     let indices = axisColumns.compactMap { columns.firstIndex(of: $0) }
     pane.points = table.rows(of: context.session).compactMap { row in
       let values = indices.map { row.values[$0] }
       let amounts = values.compactMap(\.amount)
-      guard amounts.count == 2, !row.isPresent || context.session.now > .zero else { return nil }
+      guard amounts.count == 2, !row.isCurrent || context.session.now > .zero else { return nil }
       return CurvePane.Sample(
-        name: row.name, x: amounts[0], y: amounts[1], words: values.map(RunGrid.cell),
-        isOpen: row.isPresent && (context.isPlaying || context.isRunUndecided))
+        name: row.name, x: amounts[0], y: amounts[1], labels: values.map(RunGrid.cell),
+        isInProgress: row.isCurrent && (context.isPlaying || context.isRunUndecided))
     }
   }
 
@@ -73,8 +74,8 @@ struct CurvePanel: Panel {
 
   func describe(in context: ViewContext) -> [String] {
     guard isOpen(in: context), !pane.points.isEmpty else { return [] }
-    let points = pane.points.sorted { $0.x < $1.x }.map { "\($0.words[1]) at \($0.words[0]) (\($0.name))" }
-    return ["\(pane.y) vs. \(pane.x): \(points.joined(separator: ", "))."]
+    let points = pane.points.sorted { $0.x < $1.x }.map { "\($0.labels[1]) at \($0.labels[0]) (\($0.name))" }
+    return ["\(pane.yName) vs. \(pane.xName): \(points.joined(separator: ", "))."]
   }
 
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
@@ -92,18 +93,18 @@ struct CurvePanel: Panel {
   }
 
   private mutating func show(_ argument: String, in context: ViewContext) -> [Intent] {
-    let names = Self.numbers(in: context)
+    let names = Self.plottableNames(in: context)
     if let unknown = argument.split(separator: " ").map(String.init).first(where: { !names.contains($0) }) {
-      return [.say(unknownName("No setting or metric", unknown, among: names))]
+      return [.showMessage(unknownNameMessage("No setting or metric", unknown, among: names))]
     }
-    if !argument.isEmpty { subject = argument }
+    if !argument.isEmpty { requestedAxes = argument }
     let axes = axes(in: context)
-    return [.say("\(axes.y) vs. \(axes.x), one point per run. Press b to name a run.")]
+    return [.showMessage("\(axes.y) vs. \(axes.x), one point per run. Press b to name a run.")]
   }
 
   /// Changes the y axis with up and down, and the x axis with left and right.
   private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
-    let names = Self.numbers(in: context)
+    let names = Self.plottableNames(in: context)
     let axes = axes(in: context)
     func next(_ name: String) -> String { names.cycle(from: name, by: move.step) ?? name }
     return show(move.isVertical ? "\(axes.x) \(next(axes.y))" : "\(next(axes.x)) \(axes.y)", in: context)

@@ -22,7 +22,7 @@ struct DeliveriesPanel: Panel {
 
   mutating func refresh(in context: ViewContext) {
     guard isOpen(in: context) || isFocused(in: context) else { return }
-    lines = DeliveryLine.lines(of: context.world.flights)
+    lines = DeliveryLine.lines(of: context.world.inFlightMessages)
     selected = selected.clamped(toLast: lines.count - 1)
   }
 
@@ -51,9 +51,9 @@ struct DeliveriesPanel: Panel {
         canvas.write(
           text.padded(to: textWidth) + " " + age, at: start,
           style: isSelected ? theme.style(.selection) : .plain)
-        if isSelected { canvas.rest(at: start) }
+        if isSelected { canvas.moveCursor(to: start) }
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
@@ -67,16 +67,16 @@ struct DeliveriesPanel: Panel {
         ("q", "quit"),
       ],
       handlesEnter: !lines.isEmpty,
-      invitation: context.world.isManual
+      actionPrompt: context.world.isManualScheduling
         ? "Your turn: press a message's number to deliver it, or z to undo." : nil)
   }
 
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
     switch event {
-    case .show where context.world.isManual:
-      return [.say("Messages in flight. Press Enter or a message's number to deliver it.")]
+    case .show where context.world.isManualScheduling:
+      return [.showMessage("Messages in flight. Press Enter or a message's number to deliver it.")]
     case .show:
-      return [.say("Messages in flight. Set scheduling to manual (a) to deliver them yourself.")]
+      return [.showMessage("Messages in flight. Set scheduling to manual (a) to deliver them yourself.")]
     case .move(let move) where move.isVertical:
       selected = (selected + move.step).clamped(toLast: lines.count - 1)
       return []
@@ -99,7 +99,7 @@ struct DeliveriesPanel: Panel {
 package struct DeliveryLine: Sendable {
   private(set) var messages: [MessageName]
   /// The payload, without its empty fields.
-  private let words: String
+  private let payloadText: String
   /// How many other messages were delivered by hand since the first of them was sent.
   package let age: Int
 
@@ -107,19 +107,20 @@ package struct DeliveryLine: Sendable {
   package static func lines(of messages: [MessageView]) -> [DeliveryLine] {
     messages.reduce(into: []) { lines, message in
       let payload = message.payload
-      let fields = payload.parts.filter { $0.value != .none }.map(\.words)
+      let fields = payload.parts.filter { $0.value != .none }.map(\.roundedText)
       let text = ([payload.name] + fields).joined(separator: " ")
-      if let index = lines.lastIndex(where: { $0.takes(message.name, text) }) {
+      if let index = lines.lastIndex(where: { $0.canInclude(message.name, text) }) {
         lines[index].messages.append(message.name)
       } else {
-        lines.append(DeliveryLine(messages: [message.name], words: text, age: message.passedOver))
+        lines.append(
+          DeliveryLine(messages: [message.name], payloadText: text, age: message.deliveriesSinceSent))
       }
     }
   }
 
   /// Returns whether a message can join this group.
-  private func takes(_ name: MessageName, _ text: String) -> Bool {
-    guard text == words, !messages.contains(where: { $0.from == name.from && $0.to == name.to }) else {
+  private func canInclude(_ name: MessageName, _ text: String) -> Bool {
+    guard text == payloadText, !messages.contains(where: { $0.from == name.from && $0.to == name.to }) else {
       return false
     }
     return messages.allSatisfy { $0.from == name.from } || messages.allSatisfy { $0.to == name.to }
@@ -134,9 +135,9 @@ package struct DeliveryLine: Sendable {
     }
     let from = names(messages.map(\.from))
     let to = names(messages.map(\.to))
-    let full = "\(from.joined(separator: " "))>\(to.joined(separator: " ")) \(words)"
+    let full = "\(from.joined(separator: " "))>\(to.joined(separator: " ")) \(payloadText)"
     if full.columns <= width { return full }
     func abbreviated(_ names: [String]) -> String { names.count == 1 ? names[0] : "\(names.count) nodes" }
-    return "\(abbreviated(from))>\(abbreviated(to)) \(words)".fitted(to: width)
+    return "\(abbreviated(from))>\(abbreviated(to)) \(payloadText)".truncated(to: width)
   }
 }

@@ -7,26 +7,26 @@ struct CardFields {
   private(set) var lines: [[Span]] = []
 
   /// The number of fields that didn't fit.
-  private(set) var hidden = 0
+  private(set) var hiddenCount = 0
 
   /// Fits as many fields as possible into `rows`. Text values are abbreviated to share the last row before
   /// any field is dropped.
-  init(_ fields: [Field], width: Int, rows: Int, muted: Style) {
+  init(_ fields: [Field], width: Int, rows: Int, labelStyle: Style) {
     func packed(_ count: Int) -> [[Span]] {
-      Self.packed(Array(fields.prefix(count)), width: width, muted: muted)
+      Self.packed(Array(fields.prefix(count)), width: width, labelStyle: labelStyle)
     }
     guard packed(fields.count).count > rows else {
       lines = packed(fields.count)
       return
     }
     let leadingCount = fields.indices.last { packed($0).count < rows } ?? 0
-    if rows > 0, let sharedRow = Self.shared(fields[leadingCount...], width: width) {
+    if rows > 0, let sharedRow = Self.squeezedRow(fields[leadingCount...], width: width) {
       lines = packed(leadingCount) + [[Span(sharedRow)]]
       return
     }
     let count = fields.indices.last { packed($0).count <= rows } ?? 0
     lines = packed(count)
-    hidden = fields.count - count
+    hiddenCount = fields.count - count
   }
 
   /// Squeezes several text values into one row, without their names. Returns nil if they aren't text or don't
@@ -34,11 +34,11 @@ struct CardFields {
   ///
   /// Only the last value is truncated if enough of it remains (`book or hat…`). Otherwise each value is
   /// reduced to its first word (`tea… cake…`).
-  private static func shared(_ fields: ArraySlice<Field>, width: Int) -> String? {
-    let values = fields.map { brief($0.value) }
+  private static func squeezedRow(_ fields: ArraySlice<Field>, width: Int) -> String? {
+    let values = fields.map { abbreviated($0.value) }
     let leadingText = values.dropLast().joined(separator: " ")
     if values.count > 1, values.allSatisfy({ $0.first?.isLetter == true }), leadingText.columns + 7 <= width {
-      return (leadingText + " " + values[values.count - 1]).fitted(to: width)
+      return (leadingText + " " + values[values.count - 1]).truncated(to: width)
     }
     let firstWords = values.compactMap { value -> String? in
       guard let first = value.split(separator: " ").first, first.first?.isLetter == true else { return nil }
@@ -51,21 +51,21 @@ struct CardFields {
   /// Packs fields into rows, with several in a row if they fit.
   ///
   /// - Parameter spareRows: The number of extra rows available for names that don't fit next to their values.
-  static func packed(_ fields: [Field], width: Int, spare: Int = 0, muted: Style) -> [[Span]] {
+  static func packed(_ fields: [Field], width: Int, spareRows: Int = 0, labelStyle: Style) -> [[Span]] {
     guard width > 0 else { return [] }
     var lines: [[Span]] = []
     var freeWidth = 0
-    var spare = spare
+    var spare = spareRows
     for field in fields {
-      var (label, value) = words(field, width: width)
-      if !isWhole(label, field), spare > 0, field.name.columns <= width {
-        lines.append([Span(field.name, muted)])
+      var (label, value) = labelAndValue(of: field, width: width)
+      if !isFullLabel(label, of: field), spare > 0, field.name.columns <= width {
+        lines.append([Span(field.name, labelStyle)])
         spare -= 1
         freeWidth = 0
         label = ""
         value = Self.value(of: field, width: width)
       }
-      let spans = [Span(label, muted), Span(value.fitted(to: max(1, width - label.columns)))]
+      let spans = [Span(label, labelStyle), Span(value.truncated(to: max(1, width - label.columns)))]
       let length = label.columns + min(value.columns, max(1, width - label.columns))
       if length + 2 <= freeWidth, !lines.isEmpty {
         lines[lines.count - 1] += [Span("  ")] + spans
@@ -78,13 +78,13 @@ struct CardFields {
     return lines
   }
 
-  private static func isWhole(_ label: String, _ field: Field) -> Bool { label == field.name + " " }
+  private static func isFullLabel(_ label: String, of field: Field) -> Bool { label == field.name + " " }
 
   /// Returns a field's label and value. If both don't fit, text loses its label, while a number keeps an
   /// abbreviated one because it would be meaningless alone.
-  private static func words(_ field: Field, width: Int) -> (label: String, value: String) {
+  private static func labelAndValue(of field: Field, width: Int) -> (label: String, value: String) {
     let name = field.name
-    let fullValue = brief(field.value)
+    let fullValue = abbreviated(field.value)
     if name.columns + 1 + fullValue.columns <= width { return (name + " ", fullValue) }
     let value = Self.value(of: field, width: width)
     let nameWidth = width - value.columns - 2
@@ -94,7 +94,7 @@ struct CardFields {
 
   /// Returns a field's value as text. A `key=value` pair that's too wide is reduced to its value.
   private static func value(of field: Field, width: Int) -> String {
-    let value = brief(field.value)
+    let value = abbreviated(field.value)
     let parts = value.split(separator: "=")
     return value.columns > width && parts.count == 2 ? String(parts[1]) : value
   }

@@ -5,7 +5,7 @@ struct CardRows {
   private(set) var names: [String] = []
 
   /// The fields that the lesson asks for, including any that a card shows outside of its rows.
-  let wanted: [String]
+  let requestedNames: [String]
 
   /// Chooses the fields, skipping those that a card already shows as its epoch, strip or badge.
   ///
@@ -13,10 +13,10 @@ struct CardRows {
   ///   - scene: The cluster.
   ///   - requestedNames: The fields to show. If empty, every field that has a value on some node is shown.
   init(_ scene: Scene, _ requestedNames: [String]) {
-    self.wanted = requestedNames
+    self.requestedNames = requestedNames
     // There are only a few names, so arrays are faster than sets.
     var nonEmptyNames: [String] = []
-    var redundantNames = [scene.epoch, scene.strip].compactMap(\.self)
+    var redundantNames = [scene.epochField, scene.stripField].compactMap(\.self)
     func insert(_ name: String, in names: inout [String]) {
       if !names.contains(name) { names.append(name) }
     }

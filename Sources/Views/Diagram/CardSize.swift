@@ -11,7 +11,7 @@ package enum CardSize: CaseIterable, Comparable {
   case cell
 
   /// The default size of a node's card.
-  var node: Size {
+  var nodeSize: Size {
     switch self {
     case .giant: Size(34, 10)
     case .huge: Size(24, 8)
@@ -26,7 +26,7 @@ package enum CardSize: CaseIterable, Comparable {
   }
 
   /// The width of a node's card when there's enough space, so that field names aren't truncated.
-  var wide: Int {
+  var preferredWidth: Int {
     switch self {
     case .giant, .huge: 34
     case .large: 28
@@ -38,7 +38,7 @@ package enum CardSize: CaseIterable, Comparable {
   }
 
   /// The size of a client's card.
-  var client: Size {
+  var clientSize: Size {
     switch self {
     case .giant, .huge: Size(20, 3)
     case .large: Size(16, 3)
@@ -51,7 +51,7 @@ package enum CardSize: CaseIterable, Comparable {
   }
 
   /// The minimum space between two cards, so that a message is visible between them.
-  var gap: Size {
+  var minGap: Size {
     switch self {
     case .giant, .huge, .large: Size(8, 2)
     case .medium: Size(5, 2)

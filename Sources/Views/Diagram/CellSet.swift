@@ -26,7 +26,7 @@ struct CellSet {
   }
 
   /// Returns whether a range of columns in a row contains no members, apart from `exception`.
-  func isFree(_ columns: Range<Int>, inRow y: Int, but exception: Point) -> Bool {
+  func isFree(_ columns: Range<Int>, inRow y: Int, ignoring exception: Point) -> Bool {
     let first = max(columns.lowerBound, rect.x)
     let end = min(columns.upperBound, rect.maxX)
     guard y >= rect.y, y < rect.maxY, first < end else { return true }

@@ -15,7 +15,7 @@ package struct DiagramPane: Pane {
   package var selection: Selection?
 
   /// Each endpoint's side while a partition is being edited.
-  package var painting: [NodeID: Int]?
+  package var partitionSides: [NodeID: Int]?
 
   /// The node whose knowledge limits what's shown, or nil to show everything.
   package var viewpoint: NodeID?
@@ -26,7 +26,7 @@ package struct DiagramPane: Pane {
 
   package init(
     _ scene: Scene, theme: Theme, fields: [String] = [], selection: Selection? = nil,
-    painting: [NodeID: Int]? = nil, viewpoint: NodeID? = nil, isFocused: Bool = false,
+    partitionSides: [NodeID: Int]? = nil, viewpoint: NodeID? = nil, isFocused: Bool = false,
     title: String = "Cluster",
     cache: DiagramCache = DiagramCache()
   ) {
@@ -34,7 +34,7 @@ package struct DiagramPane: Pane {
     self.theme = theme
     self.fields = fields
     self.selection = selection
-    self.painting = painting
+    self.partitionSides = partitionSides
     self.viewpoint = viewpoint
     self.isFocused = isFocused
     self.title = title
@@ -42,52 +42,54 @@ package struct DiagramPane: Pane {
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    let linkLayer = drawGround(on: &canvas, in: rect)
-    let messageColors = colours
-    cache.keep(canvas, in: rect, of: self, linkLayer, messageColors)
+    let linkLayer = drawBackdrop(on: &canvas, in: rect)
+    let messageColors = endpointColors
+    cache.saveBackdrop(canvas, in: rect, of: self, linkLayer, messageColors)
     drawTraffic(on: &canvas, in: rect, linkLayer, messageColors)
   }
 
   /// Draws everything that doesn't move: the border, links, wall and cards.
-  package func drawGround(on canvas: inout Canvas, in rect: Rect) -> LinkLayer {
+  package func drawBackdrop(on canvas: inout Canvas, in rect: Rect) -> LinkLayer {
     let inside = rect.inset(by: 1)
-    let linkLayer = LinkLayer(pane: self, lines: cache.lines(of: self, inside: inside))
+    let linkLayer = LinkLayer(pane: self, geometry: cache.lines(of: self, inside: inside))
     canvas.clipped(to: rect) { canvas in
-      frame(width: rect.width, linkLayer.lines)
+      frame(width: rect.width, linkLayer.geometry)
         .draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       canvas.clipped(to: inside) { canvas in
-        drawRegions(linkLayer.lines.arrangement, on: &canvas)
+        drawRegions(linkLayer.geometry.arrangement, on: &canvas)
         linkLayer.draw(on: &canvas)
         drawCards(linkLayer, on: &canvas)
       }
-      drawCut(linkLayer.lines, on: &canvas, in: rect)
+      drawWallLabel(linkLayer.geometry, on: &canvas, in: rect)
     }
     return linkLayer
   }
 
   /// The color of each endpoint's messages.
-  package var colours: [Style] { scene.roster.ids.map { theme.palette.identity(scene.identity($0)) } }
+  package var endpointColors: [Style] {
+    scene.roster.ids.map { theme.palette.identityColor(scene.colorIndex(of: $0)) }
+  }
 
   /// Draws in-flight and recently lost messages on top of the backdrop.
   package func drawTraffic(on canvas: inout Canvas, in rect: Rect, _ linkLayer: LinkLayer, _ colors: [Style])
   {
     canvas.clipped(to: rect) { canvas in
-      canvas.clipped(to: linkLayer.lines.room) { canvas in
-        var traffic = MessageLayer(self, linkLayer, colours: colors)
+      canvas.clipped(to: linkLayer.geometry.bounds) { canvas in
+        var traffic = MessageLayer(self, linkLayer, colors: colors)
         traffic.draw(on: &canvas)
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   // MARK: - The border
 
-  private func frame(width: Int, _ geometry: Lines) -> Frame {
-    let movingCount = scene.flights.count { $0.due != nil }
-    let readyCount = scene.flights.count(where: \.isReady)
-    let heldCount = scene.flights.count(where: \.isHeld)
-    let cloggedCount = scene.flights.count(where: \.isClogged)
-    var summary = scene.flights.isEmpty ? "nothing in flight" : "\(movingCount) in flight"
+  private func frame(width: Int, _ geometry: DiagramGeometry) -> Frame {
+    let movingCount = scene.inFlightMessages.count { $0.due != nil }
+    let readyCount = scene.inFlightMessages.count(where: \.isAwaitingDelivery)
+    let heldCount = scene.inFlightMessages.count(where: \.isHeld)
+    let cloggedCount = scene.inFlightMessages.count(where: \.isClogged)
+    var summary = scene.inFlightMessages.isEmpty ? "nothing in flight" : "\(movingCount) in flight"
     if heldCount > 0 { summary += " · \(heldCount) held" }
     if cloggedCount > 0 { summary += " · \(cloggedCount) clogged" }
     if readyCount > 0 { summary += " · \(readyCount) to deliver" }
@@ -97,7 +99,7 @@ package struct DiagramPane: Pane {
       summary = ""
     }
     let isCrowd = geometry.arrangement.isCrowd
-    var note = sidesNote(width: width - 6, isWalled: geometry.wall != nil, isCrowd: isCrowd)
+    var note = sidesNote(width: width - 6, hasWall: geometry.wall != nil, isCrowd: isCrowd)
     if isCrowd {
       let legend = legend(width: width - 6 - (note.isEmpty ? 0 : note.columns + 3))
       note = [note, legend].filter { !$0.isEmpty }.joined(separator: " │ ")
@@ -107,8 +109,8 @@ package struct DiagramPane: Pane {
 
   /// Describes the sides of the partition in as much detail as fits, such as
   /// `minority 1 of 3: n1 west │ majority 2 of 3: n2 n3 east`.
-  private func sidesNote(width: Int, isWalled: Bool, isCrowd: Bool) -> String {
-    let sides = painting.map(Self.sides) ?? (viewpoint == nil ? scene.sides : [])
+  private func sidesNote(width: Int, hasWall: Bool, isCrowd: Bool) -> String {
+    let sides = partitionSides.map(Self.sides) ?? (viewpoint == nil ? scene.sides : [])
     func note(_ heading: (Int) -> String) -> String {
       sides.indices.map { "\(heading($0)) " + sides[$0].map(scene.roster.name).joined(separator: " ") }
         .joined(separator: " │ ")
@@ -116,20 +118,20 @@ package struct DiagramPane: Pane {
     guard !isCrowd else {
       return sides.indices.map { "\(NodeCard.Side.letter($0)) \(sides[$0].count)" }.joined(separator: " │ ")
     }
-    guard painting == nil else { return note(NodeCard.Side.numeral) }
+    guard partitionSides == nil else { return note(NodeCard.Side.numeral) }
     // Without a wall, the cards identify their sides by numeral, so include the numerals here too.
-    let sizes = self.sizes
-    let numerals = sizes.indices.map { isWalled ? "" : NodeCard.Side.numeral($0) + " " }
+    let sizes = self.sideSizes
+    let numerals = sizes.indices.map { hasWall ? "" : NodeCard.Side.numeral($0) + " " }
     let candidates = [
-      note { "\(numerals[$0])\(sizes[$0].text):" }, note { "\(numerals[$0])\(sizes[$0].short):" },
-      note { numerals[$0] + sizes[$0].shortest },
+      note { "\(numerals[$0])\(sizes[$0].text):" }, note { "\(numerals[$0])\(sizes[$0].shortText):" },
+      note { numerals[$0] + sizes[$0].fractionText },
     ]
     return candidates.first { $0.columns <= width } ?? note(NodeCard.Side.numeral)
   }
 
   /// The size of each side of the partition.
-  var sizes: [SideWords] {
-    scene.sides.map { SideWords(of: $0, in: scene) }
+  var sideSizes: [SideSize] {
+    scene.sides.map { SideSize(of: $0, in: scene) }
   }
 
   private static func sides(_ assignments: [NodeID: Int]) -> [[NodeID]] {
@@ -138,29 +140,30 @@ package struct DiagramPane: Pane {
   }
 
   /// Labels a wall where it meets the top border, unless that would overwrite other text.
-  private func drawCut(_ geometry: Lines, on canvas: inout Canvas, in rect: Rect) {
-    guard let column = geometry.cutOver, column - 6 > rect.x, column + 7 < rect.maxX else { return }
+  private func drawWallLabel(_ geometry: DiagramGeometry, on canvas: inout Canvas, in rect: Rect) {
+    guard let column = geometry.wallTopColumn, column - 6 > rect.x, column + 7 < rect.maxX else { return }
     let isFree = (column - 6...column + 6).allSatisfy { x in
       let properties = canvas[Point(x, rect.y)].scalar.properties
       return !properties.isAlphabetic && properties.numericType == nil
     }
     guard isFree else { return }
-    canvas.write(Lines.wallLabel, at: Point(column - 5, rect.y), style: theme.style(.bad).adding(.bold))
+    canvas.write(
+      DiagramGeometry.wallLabel, at: Point(column - 5, rect.y), style: theme.style(.bad).adding(.bold))
   }
 
   // MARK: - Cards and regions
 
   /// Returns the side to show on a node's card, or nil if the wall already shows it or it doesn't apply.
-  func side(of id: NodeID, isWalled: Bool) -> NodeCard.Side? {
-    if let painting { return NodeCard.Side(number: painting[id], size: nil) }
-    guard viewpoint == nil, !isWalled else { return nil }
+  func side(of id: NodeID, hasWall: Bool) -> NodeCard.Side? {
+    if let painting = partitionSides { return NodeCard.Side(number: painting[id], size: nil) }
+    guard viewpoint == nil, !hasWall else { return nil }
     let sides = scene.sides.indices.filter { scene.sides[$0].contains(id) }
     guard sides.count == 1, let side = sides.first else { return nil }
-    return NodeCard.Side(number: side, size: sizes[side])
+    return NodeCard.Side(number: side, size: sideSizes[side])
   }
 
   private func drawCards(_ linkLayer: LinkLayer, on canvas: inout Canvas) {
-    let arrangement = linkLayer.lines.arrangement
+    let arrangement = linkLayer.geometry.arrangement
     if arrangement.isCrowd {
       drawCrowd(linkLayer, on: &canvas)
       return
@@ -168,9 +171,9 @@ package struct DiagramPane: Pane {
     let rows = CardRows(scene, fields)
     for node in scene.nodes {
       guard let rect = arrangement.cards[node.id.index] else { continue }
-      let side = side(of: node.id, isWalled: linkLayer.lines.wall != nil)
+      let side = side(of: node.id, hasWall: linkLayer.geometry.wall != nil)
       let card = NodeCard(
-        node: node, scene: scene, theme: theme, isChosen: !fields.isEmpty, rows: rows,
+        node: node, scene: scene, theme: theme, hasRequestedFields: !fields.isEmpty, rows: rows,
         isSelected: selection == .node(node.id), side: side,
         isHidden: viewpoint != nil && viewpoint != node.id,
         hasViewpoint: viewpoint != nil)
@@ -184,13 +187,14 @@ package struct DiagramPane: Pane {
   private func drawRegions(_ arrangement: Arrangement, on canvas: inout Canvas) {
     let style = theme.style(.frame)
     for region in arrangement.regions where !region.name.isEmpty {
-      let size = SideWords(of: region.members.map { NodeID($0) }, in: scene)
+      let size = SideSize(of: region.members.map { NodeID($0) }, in: scene)
       // If the partition follows this region's boundary, say whether the region has a majority.
       let isSide = scene.sides.contains { side in
         side.filter { !scene.roster.isClient($0) }.map(\.index) == region.members
       }
       Frame(
-        region.name, note: viewpoint == nil && isSide ? size.text : size.short, kind: .dashed, style: style,
+        region.name, note: viewpoint == nil && isSide ? size.text : size.shortText, kind: .dashed,
+        style: style,
         titleStyle: theme.style(.muted)
       ).draw(on: &canvas, in: region.rect, glyphs: theme.glyphs)
     }
@@ -199,7 +203,7 @@ package struct DiagramPane: Pane {
   /// Returns the wall between the sides of the partition, or nil if the sides overlap or no wall can be
   /// drawn.
   func wall(_ arrangement: Arrangement, in bounds: Rect) -> Wall? {
-    guard viewpoint == nil, painting == nil, areSidesApart else { return nil }
+    guard viewpoint == nil, partitionSides == nil, hasDisjointSides else { return nil }
     let cards = scene.sides.map { side in
       // Don't cut through a region's box if all of its nodes are on the same side.
       arrangement.regions.filter { $0.members.allSatisfy { side.contains(NodeID($0)) } }.map(\.rect)
@@ -214,12 +218,12 @@ package struct DiagramPane: Pane {
         : Wall(between: cards, links: links, in: bounds)
     }
     // Exclude the selected node's card, which belongs to neither side.
-    let columns = arrangement.selected.map { $0.x - bounds.x - 1 } ?? bounds.width
+    let columns = arrangement.selectedCard.map { $0.x - bounds.x - 1 } ?? bounds.width
     return Wall(between: cards, in: Rect(x: bounds.x, y: bounds.y, width: columns, height: bounds.height))
   }
 
   /// Whether there's a partition in which no endpoint belongs to more than one side.
-  var areSidesApart: Bool {
+  var hasDisjointSides: Bool {
     let members = scene.sides.flatMap { $0 }
     return scene.sides.count >= 2 && Set(members).count == members.count
   }
@@ -233,7 +237,7 @@ package struct DiagramPane: Pane {
         guard a != b, isClientOfNode || (a < b && !roster.isClient(b) && !roster.isClient(a)),
           let from = arrangement.cards[a.index], let to = arrangement.cards[b.index]
         else { return nil }
-        return (from.centre, to.centre)
+        return (from.center, to.center)
       }
     }
   }

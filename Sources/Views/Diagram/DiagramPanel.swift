@@ -18,7 +18,7 @@ struct DiagramPanel: Panel {
     DiagramPane(
       frame.scene, theme: frame.theme, fields: context.lesson?.layout.fields ?? [],
       selection: context.selection,
-      painting: context.partitionSides, viewpoint: context.viewpoint, isFocused: isFocused(in: context),
+      partitionSides: context.partitionSides, viewpoint: context.viewpoint, isFocused: isFocused(in: context),
       title: isPreviousRun ? "Cluster · previous run" : "Cluster", cache: frame.cache
     ).draw(on: &canvas, in: rect)
   }
@@ -32,14 +32,16 @@ struct DiagramPanel: Panel {
 
   /// Describes a lost message. Returns nil if it was lost too long ago to find in the trace.
   private func inspect(_ loss: Loss, in world: any World) -> [Intent]? {
-    let losses = world.losses(since: loss.time, among: 2_000)
+    let losses = world.losses(since: loss.time, inLast: 2_000)
     guard let index = losses.first(where: { world.traceEvent($0).message == loss.message }) else {
       return nil
     }
-    let record = world.traceLine(index)
+    let record = world.traceView(index)
     return [
-      .pause, .highlight(.link(Direction(loss.message.from, loss.message.to))), .inquire(event: index),
-      .say("\(clock(record.time)) s, \(record.sentence) Press y for the cause.", hint: StatusHint.goesThere),
+      .pause, .highlight(.link(Direction(loss.message.from, loss.message.to))), .setInquiry(event: index),
+      .showMessage(
+        "\(timestampText(record.time)) s, \(record.sentence) Press y for the cause.",
+        hint: StatusHint.jumpToCause),
     ]
   }
 }

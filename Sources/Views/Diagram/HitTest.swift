@@ -4,42 +4,42 @@ import TUI
 extension DiagramCache {
   /// Returns the lost message whose marker is at or next to a point.
   package func loss(at point: Point) -> Loss? {
-    guard let ground, ground.rect.inset(by: 1).contains(point), ground.pane.viewpoint == nil else {
+    guard let ground = backdrop, ground.rect.inset(by: 1).contains(point), ground.pane.viewpoint == nil else {
       return nil
     }
     return ground.pane.scene.losses.first { loss in
-      let path = ground.lines.path(Direction(loss.message.from, loss.message.to))
-      guard let cell = path?.spot(at: ground.lines.end(of: loss)).cell else { return false }
+      let path = ground.geometry.path(Direction(loss.message.from, loss.message.to))
+      guard let cell = path?.point(at: ground.geometry.fraction(of: loss)).cell else { return false }
       return cell.y == point.y && abs(cell.x - point.x) <= 1
     }
   }
 
   /// Returns what a click at a point selects: a card, or else the nearest message, or else the nearest link.
   package func target(at point: Point, in world: any World) -> Selection? {
-    guard let ground, ground.rect.inset(by: 1).contains(point), ground.pane.viewpoint == nil else {
+    guard let ground = backdrop, ground.rect.inset(by: 1).contains(point), ground.pane.viewpoint == nil else {
       return nil
     }
-    let geometry = ground.lines
+    let geometry = ground.geometry
     if let card = geometry.arrangement.cards.filter({ $0.value.contains(point) }).keys.min() {
       return .node(NodeID(card))
     }
-    let clickPoint = Spot(point)
+    let clickPoint = FractionalPoint(point)
     var nearestMessage: (distance: Double, name: MessageName)?
-    for message in world.flights {
+    for message in world.inFlightMessages {
       guard let path = geometry.path(Direction(message.name.from, message.name.to)) else { continue }
-      let fraction = ground.pane.theme.motion.share(at: message.progress)
-      let distance = path.spot(at: fraction).distance(to: clickPoint)
+      let fraction = ground.pane.theme.motion.fraction(at: message.progress)
+      let distance = path.point(at: fraction).distance(to: clickPoint)
       if distance <= 4, distance < nearestMessage?.distance ?? .infinity {
         nearestMessage = (distance, message.name)
       }
     }
     if let nearestMessage { return .message(nearestMessage.name) }
-    let pairs = LinkLayer(pane: ground.pane, lines: geometry).pairs
+    let pairs = LinkLayer(pane: ground.pane, geometry: geometry).pairs
     let nearbyLinks = pairs.compactMap { pair -> (distance: Double, pair: Direction)? in
       guard let path = geometry.path(pair) else { return nil }
       let steps = max(2, Int(path.length))
       let distance =
-        (0...steps).map { path.spot(at: Double($0) / Double(steps)).distance(to: clickPoint) }.min()
+        (0...steps).map { path.point(at: Double($0) / Double(steps)).distance(to: clickPoint) }.min()
         ?? .infinity
       return distance <= 2 ? (distance, pair) : nil
     }
@@ -47,7 +47,7 @@ extension DiagramCache {
   }
 }
 
-extension Spot {
+extension FractionalPoint {
   /// Creates the point at the center of a cell.
   fileprivate init(_ point: Point) { self.init(Double(point.x) + 0.5, Double(point.y) + 0.5) }
 }

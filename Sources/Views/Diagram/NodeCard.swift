@@ -9,7 +9,7 @@ struct NodeCard {
   let theme: Theme
 
   /// Whether the lesson chose which fields to show.
-  var isChosen = false
+  var hasRequestedFields = false
 
   /// The fields to show, as far as they fit.
   let rows: CardRows
@@ -37,11 +37,11 @@ struct NodeCard {
     let isBadgeAtBottom = isTooLong && note(width: rect.width).isEmpty
     // A frozen or crashed node can lose its badge, because the bottom border says the same thing.
     let badge = isBadgeAtBottom || (isTooLong && node.condition != .up) ? "" : badge
-    let title = name.fitted(to: max(3, rect.width - 6 - (badge.isEmpty ? 0 : badge.columns + 3)))
+    let title = name.truncated(to: max(3, rect.width - 6 - (badge.isEmpty ? 0 : badge.columns + 3)))
     let inner = rect.inset(by: 1)
     let width = inner.width - 2
     let (lines, hiddenCount) = isHidden ? ([], 0) : lines(width: width, count: inner.height)
-    var frame = frame(title, badge, hidden: hiddenCount, width: rect.width)
+    var frame = frame(title, badge, hiddenCount: hiddenCount, width: rect.width)
     if isBadgeAtBottom { frame.note = self.badge }
     let inside = frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
     let titleStyle = isSelected ? theme.style(.selection) : frame.titleStyle.adding(.bold)
@@ -50,7 +50,7 @@ struct NodeCard {
     }
     let origin = Point(inside.x + 1, inside.y)
     if isHidden {
-      drawHeard(on: &canvas, in: inside)
+      drawLastHeard(on: &canvas, in: inside)
       return
     }
     for (row, spans) in lines.enumerated() {
@@ -60,20 +60,21 @@ struct NodeCard {
 
   // MARK: - The border
 
-  private var muted: Style { theme.style(.muted) }
+  private var mutedStyle: Style { theme.style(.muted) }
 
-  private var colour: Style {
-    if isHidden { return muted }
+  private var color: Style {
+    if isHidden { return mutedStyle }
     switch node.condition {
     case .down: return theme.style(.bad)
     case .frozen: return theme.style(.waiting)
-    case .up: return tone == .bad ? theme.style(.bad) : theme.palette.identity(scene.identity(node.id))
+    case .up:
+      return tone == .bad ? theme.style(.bad) : theme.palette.identityColor(scene.colorIndex(of: node.id))
     }
   }
 
   private var tone: Tone { node.inspection?.tone ?? .plain }
 
-  private var kind: BorderKind {
+  private var borderKind: BorderKind {
     if isHidden { return .rounded }
     if node.condition != .up { return .dashed }
     return tone == .strong || tone == .waiting ? .heavy : .rounded
@@ -82,153 +83,160 @@ struct NodeCard {
   private var badge: String { isHidden ? "" : node.badge }
 
   private var title: String {
-    (isSelected ? String(Character(Glyph.selection.at(theme.glyphs))) : "") + node.name
+    (isSelected ? String(Character(Glyph.selection.scalar(for: theme.glyphs))) : "") + node.name
   }
 
   /// Returns the card's border. `hiddenCount` is the number of requested fields that didn't fit.
-  private func frame(_ title: String, _ badge: String, hidden: Int, width: Int) -> Frame {
+  private func frame(_ title: String, _ badge: String, hiddenCount: Int, width: Int) -> Frame {
     let isStrong = tone == .strong && node.condition == .up && !isHidden
-    let style = isStrong ? colour.adding(.bold) : colour
-    let overflowNote = hidden > 0 ? "\(hidden) more" : ""
+    let style = isStrong ? color.adding(.bold) : color
+    let overflowNote = hiddenCount > 0 ? "\(hiddenCount) more" : ""
     return Frame(
-      title, right: badge, note: note(width: width), rightNote: overflowNote, kind: kind, style: style,
+      title, right: badge, note: note(width: width), rightNote: overflowNote, kind: borderKind, style: style,
       noteStyle: style)
   }
 
   /// Returns the text for the bottom border: the node's most important fault, or its side of a partition.
   private func note(width: Int) -> String {
-    if let side, side.size == nil { return side.words }
+    if let side, side.size == nil { return side.label }
     if isHidden { return "" }
-    let note = unusual(width: width)
-    return note.isEmpty ? side?.words ?? "" : note
+    let note = faultText(width: width)
+    return note.isEmpty ? side?.label ?? "" : note
   }
 
-  private func unusual(width: Int) -> String {
-    let elapsed = seconds(scene.now - node.since)
+  private func faultText(width: Int) -> String {
+    let elapsed = secondsText(scene.now - node.since)
     if node.condition == .frozen { return width < 16 ? "frozen" : "frozen \(elapsed)" }
     if node.condition == .down { return width < 14 ? "for \(elapsed)" : "down \(elapsed)" }
-    if node.slowness > 1 { return "slow ×\(node.slowness)" }
+    if node.slowdown > 1 { return "slow ×\(node.slowdown)" }
     let error = node.clockError.inMicroseconds
     if error != 0 {
-      let magnitude = brief(Duration.microseconds(abs(error)))
+      let magnitude = abbreviated(Duration.microseconds(abs(error)))
       // Use + or - if there's no space for "ahead" or "behind".
       if magnitude.columns > width - 13 { return (error > 0 ? "+" : "-") + magnitude }
       return "\(error > 0 ? "ahead" : "behind") \(magnitude)"
     }
     if node.driftPPM != 0 { return "drift \(node.driftPPM > 0 ? "+" : "")\(node.driftPPM)ppm" }
-    return node.waiting > 0 ? "\(node.waiting) waiting" : ""
+    return node.queueLength > 0 ? "\(node.queueLength) waiting" : ""
   }
 
   // MARK: - The content
 
   /// Returns up to `count` rows of content, and the number of requested fields that didn't fit.
   private func lines(width: Int, count: Int) -> (lines: [[Span]], hiddenCount: Int) {
-    if node.isClient { return ([[Span(lastOperation(width: width), operationStyle)]], 0) }
-    if count == 1 { return single(width: width) }
+    if node.isClient { return ([[Span(lastOperationText(width: width), operationStyle)]], 0) }
+    if count == 1 { return singleLine(width: width) }
     var lines: [[Span]] = []
-    let header = self.head(width: width)
+    let header = self.header(width: width)
     let strip = strip(width: width)
-    let allFields = self.own
+    let allFields = self.nodeFields
     let nonEmptyFields = allFields.filter { !$0.isEmpty }
     // Fields that the lesson asks for take priority over the header and the strip.
-    let requestedRows = isChosen ? packed(nonEmptyFields, width: width).count : 0
+    let requestedRows = hasRequestedFields ? packed(nonEmptyFields, width: width).count : 0
     let neededRows = requestedRows + (header.isEmpty ? 0 : 1) + (strip == nil ? 0 : 1)
-    let dropsHeader = requestedRows > 0 && neededRows > count && !isNamed(scene.epoch)
-    let dropsStrip = requestedRows > 0 && neededRows - (dropsHeader ? 1 : 0) > count && !isNamed(scene.strip)
+    let dropsHeader = requestedRows > 0 && neededRows > count && !isRequested(scene.epochField)
+    let dropsStrip =
+      requestedRows > 0 && neededRows - (dropsHeader ? 1 : 0) > count && !isRequested(scene.stripField)
     if !header.isEmpty, !dropsHeader { lines.append(header) }
     if let strip, !dropsStrip { lines.append([strip]) }
     // A crashed node has lost its in-memory state, so it has no fields to show.
     if node.condition == .down {
-      if let damage = node.diskNews { lines.append([Span(damage, muted)]) }
+      if let damage = node.diskDamageText { lines.append([Span(damage, mutedStyle)]) }
       return (Array(lines.prefix(count)), 0)
     }
     let freeRows = max(0, count - lines.count)
     guard allFields.count <= freeRows else {
-      guard isChosen else { return (lines + packed(nonEmptyFields, width: width).prefix(freeRows), 0) }
-      let fields = CardFields(nonEmptyFields, width: width, rows: freeRows, muted: muted)
-      return (lines + fields.lines, fields.hidden)
+      guard hasRequestedFields else {
+        return (lines + packed(nonEmptyFields, width: width).prefix(freeRows), 0)
+      }
+      let fields = CardFields(nonEmptyFields, width: width, rows: freeRows, labelStyle: mutedStyle)
+      return (lines + fields.lines, fields.hiddenCount)
     }
     var spareRows = freeRows - allFields.count
     for field in allFields {
-      let rows = field.isEmpty ? [[]] : packed([field], width: width, spare: spareRows)
+      let rows = field.isEmpty ? [[]] : packed([field], width: width, spareRows: spareRows)
       spareRows -= rows.count - 1
       lines += rows
     }
-    return (Array((lines + timers(width: width, count: count - lines.count)).prefix(count)), 0)
+    return (Array((lines + timerRows(width: width, count: count - lines.count)).prefix(count)), 0)
   }
 
-  private func packed(_ fields: [Field], width: Int, spare: Int = 0) -> [[Span]] {
-    CardFields.packed(fields, width: width, spare: spare, muted: muted)
+  private func packed(_ fields: [Field], width: Int, spareRows: Int = 0) -> [[Span]] {
+    CardFields.packed(fields, width: width, spareRows: spareRows, labelStyle: mutedStyle)
   }
 
   /// Returns a blank row followed by a labeled bar for each timer, if the card is large enough.
-  private func timers(width: Int, count: Int) -> [[Span]] {
-    guard !isChosen, width >= 28, count > node.timers.count, node.timers.count > 1 else { return [] }
+  private func timerRows(width: Int, count: Int) -> [[Span]] {
+    guard !hasRequestedFields, width >= 28, count > node.timers.count, node.timers.count > 1 else {
+      return []
+    }
     let nameWidth = node.timers.map(\.name.columns).max() ?? 0
     return [[]]
       + node.timers.sorted { ($0.due, $0.name) < ($1.due, $1.name) }.map { timer in
         let label = timer.name.padded(to: nameWidth) + " "
         return [
-          Span(label, muted), Span(bar(share(of: timer), width: max(0, width - label.columns)), colour),
+          Span(label, mutedStyle),
+          Span(progressBar(remainingFraction(of: timer), width: max(0, width - label.columns)), color),
         ]
       }
   }
 
   /// Returns the header row, which has the epoch and the time left on the next timer: `T3 ██████░░░`.
-  private func head(width: Int) -> [Span] {
+  private func header(width: Int) -> [Span] {
     var spans: [Span] = []
-    if let label = scene.epochLabel(node) { spans.append(Span(label, colour.adding(.bold))) }
+    if let label = scene.epochLabel(node) { spans.append(Span(label, color.adding(.bold))) }
     let usedWidth = spans.isEmpty ? 0 : (spans[0].text.columns + 1)
     let freeWidth = width - usedWidth
     guard freeWidth >= 3 else { return spans }
     if node.condition == .down {
-      spans.append(Span((spans.isEmpty ? "" : " ") + String(repeating: "·", count: freeWidth), muted))
-    } else if let timer = nearestTimer, !isChosen || isNamed(scene.epoch) {
+      spans.append(Span((spans.isEmpty ? "" : " ") + String(repeating: "·", count: freeWidth), mutedStyle))
+    } else if let timer = nextTimer, !hasRequestedFields || isRequested(scene.epochField) {
       // A lesson that chooses its fields gets the bar only along with the epoch. Other lessons wouldn't
       // explain it.
       let showsName = spans.isEmpty && timer.name.columns + 5 <= freeWidth
-      if showsName { spans.append(Span(timer.name, muted)) }
+      if showsName { spans.append(Span(timer.name, mutedStyle)) }
       let length = showsName ? freeWidth - timer.name.columns - 1 : freeWidth
-      spans.append(Span((spans.isEmpty ? "" : " ") + bar(share(of: timer), width: length), colour))
+      spans.append(
+        Span((spans.isEmpty ? "" : " ") + progressBar(remainingFraction(of: timer), width: length), color))
     }
     return spans
   }
 
-  private func isNamed(_ field: String?) -> Bool {
+  private func isRequested(_ field: String?) -> Bool {
     guard let field else { return false }
-    return rows.wanted.contains(field)
+    return rows.requestedNames.contains(field)
   }
 
-  private var nearestTimer: TimerView? { node.timers.min { $0.due < $1.due } }
+  private var nextTimer: TimerView? { node.timers.min { $0.due < $1.due } }
 
   /// Returns the fraction of a timer's duration that's still left, from 0 to 1.
-  private func share(of timer: TimerView) -> Double {
-    let total = Double((timer.due - timer.set).inMicroseconds)
+  private func remainingFraction(of timer: TimerView) -> Double {
+    let total = Double((timer.due - timer.setAt).inMicroseconds)
     return total > 0 ? Double((timer.due - scene.now).inMicroseconds) / total : 0
   }
 
   /// Fits the content into one row, with the header on the left and the strip or the first field on the
   /// right. Requested fields take priority over the timer bar.
-  private func single(width: Int) -> (lines: [[Span]], hiddenCount: Int) {
-    var header = self.head(width: max(6, width / 2))
-    let nonEmptyFields = self.own.filter { !$0.isEmpty }
+  private func singleLine(width: Int) -> (lines: [[Span]], hiddenCount: Int) {
+    var header = self.header(width: max(6, width / 2))
+    let nonEmptyFields = self.nodeFields.filter { !$0.isEmpty }
     var freeWidth: Int { width - header.reduce(0) { $0 + $1.text.columns } - (header.isEmpty ? 0 : 1) }
     func isTruncated(_ lines: [[Span]]) -> Bool {
       lines.count > 1 || lines.joined().contains { $0.text.hasSuffix("…") || $0.text.hasSuffix("… ") }
     }
-    if isChosen, !nonEmptyFields.isEmpty, isTruncated(packed(nonEmptyFields, width: freeWidth)) {
-      header = isNamed(scene.epoch) && scene.epochLabel(node) != nil ? Array(header.prefix(1)) : []
-      let fields = CardFields(nonEmptyFields, width: freeWidth, rows: 1, muted: muted)
-      return ([header + (header.isEmpty ? [] : [Span(" ")]) + (fields.lines.first ?? [])], fields.hidden)
+    if hasRequestedFields, !nonEmptyFields.isEmpty, isTruncated(packed(nonEmptyFields, width: freeWidth)) {
+      header = isRequested(scene.epochField) && scene.epochLabel(node) != nil ? Array(header.prefix(1)) : []
+      let fields = CardFields(nonEmptyFields, width: freeWidth, rows: 1, labelStyle: mutedStyle)
+      return ([header + (header.isEmpty ? [] : [Span(" ")]) + (fields.lines.first ?? [])], fields.hiddenCount)
     }
-    if isNamed(scene.strip), nonEmptyFields.isEmpty, isStripOfShares {
+    if isRequested(scene.stripField), nonEmptyFields.isEmpty, hasPercentageStrip {
       guard let strip = strip(width: width) else { return ([], 0) }
       return ([[strip]], 0)
     }
     func makeDetail() -> [Span]? {
       let strip = strip(width: freeWidth).map { [$0] }
       let first = packed(nonEmptyFields, width: freeWidth).first
-      return isChosen ? first ?? strip : strip ?? first
+      return hasRequestedFields ? first ?? strip : strip ?? first
     }
     var detail = makeDetail()
     if detail?.contains(where: { $0.text.hasSuffix("…") }) == true, header.count > 1 {
@@ -236,28 +244,28 @@ struct NodeCard {
       header.removeLast()
       detail = makeDetail()
     }
-    guard let detail else { return ([self.head(width: width)], 0) }
+    guard let detail else { return ([self.header(width: width)], 0) }
     return ([header + (header.isEmpty ? [] : [Span(" ")]) + detail], 0)
   }
 
-  private var isStripOfShares: Bool {
-    guard let name = scene.strip, case .list(let items)? = node.inspection?[name] else { return false }
-    return Strip(items).isOfShares
+  private var hasPercentageStrip: Bool {
+    guard let name = scene.stripField, case .list(let items)? = node.inspection?[name] else { return false }
+    return Strip(items).isPercentages
   }
 
   private func strip(width: Int) -> Span? {
-    guard let name = scene.strip, let value = node.inspection?[name], value != .none else { return nil }
+    guard let name = scene.stripField, let value = node.inspection?[name], value != .none else { return nil }
     // After a crash, show the strip only if it's stored on disk and the disk is intact.
     let isDown = node.condition == .down
-    if isDown, node.diskNews != nil || !scene.kept.contains(node.id) { return nil }
-    guard case .list(let items) = value else { return Span(brief(value).fitted(to: width), .plain) }
+    if isDown, node.diskDamageText != nil || !scene.nodesWithDurableStrip.contains(node.id) { return nil }
+    guard case .list(let items) = value else { return Span(abbreviated(value).truncated(to: width), .plain) }
     // Label an empty list, because a lone dot would be cryptic.
-    if items.isEmpty { return Span("\(name) ·".columns <= width ? "\(name) ·" : "·", muted) }
-    return Span(Strip(items).text(width: width), isDown ? muted : colour)
+    if items.isEmpty { return Span("\(name) ·".columns <= width ? "\(name) ·" : "·", mutedStyle) }
+    return Span(Strip(items).text(width: width), isDown ? mutedStyle : color)
   }
 
   /// This node's values for the fields that the cards show.
-  private var own: [Field] {
+  private var nodeFields: [Field] {
     var fields: [Field] = []
     for name in rows.names {
       if let field = field(name) { fields.append(field) }
@@ -267,19 +275,19 @@ struct NodeCard {
 
   private func field(_ name: String) -> Field? {
     guard let inspection = node.inspection else { return nil }
-    return inspection.fields.first { $0.name == name } ?? kernelField(name)
+    return inspection.fields.first { $0.name == name } ?? builtInField(name)
   }
 
   /// Returns a field that the engine provides for every node, regardless of its system.
-  private func kernelField(_ name: String) -> Field? {
+  private func builtInField(_ name: String) -> Field? {
     switch name {
-    case "clock": return Field(name: name, value: .text(clock(node.clock)))
+    case "clock": return Field(name: name, value: .text(timestampText(node.clock)))
     case "lamport" where !hasViewpoint: return Field(name: name, value: .int(node.lamport))
     case "vector" where !hasViewpoint && !node.vector.isEmpty:
       return Field(name: name, value: .clock(node.vector))
     case "error" where !hasViewpoint:
       let error = node.clockError
-      return Field(name: name, value: .text((error > .zero ? "+" : "") + brief(error)))
+      return Field(name: name, value: .text((error > .zero ? "+" : "") + abbreviated(error)))
     default: return nil
     }
   }
@@ -287,23 +295,24 @@ struct NodeCard {
   // MARK: - In a node's view
 
   /// Draws the last message that the viewpoint received from this node, or `?` if there was none.
-  private func drawHeard(on canvas: inout Canvas, in inside: Rect) {
+  private func drawLastHeard(on canvas: inout Canvas, in inside: Rect) {
     let width = inside.width - 2
-    guard let message = scene.heard[node.id], width > 0 else {
-      canvas.write("?", at: Point(inside.x + inside.width / 2, inside.y + inside.height / 2), style: muted)
+    guard let message = scene.lastHeard[node.id], width > 0 else {
+      canvas.write(
+        "?", at: Point(inside.x + inside.width / 2, inside.y + inside.height / 2), style: mutedStyle)
       return
     }
     let elapsed = age(of: message)
     let rows =
       inside.height == 1
-      ? [Span("\(message.text) \(elapsed)", muted)]
-      : [Span(width < 16 ? "\(elapsed) ago" : "heard \(elapsed) ago", muted), Span(message.text)]
+      ? [Span("\(message.text) \(elapsed)", mutedStyle)]
+      : [Span(width < 16 ? "\(elapsed) ago" : "heard \(elapsed) ago", mutedStyle), Span(message.text)]
     for (row, span) in rows.enumerated() where row < inside.height {
       canvas.write([span], at: Point(inside.x + 1, inside.y + row), width: width)
     }
   }
 
-  private func age(of message: Heard) -> String { seconds(scene.now - message.time) }
+  private func age(of message: HeardMessage) -> String { secondsText(scene.now - message.time) }
 
   // MARK: - Clients and chips
 
@@ -313,20 +322,21 @@ struct NodeCard {
     switch operation?.status {
     case .ok: theme.style(.good)
     case .pending: theme.style(.waiting)
-    case nil: muted
+    case nil: mutedStyle
     default: theme.style(.bad)
     }
   }
 
   /// Returns the most detailed description of the client's last operation that fits.
-  private func lastOperation(width: Int) -> String {
-    guard let operation else { return "idle".fitted(to: width) }
+  private func lastOperationText(width: Int) -> String {
+    guard let operation else { return "idle".truncated(to: width) }
     let request = operation.words.map(\.text).joined(separator: " ")
     let end = operation.returned ?? scene.now
     let duration =
-      operation.returned == nil ? seconds(end - operation.invoked) : brief(end - operation.invoked)
+      operation.returned == nil ? secondsText(end - operation.invoked) : abbreviated(end - operation.invoked)
     let status = operation.status == .pending ? "waits" : operation.status.text
-    let result = operation.effect == .read && operation.status == .ok ? operation.output.map(brief) : nil
+    let result =
+      operation.effect == .read && operation.status == .ok ? operation.output.map(abbreviated) : nil
     let candidates = [
       result.map { "\(request): \($0) \(duration)" }, result.map { "\(operation.kind): \($0) \(duration)" },
       result.map { "\($0) \(duration)" }, result, "\(request) \(status) \(duration)", "\(request) \(status)",
@@ -334,28 +344,28 @@ struct NodeCard {
       "\(operation.kind) \(status)", status,
     ]
     let bestFit = candidates.compactMap { $0 }.first { $0.columns <= width }
-    return bestFit ?? (operation.status == .ok ? "ok" : "not ok").fitted(to: width)
+    return bestFit ?? (operation.status == .ok ? "ok" : "not ok").truncated(to: width)
   }
 
   private func drawChip(on canvas: inout Canvas, in rect: Rect) {
-    let nameStyle = isSelected ? theme.style(.selection) : colour.adding(.bold)
-    let title = title.fitted(to: max(3, rect.width - (badge.isEmpty ? 0 : badge.columns + 1)))
+    let nameStyle = isSelected ? theme.style(.selection) : color.adding(.bold)
+    let title = title.truncated(to: max(3, rect.width - (badge.isEmpty ? 0 : badge.columns + 1)))
     var spans = [Span(title, nameStyle)]
     let restWidth = rect.width - title.columns - 1
     if isHidden {
-      let lastMessage = scene.heard[node.id].map { "\($0.text) \(age(of: $0))" }
-      spans.append(Span(" \((lastMessage ?? "?").fitted(to: max(1, restWidth)))", muted))
+      let lastMessage = scene.lastHeard[node.id].map { "\($0.text) \(age(of: $0))" }
+      spans.append(Span(" \((lastMessage ?? "?").truncated(to: max(1, restWidth)))", mutedStyle))
     } else if let side, side.size == nil {
-      spans.append(Span(" " + (side.words.columns <= restWidth ? side.words : side.name), .plain))
+      spans.append(Span(" " + (side.label.columns <= restWidth ? side.label : side.name), .plain))
     } else if node.isClient {
-      spans.append(Span(" " + lastOperation(width: max(0, restWidth)), operationStyle))
+      spans.append(Span(" " + lastOperationText(width: max(0, restWidth)), operationStyle))
     } else {
       if let side { spans.append(Span(" " + side.name, .plain)) }
-      if !badge.isEmpty { spans.append(Span(" " + badge, colour)) }
+      if !badge.isEmpty { spans.append(Span(" " + badge, color)) }
       let usedWidth = spans.reduce(0) { $0 + $1.text.columns }
       let freeWidth = max(0, rect.width - usedWidth - 1)
-      let percentageStrip = isStripOfShares ? strip(width: freeWidth) : nil
-      let content = percentageStrip.map { [$0] } ?? single(width: freeWidth).lines.first ?? []
+      let percentageStrip = hasPercentageStrip ? strip(width: freeWidth) : nil
+      let content = percentageStrip.map { [$0] } ?? singleLine(width: freeWidth).lines.first ?? []
       // Never show a truncated number, since `10…` could be 10 or 100.
       let ending = content.last?.text.suffix(2) ?? ""
       let isTruncatedNumber = ending.last == "…" && ending.first?.isNumber == true

@@ -15,16 +15,17 @@ package struct Loss: Equatable, Sendable {
 
 extension LinkView {
   /// Whether the link has a fault of its own, as opposed to just being partitioned.
-  var isTouched: Bool { isCut || !cutKinds.isEmpty || cloggedUntil != nil || isChanged }
+  var hasOwnFault: Bool { isCut || !cutKinds.isEmpty || cloggedUntil != nil || isChanged }
 
   /// Whether the link has a fault or is partitioned.
-  package var isUnusual: Bool { isTouched || isParted }
+  package var isFaulty: Bool { hasOwnFault || isPartitioned }
 
   /// A copy of the link without its clog.
   var unclogged: LinkView {
     LinkView(
-      delay: delay, usual: usual, lossPPM: lossPPM, duplicatePPM: duplicatePPM, reorderPPM: reorderPPM,
-      isCut: isCut, cutKinds: cutKinds, isParted: isParted, isChanged: isChanged)
+      delay: delay, defaultDelay: defaultDelay, lossPPM: lossPPM, duplicatePPM: duplicatePPM,
+      reorderPPM: reorderPPM,
+      isCut: isCut, cutKinds: cutKinds, isPartitioned: isPartitioned, isChanged: isChanged)
   }
 }
 
@@ -41,7 +42,7 @@ extension NodeView {
   }
 
   /// A short description of what the crash did to the disk, or nil if the disk is intact.
-  package var diskNews: String? {
+  package var diskDamageText: String? {
     switch crash {
     case .wipe: "disk wiped"
     case .unsynced: "write lost"
@@ -69,10 +70,10 @@ package struct Scene: Sendable {
   package var shape: Shape
 
   /// The field that determines a node's color, such as its term.
-  package let epoch: String?
+  package let epochField: String?
 
   /// The field that's drawn as a `Strip`, such as a log.
-  package let strip: String?
+  package let stripField: String?
 
   /// The prefix of epoch labels, such as `T` for "term".
   private let epochLetter: String
@@ -80,7 +81,7 @@ package struct Scene: Sendable {
   package var roster: Roster
   package var now: Instant
   package var nodes: [NodeView]
-  package var flights: [MessageView] = []
+  package var inFlightMessages: [MessageView] = []
 
   /// The most recent loss in each direction, going back at most `lossDisplayDuration`.
   package var losses: [Loss] = []
@@ -97,85 +98,89 @@ package struct Scene: Sendable {
   package var history: [Operation] = []
 
   /// The crashed nodes whose strip field is stored on disk, and so survives.
-  package var kept: Set<NodeID> = []
+  package var nodesWithDurableStrip: Set<NodeID> = []
 
   /// With a viewpoint, the last message that it received from each peer.
-  package var heard: [NodeID: Heard] = [:]
+  package var lastHeard: [NodeID: HeardMessage] = [:]
 
   /// With a viewpoint, the field in which it lists each peer, such as `suspects`.
-  package var named: [NodeID: String] = [:]
+  package var mentioningFields: [NodeID: String] = [:]
 
   package init(
-    shape: Shape, epoch: String? = nil, strip: String? = nil, roster: Roster, now: Instant, nodes: [NodeView]
+    shape: Shape, epochField: String? = nil, stripField: String? = nil, roster: Roster, now: Instant,
+    nodes: [NodeView]
   ) {
     self.shape = shape
-    self.epoch = epoch
-    self.strip = strip
-    epochLetter = epoch?.prefix(1).uppercased() ?? ""
+    self.epochField = epochField
+    self.stripField = stripField
+    epochLetter = epochField?.prefix(1).uppercased() ?? ""
     self.roster = roster
     self.now = now
     self.nodes = nodes
   }
 
   /// How long a loss stays on the screen, in simulated time.
-  package static let lossSpan = Duration.milliseconds(600)
+  package static let lossDisplayDuration = Duration.milliseconds(600)
 
   package init(_ world: any World) {
     let description = world.schema.description
     self.init(
-      shape: description.shape, epoch: description.epoch, strip: description.strip, roster: world.roster,
+      shape: description.shape, epochField: description.epochField, stripField: description.stripField,
+      roster: world.roster,
       now: world.now,
       nodes: world.nodes)
-    flights = world.flights
-    sides = world.sides.map { $0.filter { node($0)?.isSpare != true } }
+    inFlightMessages = world.inFlightMessages
+    sides = world.partitionSides.map { $0.filter { node($0)?.isSpare != true } }
     firstVoter = description.firstVoter
     history = world.history
     for node in nodes where node.condition == .down {
-      if world.disk(of: node.id).contains(where: { $0.name == strip }) { kept.insert(node.id) }
+      if world.disk(of: node.id).contains(where: { $0.name == stripField }) {
+        nodesWithDurableStrip.insert(node.id)
+      }
     }
     // Skip the quadratic scan in the common case that no link has a fault.
-    for from in world.areLinksUsual ? [] : roster.ids {
+    for from in world.hasDefaultLinks ? [] : roster.ids {
       for to in roster.ids where from != to {
         let link = world.link(from: from, to: to)
-        if link.isUnusual { links[Direction(from, to)] = link }
+        if link.isFaulty { links[Direction(from, to)] = link }
       }
     }
     // Search only the most recent records, so that a burst of events can't slow down a frame.
-    for index in world.losses(since: now - Self.lossSpan, among: 2_000) {
-      let record = world.traceLine(index)
+    for index in world.losses(since: now - Self.lossDisplayDuration, inLast: 2_000) {
+      let record = world.traceView(index)
       guard let message = record.message else { continue }
       // The partition has healed, so there's no wall to draw this loss at.
-      if record.loss == .partition, sides.isEmpty { continue }
+      if record.lossReason == .partition, sides.isEmpty { continue }
       // Keep only the most recent loss in each direction.
       if losses.contains(where: { $0.message.from == message.from && $0.message.to == message.to }) {
         continue
       }
-      losses.append(Loss(message: message, time: record.time, reason: record.loss ?? .chance))
+      losses.append(Loss(message: message, time: record.time, reason: record.lossReason ?? .random))
     }
     losses.reverse()
   }
 
-  package func node(_ id: NodeID) -> NodeView? { place(of: id).map { nodes[$0] } }
+  package func node(_ id: NodeID) -> NodeView? { index(of: id).map { nodes[$0] } }
 
   /// Returns a node's index in `nodes`. That's the same as its ID unless the scene has only some of the
   /// nodes.
-  private func place(of id: NodeID) -> Int? {
+  private func index(of id: NodeID) -> Int? {
     if nodes.indices.contains(id.index), nodes[id.index].id == id { return id.index }
     return nodes.firstIndex { $0.id == id }
   }
 
   /// Returns the index of an endpoint's color: its epoch if the system has epochs, and otherwise its ID. With
   /// epochs, a client takes the color of its nearest node.
-  package func identity(_ id: NodeID) -> Int {
-    guard epoch != nil else { return id.index }
+  package func colorIndex(of id: NodeID) -> Int {
+    guard epochField != nil else { return id.index }
     if roster.isClient(id), let near = roster.client(id)?.near, let node = roster.id(named: near) {
-      return identity(node)
+      return colorIndex(of: node)
     }
-    return place(of: id).flatMap { epochNumber(nodes[$0].inspection) } ?? id.index
+    return index(of: id).flatMap { epochNumber(nodes[$0].inspection) } ?? id.index
   }
 
   private func epochNumber(_ inspection: Inspection?) -> Int? {
-    guard let epoch, case .int(let number)? = inspection?[epoch] else { return nil }
+    guard let epoch = epochField, case .int(let number)? = inspection?[epoch] else { return nil }
     return number
   }
 
@@ -194,7 +199,7 @@ package enum Selection: Equatable, Sendable {
 }
 
 /// The last message that a node received from a peer, timed by the receiver's clock.
-package struct Heard: Equatable, Sendable {
+package struct HeardMessage: Equatable, Sendable {
   package var text: String
   package var time: Instant
 

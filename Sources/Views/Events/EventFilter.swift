@@ -21,7 +21,7 @@ package struct EventFilter: Hashable, Sendable {
   ]
 
   /// The filter as command arguments, such as `node n2 kind receive text vote`, or `off` if it's empty.
-  package var words: String {
+  package var arguments: String {
     var parts: [String] = []
     if let node { parts.append("node \(node)") }
     if let kind { parts.append("kind \(kind.rawValue)") }
@@ -41,7 +41,7 @@ package struct EventFilter: Hashable, Sendable {
 /// An incremental search for the events that match a filter, working backward from the newest.
 package struct EventScan: Sendable {
   /// The inputs of a scan. If any of them changes, the scan starts over.
-  package struct Question: Equatable, Sendable {
+  package struct Query: Equatable, Sendable {
     var filter: EventFilter
     var viewpoint: NodeID?
     var generation: Int
@@ -53,47 +53,47 @@ package struct EventScan: Sendable {
     }
   }
 
-  private(set) var question: Question?
+  private(set) var currentQuery: Query?
   /// The trace indices of the matches so far, oldest first.
-  package private(set) var found: [Int] = []
+  package private(set) var matches: [Int] = []
   /// The first trace index that has been scanned.
-  private var low = 0
+  private var scannedStart = 0
   /// One past the last trace index that has been scanned.
-  private var high = 0
+  private var scannedEnd = 0
 
-  package var isComplete: Bool { low == 0 }
+  package var isComplete: Bool { scannedStart == 0 }
 
   package init() {}
 
   /// Scans any new events, then continues backward until there are `minMatches` matches or `limit` older
   /// events have been scanned.
-  package mutating func follow(_ world: any World, _ query: Question, wanted: Int = .max, limit: Int) {
+  package mutating func update(_ world: any World, _ query: Query, minMatches: Int = .max, limit: Int) {
     let count = world.traceCount
-    if query != self.question || count > high + limit {
-      self.question = query
-      found = []
-      low = count
-      high = count
+    if query != self.currentQuery || count > scannedEnd + limit {
+      self.currentQuery = query
+      matches = []
+      scannedStart = count
+      scannedEnd = count
     }
-    if count < high {
-      while let last = found.last, last >= count { found.removeLast() }
-      high = count
-      low = min(low, count)
+    if count < scannedEnd {
+      while let last = matches.last, last >= count { matches.removeLast() }
+      scannedEnd = count
+      scannedStart = min(scannedStart, count)
     }
-    let isMatch = Self.test(query, world)
-    for index in high..<count where isMatch(index) { found.append(index) }
-    high = count
+    let isMatch = Self.predicate(query, world)
+    for index in scannedEnd..<count where isMatch(index) { matches.append(index) }
+    scannedEnd = count
     var older: [Int] = []
-    let lowerBound = max(0, low - limit)
-    while low > lowerBound, found.count + older.count < wanted {
-      low -= 1
-      if isMatch(low) { older.append(low) }
+    let lowerBound = max(0, scannedStart - limit)
+    while scannedStart > lowerBound, matches.count + older.count < minMatches {
+      scannedStart -= 1
+      if isMatch(scannedStart) { older.append(scannedStart) }
     }
-    if !older.isEmpty { found = older.reversed() + found }
+    if !older.isEmpty { matches = older.reversed() + matches }
   }
 
   /// Returns a function that tests whether the event at a trace index matches the query.
-  static func test(_ query: Question, _ world: any World) -> (Int) -> Bool {
+  static func predicate(_ query: Query, _ world: any World) -> (Int) -> Bool {
     let filter = query.filter
     let viewpoint = query.viewpoint
     let node = filter.node.map { world.roster.id(named: $0) ?? NodeID(-1) }
@@ -104,37 +104,37 @@ package struct EventScan: Sendable {
         let event = world.traceEvent(index)
         if let viewpoint, !event.isKnown(to: viewpoint) { return false }
         // A lost message belongs to neither end in particular, so it matches both sender and receiver.
-        if let node, event.node != node, event.kind != .lost || event.other != node { return false }
+        if let node, event.node != node, event.kind != .lost || event.peer != node { return false }
       }
       guard let needle else { return true }
-      return Self.words(world.traceLine(index), world.roster).contains(needle)
+      return Self.searchableText(world.traceView(index), world.roster).contains(needle)
     }
   }
 
   /// Returns the lowercase text that searches are matched against.
-  package static func words(_ line: TraceView, _ roster: Roster) -> String {
-    let endpoints = [line.node, line.other].compactMap { $0.map(roster.name) }.joined(separator: " ")
-    return "\(endpoints) \(line.words)".lowercased()
+  package static func searchableText(_ line: TraceView, _ roster: Roster) -> String {
+    let endpoints = [line.node, line.peer].compactMap { $0.map(roster.name) }.joined(separator: " ")
+    return "\(endpoints) \(line.roundedText)".lowercased()
   }
 }
 
 /// The trace indices of the listed events, oldest first.
 package struct EventList {
   /// The indices that match the filter, or nil if every event is listed.
-  var found: [Int]?
+  var matches: [Int]?
   /// The number of events in the trace.
   var total: Int
 
-  package init(found: [Int]?, total: Int) {
-    self.found = found
+  package init(matches: [Int]?, total: Int) {
+    self.matches = matches
     self.total = total
   }
 
-  package var count: Int { found?.count ?? total }
-  package subscript(row: Int) -> Int { found?[row] ?? row }
+  package var count: Int { matches?.count ?? total }
+  package subscript(row: Int) -> Int { matches?[row] ?? row }
 
   /// Returns the row of the last listed event at or before a trace index, or -1 if there is none.
-  package func place(of index: Int) -> Int {
+  package func row(of index: Int) -> Int {
     (0..<count).partitioningIndex { self[$0] > index } - 1
   }
 }

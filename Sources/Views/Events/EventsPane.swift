@@ -17,13 +17,13 @@ package struct EventsPane: Pane {
   /// Whether the last line is the current event.
   package var showsNow = true
   /// Whether each event gets exactly one row instead of wrapping, as it does while the cursor is in use.
-  package var isListed = false
+  package var usesSingleRows = false
   /// The number of matches as text, such as `12 of 340`. Empty if there's no filter.
-  package var counted = ""
+  package var matchCountText = ""
   /// The text on the bottom border.
   package var note = ""
   /// The viewpoint's clock, or nil to show true time.
-  package var own: OwnClock?
+  package var localClock: ClockHistory?
 
   package init(
     _ lines: [TraceView], count: Int, roster: Roster, theme: Theme, selected: Int? = nil,
@@ -44,7 +44,7 @@ package struct EventsPane: Pane {
     _ world: any World, theme: Theme, limit: Int = 120, viewpoint: NodeID? = nil, isFocused: Bool = false
   ) {
     let count = world.traceCount
-    let lines = (max(0, count - limit)..<count).map(world.traceLine)
+    let lines = (max(0, count - limit)..<count).map(world.traceView)
     self.init(
       lines, count: count, roster: world.roster, theme: theme, viewpoint: viewpoint, isFocused: isFocused)
   }
@@ -53,7 +53,7 @@ package struct EventsPane: Pane {
     canvas.clipped(to: rect) { canvas in
       let visibleLines = viewpoint.map { id in lines.filter { $0.event.isKnown(to: id) } } ?? lines
       let title = viewpoint.map { "What \(roster.name($0)) saw" } ?? "What happened"
-      let right = counted.isEmpty && viewpoint == nil ? "e all \(count) events" : counted
+      let right = matchCountText.isEmpty && viewpoint == nil ? "e all \(count) events" : matchCountText
       let inside: Rect
       if rect.height >= 3 {
         inside = theme.frame(title, right: right, note: note, isFocused: isFocused).draw(
@@ -62,18 +62,18 @@ package struct EventsPane: Pane {
         inside = rect
       }
       if visibleLines.isEmpty {
-        let message = nothing.fitted(to: inside.width - 2)
+        let message = emptyMessage.truncated(to: inside.width - 2)
         canvas.write(message, at: Point(inside.x + 1, inside.y), style: theme.style(.muted))
       }
       drawLines(
         visibleLines, on: &canvas,
         in: Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height))
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   /// Explains why the list is empty. In a node's view, there may be events that the node hasn't seen.
-  private var nothing: String {
+  private var emptyMessage: String {
     if count == 0 { return "Nothing yet. Press . for the first event, Space to play." }
     if let viewpoint { return "\(roster.name(viewpoint)) has seen nothing. V leaves its view." }
     return "No matching events. :filter off shows all."
@@ -81,16 +81,16 @@ package struct EventsPane: Pane {
 
   /// Draws as many of the newest events as fit. Long descriptions wrap if the pane is tall enough.
   private func drawLines(_ lines: [TraceView], on canvas: inout Canvas, in rect: Rect) {
-    let endpointsWidth = whoWidth(lines.suffix(rect.height), in: rect.width)
+    let endpointsWidth = self.endpointsWidth(lines.suffix(rect.height), in: rect.width)
     let indent = 10 + endpointsWidth + 2
     let width = max(8, rect.width - indent)
     var blocks: [(line: TraceView, rows: [String])] = []
     var rowCount = 0
     for line in lines.reversed() {
-      let text = sentence(line, width: width)
+      let text = summary(line, width: width)
       let wrapped =
-        rect.height >= 10 && !isListed
-        ? TextFlow(text, width: width).lines.map(\.text) : [text.fitted(to: width)]
+        rect.height >= 10 && !usesSingleRows
+        ? TextFlow(text, width: width).lines.map(\.text) : [text.truncated(to: width)]
       guard rowCount + wrapped.count <= rect.height else { break }
       rowCount += wrapped.count
       blocks.append((line, wrapped))
@@ -98,12 +98,12 @@ package struct EventsPane: Pane {
     var y = rect.y
     for (index, block) in blocks.reversed().enumerated() {
       let isNow = showsNow && index == blocks.count - 1
-      draw(
-        block.line, isNow: isNow, whoWidth: endpointsWidth, on: &canvas,
+      drawPrefix(
+        block.line, isNow: isNow, endpointsWidth: endpointsWidth, on: &canvas,
         in: Rect(x: rect.x, y: y, width: rect.width, height: 1))
       for row in block.rows {
         canvas.write(
-          row.fitted(to: width), at: Point(rect.x + indent, y), style: bodyStyle(block.line, isNow: isNow))
+          row.truncated(to: width), at: Point(rect.x + indent, y), style: bodyStyle(block.line, isNow: isNow))
         y += 1
       }
       // Mark the current event after its text, or in the left margin if the text fills the row.
@@ -116,42 +116,44 @@ package struct EventsPane: Pane {
     }
   }
 
-  private func whoWidth(_ lines: ArraySlice<TraceView>, in width: Int) -> Int {
-    min(max(14, width / 3), lines.map { who($0).columns }.max() ?? 0)
+  private func endpointsWidth(_ lines: ArraySlice<TraceView>, in width: Int) -> Int {
+    min(max(14, width / 3), lines.map { endpoints($0).columns }.max() ?? 0)
   }
 
   /// Returns the endpoints truncated to `width`. The longer name is shortened first, so both stay visible.
-  private func who(_ line: TraceView, width: Int) -> String {
-    let full = who(line)
-    guard full.columns > width, let arrow = full.firstIndex(of: "→") else { return full.fitted(to: width) }
+  private func endpoints(_ line: TraceView, width: Int) -> String {
+    let full = endpoints(line)
+    guard full.columns > width, let arrow = full.firstIndex(of: "→") else { return full.truncated(to: width) }
     let names = [String(full[..<arrow]), String(full[full.index(after: arrow)...])]
     let half = (width - 1) / 2
     let senderWidth = min(names[0].columns, max(half, width - 1 - names[1].columns))
-    return names[0].fitted(to: senderWidth) + "→" + names[1].fitted(to: width - 1 - senderWidth)
+    return names[0].truncated(to: senderWidth) + "→" + names[1].truncated(to: width - 1 - senderWidth)
   }
 
   /// Returns the event's node, such as `n2`, or a message's sender and receiver, such as `n3→n2`.
-  private func who(_ line: TraceView) -> String {
+  private func endpoints(_ line: TraceView) -> String {
     guard let node = line.node, line.kind != .command else { return "" }
-    guard let other = line.other else { return roster.name(node) }
+    guard let other = line.peer else { return roster.name(node) }
     let isIncoming = line.kind == .receive || line.kind == .serve || line.kind == .outcome
     return isIncoming
       ? "\(roster.name(other))→\(roster.name(node))" : "\(roster.name(node))→\(roster.name(other))"
   }
 
   /// Draws the columns before the description: the time, a symbol for the kind, and the endpoints.
-  private func draw(_ line: TraceView, isNow: Bool, whoWidth: Int, on canvas: inout Canvas, in rect: Rect) {
+  private func drawPrefix(
+    _ line: TraceView, isNow: Bool, endpointsWidth: Int, on canvas: inout Canvas, in rect: Rect
+  ) {
     let timeStyle = isNow ? theme.style(.accent) : theme.style(.muted)
-    let timestamp = clock(own?.reading(at: line.time) ?? line.time)
+    let timestamp = timestampText(localClock?.reading(at: line.time) ?? line.time)
     let isFailure = line.kind == .lost || line.kind == .violation
     let spans = [
       Span(String(repeating: " ", count: max(0, 7 - timestamp.columns)) + timestamp, timeStyle),
-      Span(" " + sign(line.kind) + " ", isFailure ? theme.style(.bad) : timeStyle),
-      Span(who(line, width: whoWidth), isNow ? timeStyle : .plain),
+      Span(" " + symbol(line.kind) + " ", isFailure ? theme.style(.bad) : timeStyle),
+      Span(endpoints(line, width: endpointsWidth), isNow ? timeStyle : .plain),
     ]
     canvas.write(spans, at: Point(rect.x, rect.y), width: rect.width)
     if selected == line.index {
-      canvas.rest(at: Point(rect.x, rect.y))
+      canvas.moveCursor(to: Point(rect.x, rect.y))
       canvas[Point(rect.x - 1, rect.y)] = Cell(theme.glyph(.selection), theme.style(.selection))
     }
   }
@@ -161,12 +163,12 @@ package struct EventsPane: Pane {
     return isNow ? theme.style(.accent) : style(line.kind)
   }
 
-  private func sentence(_ line: TraceView, width: Int) -> String {
+  private func summary(_ line: TraceView, width: Int) -> String {
     if line.kind == .command { return ":" + line.text }
-    let text = line.words
+    let text = line.roundedText
     // The endpoints have their own column, so a long description can omit them.
-    guard text.columns > width, line.loss == .partition, let payload = line.payload else { return text }
-    return "\(payload.words) is lost: partitioned"
+    guard text.columns > width, line.lossReason == .partition, let payload = line.payload else { return text }
+    return "\(payload.roundedText) is lost: partitioned"
   }
 
   private func style(_ kind: TraceView.Kind) -> Style {
@@ -178,7 +180,7 @@ package struct EventsPane: Pane {
     }
   }
 
-  private func sign(_ kind: TraceView.Kind) -> String {
+  private func symbol(_ kind: TraceView.Kind) -> String {
     switch kind {
     case .lost, .violation: "×"
     case .send: "►"

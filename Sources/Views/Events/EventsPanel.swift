@@ -48,36 +48,36 @@ struct EventsPanel: Panel {
 
   func isLoading(in context: ViewContext) -> Bool {
     filter.text != nil && !scan.isComplete
-      && scan.found.count < neededCount(rows: context.size.height, in: context)
+      && scan.matches.count < neededCount(rows: context.size.height, in: context)
   }
 
   /// Scans for enough matches to fill `rows` above the cursor, or for all of them if the filter is cheap.
   private mutating func load(rows: Int, limit: Int = scanLimit, in context: ViewContext) {
     guard isFiltered(in: context) else { return }
-    let query = EventScan.Question(
+    let query = EventScan.Query(
       filter: filter, viewpoint: context.viewpoint, generation: context.session.generation)
     let minMatches = filter.text == nil ? .max : neededCount(rows: rows, in: context)
-    scan.follow(context.world, query, wanted: minMatches, limit: limit)
+    scan.update(context.world, query, minMatches: minMatches, limit: limit)
   }
 
   /// Returns the number of matches from the newest one back to `rows` above the cursor.
   private func neededCount(rows: Int, in context: ViewContext) -> Int {
     guard let cursor else { return rows }
     let list = list(in: context)
-    return rows + list.count - 1 - list.place(of: cursor)
+    return rows + list.count - 1 - list.row(of: cursor)
   }
 
   private func isFiltered(in context: ViewContext) -> Bool { filter != .all || context.viewpoint != nil }
 
   private func list(in context: ViewContext) -> EventList {
-    EventList(found: isFiltered(in: context) ? scan.found : nil, total: context.world.traceCount)
+    EventList(matches: isFiltered(in: context) ? scan.matches : nil, total: context.world.traceCount)
   }
 
   /// Returns the trace index under the cursor, which is the newest listed event until the cursor is moved.
   func eventUnderCursor(in context: ViewContext) -> Int? {
     let list = list(in: context)
     guard list.count > 0 else { return nil }
-    return list[cursor.map { max(0, list.place(of: $0)) } ?? list.count - 1]
+    return list[cursor.map { max(0, list.row(of: $0)) } ?? list.count - 1]
   }
 
   // MARK: Drawing
@@ -92,19 +92,19 @@ struct EventsPanel: Panel {
     let count = list.count
     let world = context.world
     let selected = cursor.flatMap { _ in eventUnderCursor(in: context) }
-    let lastRow = selected.map { min(count - 1, max(list.place(of: $0) + rows / 2, rows - 1)) } ?? count - 1
-    let lines = lastRow < 0 ? [] : (max(0, lastRow - rows + 1)...lastRow).map { world.traceLine(list[$0]) }
+    let lastRow = selected.map { min(count - 1, max(list.row(of: $0) + rows / 2, rows - 1)) } ?? count - 1
+    let lines = lastRow < 0 ? [] : (max(0, lastRow - rows + 1)...lastRow).map { world.traceView(list[$0]) }
     var pane = EventsPane(
       lines, count: world.traceCount, roster: context.roster, theme: theme,
       selected: isFocused ? selected : nil,
       viewpoint: context.viewpoint, isFocused: isFocused)
     pane.showsNow = filter == .all && (selected == nil || lastRow == count - 1)
-    pane.isListed = selected != nil
-    pane.own = context.localClock
+    pane.usesSingleRows = selected != nil
+    pane.localClock = context.localClock
     if filter != .all {
       let matchCount = "\(count)\(scan.isComplete ? "" : "+")"
-      pane.counted = context.viewpoint == nil ? "\(matchCount) of \(world.traceCount)" : matchCount
-      pane.note = "filter \(filter.words)"
+      pane.matchCountText = context.viewpoint == nil ? "\(matchCount) of \(world.traceCount)" : matchCount
+      pane.note = "filter \(filter.arguments)"
     } else if isFocused {
       pane.note = "enter jump there · / find · F kind · S node"
     }
@@ -125,9 +125,9 @@ struct EventsPanel: Panel {
     case .key(.home): return moveCursor(by: -context.world.traceCount, in: context)
     case .key(.end):
       cursor = nil
-      return [.say("Following new events as they happen.")]
+      return [.showMessage("Following new events as they happen.")]
     case .key(.enter):
-      guard let index = eventUnderCursor(in: context) else { return [.say(Self.emptyMessage)] }
+      guard let index = eventUnderCursor(in: context) else { return [.showMessage(Self.emptyMessage)] }
       cursor = nil
       return [.jump(toEvent: index)]
     case .key(.character("F")): return [.run(.filter(filter.withNextKind))]
@@ -149,45 +149,47 @@ struct EventsPanel: Panel {
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> [Intent] {
     if step < 0 { load(rows: context.size.height - step, in: context) }
     let list = list(in: context)
-    guard let current = eventUnderCursor(in: context) else { return [.say(Self.emptyMessage)] }
-    let row = list.place(of: current)
+    guard let current = eventUnderCursor(in: context) else { return [.showMessage(Self.emptyMessage)] }
+    let row = list.row(of: current)
     let next = (row + step).clamped(toLast: list.count - 1)
     cursor = list[next]
     let boundary = step < 0 ? "First: " : "Last: "
     let prefix = next == row ? boundary : ""
-    return [.pause, .say(prefix + sentence(for: list[next], in: context), hint: StatusHint.goesThere)]
+    return [
+      .pause, .showMessage(prefix + summary(ofEvent: list[next], in: context), hint: StatusHint.jumpToCause),
+    ]
   }
 
   private mutating func select(at point: Point, in context: ViewContext) -> [Intent] {
     guard let rect = context.rect else { return [] }
     let pane = pane(in: context, Theme(), in: rect, isFocused: true)
-    if pane.isListed, let line = pane.lines[ifPresent: point.y - rect.y - 1] { cursor = line.index }
+    if pane.usesSingleRows, let line = pane.lines[ifPresent: point.y - rect.y - 1] { cursor = line.index }
     return moveCursor(by: 0, in: context)
   }
 
-  private func sentence(for index: Int, in context: ViewContext) -> String {
-    let line = context.world.traceLine(index)
-    return "\(clock(context.localTime(line.time))) s, \(line.sentence)"
+  private func summary(ofEvent index: Int, in context: ViewContext) -> String {
+    let line = context.world.traceView(index)
+    return "\(timestampText(context.localTime(line.time))) s, \(line.sentence)"
   }
 
   private mutating func apply(_ filter: EventFilter, in context: ViewContext) -> [Intent] {
     if let node = filter.node, context.roster.id(named: node) == nil {
-      return [.say(unknownName("No node", node, among: context.roster.names))]
+      return [.showMessage(unknownNameMessage("No node", node, among: context.roster.names))]
     }
     self.filter = filter
     cursor = nil
     load(rows: context.size.height, in: context)
-    guard filter != .all else { return [.say("All events.")] }
-    let count = "\(scan.found.count)\(scan.isComplete ? "" : " so far")"
-    return [.say("Only events with \(filter.words): \(count). :filter off shows all.")]
+    guard filter != .all else { return [.showMessage("All events.")] }
+    let count = "\(scan.matches.count)\(scan.isComplete ? "" : " so far")"
+    return [.showMessage("Only events with \(filter.arguments): \(count). :filter off shows all.")]
   }
 
   /// Moves to the next match. The cursor starts at the newest event, so a positive step goes back in time.
   private mutating func find(_ step: Int, includingCursor: Bool, in context: ViewContext) -> Intent {
     if step > 0 { load(rows: Self.scanLimit, in: context) }
-    guard let current = eventUnderCursor(in: context) else { return .say(Self.emptyMessage) }
+    guard let current = eventUnderCursor(in: context) else { return .showMessage(Self.emptyMessage) }
     let list = list(in: context)
-    let start = list.place(of: current)
+    let start = list.row(of: current)
     let rows =
       step > 0
       ? stride(from: includingCursor ? start : start - 1, through: 0, by: -1)
@@ -196,13 +198,15 @@ struct EventsPanel: Panel {
     let needle = context.searchText.lowercased()
     let quoted = quotedForMessage(context.searchText)
     let total = Double(min(Self.scanLimit, list.count))
-    context.progress.begin("Looking for \(quoted)")
+    context.progress.start("Looking for \(quoted)")
     for (count, row) in zip(1...Self.scanLimit, rows) {
       if count % 500 == 0, !context.progress.report(Double(count) / total) { break }
-      guard EventScan.words(world.traceLine(list[row]), world.roster).contains(needle) else { continue }
+      guard EventScan.searchableText(world.traceView(list[row]), world.roster).contains(needle) else {
+        continue
+      }
       cursor = list[row]
-      return .say(sentence(for: list[row], in: context), hint: StatusHint.findsEarlier)
+      return .showMessage(summary(ofEvent: list[row], in: context), hint: StatusHint.findEarlier)
     }
-    return .say("No \(step > 0 ? "earlier" : "later") event matches \(quoted).")
+    return .showMessage("No \(step > 0 ? "earlier" : "later") event matches \(quoted).")
   }
 }

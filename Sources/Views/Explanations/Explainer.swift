@@ -12,7 +12,7 @@ package struct Explanation: Equatable, Sendable {
     init(event: Int?, at instant: Instant) { self = event.map(Origin.event) ?? .instant(instant) }
   }
 
-  package var sentence: String
+  package var text: String
   /// Where the cause is, or nil if there's nothing to jump to.
   package var origin: Origin?
 }
@@ -37,23 +37,23 @@ package struct Explainer {
     switch context.selection {
     case .node(let id):
       if let viewpoint, viewpoint != id {
-        return Explanation(sentence: "\(roster.name(viewpoint)) can't see the state of \(roster.name(id)).")
+        return Explanation(text: "\(roster.name(viewpoint)) can't see the state of \(roster.name(id)).")
       }
       return explain(.node(id), of: id)
-    case .link(let link): return viewpoint == nil ? explain(link) : unknowable
-    case .message(let name): return viewpoint == nil ? explain(name) : unknowable
-    case nil: return Explanation(sentence: "First select a node (1-9), a message (m) or a link (K).")
+    case .link(let link): return viewpoint == nil ? explain(link) : hiddenFromViewpoint
+    case .message(let name): return viewpoint == nil ? explain(name) : hiddenFromViewpoint
+    case nil: return Explanation(text: "First select a node (1-9), a message (m) or a link (K).")
     }
   }
 
   /// The answer to a question about something that the viewpoint can't see.
-  private var unknowable: Explanation {
-    Explanation(sentence: "\(viewpoint.map(roster.name) ?? "It") can't know that. Press V to exit.")
+  private var hiddenFromViewpoint: Explanation {
+    Explanation(text: "\(viewpoint.map(roster.name) ?? "It") can't know that. Press V to exit.")
   }
 
   /// Searches backward for the last change to a value. This can be slow, so it reports its progress.
-  private func lastChange(of observed: ObservedValue, in session: Session) -> Change? {
-    context.progress.begin("Looking for the cause")
+  private func lastChange(of observed: ObservedValue, in session: Session) -> ValueChange? {
+    context.progress.start("Looking for the cause")
     return session.lastChange(of: observed) { context.progress.report($0) }
   }
 
@@ -72,20 +72,20 @@ package struct Explainer {
 
   private func explain(_ observed: ObservedValue, of id: NodeID) -> Explanation {
     guard let change = lastChange(of: observed, in: session) else {
-      return Explanation(sentence: "Nothing has changed \(subject(of: observed)) since the start.")
+      return Explanation(text: "Nothing has changed \(subject(of: observed)) since the start.")
     }
     if viewpoint != nil, let record = change.record, world.traceKind(record) == .command {
-      return Explanation(sentence: "\(roster.name(id)) can't know that: the cause was external.")
+      return Explanation(text: "\(roster.name(id)) can't know that: the cause was external.")
     }
-    let time = clock(context.localTime(change.instant))
+    let time = timestampText(context.localTime(change.instant))
     // For a whole node, the cause comes first, because the list of changes can be long.
     let sentence =
       if case .node(let condition, let old) = change.old, case .node(condition, let new) = change.new {
-        "\(roster.name(id)) last changed at \(time) s, \(cause(change)): \(Self.names(old, new))."
+        "\(roster.name(id)) last changed at \(time) s, \(cause(change)): \(Self.changedFields(old, new))."
       } else {
-        "\(subject(of: observed)) \(Self.became(change)) at \(time) s, \(cause(change))."
+        "\(subject(of: observed)) \(Self.describeChange(change)) at \(time) s, \(cause(change))."
       }
-    return Explanation(sentence: sentence, origin: .init(event: change.record, at: change.instant))
+    return Explanation(text: sentence, origin: .init(event: change.record, at: change.instant))
   }
 
   private func subject(of observed: ObservedValue) -> String {
@@ -100,9 +100,9 @@ package struct Explainer {
   }
 
   /// Describes a change in a few words, such as `became 3` or `was set`.
-  private static func became(_ change: Change) -> String {
+  private static func describeChange(_ change: ValueChange) -> String {
     switch (change.old, change.new) {
-    case (.value(let old), .value(let new)): became(old, new)
+    case (.value(let old), .value(let new)): describeChange(old, new)
     case (.node, .node(let condition, _)): "became \(condition.rawValue)"
     case (_, .condition(let condition)): "became \(condition.rawValue)"
     case (_, .timer): "was set"
@@ -111,16 +111,17 @@ package struct Explainer {
     }
   }
 
-  private static func became(_ old: Value?, _ new: Value?) -> String {
+  private static func describeChange(_ old: Value?, _ new: Value?) -> String {
     let difference = ValueDifference(of: new, after: old)
-    return difference.isEmpty ? "became empty" : "\(difference.isMore ? "got" : "became") \(difference.text)"
+    return difference.isEmpty
+      ? "became empty" : "\(difference.isAppend ? "got" : "became") \(difference.text)"
   }
 
   /// Lists the fields that differ between two states of a node.
-  private static func names(_ old: [Field], _ new: [Field]) -> String {
+  private static func changedFields(_ old: [Field], _ new: [Field]) -> String {
     let changed = new.filter { !old.contains($0) }.map { field in
       let difference = ValueDifference(of: field.value, after: old.first { $0.name == field.name }?.value)
-      let verb = difference.isMore ? "got" : "now"
+      let verb = difference.isAppend ? "got" : "now"
       return difference.isEmpty ? "\(field.name) (now empty)" : "\(field.name) (\(verb) \(difference.text))"
     }
     return changed.isEmpty ? "its memory" : changed.prefix(3).joined(separator: ", ")
@@ -128,21 +129,21 @@ package struct Explainer {
 
   private func explainClock(_ id: NodeID) -> Explanation {
     let name = roster.name(id)
-    if viewpoint != nil { return Explanation(sentence: "\(name) cannot know whether its clock is right.") }
+    if viewpoint != nil { return Explanation(text: "\(name) cannot know whether its clock is right.") }
     if let change = world.clockChanges(of: id).last, change.isCorrection {
       return Explanation(
-        sentence: "\(name) corrected its own clock at \(clock(change.instant)) s.",
+        text: "\(name) corrected its own clock at \(timestampText(change.instant)) s.",
         origin: .instant(change.instant))
     }
     let index = lastCommand { command in
       if case .fault(.clock(id, _, _)) = command { true } else { false }
     }
     guard let index else {
-      return Explanation(sentence: "Nothing has changed \(name)'s clock, so it shows the true time.")
+      return Explanation(text: "Nothing has changed \(name)'s clock, so it shows the true time.")
     }
-    let line = world.traceLine(index)
+    let line = world.traceView(index)
     return Explanation(
-      sentence: "\(name)'s clock was set at \(clock(line.time)) s, by the command \(line.text).",
+      text: "\(name)'s clock was set at \(timestampText(line.time)) s, by the command \(line.text).",
       origin: .event(index))
   }
 
@@ -150,8 +151,8 @@ package struct Explainer {
   private func lastCommand(_ matches: (Command) -> Bool) -> Int? {
     for landmark in stride(from: world.landmarkCount - 1, through: 0, by: -1) {
       let index = world.landmark(landmark)
-      guard let command = world.traceLine(index).command, matches(command) else { continue }
-      let isRefused = index + 1 < world.traceCount && world.traceLine(index + 1).refusal != nil
+      guard let command = world.traceView(index).command, matches(command) else { continue }
+      let isRefused = index + 1 < world.traceCount && world.traceView(index + 1).refusal != nil
       if !isRefused { return index }
     }
     return nil
@@ -162,50 +163,51 @@ package struct Explainer {
   private func explain(_ link: Direction) -> Explanation {
     let name = "\(roster.name(link.from))>\(roster.name(link.to))"
     guard let change = lastChange(of: .link(from: link.from, to: link.to), in: session) else {
-      return Explanation(sentence: "\(name) hasn't changed since the start of the run.")
+      return Explanation(text: "\(name) hasn't changed since the start of the run.")
     }
-    let isNormal = !world.link(from: link.from, to: link.to).isUnusual
+    let isNormal = !world.link(from: link.from, to: link.to).isFaulty
     return Explanation(
-      sentence:
-        "\(name) \(isNormal ? "went back to normal at" : "last changed at") \(clock(change.instant)) s, "
+      text:
+        "\(name) \(isNormal ? "went back to normal at" : "last changed at") \(timestampText(change.instant)) s, "
         + "\(cause(change)).",
       origin: .init(event: change.record, at: change.instant))
   }
 
   private func explain(_ name: MessageName) -> Explanation {
-    guard let message = world.flights.first(where: { $0.name == name }) else {
-      return Explanation(sentence: "That message is no longer in flight.")
+    guard let message = world.inFlightMessages.first(where: { $0.name == name }) else {
+      return Explanation(text: "That message is no longer in flight.")
     }
-    let label = context.text.print(name)
+    let label = context.commandText.print(name)
     if message.isHeld, let hold = lastCommand({ $0 == .fault(.hold(name)) }) {
-      let time = clock(world.traceLine(hold).time)
+      let time = timestampText(world.traceView(hold).time)
       return Explanation(
-        sentence: "\(label) has been held since \(time) s. Press o to release it.", origin: .event(hold))
+        text: "\(label) has been held since \(time) s. Press o to release it.", origin: .event(hold))
     }
-    if message.isReady {
+    if message.isAwaitingDelivery {
       let command = lastCommand { $0 == .set(parameter: "scheduling", to: .text("manual")) }
-      let since = command.map { " since \(clock(world.traceLine($0).time)) s" } ?? ""
+      let since = command.map { " since \(timestampText(world.traceView($0).time)) s" } ?? ""
       return Explanation(
-        sentence: "\(label) is ready, but delivery has been manual\(since). Press Enter to deliver it.",
-        origin: command.map { .event($0) } ?? .instant(message.sent))
+        text: "\(label) is ready, but delivery has been manual\(since). Press Enter to deliver it.",
+        origin: command.map { .event($0) } ?? .instant(message.sentAt))
     }
     if message.isClogged {
       let linkExplanation = explain(Direction(name.from, name.to))
       return Explanation(
-        sentence: "\(label) is waiting: \(linkExplanation.sentence)", origin: linkExplanation.origin)
+        text: "\(label) is waiting: \(linkExplanation.text)", origin: linkExplanation.origin)
     }
     if name.copy != nil, let command = lastCommand({ $0 == .fault(.duplicate(name.original)) }) {
-      let time = clock(world.traceLine(command).time)
+      let time = timestampText(world.traceView(command).time)
       return Explanation(
-        sentence: "\(label) was duplicated by a command at \(time) s.", origin: .event(command))
+        text: "\(label) was duplicated by a command at \(time) s.", origin: .event(command))
     }
-    guard let send = sendEvent(of: name, from: message.sent) else {
+    guard let send = sendEvent(of: name, from: message.sentAt) else {
       return Explanation(
-        sentence: "\(label) was sent at \(clock(message.sent)) s.", origin: .instant(message.sent))
+        text: "\(label) was sent at \(timestampText(message.sentAt)) s.", origin: .instant(message.sentAt))
     }
     let sender = roster.name(name.from)
     return Explanation(
-      sentence: "\(label) was sent at \(clock(message.sent)) s, \(handlerCause(of: send) ?? "by \(sender)").",
+      text:
+        "\(label) was sent at \(timestampText(message.sentAt)) s, \(handlerCause(of: send) ?? "by \(sender)").",
       origin: .event(send))
   }
 
@@ -224,12 +226,12 @@ package struct Explainer {
   // MARK: Events
 
   package func explain(_ event: TraceEvent) -> Explanation {
-    if let viewpoint, event.node != viewpoint { return unknowable }
-    let summary = world.traceLine(event.index).sentence
+    if let viewpoint, event.node != viewpoint { return hiddenFromViewpoint }
+    let summary = world.traceView(event.index).sentence
     switch event.kind {
     case .send:
       guard let handler = handler(of: event.index) else { break }
-      return Explanation(sentence: "\(summary) That happened \(cause(at: handler)).", origin: .event(handler))
+      return Explanation(text: "\(summary) That happened \(cause(at: handler)).", origin: .event(handler))
     case .receive:
       // A node can't know why a message was sent to it.
       guard viewpoint == nil, let name = event.message?.original else { break }
@@ -237,49 +239,50 @@ package struct Explainer {
       for index in stride(from: event.index - 1, through: first, by: -1) {
         let candidate = world.traceEvent(index)
         guard candidate.kind == .send, candidate.message == name else { continue }
-        let time = clock(candidate.time)
+        let time = timestampText(candidate.time)
         return Explanation(
-          sentence: "\(summary) \(roster.name(name.from)) sent it at \(time) s.", origin: .event(index))
+          text: "\(summary) \(roster.name(name.from)) sent it at \(time) s.", origin: .event(index))
       }
     case .timer: return explainTimer(event, summary)
     case .lost: return explainLoss(event, summary)
     default: break
     }
-    return Explanation(sentence: "\(summary) Nothing in the run caused it: it came from outside.")
+    return Explanation(text: "\(summary) Nothing in the run caused it: it came from outside.")
   }
 
   /// Finds the event that set a timer.
   private func explainTimer(_ event: TraceEvent, _ summary: String) -> Explanation {
-    guard let node = event.node, case .timer(let name) = world.traceLine(event.index).content else {
-      return Explanation(sentence: summary)
+    guard let node = event.node, case .timer(let name) = world.traceView(event.index).content else {
+      return Explanation(text: summary)
     }
     // Rewind to just before the timer fired.
     var past = session
     past.seek(toRecord: event.index)
     _ = past.stepBack()
     guard let change = lastChange(of: .timer(node, name), in: past) else {
-      return Explanation(sentence: "\(summary) It was set at the start.")
+      return Explanation(text: "\(summary) It was set at the start.")
     }
     return Explanation(
-      sentence: "\(summary) It was set at \(clock(context.localTime(change.instant))) s, \(cause(change)).",
+      text:
+        "\(summary) It was set at \(timestampText(context.localTime(change.instant))) s, \(cause(change)).",
       origin: .init(event: change.record, at: change.instant))
   }
 
   /// Finds the fault that stopped a message.
   private func explainLoss(_ event: TraceEvent, _ summary: String) -> Explanation {
-    guard let message = event.message else { return Explanation(sentence: summary) }
+    guard let message = event.message else { return Explanation(text: summary) }
     let observed: ObservedValue
-    switch world.traceLine(event.index).loss {
+    switch world.traceView(event.index).lossReason {
     case .partition, .cut, .kindCut: observed = .link(from: message.from, to: message.to)
     case .receiverDown, .receiverCrashed: observed = .condition(message.to)
-    case .chance: return Explanation(sentence: "\(summary) The link drops some messages at random.")
-    case .dropped, .damaged, nil: return Explanation(sentence: summary)
+    case .random: return Explanation(text: "\(summary) The link drops some messages at random.")
+    case .dropped, .corrupted, nil: return Explanation(text: summary)
     }
     var past = session
     past.seek(toRecord: event.index)
-    guard let change = lastChange(of: observed, in: past) else { return Explanation(sentence: summary) }
+    guard let change = lastChange(of: observed, in: past) else { return Explanation(text: summary) }
     return Explanation(
-      sentence: "\(summary) That's been the case since \(clock(change.instant)) s, \(cause(change)).",
+      text: "\(summary) That's been the case since \(timestampText(change.instant)) s, \(cause(change)).",
       origin: .init(event: change.record, at: change.instant))
   }
 
@@ -288,7 +291,7 @@ package struct Explainer {
   /// Explains the last marker at or before the playhead: a command, a violation or a new epoch.
   func explainLastMarker() -> Explanation {
     if let viewpoint {
-      return Explanation(sentence: "\(roster.name(viewpoint)) can't see markers. Press V to exit.")
+      return Explanation(text: "\(roster.name(viewpoint)) can't see markers. Press V to exit.")
     }
     // The trace ends at the playhead.
     let landmark = world.landmarkCount > 0 ? world.landmark(world.landmarkCount - 1) : nil
@@ -297,22 +300,22 @@ package struct Explainer {
       guard let landmark, world.traceEvent(landmark).time > epoch.instant else { return explain(epoch) }
     }
     guard let landmark else {
-      return Explanation(sentence: "No markers so far. Press ] to jump to the next one.")
+      return Explanation(text: "No markers so far. Press ] to jump to the next one.")
     }
-    let line = world.traceLine(landmark)
-    let summary = line.kind == .command ? "the command \(line.text), issued from outside" : line.words
+    let line = world.traceView(landmark)
+    let summary = line.kind == .command ? "the command \(line.text), issued from outside" : line.roundedText
     return Explanation(
-      sentence: "The marker at \(clock(line.time)) s is \(summary).", origin: .event(landmark))
+      text: "The marker at \(timestampText(line.time)) s is \(summary).", origin: .event(landmark))
   }
 
   private func explain(_ epoch: EpochChange) -> Explanation {
-    let name = (world.schema.description.epoch ?? "epoch").capitalisedFirst
-    let prefix = "\(name) \(epoch.epoch) began at \(clock(epoch.instant)) s"
+    let name = (world.schema.description.epochField ?? "epoch").capitalizedFirst
+    let prefix = "\(name) \(epoch.epoch) began at \(timestampText(epoch.instant)) s"
     guard let record = startingEvent(of: epoch) else {
-      return Explanation(sentence: "\(prefix).", origin: .instant(epoch.instant))
+      return Explanation(text: "\(prefix).", origin: .instant(epoch.instant))
     }
     let location = world.traceEvent(record).node.map { " on \(roster.name($0))" } ?? ""
-    return Explanation(sentence: "\(prefix)\(location), \(cause(at: record)).", origin: .event(record))
+    return Explanation(text: "\(prefix)\(location), \(cause(at: record)).", origin: .event(record))
   }
 
   /// Returns the trace index of the event that started an epoch, which may be one of several at that time.
@@ -327,23 +330,23 @@ package struct Explainer {
 
   // MARK: Causes
 
-  private func cause(_ change: Change) -> String {
+  private func cause(_ change: ValueChange) -> String {
     change.record.map(cause(at:)) ?? "when it thawed"
   }
 
   /// Describes the event at a trace index as a cause, such as `when the timer promote fired`.
   func cause(at index: Int) -> String {
-    let line = world.traceLine(index)
-    let other = line.other.map(roster.name) ?? ""
+    let line = world.traceView(index)
+    let other = line.peer.map(roster.name) ?? ""
     let node = line.node.map(roster.name) ?? ""
     return switch line.kind {
     case .command: "by the command \(line.text)"
     case .timer: "when the \(line.text) fired"
-    case .receive: "when \(line.words) arrived from \(other)"
-    case .serve: "when \(node) requested \(line.words)"
+    case .receive: "when \(line.roundedText) arrived from \(other)"
+    case .serve: "when \(node) requested \(line.roundedText)"
     case .boot: "when \(node) started"
-    case .send: "when it sent \(line.words) to \(other)"
-    default: "when \(line.words)"
+    case .send: "when it sent \(line.roundedText) to \(other)"
+    default: "when \(line.roundedText)"
     }
   }
 

@@ -15,20 +15,20 @@ struct LastStep {
     let last = world.traceCount - 1
     let time = world.traceEvent(last).time
     var first = last
-    while first > 0, last - first < Self.limit, Self.follows(first, in: world) {
-      let isSameStep = Self.follows(first - 1, in: world) || Self.begins(world.traceKind(first - 1))
+    while first > 0, last - first < Self.maxEffects, Self.isEffect(first, in: world) {
+      let isSameStep = Self.isEffect(first - 1, in: world) || Self.startsStep(world.traceKind(first - 1))
       guard isSameStep, world.traceEvent(first - 1).time == time else { break }
       first -= 1
     }
-    lines = (first...last).map(world.traceLine)
+    lines = (first...last).map(world.traceView)
     roster = world.roster
   }
 
   /// The maximum number of effects to collect.
-  private static let limit = 200
+  private static let maxEffects = 200
 
   /// Returns whether the record at a trace index is an effect of an earlier event.
-  private static func follows(_ index: Int, in world: any World) -> Bool {
+  private static func isEffect(_ index: Int, in world: any World) -> Bool {
     switch world.traceKind(index) {
     case .send, .note, .outcome, .violation: return true
     case .lost:
@@ -39,7 +39,7 @@ struct LastStep {
     }
   }
 
-  private static func begins(_ kind: TraceView.Kind) -> Bool {
+  private static func startsStep(_ kind: TraceView.Kind) -> Bool {
     switch kind {
     case .command, .boot, .receive, .serve, .timer: true
     default: false
@@ -51,47 +51,47 @@ struct LastStep {
   /// Describes the event, followed by the node's notes, its state changes and the messages it sent.
   ///
   /// - Parameter old: the node's state before the event, or nil to leave out the changes.
-  func sentence(after old: Inspection?, in world: any World) -> String {
+  func summary(after old: Inspection?, in world: any World) -> String {
     let event = lines[0]
-    let notes = lines.dropFirst().filter { $0.kind == .note }.map(\.words)
+    let notes = lines.dropFirst().filter { $0.kind == .note }.map(\.roundedText)
     let others = lines.dropFirst().filter { $0.kind == .outcome || $0.kind == .violation }
     var sentences = [event.sentence]
     if let node = event.node, !notes.isEmpty, event.kind != .note {
       sentences.append("\(roster.name(node)) \(notes.prefix(3).joined(separator: "; ")).")
     } else if event.kind == .command, let reason = notes.first {
-      sentences.append(reason.capitalisedFirst + ".")
+      sentences.append(reason.capitalizedFirst + ".")
     }
-    if let changes = news(since: old, in: world) { sentences.append(changes) }
-    if let sends = sent(by: event) { sentences.append(sends) }
-    if let losses = lost() { sentences.append(losses) }
+    if let changes = describeChanges(since: old, in: world) { sentences.append(changes) }
+    if let sends = describeSends(by: event) { sentences.append(sends) }
+    if let losses = describeLosses() { sentences.append(losses) }
     sentences += others.prefix(2).map(\.sentence)
     return sentences.joined(separator: " ")
   }
 
   /// Describes up to three fields that the event changed: `Now role primary, epoch 2, cart=book in log.`
-  private func news(since old: Inspection?, in world: any World) -> String? {
+  private func describeChanges(since old: Inspection?, in world: any World) -> String? {
     guard let old, let node = lines[0].node, let new = world.node(node).inspection else { return nil }
     let changed = new.fields.compactMap { field -> String? in
       guard let before = old[field.name], before != field.value else { return nil }
       let difference = ValueDifference(of: field.value, after: before)
-      return difference.isMore ? "\(difference.text) in \(field.name)" : "\(field.name) \(difference.text)"
+      return difference.isAppend ? "\(difference.text) in \(field.name)" : "\(field.name) \(difference.text)"
     }
     return changed.isEmpty ? nil : "Now \(changed.prefix(3).joined(separator: ", "))."
   }
 
   /// Describes the messages that the event sent: `n2 sends syncLog, heartbeat to n1, n3.`
-  private func sent(by event: TraceView) -> String? {
-    let sends = lines.dropFirst().filter { $0.kind == .send && $0.node == event.node && $0.other != nil }
+  private func describeSends(by event: TraceView) -> String? {
+    let sends = lines.dropFirst().filter { $0.kind == .send && $0.node == event.node && $0.peer != nil }
     guard let first = sends.first, let node = event.node else { return nil }
-    if sends.count == 1, event.kind == .receive, first.other == event.other {
-      return "\(roster.name(node)) replies \(first.words)."
+    if sends.count == 1, event.kind == .receive, first.peer == event.peer {
+      return "\(roster.name(node)) replies \(first.roundedText)."
     }
     var kinds: [String] = []
     var names: [String] = []
     for send in sends {
-      let kind = (sends.count == 1 ? send.message?.numbered : send.message?.kind) ?? send.words
+      let kind = (sends.count == 1 ? send.message?.kindAndNumber : send.message?.kind) ?? send.roundedText
       if !kinds.contains(kind) { kinds.append(kind) }
-      if let name = send.other.map(roster.name), !names.contains(name) { names.append(name) }
+      if let name = send.peer.map(roster.name), !names.contains(name) { names.append(name) }
     }
     let maxNames = 4
     let remaining = names.count - maxNames
@@ -101,12 +101,12 @@ struct LastStep {
   }
 
   /// Describes the messages that were lost as they were sent.
-  private func lost() -> String? {
+  private func describeLosses() -> String? {
     let losses = lines.dropFirst().filter { $0.kind == .lost }
     guard let first = losses.first else { return nil }
     var names: [String] = []
     for loss in losses {
-      if let name = loss.other.map(roster.name), !names.contains(name) { names.append(name) }
+      if let name = loss.peer.map(roster.name), !names.contains(name) { names.append(name) }
     }
     let reason = names.count == 1 ? first.lossText.map { ": \($0)" } ?? "" : ""
     return "Traffic to \(names.joined(separator: ", ")) is lost\(reason)."
@@ -118,7 +118,7 @@ struct ValueDifference {
   /// The new value, or for a list that grew, the added entries.
   let text: String
   /// Whether the value is a list that was appended to.
-  let isMore: Bool
+  let isAppend: Bool
 
   init(of new: Value?, after old: Value?) {
     if case .list(let before)? = old, case .list(let after)? = new, after.count > before.count,
@@ -127,20 +127,22 @@ struct ValueDifference {
       let added = after.dropFirst(before.count)
       text =
         added.count > 3
-        ? "\(added.count) more entries" : added.map(brief).joined(separator: " ").cut(to: Self.limit)
-      isMore = true
+        ? "\(added.count) more entries"
+        : added.map(abbreviated).joined(separator: " ").truncatedAtWord(to: Self.maxWidth)
+      isAppend = true
       return
     }
-    isMore = false
-    if case .list(let items)? = new, brief(.list(items)).columns > Self.limit, let last = items.last {
-      text = "\(items.count) entries, the last \(brief(last).cut(to: Self.limit))"
+    isAppend = false
+    if case .list(let items)? = new, abbreviated(.list(items)).columns > Self.maxWidth, let last = items.last
+    {
+      text = "\(items.count) entries, the last \(abbreviated(last).truncatedAtWord(to: Self.maxWidth))"
       return
     }
-    text = new.map(brief)?.cut(to: Self.limit) ?? ""
+    text = new.map(abbreviated)?.truncatedAtWord(to: Self.maxWidth) ?? ""
   }
 
   /// The maximum width of a value, in columns.
-  private static let limit = 40
+  private static let maxWidth = 40
 
   var isEmpty: Bool { text.isEmpty || text == "-" }
 }

@@ -19,22 +19,22 @@ package struct PlayheadSummary {
   package var lastEvent: String {
     if let viewpoint = context.viewpoint { return lastEvent(knownTo: viewpoint) }
     guard let step = LastStep(in: world) else { return "Nothing has happened yet." }
-    if isBrief { return world.traceLine(world.traceCount - 1).sentence }
-    return step.sentence(after: step.time == world.now ? state(before: step) : nil, in: world)
+    if isBrief { return world.traceView(world.traceCount - 1).sentence }
+    return step.summary(after: step.time == world.now ? state(before: step) : nil, in: world)
   }
 
   /// Why the simulation has stopped for good, or nil if it hasn't.
   package var stopReason: String? {
-    world.stopReason.map { $0.sentence(in: world.roster).capitalisedFirst + "." }
+    world.stopReason.map { $0.message(in: world.roster).capitalizedFirst + "." }
   }
 
   /// Where a seek ended up, and what last happened there.
   package var arrival: String {
     if let stopReason { return stopReason }
-    let time = "At \(minutes(context.now))."
+    let time = "At \(stopwatchText(context.now))."
     guard !isBrief, context.viewpoint == nil, let step = LastStep(in: world) else { return time }
     if step.time == world.now { return "\(time) \(lastEvent)" }
-    return "\(time) Last event, at \(clock(step.time)) s: \(step.sentence(after: nil, in: world))"
+    return "\(time) Last event, at \(timestampText(step.time)) s: \(step.summary(after: nil, in: world))"
   }
 
   private func lastEvent(knownTo node: NodeID) -> String {
@@ -42,8 +42,8 @@ package struct PlayheadSummary {
     guard let event = world.recentEvent(where: { $0.isKnown(to: node) }) else {
       return "\(name) hasn't seen any events yet."
     }
-    let time = clock(context.localTime(event.time))
-    return "The last event \(name) saw, at \(time) s: \(world.traceLine(event.index).sentence)"
+    let time = timestampText(context.localTime(event.time))
+    return "The last event \(name) saw, at \(time) s: \(world.traceView(event.index).sentence)"
   }
 
   /// Returns the state of the step's node just before the step, by rewinding a copy of the run.
@@ -51,7 +51,7 @@ package struct PlayheadSummary {
     guard let node = step.lines[0].node, !world.roster.isClient(node) else { return nil }
     var past = context.session
     // Evaluating the lesson's goals would cost more than replaying the events.
-    past.observe(with: nil)
+    past.setObserver(nil)
     guard past.stepBack() else { return nil }
     return past.world.node(node).inspection
   }

@@ -9,9 +9,9 @@ import Wording
 /// character, so that the bars can be told apart without color.
 struct GanttChart {
   /// One task, with its times in microseconds. `end` is nil while it's running.
-  struct Piece {
+  struct Bar {
     let name: String
-    let begin: Int64
+    let start: Int64
     let end: Int64?
     /// The index of the task's state among the values of the `state` column.
     let state: Int
@@ -21,14 +21,14 @@ struct GanttChart {
   struct Row {
     let name: String
     let isFirst: Bool
-    var pieces: [Piece]
+    var bars: [Bar]
   }
 
   private(set) var rows: [Row] = []
   let title: String
   let now: Int64
   private let states: [String]
-  static let signs: [Unicode.Scalar] = ["█", "░", "▒", "×", "▪", "·"]
+  static let fillSymbols: [Unicode.Scalar] = ["█", "░", "▒", "×", "▪", "·"]
 
   init(_ table: TableSchema, _ world: any World) {
     title = table.name
@@ -43,16 +43,16 @@ struct GanttChart {
     func time(_ value: Value) -> Int64? {
       if case .time(let time) = value { time.inMicroseconds } else { nil }
     }
-    var bars: [(worker: String, bar: Piece)] = []
+    var bars: [(worker: String, bar: Bar)] = []
     for row in world.rows(of: table.name) ?? [] {
       guard let begin = time(row[begin]) else { continue }
       let stateName = state.map { RunGrid.cell(row[$0]) } ?? ""
       let endTime = time(row[end])
       let stateIndex = states.firstIndex(of: stateName) ?? (endTime == nil ? 1 : 0)
-      let bar = Piece(name: RunGrid.cell(row[1]), begin: begin, end: endTime, state: stateIndex)
+      let bar = Bar(name: RunGrid.cell(row[1]), start: begin, end: endTime, state: stateIndex)
       bars.append((RunGrid.cell(row[0]), bar))
     }
-    bars.sort { $0.bar.begin < $1.bar.begin }
+    bars.sort { $0.bar.start < $1.bar.start }
     // Nodes come first, in roster order. Other workers follow in the order of their first task.
     let workers = bars.map(\.worker)
     let nodes = world.nodes.map(\.name).filter(workers.contains)
@@ -61,92 +61,92 @@ struct GanttChart {
     for name in names { add(bars.filter { $0.worker == name }.map(\.bar), of: name) }
   }
 
-  private mutating func add(_ bars: [Piece], of name: String) {
+  private mutating func add(_ bars: [Bar], of name: String) {
     let first = rows.count
     for bar in bars {
       let freeRow = rows.indices.dropFirst(first).first { row in
-        guard let last = rows[row].pieces.last else { return true }
+        guard let last = rows[row].bars.last else { return true }
         guard let end = last.end else { return false }
-        return end <= bar.begin
+        return end <= bar.start
       }
       if let freeRow {
-        rows[freeRow].pieces.append(bar)
+        rows[freeRow].bars.append(bar)
       } else {
-        rows.append(Row(name: name, isFirst: rows.count == first, pieces: [bar]))
+        rows.append(Row(name: name, isFirst: rows.count == first, bars: [bar]))
       }
     }
   }
 
   /// A legend for the states that occur, such as `█ done ░ runs`.
   var legend: String {
-    let usedStates = Set(rows.flatMap(\.pieces).map(\.state))
+    let usedStates = Set(rows.flatMap(\.bars).map(\.state))
     return states.enumerated().filter { usedStates.contains($0.offset) }
-      .map { "\(Self.signs[$0.offset % Self.signs.count]) \($0.element)" }.joined(separator: " ")
+      .map { "\(Self.fillSymbols[$0.offset % Self.fillSymbols.count]) \($0.element)" }.joined(separator: " ")
   }
 
   /// The median duration of the tasks, in microseconds.
-  fileprivate var usual: Int64 {
-    let durations = rows.flatMap(\.pieces).map { ($0.end ?? now) - $0.begin }.sorted()
+  fileprivate var medianDuration: Int64 {
+    let durations = rows.flatMap(\.bars).map { ($0.end ?? now) - $0.start }.sorted()
     return durations.isEmpty ? 0 : durations[durations.count / 2]
   }
 }
 
 /// Maps times to the columns of a Gantt chart, and draws its bars and axis.
 struct GanttScale {
-  private let start: Int
-  private let end: Int
+  private let minX: Int
+  private let maxX: Int
   private let now: Int64
   /// The time at the first visible column, in microseconds.
-  private let first: Int64
+  private let startTime: Int64
   /// The duration of one column, in microseconds.
-  private let column: Int64
+  private let columnDuration: Int64
   /// The number of columns that don't fit.
-  let hidden: Int
+  let hiddenColumns: Int
 
   init(_ chart: GanttChart, in area: Rect, offset: Int) {
-    start = area.x + 3 + (chart.rows.map(\.name.columns).max() ?? 0)
-    end = max(start + 1, area.maxX - 1)
+    minX = area.x + 3 + (chart.rows.map(\.name.columns).max() ?? 0)
+    maxX = max(minX + 1, area.maxX - 1)
     now = chart.now
-    let width = Int64(end - start)
+    let width = Int64(maxX - minX)
     // Grow the time span in steps, so that the bars don't shift on every frame.
     var unit: Int64 = 10_000_000
     while chart.now > unit * 10 { unit *= 10 }
     let span = max(unit, (chart.now + unit / 2 - 1) / (unit / 2) * (unit / 2))
     // Give the median task slightly more than three columns, so that its name fits however it's aligned. If
     // the chart is then too wide, it scrolls.
-    column = max(1, min((span + width - 1) / width, max(chart.usual * 10 / 31, 100_000)))
-    hidden = max(0, Int(chart.now / column) + 1 - Int(width))
-    first = Int64(max(0, hidden - offset)) * column
+    columnDuration = max(1, min((span + width - 1) / width, max(chart.medianDuration * 10 / 31, 100_000)))
+    hiddenColumns = max(0, Int(chart.now / columnDuration) + 1 - Int(width))
+    startTime = Int64(max(0, hiddenColumns - offset)) * columnDuration
   }
 
-  private func place(_ time: Int64) -> Int { start + Int((time - first) / column) }
+  private func columnX(_ time: Int64) -> Int { minX + Int((time - startTime) / columnDuration) }
 
   /// Draws the time labels on the bottom border.
   func drawAxis(on canvas: inout Canvas, y: Int, _ theme: Theme) {
     let second: Int64 = 1_000_000
     let steps: [Int64] = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000]
-    let step = second * (steps.first { $0 * second / column >= 8 } ?? 2_000)
-    var time = (first + step - 1) / step * step
-    while place(time) + 8 <= end {
-      canvas.write("┴\(time / second) s", at: Point(place(time), y), style: theme.style(.muted))
+    let step = second * (steps.first { $0 * second / columnDuration >= 8 } ?? 2_000)
+    var time = (startTime + step - 1) / step * step
+    while columnX(time) + 8 <= maxX {
+      canvas.write("┴\(time / second) s", at: Point(columnX(time), y), style: theme.style(.muted))
       time += step
     }
   }
 
-  func draw(_ bar: GanttChart.Piece, on canvas: inout Canvas, y: Int, isTimed: Bool, _ theme: Theme) {
-    let last = min(end, bar.end.map(place) ?? place(now) + 1)
-    let x = max(start, place(bar.begin))
-    guard last > start, x < end else { return }
+  func draw(_ bar: GanttChart.Bar, on canvas: inout Canvas, y: Int, showsDuration: Bool, _ theme: Theme) {
+    let last = min(maxX, bar.end.map(columnX) ?? columnX(now) + 1)
+    let x = max(minX, columnX(bar.start))
+    guard last > minX, x < maxX else { return }
     let width = max(1, last - x)
     let name = bar.name.columns <= width ? bar.name : ""
     let roles: [Role] = [.good, .waiting, .accent, .bad]
-    let symbol = GanttChart.signs[bar.state % GanttChart.signs.count]
+    let symbol = GanttChart.fillSymbols[bar.state % GanttChart.fillSymbols.count]
     let fill = String(repeating: Character(symbol), count: width - name.columns)
     canvas.write(
       [Span(name, Style(attributes: .bold)), Span(fill, theme.style(roles[bar.state % roles.count]))],
       at: Point(x, y), width: width)
-    let time = seconds(.microseconds((bar.end ?? now) - bar.begin))
-    if isTimed, time.columns < width {
+    let time = secondsText(.microseconds((bar.end ?? now) - bar.start))
+    if showsDuration, time.columns < width {
       canvas.write(time, at: Point(x, y + 1), style: theme.style(.muted))
     }
   }

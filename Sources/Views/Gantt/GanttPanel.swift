@@ -47,9 +47,9 @@ struct GanttPanel: Panel {
         on: &canvas, in: rect, glyphs: theme.glyphs)
       let message = "No work has started yet."
       canvas.clipped(to: inside) {
-        $0.write(message.fitted(to: inside.width - 2), at: Point(inside.x + 1, inside.y))
+        $0.write(message.truncated(to: inside.width - 2), at: Point(inside.x + 1, inside.y))
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
       return
     }
     theme.frame(chart.title, right: chart.legend, isFocused: isFocused)
@@ -71,10 +71,10 @@ struct GanttPanel: Panel {
         if row.isFirst {
           canvas.write(row.name + (isDown ? "×" : ""), at: Point(inside.x + 1, y), style: style)
         }
-        for bar in row.pieces { scale.draw(bar, on: &canvas, y: y, isTimed: showsDuration, theme) }
+        for bar in row.bars { scale.draw(bar, on: &canvas, y: y, showsDuration: showsDuration, theme) }
       }
     }
-    theme.settle(&canvas, in: rect)
+    theme.applyASCIIFallback(&canvas, in: rect)
   }
 
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
@@ -93,12 +93,14 @@ struct GanttPanel: Panel {
   private mutating func show(_ argument: String, in context: ViewContext) -> [Intent] {
     let names = Self.tables(of: context.world.schema).map(\.name)
     if !argument.isEmpty, !names.contains(argument) {
-      return [.say(unknownName("No table with begin and end", argument, among: names))]
+      return [.showMessage(unknownNameMessage("No table with begin and end", argument, among: names))]
     }
     if !argument.isEmpty { name = argument }
     offset = 0
     top = 0
-    return [.say(names.isEmpty ? "This system has no table with begin and end." : "Who did what, and when.")]
+    return [
+      .showMessage(names.isEmpty ? "This system has no table with begin and end." : "Who did what, and when.")
+    ]
   }
 
   /// Scrolls the chart. If all rows fit, up and down move the selection instead.
@@ -109,7 +111,7 @@ struct GanttPanel: Panel {
       guard chart.rows.count > inside.height else { return nil }
       top = (top + move.step).clamped(toLast: chart.rows.count - inside.height)
     } else {
-      offset = (offset - move.step).clamped(toLast: GanttScale(chart, in: inside, offset: 0).hidden)
+      offset = (offset - move.step).clamped(toLast: GanttScale(chart, in: inside, offset: 0).hiddenColumns)
     }
     return []
   }

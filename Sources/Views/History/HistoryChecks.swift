@@ -6,13 +6,13 @@ import Wording
 /// Checks the client history for linearizability, one key at a time, and keeps up as the run advances.
 package struct HistoryChecks: Sendable {
   /// The evidence that the operations on one key aren't linearizable.
-  package struct Broken: Sendable {
+  package struct Counterexample: Sendable {
     package let key: String
-    package let sentence: String
+    package let explanation: String
     /// The number of the operation that fits no valid order.
-    package let stuck: Int
+    package let culprit: Int
     /// The numbers of the operations that it conflicts with.
-    package let others: [Int]
+    package let conflicts: [Int]
     /// The operation numbers in the longest valid order.
     let order: [Int]
   }
@@ -22,16 +22,16 @@ package struct HistoryChecks: Sendable {
     /// The length of the trace at that moment.
     var traceCount = 0
     /// The number of operations that had been invoked.
-    var seen = 0
+    var operationCount = 0
     /// One checker per key, in order of first use.
-    var watches: [OnlineChecker] = []
-    var broken: Broken?
+    var checkers: [OnlineChecker] = []
+    var counterexample: Counterexample?
   }
 
   private var state = State()
   /// Saved states, oldest first. After a rewind, checking resumes from the nearest one instead of starting
   /// over.
-  private var earlier: [State] = []
+  private var checkpoints: [State] = []
   private var hasOrderedReads = true
   /// The session's generation at the last update. If it changes, the saved states are stale.
   private var generation = -1
@@ -39,87 +39,87 @@ package struct HistoryChecks: Sendable {
   package init() {}
 
   /// The first violation that was found, if any.
-  package var broken: Broken? { state.broken }
+  package var counterexample: Counterexample? { state.counterexample }
 
-  var watches: [OnlineChecker] { state.watches }
+  var checkers: [OnlineChecker] { state.checkers }
 
   /// Checks any new operations, or starts over if the session has switched to a different run.
-  package mutating func follow(_ session: Session) {
+  package mutating func update(from session: Session) {
     let world = session.world
     if session.generation != generation { self = HistoryChecks() }
     hasOrderedReads = world.schema.hasOrderedReads
     generation = session.generation
     if world.traceCount < state.traceCount {
-      earlier.removeAll { $0.traceCount > world.traceCount }
-      state = earlier.last ?? State()
+      checkpoints.removeAll { $0.traceCount > world.traceCount }
+      state = checkpoints.last ?? State()
     }
     let operations = OperationList(world)
-    guard operations.count <= Self.mostOperations else {
-      state.seen = operations.count
+    guard operations.count <= Self.maxOperations else {
+      state.operationCount = operations.count
       return
     }
-    while state.seen < operations.count {
+    while state.operationCount < operations.count {
       // Advance to just after the next operation's invocation.
-      let end = operations[state.seen].begun + 1
-      follow(operations, upTo: end, in: world)
+      let end = operations[state.operationCount].startTraceIndex + 1
+      process(operations, upTo: end, in: world)
       state.traceCount = end
-      keepState()
+      saveCheckpoint()
     }
-    follow(operations, upTo: .max, in: world)
+    process(operations, upTo: .max, in: world)
     state.traceCount = world.traceCount
-    if state.broken == nil, let key = watches.first(where: { $0.verdict == .notOk })?.key {
-      state.broken = Self.explain(key, world)
+    if state.counterexample == nil, let key = checkers.first(where: { $0.verdict == .notOk })?.key {
+      state.counterexample = Self.findCounterexample(key, world)
     }
   }
 
-  private mutating func follow(_ operations: OperationList, upTo end: Int, in world: any World) {
-    while state.seen < operations.count, operations[state.seen].begun < end {
-      let operation = operations[state.seen]
-      state.seen += 1
+  private mutating func process(_ operations: OperationList, upTo end: Int, in world: any World) {
+    while state.operationCount < operations.count, operations[state.operationCount].startTraceIndex < end {
+      let operation = operations[state.operationCount]
+      state.operationCount += 1
       guard operation.effect != .none, let key = operation.key else { continue }
-      if watches.contains(where: { $0.key == key }) || watches.count == Self.mostKeys { continue }
-      state.watches.append(OnlineChecker(key: key, of: world))
+      if checkers.contains(where: { $0.key == key }) || checkers.count == Self.maxKeys { continue }
+      state.checkers.append(OnlineChecker(key: key, of: world))
     }
-    for index in watches.indices { state.watches[index].follow(operations, upTo: end) }
+    for index in checkers.indices { state.checkers[index].update(with: operations, upTo: end) }
   }
 
   /// Saves the current state. When there are too many, it drops every other one from the older half.
-  private mutating func keepState() {
-    earlier.append(state)
-    guard earlier.count > Self.mostStates else { return }
-    let half = earlier.count / 2
-    earlier = stride(from: 0, to: half, by: 2).map { earlier[$0] } + earlier[half...]
+  private mutating func saveCheckpoint() {
+    checkpoints.append(state)
+    guard checkpoints.count > Self.maxCheckpoints else { return }
+    let half = checkpoints.count / 2
+    checkpoints = stride(from: 0, to: half, by: 2).map { checkpoints[$0] } + checkpoints[half...]
   }
 
-  private static var mostStates: Int { 32 }
+  private static var maxCheckpoints: Int { 32 }
 
   /// Longer histories aren't checked, because they'd be unreadable on screen.
-  private static var mostOperations: Int { 2_000 }
+  private static var maxOperations: Int { 2_000 }
 
   /// The verdict for a system that doesn't order its reads, so linearizability doesn't apply.
-  private static var readingFreely: String { "no order guarantee" }
+  private static var unorderedReadsVerdict: String { "no order guarantee" }
 
   /// Keys beyond this number aren't checked, because they wouldn't fit on screen.
-  private static var mostKeys: Int { 64 }
+  private static var maxKeys: Int { 64 }
 
-  private static func explain(_ key: String, _ world: any World) -> Broken? {
+  private static func findCounterexample(_ key: String, _ world: any World) -> Counterexample? {
     let operations = world.history.filter { $0.effect != .none && $0.key == key }
     let (_, report) = Linearizability.check(operations, of: world, within: Bounds(steps: 200_000))
     guard let finding = report.findings.first, let linearization = finding.linearization else { return nil }
-    return Broken(
-      key: key, sentence: finding.sentence, stuck: operations[linearization.stuck].number,
-      others: finding.calls.filter { $0 != linearization.stuck }.map { operations[$0].number },
+    return Counterexample(
+      key: key, explanation: finding.explanation, culprit: operations[linearization.stuckCall].number,
+      conflicts: finding.calls.filter { $0 != linearization.stuckCall }.map { operations[$0].number },
       order: linearization.order.map { operations[$0.call].number })
   }
 
   /// A short verdict for the panel's border, such as `linearizable so far`.
   package var verdict: String {
     if isViolated { return "not linearizable" }
-    if state.seen > Self.mostOperations { return "too many to check" }
-    if watches.contains(where: { $0.verdict == .unknown }) { return "too many pending" }
-    if !hasOrderedReads { return Self.readingFreely }
-    return watches.isEmpty ? "" : "linearizable so far"
+    if state.operationCount > Self.maxOperations { return "too many to check" }
+    if checkers.contains(where: { $0.verdict == .unknown }) { return "too many pending" }
+    if !hasOrderedReads { return Self.unorderedReadsVerdict }
+    return checkers.isEmpty ? "" : "linearizable so far"
   }
 
-  package var isViolated: Bool { watches.contains { $0.verdict == .notOk } }
+  package var isViolated: Bool { checkers.contains { $0.verdict == .notOk } }
 }

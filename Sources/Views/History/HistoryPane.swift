@@ -13,44 +13,45 @@ package struct HistoryPane: Pane {
   /// Whether the verdict reports a violation.
   package var isViolated = false
   /// Why the history isn't linearizable, or nil if no violation was found.
-  var broken: HistoryChecks.Broken?
+  var counterexample: HistoryChecks.Counterexample?
   /// The number of the operation under the cursor.
   var cursor: Int?
   /// The hint that's shown while there are no operations. It may be empty.
-  package var invitation = "Press i to send one."
+  package var emptyHint = "Press i to send one."
 
   /// The learner's ordering, or nil outside the ordering exercise. Setting it drops the operations that can't
   /// be ordered.
-  package var order: ShownOrder? {
+  package var order: OrderAnnotations? {
     didSet { if let order { operations.removeAll { order.steps[$0.number] == nil } } }
   }
 
   /// Whether Enter currently numbers the operations.
-  package var isJudging = false
+  package var isOrdering = false
   package var theme: Theme
   package var isFocused: Bool
 
   /// Beyond this many operations, the bars are too dense to read.
-  private static let most = 400
+  private static let maxOperations = 400
   /// The maximum number of rows for one client.
-  private static let mostLanes = 8
+  private static let maxLanes = 8
 
   package init(
     _ operations: [Operation], roster: Roster, now: Instant, verdict: String = "",
-    broken: HistoryChecks.Broken? = nil, cursor: Int? = nil, theme: Theme, isFocused: Bool = false
+    counterexample: HistoryChecks.Counterexample? = nil, cursor: Int? = nil, theme: Theme,
+    isFocused: Bool = false
   ) {
-    self.broken = broken
+    self.counterexample = counterexample
     self.cursor = cursor
     self.roster = roster
     self.now = now
     self.verdict = verdict
     self.theme = theme
     self.isFocused = isFocused
-    self.operations = Array(operations.suffix(Self.most))
+    self.operations = Array(operations.suffix(Self.maxOperations))
     // Always include the operations in the counterexample, however old they are.
-    let involved = broken.map { [$0.stuck] + $0.others } ?? []
-    if operations.count > Self.most {
-      let firstNumber = operations[operations.count - Self.most].number
+    let involved = counterexample.map { [$0.culprit] + $0.conflicts } ?? []
+    if operations.count > Self.maxOperations {
+      let firstNumber = operations[operations.count - Self.maxOperations].number
       let old = operations.filter { involved.contains($0.number) && $0.number < firstNumber }
       self.operations.insert(contentsOf: old, at: 0)
     }
@@ -62,34 +63,36 @@ package struct HistoryPane: Pane {
       var frame = theme.frame(title, right: verdict, isFocused: isFocused)
       if isFocused, !operations.isEmpty {
         frame.note = cursor == nil ? "arrows choose" : "y why · Enter jump there"
-        if isJudging { frame.note = "Enter assigns or removes the next number" }
+        if isOrdering { frame.note = "Enter assigns or removes the next number" }
       }
-      if isBad { frame.rightStyle = theme.style(.bad).adding(.bold) }
+      if hasViolation { frame.rightTitleStyle = theme.style(.bad).adding(.bold) }
       frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-      let content = Self.room(in: rect)
+      let content = Self.contentRect(in: rect)
       if operations.isEmpty {
-        let message = "No requests yet. \(invitation)".fitted(to: content.width)
+        let message = "No requests yet. \(emptyHint)".truncated(to: content.width)
         canvas.write(message, at: Point(content.x, content.y), style: theme.style(.muted))
       } else {
-        canvas.clipped(to: rect.inset(by: 1)) { canvas in drawAll(on: &canvas, in: Rows(self, in: content)) }
+        canvas.clipped(to: rect.inset(by: 1)) { canvas in
+          drawContent(on: &canvas, in: Layout(self, in: content))
+        }
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
-  private static func room(in rect: Rect) -> Rect {
+  private static func contentRect(in rect: Rect) -> Rect {
     let inside = rect.inset(by: 1)
     return Rect(x: inside.x + 1, y: inside.y, width: max(0, inside.width - 2), height: inside.height)
   }
 
-  private var isBad: Bool { broken != nil || isViolated }
+  private var hasViolation: Bool { counterexample != nil || isViolated }
 
   /// Returns the number of the operation that's listed at a point.
   package func operation(at point: Point, in rect: Rect) -> Int? {
-    let layout = Rows(self, in: Self.room(in: rect))
-    if layout.culprit.contains(point) { return broken?.stuck }
+    let layout = Layout(self, in: Self.contentRect(in: rect))
+    if layout.culprit.contains(point) { return counterexample?.culprit }
     let row = point.y - layout.list.y
-    let visible = listed(in: layout.list.height)
+    let visible = listedOperations(in: layout.list.height)
     return layout.list.contains(point) && visible.indices.contains(row) ? visible[row].number : nil
   }
 
@@ -97,14 +100,14 @@ package struct HistoryPane: Pane {
 
   /// The areas of the pane, from top to bottom: the bars, the time axis, the operation that can't be
   /// linearized, the explanation, and the list of operations. An area that doesn't fit is empty.
-  private struct Rows {
+  private struct Layout {
     var bars: Rect
     var axis: Rect
     var culprit: Rect
     var reason: Rect
     var list: Rect
     /// The explanation, wrapped into lines.
-    var sentence: [String] = []
+    var reasonLines: [String] = []
     /// The operations in each row of bars, from the top.
     var lanes: [[Operation]] = []
 
@@ -116,18 +119,18 @@ package struct HistoryPane: Pane {
       reason = empty
       list = area
       if area.width >= 30 {
-        lanes = pane.lanes(most: max(1, area.height / 2))
+        lanes = pane.lanes(maxCount: max(1, area.height / 2))
         (bars, list) = list.split(top: lanes.count)
         (axis, list) = list.split(top: 1)
         if list.height < 2 { list = empty }
       }
-      guard let counterexample = pane.broken, !list.isEmpty else { return }
+      guard let counterexample = pane.counterexample, !list.isEmpty else { return }
       (culprit, list) = list.split(top: 1)
-      let lines = TextFlow(counterexample.sentence, width: area.width).lines.map(\.text)
+      let lines = TextFlow(counterexample.explanation, width: area.width).lines.map(\.text)
       // Drop the explanation if it would push the cursor's operation out of view.
-      let isCursorInList = pane.isFocused && pane.cursor != nil && pane.cursor != counterexample.stuck
+      let isCursorInList = pane.isFocused && pane.cursor != nil && pane.cursor != counterexample.culprit
       guard lines.count + (isCursorInList ? 1 : 0) <= list.height else { return }
-      sentence = lines
+      reasonLines = lines
       (reason, list) = list.split(top: lines.count)
     }
   }
@@ -136,7 +139,7 @@ package struct HistoryPane: Pane {
 
   /// Assigns the operations to rows. Each client gets one row, plus more for overlapping operations as long
   /// as the total stays within `maxCount`.
-  private func lanes(most: Int) -> [[Operation]] {
+  private func lanes(maxCount: Int) -> [[Operation]] {
     let clients = clients
     var lanes: [[[Operation]]] = clients.map { _ in [] }
     for operation in operations {
@@ -147,14 +150,14 @@ package struct HistoryPane: Pane {
       }
       if let freeLane {
         lanes[client][freeLane].append(operation)
-      } else if lanes[client].count < Self.mostLanes {
+      } else if lanes[client].count < Self.maxLanes {
         lanes[client].append([operation])
       } else {
-        lanes[client][Self.mostLanes - 1].append(operation)
+        lanes[client][Self.maxLanes - 1].append(operation)
       }
     }
     // While there are too many rows, merge the last two of the client that has the most.
-    while lanes.map(\.count).reduce(0, +) > max(most, clients.count),
+    while lanes.map(\.count).reduce(0, +) > max(maxCount, clients.count),
       let client = lanes.indices.max(by: { lanes[$0].count < lanes[$1].count }), lanes[client].count > 1
     {
       let last = lanes[client].removeLast()
@@ -163,32 +166,34 @@ package struct HistoryPane: Pane {
     return lanes.flatMap { $0 }
   }
 
-  private func drawAll(on canvas: inout Canvas, in layout: Rows) {
+  private func drawContent(on canvas: inout Canvas, in layout: Layout) {
     var previousClient: NodeID?
     for (row, lane) in layout.lanes.enumerated() where row < layout.bars.height {
       let laneRect = Rect(x: layout.bars.x, y: layout.bars.y + row, width: layout.bars.width, height: 1)
       let client = lane.first?.client
       if let client, client != previousClient {
         canvas.write(
-          roster.name(client).fitted(to: nameWidth - 1), at: Point(laneRect.x, laneRect.y),
+          roster.name(client).truncated(to: nameWidth - 1), at: Point(laneRect.x, laneRect.y),
           style: Style(attributes: .bold))
       }
       previousClient = client
       // Draw the culprit and then the cursor's operation last, so they end up on top.
       for level in 0...2 {
-        for operation in lane where rank(operation) == level {
+        for operation in lane where stackingOrder(operation) == level {
           drawBar(of: operation, on: &canvas, in: laneRect)
         }
       }
     }
     if !layout.axis.isEmpty { drawAxis(on: &canvas, in: layout.axis) }
-    if !layout.culprit.isEmpty, let culprit = operations.first(where: { $0.number == broken?.stuck }) {
+    if !layout.culprit.isEmpty,
+      let culprit = operations.first(where: { $0.number == counterexample?.culprit })
+    {
       drawLine(culprit, on: &canvas, in: layout.culprit)
     }
-    for (row, line) in layout.sentence.enumerated() {
+    for (row, line) in layout.reasonLines.enumerated() {
       canvas.write(line, at: Point(layout.reason.x, layout.reason.y + row), style: theme.style(.bad))
     }
-    for (row, operation) in listed(in: layout.list.height).enumerated() {
+    for (row, operation) in listedOperations(in: layout.list.height).enumerated() {
       drawLine(
         operation, on: &canvas,
         in: Rect(x: layout.list.x, y: layout.list.y + row, width: layout.list.width, height: 1))
@@ -196,9 +201,9 @@ package struct HistoryPane: Pane {
   }
 
   /// Returns a bar's stacking order: 2 under the cursor, 1 for the culprit, and 0 otherwise.
-  private func rank(_ operation: Operation) -> Int {
+  private func stackingOrder(_ operation: Operation) -> Int {
     if isFocused, operation.number == cursor { return 2 }
-    return operation.number == broken?.stuck ? 1 : 0
+    return operation.number == counterexample?.culprit ? 1 : 0
   }
 
   // MARK: Bars
@@ -212,11 +217,11 @@ package struct HistoryPane: Pane {
     return rect.x + nameWidth + Int(max(0, time.microseconds - start) * Int64(width) / duration)
   }
 
-  private func colour(_ operation: Operation) -> Style {
-    if operation.number == broken?.stuck { return theme.style(.bad) }
+  private func statusStyle(_ operation: Operation) -> Style {
+    if operation.number == counterexample?.culprit { return theme.style(.bad) }
     if let step = order?.steps[operation.number] {
-      if step.isFlawed { return theme.style(.bad) }
-      return theme.style(step.place == nil ? .accent : .good)
+      if step.isMistake { return theme.style(.bad) }
+      return theme.style(step.position == nil ? .accent : .good)
     }
     return switch operation.status {
     case .ok: theme.style(.good)
@@ -235,8 +240,8 @@ package struct HistoryPane: Pane {
 
   /// Draws a bar such as `├write book──ok┤`, or `├write book──────?` if there's no response yet.
   private func drawBar(of operation: Operation, on canvas: inout Canvas, in rect: Rect) {
-    var style = colour(operation)
-    if rank(operation) == 2 { style = style.adding(.reverse) }
+    var style = statusStyle(operation)
+    if stackingOrder(operation) == 2 { style = style.adding(.reverse) }
     let first = column(operation.invoked, in: rect)
     let returned = end(of: operation)
     let last = max(first + 1, min(rect.maxX - 1, column(returned ?? now, in: rect)))
@@ -250,9 +255,9 @@ package struct HistoryPane: Pane {
     let initial = String(operation.kind.prefix(1))
     let letter = step?.letter ?? initial
     let value = operation.effect == .read ? operation.output : operation.input
-    let short = (step == nil ? "" : "\(letter) ") + initial + " " + (value.map { brief($0) } ?? "")
-    let medium = step == nil ? short : "\(letter) \(operation.kind) \(value.map { brief($0) } ?? "")"
-    let full = step == nil ? operation.spoken : "\(letter) \(operation.spoken)"
+    let short = (step == nil ? "" : "\(letter) ") + initial + " " + (value.map { abbreviated($0) } ?? "")
+    let medium = step == nil ? short : "\(letter) \(operation.kind) \(value.map { abbreviated($0) } ?? "")"
+    let full = step == nil ? operation.requestSummary : "\(letter) \(operation.requestSummary)"
     let candidates: [(text: String, status: String)] = [
       (full, status), (medium, status), (short, status), (short, ""), (letter, status), (letter, ""),
     ]
@@ -267,9 +272,9 @@ package struct HistoryPane: Pane {
 
   private func drawAxis(on canvas: inout Canvas, in rect: Rect) {
     let muted = theme.style(.muted)
-    let startLabel = "\(clock(Instant(microseconds: start))) s"
+    let startLabel = "\(timestampText(Instant(microseconds: start))) s"
     canvas.write(startLabel, at: Point(rect.x + nameWidth, rect.y), style: muted)
-    let endLabel = "now \(clock(now)) s"
+    let endLabel = "now \(timestampText(now)) s"
     canvas.write(endLabel, at: Point(rect.maxX - endLabel.columns, rect.y), style: muted)
     let legend = "─? no answer yet"
     let legendX = rect.x + (rect.width - legend.columns) / 2
@@ -281,10 +286,10 @@ package struct HistoryPane: Pane {
 
   /// Returns the operations to list. The list ends at the newest one, or at the last one that conflicts with
   /// the culprit, and scrolls to keep the cursor in view.
-  private func listed(in height: Int) -> [Operation] {
-    let others = operations.filter { $0.number != broken?.stuck }
+  private func listedOperations(in height: Int) -> [Operation] {
+    let others = operations.filter { $0.number != counterexample?.culprit }
     guard height > 0, !others.isEmpty else { return [] }
-    let lastNumber = broken?.others.max() ?? others.last?.number
+    let lastNumber = counterexample?.conflicts.max() ?? others.last?.number
     let lastIndex = others.lastIndex { $0.number == lastNumber } ?? others.count - 1
     var last = max(height - 1, lastIndex)
     if let cursor, let index = others.firstIndex(where: { $0.number == cursor }) {
@@ -298,42 +303,45 @@ package struct HistoryPane: Pane {
   private func drawLine(_ operation: Operation, on canvas: inout Canvas, in rect: Rect) {
     let time = operation.returned ?? now
     let status = operation.status == .pending ? "WAITS" : operation.status.text
-    var outcome = "\(status) \(brief(time - operation.invoked))"
-    var request = "\(operation.spoken) → \(roster.name(operation.node))"
+    var outcome = "\(status) \(abbreviated(time - operation.invoked))"
+    var request = "\(operation.requestSummary) → \(roster.name(operation.node))"
     if let step = order?.steps[operation.number] {
       // The exercise is about what clients observed, so it doesn't show which node responded.
       outcome = step.effect ?? (operation.status == .ok ? "" : "no answer")
       if operation.status == .refused { outcome = "refused" }
-      request = operation.spoken
+      request = operation.requestSummary
     }
-    let prefix = mark(operation)
+    let prefix = orderPrefix(operation)
     let requestWidth = rect.width - nameWidth - outcome.columns - prefix.columns - 2
-    let isCulprit = operation.number == broken?.stuck
+    let isCulprit = operation.number == counterexample?.culprit
     var spans = [
       Span(prefix, isCulprit ? theme.style(.bad).adding(.bold) : theme.style(.muted)),
       Span(roster.name(operation.client).padded(to: nameWidth), Style(attributes: .bold)),
-      Span((request.columns <= requestWidth ? request : operation.spoken.fitted(to: requestWidth)) + "  "),
-      Span(outcome, colour(operation)),
+      Span(
+        (request.columns <= requestWidth ? request : operation.requestSummary.truncated(to: requestWidth))
+          + "  "),
+      Span(outcome, statusStyle(operation)),
     ]
     if isFocused, operation.number == cursor {
       let fill = theme.style(.selection)
       for index in spans.indices { spans[index].style = fill }
       canvas.fill(rect, with: Cell(" ", fill))
       canvas[Point(rect.x - 1, rect.y)] = Cell(theme.glyph(.selection), fill)
-      canvas.rest(at: Point(rect.x, rect.y))
+      canvas.moveCursor(to: Point(rect.x, rect.y))
     }
     canvas.write(spans, at: Point(rect.x, rect.y), width: rect.width)
   }
 
   /// Returns the prefix of a line: the operation's position in the learner's order or in the longest valid
   /// order, or `!!` if it's the one that can't be linearized.
-  private func mark(_ operation: Operation) -> String {
+  private func orderPrefix(_ operation: Operation) -> String {
     if let step = order?.steps[operation.number] {
-      let position = step.place.map { "\($0)." } ?? (operation.number == broken?.stuck ? "!!" : "·")
+      let position =
+        step.position.map { "\($0)." } ?? (operation.number == counterexample?.culprit ? "!!" : "·")
       return " \(position)".padded(to: 5) + "\(step.letter) "
     }
-    guard let counterexample = broken else { return "" }
-    if operation.number == counterexample.stuck { return " !! " }
+    guard let counterexample = self.counterexample else { return "" }
+    if operation.number == counterexample.culprit { return " !! " }
     let position = counterexample.order.firstIndex(of: operation.number).map { "\($0 + 1)." } ?? ""
     return String(repeating: " ", count: max(0, 3 - position.columns)) + position + " "
   }
@@ -342,9 +350,9 @@ package struct HistoryPane: Pane {
 
 extension Operation {
   /// The request, followed by the result if it's a read, such as `read cart=1`.
-  package var spoken: String {
+  package var requestSummary: String {
     var text = words.map(\.text).joined(separator: " ")
-    if effect == .read, let output { text += "=\(brief(output))" }
+    if effect == .read, let output { text += "=\(abbreviated(output))" }
     return text
   }
 }

@@ -33,7 +33,7 @@ struct HistoryPanel: Panel {
     return isRelevant && !context.world.schema.requests.isEmpty ? .all : .focusable
   }
 
-  mutating func refresh(in context: ViewContext) { checks.follow(context.session) }
+  mutating func refresh(in context: ViewContext) { checks.update(from: context.session) }
 
   // MARK: Drawing
 
@@ -44,21 +44,23 @@ struct HistoryPanel: Panel {
   private func pane(in context: ViewContext, _ scene: Scene, _ theme: Theme, isFocused: Bool) -> HistoryPane {
     var pane = HistoryPane(
       scene.history, roster: context.roster, now: scene.now, verdict: verdict(in: context),
-      broken: broken(in: context), cursor: operationUnderCursor(in: context)?.number, theme: theme,
+      counterexample: counterexample(in: context), cursor: operationUnderCursor(in: context)?.number,
+      theme: theme,
       isFocused: isFocused)
-    pane.invitation = invitation(in: context)
+    pane.emptyHint = emptyHint(in: context)
     pane.isViolated = showsVerdict(in: context) && (checks.isViolated || lostCount(in: context) > 0)
-    pane.order = exercise.shownOrder(in: context)
-    pane.isJudging = exercise.isActive(in: context)
+    pane.order = exercise.annotations(in: context)
+    pane.isOrdering = exercise.isActive(in: context)
     return pane
   }
 
   /// Returns the hint that's shown while the history is empty.
-  private func invitation(in context: ViewContext) -> String {
+  private func emptyHint(in context: ViewContext) -> String {
     if context.isBeforeRun { return "Press Space to play." }
     let isWatching = context.lesson?.stage == .open && context.lesson?.runEnd != nil
     let canSend =
-      !context.isReplay && !context.world.schema.requests.isEmpty && context.lesson?.refusal(of: "op") == nil
+      !context.isReplay && !context.world.schema.requests.isEmpty
+      && context.lesson?.refusalMessage(for: "op") == nil
     return canSend && !isWatching ? "Press i to send one." : ""
   }
 
@@ -75,28 +77,28 @@ struct HistoryPanel: Panel {
 
   private func lostCount(in context: ViewContext) -> Int { context.world.rows(of: "lost_acked")?.count ?? 0 }
 
-  private func broken(in context: ViewContext) -> HistoryChecks.Broken? {
-    showsVerdict(in: context) ? checks.broken : nil
+  private func counterexample(in context: ViewContext) -> HistoryChecks.Counterexample? {
+    showsVerdict(in: context) ? checks.counterexample : nil
   }
 
   func describe(in context: ViewContext) -> [String] {
     var lines = operationLines(in: context)
     let verdict = verdict(in: context)
     if !verdict.isEmpty { lines.append("Client history: \(verdict).") }
-    if let counterexample = broken(in: context) { lines.append(counterexample.sentence) }
+    if let counterexample = self.counterexample(in: context) { lines.append(counterexample.explanation) }
     return lines
   }
 
   private func operationLines(in context: ViewContext) -> [String] {
-    let order = exercise.shownOrder(in: context)
+    let order = exercise.annotations(in: context)
     let roster = context.roster
     return context.history.suffix(8).map { operation in
       let letter = order?.steps[operation.number].map { "\($0.letter): " } ?? ""
       let request = letter + operation.words.map(\.text).joined(separator: " ")
-      let prefix = "\(roster.name(operation.client)) sent at \(clock(operation.invoked))s: \(request)"
+      let prefix = "\(roster.name(operation.client)) sent at \(timestampText(operation.invoked))s: \(request)"
       guard let returned = operation.returned else { return "\(prefix); no answer yet." }
-      let value = operation.output.map { $0 == .none ? "" : " \(brief($0))" } ?? ""
-      return "\(prefix); \(operation.status.text)\(value) after \(brief(returned - operation.invoked))."
+      let value = operation.output.map { $0 == .none ? "" : " \(abbreviated($0))" } ?? ""
+      return "\(prefix); \(operation.status.text)\(value) after \(abbreviated(returned - operation.invoked))."
     }
   }
 
@@ -110,7 +112,7 @@ struct HistoryPanel: Panel {
       let keys = [
         ("up down", "choose"), ("enter", "next number"), ("!", "no fit"), ("z", "undo"), ("esc", "clear"),
       ]
-      status.footer = keys + context.hintKey + [("?", "help")]
+      status.footer = keys + context.hintFooterItems + [("?", "help")]
     }
     return status
   }
@@ -122,10 +124,10 @@ struct HistoryPanel: Panel {
       let pane = pane(in: context, context.scene, Theme(), isFocused: false)
       guard let number = context.rect.flatMap({ pane.operation(at: click.point, in: $0) }) else { return [] }
       return [.status(select(number, in: context))]
-    case .key(.enter): return enter(in: context)
+    case .key(.enter): return handleEnter(in: context)
     case .key(.character("O")): return [.run(.order(.order([])))]
     case .key(.character("!")):
-      guard let index = judgedIndex(in: context) else { return [.prompt("order impossible ")] }
+      guard let index = orderingIndex(in: context) else { return [.prompt("order impossible ")] }
       return [.run(.order(.impossible(index)))]
     case .undo:
       guard exercise.isActive(in: context), let order = exercise.order, !order.isEmpty else { return nil }
@@ -135,7 +137,7 @@ struct HistoryPanel: Panel {
     case .close:
       guard let order = exercise.order else { return nil }
       exercise = OrderingExercise()
-      return [.say(order.isEmpty ? "Automatic checking is back on." : "Cleared your ordering.")]
+      return [.showMessage(order.isEmpty ? "Automatic checking is back on." : "Cleared your ordering.")]
     case .pageChanged:
       exercise = OrderingExercise()
       cursor = nil
@@ -144,15 +146,15 @@ struct HistoryPanel: Panel {
     }
   }
 
-  private mutating func enter(in context: ViewContext) -> [Intent] {
-    if let index = judgedIndex(in: context) {
+  private mutating func handleEnter(in context: ViewContext) -> [Intent] {
+    if let index = orderingIndex(in: context) {
       let order = exercise.order ?? []
       let toggled = order.contains(index) ? order.filter { $0 != index } : order + [index]
       return [.run(.order(.order(toggled)))]
     }
     if exercise.isActive(in: context) { return [.pause, moveCursor(by: 1, in: context)] }
     guard let index = operationUnderCursor(in: context).flatMap({ lastEvent(of: $0, in: context) }) else {
-      return [.say("Select an operation with up and down first.")]
+      return [.showMessage("Select an operation with up and down first.")]
     }
     return [.jump(toEvent: index)]
   }
@@ -165,19 +167,19 @@ struct HistoryPanel: Panel {
   }
 
   /// Returns the cursor's index in `OrderChecker.operations` while the learner is ordering them.
-  private func judgedIndex(in context: ViewContext) -> Int? {
+  private func orderingIndex(in context: ViewContext) -> Int? {
     guard exercise.isActive(in: context), let number = operationUnderCursor(in: context)?.number else {
       return nil
     }
-    return OrderJudge(context.world).operations.firstIndex { $0.number == number }
+    return OrderChecker(context.world).operations.firstIndex { $0.number == number }
   }
 
   /// Moves through the operations as they're listed: the one that breaks consistency first, then by age.
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> Intent {
     let isOrdering = exercise.isActive(in: context)
-    let culprit = broken(in: context)?.stuck
+    let culprit = counterexample(in: context)?.culprit
     let numbers = context.history.filter { !isOrdering || $0.canBeOrdered }.map(\.number)
-    guard let newest = numbers.last else { return .say("No requests yet. Press i to send one.") }
+    guard let newest = numbers.last else { return .showMessage("No requests yet. Press i to send one.") }
     let order = (culprit.map { [$0] } ?? []) + numbers.filter { $0 != culprit }
     guard let current = operationUnderCursor(in: context).flatMap({ order.firstIndex(of: $0.number) }) else {
       return .status(select(isOrdering ? order[0] : (culprit ?? newest), in: context))
@@ -193,19 +195,20 @@ struct HistoryPanel: Panel {
     let operation = context.world.operation(number)
     if let violation = violation(of: operation, in: context) { return StatusLine(text: violation) }
     return StatusLine(
-      text: sentence(operation, in: context),
-      hint: exercise.isActive(in: context) ? nil : StatusHint.goesThere)
+      text: summary(operation, in: context),
+      hint: exercise.isActive(in: context) ? nil : StatusHint.jumpToCause)
   }
 
   // MARK: Explaining
 
   /// Describes an operation: `east: read cart=1, sent at 4.600 s, ok from n2 at 4.602 s.`
-  private func sentence(_ operation: Operation, in context: ViewContext) -> String {
+  private func summary(_ operation: Operation, in context: ViewContext) -> String {
     let client = context.roster.name(operation.client)
     let node = context.roster.name(operation.node)
-    let prefix = "\(client): \(operation.spoken), sent at \(clock(context.localTime(operation.invoked))) s"
+    let prefix =
+      "\(client): \(operation.requestSummary), sent at \(timestampText(context.localTime(operation.invoked))) s"
     guard let returned = operation.returned else { return prefix + "; no answer yet." }
-    let time = clock(context.localTime(returned))
+    let time = timestampText(context.localTime(returned))
     switch operation.status {
     case .timeout: return prefix + "; no answer, timed out at \(time) s."
     case .unknown: return prefix + "; outcome unknown at \(time) s."
@@ -215,33 +218,34 @@ struct HistoryPanel: Panel {
 
   /// Returns why an operation fits no valid order, or nil if it does fit one.
   private func violation(of operation: Operation, in context: ViewContext) -> String? {
-    guard let counterexample = broken(in: context), counterexample.stuck == operation.number else {
+    guard let counterexample = self.counterexample(in: context), counterexample.culprit == operation.number
+    else {
       return nil
     }
-    return counterexample.sentence.capitalisedFirst + "."
+    return counterexample.explanation.capitalizedFirst + "."
   }
 
   /// Returns the trace index at which an operation ended, or where it began if it's still pending.
   private func lastEvent(of operation: Operation, in context: ViewContext) -> Int? {
-    let index = operation.ended ?? operation.begun
+    let index = operation.endTraceIndex ?? operation.startTraceIndex
     return index < context.world.traceCount ? index : nil
   }
 
   private func explain(_ operation: Operation, in context: ViewContext) -> Explanation {
     let last = lastEvent(of: operation, in: context)
     if let violation = violation(of: operation, in: context) {
-      return Explanation(sentence: violation, origin: last.map { .event($0) })
+      return Explanation(text: violation, origin: last.map { .event($0) })
     }
     let response = last.flatMap {
-      operation.ended == nil ? nil : answer(endingAt: $0, operation.client, in: context)
+      operation.endTraceIndex == nil ? nil : responseEvent(endingAt: $0, operation.client, in: context)
     }
     let cause = response.map { " That was \(Explainer(context).cause(at: $0))." } ?? ""
     return Explanation(
-      sentence: sentence(operation, in: context) + cause, origin: (response ?? last).map { .event($0) })
+      text: summary(operation, in: context) + cause, origin: (response ?? last).map { .event($0) })
   }
 
   /// Returns the trace index at which the client received the message that ended an operation.
-  private func answer(endingAt end: Int, _ client: NodeID, in context: ViewContext) -> Int? {
+  private func responseEvent(endingAt end: Int, _ client: NodeID, in context: ViewContext) -> Int? {
     let world = context.world
     let time = world.traceEvent(end).time
     for index in stride(from: end - 1, through: max(0, end - 100), by: -1) {

@@ -27,21 +27,21 @@ struct OrderingExercise: Sendable {
     return lesson.goal != nil && lesson.stage == .open
   }
 
-  func shownOrder(in context: ViewContext) -> ShownOrder? {
+  func annotations(in context: ViewContext) -> OrderAnnotations? {
     guard context.viewpoint == nil, isRequested(in: context) else { return nil }
-    return ShownOrder(order ?? [], by: OrderJudge(context.world), flawed: mistake)
+    return OrderAnnotations(order ?? [], by: OrderChecker(context.world), mistake: mistake)
   }
 
   /// Submits a partial order, a complete order, or the claim that none exists. Only the last two are checked.
-  mutating func submit(_ claim: GivenOrder, in context: ViewContext) -> [Intent] {
+  mutating func submit(_ claim: OrderClaim, in context: ViewContext) -> [Intent] {
     guard context.viewpoint == nil else {
-      return [.say("One node can't judge this. Press V to leave its view.")]
+      return [.showMessage("One node can't judge this. Press V to leave its view.")]
     }
-    let checker = OrderJudge(context.world)
+    let checker = OrderChecker(context.world)
     let count = checker.operations.count
-    guard count > 0 else { return [.say("No reads or writes yet. Press i to send a request.")] }
+    guard count > 0 else { return [.showMessage("No reads or writes yet. Press i to send a request.")] }
     if case .order(let steps) = claim, let unknown = steps.first(where: { $0 >= count }) {
-      return [.say(Self.message(for: .unknown(unknown), checker))]
+      return [.showMessage(Self.message(for: .noSuchOperation(unknown), checker))]
     }
     mistake = nil
     isSolved = false
@@ -49,71 +49,71 @@ struct OrderingExercise: Sendable {
     return reveal + evaluate(claim, checker)
   }
 
-  private mutating func evaluate(_ claim: GivenOrder, _ checker: OrderJudge) -> [Intent] {
+  private mutating func evaluate(_ claim: OrderClaim, _ checker: OrderChecker) -> [Intent] {
     if case .order(let steps) = claim {
       order = steps
       if steps.isEmpty {
-        return [.say("Which operation took effect first? Select it with the arrows and press Enter.")]
+        return [.showMessage("Which operation took effect first? Select it with the arrows and press Enter.")]
       }
-      let missing = checker.missing(in: steps)
+      let missing = checker.missingOperations(in: steps)
       if !missing.isEmpty {
         guard let message = Self.progress(steps, missing: missing, checker) else { return [] }
-        return [.say(message)]
+        return [.showMessage(message)]
       }
     } else if order == nil {
       order = []
     }
     if let flaw = checker.flaw(of: claim) {
-      let feedback = Intent.say(Self.message(for: flaw, checker))
-      if case .unknown = flaw { return [feedback] }
+      let feedback = Intent.showMessage(Self.message(for: flaw, checker))
+      if case .noSuchOperation = flaw { return [feedback] }
       mistake = flaw.operation
-      return [.note(.order(claim)), feedback]
+      return [.record(.order(claim)), feedback]
     }
     isSolved = true
     var feedback = "Right: in this order, a single copy would have returned the same results."
     if case .impossible(let index) = claim {
-      feedback = "Right: there's a valid order without \(GivenOrder.letter(index)), but none with it."
+      feedback = "Right: there's a valid order without \(OrderClaim.letter(index)), but none with it."
     }
-    return [.note(.order(claim)), .say(feedback)]
+    return [.record(.order(claim)), .showMessage(feedback)]
   }
 
   /// Describes the last step of a partial order, and lists the operations that remain.
-  private static func progress(_ order: [Int], missing: [Int], _ checker: OrderJudge) -> String? {
-    guard let last = order.last, let value = checker.steps(of: order).values.last else { return nil }
-    let letters = missing.map(GivenOrder.letter)
+  private static func progress(_ order: [Int], missing: [Int], _ checker: OrderChecker) -> String? {
+    guard let last = order.last, let value = checker.replay(order).values.last else { return nil }
+    let letters = missing.map(OrderClaim.letter)
     let remaining = letters.count == 1 ? "\(letters[0]) has" : "\(letters.joined(separator: ", ")) have"
     let state = "\(checker.operations[last].key ?? "") is \(text(value))"
-    return "Step \(order.count) is \(GivenOrder.letter(last)), so \(state). \(remaining) no number yet."
+    return "Step \(order.count) is \(OrderClaim.letter(last)), so \(state). \(remaining) no number yet."
   }
 
-  private static func message(for flaw: OrderJudge.Flaw, _ checker: OrderJudge) -> String {
-    let letter = GivenOrder.letter
+  private static func message(for flaw: OrderChecker.Flaw, _ checker: OrderChecker) -> String {
+    let letter = OrderClaim.letter
     return switch flaw {
-    case .unknown: "The operations are labeled a to \(letter(checker.operations.count - 1)) here."
+    case .noSuchOperation: "The operations are labeled a to \(letter(checker.operations.count - 1)) here."
     case .refused(let index): "No: \(letter(index)) was refused, so it never took effect."
     case .missing(let index): "No: \(letter(index)) completed, so it took effect and needs a number."
     case .reversed(let first, let second):
       "No: \(letter(first)) finished before \(letter(second)) started, so \(letter(first)) took effect first."
-    case .unread(let index, let value):
+    case .mismatchedRead(let index, let value):
       "No: \(letter(index)) would read \(text(value)) there, but it got "
         + "\(text(checker.operations[index].output ?? .none))."
-    case .possible: "No: there is a valid order for all the operations. Which one could go first?"
+    case .orderExists: "No: there is a valid order for all the operations. Which one could go first?"
     case .stillImpossible(let index):
       "No: there's no valid order either way, with or without \(letter(index))."
     case .undecided: "There are too many operations to check."
     }
   }
 
-  private static func text(_ value: Value) -> String { value == .none ? "nothing" : brief(value) }
+  private static func text(_ value: Value) -> String { value == .none ? "nothing" : abbreviated(value) }
 }
 
-extension OrderJudge.Flaw {
+extension OrderChecker.Flaw {
   /// The operation at which an order is wrong.
   fileprivate var operation: Int? {
     switch self {
-    case .refused(let index), .missing(let index), .unread(let index, _): index
+    case .refused(let index), .missing(let index), .mismatchedRead(let index, _): index
     case .reversed(_, let second): second
-    case .unknown, .possible, .stillImpossible, .undecided: nil
+    case .noSuchOperation, .orderExists, .stillImpossible, .undecided: nil
     }
   }
 }

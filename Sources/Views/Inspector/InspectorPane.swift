@@ -28,7 +28,7 @@ package struct InspectorPane: Pane {
   }
 
   /// A run of styled text that starts at a column.
-  private struct Piece {
+  private struct Segment {
     var column: Int
     var text: String
     var style: Style
@@ -37,50 +37,51 @@ package struct InspectorPane: Pane {
   /// One line on screen, with the index of the row it came from. A row can wrap onto several lines.
   private struct Line {
     var row: Int
-    var pieces: [Piece]
+    var segments: [Segment]
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
-      let content = content(most: isFocused ? .max : rect.height)
+      let content = content(maxRows: isFocused ? .max : rect.height)
       let note = isFocused && rect.width >= 34 ? "up down · y why" : ""
       let inside = theme.frame(content.title, right: content.badge, note: note, isFocused: isFocused).draw(
         on: &canvas, in: rect, glyphs: theme.glyphs)
       let selectedRow = isFocused ? row(at: cursor, of: content.rows) : nil
       // Without focus the list can't scroll, so lay out only what's visible.
-      let lines = laid(content.rows, width: inside.width - 2, most: isFocused ? .max : inside.height + 1)
-      let firstLine = top(lines, chosen: selectedRow, height: inside.height)
+      let lines = layOut(
+        content.rows, width: inside.width - 2, maxLines: isFocused ? .max : inside.height + 1)
+      let firstLine = scrollOffset(lines, selectedRow: selectedRow, height: inside.height)
       for (y, line) in lines.dropFirst(firstLine).prefix(inside.height).enumerated() {
         draw(
           line, on: &canvas, at: Point(inside.x, inside.y + y), width: inside.width - 2,
-          isChosen: line.row == selectedRow)
+          isSelected: line.row == selectedRow)
       }
-      drawMore(
+      drawScrollIndicators(
         on: &canvas, in: rect, inside, hasAbove: firstLine > 0,
         hasBelow: lines.count > firstLine + inside.height)
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   private func draw(
-    _ line: Line, on canvas: inout Canvas, at point: Point, width: Int, isChosen: Bool
+    _ line: Line, on canvas: inout Canvas, at point: Point, width: Int, isSelected: Bool
   ) {
-    if isChosen {
+    if isSelected {
       canvas.write(
         String(repeating: " ", count: max(0, width)), at: Point(point.x + 1, point.y),
         style: theme.style(.selection))
     }
-    for piece in line.pieces {
-      let style = isChosen ? theme.style(.selection) : piece.style
+    for piece in line.segments {
+      let style = isSelected ? theme.style(.selection) : piece.style
       canvas.write(piece.text, at: Point(point.x + 1 + piece.column, point.y), style: style)
     }
-    guard isChosen else { return }
+    guard isSelected else { return }
     canvas[point] = Cell(theme.glyph(.selection), theme.style(.selection))
-    canvas.rest(at: point)
+    canvas.moveCursor(to: point)
   }
 
   /// Draws arrows on the border if there's more content above or below.
-  private func drawMore(
+  private func drawScrollIndicators(
     on canvas: inout Canvas, in rect: Rect, _ inside: Rect, hasAbove: Bool, hasBelow: Bool
   ) {
     guard inside.height > 1 else { return }
@@ -89,7 +90,7 @@ package struct InspectorPane: Pane {
   }
 
   /// Returns the first visible line, scrolled to show the selected row and, if possible, the line after it.
-  private func top(_ lines: [Line], chosen: Int?, height: Int) -> Int {
+  private func scrollOffset(_ lines: [Line], selectedRow chosen: Int?, height: Int) -> Int {
     guard let chosen, let first = lines.firstIndex(where: { $0.row == chosen }),
       let last = lines.lastIndex(where: { $0.row == chosen })
     else { return 0 }
@@ -98,49 +99,52 @@ package struct InspectorPane: Pane {
   }
 
   /// Wraps rows into lines, stopping after the row that reaches `maxLines`.
-  private func laid(_ rows: [InspectorRow], width: Int, most: Int = .max) -> [Line] {
+  private func layOut(_ rows: [InspectorRow], width: Int, maxLines: Int = .max) -> [Line] {
     var lines: [Line] = []
-    for index in rows.indices where lines.count < most { lines += laid(rows[index], at: index, width: width) }
+    for index in rows.indices where lines.count < maxLines {
+      lines += layOut(rows[index], at: index, width: width)
+    }
     return lines
   }
 
-  private func laid(_ row: InspectorRow, at index: Int, width: Int) -> [Line] {
+  private func layOut(_ row: InspectorRow, at index: Int, width: Int) -> [Line] {
     let width = max(0, width)
     let indent = min(12, width / 3)
     let muted = theme.style(.muted)
-    func flow(_ text: String, from column: Int, _ style: Style) -> [Piece] {
+    func flow(_ text: String, from column: Int, _ style: Style) -> [Segment] {
       TextFlow(text, width: max(1, width - column)).lines.map {
-        Piece(column: column, text: $0.text.fitted(to: max(1, width - column)), style: style)
+        Segment(column: column, text: $0.text.truncated(to: max(1, width - column)), style: style)
       }
     }
     switch row.body {
-    case .blank: return [Line(row: index, pieces: [])]
+    case .blank: return [Line(row: index, segments: [])]
     case .heading(let text):
-      let piece = Piece(column: 0, text: text.fitted(to: width), style: theme.style(.accent))
-      return [Line(row: index, pieces: [piece])]
+      let piece = Segment(column: 0, text: text.truncated(to: width), style: theme.style(.accent))
+      return [Line(row: index, segments: [piece])]
     case .item(let text):
       // Wrapping collapses the padding between columns, so only wrap if the text doesn't fit.
       guard text.columns + 2 > width else {
-        return [Line(row: index, pieces: [Piece(column: 2, text: text, style: .plain)])]
+        return [Line(row: index, segments: [Segment(column: 2, text: text, style: .plain)])]
       }
-      return flow(text, from: 2, .plain).map { Line(row: index, pieces: [$0]) }
-    case .words(let text, let style):
-      return flow(text, from: 0, style).map { Line(row: index, pieces: [$0]) }
+      return flow(text, from: 2, .plain).map { Line(row: index, segments: [$0]) }
+    case .paragraph(let text, let style):
+      return flow(text, from: 0, style).map { Line(row: index, segments: [$0]) }
     case .pair(let name, let value, let style):
-      var lines = flow(value, from: indent + 1, style).map { Line(row: index, pieces: [$0]) }
-      if lines.isEmpty { lines = [Line(row: index, pieces: [])] }
+      var lines = flow(value, from: indent + 1, style).map { Line(row: index, segments: [$0]) }
+      if lines.isEmpty { lines = [Line(row: index, segments: [])] }
       let nameWidth = value.isEmpty ? width : indent
-      lines[0].pieces.insert(Piece(column: 0, text: name.fitted(to: nameWidth), style: muted), at: 0)
+      lines[0].segments.insert(Segment(column: 0, text: name.truncated(to: nameWidth), style: muted), at: 0)
       return lines
     case .bar(let name, let fraction, let suffix):
       let length = max(0, width - indent - suffix.columns - 2)
       return [
         Line(
           row: index,
-          pieces: [
-            Piece(column: 0, text: name.fitted(to: indent), style: muted),
-            Piece(column: indent + 1, text: bar(fraction, width: length), style: theme.style(.waiting)),
-            Piece(column: width - suffix.columns, text: suffix, style: .plain),
+          segments: [
+            Segment(column: 0, text: name.truncated(to: indent), style: muted),
+            Segment(
+              column: indent + 1, text: progressBar(fraction, width: length), style: theme.style(.waiting)),
+            Segment(column: width - suffix.columns, text: suffix, style: .plain),
           ])
       ]
     }
@@ -149,23 +153,23 @@ package struct InspectorPane: Pane {
   // MARK: The cursor
 
   /// Returns the cursor position of the row that's drawn at a point.
-  func stop(at point: Point, in rect: Rect) -> Int? {
+  func cursorPosition(at point: Point, in rect: Rect) -> Int? {
     let inside = rect.inset(by: 1)
     let rows = content.rows
-    let lines = laid(rows, width: inside.width - 2)
+    let lines = layOut(rows, width: inside.width - 2)
     let selectedRow = isFocused ? row(at: cursor, of: rows) : nil
-    let index = top(lines, chosen: selectedRow, height: inside.height) + point.y - inside.y
+    let index = scrollOffset(lines, selectedRow: selectedRow, height: inside.height) + point.y - inside.y
     guard inside.contains(point), lines.indices.contains(index) else { return nil }
-    return rows.indices.filter { rows[$0].isStop }.firstIndex(of: lines[index].row)
+    return rows.indices.filter { rows[$0].isSelectable }.firstIndex(of: lines[index].row)
   }
 
   private func row(at cursor: Int, of rows: [InspectorRow]) -> Int? {
-    let selectable = rows.indices.filter { rows[$0].isStop }
+    let selectable = rows.indices.filter { rows[$0].isSelectable }
     return selectable.isEmpty ? nil : selectable[min(max(0, cursor), selectable.count - 1)]
   }
 
   /// The number of selectable rows.
-  var stopCount: Int { content.rows.count(where: \.isStop) }
+  var selectableCount: Int { content.rows.count(where: \.isSelectable) }
 
   /// The subject of the row under the cursor, or nil if it has none.
   var subject: InspectorRow.Subject? {
@@ -174,9 +178,9 @@ package struct InspectorPane: Pane {
   }
 
   /// The text of the row under the cursor.
-  var words: String? {
+  var selectedText: String? {
     let rows = content.rows
-    return row(at: cursor, of: rows).flatMap { rows[$0].words }
+    return row(at: cursor, of: rows).flatMap { rows[$0].plainText }
   }
 
   // MARK: Content
@@ -189,7 +193,7 @@ package struct InspectorPane: Pane {
       case .blank: nil
       case .heading(let text): "\(text):"
       case .item(let text): "- \(text)"
-      default: row.words
+      default: row.plainText
       }
     }
     return [content.badge.isEmpty ? content.title : "\(content.title), \(content.badge)"] + details
@@ -201,34 +205,36 @@ package struct InspectorPane: Pane {
     var rows: [InspectorRow]
   }
 
-  private var content: Content { content(most: .max) }
+  private var content: Content { content(maxRows: .max) }
 
   /// - Parameter maxRows: the number of rows that the caller needs. The result may have more.
-  private func content(most: Int) -> Content {
+  private func content(maxRows: Int) -> Content {
     switch selection {
     case .node(let id):
       guard let node = scene.node(id) else { break }
       if let viewpoint, viewpoint != id {
-        return Content(title: node.name, badge: "?", rows: hidden(viewpoint))
+        return Content(title: node.name, badge: "?", rows: placeholderRows(viewpoint))
       }
-      return Content(title: node.name, badge: badge(node), rows: rows(node, most: most))
+      return Content(title: node.name, badge: badge(node), rows: rows(node, maxRows: maxRows))
     case .message(let name):
-      if let viewpoint { return Content(title: "Message", badge: "?", rows: hidden(viewpoint)) }
-      if let message = scene.flights.first(where: { $0.name == name }) {
-        return Content(title: name.numbered, badge: state(message), rows: rows(message))
+      if let viewpoint { return Content(title: "Message", badge: "?", rows: placeholderRows(viewpoint)) }
+      if let message = scene.inFlightMessages.first(where: { $0.name == name }) {
+        return Content(title: name.kindAndNumber, badge: state(message), rows: rows(message))
       }
     case .link(let direction):
-      if let viewpoint { return Content(title: way(direction), badge: "?", rows: hidden(viewpoint)) }
-      return Content(title: way(direction), badge: "link", rows: rows(direction))
+      if let viewpoint {
+        return Content(title: route(direction), badge: "?", rows: placeholderRows(viewpoint))
+      }
+      return Content(title: route(direction), badge: "link", rows: rows(direction))
     case nil: break
     }
     let hint = "Nothing is selected. Press 1-9 for a node, m for a message, or K for a link."
-    return Content(title: "Inspector", badge: "", rows: [.init(.words(hint, theme.style(.muted)))])
+    return Content(title: "Inspector", badge: "", rows: [.init(.paragraph(hint, theme.style(.muted)))])
   }
 
-  private func hidden(_ viewpoint: NodeID) -> [InspectorRow] {
+  private func placeholderRows(_ viewpoint: NodeID) -> [InspectorRow] {
     let message = "\(scene.roster.name(viewpoint)) only knows what has reached it. Press V to leave its view."
-    return [.init(.words(message, theme.style(.muted)))]
+    return [.init(.paragraph(message, theme.style(.muted)))]
   }
 
   private func badge(_ node: NodeView) -> String {
@@ -242,6 +248,6 @@ package struct InspectorPane: Pane {
   private func state(_ message: MessageView) -> String {
     if message.isHeld { return "held" }
     if message.isClogged { return "clogged" }
-    return message.isReady ? "ready" : "in flight"
+    return message.isAwaitingDelivery ? "ready" : "in flight"
   }
 }

@@ -43,7 +43,7 @@ struct InspectorPanel: Panel {
       switch context.selection {
       case .node(let id): roster.name(id)
       case .link(let link): "\(roster.name(link.from))>\(roster.name(link.to))"
-      case .message(let name): context.text.print(name)
+      case .message(let name): context.commandText.print(name)
       case nil: nil
       }
     return PanelStatus(title: name.map { "The inspector for \($0)" })
@@ -63,19 +63,20 @@ struct InspectorPanel: Panel {
   }
 
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> [Intent] {
-    let last = pane(in: context, context.scene).stopCount - 1
+    let last = pane(in: context, context.scene).selectableCount - 1
     let previous = line.clamped(toLast: last)
     line = (previous + step).clamped(toLast: last)
-    return line == previous ? [.say(step > 0 ? "This is the last line." : "This is the first line.")] : []
+    return line == previous
+      ? [.showMessage(step > 0 ? "This is the last line." : "This is the first line.")] : []
   }
 
   private mutating func select(at point: Point, in context: ViewContext) -> [Intent] {
     let scene = context.scene
-    if let rect = context.rect, let position = pane(in: context, scene).stop(at: point, in: rect) {
+    if let rect = context.rect, let position = pane(in: context, scene).cursorPosition(at: point, in: rect) {
       line = position
     }
-    guard let text = pane(in: context, scene).words else { return [] }
-    return [.say("\(text). Press y to see why.")]
+    guard let text = pane(in: context, scene).selectedText else { return [] }
+    return [.showMessage("\(text). Press y to see why.")]
   }
 
   private func explainLine(in context: ViewContext) -> [Intent]? {

@@ -12,7 +12,7 @@ struct InspectorRow {
     case bar(String, Double, String)
     /// One row of a table, indented under the table's name.
     case item(String)
-    case words(String, Style)
+    case paragraph(String, Style)
     case blank
   }
 
@@ -28,19 +28,19 @@ struct InspectorRow {
   }
 
   /// Whether the cursor can land on the row.
-  var isStop: Bool {
+  var isSelectable: Bool {
     switch body {
-    case .pair, .bar, .item, .words: true
+    case .pair, .bar, .item, .paragraph: true
     case .heading, .blank: false
     }
   }
 
   /// The row as plain text without a final period, or nil for a heading or a blank row.
-  var words: String? {
+  var plainText: String? {
     switch body {
     case .pair(let name, let value, _): name.isEmpty || value.isEmpty ? name + value : "\(name): \(value)"
     case .bar(let name, _, let suffix): "\(name): \(suffix)"
-    case .item(let text), .words(let text, _): text
+    case .item(let text), .paragraph(let text, _): text
     case .heading, .blank: nil
     }
   }
@@ -55,7 +55,7 @@ struct InspectorDetails: Sendable {
   /// The node's beliefs about the cluster, compared with reality.
   var beliefs: [BeliefCheck] = []
   /// Whether to hide what the node itself couldn't know.
-  var hidesGodsView = false
+  var hidesGlobalState = false
 
   init() {}
 
@@ -63,7 +63,7 @@ struct InspectorDetails: Sendable {
   init(_ world: any World, _ scene: Scene, _ selection: Selection?, viewpoint: NodeID?) {
     guard case .node(let id) = selection, viewpoint == nil || viewpoint == id else { return }
     disk = { world.disk(of: id) }
-    hidesGodsView = viewpoint != nil
+    hidesGlobalState = viewpoint != nil
     if viewpoint == nil { beliefs = BeliefCheck.all(of: id, in: scene, world.schema.nodeFields) }
   }
 }
@@ -71,7 +71,7 @@ struct InspectorDetails: Sendable {
 /// One of a node's beliefs, such as who the leader is, compared with reality.
 struct BeliefCheck: Equatable, Sendable {
   let field: String
-  let sentence: String
+  let summary: String
   let isTrue: Bool
 
   static func all(of id: NodeID, in scene: Scene, _ fields: [FieldSchema]) -> [BeliefCheck] {
@@ -99,7 +99,7 @@ struct BeliefCheck: Equatable, Sendable {
     }
     let claim = "believes \(name) is \(role)"
     return BeliefCheck(
-      field: field, sentence: correction.isEmpty ? "\(claim): true" : "\(claim); actually, \(correction)",
+      field: field, summary: correction.isEmpty ? "\(claim): true" : "\(claim); actually, \(correction)",
       isTrue: correction.isEmpty)
   }
 
@@ -111,15 +111,15 @@ struct BeliefCheck: Equatable, Sendable {
     }
     let claim = "believes \(believed) is the latest \(field)"
     guard let highest = values.max(by: { $0.number < $1.number }), highest.number > believed else {
-      return BeliefCheck(field: field, sentence: "\(claim): true", isTrue: true)
+      return BeliefCheck(field: field, summary: "\(claim): true", isTrue: true)
     }
     return BeliefCheck(
-      field: field, sentence: "\(claim); actually, \(highest.name) knows \(highest.number)", isTrue: false)
+      field: field, summary: "\(claim); actually, \(highest.name) knows \(highest.number)", isTrue: false)
   }
 }
 
 extension InspectorPane {
-  func way(_ direction: Direction) -> String {
+  func route(_ direction: Direction) -> String {
     "\(scene.roster.name(direction.from)) → \(scene.roster.name(direction.to))"
   }
 
@@ -127,38 +127,38 @@ extension InspectorPane {
 
   /// - Parameter maxRows: the number of rows that the caller needs. The disk is skipped if the other rows
   ///   already exceed it.
-  func rows(_ node: NodeView, most: Int = .max) -> [InspectorRow] {
+  func rows(_ node: NodeView, maxRows: Int = .max) -> [InspectorRow] {
     var rows: [InspectorRow] = []
     let isUp = node.condition == .up
     let style = isUp ? .plain : theme.style(node.condition == .down ? .bad : .waiting)
-    let since = node.since == .zero ? "" : " for \(seconds(scene.now - node.since))"
+    let since = node.since == .zero ? "" : " for \(secondsText(scene.now - node.since))"
     rows.append(.init(.pair("state", node.condition.rawValue + since, style), .condition))
-    if let damage = node.diskNews {
+    if let damage = node.diskDamageText {
       rows.append(.init(.pair("crash", damage, theme.style(.bad)), .condition))
     }
-    if node.slowness > 1 { rows.append(.init(.pair("slow", "×\(node.slowness)", theme.style(.waiting)))) }
-    if node.waiting > 0 { rows.append(.init(.pair("waiting", "\(node.waiting) events"))) }
+    if node.slowdown > 1 { rows.append(.init(.pair("slow", "×\(node.slowdown)", theme.style(.waiting)))) }
+    if node.queueLength > 0 { rows.append(.init(.pair("waiting", "\(node.queueLength) events"))) }
     let fields = node.inspection?.fields ?? []
     if !fields.isEmpty {
       rows += InspectorRow.heading(isUp || node.condition == .frozen ? "Memory" : "Memory when it went down")
-      rows += fields.filter { $0.name != scene.strip }.flatMap { memory($0, node) }
+      rows += fields.filter { $0.name != scene.stripField }.flatMap { memoryRows($0, node) }
     }
     if !details.beliefs.isEmpty { rows += InspectorRow.heading("Belief vs. reality") }
     for belief in details.beliefs {
       let style = belief.isTrue ? .plain : theme.style(.bad)
-      rows.append(.init(.words(belief.sentence, style), .field(belief.field)))
+      rows.append(.init(.paragraph(belief.summary, style), .field(belief.field)))
     }
     if !node.timers.isEmpty { rows += InspectorRow.heading("Timers") }
     for timer in node.timers.sorted(by: { $0.due < $1.due }) {
-      let duration = Double((timer.due - timer.set).inMicroseconds)
+      let duration = Double((timer.due - timer.setAt).inMicroseconds)
       let remaining = timer.due - scene.now
       let fraction = duration > 0 ? Double(remaining.inMicroseconds) / duration : 0
-      let name = timer.about.isEmpty ? timer.name : "\(timer.name) \(timer.about)"
-      rows.append(.init(.bar(name, fraction, "in \(brief(remaining))"), .timer(timer.name)))
+      let name = timer.detail.isEmpty ? timer.name : "\(timer.name) \(timer.detail)"
+      rows.append(.init(.bar(name, fraction, "in \(abbreviated(remaining))"), .timer(timer.name)))
     }
     rows += clockRows(node)
-    if let log = fields.first(where: { $0.name == scene.strip }) { rows += self.log(log) }
-    if rows.count > most { return rows }
+    if let log = fields.first(where: { $0.name == scene.stripField }) { rows += self.logRows(log) }
+    if rows.count > maxRows { return rows }
     let disk = details.disk()
     if !disk.isEmpty { rows += InspectorRow.heading("Disk") }
     rows += disk.flatMap { self.rows($0, .disk($0.name)) }
@@ -166,12 +166,13 @@ extension InspectorPane {
   }
 
   private func text(_ value: Value) -> String {
-    let text = brief(value)
+    let text = abbreviated(value)
     return text.isEmpty ? "-" : text
   }
 
-  private func memory(_ field: Field, _ node: NodeView) -> [InspectorRow] {
-    let style = field.name == scene.epoch ? theme.palette.identity(scene.identity(node.id)) : .plain
+  private func memoryRows(_ field: Field, _ node: NodeView) -> [InspectorRow] {
+    let style =
+      field.name == scene.epochField ? theme.palette.identityColor(scene.colorIndex(of: node.id)) : .plain
     return rows(field, .field(field.name), style)
   }
 
@@ -182,7 +183,7 @@ extension InspectorPane {
     guard case .table(let table) = field.value else {
       return [.init(.pair(field.name, text(field.value), style), subject)]
     }
-    let texts: [[String]] = table.map { $0.map(brief) }
+    let texts: [[String]] = table.map { $0.map(abbreviated) }
     var widths: [Int] = []
     for row in texts {
       for (column, cell) in row.enumerated() {
@@ -204,7 +205,7 @@ extension InspectorPane {
   private static let logLimit = 200
 
   /// Returns a section that lists a log's entries, newest first. A value that isn't a list gets one row.
-  private func log(_ field: Field) -> [InspectorRow] {
+  private func logRows(_ field: Field) -> [InspectorRow] {
     let name = field.name.prefix(1).uppercased() + field.name.dropFirst()
     guard case .list(let items) = field.value, !items.isEmpty else {
       return InspectorRow.heading(name) + [.init(.pair("", text(field.value)), .field(field.name))]
@@ -220,14 +221,14 @@ extension InspectorPane {
 
   private func clockRows(_ node: NodeView) -> [InspectorRow] {
     var rows = InspectorRow.heading("Clock")
-    rows.append(.init(.pair("local", clock(node.clock)), .clock))
+    rows.append(.init(.pair("local", timestampText(node.clock)), .clock))
     // A node can't know its clock's error, or the logical timestamps that the engine assigns.
-    if details.hidesGodsView { return rows }
+    if details.hidesGlobalState { return rows }
     let error = node.clockError.inMicroseconds
     if error != 0 || node.driftPPM != 0 || node.slewRatePPM != 0 {
-      rows.append(.init(.pair("true time", clock(scene.now)), .clock))
+      rows.append(.init(.pair("true time", timestampText(scene.now)), .clock))
       let sign = if error > 0 { "+" } else if error < 0 { "-" } else { "" }
-      rows.append(.init(.pair("error", sign + brief(.microseconds(abs(error)))), .clock))
+      rows.append(.init(.pair("error", sign + abbreviated(.microseconds(abs(error)))), .clock))
       rows.append(.init(.pair("rate", Self.rate(node.driftPPM)), .clock))
       if node.slewRatePPM != 0 {
         rows.append(.init(.pair("corrected", "by " + Self.rate(node.slewRatePPM)), .clock))
@@ -237,7 +238,7 @@ extension InspectorPane {
     }
     rows.append(.init(.pair("Lamport", String(node.lamport)), .lamport))
     if !node.vector.isEmpty {
-      rows.append(.init(.pair("vector", brief(.clock(node.vector))), .lamport))
+      rows.append(.init(.pair("vector", abbreviated(.clock(node.vector))), .lamport))
     }
     return rows
   }
@@ -247,14 +248,16 @@ extension InspectorPane {
   // MARK: Messages
 
   func rows(_ message: MessageView) -> [InspectorRow] {
-    var rows: [InspectorRow] = [.init(.pair("route", way(Direction(message.name.from, message.name.to))))]
-    rows += message.payload.parts.map { .init(.pair($0.label ?? "", $0.words)) }
-    rows.append(.init(.pair("sent", "\(clock(message.sent)), \(brief(scene.now - message.sent)) ago")))
+    var rows: [InspectorRow] = [.init(.pair("route", route(Direction(message.name.from, message.name.to))))]
+    rows += message.payload.parts.map { .init(.pair($0.label ?? "", $0.roundedText)) }
+    rows.append(
+      .init(.pair("sent", "\(timestampText(message.sentAt)), \(abbreviated(scene.now - message.sentAt)) ago"))
+    )
     if let due = message.due {
-      rows.append(.init(.pair("arrives", "\(clock(due)), in \(brief(due - scene.now))")))
+      rows.append(.init(.pair("arrives", "\(timestampText(due)), in \(abbreviated(due - scene.now))")))
     } else if message.isClogged {
       rows.append(.init(.pair("arrives", "after the clog", theme.style(.waiting))))
-    } else if message.isReady {
+    } else if message.isAwaitingDelivery {
       rows.append(.init(.pair("arrives", "when delivered (Enter)", theme.style(.waiting))))
     } else {
       rows.append(.init(.pair("arrives", "when released (o)", theme.style(.waiting))))
@@ -262,21 +265,21 @@ extension InspectorPane {
     rows.append(.init(.pair("progress", "\(Int(message.progress * 100))%")))
     if message.isCorrupt { rows.append(.init(.pair("", "corrupted in transit", theme.style(.bad)))) }
     if let copy = message.name.copy { rows.append(.init(.pair("copy", "duplicate \(copy)"))) }
-    if message.willBeBlocked { rows.append(.init(.pair("stops", blockade(message), theme.style(.bad)))) }
+    if message.willBeBlocked { rows.append(.init(.pair("stops", blockReason(message), theme.style(.bad)))) }
     return rows
   }
 
   /// Describes what will block the message before it arrives.
-  private func blockade(_ message: MessageView) -> String {
+  private func blockReason(_ message: MessageView) -> String {
     let link = scene.links[Direction(message.name.from, message.name.to)]
-    if link?.isParted == true { return "at the partition" }
+    if link?.isPartitioned == true { return "at the partition" }
     return link?.isCut == true ? "its link is cut" : "its link is cut for \(message.name.kind)"
   }
 
   // MARK: Links
 
   func rows(_ direction: Direction) -> [InspectorRow] {
-    let messages = scene.flights.filter { Direction($0.name.from, $0.name.to) == direction }
+    let messages = scene.inFlightMessages.filter { Direction($0.name.from, $0.name.to) == direction }
     var rows: [InspectorRow] = [.init(.pair("in flight", String(messages.count)))]
     if let link = scene.links[direction] {
       rows += self.rows(link)
@@ -284,31 +287,34 @@ extension InspectorPane {
       rows.append(.init(.pair("state", "normal")))
     }
     if let loss = scene.losses.last(where: { Direction($0.message.from, $0.message.to) == direction }) {
-      rows.append(.init(.pair("lost", "\(loss.message.kind) at \(clock(loss.time)): \(loss.reason.label)")))
+      rows.append(
+        .init(.pair("lost", "\(loss.message.kind) at \(timestampText(loss.time)): \(loss.reason.label)")))
     }
     if !messages.isEmpty { rows += InspectorRow.heading("In flight") }
     for message in messages.prefix(50) {
-      let status = message.due.map { "in \(brief($0 - scene.now))" } ?? Self.standing(message)
-      rows.append(.init(.pair(message.name.numbered, status)))
+      let status = message.due.map { "in \(abbreviated($0 - scene.now))" } ?? Self.waitReason(message)
+      rows.append(.init(.pair(message.name.kindAndNumber, status)))
     }
     return rows
   }
 
-  private static func standing(_ message: MessageView) -> String {
+  private static func waitReason(_ message: MessageView) -> String {
     if message.isClogged { return "clogged" }
-    return message.isReady ? "to deliver" : "held"
+    return message.isAwaitingDelivery ? "to deliver" : "held"
   }
 
   private func rows(_ link: LinkView) -> [InspectorRow] {
     var rows: [InspectorRow] = []
     if link.isCut { rows.append(.init(.pair("state", "cut", theme.style(.bad)))) }
-    if link.isParted { rows.append(.init(.pair("state", "blocked by the partition", theme.style(.bad)))) }
+    if link.isPartitioned {
+      rows.append(.init(.pair("state", "blocked by the partition", theme.style(.bad))))
+    }
     for kind in link.cutKinds { rows.append(.init(.pair("state", "cut for \(kind)", theme.style(.bad)))) }
     if let end = link.cloggedUntil {
-      rows.append(.init(.pair("state", "clogged for \(brief(end - scene.now))", theme.style(.waiting))))
+      rows.append(.init(.pair("state", "clogged for \(abbreviated(end - scene.now))", theme.style(.waiting))))
     }
-    rows.append(.init(.pair("latency", link.delay.brief)))
-    if link.delay != link.usual { rows.append(.init(.pair("usually", link.usual.brief))) }
+    rows.append(.init(.pair("latency", link.delay.abbreviated)))
+    if link.delay != link.defaultDelay { rows.append(.init(.pair("usually", link.defaultDelay.abbreviated))) }
     if link.lossPPM > 0 { rows.append(.init(.pair("loss", percentText(ppm: link.lossPPM)))) }
     if link.duplicatePPM > 0 { rows.append(.init(.pair("duplicates", percentText(ppm: link.duplicatePPM)))) }
     if link.reorderPPM > 0 { rows.append(.init(.pair("reorders", percentText(ppm: link.reorderPPM)))) }

@@ -21,17 +21,17 @@ package struct LessonPane: Pane {
   }
 
   /// The maximum width of the text, in columns. Longer lines are hard to read.
-  private static let measure = 74
+  private static let maxTextWidth = 74
   /// At this height or less, a page that doesn't fit is abridged.
-  private static let dense = 6
+  private static let abridgedHeight = 6
 
-  private func textWidth(in inside: Rect) -> Int { min(Self.measure, inside.width - 2) }
+  private func textWidth(in inside: Rect) -> Int { min(Self.maxTextWidth, inside.width - 2) }
 
   /// Returns the pane's height, including its border, with the content packed as tightly as possible.
-  package func leastHeight(width: Int) -> Int {
+  package func minHeight(width: Int) -> Int {
     let text = PageText(
-      view, theme: theme, width: min(Self.measure, width - 4), density: .packed, newsOnly: true)
-    return text.all.rows.count + text.growth + 2
+      view, theme: theme, width: min(Self.maxTextWidth, width - 4), density: .packed, feedbackOnly: true)
+    return text.content.rows.count + text.reservedRows + 2
   }
 
   /// Returns the offset at which the last row comes into view.
@@ -47,24 +47,25 @@ package struct LessonPane: Pane {
       -> PageText
     {
       PageText(
-        view, theme: theme, width: width, density: density, newsFirst: feedbackFirst, newsOnly: feedbackOnly)
+        view, theme: theme, width: width, density: density, feedbackFirst: feedbackFirst,
+        feedbackOnly: feedbackOnly)
     }
-    if inside.height <= Self.dense {
+    if inside.height <= Self.abridgedHeight {
       let packed = text(.packed)
-      if packed.isTitleInFrame, packed.all.rows.count + packed.growth <= inside.height {
-        return (packed.all, true)
+      if packed.isTitleInFrame, packed.content.rows.count + packed.reservedRows <= inside.height {
+        return (packed.content, true)
       }
-      return (text(.dense, feedbackFirst: true, feedbackOnly: true).all, true)
+      return (text(.abridged, feedbackFirst: true, feedbackOnly: true).content, true)
     }
     for feedbackOnly in view.isRead ? [false, true] : [false] {
-      for density in [PageText.Density.roomy, .tight, .close, .packed] {
+      for density in [PageText.Density.spacious, .normal, .compact, .packed] {
         let text = text(density, feedbackOnly: feedbackOnly)
-        let rows = text.all
-        if rows.rows.count + text.growth <= inside.height { return (rows, text.isTitleInFrame) }
+        let rows = text.content
+        if rows.rows.count + text.reservedRows <= inside.height { return (rows, text.isTitleInFrame) }
       }
     }
     let fallback = text(.packed, feedbackFirst: true, feedbackOnly: true)
-    return (fallback.all, fallback.isTitleInFrame)
+    return (fallback.content, fallback.isTitleInFrame)
   }
 
   /// Returns the offset nearest to the current one at which the picked option is fully visible.
@@ -80,13 +81,14 @@ package struct LessonPane: Pane {
   /// hints come first, so only those are measured.
   func offset(showingHintsIn rect: Rect) -> Int {
     let inside = rect.inset(by: 1)
-    guard inside.height > Self.dense, maxOffset(in: rect) > 0 else { return 0 }
+    guard inside.height > Self.abridgedHeight, maxOffset(in: rect) > 0 else { return 0 }
     var taskOnly = view
     taskOnly.prose = []
     taskOnly.instruction = nil
     let text = PageText(
-      taskOnly, theme: theme, width: textWidth(in: inside), density: .packed, newsFirst: true, newsOnly: true)
-    return max(0, text.all.rows.count - inside.height)
+      taskOnly, theme: theme, width: textWidth(in: inside), density: .packed, feedbackFirst: true,
+      feedbackOnly: true)
+    return max(0, text.content.rows.count - inside.height)
   }
 
   /// Returns the text of each row, for searching.
@@ -101,47 +103,49 @@ package struct LessonPane: Pane {
       let (content, isTitleInFrame) = rows(in: inside)
       let offset = min(max(0, offset), max(0, content.rows.count - inside.height))
       let rowsBelow = content.rows.count - offset - inside.height
-      frame(rect, isTitleInFrame, below: rowsBelow, isScrolled: offset > 0).draw(
+      frame(rect, isTitleInFrame, rowsBelow: rowsBelow, isScrolled: offset > 0).draw(
         on: &canvas, in: rect, glyphs: theme.glyphs)
       let width = textWidth(in: inside)
       guard width > 0 else { return }
       let column = Rect(
         x: inside.x + (inside.width - width) / 2, y: inside.y, width: width, height: inside.height)
       canvas.clipped(to: column) { canvas in content.draw(on: &canvas, in: column, offset: offset) }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
-  private func frame(_ rect: Rect, _ isTitleInFrame: Bool, below: Int, isScrolled: Bool) -> Frame {
+  private func frame(_ rect: Rect, _ isTitleInFrame: Bool, rowsBelow: Int, isScrolled: Bool) -> Frame {
     let width = rect.width - 4
     let step = "\(view.step)/\(view.stepCount)"
-    let right = [count, step].compactMap { $0 }.joined(separator: " · ")
+    let right = [goalProgress, step].compactMap { $0 }.joined(separator: " · ")
     let isShort = rect.height <= 8
     let title = isTitleInFrame ? "\(view.lesson) > \(view.title)" : view.lesson
-    let key = keyForMore.map { ": \($0)" } ?? ""
+    let key = scrollKey.map { ": \($0)" } ?? ""
     let endNote = isScrolled ? "▲ end" : ""
-    let scrollNote = below > 0 ? "▼ \(below) more\(key)" : endNote
+    let scrollNote = rowsBelow > 0 ? "▼ \(rowsBelow) more\(key)" : endNote
     let scrollNoteWidth = scrollNote.isEmpty ? 0 : scrollNote.columns + 3
     var keys = keys ?? PageText.keys(of: view)
-    if self.keys == nil, view.isDone, below > 0, keys.first == PageText.next { keys[0] = "Enter scrolls" }
-    if isShort, below > 0, isFocused { keys.insert("Z zoom", at: max(0, keys.count - 1)) }
+    if self.keys == nil, view.isDone, rowsBelow > 0, keys.first == PageText.nextKeyHint {
+      keys[0] = "Enter scrolls"
+    }
+    if isShort, rowsBelow > 0, isFocused { keys.insert("Z zoom", at: max(0, keys.count - 1)) }
     var frame = theme.frame(
-      title.fitted(to: max(3, width - right.columns - 5)), right: right,
-      note: joined(keys, width: width - 2 - scrollNoteWidth), isFocused: isFocused)
+      title.truncated(to: max(3, width - right.columns - 5)), right: right,
+      note: joinedToFit(keys, width: width - 2 - scrollNoteWidth), isFocused: isFocused)
     frame.rightNote = scrollNote
     return frame
   }
 
   /// The key that leads to the rows below, or nil if the key hints already cover that.
-  private var keyForMore: String? {
+  private var scrollKey: String? {
     if keys != nil || view.isDone { return nil }
     if view.quiz != nil { return isFocused ? nil : "Tab" }
     return isFocused ? "down" : "Tab"
   }
 
   /// How many parts of the goal hold, such as `2 of 3`, or nil if the page has no goal.
-  private var count: String? {
-    guard !view.parts.isEmpty, !view.isFinished else { return nil }
-    return "\(view.parts.count(where: \.holds)) of \(view.parts.count)"
+  private var goalProgress: String? {
+    guard !view.goalParts.isEmpty, !view.isFinished else { return nil }
+    return "\(view.goalParts.count(where: \.holds)) of \(view.goalParts.count)"
   }
 }

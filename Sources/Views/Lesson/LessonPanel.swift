@@ -53,17 +53,17 @@ struct LessonPanel: Panel {
   private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
     if let lesson = context.lesson, lesson.isQuestionOpen {
       if move.isVertical, case .question(let question, _) = lesson.page.task,
-        let index = question.options.indices.cycle(from: lesson.picked.map { $0 - 1 }, by: move.step)
+        let index = question.options.indices.cycle(from: lesson.selectedOption.map { $0 - 1 }, by: move.step)
       {
         return [.pick(option: index + 1)]
       }
-      if lesson.picked != nil {
-        return [.rate(confidence: LessonView.Quiz.confidence(lesson.sure, movedBy: move.step))]
+      if lesson.selectedOption != nil {
+        return [.rate(confidence: LessonView.Quiz.adjustedConfidence(lesson.confidence, movedBy: move.step))]
       }
     }
     let previous = offset
     scroll(by: move.step, in: context)
-    return offset == previous ? [.say(move.step > 0 ? "End of the page." : "Top of the page.")] : []
+    return offset == previous ? [.showMessage(move.step > 0 ? "End of the page." : "Top of the page.")] : []
   }
 
   private mutating func find(_ step: Int, isNewSearch: Bool, in context: ViewContext) -> [Intent] {
@@ -76,12 +76,12 @@ struct LessonPanel: Panel {
     let start = isNewSearch ? offset - 1 : (matchRow ?? top)
     let next = step > 0 ? matches.first { $0 > start } : matches.last { $0 < start }
     guard let row = next ?? (step > 0 ? matches.first : matches.last) else {
-      return [.say("This page doesn't contain \(quoted).")]
+      return [.showMessage("This page doesn't contain \(quoted).")]
     }
     matchRow = row
     offset = (row - 1).clamped(toLast: pane.maxOffset(in: rect))
     let number = (matches.firstIndex(of: row) ?? 0) + 1
-    return [.say("\(number) of \(matches.count) lines with \(quoted); n finds the next.")]
+    return [.showMessage("\(number) of \(matches.count) lines with \(quoted); n finds the next.")]
   }
 }
 

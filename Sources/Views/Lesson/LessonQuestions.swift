@@ -3,30 +3,30 @@ import TUI
 
 /// The layout of a lesson's questions, and the key hints for each kind of page.
 extension PageText {
-  func question(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
+  func addQuestion(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
     if quiz.state == .scored {
-      answered(quiz, &rows)
+      addScoredQuestion(quiz, &rows)
       return
     }
     var remaining = Array(quiz.options.indices)
-    if density == .dense, quiz.state == .open, let picked = quiz.picked,
+    if density == .abridged, quiz.state == .open, let picked = quiz.picked,
       quiz.options.indices.contains(picked - 1)
     {
       // Put the picked option first, so that it's visible even in a three-row pane.
-      option(picked - 1, of: quiz, &rows)
-      confidence(quiz, &rows)
+      addOption(picked - 1, of: quiz, &rows)
+      addConfidence(quiz, &rows)
       remaining.removeAll { $0 == picked - 1 }
     }
-    prompt(quiz, &rows)
-    if density == .roomy { rows.gap() }
-    for index in remaining { option(index, of: quiz, &rows) }
-    if density != .dense, quiz.picked != nil {
-      if density == .roomy { rows.gap() }
-      confidence(quiz, &rows)
+    addPrompt(quiz, &rows)
+    if density == .spacious { rows.addBlankRow() }
+    for index in remaining { addOption(index, of: quiz, &rows) }
+    if density != .abridged, quiz.picked != nil {
+      if density == .spacious { rows.addBlankRow() }
+      addConfidence(quiz, &rows)
     }
   }
 
-  private func option(_ index: Int, of quiz: LessonView.Quiz, _ rows: inout TextRows) {
+  private func addOption(_ index: Int, of quiz: LessonView.Quiz, _ rows: inout TextRows) {
     let isPicked = quiz.picked == index + 1
     let isOpen = quiz.state == .open
     let fill = isPicked && isOpen ? theme.style(.selection) : nil
@@ -34,113 +34,113 @@ extension PageText {
     let style = fill ?? (isOpen ? .plain : closedStyle)
     let symbol = isPicked ? theme.glyph(.selection) : " "
     rows.add(
-      quiz.options[index].text, lead: [Span("\(symbol)\(index + 1)  ", style)], style: style, fill: fill,
+      quiz.options[index].text, prefix: [Span("\(symbol)\(index + 1)  ", style)], style: style, fill: fill,
       isSelected: isPicked)
   }
 
-  private func prompt(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
+  private func addPrompt(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
     let label = quiz.isPrediction ? "PREDICT" : "CHECK"
-    if density == .dense {
-      rows.add(quiz.prompt, lead: [Span(label + "  ", theme.style(.accent))])
+    if density == .abridged {
+      rows.add(quiz.prompt, prefix: [Span(label + "  ", theme.style(.accent))])
     } else {
-      rows.add("\(label) \(quiz.prompt)", label: label.columns, labelStyle: theme.style(.accent))
+      rows.add("\(label) \(quiz.prompt)", labelWidth: label.columns, labelStyle: theme.style(.accent))
     }
   }
 
   /// Adds the optional confidence rating, or a reminder of the prediction once it's submitted.
-  private func confidence(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
+  private func addConfidence(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
     guard quiz.state == .open else {
       rows.add("**You predicted \(quiz.picked ?? 0).** Let's run it and see.", style: theme.style(.waiting))
       return
     }
-    let spans = Self.levels.enumerated().map { index, level in
-      Span(level, quiz.sure == index + 1 ? theme.style(.selection) : .plain)
+    let spans = Self.confidenceLevels.enumerated().map { index, level in
+      Span(level, quiz.confidence == index + 1 ? theme.style(.selection) : .plain)
     }
-    let question = Span(Self.howSure, theme.style(.muted))
+    let question = Span(Self.confidencePrompt, theme.style(.muted))
     if confidenceRows == 1 {
-      rows.row([question] + spans)
+      rows.addRow([question] + spans)
     } else {
-      rows.row([question])
-      rows.row(spans)
+      rows.addRow([question])
+      rows.addRow(spans)
     }
   }
 
-  private static let howSure = "How sure? (optional, ←→) "
-  private static let levels = [" guess ", " likely ", " certain "]
+  private static let confidencePrompt = "How sure? (optional, ←→) "
+  private static let confidenceLevels = [" guess ", " likely ", " certain "]
 
   /// The number of rows that the confidence rating takes at this width.
   var confidenceRows: Int {
-    let labels = [Self.howSure] + Self.levels
+    let labels = [Self.confidencePrompt] + Self.confidenceLevels
     return labels.reduce(0) { $0 + $1.columns } <= width ? 1 : 2
   }
 
   // MARK: Scored questions
 
   /// Adds a scored question with all of its options, each marked and explained.
-  private func answered(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
-    if density == .dense {
-      verdict(quiz, &rows)
+  private func addScoredQuestion(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
+    if density == .abridged {
+      addVerdict(quiz, &rows)
       return
     }
-    headline(quiz, &rows)
-    if !newsOnly { rows.add(quiz.prompt) }
-    if density == .roomy { rows.gap() }
+    addHeadline(quiz, &rows)
+    if !feedbackOnly { rows.add(quiz.prompt) }
+    if density == .spacious { rows.addBlankRow() }
     for (index, option) in quiz.options.enumerated() {
       let isPicked = quiz.picked == index + 1
       let (style, symbol): (Style, String) =
-        if option.isRight {
+        if option.isCorrect {
           (theme.style(.good), "\(theme.glyph(.done))")
         } else if isPicked {
           (theme.style(.bad), "\(theme.glyph(.lost))")
         } else {
           (theme.style(.muted), " ")
         }
-      if index > 0 { space(&rows) }
-      let isEmphasized = option.isRight || isPicked
+      if index > 0 { addOptionalGap(&rows) }
+      let isEmphasized = option.isCorrect || isPicked
       let textStyle = isEmphasized ? style.adding(.bold) : style
-      rows.add(option.text, lead: [Span("\(symbol)\(index + 1)  ", textStyle)], style: textStyle)
-      reason(option, isPlain: isEmphasized, &rows)
+      rows.add(option.text, prefix: [Span("\(symbol)\(index + 1)  ", textStyle)], style: textStyle)
+      addReason(option, isEmphasized: isEmphasized, &rows)
     }
   }
 
   /// Adds a scored question with only the learner's answer and the correct one, each explained.
-  func verdict(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
-    headline(quiz, &rows)
-    if density != .dense, !newsOnly { rows.add(quiz.prompt, style: theme.style(.muted)) }
-    let correct = quiz.options.firstIndex(where: \.isRight)
-    let indices = quiz.isRight ? [correct] : [quiz.picked.map { $0 - 1 }, correct]
+  func addVerdict(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
+    addHeadline(quiz, &rows)
+    if density != .abridged, !feedbackOnly { rows.add(quiz.prompt, style: theme.style(.muted)) }
+    let correct = quiz.options.firstIndex(where: \.isCorrect)
+    let indices = quiz.isCorrect ? [correct] : [quiz.picked.map { $0 - 1 }, correct]
     for case let index? in indices where quiz.options.indices.contains(index) {
       let option = quiz.options[index]
-      let style = theme.style(option.isRight ? .good : .bad).adding(.bold)
-      let symbol = option.isRight ? theme.glyph(.done) : theme.glyph(.lost)
-      if density == .roomy { rows.gap() }
-      rows.add(option.text, lead: [Span("\(symbol)\(index + 1)  ", style)], style: style)
-      reason(option, isPlain: true, &rows)
+      let style = theme.style(option.isCorrect ? .good : .bad).adding(.bold)
+      let symbol = option.isCorrect ? theme.glyph(.done) : theme.glyph(.lost)
+      if density == .spacious { rows.addBlankRow() }
+      rows.add(option.text, prefix: [Span("\(symbol)\(index + 1)  ", style)], style: style)
+      addReason(option, isEmphasized: true, &rows)
     }
   }
 
-  private func headline(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
-    let style = theme.style(quiz.isRight ? .good : .bad).adding(.bold)
-    rows.row([Span(quiz.verdict, style)])
+  private func addHeadline(_ quiz: LessonView.Quiz, _ rows: inout TextRows) {
+    let style = theme.style(quiz.isCorrect ? .good : .bad).adding(.bold)
+    rows.addRow([Span(quiz.verdict, style)])
   }
 
-  private func reason(_ option: LessonView.Quiz.Option, isPlain: Bool, _ rows: inout TextRows) {
+  private func addReason(_ option: LessonView.Quiz.Option, isEmphasized: Bool, _ rows: inout TextRows) {
     guard !option.reason.isEmpty else { return }
-    rows.add(option.reason, lead: [Span("    ")], style: isPlain ? .plain : theme.style(.muted))
+    rows.add(option.reason, prefix: [Span("    ")], style: isEmphasized ? .plain : theme.style(.muted))
   }
 
   // MARK: Keys
 
-  static let next = "Enter next"
+  static let nextKeyHint = "Enter next"
 
   /// Returns the key hints for a page, most important first.
   static func keys(of view: LessonView) -> [String] {
     if view.isFinished {
-      return (view.next == nil ? [] : ["Enter next lesson"]) + ["L lessons", "Backspace back"]
+      return (view.nextLessonTitle == nil ? [] : ["Enter next lesson"]) + ["L lessons", "Backspace back"]
     }
     var keys: [String] = []
     if view.isDone {
-      keys = [next]
+      keys = [nextKeyHint]
     } else if let quiz = view.quiz {
       keys =
         quiz.picked == nil
@@ -152,12 +152,12 @@ extension PageText {
       keys = replay.isReady ? ["R replays"] : []
     } else if case .goal(_, let isStretch) = view.task {
       if isStretch {
-        keys = ["0 restart", next]
-      } else if view.mayRestart {
+        keys = ["0 restart", nextKeyHint]
+      } else if view.canRestart {
         keys = ["0 restart"]
       }
     } else {
-      keys = [next]
+      keys = [nextKeyHint]
     }
     if view.hasMoreHints, !view.isDone { keys.append(view.hints.isEmpty ? "H hint" : "H next hint") }
     keys.append("Backspace back")

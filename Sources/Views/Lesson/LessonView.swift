@@ -13,12 +13,12 @@ package struct LessonView: Equatable, Sendable {
     package struct Option: Equatable, Sendable {
       package var text: String
       package var reason: String
-      package var isRight: Bool
+      package var isCorrect: Bool
 
-      package init(_ text: String, reason: String, isRight: Bool = false) {
+      package init(_ text: String, reason: String, isCorrect: Bool = false) {
         self.text = text
         self.reason = reason
-        self.isRight = isRight
+        self.isCorrect = isCorrect
       }
     }
 
@@ -36,7 +36,7 @@ package struct LessonView: Equatable, Sendable {
     /// The picked option, counting from 1.
     package var picked: Int?
     /// The learner's confidence, from 1 to 3, or nil if they haven't rated it.
-    package var sure: Int?
+    package var confidence: Int?
     package var state = State.open
 
     package init(_ prompt: String, _ options: [Option], isPrediction: Bool) {
@@ -49,21 +49,21 @@ package struct LessonView: Equatable, Sendable {
     package var pickedText: String { pickedOption?.text ?? "" }
 
     /// Returns the confidence after an arrow key: 1 to 3, or nil when moving left from 1.
-    package static func confidence(_ confidence: Int?, movedBy step: Int) -> Int? {
+    package static func adjustedConfidence(_ confidence: Int?, movedBy step: Int) -> Int? {
       let level = min(3, (confidence ?? 0) + step)
       return level >= 1 ? level : nil
     }
 
     /// The headline of the feedback.
-    package var verdict: String { isRight ? "Correct." : "Not quite." }
+    package var verdict: String { isCorrect ? "Correct." : "Not quite." }
 
-    package var isRight: Bool { pickedOption?.isRight == true }
+    package var isCorrect: Bool { pickedOption?.isCorrect == true }
 
     private var pickedOption: Option? { picked.flatMap { options[ifPresent: $0 - 1] } }
   }
 
   /// One of the conditions that make up a goal.
-  package struct Part: Equatable, Sendable {
+  package struct GoalPart: Equatable, Sendable {
     package var label: String
     package var holds: Bool
 
@@ -81,7 +81,7 @@ package struct LessonView: Equatable, Sendable {
     /// The run's length, formatted in seconds.
     package var end: String
     /// The message that explains an automatic pause.
-    package var pause: String?
+    package var pauseMessage: String?
   }
 
   /// A bookmarked run to replay with one change.
@@ -109,7 +109,7 @@ package struct LessonView: Equatable, Sendable {
   /// The task's question, if it has one.
   package var quiz: Quiz?
   /// The parts of the task's goal.
-  package var parts: [Part] = []
+  package var goalParts: [GoalPart] = []
   package var run: Run?
   package var replay: Replay?
   /// The commands that the task is about. Empty means any command.
@@ -118,24 +118,24 @@ package struct LessonView: Equatable, Sendable {
   /// Whether the learner had read the page before finishing its task, so that only the outcome is new.
   package var isRead = false
   /// The predictions that are waiting to be scored.
-  package var expected: [Quiz] = []
+  package var pendingPredictions: [Quiz] = []
   /// The predictions that this page's run has scored.
-  package var scored: [Quiz] = []
+  package var scoredPredictions: [Quiz] = []
   package var hints: [String] = []
   package var hasMoreHints = false
   /// Whether to suggest a hint without being asked.
   package var offersHint = false
   /// Whether the goal has its own run, which the learner can restart.
-  package var mayRestart = false
+  package var canRestart = false
   package var isFinished = false
   /// Whether the learner has finished the lesson without passing its scorecard.
   package var isFailed = false
   /// Whether the learner has just skipped a task, and its outcome was left out.
   package var followsSkip = false
   /// The results of the finished lesson: its scorecard if it has one, or else its answers and goals.
-  package var tally: [String] = []
+  package var results: [String] = []
   /// The title of the next lesson.
-  package var next: String?
+  package var nextLessonTitle: String?
 
   package init(lesson: String, title: String, step: Int, of stepCount: Int) {
     self.lesson = lesson
@@ -151,10 +151,10 @@ extension LessonView {
     self.init(
       lesson: run.lesson.header.title, title: run.step.title, step: run.stepIndex + 1,
       of: run.lesson.steps.count)
-    self.next = next
+    self.nextLessonTitle = next
     isDone = run.stage == .done
-    isRead = isDone && !run.wasDoneAtOnce && run.page.allowed?.holdsTime != true
-    mayRestart = run.hasOwnRun && !run.isFinished
+    isRead = isDone && !run.wasDoneOnOpen && run.page.activity?.freezesClock != true
+    canRestart = run.hasOwnRun && !run.isFinished
     isFinished = run.isFinished
     isFailed = run.isFinished && !run.isPassed
     followsSkip = run.followsSkip
@@ -162,22 +162,23 @@ extension LessonView {
     hasMoreHints = run.hasMoreHints
     offersHint = run.offersHint(in: session)
     addProse(of: run, session)
-    scored = isDone ? run.scored.compactMap { Self.quiz($0, isPrediction: true, in: run) } : []
+    scoredPredictions =
+      isDone ? run.scoredPredictions.compactMap { Self.quiz($0, isPrediction: true, in: run) } : []
     if run.stage == .open, !run.isQuestionOpen {
-      expected = run.unscored.compactMap { Self.quiz($0, isPrediction: true, in: run) }
+      pendingPredictions = run.unscoredPredictions.compactMap { Self.quiz($0, isPrediction: true, in: run) }
     }
     addTask(of: run, session)
-    if isFinished { tally = run.grade.map { Self.scorecard($0, of: run.lesson) } ?? Self.tally(of: run) }
+    if isFinished { results = run.grade.map { Self.scorecard($0, of: run.lesson) } ?? Self.tally(of: run) }
   }
 
   /// The headline of the last page.
-  package var ending: String { "\(isFailed ? "Not passed yet" : "Lesson done"): \(lesson)" }
+  package var finalHeadline: String { "\(isFailed ? "Not passed yet" : "Lesson done"): \(lesson)" }
 
   private static func text(of paragraph: Paragraph, _ run: LessonRun, _ session: Session) -> String {
     paragraph.markup { condition in
       guard let value = run.value(of: condition, in: session) else { return "(nothing yet)" }
       // Keep the value from being parsed as markup.
-      let escaped = String(brief(value).map { "*`\n".contains($0) ? "'" : $0 })
+      let escaped = String(abbreviated(value).map { "*`\n".contains($0) ? "'" : $0 })
       return "**\(escaped)**"
     }
   }
@@ -200,8 +201,8 @@ extension LessonView {
     if run.stage == .open, let end = run.runEnd {
       let fraction = Double(session.now.microseconds) / Double(max(1, end.microseconds))
       self.run = Run(
-        name: session.name, progress: min(1, max(0, fraction)), end: seconds(end - .zero),
-        pause: run.pause(in: session))
+        name: session.name, progress: min(1, max(0, fraction)), end: secondsText(end - .zero),
+        pauseMessage: run.pause(in: session))
       return
     }
     switch task {
@@ -209,12 +210,13 @@ extension LessonView {
       quiz = Self.quiz(question.id, isPrediction: isPrediction, in: run)
     case .run(let scripted):
       let end = run.runEnd ?? session.end
-      self.run = Run(name: scripted.name, progress: 1, end: seconds(end - .zero), pause: run.pause?.sentence)
-    case .act: commands = (run.page.allowed?.commands ?? []).map(Verbs.typed)
-    case .goal: parts = run.marks(in: session).map { Part($0.label, $0.holds) }
+      self.run = Run(
+        name: scripted.name, progress: 1, end: secondsText(end - .zero), pauseMessage: run.alert?.sentence)
+    case .experiment: commands = (run.page.activity?.commands ?? []).map(CommandNames.promptSpelling)
+    case .goal: goalParts = run.goalStatus(in: session).map { GoalPart($0.label, $0.holds) }
     case .contrast(let contrast):
       replay = Replay(
-        run: contrast.original, command: session.text.print(contrast.command),
+        run: contrast.original, command: session.commandText.print(contrast.command),
         isReady: session.bookmark(named: contrast.original) != nil)
     case .read, .await: break
     }
@@ -224,15 +226,15 @@ extension LessonView {
     guard let question = run.question(id) else { return nil }
     var quiz = Quiz(
       question.prompt,
-      question.options.map { Quiz.Option($0.text, reason: $0.reason, isRight: $0.isRight) },
+      question.options.map { Quiz.Option($0.text, reason: $0.reason, isCorrect: $0.isCorrect) },
       isPrediction: isPrediction)
     if let answer = run.answer(to: id) {
-      quiz.picked = question.place(of: answer)
-      quiz.sure = answer.sure
+      quiz.picked = question.displayNumber(of: answer)
+      quiz.confidence = answer.confidence
       quiz.state = run.hasVerdict(on: id) ? .scored : .committed
     } else {
-      quiz.picked = run.picked
-      quiz.sure = run.sure
+      quiz.picked = run.selectedOption
+      quiz.confidence = run.confidence
     }
     return quiz
   }
@@ -241,9 +243,9 @@ extension LessonView {
     var lines: [String] = []
     let scoredAnswers = run.answers.filter { run.hasVerdict(on: $0.question) }
     if !scoredAnswers.isEmpty {
-      lines.append("\(scoredAnswers.count(where: \.isRight)) of \(scoredAnswers.count) answers right")
+      lines.append("\(scoredAnswers.count(where: \.isCorrect)) of \(scoredAnswers.count) answers right")
     }
-    let confidentMistakes = scoredAnswers.count { !$0.isRight && $0.sure == 3 }
+    let confidentMistakes = scoredAnswers.count { !$0.isCorrect && $0.confidence == 3 }
     if confidentMistakes > 0 {
       lines.append("\(confidentMistakes) you were sure of but got wrong: worth another look")
     }
@@ -259,11 +261,13 @@ extension LessonView {
 
   private static func scorecard(_ grade: Scorecard.Grade, of lesson: Lesson) -> [String] {
     let rows = grade.rows?.map { row in
-      "\(brief(row.name)): target \(brief(row.target)), measured \(brief(row.measured)), "
-        + "**\(brief(row.result))**"
+      "\(abbreviated(row.name)): target \(abbreviated(row.target)), measured \(abbreviated(row.measured)), "
+        + "**\(abbreviated(row.result))**"
     }
     let lines = rows ?? ["**Not tested**: you didn't run a test to the end, so there's no result."]
-    guard !grade.isPassed, let step = lesson.scorecard.flatMap({ lesson.step($0.step) }) else { return lines }
+    guard !grade.isPassing, let step = lesson.scorecard.flatMap({ lesson.step($0.step) }) else {
+      return lines
+    }
     return lines + ["Open the lesson again to retry from \"\(step.title)\""]
   }
 }

@@ -6,15 +6,15 @@ struct PageText {
   /// How tightly the page is laid out, from loosest to tightest.
   enum Density {
     /// Blank lines between all elements.
-    case roomy
+    case spacious
     /// Blank lines between paragraphs and sections.
-    case tight
+    case normal
     /// Blank lines between sections only.
-    case close
+    case compact
     /// No blank lines.
     case packed
     /// No blank lines, and abridged for a pane of only a few rows.
-    case dense
+    case abridged
   }
 
   let view: LessonView
@@ -23,132 +23,132 @@ struct PageText {
   let density: Density
 
   /// Whether feedback, such as a picked option, a score or a reached goal, comes before the prose.
-  let newsFirst: Bool
+  let feedbackFirst: Bool
   /// Whether to show only the feedback, and omit the prose that the learner has already read.
-  let newsOnly: Bool
+  let feedbackOnly: Bool
 
   init(
-    _ view: LessonView, theme: Theme, width: Int, density: Density, newsFirst: Bool = false,
-    newsOnly: Bool = false
+    _ view: LessonView, theme: Theme, width: Int, density: Density, feedbackFirst: Bool = false,
+    feedbackOnly: Bool = false
   ) {
     self.view = view
     self.theme = theme
     self.width = max(1, width)
     self.density = density
-    self.newsFirst = newsFirst
-    self.newsOnly = newsOnly && view.isRead && !view.isFinished
+    self.feedbackFirst = feedbackFirst
+    self.feedbackOnly = feedbackOnly && view.isRead && !view.isFinished
   }
 
   /// The whole page, in reading order.
-  var all: TextRows {
+  var content: TextRows {
     var rows = TextRows(width: width, theme: theme)
-    if newsOnly {
-      task(&rows)
-      rows.trim()
+    if feedbackOnly {
+      addTask(&rows)
+      rows.trimTrailingBlankRows()
       return rows
     }
     if !isTitleInFrame {
       rows.add(view.title, style: theme.style(.accent).adding(.bold))
-      if density == .roomy { rows.gap() }
+      if density == .spacious { rows.addBlankRow() }
     }
     if view.isFinished {
-      finished(&rows)
+      addResults(&rows)
       return rows
     }
     let sections: [(inout TextRows) -> Void] =
-      if !newsFirst || !hasNews {
-        [prose, task, hints]
-      } else if density == .dense, !view.hints.isEmpty {
-        [lastHint, task, prose, hints]
+      if !feedbackFirst || !hasFeedback {
+        [addProse, addTask, addHints]
+      } else if density == .abridged, !view.hints.isEmpty {
+        [addLastHint, addTask, addProse, addHints]
       } else {
-        [task, hints, prose]
+        [addTask, addHints, addProse]
       }
     for (index, addSection) in sections.enumerated() {
-      let needsGap = density == .roomy || density == .tight || (density == .close && index > 0)
-      if needsGap { rows.gap() }
+      let needsGap = density == .spacious || density == .normal || (density == .compact && index > 0)
+      if needsGap { rows.addBlankRow() }
       addSection(&rows)
     }
-    rows.trim()
+    rows.trimTrailingBlankRows()
     return rows
   }
 
   /// Whether the title goes on the border to save a row.
-  var isTitleInFrame: Bool { density == .dense || density == .packed && width >= 70 }
+  var isTitleInFrame: Bool { density == .abridged || density == .packed && width >= 70 }
 
-  private var hasNews: Bool {
-    if !view.scored.isEmpty || view.run?.pause != nil { return true }
+  private var hasFeedback: Bool {
+    if !view.scoredPredictions.isEmpty || view.run?.pauseMessage != nil { return true }
     if let quiz = view.quiz { return quiz.picked != nil }
-    let isGoal = !view.parts.isEmpty
-    return (density == .dense || isGoal) && !view.hints.isEmpty
-      || density == .dense && view.parts.contains(where: \.holds)
+    let isGoal = !view.goalParts.isEmpty
+    return (density == .abridged || isGoal) && !view.hints.isEmpty
+      || density == .abridged && view.goalParts.contains(where: \.holds)
   }
 
   /// The number of extra rows to reserve for an open question, so that the layout doesn't shift when the
   /// learner picks an option.
-  var growth: Int {
+  var reservedRows: Int {
     guard let quiz = view.quiz, quiz.state == .open else { return 0 }
     let maxConfidenceRows = 2
     return quiz.picked == nil
-      ? maxConfidenceRows + (density == .roomy ? 1 : 0) : maxConfidenceRows - confidenceRows
+      ? maxConfidenceRows + (density == .spacious ? 1 : 0) : maxConfidenceRows - confidenceRows
   }
 
   /// Adds a blank line if the density allows it.
-  func space(_ rows: inout TextRows) { if density == .roomy { rows.gap() } }
+  func addOptionalGap(_ rows: inout TextRows) { if density == .spacious { rows.addBlankRow() } }
 
   // MARK: Prose
 
-  private func prose(_ rows: inout TextRows) {
+  private func addProse(_ rows: inout TextRows) {
     for (index, paragraph) in view.prose.enumerated() {
-      if index > 0, density == .roomy || density == .tight { rows.gap() }
+      if index > 0, density == .spacious || density == .normal { rows.addBlankRow() }
       rows.add(paragraph)
     }
     rows.add(view.recap, theme: theme)
-    if let instruction = view.instruction, !view.isDone || view.task == .act {
-      if density == .roomy || density == .tight { rows.gap() }
-      labelled("TRY", instruction, &rows)
+    if let instruction = view.instruction, !view.isDone || view.task == .experiment {
+      if density == .spacious || density == .normal { rows.addBlankRow() }
+      addLabeled("TRY", instruction, &rows)
     }
   }
 
   // MARK: Task
 
-  private func task(_ rows: inout TextRows) {
-    for quiz in view.scored {
-      verdict(quiz, &rows)
-      space(&rows)
+  private func addTask(_ rows: inout TextRows) {
+    for quiz in view.scoredPredictions {
+      addVerdict(quiz, &rows)
+      addOptionalGap(&rows)
     }
-    for quiz in view.expected { labelled("YOU SAID", quiz.pickedText, &rows) }
-    if let quiz = view.quiz { question(quiz, &rows) }
+    for quiz in view.pendingPredictions { addLabeled("YOU SAID", quiz.pickedText, &rows) }
+    if let quiz = view.quiz { addQuestion(quiz, &rows) }
     if let run = view.run {
-      self.run(run, &rows)
+      self.addRun(run, &rows)
       return
     }
-    if let replay = view.replay { contrast(replay, &rows) }
+    if let replay = view.replay { addContrast(replay, &rows) }
     switch view.task {
-    case .act where view.isDone || view.instruction != nil: break
-    case .act:
+    case .experiment where view.isDone || view.instruction != nil: break
+    case .experiment:
       let commands = view.commands.isEmpty ? "anything goes" : view.commands.joined(separator: ", ")
-      labelled("TRY", commands, &rows)
-    case .await: labelled("WAIT", view.isDone ? "Done." : "Press <kbd>Space</kbd> to run the clock.", &rows)
-    case .goal(_, let isStretch): goal(isStretch, &rows)
+      addLabeled("TRY", commands, &rows)
+    case .await: addLabeled("WAIT", view.isDone ? "Done." : "Press <kbd>Space</kbd> to run the clock.", &rows)
+    case .goal(_, let isStretch): addGoal(isStretch, &rows)
     case .read, .question, .run, .contrast: break
     }
   }
 
   /// Adds labeled text, such as `GOAL  Elect a leader`, with a hanging indent.
-  private func labelled(_ label: String, _ text: String, _ rows: inout TextRows, style: Style = .plain) {
-    rows.add(text, lead: [Span(label + "  ", theme.style(.accent))], style: style)
+  private func addLabeled(_ label: String, _ text: String, _ rows: inout TextRows, style: Style = .plain) {
+    rows.add(text, prefix: [Span(label + "  ", theme.style(.accent))], style: style)
   }
 
-  private func run(_ run: LessonView.Run, _ rows: inout TextRows) {
+  private func addRun(_ run: LessonView.Run, _ rows: inout TextRows) {
     if view.isDone {
-      guard view.scored.isEmpty else { return }
+      guard view.scoredPredictions.isEmpty else { return }
       // A learner who skipped to the end hasn't seen the pause message.
-      if let message = run.pause { labelled("EARLIER", message, &rows) }
-      labelled("RUN", "Finished. Rewind with <kbd>,</kbd> or <kbd><</kbd>.", &rows)
+      if let message = run.pauseMessage { addLabeled("EARLIER", message, &rows) }
+      addLabeled("RUN", "Finished. Rewind with <kbd>,</kbd> or <kbd><</kbd>.", &rows)
       return
     }
-    if let message = run.pause {
-      labelled("PAUSED", message, &rows)
+    if let message = run.pauseMessage {
+      addLabeled("PAUSED", message, &rows)
       // A message that wraps replaces the progress bar, so that the page keeps its height.
       if message.columns + 8 > width { return }
     } else {
@@ -156,72 +156,72 @@ struct PageText {
         run.progress == 0
         ? "Press <kbd>Space</kbd> to start."
         : "<kbd>Space</kbd> plays or pauses. <kbd>Enter</kbd> skips to the end."
-      labelled("RUN", keys, &rows)
+      addLabeled("RUN", keys, &rows)
     }
-    space(&rows)
+    addOptionalGap(&rows)
     let suffix = " of \(run.end)"
     let length = max(4, min(30, width - suffix.columns))
-    rows.row([
-      Span(bar(run.progress, width: length), theme.style(.accent)), Span(suffix, theme.style(.muted)),
+    rows.addRow([
+      Span(progressBar(run.progress, width: length), theme.style(.accent)), Span(suffix, theme.style(.muted)),
     ])
   }
 
-  private func contrast(_ replay: LessonView.Replay, _ rows: inout TextRows) {
+  private func addContrast(_ replay: LessonView.Replay, _ rows: inout TextRows) {
     if view.isDone {
-      labelled("COMPARE", "That was the same run with `\(replay.command)`.", &rows)
+      addLabeled("COMPARE", "That was the same run with `\(replay.command)`.", &rows)
     } else if replay.isReady {
-      labelled("COMPARE", "Press <kbd>R</kbd> to replay the run with `\(replay.command)`.", &rows)
+      addLabeled("COMPARE", "Press <kbd>R</kbd> to replay the run with `\(replay.command)`.", &rows)
     } else {
-      labelled("COMPARE", "There's no run to replay yet. <kbd>Backspace</kbd> goes back to it.", &rows)
+      addLabeled("COMPARE", "There's no run to replay yet. <kbd>Backspace</kbd> goes back to it.", &rows)
     }
   }
 
-  private func goal(_ isStretch: Bool, _ rows: inout TextRows) {
+  private func addGoal(_ isStretch: Bool, _ rows: inout TextRows) {
     let label = isStretch ? "STRETCH" : "GOAL"
     if view.isDone {
-      labelled(label, "reached.", &rows, style: theme.style(.good).adding(.bold))
-    } else if density != .dense || isStretch {
-      labelled(label, isStretch ? "(optional)" : "", &rows)
+      addLabeled(label, "reached.", &rows, style: theme.style(.good).adding(.bold))
+    } else if density != .abridged || isStretch {
+      addLabeled(label, isStretch ? "(optional)" : "", &rows)
     }
-    for part in view.parts {
+    for part in view.goalParts {
       let style = part.holds ? theme.style(.good) : .plain
-      let symbol = part.holds ? theme.glyph(.done) : theme.glyph(.open)
-      rows.add(part.label, lead: [Span(" \(symbol) ", style)], style: style)
+      let symbol = part.holds ? theme.glyph(.done) : theme.glyph(.pending)
+      rows.add(part.label, prefix: [Span(" \(symbol) ", style)], style: style)
     }
   }
 
   // MARK: Hints
 
-  private func hints(_ rows: inout TextRows) {
+  private func addHints(_ rows: inout TextRows) {
     if view.hints.isEmpty {
       if view.offersHint { rows.add("Stuck? Press <kbd>H</kbd> for a hint.", style: theme.style(.waiting)) }
       return
     }
-    for index in view.hints.indices { hint(index, isFirst: index == 0, &rows) }
+    for index in view.hints.indices { addHint(index, isFirst: index == 0, &rows) }
   }
 
-  private func hint(_ index: Int, isFirst: Bool, _ rows: inout TextRows) {
+  private func addHint(_ index: Int, isFirst: Bool, _ rows: inout TextRows) {
     let label = Span(isFirst ? "HINT  " : "      ", theme.style(.waiting))
-    rows.add(view.hints[index], lead: [label, Span("\(index + 1)  ", theme.style(.muted))])
+    rows.add(view.hints[index], prefix: [label, Span("\(index + 1)  ", theme.style(.muted))])
   }
 
   /// Adds only the newest hint, for a pane too small to show them all.
-  private func lastHint(_ rows: inout TextRows) {
-    hint(view.hints.count - 1, isFirst: true, &rows)
+  private func addLastHint(_ rows: inout TextRows) {
+    addHint(view.hints.count - 1, isFirst: true, &rows)
   }
 
   // MARK: The final page
 
-  private func finished(_ rows: inout TextRows) {
-    space(&rows)
+  private func addResults(_ rows: inout TextRows) {
+    addOptionalGap(&rows)
     let style = theme.style(view.isFailed ? .bad : .good).adding(.bold)
-    let sign = theme.glyph(view.isFailed ? .open : .done)
-    rows.add(view.ending, lead: [Span("\(sign) ", style)], style: style)
-    space(&rows)
-    for line in view.tally { rows.add(line, lead: [Span("  ")]) }
-    space(&rows)
-    if let next = view.next {
-      labelled("NEXT", "\(next)\(next.last == "?" ? "" : ".") Enter opens it.", &rows)
+    let sign = theme.glyph(view.isFailed ? .pending : .done)
+    rows.add(view.finalHeadline, prefix: [Span("\(sign) ", style)], style: style)
+    addOptionalGap(&rows)
+    for line in view.results { rows.add(line, prefix: [Span("  ")]) }
+    addOptionalGap(&rows)
+    if let next = view.nextLessonTitle {
+      addLabeled("NEXT", "\(next)\(next.last == "?" ? "" : ".") Enter opens it.", &rows)
     }
     rows.add("Press <kbd>L</kbd> for the list of lessons, or stay and keep experimenting.")
   }

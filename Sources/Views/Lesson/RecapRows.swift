@@ -7,12 +7,12 @@ extension TextRows {
     for line in lines {
       switch line {
       case .heading(let text):
-        gap()
+        addBlankRow()
         add(text, style: theme.style(.accent).adding(.bold))
-      case .text(""): gap()
+      case .text(""): addBlankRow()
       case .text(let text): add(text)
-      case .item(let text): add(text, lead: [Span("- ", theme.style(.muted))])
-      case .code(let text): add("`\(text)`", lead: [Span("  ")])
+      case .item(let text): add(text, prefix: [Span("- ", theme.style(.muted))])
+      case .code(let text): add("`\(text)`", prefix: [Span("  ")])
       }
     }
   }

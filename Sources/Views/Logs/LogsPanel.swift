@@ -24,7 +24,7 @@ struct LogsPanel: Panel {
     switch event {
     case .show:
       offset = 0
-      return [.say("Every node's log. Scroll with up and down, or press a number to select a node.")]
+      return [.showMessage("Every node's log. Scroll with up and down, or press a number to select a node.")]
     case .move(let move) where move.isVertical:
       let visibleRows = (context.rect?.height ?? 0) - 3
       let count = NodeLogs(context.world, seenBy: context.viewpoint).count
@@ -46,12 +46,12 @@ struct LogsPanel: Panel {
     var border = theme.frame(
       "Logs", right: visible.count < count ? "\(visible.lowerBound + 1) to \(end) of \(count)" : "",
       note: "┃ committed · ≠ differs", isFocused: isFocused(in: context))
-    border.rightNote = Self.answers(in: scene)
+    border.rightNote = Self.clientStatuses(in: scene)
     border.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
     canvas.clipped(to: inside) { canvas in
       if count == 0 { canvas.write("No entries.", at: Point(inside.x + 1, inside.y + 1)) }
       for (row, index) in visible.enumerated() {
-        let hasConflict = logs.differ(at: index + 1)
+        let hasConflict = logs.hasConflict(at: index + 1)
         let style = theme.style(hasConflict ? .waiting : .muted)
         canvas.write(
           "\(hasConflict ? "≠" : " ")\(index + 1)", at: Point(inside.x, inside.y + 1 + row), style: style)
@@ -68,19 +68,21 @@ struct LogsPanel: Panel {
         let column = Rect(x: start + index * width, y: inside.y, width: width - 2, height: inside.height)
         let side = scene.sides.firstIndex { $0.contains(node.id) }
         if index > 0, side != previousSide {
-          let divider = Cell(theme.glyph(.wall), theme.style(.bad))
+          let divider = Cell(theme.glyph(.partition), theme.style(.bad))
           canvas.fill(Rect(x: column.x - 2, y: inside.y, width: 1, height: inside.height), with: divider)
         }
         previousSide = side
-        LogColumn(node: node, logs: logs, shown: visible, isSelected: node.id == selected, frame: frame)
-          .draw(on: &canvas, in: column)
+        LogColumn(
+          node: node, logs: logs, visibleRange: visible, isSelected: node.id == selected, frame: frame
+        )
+        .draw(on: &canvas, in: column)
       }
     }
-    theme.settle(&canvas, in: rect)
+    theme.applyASCIIFallback(&canvas, in: rect)
   }
 
   /// Summarizes the status of each client's latest operation, such as `west waits · east ok`.
-  private static func answers(in scene: Scene) -> String {
+  private static func clientStatuses(in scene: Scene) -> String {
     let statuses = Dictionary(scene.history.map { ($0.client, $0.status) }) { $1 }
     return scene.nodes.compactMap { node in
       statuses[node.id].map { "\(node.name) \($0 == .pending ? "waits" : $0.text)" }
@@ -92,23 +94,24 @@ struct LogsPanel: Panel {
 private struct LogColumn {
   let node: NodeView
   let logs: NodeLogs
-  let shown: Range<Int>
+  let visibleRange: Range<Int>
   let isSelected: Bool
   let frame: PanelFrame
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
     let theme = frame.theme
-    let identity = theme.palette.identity(frame.scene.identity(node.id))
+    let identity = theme.palette.identityColor(frame.scene.colorIndex(of: node.id))
     let faultStyle = theme.style(node.condition == .down ? .bad : .waiting)
     let style = node.condition == .up ? identity : faultStyle
     let name = Span(node.name, isSelected ? theme.style(.selection) : style.adding(.bold))
     let states = [" \(node.badge) \(frame.scene.epochLabel(node) ?? "")", " \(node.badge)"]
     let state = states.first { node.name.columns + $0.columns < rect.width } ?? ""
     canvas.write([name, Span(state, style)], at: Point(rect.x + 1, rect.y), width: rect.width - 1)
-    for (row, index) in shown.enumerated() {
+    for (row, index) in visibleRange.enumerated() {
       guard let entry = logs[node.name, index + 1] else { continue }
       let commitBar = Span(entry.isCommitted ? "┃" : " ", theme.style(.good))
-      let text = Span(entry.text(width: rect.width - 1), entry.term.map(theme.palette.identity) ?? .plain)
+      let text = Span(
+        entry.text(width: rect.width - 1), entry.term.map(theme.palette.identityColor) ?? .plain)
       canvas.write([commitBar, text], at: Point(rect.x, rect.y + 1 + row), width: rect.width)
     }
   }

@@ -14,30 +14,30 @@ import TUI
 struct NodeLogs {
   struct Entry {
     let term: Int?
-    let words: String
+    let content: String
     let isCommitted: Bool
 
     /// Formats the entry as `2:cart=book`. If that doesn't fit, it drops the key, and in a very narrow column
     /// it shows only the term.
     func text(width: Int) -> String {
       let prefix = term.map { "\($0):" } ?? ""
-      let value = words.drop { $0 != "=" }.dropFirst()
-      if (prefix + words).columns <= width { return prefix + words }
+      let value = content.drop { $0 != "=" }.dropFirst()
+      if (prefix + content).columns <= width { return prefix + content }
       if term != nil, width < 6 { return String(prefix.dropLast()) }
-      return (prefix + (value.isEmpty ? words[...] : value)).fitted(to: width)
+      return (prefix + (value.isEmpty ? content[...] : value)).truncated(to: width)
     }
   }
 
   /// A named position in a log, such as the commit index. It comes after the entry at `index`, so 0 is the
   /// start of the log.
-  struct Mark {
+  struct Marker {
     let name: String
     let index: Int
   }
 
   /// The names of the logs, in display order.
   private(set) var names: [String] = []
-  private(set) var marks: [String: [Mark]] = [:]
+  private(set) var markers: [String: [Marker]] = [:]
   private var entries: [String: [Int: Entry]] = [:]
 
   /// The last index of the longest log.
@@ -51,7 +51,7 @@ struct NodeLogs {
   subscript(name: String, index: Int) -> Entry? { entries[name]?[index] }
 
   /// Returns whether any two logs have different entries at an index.
-  func differ(at index: Int) -> Bool {
+  func hasConflict(at index: Int) -> Bool {
     Set(entries.values.compactMap { $0[index]?.text(width: .max) }).count > 1
   }
 
@@ -81,7 +81,7 @@ struct NodeLogs {
   }
 
   private mutating func read(_ table: TableSchema, _ world: any World, _ viewpoint: NodeID?) {
-    let epoch = world.schema.description.epoch ?? "term"
+    let epoch = world.schema.description.epochField ?? "term"
     let owner = table.fields[0]
     let reservedNames = [owner.name, "index", epoch, "committed"]
     let contentField = table.fields.first { !reservedNames.contains($0.name) }?.name
@@ -106,24 +106,24 @@ struct NodeLogs {
       let isCommitted = value("committed") == .bool(true)
       let term: Int? = if case .int(let number)? = value(epoch) { number } else { nil }
       if entries[name] == nil, !names.contains(name) { names.append(name) }
-      entries[name, default: [:]][index] = Entry(term: term, words: content, isCommitted: isCommitted)
+      entries[name, default: [:]][index] = Entry(term: term, content: content, isCommitted: isCommitted)
     }
     let markerTable = world.schema.tables.first {
       $0.fields.first?.name == owner.name && $0.index(of: "mark") != nil && $0.index(of: "index") != nil
     }
     for row in markerTable.map({ rows($0) }) ?? [] {
       guard case .int(let index)? = row.value("index"), let marker = row.value("mark") else { continue }
-      marks[row.name, default: []].append(Mark(name: RunGrid.cell(marker), index: index))
+      markers[row.name, default: []].append(Marker(name: RunGrid.cell(marker), index: index))
     }
   }
 
   private mutating func readStrips(of world: any World) {
-    let strip = world.schema.description.strip ?? "log"
+    let strip = world.schema.description.stripField ?? "log"
     for node in world.nodes {
       guard case .list(let items)? = node.inspection?[strip] else { continue }
-      let isDurable = node.diskNews == nil && world.disk(of: node.id).contains { $0.name == strip }
+      let isDurable = node.diskDamageText == nil && world.disk(of: node.id).contains { $0.name == strip }
       for (offset, item) in items.enumerated() where isDurable || node.condition != .down {
-        let entry = Entry(term: nil, words: RunGrid.cell(item), isCommitted: false)
+        let entry = Entry(term: nil, content: RunGrid.cell(item), isCommitted: false)
         entries[node.name, default: [:]][offset + 1] = entry
       }
     }

@@ -17,7 +17,7 @@ struct MatrixPanel: Panel {
   private struct Cache: Sendable {
     let table: String
     let generation: Int
-    let events: Int
+    let eventCount: Int
     let now: Instant
     let rows: [[Value]]
   }
@@ -43,11 +43,11 @@ struct MatrixPanel: Panel {
     let session = context.session
     let events = session.world.eventCount
     if let cache, cache.table == table.name, cache.generation == session.generation {
-      if cache.events == events, cache.now == session.now { return }
+      if cache.eventCount == events, cache.now == session.now { return }
       if context.isPlaying, cache.rows.count > Self.liveRowLimit { return }
     }
     cache = Cache(
-      table: table.name, generation: session.generation, events: events, now: session.now,
+      table: table.name, generation: session.generation, eventCount: events, now: session.now,
       rows: session.world.rows(of: table.name) ?? [])
   }
 
@@ -62,8 +62,8 @@ struct MatrixPanel: Panel {
     let all = rows(of: table, in: context)
     let rows = all.dropFirst(offset).prefix(max(200, context.size.height)).map { values in
       RunTable.Row(
-        name: values.first.map(RunGrid.cell) ?? "", values: values.dropFirst().map(Self.short),
-        isPresent: false)
+        name: values.first.map(RunGrid.cell) ?? "", values: values.dropFirst().map(Self.collapsingList),
+        isCurrent: false)
     }
     let names = table.fields.map(\.name)
     let grid = RunGrid(names.first ?? "", columns: Array(names.dropFirst()), rows: rows, width: width)
@@ -71,7 +71,7 @@ struct MatrixPanel: Panel {
   }
 
   /// Replaces a list with its length.
-  private static func short(_ value: Value) -> Value {
+  private static func collapsingList(_ value: Value) -> Value {
     if case .list(let items) = value { .int(items.count) } else { value }
   }
 
@@ -103,9 +103,9 @@ struct MatrixPanel: Panel {
       let lines = count == 0 ? ["No rows yet."] : [grid.line(of: nil)] + visibleRows.map { grid.line(of: $0) }
       for (index, line) in lines.prefix(inside.height).enumerated() {
         let style = index == 0 ? theme.style(.muted) : .plain
-        canvas.write(line.fitted(to: width), at: Point(inside.x + 1, inside.y + index), style: style)
+        canvas.write(line.truncated(to: width), at: Point(inside.x + 1, inside.y + index), style: style)
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
@@ -142,11 +142,13 @@ struct MatrixPanel: Panel {
   private mutating func show(_ argument: String, in context: ViewContext) -> [Intent] {
     let names = context.world.schema.tables.map(\.name)
     if !argument.isEmpty, !names.contains(argument) {
-      return [.say(unknownName("No table", argument, among: names))]
+      return [.showMessage(unknownNameMessage("No table", argument, among: names))]
     }
     if !argument.isEmpty { name = argument }
     offset = 0
-    return [.say(table(in: context).map { "\($0.name): \($0.sentence)" } ?? "This system has no tables.")]
+    return [
+      .showMessage(table(in: context).map { "\($0.name): \($0.summary)" } ?? "This system has no tables.")
+    ]
   }
 
   /// Scrolls vertically, or switches to the neighboring table.

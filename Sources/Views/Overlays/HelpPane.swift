@@ -75,12 +75,12 @@ package struct HelpPane: Pane {
       let isList = page != .machine
       // On a small screen, a margin would only show unreadable slivers of the panels.
       let width = rect.width < 100 ? rect.width : min(124, max(90, rect.width - 30))
-      let box = rect.centred(Size(isList ? width : 76, isList ? min(40, max(22, rect.height - 10)) : 22))
+      let box = rect.centered(Size(isList ? width : 76, isList ? min(40, max(22, rect.height - 10)) : 22))
       switch page {
       case .keys, .palette: drawKeys(on: &canvas, in: box)
       case .machine: drawMachine(on: &canvas, in: box)
       }
-      theme.settle(&canvas, in: box)
+      theme.applyASCIIFallback(&canvas, in: box)
     }
   }
 
@@ -93,7 +93,7 @@ package struct HelpPane: Pane {
     let keys = ["Esc closes", "Enter runs it", "type to \(purpose)"] + machineKey
     let position = rows.isEmpty ? "" : "\(min(selectedIndex, rows.count - 1) + 1) of \(rows.count)"
     let title = page == .keys ? "Keys" : "Commands"
-    let frame = theme.dialog(title, right: position, note: joined(keys, width: box.width - 6))
+    let frame = theme.dialogFrame(title, right: position, note: joinedToFit(keys, width: box.width - 6))
     let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
     canvas.clipped(to: inside) { canvas in
       let (top, rest) = inside.split(top: inside.height > 6 ? 1 : 0)
@@ -140,16 +140,16 @@ package struct HelpPane: Pane {
       if let highlight {
         canvas.fill(Rect(x: rect.x, y: y, width: rect.width, height: 1), with: Cell(" ", highlight))
         canvas[Point(rect.x, y)] = Cell(theme.glyph(.selection), highlight)
-        canvas.rest(at: Point(rect.x, y))
+        canvas.moveCursor(to: Point(rect.x, y))
       }
       let titleStyle = highlight ?? (row.refusal == nil ? .plain : theme.style(.muted))
       let spans = [
         // A glossary term has no key, and its definition needs the space.
         Span(
-          row.teachingLesson == nil ? row.keys.fitted(to: keyWidth).padded(to: keyWidth + 2) : "",
+          row.teachingLesson == nil ? row.keys.truncated(to: keyWidth).padded(to: keyWidth + 2) : "",
           highlight ?? keyStyle(row)),
         Span(
-          row.title.fitted(to: row.command.isEmpty || !showsCommands ? rect.width : titleWidth)
+          row.title.truncated(to: row.command.isEmpty || !showsCommands ? rect.width : titleWidth)
             .padded(to: titleWidth + 2), titleStyle),
         Span(showsCommands ? row.commandLabel : "", highlight ?? theme.style(.muted)),
       ]
@@ -179,8 +179,8 @@ package struct HelpPane: Pane {
       canvas.write(note(about: row), at: Point(rect.x + 2, rect.y + 1), width: rect.width - 3)
     }
     let legend: [(Glyph, Role, String)] = [
-      (.done, .good, "done"), (.open, .text, "open"), (.message, .activeWire, "message"),
-      (.lost, .bad, "lost"), (.wall, .bad, "partition"), (.clog, .waiting, "clog"),
+      (.done, .good, "done"), (.pending, .text, "open"), (.message, .activeWire, "message"),
+      (.lost, .bad, "lost"), (.partition, .bad, "partition"), (.clog, .waiting, "clog"),
       (.playhead, .accent, "now"),
     ]
     var spans: [Span] = []
@@ -208,15 +208,16 @@ package struct HelpPane: Pane {
       var text = TextRows(width: max(1, box.width - 6), theme: theme)
       text.add("What's true of every node here, and of every real machine", style: theme.style(.accent))
       for (index, sentence) in Self.machineFacts.enumerated() {
-        if isSpaced { text.gap() }
-        text.add(sentence, lead: [Span("\(index + 1)  ", theme.style(.focusedFrame))])
+        if isSpaced { text.addBlankRow() }
+        text.add(sentence, prefix: [Span("\(index + 1)  ", theme.style(.focusedFrame))])
       }
       return text
     }
     let spaced = typeset(isSpaced: true)
     let text = spaced.rows.count + 2 <= box.height ? spaced : typeset(isSpaced: false)
-    let box = box.centred(Size(box.width, text.rows.count + 2))
-    let frame = theme.dialog("The machine", note: joined(["Esc closes", "m keys"], width: box.width - 6))
+    let box = box.centered(Size(box.width, text.rows.count + 2))
+    let frame = theme.dialogFrame(
+      "The machine", note: joinedToFit(["Esc closes", "m keys"], width: box.width - 6))
     let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
     let content = Rect(x: inside.x + 2, y: inside.y, width: inside.width - 3, height: inside.height)
     canvas.clipped(to: content) { canvas in text.draw(on: &canvas, in: content) }

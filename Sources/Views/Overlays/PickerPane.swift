@@ -30,13 +30,13 @@ package struct PickerPane: Pane {
       let keys = rows.isEmpty ? ["Esc closes"] : ["Enter chooses", "Esc cancels", "1-\(min(9, rows.count))"]
       let top = firstVisibleIndex(in: box)
       let countBelow = rows.count - top - (box.height - 4)
-      let frame = theme.dialog(
-        title, note: joined(keys, width: box.width - 6 - 12),
+      let frame = theme.dialogFrame(
+        title, note: joinedToFit(keys, width: box.width - 6 - 12),
         rightNote: countBelow > 0 ? "▼ \(countBelow) more" : "")
       frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
       let list = list(in: box)
       canvas.clipped(to: list) { canvas in drawList(from: top, on: &canvas, in: list) }
-      theme.settle(&canvas, in: box)
+      theme.applyASCIIFallback(&canvas, in: box)
     }
   }
 
@@ -52,7 +52,7 @@ package struct PickerPane: Pane {
   private func box(in rect: Rect) -> Rect {
     let detailWidth = rows.map(\.detail.columns).max() ?? 0
     let width = (rows.map(\.title.columns).max() ?? 0) + 2 + detailWidth + 8
-    return rect.centred(Size(min(100, max(60, width)), min(16, max(1, rows.count) + 4)))
+    return rect.centered(Size(min(100, max(60, width)), min(16, max(1, rows.count) + 4)))
   }
 
   /// Returns whether the dialog is too short to leave a blank line above and countBelow the list.
@@ -86,14 +86,14 @@ package struct PickerPane: Pane {
       if let highlight {
         canvas.fill(Rect(x: rect.x, y: y, width: rect.width, height: 1), with: Cell(" ", highlight))
         canvas[Point(rect.x, y)] = Cell(theme.glyph(.selection), highlight)
-        canvas.rest(at: Point(rect.x, y))
+        canvas.moveCursor(to: Point(rect.x, y))
       }
       let number = index < 9 ? "\(index + 1)" : " "
       let maxTitleWidth = row.detail.isEmpty ? rect.width - 6 : titleWidth
       canvas.write(
         [
           Span("\(number)  ", highlight ?? theme.style(.focusedFrame)),
-          Span(row.title.fitted(to: maxTitleWidth).padded(to: titleWidth) + "  ", highlight ?? .plain),
+          Span(row.title.truncated(to: maxTitleWidth).padded(to: titleWidth) + "  ", highlight ?? .plain),
           Span(row.detail, highlight ?? theme.style(.muted)),
         ], at: Point(rect.x + 2, y), width: rect.width - 3)
     }

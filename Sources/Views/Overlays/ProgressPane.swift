@@ -17,19 +17,20 @@ package struct ProgressPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
-      let box = rect.centred(Size(60, 6))
-      let frame = theme.dialog(title, right: fraction.map { "\(Int($0 * 100)) %" } ?? "", note: "Esc stops")
+      let box = rect.centered(Size(60, 6))
+      let frame = theme.dialogFrame(
+        title, right: fraction.map { "\(Int($0 * 100)) %" } ?? "", note: "Esc stops")
       let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
       let content = Rect(x: inside.x + 2, y: inside.y, width: inside.width - 4, height: inside.height)
       canvas.clipped(to: content) { canvas in
         let y = content.y + (content.height >= 4 ? 1 : 0)
         if let fraction {
           canvas.write(
-            bar(fraction, width: content.width), at: Point(content.x, y), style: theme.style(.good))
+            progressBar(fraction, width: content.width), at: Point(content.x, y), style: theme.style(.good))
         }
         canvas.write([Span(detail)], at: Point(content.x, y + 1), width: content.width)
       }
-      theme.settle(&canvas, in: box)
+      theme.applyASCIIFallback(&canvas, in: box)
     }
   }
 }

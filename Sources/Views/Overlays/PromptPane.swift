@@ -75,13 +75,13 @@ package struct PromptPane: Pane {
       let visibleText = String(text.dropFirst(scrollOffset).prefix(rect.width - 3))
       canvas.write(":", at: Point(rect.x + 1, y), style: theme.style(.accent).adding(.bold))
       canvas.write(visibleText, at: Point(rect.x + 2, y))
-      canvas.rest(at: Point(rect.x + 2 + max(0, cursor - scrollOffset), y))
+      canvas.moveCursor(to: Point(rect.x + 2 + max(0, cursor - scrollOffset), y))
       if let problem {
         draw(problem, on: &canvas, above: y, in: rect)
       } else {
         drawList(on: &canvas, above: y, in: rect)
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
@@ -95,7 +95,7 @@ package struct PromptPane: Pane {
     let errorColumn = column(problem, width: rect.width)
     let left = min(max(0, errorColumn - width / 2), rect.width - width)
     let box = Rect(x: rect.x + left, y: y - height, width: width, height: height)
-    var frame = theme.dialog("")
+    var frame = theme.dialogFrame("")
     frame.style = theme.style(.bad)
     let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
     let cursor = canvas.cursor
@@ -115,15 +115,15 @@ package struct PromptPane: Pane {
     let visibleCount = height - 2
     let top = max(0, min((selectedIndex ?? 0) - visibleCount / 2, completions.count - visibleCount))
     let countBelow = completions.count - top - visibleCount
-    let note = joined(keyHints, width: width - 6 - (countBelow > 0 ? 10 : 0))
-    let frame = theme.dialog("", note: note, rightNote: countBelow > 0 ? "▼ \(countBelow)" : "")
+    let note = joinedToFit(keyHints, width: width - 6 - (countBelow > 0 ? 10 : 0))
+    let frame = theme.dialogFrame("", note: note, rightNote: countBelow > 0 ? "▼ \(countBelow)" : "")
     let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
     for (offset, item) in completions.dropFirst(top).prefix(visibleCount).enumerated() {
       let row = Rect(x: inside.x, y: inside.y + offset, width: inside.width, height: 1)
       let highlight = selectedIndex == top + offset ? theme.style(.selection) : nil
       if let highlight { canvas.fill(row, with: Cell(" ", highlight)) }
       let spans = [
-        Span(item.text.fitted(to: textWidth).padded(to: textWidth) + "  ", highlight ?? .plain),
+        Span(item.text.truncated(to: textWidth).padded(to: textWidth) + "  ", highlight ?? .plain),
         Span(item.detail, highlight ?? theme.style(.muted)),
       ]
       canvas.write(spans, at: Point(row.x + 1, row.y), width: row.width - 2)

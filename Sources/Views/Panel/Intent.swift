@@ -19,7 +19,7 @@ package enum Intent: Sendable {
   /// Shows an answer to "why?", so that Enter jumps to the cause.
   case explain(Explanation)
   /// Makes the event at a trace index the subject of the next Enter or "why?".
-  case inquire(event: Int)
+  case setInquiry(event: Int)
 
   // Time
   case pause
@@ -39,14 +39,14 @@ package enum Intent: Sendable {
 
   // The lesson
   /// Records something that the learner claims about the run.
-  case note(Claim)
+  case record(Claim)
   /// Picks an option of the open question, counting from 1.
   case pick(option: Int)
   /// Sets the learner's confidence, from 1 to 3, or clears it.
   case rate(confidence: Int?)
 
   /// Shows a message in the status line. The hint is dropped first when space is tight.
-  static func say(_ message: String, hint: String? = nil) -> Intent {
+  static func showMessage(_ message: String, hint: String? = nil) -> Intent {
     .status(StatusLine(text: message, hint: hint))
   }
 }

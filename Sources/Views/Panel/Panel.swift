@@ -96,7 +96,7 @@ package struct PanelStatus {
   package var handlesEnter = false
 
   /// If set, the panel takes focus when it's the learner's turn, and the status line shows this text.
-  package var invitation: String?
+  package var actionPrompt: String?
 
   /// The argument of the `view` command that reproduces what the panel shows, for the `v` cycle.
   var viewArgument = ""

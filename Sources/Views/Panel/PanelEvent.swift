@@ -31,7 +31,7 @@ package enum PanelEvent: Sendable {
   /// The learner wants to continue. The lesson advances unless the panel has more of the page to show.
   case advance
   case hintRevealed
-  case stampsChanged(Stamps)
+  case stampsChanged(TimestampKind)
 
   /// Whether the event acts on the panel's content, so that the content has to be visible.
   var needsContent: Bool {
@@ -76,12 +76,12 @@ package enum PanelCommand: Hashable, Sendable {
   /// Claims how two named events are ordered.
   case labelEvents(EventLabel)
   /// Claims the order in which client operations took effect. An empty order starts the ordering exercise.
-  case order(GivenOrder)
+  case order(OrderClaim)
   /// Draws a snapshot's cut. Nil moves the current cut to the selected event.
   case snapshot(GlobalSnapshot?)
   case filter(EventFilter)
 
-  package var verb: ViewVerb {
+  package var commandName: ViewCommandName {
     switch self {
     case .scale: .scale
     case .label, .labelEvents: .label
@@ -99,10 +99,10 @@ package enum PanelCommand: Hashable, Sendable {
     case .labelEvents(let label): label.text
     case .order(let order): order.text
     case .snapshot(let snapshot): snapshot?.text ?? ""
-    case .filter(let filter): filter.words
+    case .filter(let filter): filter.arguments
     }
   }
 
   /// The panel that executes the command.
-  package var panel: PanelID? { PanelInfo.all.first { $0.commands.contains(verb) }?.id }
+  package var panel: PanelID? { PanelInfo.all.first { $0.commands.contains(commandName) }?.id }
 }

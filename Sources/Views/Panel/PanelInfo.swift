@@ -55,7 +55,7 @@ package struct PanelInfo: Sendable {
   package var keys: [PanelKey] = []
 
   /// The commands that arrive as `PanelEvent.command`, whichever panel has focus.
-  var commands: [ViewVerb] = []
+  var commands: [ViewCommandName] = []
 
   package static let all = panelTypes.map { $0.info }
 

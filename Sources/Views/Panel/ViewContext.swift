@@ -68,7 +68,7 @@ package struct ViewContext {
 
   var world: any World { session.world }
   var roster: Roster { session.world.roster }
-  var text: CommandText { session.text }
+  var commandText: CommandText { session.commandText }
 
   // Inlining this crashes the optimizer's CopyPropagation pass in Swift 6.3.1.
   @inline(never) var selectedNode: NodeID? { selection?.node }
@@ -82,7 +82,7 @@ package struct ViewContext {
   package var now: Instant { viewpoint.map { world.node($0).clock } ?? session.now }
 
   /// The viewpoint's clock, or nil if there's no viewpoint and the screen shows true time.
-  var localClock: OwnClock? { viewpoint.map { OwnClock(of: $0, in: world) } }
+  var localClock: ClockHistory? { viewpoint.map { ClockHistory(of: $0, in: world) } }
 
   /// The client operations that the viewpoint knows about.
   var history: [Operation] { world.history.filter { canSee($0.client) } }
@@ -96,7 +96,7 @@ package struct ViewContext {
   // MARK: The screen
 
   /// The panel that gets focus after something is selected.
-  package var home: PanelID { focus == .spaceTime && showsSpaceTime ? .spaceTime : stage }
+  package var homePanel: PanelID { focus == .spaceTime && showsSpaceTime ? .spaceTime : stage }
 
   /// Whether the space-time diagram is visible. In free play, it opens automatically if it fits.
   package var showsSpaceTime: Bool {
@@ -104,7 +104,7 @@ package struct ViewContext {
   }
 
   /// Whether the cluster and the space-time diagram fit on the screen together.
-  package var fitsBothDiagrams: Bool { ScreenLayout.holdsBoth(size, hasLesson: lesson != nil) }
+  package var fitsBothDiagrams: Bool { ScreenLayout.fitsBothDiagrams(size, hasLesson: lesson != nil) }
 
   /// The number of rows that Page Up and Page Down move in the panel that's handling an event.
   var pageHeight: Int { max(1, (rect?.height ?? 10) - 3) }
@@ -125,12 +125,14 @@ package struct ViewContext {
   }
 
   /// The footer item for the hint key, or an empty array if the page has no hints.
-  var hintKey: [(key: String, label: String)] { lesson?.page.hints.isEmpty == false ? [("H", "hint")] : [] }
+  var hintFooterItems: [(key: String, label: String)] {
+    lesson?.page.hints.isEmpty == false ? [("H", "hint")] : []
+  }
 }
 
 /// Receives progress from a slow search, and can cancel it.
 package protocol ProgressReporting: Sendable {
-  func begin(_ title: String)
+  func start(_ title: String)
 
   /// Records the completed fraction, from 0 to 1. Returns false if the work has been canceled.
   func report(_ fraction: Double) -> Bool

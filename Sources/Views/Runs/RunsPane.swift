@@ -12,17 +12,17 @@ struct RunsPane: Pane {
   var theme: Theme
   var isFocused: Bool
   /// Details of the selected run, shown below the table if there's space.
-  var about: [String] = []
+  var details: [String] = []
 
   /// The size that shows the whole table, including the border.
-  var wanted: Size {
+  var preferredSize: Size {
     let grid = RunGrid(columns: columns, rows: rows, width: .max)
     // Round the width up to a multiple of 4, so that a new value rarely shifts the neighboring panels.
     return Size((grid.width + 4 + 3) / 4 * 4, rows.count + 3)
   }
 
   /// The narrowest width that shows the whole table, with a single space between columns.
-  var leastWidth: Int { RunGrid(columns: columns, rows: rows, width: .max).width - columns.count + 4 }
+  var minWidth: Int { RunGrid(columns: columns, rows: rows, width: .max).width - columns.count + 4 }
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
@@ -35,13 +35,13 @@ struct RunsPane: Pane {
       canvas.clipped(to: inside) { canvas in
         draw(grid, on: &canvas, in: content)
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   /// Returns the first visible row, scrolled so that the selected one is in view.
   private func firstRow(of height: Int) -> Int {
-    let target = selected ?? rows.firstIndex(where: \.isPresent) ?? 0
+    let target = selected ?? rows.firstIndex(where: \.isCurrent) ?? 0
     return min(max(0, target - height + 1), max(0, rows.count - height))
   }
 
@@ -55,13 +55,13 @@ struct RunsPane: Pane {
   }
 
   private func frame(_ grid: RunGrid, _ rect: Rect) -> Frame {
-    let hiddenCount = columns.count - grid.shown
+    let hiddenCount = columns.count - grid.visibleCount
     let rowCount = rows.count == 1 ? "" : "\(rows.count)"
     let hiddenNote = "\(hiddenCount) more column\(hiddenCount == 1 ? "" : "s")"
     let right = hiddenCount > 0 ? hiddenNote : rowCount
-    let marker = String(Character(Glyph.selection.at(theme.glyphs)))
+    let marker = String(Character(Glyph.selection.scalar(for: theme.glyphs)))
     let legend = rows.count == 1 ? "b names it" : "\(marker) now"
-    let canCompare = selected.flatMap { rows[ifPresent: $0] }?.isPresent == false
+    let canCompare = selected.flatMap { rows[ifPresent: $0] }?.isCurrent == false
     let keyHint = canCompare ? "Enter compares" : "arrows choose"
     let note = isFocused && rows.count > 1 ? keyHint : legend
     return theme.frame("Runs", right: right, note: note, isFocused: isFocused)
@@ -75,28 +75,29 @@ struct RunsPane: Pane {
     for (index, row) in rows.enumerated().dropFirst(first).prefix(body.height) {
       let start = Point(body.x, body.y + index - first)
       let isSelected = isFocused && index == selected
-      var style = row.isPresent ? theme.style(.accent).adding(.bold) : .plain
+      var style = row.isCurrent ? theme.style(.accent).adding(.bold) : .plain
       if isSelected { style = theme.style(.selection) }
       let text =
-        (row.isPresent ? String(Character(Glyph.selection.at(theme.glyphs))) : " ") + grid.line(of: index)
+        (row.isCurrent ? String(Character(Glyph.selection.scalar(for: theme.glyphs))) : " ")
+        + grid.line(of: index)
       canvas.write(
         isSelected ? text.padded(to: body.width) : text, at: Point(start.x - 1, start.y), style: style)
-      if isSelected { canvas.rest(at: Point(start.x, start.y)) }
+      if isSelected { canvas.moveCursor(to: Point(start.x, start.y)) }
     }
-    drawAbout(on: &canvas, in: body.split(top: rows.count + 1).1)
+    drawDetails(on: &canvas, in: body.split(top: rows.count + 1).1)
   }
 
   /// Draws as much of the details as fits. A narrow pane omits them, because the commands would be cut off.
-  private func drawAbout(on canvas: inout Canvas, in area: Rect) {
-    guard area.height >= 3, area.width >= 36, !about.isEmpty else { return }
-    let isTruncated = about.count > area.height
-    for (index, line) in about.prefix(isTruncated ? area.height - 1 : area.height).enumerated() {
+  private func drawDetails(on canvas: inout Canvas, in area: Rect) {
+    guard area.height >= 3, area.width >= 36, !details.isEmpty else { return }
+    let isTruncated = details.count > area.height
+    for (index, line) in details.prefix(isTruncated ? area.height - 1 : area.height).enumerated() {
       let commandStyle = line.hasPrefix("≠") ? theme.style(.waiting) : .plain
       let style = index == 0 ? theme.style(.accent) : commandStyle
       canvas.write([Span(line, style)], at: Point(area.x, area.y + index), width: area.width)
     }
     if isTruncated {
-      let message = "and \(about.count - area.height + 1) more"
+      let message = "and \(details.count - area.height + 1) more"
       canvas.write([Span(message, theme.style(.muted))], at: Point(area.x, area.maxY - 1), width: area.width)
     }
   }
@@ -113,16 +114,16 @@ struct RunGrid {
     var isNumber: Bool
   }
 
-  private var all: [Column]
+  private var allColumns: [Column]
   /// The number of columns that fit, not counting the row names.
-  private(set) var shown: Int
+  private(set) var visibleCount: Int
 
   /// - Parameter heading: the heading above the row names.
   init(_ heading: String = "run", columns: [String], rows: [RunTable.Row], width maxWidth: Int) {
     let names = Column(
       heading: heading, cells: rows.map(\.name),
       width: max(heading.columns, rows.map(\.name.columns).max() ?? 0), isNumber: false)
-    all =
+    allColumns =
       [names]
       + columns.enumerated().map { index, heading in
         let values = rows.map { index < $0.values.count ? $0.values[index] : .none }
@@ -131,33 +132,35 @@ struct RunGrid {
           heading: heading, cells: cells, width: max(heading.columns, cells.map(\.columns).max() ?? 1),
           isNumber: values.allSatisfy(\.isNumber))
       }
-    shown = columns.count
+    visibleCount = columns.count
     // Shrink the widest text columns first, then the gaps, and finally drop columns from the right.
     while width > maxWidth,
-      let index = all.indices.filter({ all[$0].width > Self.least && !all[$0].isNumber })
-        .max(by: { all[$0].width < all[$1].width })
+      let index = allColumns.indices.filter({
+        allColumns[$0].width > Self.minColumnWidth && !allColumns[$0].isNumber
+      })
+      .max(by: { allColumns[$0].width < allColumns[$1].width })
     {
-      all[index].width -= 1
+      allColumns[index].width -= 1
     }
     if width > maxWidth { gap = 1 }
-    while width > maxWidth, shown > 0 { shown -= 1 }
+    while width > maxWidth, visibleCount > 0 { visibleCount -= 1 }
   }
 
   /// Text columns aren't truncated below this width.
-  private static let least = 8
+  private static let minColumnWidth = 8
   /// The number of spaces between columns.
   private var gap = 2
 
   /// The total width of the visible columns, including the gaps.
-  var width: Int { all.prefix(shown + 1).map(\.width).reduce(0, +) + shown * gap }
+  var width: Int { allColumns.prefix(visibleCount + 1).map(\.width).reduce(0, +) + visibleCount * gap }
 
   /// Returns a formatted row, or the headings if `row` is nil.
   func line(of row: Int?) -> String {
-    all.prefix(shown + 1).enumerated().map { index, column in
-      let text = (row.map { column.cells[$0] } ?? column.heading).fitted(to: column.width)
+    allColumns.prefix(visibleCount + 1).enumerated().map { index, column in
+      let text = (row.map { column.cells[$0] } ?? column.heading).truncated(to: column.width)
       let padding = String(repeating: " ", count: max(0, column.width - text.columns))
       if column.isNumber { return padding + text }
-      return index == shown ? text : text + padding
+      return index == visibleCount ? text : text + padding
     }.joined(separator: String(repeating: " ", count: gap))
   }
 
@@ -166,13 +169,13 @@ struct RunGrid {
     switch value {
     case .none: "-"
     case .bool(let isTrue): isTrue ? "yes" : "no"
-    case .number(let number): hundredths(number)
-    default: brief(value)
+    case .number(let number): formatDecimal(number)
+    default: abbreviated(value)
     }
   }
 
   /// Formats a number with up to two decimal places.
-  private static func hundredths(_ number: Double) -> String {
+  private static func formatDecimal(_ number: Double) -> String {
     guard number.magnitude < 1e12 else { return Value.number(number).description }
     let scaled = Int((number * 100).rounded())
     let fraction = scaled.magnitude % 100

@@ -19,13 +19,13 @@ struct RunsPanel: Panel {
   /// The table's rows at one moment. Computing them scans the whole run, which is too slow for every frame.
   private struct Cache: Sendable {
     let generation: Int
-    let events: Int
+    let eventCount: Int
     let now: Instant
     let bookmarks: [String]
     let rows: [RunTable.Row]
 
     func isValid(for session: Session) -> Bool {
-      generation == session.generation && events == session.world.eventCount && now == session.now
+      generation == session.generation && eventCount == session.world.eventCount && now == session.now
         && bookmarks == session.bookmarks.map(\.name)
     }
   }
@@ -46,7 +46,7 @@ struct RunsPanel: Panel {
   }
 
   private func selectedRow(_ rows: [RunTable.Row]) -> Int {
-    (selected ?? rows.firstIndex(where: \.isPresent) ?? 0).clamped(toLast: rows.count - 1)
+    (selected ?? rows.firstIndex(where: \.isCurrent) ?? 0).clamped(toLast: rows.count - 1)
   }
 
   /// Evaluates the lesson's columns, or the default ones, for any runs that were bookmarked since last time.
@@ -54,17 +54,17 @@ struct RunsPanel: Panel {
     let lessonColumns = context.lesson?.columns ?? []
     // Skip the work unless the table is visible or the lesson defines columns for it.
     guard !lessonColumns.isEmpty || isFocused(in: context) || isOpen(in: context) else { return }
-    let defaultColumns = table.columns.isEmpty ? RunColumn.usual(of: context.world) : table.columns
-    table.follow(context.session, columns: lessonColumns.isEmpty ? defaultColumns : lessonColumns)
+    let defaultColumns = table.columns.isEmpty ? RunColumn.defaults(for: context.world) : table.columns
+    table.update(from: context.session, columns: lessonColumns.isEmpty ? defaultColumns : lessonColumns)
     if isOpen(in: context), cache?.isValid(for: context.session) != true {
       let session = context.session
       cache = Cache(
-        generation: session.generation, events: session.world.eventCount, now: session.now,
+        generation: session.generation, eventCount: session.world.eventCount, now: session.now,
         bookmarks: session.bookmarks.map(\.name), rows: table.rows(of: session))
     }
     guard !context.isPlaying, isOpen(in: context) else { return }
     let pane = pane(in: context, Theme())
-    preferredSize = PreferredSize(size: pane.wanted, minimumWidth: pane.leastWidth)
+    preferredSize = PreferredSize(size: pane.preferredSize, minimumWidth: pane.minWidth)
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
@@ -75,15 +75,15 @@ struct RunsPanel: Panel {
     let rows = tableRows(of: context.session)
     let selected = selectedRow(rows)
     var pane = RunsPane(
-      columns: table.columns.map(\.name), rows: context.isRunUndecided ? rows.map(undecided) : rows,
+      columns: table.columns.map(\.name), rows: context.isRunUndecided ? rows.map(maskingBooleans) : rows,
       selected: selected, theme: theme, isFocused: isFocused)
-    if rows.indices.contains(selected) { pane.about = about(rows[selected], in: context) }
+    if rows.indices.contains(selected) { pane.details = details(rows[selected], in: context) }
     return pane
   }
 
   /// Replaces the current run's yes-or-no values with question marks, because they can still change.
-  private func undecided(_ row: RunTable.Row) -> RunTable.Row {
-    guard row.isPresent else { return row }
+  private func maskingBooleans(_ row: RunTable.Row) -> RunTable.Row {
+    guard row.isCurrent else { return row }
     var row = row
     row.values = row.values.map { if case .bool = $0 { .text("?") } else { $0 } }
     return row
@@ -91,25 +91,25 @@ struct RunsPanel: Panel {
 
   /// Lists a run's commands under a heading such as `alone: 5.000 s, 3 commands`, and marks the ones that
   /// differ from the current run.
-  private func about(_ row: RunTable.Row, in context: ViewContext) -> [String] {
+  private func details(_ row: RunTable.Row, in context: ViewContext) -> [String] {
     let session = context.session
-    guard let run = row.isPresent ? session.run : session.bookmark(named: row.name) else { return [] }
+    guard let run = row.isCurrent ? session.run : session.bookmark(named: row.name) else { return [] }
     let currentCommands = session.run.scenario.script + session.run.commands
     let commands = run.scenario.script + run.commands
     let count = commands.count == 1 ? "1 command" : "\(commands.count) commands"
-    let end = row.isPresent ? session.end : run.end.instant
+    let end = row.isCurrent ? session.end : run.end.instant
     func line(_ command: Timed<Command>, _ marker: String) -> String {
-      let time = clock(command.position.instant)
+      let time = timestampText(command.position.instant)
       return marker + String(repeating: " ", count: max(0, 8 - time.columns)) + time + "  "
-        + context.text.print(command.content)
+        + context.commandText.print(command.content)
     }
     let lines = commands.suffix(Self.commandLimit).map { command in
-      line(command, row.isPresent || currentCommands.contains(command) ? " " : "≠")
+      line(command, row.isCurrent || currentCommands.contains(command) ? " " : "≠")
     }
     let onlyInCurrent =
-      row.isPresent ? [] : currentCommands.suffix(Self.commandLimit).filter { !commands.contains($0) }
+      row.isCurrent ? [] : currentCommands.suffix(Self.commandLimit).filter { !commands.contains($0) }
     let heading = onlyInCurrent.isEmpty ? [] : ["Only in \(session.name), the current run:"]
-    return ["\(row.name): \(clock(end)) s, \(count)"] + lines + heading
+    return ["\(row.name): \(timestampText(end)) s, \(count)"] + lines + heading
       + onlyInCurrent.map { line($0, "≠") }
   }
 
@@ -119,7 +119,7 @@ struct RunsPanel: Panel {
     return ["Runs:"]
       + pane.rows.map { row in
         let cells = zip(pane.columns, row.values).map { "\($0) \(RunGrid.cell($1))" }
-        return "- \(row.name)\(row.isPresent ? " (now)" : ""): \(cells.joined(separator: ", "))"
+        return "- \(row.name)\(row.isCurrent ? " (now)" : ""): \(cells.joined(separator: ", "))"
       }
   }
 
@@ -127,7 +127,8 @@ struct RunsPanel: Panel {
 
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
     switch event {
-    case .show: return [.say("Your runs. Select one with up and down, then press Enter to compare it.")]
+    case .show:
+      return [.showMessage("Your runs. Select one with up and down, then press Enter to compare it.")]
     case .move(let move) where move.isVertical:
       let current = selectedRow(tableRows(of: context.session))
       return select(current + move.step, in: context)
@@ -144,21 +145,23 @@ struct RunsPanel: Panel {
     guard !rows.isEmpty else { return [] }
     selected = index.clamped(toLast: rows.count - 1)
     guard let row = rows[ifPresent: index] else {
-      return [.say(index < 0 ? "This is the first run." : "This is the last run.")]
+      return [.showMessage(index < 0 ? "This is the first run." : "This is the last run.")]
     }
-    if row.isPresent { return [.say("\(row.name) is the current run.")] }
-    return [.say("Enter compares \(row.name) with \(context.session.name), the current run.")]
+    if row.isCurrent { return [.showMessage("\(row.name) is the current run.")] }
+    return [.showMessage("Enter compares \(row.name) with \(context.session.name), the current run.")]
   }
 
   private func compareSelected(in context: ViewContext) -> [Intent] {
     let rows = tableRows(of: context.session)
     let current = context.session.name
     guard let row = rows[ifPresent: selectedRow(rows)] else { return [] }
-    if !row.isPresent, row.name != current { return [.compare(row.name, with: current)] }
-    if rows.count == 1 { return [.say("There's only one run so far. Press b to name it, then try another.")] }
-    if row.isPresent {
-      return [.say("This is the current run. Use up and down to select another one to compare.")]
+    if !row.isCurrent, row.name != current { return [.compare(row.name, with: current)] }
+    if rows.count == 1 {
+      return [.showMessage("There's only one run so far. Press b to name it, then try another.")]
     }
-    return [.say("The current run has the same name. Press b to rename it.")]
+    if row.isCurrent {
+      return [.showMessage("This is the current run. Use up and down to select another one to compare.")]
+    }
+    return [.showMessage("The current run has the same name. Press b to rename it.")]
   }
 }

@@ -27,12 +27,12 @@ struct SettingsPanel: Panel {
   private static func metrics(in context: ViewContext) -> [String] {
     let metricNames = context.world.schema.metrics.map(\.name)
     return names(in: context).filter(metricNames.contains).map {
-      "\($0) \(brief(context.world.global($0) ?? .none))"
+      "\($0) \(abbreviated(context.world.global($0) ?? .none))"
     }
   }
 
-  private static func sentence(of setting: ParameterSchema) -> String {
-    "\(setting.name): \(setting.sentence)."
+  private static func summary(of setting: ParameterSchema) -> String {
+    "\(setting.name): \(setting.summary)."
   }
 
   mutating func refresh(in context: ViewContext) {
@@ -58,19 +58,21 @@ struct SettingsPanel: Panel {
         let isSelected = isFocused && index == selected
         let start = Point(cell.x, cell.y)
         let value = isSelected ? "< \(setting.value) >" : "  \(setting.value)"
-        let text = " \(setting.name.padded(to: grid.nameWidth)) \(value)".fitted(to: cell.width)
+        let text = " \(setting.name.padded(to: grid.nameWidth)) \(value)".truncated(to: cell.width)
         let style = setting.value == .bool(false) ? theme.style(.muted) : .plain
         canvas.write(
           text.padded(to: cell.width), at: start, style: isSelected ? theme.style(.selection) : style)
-        if isSelected { canvas.rest(at: start) }
+        if isSelected { canvas.moveCursor(to: start) }
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   func describe(in context: ViewContext) -> [String] {
     guard isOpen(in: context) else { return [] }
-    let settings = Self.settings(in: context).map { "- \($0.name) \($0.value) (\($0.range)): \($0.sentence)" }
+    let settings = Self.settings(in: context).map {
+      "- \($0.name) \($0.value) (\($0.rangeText)): \($0.summary)"
+    }
     return ["Settings (change one with set NAME VALUE):"] + settings + Self.metrics(in: context)
   }
 
@@ -79,7 +81,7 @@ struct SettingsPanel: Panel {
     if !context.isAtPlayEnd { footer += [("space", "play"), (">", "+1 s")] }
     if context.lesson != nil { footer.append(("enter", "next")) }
     footer += [("?", "help"), ("q", "quit")]
-    return PanelStatus(footer: footer, invitation: Self.settings(in: context).first.map(Self.sentence))
+    return PanelStatus(footer: footer, actionPrompt: Self.settings(in: context).first.map(Self.summary))
   }
 
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
@@ -96,15 +98,15 @@ struct SettingsPanel: Panel {
   private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
     let settings = Self.settings(in: context)
     guard let index = settings.indices.cycle(from: selected, by: move.isVertical ? move.step : 0) else {
-      return [.say("This system has no settings.")]
+      return [.showMessage("This system has no settings.")]
     }
     selected = index
     let setting = settings[index]
-    if move.isVertical { return [.say(Self.sentence(of: setting))] }
+    if move.isVertical { return [.showMessage(Self.summary(of: setting))] }
     guard let value = setting.stepped(by: move.step) else {
-      return [.say("\(setting.name) takes \(setting.range).")]
+      return [.showMessage("\(setting.name) takes \(setting.rangeText).")]
     }
-    return [.set(parameter: setting.name, to: value, confirmation: Self.sentence(of: setting))]
+    return [.set(parameter: setting.name, to: value, confirmation: Self.summary(of: setting))]
   }
 
   private mutating func select(at point: Point, in context: ViewContext) -> [Intent] {
@@ -115,30 +117,30 @@ struct SettingsPanel: Panel {
       return []
     }
     selected = index
-    return [.say(Self.sentence(of: settings[index]))]
+    return [.showMessage(Self.summary(of: settings[index]))]
   }
 
   /// Lays out the settings in as many columns as fit, scrolled so that the selected one is in view.
   private struct Grid {
     let nameWidth: Int
-    private let room: Rect
-    private let width: Int
-    private let count: Int
-    private let first: Int
+    private let area: Rect
+    private let columnWidth: Int
+    private let capacity: Int
+    private let firstVisible: Int
 
     init(_ settings: [ParameterSchema], selected: Int, in area: Rect) {
-      self.room = area
+      self.area = area
       nameWidth = settings.map(\.name.columns).max() ?? 0
-      width = max(1, min(area.width, nameWidth + 18))
-      count = max(0, area.width / width * area.height)
-      first = max(0, selected - count + 1)
+      columnWidth = max(1, min(area.width, nameWidth + 18))
+      capacity = max(0, area.width / columnWidth * area.height)
+      firstVisible = max(0, selected - capacity + 1)
     }
 
     /// Returns the area of the setting at an index, or nil if it's scrolled out of view.
     func cell(of index: Int) -> Rect? {
-      guard (0..<count).contains(index - first) else { return nil }
-      let (column, row) = (index - first).quotientAndRemainder(dividingBy: room.height)
-      return Rect(x: room.x + column * width, y: room.y + row, width: width, height: 1)
+      guard (0..<capacity).contains(index - firstVisible) else { return nil }
+      let (column, row) = (index - firstVisible).quotientAndRemainder(dividingBy: area.height)
+      return Rect(x: area.x + column * columnWidth, y: area.y + row, width: columnWidth, height: 1)
     }
   }
 }

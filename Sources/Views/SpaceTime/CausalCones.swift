@@ -11,9 +11,9 @@ package struct CausalCones: Sendable {
   private var event: TraceEvent?
   private var generation = -1
   /// The earliest trace index that has been added to the past.
-  private var first = 0
+  private var pastStart = 0
   /// The next trace index to add to the future.
-  private var next = 0
+  private var futureEnd = 0
 
   package init() {}
 
@@ -22,56 +22,56 @@ package struct CausalCones: Sendable {
     /// The trace indices of the events in the cone.
     private(set) var events: Set<Int> = []
     /// The time at which the cone first reaches each node, going away from the event.
-    private(set) var entries: [NodeID: Instant] = [:]
+    private(set) var entryTimes: [NodeID: Instant] = [:]
     private var messages: Set<MessageName> = []
     /// The kind of event through which a message brings the cone to another node: the send for the past, and
     /// the receive for the future.
-    private let entrance: TraceView.Kind
+    private let entryKind: TraceView.Kind
 
-    init(_ entrance: TraceView.Kind) { self.entrance = entrance }
+    init(_ entrance: TraceView.Kind) { self.entryKind = entrance }
     func contains(_ index: Int) -> Bool { events.contains(index) }
 
-    fileprivate mutating func begin(with event: TraceEvent) {
-      if let node = event.node, entries[node] == nil { entries[node] = event.time }
-      let exit: TraceView.Kind = entrance == .send ? .receive : .send
+    fileprivate mutating func spread(from event: TraceEvent) {
+      if let node = event.node, entryTimes[node] == nil { entryTimes[node] = event.time }
+      let exit: TraceView.Kind = entryKind == .send ? .receive : .send
       if event.kind == exit, let message = event.message { messages.insert(message.original) }
     }
 
     fileprivate mutating func add(_ event: TraceEvent) {
-      guard event.isCounted, isReached(event) else { return }
+      guard event.ticksLogicalClock, isReached(event) else { return }
       events.insert(event.index)
-      begin(with: event)
+      spread(from: event)
     }
 
     private func isReached(_ event: TraceEvent) -> Bool {
-      if let node = event.node, entries[node] != nil { return true }
-      guard event.kind == entrance, let message = event.message else { return false }
+      if let node = event.node, entryTimes[node] != nil { return true }
+      guard event.kind == entryKind, let message = event.message else { return false }
       return messages.contains(message.original)
     }
   }
 
   /// Adds any new events to the future, or starts over if the event or the generation has changed.
-  package mutating func follow(_ event: TraceEvent, in world: any World, generation: Int) {
+  package mutating func update(for event: TraceEvent, in world: any World, generation: Int) {
     if event != self.event || generation != self.generation {
       self = CausalCones()
       self.event = event
       self.generation = generation
-      first = event.index
-      next = event.index + 1
-      past.begin(with: event)
-      future.begin(with: event)
+      pastStart = event.index
+      futureEnd = event.index + 1
+      past.spread(from: event)
+      future.spread(from: event)
     }
-    while next < world.traceCount {
-      future.add(world.traceEvent(next))
-      next += 1
+    while futureEnd < world.traceCount {
+      future.add(world.traceEvent(futureEnd))
+      futureEnd += 1
     }
   }
 
   /// Extends the past back to a trace index.
   mutating func extend(backTo index: Int, in world: any World) {
-    while first > index {
-      first -= 1
-      past.add(world.traceEvent(first))
+    while pastStart > index {
+      pastStart -= 1
+      past.add(world.traceEvent(pastStart))
     }
   }
 }

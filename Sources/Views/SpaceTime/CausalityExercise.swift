@@ -13,14 +13,14 @@ struct CausalityExercise: Sendable {
 
   /// Picks an event, or unpicks it if it's already A.
   mutating func pick(_ event: TraceEvent, in world: any World) -> Intent {
-    if isSolved || picks.count == 2 || picks.contains(where: { world.present($0) == nil }) { picks = [] }
+    if isSolved || picks.count == 2 || picks.contains(where: { world.ifInTrace($0) == nil }) { picks = [] }
     isSolved = false
     if picks.contains(event) {
       picks = []
-      return .say("Event unpicked.")
+      return .showMessage("Event unpicked.")
     }
     picks.append(event)
-    return .say(
+    return .showMessage(
       picks.count == 1
         ? "That's A. Pick B with the arrows and Enter, then say which came first."
         : "Is A before B, after B, or are they concurrent? 1 before, 2 after, 3 concurrent.")
@@ -31,7 +31,7 @@ struct CausalityExercise: Sendable {
     let names = [label.first, label.second]
     for name in names {
       guard let node = context.roster.id(named: name.node) else {
-        return unknownName("No node or client is named", name.node, among: context.roster.names)
+        return unknownNameMessage("No node or client is named", name.node, among: context.roster.names)
       }
       guard context.canSee(node) else {
         return "\(name.node) is hidden in this node's view. Press V to switch."
@@ -53,40 +53,42 @@ struct CausalityExercise: Sendable {
   ///
   /// - Parameter lessonEvents: the events that the page asks about.
   mutating func answer(
-    _ order: CausalOrder, stamps: Stamps, asked: EventFinder, in context: ViewContext
+    _ order: CausalOrder, stamps: TimestampKind, lessonEvents: EventFinder, in context: ViewContext
   ) -> [Intent] {
     let world = context.world
-    let picks = picks.compactMap(world.present)
+    let picks = picks.compactMap(world.ifInTrace)
     guard picks.count == 2 else {
-      return [.say("Pick two events first (t, arrows, Enter), or name them: label n1 3 n2 5 before.")]
+      return [.showMessage("Pick two events first (t, arrows, Enter), or name them: label n1 3 n2 5 before.")]
     }
     let causality = Causality(world, from: picks[0].index, to: picks[1].index)
     let actualOrder = causality.order(picks[0].index, picks[1].index)
     isSolved = order == actualOrder
     var intents: [Intent] = []
     if let first = world.name(of: picks[0]), let second = world.name(of: picks[1]) {
-      intents.append(.note(.label(EventLabel(first, second, order))))
+      intents.append(.record(.label(EventLabel(first, second, order))))
     }
     let reason = reason(for: actualOrder, picks, causality, stamps: stamps, in: context)
-    guard isSolved else { return intents + [.say("No: \(reason)", hint: StatusHint.labelsAgain)] }
-    let aside = areAsked(picks, asked, in: context) ? "" : " The page asks about other events."
-    return intents + [.say("Right: \(reason)\(aside)")]
+    guard isSolved else { return intents + [.showMessage("No: \(reason)", hint: StatusHint.labelAgain)] }
+    let aside = matchesLesson(picks, lessonEvents, in: context) ? "" : " The page asks about other events."
+    return intents + [.showMessage("Right: \(reason)\(aside)")]
   }
 
   /// Returns whether each pick has the same node and time as an event that the page asks about. Returns true
   /// if the page doesn't ask about any.
-  private func areAsked(_ picks: [TraceEvent], _ lessonEvents: EventFinder, in context: ViewContext) -> Bool {
+  private func matchesLesson(_ picks: [TraceEvent], _ lessonEvents: EventFinder, in context: ViewContext)
+    -> Bool
+  {
     // The finder is only kept current while the diagram is visible.
     var finder = lessonEvents
-    finder.follow(
-      context.world, names: context.lesson?.layout.events ?? [], generation: context.session.generation)
+    finder.update(
+      from: context.world, names: context.lesson?.layout.events ?? [], generation: context.session.generation)
     let events = finder.events.compactMap { $0 }
     return events.isEmpty
       || picks.allSatisfy { pick in events.contains { $0.node == pick.node && $0.time == pick.time } }
   }
 
   private func reason(
-    for order: CausalOrder, _ picks: [TraceEvent], _ causality: Causality, stamps: Stamps,
+    for order: CausalOrder, _ picks: [TraceEvent], _ causality: Causality, stamps: TimestampKind,
     in context: ViewContext
   ) -> String {
     guard order != .concurrent else {
@@ -103,7 +105,7 @@ struct CausalityExercise: Sendable {
       let node = first.node.map(context.roster.name) ?? "it"
       return "\(conclusion): both happened on \(node), one after the other."
     }
-    let messages = chain.prefix(3).map(context.text.print).joined(separator: ", then ")
+    let messages = chain.prefix(3).map(context.commandText.print).joined(separator: ", then ")
     let more = chain.count > 3 ? " and \(chain.count - 3) more" : ""
     let (from, to) = order == .before ? ("A", "B") : ("B", "A")
     return

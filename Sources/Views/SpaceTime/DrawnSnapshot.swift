@@ -18,14 +18,14 @@ package struct DrawnSnapshot: Sendable {
   }
 
   /// Returns the snapshot, or nil if any of its events has been undone or rewound.
-  package func shown(in world: any World) -> DrawnSnapshot? {
-    events.allSatisfy { world.present($0) != nil } ? self : nil
+  package func ifValid(in world: any World) -> DrawnSnapshot? {
+    events.allSatisfy { world.ifInTrace($0) != nil } ? self : nil
   }
 }
 
 extension World {
   /// Returns the event if it's still in the trace, or nil if it has been undone or rewound.
-  package func present(_ event: TraceEvent) -> TraceEvent? {
+  package func ifInTrace(_ event: TraceEvent) -> TraceEvent? {
     event.index < traceCount && traceEvent(event.index) == event ? event : nil
   }
 }
@@ -36,20 +36,21 @@ extension SpaceTimePicture {
   func drawSnapshot(on canvas: inout Canvas) {
     guard let snapshot = pane.snapshot else { return }
     let times = snapshot.content.times
-    let straightPosition = (times.map(scale.place).max() ?? 0) + 1
+    let straightPosition = (times.map(scale.timePosition).max() ?? 0) + 1
     let style = theme.style(snapshot.content.isConsistent ? .good : .bad).adding(.bold)
     var cells: [Point] = []
     for (node, time) in times.enumerated() {
       guard let lane = scale.lane(of: NodeID(node)) else { continue }
-      let next = chronicle.events.first { $0.node == NodeID(node) && $0.time > time }
-      if pane.drawsSnapshot { run(lane, scale.start, min(time, scale.end), heavy, style, &canvas) }
+      let next = window.events.first { $0.node == NodeID(node) && $0.time > time }
+      if pane.isSnapshotMode { fillLane(lane, scale.start, min(time, scale.end), thickLine, style, &canvas) }
       let position = max(
-        scale.place(time) + 1,
-        min(straightPosition, next.map { scale.place($0.time) - 1 } ?? straightPosition))
+        scale.timePosition(time) + 1,
+        min(straightPosition, next.map { scale.timePosition($0.time) - 1 } ?? straightPosition))
       cells.append(
-        scale.isVertical ? Point(scale.line(lane), position) : Point(position, scale.line(lane)))
+        scale.isVertical
+          ? Point(scale.lanePosition(lane), position) : Point(position, scale.lanePosition(lane)))
     }
-    var layers = LineLayers(scale.room, theme.glyphs)
+    var layers = LineLayers(scale.area, theme.glyphs)
     // Draw the line twice, one dot apart, so that it's thicker than a message.
     for shift in 0...1 {
       layers.add(
@@ -58,8 +59,8 @@ extension SpaceTimePicture {
             ? Point(cell.x * 2, cell.y * 4 + 1 + shift) : Point(cell.x * 2 + shift, cell.y * 4 + 1)
         }, style)
     }
-    layers.draw(on: &canvas, last: [])
-    for cell in cells where scale.room.contains(cell) {
+    layers.draw(on: &canvas, backgroundStyles: [])
+    for cell in cells where scale.area.contains(cell) {
       canvas[cell] = Cell(scale.isVertical ? "━" : "┃", style)
     }
   }

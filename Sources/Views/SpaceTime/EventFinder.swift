@@ -7,29 +7,31 @@ package struct EventFinder: Sendable {
   private(set) var names: [EventName] = []
   /// The event for each name, or nil if it hasn't happened yet.
   package private(set) var events: [TraceEvent?] = []
-  private var counts: [Int] = []
-  private var count = 0
+  private var eventsPerNode: [Int] = []
+  private var processedCount = 0
   private var generation = -1
 
   package init() {}
 
   /// Scans any new events, or starts over if the names or the generation have changed.
-  package mutating func follow(_ world: any World, names: [EventName], generation: Int) {
+  package mutating func update(from world: any World, names: [EventName], generation: Int) {
     if generation != self.generation || names != self.names {
       self = EventFinder()
       self.names = names
       self.generation = generation
       events = names.map { _ in nil }
-      counts = Array(repeating: 0, count: world.roster.count)
+      eventsPerNode = Array(repeating: 0, count: world.roster.count)
     }
     guard events.contains(where: { $0 == nil }) else { return }
-    while count < world.traceCount {
-      let event = world.traceEvent(count)
-      count += 1
-      guard event.isCounted, let node = event.node, counts.indices.contains(node.index) else { continue }
-      counts[node.index] += 1
+    while processedCount < world.traceCount {
+      let event = world.traceEvent(processedCount)
+      processedCount += 1
+      guard event.ticksLogicalClock, let node = event.node, eventsPerNode.indices.contains(node.index) else {
+        continue
+      }
+      eventsPerNode[node.index] += 1
       for (index, name) in names.enumerated()
-      where name.number == counts[node.index] && world.roster.id(named: name.node) == node {
+      where name.number == eventsPerNode[node.index] && world.roster.id(named: name.node) == node {
         events[index] = event
       }
     }

@@ -5,8 +5,8 @@ import TUI
 struct LineLayers {
   private let rect: Rect
   private let glyphs: GlyphLevel
-  private var dots: [(style: Style, dots: DotCanvas)] = []
-  private var strokes: [(style: Style, cells: [(point: Point, symbol: Unicode.Scalar)])] = []
+  private var dotLayers: [(style: Style, dots: DotCanvas)] = []
+  private var strokeLayers: [(style: Style, cells: [(point: Point, symbol: Unicode.Scalar)])] = []
 
   init(_ rect: Rect, _ glyphs: GlyphLevel) {
     self.rect = rect
@@ -16,27 +16,27 @@ struct LineLayers {
   /// Adds a polyline. The points are in braille dots, of which a cell has 2 across and 4 down.
   mutating func add(_ points: [Point], _ style: Style) {
     guard glyphs == .braille else {
-      stroke(points.map { Point($0.x >> 1, $0.y >> 2) }, style)
+      addStrokes(points.map { Point($0.x >> 1, $0.y >> 2) }, style)
       return
     }
-    let layer = dots.firstIndex { $0.style == style } ?? dots.count
-    if layer == dots.count { dots.append((style, DotCanvas(rect, glyphs: glyphs))) }
-    for (from, to) in zip(points, points.dropFirst()) { dots[layer].dots.line(from: from, to: to) }
+    let layer = dotLayers.firstIndex { $0.style == style } ?? dotLayers.count
+    if layer == dotLayers.count { dotLayers.append((style, DotCanvas(rect, glyphs: glyphs))) }
+    for (from, to) in zip(points, points.dropFirst()) { dotLayers[layer].dots.addLine(from: from, to: to) }
   }
 
-  private mutating func stroke(_ cells: [Point], _ style: Style) {
-    let layer = strokes.firstIndex { $0.style == style } ?? strokes.count
-    if layer == strokes.count { strokes.append((style, [])) }
+  private mutating func addStrokes(_ cells: [Point], _ style: Style) {
+    let layer = strokeLayers.firstIndex { $0.style == style } ?? strokeLayers.count
+    if layer == strokeLayers.count { strokeLayers.append((style, [])) }
     for (from, to) in zip(cells, cells.dropFirst()) {
       let line = Self.line(from, to)
       for (index, cell) in line.enumerated() where rect.contains(cell) {
-        strokes[layer].cells.append((cell, Self.sign(index, in: line)))
+        strokeLayers[layer].cells.append((cell, Self.symbol(index, in: line)))
       }
     }
   }
 
   /// Returns the character for the segment from a cell to the next. The last cell repeats the previous one.
-  private static func sign(_ index: Int, in line: [Point]) -> Unicode.Scalar {
+  private static func symbol(_ index: Int, in line: [Point]) -> Unicode.Scalar {
     let first = min(index, line.count - 2)
     guard first >= 0 else { return "│" }
     let dx = line[first + 1].x - line[first].x
@@ -60,12 +60,12 @@ struct LineLayers {
 
   /// Draws the lines on empty cells only, so the layers whose styles are in `backgroundStyles`, which are
   /// drawn last, appear to be behind the others.
-  func draw(on canvas: inout Canvas, last: [Style]) {
+  func draw(on canvas: inout Canvas, backgroundStyles: [Style]) {
     for isBackground in [false, true] {
-      for layer in dots where last.contains(layer.style) == isBackground {
+      for layer in dotLayers where backgroundStyles.contains(layer.style) == isBackground {
         layer.dots.draw(on: &canvas, style: layer.style)
       }
-      for layer in strokes where last.contains(layer.style) == isBackground {
+      for layer in strokeLayers where backgroundStyles.contains(layer.style) == isBackground {
         for (point, symbol) in layer.cells where canvas[point].scalar == " " {
           canvas[point] = Cell(symbol, layer.style)
         }

@@ -5,11 +5,11 @@ import Wording
 
 /// A snapshot that the learner draws as a line across the space-time diagram.
 struct SnapshotExercise: Sendable {
-  private var drawn: DrawnSnapshot?
+  private var drawnSnapshot: DrawnSnapshot?
 
   /// Returns whether the page is about snapshots, so that the diagram shows what one contains.
   static func isOnPage(in context: ViewContext) -> Bool {
-    let allowed = context.lesson?.page.allowed?.commands ?? []
+    let allowed = context.lesson?.page.activity?.commands ?? []
     return allowed.contains("snapshot") && !allowed.contains("label")
   }
 
@@ -19,15 +19,15 @@ struct SnapshotExercise: Sendable {
   }
 
   /// Returns the line, unless its events have been undone or rewound.
-  func line(in world: any World) -> DrawnSnapshot? { drawn?.shown(in: world) }
+  func line(in world: any World) -> DrawnSnapshot? { drawnSnapshot?.ifValid(in: world) }
 
   /// Draws a snapshot, and reports whether it's consistent.
   mutating func draw(_ snapshot: GlobalSnapshot, in context: ViewContext) -> [Intent] {
     guard let line = DrawnSnapshot(snapshot, in: context.world) else {
-      return [.say(Self.problem(snapshot, in: context.world))]
+      return [.showMessage(Self.errorMessage(snapshot, in: context.world))]
     }
-    drawn = line
-    return [.pause, .note(.snapshot(snapshot)), .say(Self.sentence(line.content, in: context))]
+    drawnSnapshot = line
+    return [.pause, .record(.snapshot(snapshot)), .showMessage(Self.feedback(line.content, in: context))]
   }
 
   /// Moves the line to just after an event on that event's node. A new line starts out straight.
@@ -35,17 +35,17 @@ struct SnapshotExercise: Sendable {
     let world = context.world
     guard let name = world.name(of: event), world.roster.nodes.contains(name.node),
       var snapshot = line(in: world)?.snapshot ?? GlobalSnapshot(at: event.time, in: world)
-    else { return [.say("A snapshot only covers nodes, and this event belongs to a client.")] }
+    else { return [.showMessage("A snapshot only covers nodes, and this event belongs to a client.")] }
     snapshot.move(to: name)
     return draw(snapshot, in: context)
   }
 
   /// Explains why a snapshot doesn't fit the run.
-  private static func problem(_ snapshot: GlobalSnapshot, in world: any World) -> String {
+  private static func errorMessage(_ snapshot: GlobalSnapshot, in world: any World) -> String {
     let nodes = world.roster.nodes
     let names = snapshot.events.map(\.node)
     if let unknown = names.first(where: { !nodes.contains($0) }) {
-      return unknownName("No node is called", unknown, among: nodes)
+      return unknownNameMessage("No node is called", unknown, among: nodes)
     }
     if let missing = nodes.first(where: { name in !names.contains(name) }) {
       return "A snapshot needs one event per node: \(missing) is missing."
@@ -57,18 +57,18 @@ struct SnapshotExercise: Sendable {
   }
 
   /// Describes whether a snapshot is consistent, and totals the system's conserved quantity in it.
-  private static func sentence(_ content: GlobalSnapshot.Content, in context: ViewContext) -> String {
+  private static func feedback(_ content: GlobalSnapshot.Content, in context: ViewContext) -> String {
     var verdict =
       content.span == .zero
       ? "This state really occurred." : "This state never occurred, but it could have."
-    if let message = content.effectWithoutCause {
+    if let message = content.orphanMessage {
       let from = context.roster.name(message.from)
       let to = context.roster.name(message.to)
       verdict =
-        "Inconsistent: \(to) has received \(context.text.print(message)), but \(from) hasn't sent it yet."
+        "Inconsistent: \(to) has received \(context.commandText.print(message)), but \(from) hasn't sent it yet."
     }
-    guard let name = context.world.schema.description.conserved else { return verdict }
-    let parts = "\(content.held) on the nodes + \(content.moving) in flight"
+    guard let name = context.world.schema.description.conservedQuantity else { return verdict }
+    let parts = "\(content.amountOnNodes) on the nodes + \(content.amountInFlight) in flight"
     return "\(verdict) \(parts) = \(content.total) \(name)."
   }
 }

@@ -10,32 +10,32 @@ struct SpaceTimeEvents {
       case received(Int)
       case lost(LossReason)
       /// In flight, and due to arrive unless something stops it.
-      case flying(due: Instant)
+      case inFlight(due: Instant)
       case held, clogged, blocked(due: Instant)
       /// Waiting to be processed, because the receiver is busy or delivery is manual.
       case waiting
     }
 
     var name: MessageName
-    var start: Instant
+    var startTime: Instant
     /// The trace index of the send, or nil if it's outside the range that was read.
-    var sent: Int?
-    var finish: Instant
+    var sendIndex: Int?
+    var endTime: Instant
     var end: End
     /// The fraction of the distance covered, from 0 to 1.
     var progress = 1.0
     /// The intervals during which the message was held, each with its progress at the time.
-    var stops: [(from: Instant, to: Instant, progress: Double)] = []
+    var holds: [(from: Instant, to: Instant, progress: Double)] = []
 
     /// Whether the message was lost as it was sent, or soon after.
-    var isLostEarly: Bool { if case .lost = end { progress <= Self.early } else { false } }
+    var isLostEarly: Bool { if case .lost = end { progress <= Self.earlyLossProgress } else { false } }
 
     /// The progress at which a message is drawn if it's lost as soon as it's sent.
-    static let early = 0.3
+    static let earlyLossProgress = 0.3
   }
 
   /// An interval during which a node is crashed or frozen.
-  struct Pause: Equatable {
+  struct Outage: Equatable {
     var node: NodeID
     var from: Instant
     /// When the node resumed, or nil if it hasn't yet.
@@ -45,7 +45,7 @@ struct SpaceTimeEvents {
 
   private(set) var events: [TraceEvent] = []
   private(set) var arrows: [Arrow] = []
-  private(set) var pauses: [Pause] = []
+  private(set) var outages: [Outage] = []
 
   /// The maximum number of events to read within the window.
   static let limit = 1200
@@ -58,27 +58,27 @@ struct SpaceTimeEvents {
     let last = world.firstTraceIndex(after: end)
     let first = max(world.firstTraceIndex(after: start - .microseconds(1)), last - Self.limit)
     let records = (max(0, first - Self.margin)..<min(count, last + Self.margin)).map(world.traceEvent)
-    events = records.filter { (first..<last).contains($0.index) && $0.isCounted }
+    events = records.filter { (first..<last).contains($0.index) && $0.ticksLogicalClock }
     if let viewpoint {
       events.removeAll { $0.node != viewpoint }
       return
     }
     let holds = readCommands(world, since: start)
-    readArrows(records, world, isCut: last + Self.margin < count)
+    readArrows(records, world, isTruncated: last + Self.margin < count)
     for index in arrows.indices {
-      arrows[index].stops = holds.filter { $0.name == arrows[index].name }.compactMap { hold in
-        stop(hold.from, hold.to, on: arrows[index], now: world.now)
+      arrows[index].holds = holds.filter { $0.name == arrows[index].name }.compactMap { hold in
+        holdInterval(hold.from, hold.to, on: arrows[index], now: world.now)
       }
     }
   }
 
   // MARK: Messages
 
-  private mutating func readArrows(_ records: [TraceEvent], _ world: any World, isCut: Bool) {
+  private mutating func readArrows(_ records: [TraceEvent], _ world: any World, isTruncated: Bool) {
     var sends: [MessageName: TraceEvent] = [:]
     var sentNames: [MessageName] = []
     var accountedFor: Set<MessageName> = []
-    let flights = world.flights
+    let flights = world.inFlightMessages
     for event in records {
       guard let name = event.message else { continue }
       let send = sends[name.original]
@@ -91,17 +91,18 @@ struct SpaceTimeEvents {
         guard let send else { continue }
         arrows.append(
           Arrow(
-            name: name, start: send.time, sent: send.index, finish: event.time, end: .received(event.index)))
+            name: name, startTime: send.time, sendIndex: send.index, endTime: event.time,
+            end: .received(event.index)))
       case .lost:
         accountedFor.insert(name)
         guard let send else { continue }
-        let delay = Self.usual(name, world)
+        let delay = Self.typicalDelay(name, world)
         let fraction = Double((event.time - send.time).inMicroseconds) / Double(max(1, delay))
         arrows.append(
           Arrow(
-            name: name, start: send.time, sent: send.index, finish: event.time,
-            end: .lost(world.traceLine(event.index).loss ?? .chance),
-            progress: min(0.85, max(Arrow.early, fraction))))
+            name: name, startTime: send.time, sendIndex: send.index, endTime: event.time,
+            end: .lost(world.traceView(event.index).lossReason ?? .random),
+            progress: min(0.85, max(Arrow.earlyLossProgress, fraction))))
       default: break
       }
     }
@@ -109,48 +110,50 @@ struct SpaceTimeEvents {
       accountedFor.insert(flight.name)
       arrows.append(arrow(flight, sends[flight.name.original], world))
     }
-    guard !isCut else { return }
+    guard !isTruncated else { return }
     for name in sentNames where !accountedFor.contains(name) {
       guard let send = sends[name] else { continue }
-      let arrival = send.time + .microseconds(Self.usual(name, world))
+      let arrival = send.time + .microseconds(Self.typicalDelay(name, world))
       arrows.append(
         Arrow(
-          name: name, start: send.time, sent: send.index, finish: min(arrival, world.now), end: .waiting))
+          name: name, startTime: send.time, sendIndex: send.index, endTime: min(arrival, world.now),
+          end: .waiting))
     }
   }
 
   private func arrow(_ flight: MessageView, _ send: TraceEvent?, _ world: any World) -> Arrow {
     var arrow = Arrow(
-      name: flight.name, start: send?.time ?? flight.sent, sent: send?.index, finish: world.now, end: .held,
+      name: flight.name, startTime: send?.time ?? flight.sentAt, sendIndex: send?.index, endTime: world.now,
+      end: .held,
       progress: flight.progress)
     if flight.isClogged {
       arrow.end = .clogged
       arrow.progress = 0.15
-      arrow.stops = [(arrow.start, world.now, 0.15)]
-    } else if flight.isReady {
-      let arrival = arrow.start + .microseconds(Self.usual(flight.name, world))
+      arrow.holds = [(arrow.startTime, world.now, 0.15)]
+    } else if flight.isAwaitingDelivery {
+      let arrival = arrow.startTime + .microseconds(Self.typicalDelay(flight.name, world))
       arrow.end = .waiting
-      arrow.finish = min(arrival, world.now)
+      arrow.endTime = min(arrival, world.now)
     } else if let due = flight.due {
-      arrow.end = flight.willBeBlocked ? .blocked(due: due) : .flying(due: due)
+      arrow.end = flight.willBeBlocked ? .blocked(due: due) : .inFlight(due: due)
     }
     return arrow
   }
 
   /// Returns the typical delay of a message's link under the current settings, in microseconds.
-  private static func usual(_ name: MessageName, _ world: any World) -> Int64 {
+  private static func typicalDelay(_ name: MessageName, _ world: any World) -> Int64 {
     max(1, world.link(from: name.from, to: name.to).delay.typical)
   }
 
   /// Returns where along its arrow a message was held, assuming a constant speed before and after. Returns
   /// nil if the hold didn't start while the message was in flight.
-  private func stop(_ from: Instant, _ to: Instant?, on arrow: Arrow, now: Instant) -> (
+  private func holdInterval(_ from: Instant, _ to: Instant?, on arrow: Arrow, now: Instant) -> (
     from: Instant, to: Instant, progress: Double
   )? {
-    guard from >= arrow.start, from <= arrow.finish else { return nil }
-    let end = min(to ?? now, arrow.finish)
-    let movingTime = (arrow.finish - arrow.start).inMicroseconds - (end - from).inMicroseconds
-    let timeBeforeHold = Double((from - arrow.start).inMicroseconds)
+    guard from >= arrow.startTime, from <= arrow.endTime else { return nil }
+    let end = min(to ?? now, arrow.endTime)
+    let movingTime = (arrow.endTime - arrow.startTime).inMicroseconds - (end - from).inMicroseconds
+    let timeBeforeHold = Double((from - arrow.startTime).inMicroseconds)
     if case .held = arrow.end { return (from, end, arrow.progress) }
     return (from, end, movingTime > 0 ? min(1, timeBeforeHold / Double(movingTime)) * arrow.progress : 0)
   }
@@ -168,7 +171,7 @@ struct SpaceTimeEvents {
     let count = world.landmarkCount
     for landmark in max(0, count - Self.commandLimit)..<count {
       let index = world.landmark(landmark)
-      let line = world.traceLine(index)
+      let line = world.traceView(index)
       guard let fault = line.fault else { continue }
       switch fault {
       case .hold(let name): holds.append((name, line.time, nil))
@@ -176,37 +179,37 @@ struct SpaceTimeEvents {
         if let openHold = holds.lastIndex(where: { $0.name == name && $0.to == nil }) {
           holds[openHold].to = line.time
         }
-      default: note(fault, at: line.time, now: world.now)
+      default: recordOutage(fault, at: line.time, now: world.now)
       }
     }
-    pauses.removeAll { ($0.to ?? start) < start }
+    outages.removeAll { ($0.to ?? start) < start }
     return holds
   }
 
-  private mutating func note(_ fault: Fault, at time: Instant, now: Instant) {
+  private mutating func recordOutage(_ fault: Fault, at time: Instant, now: Instant) {
     switch fault {
     case .crash(let node, _):
-      if let index = current(node), pauses[index].isCrash { return }
-      end(node, at: time)
-      pauses.append(Pause(node: node, from: time, to: nil, isCrash: true))
+      if let index = ongoingOutage(node), outages[index].isCrash { return }
+      endOutage(of: node, at: time)
+      outages.append(Outage(node: node, from: time, to: nil, isCrash: true))
     case .freeze(let node, let length):
-      guard current(node) == nil else { return }
+      guard ongoingOutage(node) == nil else { return }
       let thaw = length.map { time + $0 }
-      pauses.append(
-        Pause(node: node, from: time, to: thaw.flatMap { $0 <= now ? $0 : nil }, isCrash: false))
-    case .restart(let node), .thaw(let node): end(node, at: time)
+      outages.append(
+        Outage(node: node, from: time, to: thaw.flatMap { $0 <= now ? $0 : nil }, isCrash: false))
+    case .restart(let node), .thaw(let node): endOutage(of: node, at: time)
     default: break
     }
   }
 
   /// Returns the index of a node's ongoing outage, if it has one.
-  private func current(_ node: NodeID) -> Int? { pauses.lastIndex { $0.node == node && $0.to == nil } }
+  private func ongoingOutage(_ node: NodeID) -> Int? { outages.lastIndex { $0.node == node && $0.to == nil } }
 
-  private mutating func end(_ node: NodeID, at time: Instant) {
-    if let index = current(node) {
-      pauses[index].to = time
-    } else if let index = pauses.lastIndex(where: { $0.node == node && ($0.to ?? time) > time }) {
-      pauses[index].to = time
+  private mutating func endOutage(of node: NodeID, at time: Instant) {
+    if let index = ongoingOutage(node) {
+      outages[index].to = time
+    } else if let index = outages.lastIndex(where: { $0.node == node && ($0.to ?? time) > time }) {
+      outages[index].to = time
     }
   }
 }

@@ -5,42 +5,48 @@ import Wording
 /// The text on a space-time diagram: message labels, timestamps and the time axis.
 extension SpaceTimePicture {
   /// Draws the markers' symbols. This comes before any text, so that labels are placed around them.
-  func drawSigns(on canvas: inout Canvas) {
-    for marker in marks {
-      guard let symbol = marker.sign else { continue }
-      canvas[marker.place] = Cell(symbol, marker.style)
-      canvas.write(marker.tail, at: Point(marker.place.x + 1, marker.place.y), style: marker.style)
+  func drawMarkerSymbols(on canvas: inout Canvas) {
+    for marker in markers {
+      guard let symbol = marker.symbol else { continue }
+      canvas[marker.point] = Cell(symbol, marker.style)
+      canvas.write(marker.countText, at: Point(marker.point.x + 1, marker.point.y), style: marker.style)
     }
   }
 
   /// Draws the message labels wherever there's free space.
   func drawLabels(on canvas: inout Canvas) {
     // Messages in flight or in an unusual state get the first pick of the free space.
-    let notable = marks.filter { $0.sign != nil || $0.labels.count > 1 }
-    let ordinary = marks.filter { $0.sign == nil && $0.labels.count == 1 }
-    for marker in notable + pauseMarks() + ordinary.suffix(60) {
-      if let (label, start) = place(of: marker, canvas) {
+    let notable = markers.filter { $0.symbol != nil || $0.labels.count > 1 }
+    let ordinary = markers.filter { $0.symbol == nil && $0.labels.count == 1 }
+    for marker in notable + outageMarkers() + ordinary.suffix(60) {
+      if let (label, start) = fittingLabel(for: marker, canvas) {
         canvas.write(label, at: start, style: marker.style)
       }
     }
   }
 
   /// Returns the first of a marker's labels that fits somewhere, and where it starts.
-  private func place(of marker: Mark, _ canvas: Canvas) -> (label: String, start: Point)? {
+  private func fittingLabel(for marker: Marker, _ canvas: Canvas) -> (label: String, start: Point)? {
     for label in marker.labels {
-      for anchor in [marker.place] + marker.others {
-        if let start = place(of: label, beside: anchor, marker.tail.columns, canvas) { return (label, start) }
+      for anchor in [marker.point] + marker.alternativePoints {
+        if let start = labelStart(for: label, beside: anchor, marker.countText.columns, canvas) {
+          return (label, start)
+        }
       }
     }
     // A label that reports an unusual state is important enough to cover part of another message's line.
-    let isUnusual = marker.sign.map { $0 != "●" } ?? (marker.labels.count > 1)
+    let isUnusual = marker.symbol.map { $0 != "●" } ?? (marker.labels.count > 1)
     guard let label = marker.labels.last, isUnusual else { return nil }
-    let starts = ([marker.place] + marker.others).map { Point($0.x + 2 + marker.tail.columns, $0.y) }
-    return starts.first { isOpen($0, label.columns, canvas) }.map { (label, $0) }
+    let starts = ([marker.point] + marker.alternativePoints).map {
+      Point($0.x + 2 + marker.countText.columns, $0.y)
+    }
+    return starts.first { canOverwrite($0, label.columns, canvas) }.map { (label, $0) }
   }
 
   /// Finds a spot next to `point` where a label is closer to it than to anything else.
-  private func place(of label: String, beside point: Point, _ suffixWidth: Int, _ canvas: Canvas) -> Point? {
+  private func labelStart(for label: String, beside point: Point, _ suffixWidth: Int, _ canvas: Canvas)
+    -> Point?
+  {
     let width = label.columns
     let rightStarts = [0, -1, 1].map { Point(point.x + 2 + suffixWidth, point.y + $0) }
     let leftStarts = [0, -1, 1].map { Point(point.x - width - 1, point.y + $0) }
@@ -52,13 +58,13 @@ extension SpaceTimePicture {
   }
 
   /// Returns the `down` and `frozen` labels for vertical lanes. Horizontal lanes have them inline.
-  private func pauseMarks() -> [Mark] {
+  private func outageMarkers() -> [Marker] {
     guard scale.isVertical else { return [] }
-    return chronicle.pauses.compactMap { outage in
+    return window.outages.compactMap { outage in
       guard let lane = scale.lane(of: outage.node), outage.from < scale.end else { return nil }
       let point = scale.cell(max(outage.from, scale.start), lane)
-      return Mark(
-        place: point, sign: nil, labels: [outage.isCrash ? "down" : "frozen"],
+      return Marker(
+        point: point, symbol: nil, labels: [outage.isCrash ? "down" : "frozen"],
         style: theme.style(outage.isCrash ? .bad : .waiting))
     }
   }
@@ -69,66 +75,67 @@ extension SpaceTimePicture {
     guard pane.stamps != .none, pane.viewpoint == nil else { return }
     // Highlighted events go first, then the rest from newest to oldest. Recent events matter most, and when
     // several share a cell, the last one has the timestamp that outgoing messages carry.
-    let highlighted = chronicle.events.filter { rank($0.index) > 2 }
-    let others = scale.step >= 2 ? chronicle.events.reversed().filter { rank($0.index) <= 2 } : []
+    let highlighted = window.events.filter { priority($0.index) > 2 }
+    let others = scale.laneSpacing >= 2 ? window.events.reversed().filter { priority($0.index) <= 2 } : []
     var stampedCells: Set<Point> = []
     for event in highlighted + others {
-      guard let node = event.node, let lane = scale.lane(of: node), scale.shows(event.time),
+      guard let node = event.node, let lane = scale.lane(of: node), scale.contains(event.time),
         let text = pane.stamp(event)
       else { continue }
       let point = scale.cell(event.time, lane)
-      let isHighlighted = rank(event.index) > 2
+      let isHighlighted = priority(event.index) > 2
       guard stampedCells.insert(point).inserted || isHighlighted else { continue }
-      let candidates = starts(of: text.columns, at: point, lane, isLoud: isHighlighted)
+      let candidates = stampStarts(width: text.columns, at: point, lane, isHighlighted: isHighlighted)
       if let start = candidates.first(where: { isFree($0, text.columns, canvas) })
-        ?? candidates.first(where: { isOpen($0, text.columns, canvas) })
-        ?? (isHighlighted ? candidates.first(where: scale.room.contains) : nil)
+        ?? candidates.first(where: { canOverwrite($0, text.columns, canvas) })
+        ?? (isHighlighted ? candidates.first(where: scale.area.contains) : nil)
       {
-        canvas.write(text, at: start, style: isHighlighted ? pane.current : theme.style(.muted))
+        canvas.write(text, at: start, style: isHighlighted ? pane.selectedStyle : theme.style(.muted))
       }
     }
   }
 
   /// Returns the possible starting points for a timestamp, best first: next to the lane, and centered on the
   /// event or shifted by a cell or two.
-  private func starts(of width: Int, at point: Point, _ lane: Int, isLoud: Bool) -> [Point] {
+  private func stampStarts(width: Int, at point: Point, _ lane: Int, isHighlighted: Bool) -> [Point] {
     if scale.isVertical { return [Point(point.x + 2, point.y), Point(point.x - 1 - width, point.y)] }
     // When two lanes have only one row between them, that row belongs to the upper lane.
-    let isCrowded = lane > 0 && point.y - scale.line(lane - 1) < 3
+    let isCrowded = lane > 0 && point.y - scale.lanePosition(lane - 1) < 3
     let bothSides = lane == 0 ? [-1, 1] : [1, -1]
-    let rows = isCrowded || (scale.step < 3 && !isLoud) ? [1] : bothSides
+    let rows = isCrowded || (scale.laneSpacing < 3 && !isHighlighted) ? [1] : bothSides
     let candidates = [0, -1, 1, -2].flatMap { shift in
       rows.map { row in
         let left = point.x - width / 2 + shift
-        let clampedLeft = min(max(left, scale.room.x), scale.room.maxX - width)
-        return Point(isLoud ? clampedLeft : left, point.y + row)
+        let clampedLeft = min(max(left, scale.area.x), scale.area.maxX - width)
+        return Point(isHighlighted ? clampedLeft : left, point.y + row)
       }
     }
-    guard isCrowded, isLoud, point.y + 1 >= scale.room.maxY else { return candidates }
+    guard isCrowded, isHighlighted, point.y + 1 >= scale.area.maxY else { return candidates }
     // The bottom lane has no row below it, so put the timestamp on the lane itself.
     return [Point(point.x + 1, point.y), Point(point.x - width, point.y)]
   }
 
   /// Returns whether text would touch no other text, and cover nothing but the now line and at most two cells
   /// of message lines.
-  private func isOpen(_ start: Point, _ width: Int, _ canvas: Canvas) -> Bool {
+  private func canOverwrite(_ start: Point, _ width: Int, _ canvas: Canvas) -> Bool {
     guard isInside(start, width) else { return false }
     let cells = (start.x..<start.x + width).map { canvas[Point($0, start.y)].scalar }
     let neighbors = [start.x - 1, start.x + width].map { canvas[Point($0, start.y)].scalar }
-    return cells.allSatisfy { $0 == " " || isPresent($0) || isDot($0) } && cells.count(where: isDot) <= 2
-      && neighbors.allSatisfy { $0 == " " || isPresent($0) || isDot($0) || $0 == "─" }
+    return cells.allSatisfy { $0 == " " || isNowLine($0) || isMessageLine($0) }
+      && cells.count(where: isMessageLine) <= 2
+      && neighbors.allSatisfy { $0 == " " || isNowLine($0) || isMessageLine($0) || $0 == "─" }
   }
 
-  private func isPresent(_ symbol: Unicode.Scalar) -> Bool { symbol == (scale.isVertical ? "╌" : "┊") }
+  private func isNowLine(_ symbol: Unicode.Scalar) -> Bool { symbol == (scale.isVertical ? "╌" : "┊") }
 
-  private func isDot(_ symbol: Unicode.Scalar) -> Bool {
+  private func isMessageLine(_ symbol: Unicode.Scalar) -> Bool {
     (0x2800...0x28FF).contains(symbol.value) || symbol == "╱" || symbol == "╲"
       || symbol == "│" && !scale.isVertical
   }
 
   private func isInside(_ start: Point, _ width: Int) -> Bool {
-    start.x >= scale.room.x && start.x + width <= scale.room.maxX && start.y >= scale.room.y
-      && start.y < scale.room.maxY
+    start.x >= scale.area.x && start.x + width <= scale.area.maxX && start.y >= scale.area.y
+      && start.y < scale.area.maxY
   }
 
   /// Returns whether the cells for some text are empty, along with a margin `before` and `after` it.
@@ -137,7 +144,7 @@ extension SpaceTimePicture {
   ) -> Bool {
     guard isInside(start, width) else { return false }
     return (start.x - before..<start.x + width + after).allSatisfy { x in
-      x < scale.room.x || x >= scale.room.maxX || canvas[Point(x, start.y)].scalar == " "
+      x < scale.area.x || x >= scale.area.maxX || canvas[Point(x, start.y)].scalar == " "
     }
   }
 
@@ -145,25 +152,26 @@ extension SpaceTimePicture {
 
   func drawAxis(on canvas: inout Canvas, in rect: Rect) {
     let muted = theme.style(.muted)
-    let cells = Int64(scale.isVertical ? scale.room.height : scale.room.width)
-    let minStep = scale.perCell * (scale.isVertical ? 4 : 12)
+    let cells = Int64(scale.isVertical ? scale.area.height : scale.area.width)
+    let minStep = scale.microsecondsPerCell * (scale.isVertical ? 4 : 12)
     let steps: [Int64] = (0...10).flatMap { power -> [Int64] in
       let unit = (0..<power).reduce(Int64(1)) { total, _ in total * 10 }
       return [unit, 2 * unit, 5 * unit]
     }
     let step = steps.first { $0 >= minStep } ?? minStep
-    let nowPosition = min(scale.place(now), scale.isVertical ? scale.room.maxY - 1 : rect.maxX)
+    let nowPosition = min(scale.timePosition(now), scale.isVertical ? scale.area.maxY - 1 : rect.maxX)
     let digits = step >= 1000 ? 3 : 6
     var time = (scale.start.microseconds + step - 1) / step * step
-    while time < scale.start.microseconds + scale.perCell * cells {
+    while time < scale.start.microseconds + scale.microsecondsPerCell * cells {
       let instant = Instant(microseconds: time)
       time += step
-      let position = scale.place(instant)
-      let label = stamp(pane.own?.reading(at: instant) ?? instant, digits)
+      let position = scale.timePosition(instant)
+      let label = axisLabel(pane.localClock?.reading(at: instant) ?? instant, digits)
       if scale.isVertical {
         // Skip labels that would collide with the marker for the current time.
         if abs(position - nowPosition) > 1 {
-          canvas.write(label.fitted(to: scale.room.x - rect.x - 1), at: Point(rect.x, position), style: muted)
+          canvas.write(
+            label.truncated(to: scale.area.x - rect.x - 1), at: Point(rect.x, position), style: muted)
         }
       } else if position + label.columns <= rect.maxX,
         position + label.columns < nowPosition - label.columns - 5
@@ -177,27 +185,27 @@ extension SpaceTimePicture {
 
   /// Marks the current time on the axis, or points toward it if it's out of view.
   private func drawNow(on canvas: inout Canvas, in rect: Rect) {
-    let position = scale.place(now)
-    let accent = pane.current
-    let time = clock(pane.own?.reading(at: now) ?? now)
+    let position = scale.timePosition(now)
+    let accent = pane.selectedStyle
+    let time = timestampText(pane.localClock?.reading(at: now) ?? now)
     if scale.isVertical {
-      let row = min(position, scale.room.maxY - 1)
-      let pointer = scale.shows(now) ? "now►" : "now▼"
-      canvas.write(pointer.fitted(to: scale.room.x - rect.x), at: Point(rect.x, row), style: accent)
+      let row = min(position, scale.area.maxY - 1)
+      let pointer = scale.contains(now) ? "now►" : "now▼"
+      canvas.write(pointer.truncated(to: scale.area.x - rect.x), at: Point(rect.x, row), style: accent)
       return
     }
-    let label = scale.shows(now) ? "▲ now \(time)" : "now \(time) ►"
-    if scale.shows(now), position + label.columns <= rect.maxX {
+    let label = scale.contains(now) ? "▲ now \(time)" : "now \(time) ►"
+    if scale.contains(now), position + label.columns <= rect.maxX {
       canvas.write(label, at: Point(position, rect.maxY - 1), style: accent)
     } else {
-      let text = scale.shows(now) ? "now \(time) ▲" : label
-      let end = scale.shows(now) ? position + 1 : rect.maxX
+      let text = scale.contains(now) ? "now \(time) ▲" : label
+      let end = scale.contains(now) ? position + 1 : rect.maxX
       canvas.write(text, at: Point(max(rect.x, end - text.columns), rect.maxY - 1), style: accent)
     }
   }
 
-  private func stamp(_ instant: Instant, _ digits: Int) -> String {
-    if digits == 3 { return clock(instant) }
+  private func axisLabel(_ instant: Instant, _ digits: Int) -> String {
+    if digits == 3 { return timestampText(instant) }
     let fraction = String(instant.microseconds % 1_000_000 + 1_000_000).dropFirst()
     return "\(instant.microseconds / 1_000_000).\(fraction)"
   }

@@ -12,49 +12,49 @@ package struct SpaceTimePane: Pane {
   /// The trace indices of up to two events being compared, labeled A and B.
   package var picks: [Int]
   /// Whether the learner is being asked how A and B are ordered.
-  package var asks: Bool
+  package var awaitsAnswer: Bool
   /// The node to center on if not all lanes fit.
   package var node: NodeID?
   /// If set, only this node's events are shown.
   package var viewpoint: NodeID?
   /// The viewpoint's clock, or nil to show true time.
-  package var own: OwnClock?
-  package var wish = TimeScale.Wish()
+  package var localClock: ClockHistory?
+  package var scaleOptions = TimeScale.Options()
   /// The events that the lesson asks about, labeled a, b and so on. An entry is nil if it isn't visible.
-  package var asked: [TraceEvent?] = []
+  package var lessonEvents: [TraceEvent?] = []
   /// The snapshot that the learner has drawn, if any.
   package var snapshot: DrawnSnapshot?
   /// Whether the page asks for a snapshot, in which case causal cones aren't shown.
-  package var drawsSnapshot = false
+  package var isSnapshotMode = false
   package var isFocused: Bool
   /// The kind of timestamp to show next to events.
-  package var stamps = Stamps.lamport
+  package var stamps = TimestampKind.lamport
   /// The source of vector timestamps.
-  package var log = StampLog()
+  package var stampLog = StampLog()
   /// The selected event's causal cones, as far as they've been computed.
   package var cones = CausalCones()
   /// The session's generation, which tells whether `cones` is stale.
   package var generation = 0
 
   package init(
-    _ world: any World, theme: Theme, selected: Int? = nil, picks: [Int] = [], asks: Bool = false,
+    _ world: any World, theme: Theme, selected: Int? = nil, picks: [Int] = [], awaitsAnswer: Bool = false,
     node: NodeID? = nil, viewpoint: NodeID? = nil, isTurned: Bool = false, isFocused: Bool = false
   ) {
     self.world = world
     self.theme = theme
     self.selected = selected
     self.picks = picks
-    self.asks = asks
+    self.awaitsAnswer = awaitsAnswer
     self.node = node
     self.viewpoint = viewpoint
     self.isFocused = isFocused
-    wish.isTurned = isTurned
-    wish.isFoggy = viewpoint != nil
+    scaleOptions.isTurned = isTurned
+    scaleOptions.hasViewpoint = viewpoint != nil
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
-      let (area, legend) = places(in: rect)
+      let (area, legend) = areas(in: rect)
       let scale = scale(in: area)
       frame(scale).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       if area.width >= 12, area.height >= 3, !scale.lanes.isEmpty {
@@ -64,28 +64,28 @@ package struct SpaceTimePane: Pane {
         }
         drawLegend(on: &canvas, in: legend)
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
   /// Returns the event that's drawn at a point.
   package func event(at point: Point, in rect: Rect) -> TraceEvent? {
-    let (area, _) = places(in: rect)
+    let (area, _) = areas(in: rect)
     let scale = scale(in: area)
     guard area.width >= 12, area.height >= 3, !scale.lanes.isEmpty else { return nil }
     return SpaceTimePicture(self, scale).event(at: point)
   }
 
   /// Returns the areas of the diagram and of its legend, which is empty unless an event is selected.
-  func places(in rect: Rect) -> (diagram: Rect, legend: Rect) {
+  func areas(in rect: Rect) -> (diagram: Rect, legend: Rect) {
     let inside = rect.inset(by: 1)
     let area = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
-    if chosen != nil, area.height >= 8 { return area.split(bottom: 1) }
+    if selectedEvent != nil, area.height >= 8 { return area.split(bottom: 1) }
     return (area, Rect(x: 0, y: 0, width: 0, height: 0))
   }
 
   /// The selected event, if it's still in the trace and visible from the viewpoint.
-  var chosen: TraceEvent? {
+  var selectedEvent: TraceEvent? {
     guard let selected, (0..<world.traceCount).contains(selected) else { return nil }
     let event = world.traceEvent(selected)
     return viewpoint == nil || event.node == viewpoint ? event : nil
@@ -94,13 +94,13 @@ package struct SpaceTimePane: Pane {
   /// Returns an event's causal cones, with the past extended back to the trace index `first`.
   func cones(of event: TraceEvent, backTo first: Int?) -> CausalCones {
     var cones = cones
-    cones.follow(event, in: world, generation: generation)
+    cones.update(for: event, in: world, generation: generation)
     cones.extend(backTo: first ?? event.index, in: world)
     return cones
   }
 
   package func scale(in area: Rect) -> TimeScale {
-    TimeScale(world, in: area, focus: chosen?.node ?? node, wish)
+    TimeScale(world, in: area, focus: selectedEvent?.node ?? node, scaleOptions)
   }
 
   private func frame(_ scale: TimeScale) -> Frame {
@@ -109,11 +109,12 @@ package struct SpaceTimePane: Pane {
     let title = viewpoint.map { "Space-time · what \(world.roster.name($0)) saw" } ?? "Space-time"
     var note = ""
     if isFocused {
-      note = asks ? "A and B: 1 before · 2 after · 3 concurrent" : "arrows event · enter pick · ( ) scale"
-      if drawsSnapshot { note = "arrows event · enter puts the line after it · ( ) scale" }
+      note =
+        awaitsAnswer ? "A and B: 1 before · 2 after · 3 concurrent" : "arrows event · enter pick · ( ) scale"
+      if isSnapshotMode { note = "arrows event · enter puts the line after it · ( ) scale" }
     }
     let hiddenCount = world.roster.count - scale.lanes.count
-    let right = "time \(arrow) \(brief(.microseconds(scale.perCell)))/\(cell)"
+    let right = "time \(arrow) \(abbreviated(.microseconds(scale.microsecondsPerCell)))/\(cell)"
     return theme.frame(
       title, right: hiddenCount > 0 ? "\(hiddenCount) more · \(right)" : right, note: note,
       isFocused: isFocused)
@@ -121,29 +122,30 @@ package struct SpaceTimePane: Pane {
 
   /// Draws a description of the selected event and a key to the symbols.
   private func drawLegend(on canvas: inout Canvas, in rect: Rect) {
-    guard let event = chosen, !rect.isEmpty else { return }
+    guard let event = selectedEvent, !rect.isEmpty else { return }
     let muted = theme.style(.muted)
-    let sentence = world.traceLine(event.index).sentence
-    let stamp = stampWords(event).map { " · \($0)" } ?? ""
+    let sentence = world.traceView(event.index).sentence
+    let stamp = labeledStamp(event).map { " · \($0)" } ?? ""
     let summary = " \(sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence)\(stamp)"
-    if drawsSnapshot {
-      let text = summary.fitted(to: rect.width - 1)
-      canvas.write([Span("◆", current), Span(text)], at: Point(rect.x, rect.y), width: rect.width)
+    if isSnapshotMode {
+      let text = summary.truncated(to: rect.width - 1)
+      canvas.write([Span("◆", selectedStyle), Span(text)], at: Point(rect.x, rect.y), width: rect.width)
       return
     }
     let key = [
-      Span("■", past), Span(" past  ", muted), Span("►", future), Span(" future  ", muted), Span("○", muted),
+      Span("■", pastStyle), Span(" past  ", muted), Span("►", futureStyle), Span(" future  ", muted),
+      Span("○", muted),
       Span(" concurrent", muted),
     ]
     let keyWidth = key.map(\.text.columns).reduce(0, +)
     let summaryWidth = rect.width - keyWidth - 3
     if summaryWidth >= 14 {
       canvas.write(
-        [Span("◆", current), Span(summary.fitted(to: summaryWidth))], at: Point(rect.x, rect.y),
+        [Span("◆", selectedStyle), Span(summary.truncated(to: summaryWidth))], at: Point(rect.x, rect.y),
         width: summaryWidth + 1)
       canvas.write(key, at: Point(rect.maxX - keyWidth, rect.y), width: keyWidth)
     } else {
-      canvas.write([Span("◆ this  ", current)] + key, at: Point(rect.x, rect.y), width: rect.width)
+      canvas.write([Span("◆ this  ", selectedStyle)] + key, at: Point(rect.x, rect.y), width: rect.width)
     }
   }
 
@@ -153,16 +155,16 @@ package struct SpaceTimePane: Pane {
     return switch stamps {
     case .none: nil
     case .lamport: "\(event.lamport)"
-    case .vector: log.stamp(of: event).map { brief(.clock($0)) }
+    case .vector: stampLog.stamp(of: event).map { abbreviated(.clock($0)) }
     }
   }
 
   /// Returns the timestamp with the kind of clock, such as `Lamport 7`.
-  package func stampWords(_ event: TraceEvent) -> String? {
+  package func labeledStamp(_ event: TraceEvent) -> String? {
     stamp(event).map { (stamps == .lamport ? "Lamport " : "vector ") + $0 }
   }
 
-  var past: Style { theme.style(.accent) }
-  var future: Style { theme.style(.good) }
-  var current: Style { theme.style(.accent).adding(.bold) }
+  var pastStyle: Style { theme.style(.accent) }
+  var futureStyle: Style { theme.style(.good) }
+  var selectedStyle: Style { theme.style(.accent).adding(.bold) }
 }

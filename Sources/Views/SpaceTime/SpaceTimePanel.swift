@@ -34,11 +34,11 @@ struct SpaceTimePanel: Panel {
   private var playheadAtSelection: Playhead?
   private(set) var causality = CausalityExercise()
   private var snapshot = SnapshotExercise()
-  private(set) var stamps = Stamps.lamport
-  private var log = StampLog()
+  private(set) var stamps = TimestampKind.lamport
+  private var stampLog = StampLog()
   private var cones = CausalCones()
   /// The events that the page asks about.
-  private var asked = EventFinder()
+  private var lessonEvents = EventFinder()
 
   private struct Playhead: Equatable, Sendable {
     var now: Instant
@@ -57,13 +57,15 @@ struct SpaceTimePanel: Panel {
     guard context.showsSpaceTime else { return }
     let world = context.world
     let generation = context.session.generation
-    if stamps == .vector { log.follow(world, generation: generation) }
-    asked.follow(world, names: context.lesson?.layout.events ?? [], generation: generation)
-    if let selected = selectedEvent(in: context) { cones.follow(selected, in: world, generation: generation) }
+    if stamps == .vector { stampLog.update(from: world, generation: generation) }
+    lessonEvents.update(from: world, names: context.lesson?.layout.events ?? [], generation: generation)
+    if let selected = selectedEvent(in: context) {
+      cones.update(for: selected, in: world, generation: generation)
+    }
   }
 
   /// Returns the selected event, unless it's been undone or rewound.
-  func selectedEvent(in context: ViewContext) -> TraceEvent? { selected.flatMap(context.world.present) }
+  func selectedEvent(in context: ViewContext) -> TraceEvent? { selected.flatMap(context.world.ifInTrace) }
 
   // MARK: Drawing
 
@@ -76,19 +78,21 @@ struct SpaceTimePanel: Panel {
     let selected = selectedEvent(in: context)
     var pane = SpaceTimePane(
       world, theme: theme, selected: selected?.index,
-      picks: causality.picks.compactMap(world.present).map(\.index), asks: causality.awaitsAnswer,
+      picks: causality.picks.compactMap(world.ifInTrace).map(\.index), awaitsAnswer: causality.awaitsAnswer,
       node: context.selectedNode, viewpoint: context.viewpoint, isTurned: isTurned, isFocused: isFocused)
-    pane.own = context.localClock
+    pane.localClock = context.localClock
     pane.stamps = stamps
-    pane.log = log
+    pane.stampLog = stampLog
     pane.cones = cones
     pane.generation = context.session.generation
-    pane.asked = asked.events.map { $0.flatMap(world.present) }.map { context.canSee($0?.node) ? $0 : nil }
+    pane.lessonEvents = lessonEvents.events.map { $0.flatMap(world.ifInTrace) }.map {
+      context.canSee($0?.node) ? $0 : nil
+    }
     pane.snapshot = context.viewpoint == nil ? snapshot.line(in: world) : nil
-    pane.drawsSnapshot = SnapshotExercise.isOnPage(in: context)
-    pane.wish.earliest = pane.asked.compactMap { $0?.time }.min()
-    pane.wish.coarser = zoomOut
-    if playheadAtSelection == Playhead(world) { pane.wish.anchor = selected?.time }
+    pane.isSnapshotMode = SnapshotExercise.isOnPage(in: context)
+    pane.scaleOptions.earliest = pane.lessonEvents.compactMap { $0?.time }.min()
+    pane.scaleOptions.zoomOut = zoomOut
+    if playheadAtSelection == Playhead(world) { pane.scaleOptions.anchor = selected?.time }
     return pane
   }
 
@@ -102,7 +106,7 @@ struct SpaceTimePanel: Panel {
     var status = PanelStatus(handlesEnter: true, viewArgument: isTurned ? "turned" : "")
     if SnapshotExercise.isActive(in: context) {
       let keys = [("left right up down", "event"), ("enter", "line after it"), ("esc", "clear")]
-      status.footer = keys + context.hintKey + [("?", "help")]
+      status.footer = keys + context.hintFooterItems + [("?", "help")]
     } else if causality.awaitsAnswer {
       status.footer = [("1", "before"), ("2", "after"), ("3", "concurrent"), ("esc", "clear"), ("?", "help")]
     }
@@ -113,8 +117,8 @@ struct SpaceTimePanel: Panel {
     switch event {
     case .show(let argument):
       isTurned = argument == "turned"
-      if isTurned { return [.say("Space-time, with time running the other way.")] }
-      return [.say("Space-time: select an event with the arrows to see its causal past and future.")]
+      if isTurned { return [.showMessage("Space-time, with time running the other way.")] }
+      return [.showMessage("Space-time: select an event with the arrows to see its causal past and future.")]
     case .move(let direction): return move(direction, in: context)
     case .click(let click):
       let target = context.rect.flatMap { pane(in: context, Theme()).event(at: click.point, in: $0) }
@@ -125,7 +129,7 @@ struct SpaceTimePanel: Panel {
       guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
       return [causality.pick(event, in: context.world)]
     case .digit(let number) where causality.awaitsAnswer:
-      return CausalOrder.allCases.first { $0.number == number }.map { [.run(.label($0))] }
+      return CausalOrder.allCases.first { $0.shortcutDigit == number }.map { [.run(.label($0))] }
     case .command(let command): return perform(command, in: context)
     case .why: return selectedEvent(in: context).map { [.explain(Explainer(context).explain($0))] }
     case .close: return [close(in: context)]
@@ -143,14 +147,15 @@ struct SpaceTimePanel: Panel {
   private mutating func perform(_ command: PanelCommand, in context: ViewContext) -> [Intent]? {
     switch command {
     case .scale(let change): return [zoom(change, in: context)]
-    case .label(let order): return causality.answer(order, stamps: stamps, asked: asked, in: context)
+    case .label(let order):
+      return causality.answer(order, stamps: stamps, lessonEvents: lessonEvents, in: context)
     case .labelEvents(let label):
-      if let problem = causality.pick(label, in: context) { return [.say(problem)] }
+      if let problem = causality.pick(label, in: context) { return [.showMessage(problem)] }
       selected = causality.picks.last
       playheadAtSelection = Playhead(context.world)
-      return [.pause] + causality.answer(label.order, stamps: stamps, asked: asked, in: context)
+      return [.pause] + causality.answer(label.order, stamps: stamps, lessonEvents: lessonEvents, in: context)
     case .snapshot where context.viewpoint != nil:
-      return [.say("A snapshot needs all nodes. Press V to see them.")]
+      return [.showMessage("A snapshot needs all nodes. Press V to see them.")]
     case .snapshot(let requested?): return snapshot.draw(requested, in: context)
     case .snapshot(nil):
       guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
@@ -163,15 +168,15 @@ struct SpaceTimePanel: Panel {
   private mutating func close(in context: ViewContext) -> Intent {
     if !causality.picks.isEmpty {
       causality = CausalityExercise()
-      return .say("Picks cleared. Press Enter to pick the selected event.")
+      return .showMessage("Picks cleared. Press Enter to pick the selected event.")
     }
     if snapshot.line(in: context.world) != nil {
       snapshot = SnapshotExercise()
-      return .say("Snapshot line cleared.")
+      return .showMessage("Snapshot line cleared.")
     }
     if selected != nil {
       selected = nil
-      return .say("No event is selected.")
+      return .showMessage("No event is selected.")
     }
     return .closeView
   }
@@ -184,7 +189,7 @@ struct SpaceTimePanel: Panel {
     }
     let scale = scale(in: context)
     let cell = scale.isVertical ? "row" : "column"
-    return .say("Space-time: \(brief(.microseconds(scale.perCell))) per \(cell).")
+    return .showMessage("Space-time: \(abbreviated(.microseconds(scale.microsecondsPerCell))) per \(cell).")
   }
 
   // MARK: Selecting an event
@@ -193,7 +198,7 @@ struct SpaceTimePanel: Panel {
     guard let current = selectedEvent(in: context) else { return selectLatest(in: context) }
     guard scale(in: context).isVertical == move.isVertical else {
       guard let event = nearest(to: current, move.step, in: context) else {
-        return [.say("There are no more events in that direction.")]
+        return [.showMessage("There are no more events in that direction.")]
       }
       return select(event, in: context)
     }
@@ -202,7 +207,7 @@ struct SpaceTimePanel: Panel {
     }
     let name = current.node.map(context.roster.name) ?? ""
     return [
-      .say(
+      .showMessage(
         move.step > 0 ? "Nothing more has happened on \(name) yet." : "This is the first event on \(name).")
     ]
   }
@@ -216,9 +221,11 @@ struct SpaceTimePanel: Panel {
       return select(event, in: context)
     }
     guard let viewpoint = context.viewpoint else {
-      return [.say("Nothing has happened yet. Press Space to play, or . for the first event.")]
+      return [.showMessage("Nothing has happened yet. Press Space to play, or . for the first event.")]
     }
-    return [.say("\(context.roster.name(viewpoint)) hasn't seen any events. Press V to leave its view.")]
+    return [
+      .showMessage("\(context.roster.name(viewpoint)) hasn't seen any events. Press V to leave its view.")
+    ]
   }
 
   private func next(
@@ -227,7 +234,7 @@ struct SpaceTimePanel: Panel {
     let world = context.world
     let end = step > 0 ? min(world.traceCount, index + Self.scanLimit) : max(-1, index - Self.scanLimit)
     return stride(from: index + step, to: end, by: step).lazy.map(world.traceEvent)
-      .first { $0.isCounted && context.canSee($0.node) && matches($0) }
+      .first { $0.ticksLogicalClock && context.canSee($0.node) && matches($0) }
   }
 
   /// Returns the event that's closest in time on the next node in the given direction.
@@ -250,13 +257,15 @@ struct SpaceTimePanel: Panel {
   mutating func select(_ event: TraceEvent, in context: ViewContext) -> [Intent] {
     selected = event
     playheadAtSelection = Playhead(context.world)
-    let stamp = context.viewpoint == nil ? pane(in: context, Theme()).stampWords(event) : nil
+    let stamp = context.viewpoint == nil ? pane(in: context, Theme()).labeledStamp(event) : nil
     // Numbering an event scans the trace up to it, which is too slow late in a long run.
     let name = event.index < Self.scanLimit ? context.world.name(of: event) : nil
     let details = (name.map { ": event \($0.text)" } ?? "") + (stamp.map { ", \($0)" } ?? "")
-    let sentence = context.world.traceLine(event.index).sentence
+    let sentence = context.world.traceView(event.index).sentence
     let clause = sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence
-    var intents: [Intent] = [.pause, .say("\(clause) at \(clock(context.localTime(event.time)))\(details).")]
+    var intents: [Intent] = [
+      .pause, .showMessage("\(clause) at \(timestampText(context.localTime(event.time)))\(details)."),
+    ]
     if let node = event.node { intents.append(.highlight(.node(node))) }
     return intents
   }

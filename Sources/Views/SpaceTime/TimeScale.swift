@@ -7,55 +7,55 @@ package struct TimeScale {
   /// Whether time runs downward instead of to the right.
   package let isVertical: Bool
   /// The area that holds the lanes, without the names and the time axis.
-  let room: Rect
+  let area: Rect
   /// The endpoints whose lanes are visible, in order.
   let lanes: [NodeID]
   /// The smallest distance between neighboring lanes, in cells.
-  let step: Int
+  let laneSpacing: Int
   let start: Instant
-  package let perCell: Int64
+  package let microsecondsPerCell: Int64
   /// Each lane's distance from the edge of `area`, in cells.
   private let offsets: [Int]
 
   /// Preferences for the diagram's orientation, zoom and time window.
-  package struct Wish: Equatable, Sendable {
+  package struct Options: Equatable, Sendable {
     /// Whether to rotate the time axis from the direction that suits the panel's shape.
     var isTurned = false
     /// The number of steps to zoom out. Negative values zoom in.
-    package var coarser = 0
+    package var zoomOut = 0
     /// An instant to scroll back to, or nil to follow the current time.
     package var anchor: Instant?
     /// An instant that has to be visible together with the current time.
     package var earliest: Instant?
     /// Whether the scale may depend only on what a single node could know.
-    var isFoggy = false
+    var hasViewpoint = false
   }
 
   /// - Parameters:
   ///   - inside: the panel's interior, including the space for names and the time axis.
   ///   - focus: the node to center on if not all lanes fit.
-  init(_ world: any World, in inside: Rect, focus: NodeID?, _ options: Wish = Wish()) {
+  init(_ world: any World, in inside: Rect, focus: NodeID?, _ options: Options = Options()) {
     let ids = world.roster.ids
     let count = max(1, ids.count)
-    isVertical = Self.isTall(inside, lanes: count) != options.isTurned
+    isVertical = Self.prefersVertical(inside, lanes: count) != options.isTurned
     let nameWidth = ids.map { world.roster.name($0).columns }.max() ?? 0
     let gutter = isVertical ? min(7, inside.width / 4) : min(nameWidth, 10, inside.width / 4) + 1
     let (_, right) = inside.split(left: gutter)
     let cells = isVertical ? right.split(top: 1).1 : right.split(bottom: 1).0
-    room = cells
+    area = cells
     let across = max(0, isVertical ? cells.width : cells.height)
     let visibleCount = max(0, min(count, across / (isVertical ? 4 : 1)))
     let firstLane = min(max(0, (focus?.index ?? 0) - visibleCount / 2), max(0, count - visibleCount))
     lanes = Array(ids[min(firstLane, ids.count)..<min(ids.count, firstLane + visibleCount)])
     let gaps = Self.gaps(lanes.map(world.roster.isClient), across: across, isVertical: isVertical)
-    step = gaps.min() ?? 1
+    laneSpacing = gaps.min() ?? 1
     let margin = max(0, (across - gaps.reduce(0, +) - 1) / 2)
     offsets = gaps.reduce(into: [margin]) { $0.append(($0.last ?? 0) + $1) }
 
     let length = Int64(max(1, isVertical ? cells.height : cells.width))
-    let delays = Self.delays(world, isFoggy: options.isFoggy)
+    let delays = Self.delays(world, hasViewpoint: options.hasViewpoint)
     var cellDuration = Self.defaultScale(
-      world, delays.shortest, cells: length, isVertical: isVertical, options.isFoggy)
+      world, delays.shortest, cells: length, isVertical: isVertical, options.hasViewpoint)
     let now = world.now.microseconds
     // Leave just enough space after the current time for a typical message in flight.
     func leadCells(_ cellDuration: Int64) -> Int64 {
@@ -63,24 +63,24 @@ package struct TimeScale {
     }
     if let span = options.earliest.map({ now - $0.microseconds }) {
       for _ in 0..<30 where cellDuration * max(1, length - leadCells(cellDuration) - 4) < span {
-        cellDuration = Self.ladder(cellDuration, 1)
+        cellDuration = Self.roundScale(cellDuration, 1)
       }
     }
-    perCell = Self.ladder(cellDuration, options.coarser)
-    let lead = leadCells(perCell)
-    var startTime = max(0, now - perCell * (length - lead - 1))
-    if let earliest = options.earliest?.microseconds, options.coarser == 0 {
-      startTime = max(0, min(startTime, earliest - 2 * perCell))
+    microsecondsPerCell = Self.roundScale(cellDuration, options.zoomOut)
+    let lead = leadCells(microsecondsPerCell)
+    var startTime = max(0, now - microsecondsPerCell * (length - lead - 1))
+    if let earliest = options.earliest?.microseconds, options.zoomOut == 0 {
+      startTime = max(0, min(startTime, earliest - 2 * microsecondsPerCell))
     }
     if let anchor = options.anchor?.microseconds, anchor < startTime {
-      startTime = max(0, anchor - perCell * length / 4)
+      startTime = max(0, anchor - microsecondsPerCell * length / 4)
     }
-    start = Instant(microseconds: startTime / perCell * perCell)
+    start = Instant(microseconds: startTime / microsecondsPerCell * microsecondsPerCell)
   }
 
   /// Returns whether time should run downward. It should in a tall panel, and in one that's too short for
   /// horizontal lanes but wide enough for vertical ones.
-  private static func isTall(_ inside: Rect, lanes: Int) -> Bool {
+  private static func prefersVertical(_ inside: Rect, lanes: Int) -> Bool {
     let rows = inside.height - 1
     if inside.width < inside.height * 2 { return true }
     return inside.width / lanes >= 9 && (rows < lanes || (rows >= 9 && rows < lanes * 2 - 1))
@@ -106,17 +106,17 @@ package struct TimeScale {
   }
 
   /// Returns the shortest default delay and the longest current delay between nodes, in microseconds.
-  private static func delays(_ world: any World, isFoggy: Bool) -> (shortest: Int64, longest: Int64) {
+  private static func delays(_ world: any World, hasViewpoint: Bool) -> (shortest: Int64, longest: Int64) {
     let nodes = world.roster.nodes.indices.map { NodeID($0) }
     var shortest = Int64.max
     var longest: Int64 = 0
     for from in nodes {
       for to in nodes where to != from {
         let link = world.link(from: from, to: to)
-        let defaultDelay = link.usual.typical
+        let defaultDelay = link.defaultDelay.typical
         if defaultDelay > 0 { shortest = min(shortest, defaultDelay) }
         // A node can't know that a link's delay has changed.
-        longest = max(longest, isFoggy ? defaultDelay : link.delay.typical)
+        longest = max(longest, hasViewpoint ? defaultDelay : link.delay.typical)
       }
     }
     return (shortest == .max ? 1000 : max(8, shortest), longest)
@@ -134,12 +134,12 @@ package struct TimeScale {
     let finest = delay / (isVertical ? 5 : 9)
     let coarsest = delay / (isVertical ? 2 : 3)
     let byEventRate = eventInterval * 24 / max(1, cells)
-    return ladder(max(1, min(max(finest, byEventRate), max(finest, coarsest))), 0)
+    return roundScale(max(1, min(max(finest, byEventRate), max(finest, coarsest))), 0)
   }
 
   /// Rounds up to the sequence 1, 2, 5, 10, 20, 50 and so on, then moves `steps` further along it. The result
   /// is between a microsecond and 5,000 seconds.
-  private static func ladder(_ microseconds: Int64, _ steps: Int) -> Int64 {
+  private static func roundScale(_ microseconds: Int64, _ steps: Int) -> Int64 {
     let values = (0...9).flatMap { power in
       let unit = (0..<power).reduce(Int64(1)) { total, _ in total * 10 }
       return [unit, 2 * unit, 5 * unit]
@@ -148,15 +148,17 @@ package struct TimeScale {
     return values[min(max(0, index + steps), values.count - 1)]
   }
 
-  var end: Instant { start + .microseconds(perCell * Int64(max(0, isVertical ? room.height : room.width))) }
-  func shows(_ time: Instant) -> Bool { time >= start && time < end }
+  var end: Instant {
+    start + .microseconds(microsecondsPerCell * Int64(max(0, isVertical ? area.height : area.width)))
+  }
+  func contains(_ time: Instant) -> Bool { time >= start && time < end }
 
   // MARK: Cells
 
   /// Returns a lane's row, or its column if time runs downward.
-  func line(_ lane: Int) -> Int {
+  func lanePosition(_ lane: Int) -> Int {
     let nearest = min(max(0, lane), offsets.count - 1)
-    return (isVertical ? room.x : room.y) + offsets[nearest] + (lane - nearest) * step
+    return (isVertical ? area.x : area.y) + offsets[nearest] + (lane - nearest) * laneSpacing
   }
 
   func lane(of id: NodeID) -> Int? {
@@ -165,21 +167,21 @@ package struct TimeScale {
   }
 
   /// Returns an instant's column, or its row if time runs downward. Values far off screen are clamped.
-  func place(_ time: Instant) -> Int {
-    let cells = (time - start).inMicroseconds / perCell
+  func timePosition(_ time: Instant) -> Int {
+    let cells = (time - start).inMicroseconds / microsecondsPerCell
     let clamped = Int(min(max(-10_000, cells), 10_000)) - (time < start ? 1 : 0)
-    return (isVertical ? room.y : room.x) + clamped
+    return (isVertical ? area.y : area.x) + clamped
   }
 
   func cell(_ time: Instant, _ lane: Int) -> Point {
-    isVertical ? Point(line(lane), place(time)) : Point(place(time), line(lane))
+    isVertical ? Point(lanePosition(lane), timePosition(time)) : Point(timePosition(time), lanePosition(lane))
   }
 
   // MARK: Braille dots
 
   /// Returns the braille dot that's `fraction` of the way from one endpoint's lane to another's at the given
   /// time. Hidden lanes are treated as lying beyond the edge of `area`.
-  func dot(_ time: Instant, from: NodeID, to: NodeID, share: Double) -> Point {
+  func dot(_ time: Instant, from: NodeID, to: NodeID, fraction: Double) -> Point {
     let dotsPerCell = isVertical ? 2 : 4
     let source = position(from) * dotsPerCell
     let target = position(to) * dotsPerCell
@@ -191,25 +193,25 @@ package struct TimeScale {
       } else {
         (source + dotsPerCell / 2, target + dotsPerCell / 2)
       }
-    let across = Int((Double(first) + Double(last - first) * share).rounded(.down))
-    let cells = min(max(-10_000, Double((time - start).inMicroseconds) / Double(perCell)), 10_000)
+    let across = Int((Double(first) + Double(last - first) * fraction).rounded(.down))
+    let cells = min(max(-10_000, Double((time - start).inMicroseconds) / Double(microsecondsPerCell)), 10_000)
     return isVertical
-      ? Point(across, room.y * 4 + Int((cells * 4).rounded(.down)))
-      : Point(room.x * 2 + Int((cells * 2).rounded(.down)), across)
+      ? Point(across, area.y * 4 + Int((cells * 4).rounded(.down)))
+      : Point(area.x * 2 + Int((cells * 2).rounded(.down)), across)
   }
 
-  private func position(_ id: NodeID) -> Int { line(id.index - (lanes.first?.index ?? 0)) }
+  private func position(_ id: NodeID) -> Int { lanePosition(id.index - (lanes.first?.index ?? 0)) }
 
   /// Returns whether a cell lies on a lane.
-  func isOnLine(_ cell: Point) -> Bool {
-    let across = (isVertical ? cell.x - room.x : cell.y - room.y)
+  func isOnLane(_ cell: Point) -> Bool {
+    let across = (isVertical ? cell.x - area.x : cell.y - area.y)
     return offsets.contains(across)
   }
 
   /// Returns the fraction of the distance between two endpoints, from 0 to 1, that lies before the next lane.
-  func gapShare(from: NodeID, to: NodeID) -> Double {
+  func fractionToNextLane(from: NodeID, to: NodeID) -> Double {
     let lane = from.index - (lanes.first?.index ?? 0)
-    let next = line(from < to ? lane + 1 : lane - 1)
+    let next = lanePosition(from < to ? lane + 1 : lane - 1)
     let distance = abs(position(to) - position(from))
     return distance == 0 ? 1 : min(1, Double(abs(next - position(from))) / Double(distance))
   }

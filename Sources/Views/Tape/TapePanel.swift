@@ -32,7 +32,7 @@ struct TapePanel: Panel {
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
-    Tapes(logs(in: context), in: rect, offset: offset, top: top)
+    TapeLayout(logs(in: context), in: rect, offset: offset, top: top)
       .draw(on: &canvas, in: rect, frame, isFocused: isFocused(in: context))
   }
 
@@ -41,11 +41,11 @@ struct TapePanel: Panel {
     case .show(let argument): return show(argument, in: context)
     case .move(let move):
       let logs = logs(in: context)
-      let layout = Tapes(logs, in: context.rect ?? Rect(context.size))
+      let layout = TapeLayout(logs, in: context.rect ?? Rect(context.size))
       if move.isVertical {
-        top = (top + move.step).clamped(toLast: logs.names.count - layout.rows)
+        top = (top + move.step).clamped(toLast: logs.names.count - layout.visibleLogCount)
       } else {
-        offset = (offset - move.step).clamped(toLast: logs.count - layout.columns)
+        offset = (offset - move.step).clamped(toLast: logs.count - layout.visibleEntryCount)
       }
       return []
     default: return nil
@@ -60,11 +60,11 @@ struct TapePanel: Panel {
   private mutating func show(_ argument: String, in context: ViewContext) -> [Intent] {
     let names = NodeLogs.tables(of: context.world.schema).map(\.name)
     if !argument.isEmpty, !names.contains(argument) {
-      return [.say(unknownName("No table of entries", argument, among: names))]
+      return [.showMessage(unknownNameMessage("No table of entries", argument, among: names))]
     }
     if !argument.isEmpty { name = argument }
     offset = 0
     top = 0
-    return [.say("One row per log. Scroll with left and right.")]
+    return [.showMessage("One row per log. Scroll with left and right.")]
   }
 }

@@ -6,8 +6,8 @@ extension MessageView {
   /// The possible labels for this message in a diagram.
   var labels: MessageLabels {
     let copySuffix = name.copy.map { String(repeating: "'", count: min(2, max(1, $0))) } ?? ""
-    let firstField = payload.parts.first.flatMap { $0.words.columns <= 12 ? $0 : nil }
-    return MessageLabels(kind: name.kind, first: firstField, copy: copySuffix)
+    let firstField = payload.parts.first.flatMap { $0.roundedText.columns <= 12 ? $0 : nil }
+    return MessageLabels(kind: name.kind, firstField: firstField, copySuffix: copySuffix)
   }
 }
 
@@ -17,21 +17,22 @@ struct MessageLabels {
   let kind: String
 
   /// The first payload field, or nil if there is none or it's too long for a label.
-  let first: Payload.Part?
+  let firstField: Payload.Part?
 
   /// One or two primes (`'`) for a duplicate, or an empty string for an original.
-  let copy: String
+  let copySuffix: String
 
   /// Returns the labels in order of preference.
   ///
   /// - Parameter preferringValue: Puts the bare value first. On a busy link that's enough to tell messages
   ///   apart, and longer labels would hide the link.
-  func inOrder(preferringValue: Bool) -> [String] {
-    guard let first else { return [kind + copy] }
-    let value = first.words
+  func candidates(preferringValue: Bool) -> [String] {
+    guard let first = firstField else { return [kind + copySuffix] }
+    let value = first.roundedText
     let namedValue = first.label.map { "\($0)=\(value)" } ?? value
-    let fullLabel = "\(kind) \(namedValue)\(copy)"
+    let fullLabel = "\(kind) \(namedValue)\(copySuffix)"
     return preferringValue
-      ? [value + copy, fullLabel, kind + copy] : [fullLabel, kind + copy, namedValue + copy]
+      ? [value + copySuffix, fullLabel, kind + copySuffix]
+      : [fullLabel, kind + copySuffix, namedValue + copySuffix]
   }
 }

@@ -20,7 +20,7 @@ package struct PlainText: Equatable, Sendable {
   /// one becomes a blank line.
   package func lines(of paragraphs: [String]) -> [String] {
     paragraphs.flatMap { paragraph in
-      let text = safe(paragraph).replacing("<kbd>", with: "[").replacing("</kbd>", with: "]")
+      let text = sanitized(paragraph).replacing("<kbd>", with: "[").replacing("</kbd>", with: "]")
       return TextFlow(text, width: width).lines.map { line in
         String(line.text.reversed().drop { $0 == " " }.reversed())
       }
@@ -29,7 +29,7 @@ package struct PlainText: Equatable, Sendable {
 
   /// Replaces control characters, which a terminal might interpret, with `?`. In ASCII mode, also substitutes
   /// ASCII for all other characters.
-  package func safe(_ text: String) -> String {
+  package func sanitized(_ text: String) -> String {
     var result = String.UnicodeScalarView()
     for scalar in text.unicodeScalars {
       switch scalar.properties.generalCategory {
@@ -43,7 +43,7 @@ package struct PlainText: Equatable, Sendable {
         } else if scalar == "→" {
           result.append(contentsOf: "->".unicodeScalars)
         } else {
-          result.append(Theme.ascii(scalar))
+          result.append(Theme.asciiFallback(for: scalar))
         }
       }
     }

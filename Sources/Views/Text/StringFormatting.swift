@@ -1,11 +1,11 @@
 import TUI
 
 extension String {
-  package var capitalisedFirst: String { prefix(1).uppercased() + dropFirst() }
+  package var capitalizedFirst: String { prefix(1).uppercased() + dropFirst() }
 
   /// Truncates the string to `width` columns and appends an ellipsis, preferably at a word boundary outside
   /// of brackets.
-  package func cut(to width: Int) -> String {
+  package func truncatedAtWord(to width: Int) -> String {
     guard columns > width else { return self }
     var bracketDepth = 0
     var end: Index?
@@ -17,7 +17,7 @@ extension String {
       if ")]".contains(self[index]) { bracketDepth = max(0, bracketDepth - 1) }
       column += 1
     }
-    guard let end, end > startIndex else { return fitted(to: width) }
+    guard let end, end > startIndex else { return truncated(to: width) }
     let visiblePart = self[..<end]
     return visiblePart.hasSuffix(",") || visiblePart.hasSuffix(":")
       ? visiblePart.dropLast() + " …" : visiblePart + " …"

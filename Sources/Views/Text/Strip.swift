@@ -11,13 +11,13 @@ struct Strip {
   init(_ items: [Value]) { self.items = items }
 
   func text(width: Int) -> String {
-    guard !items.isEmpty else { return "·".fitted(to: width) }
+    guard !items.isEmpty else { return "·".truncated(to: width) }
     let flags = items.compactMap { item in
       if case .bool(let isSet) = item { isSet } else { nil }
     }
-    if flags.count == items.count { return marks(flags, width: width) }
-    if isOfShares { return items.suffix(width).map(Self.mark).joined() }
-    let itemTexts = items.map(brief)
+    if flags.count == items.count { return blocks(for: flags, width: width) }
+    if isPercentages { return items.suffix(width).map(Self.block).joined() }
+    let itemTexts = items.map(abbreviated)
     let fullText = itemTexts.joined(separator: " ")
     if fullText.columns <= width { return fullText }
     let count = items.count
@@ -26,18 +26,18 @@ struct Strip {
     }
     if let last = itemTexts.last, count + 4 <= width {
       let prefix = count > 1 ? String(repeating: "■", count: count - 1) + " " : ""
-      return prefix + last.fitted(to: width - prefix.columns)
+      return prefix + last.truncated(to: width - prefix.columns)
     }
-    return marks(Array(repeating: true, count: count), width: width)
+    return blocks(for: Array(repeating: true, count: count), width: width)
   }
 
   /// Whether every item is a percentage. Such a list gets one shaded block per item, and keeps only the
   /// newest items if they don't all fit.
-  var isOfShares: Bool {
+  var isPercentages: Bool {
     !items.isEmpty && items.allSatisfy { if case .percent = $0 { true } else { false } }
   }
 
-  private static func mark(_ percentage: Value) -> String {
+  private static func block(for percentage: Value) -> String {
     switch percentage {
     case .percent(ppm: 0): "□"
     case .percent(ppm: 1_000_000): "■"
@@ -47,7 +47,7 @@ struct Strip {
 
   /// Returns a filled or empty block for each flag, or a row of blocks followed by the count if they don't
   /// fit.
-  private func marks(_ flags: [Bool], width: Int) -> String {
+  private func blocks(for flags: [Bool], width: Int) -> String {
     if flags.count <= width { return flags.map { $0 ? "■" : "□" }.joined() }
     let suffix = " \(flags.count)"
     return String(repeating: "■", count: max(0, width - suffix.columns)) + suffix

@@ -22,26 +22,26 @@ package struct TextRows {
   }
 
   /// Appends a blank row, unless it would be the first row or follow another blank one.
-  package mutating func gap() {
+  package mutating func addBlankRow() {
     if let last = rows.last, !last.spans.isEmpty { rows.append(Row(spans: [])) }
   }
 
   /// Removes trailing blank rows.
-  package mutating func trim() {
+  package mutating func trimTrailingBlankRows() {
     while rows.last?.spans.isEmpty == true { rows.removeLast() }
   }
 
   /// Appends a single row without wrapping it.
-  package mutating func row(_ spans: [Span]) { rows.append(Row(spans: spans)) }
+  package mutating func addRow(_ spans: [Span]) { rows.append(Row(spans: spans)) }
 
   /// Wraps and appends text that may contain emphasis markup. `prefix` goes before the first line, and later
   /// lines get a hanging indent of the same width.
   package mutating func add(
-    _ text: String, lead: [Span] = [], style: Style = .plain, fill: Style? = nil, isSelected: Bool = false
+    _ text: String, prefix: [Span] = [], style: Style = .plain, fill: Style? = nil, isSelected: Bool = false
   ) {
-    let indent = lead.reduce(0) { $0 + $1.text.columns }
+    let indent = prefix.reduce(0) { $0 + $1.text.columns }
     for (index, line) in TextFlow(text, width: max(1, width - indent)).lines.enumerated() {
-      let margin = index == 0 ? lead : [Span(String(repeating: " ", count: indent), fill ?? .plain)]
+      let margin = index == 0 ? prefix : [Span(String(repeating: " ", count: indent), fill ?? .plain)]
       let body = line.runs.map { Span($0.text, theme.style($0.emphasis, on: style)) }
       rows.append(
         Row(spans: indent > 0 ? margin + body : body, fill: fill, isSelected: isSelected && index == 0))
@@ -50,17 +50,18 @@ package struct TextRows {
 
   /// Wraps and appends text whose first `labelWidth` characters are a label in a different style.
   package mutating func add(
-    _ text: String, lead: [Span] = [], style: Style = .plain, label: Int, labelStyle: Style
+    _ text: String, prefix: [Span] = [], style: Style = .plain, labelWidth: Int, labelStyle: Style
   ) {
     let firstRow = rows.count
-    add(text, lead: lead, style: style)
+    add(text, prefix: prefix, style: style)
     guard rows.indices.contains(firstRow) else { return }
-    let index = lead.count
+    let index = prefix.count
     guard rows[firstRow].spans.indices.contains(index) else { return }
     let scalars = rows[firstRow].spans[index].text.unicodeScalars
     let parts = [
-      Span(String(String.UnicodeScalarView(scalars.prefix(label))), labelStyle),
-      Span(String(String.UnicodeScalarView(scalars.dropFirst(label))), rows[firstRow].spans[index].style),
+      Span(String(String.UnicodeScalarView(scalars.prefix(labelWidth))), labelStyle),
+      Span(
+        String(String.UnicodeScalarView(scalars.dropFirst(labelWidth))), rows[firstRow].spans[index].style),
     ]
     rows[firstRow].spans.replaceSubrange(index...index, with: parts)
   }
@@ -73,7 +74,7 @@ package struct TextRows {
         canvas.fill(Rect(x: rect.x, y: origin.y, width: rect.width, height: 1), with: Cell(" ", fill))
       }
       canvas.write(row.spans, at: origin, width: rect.width)
-      if row.isSelected { canvas.rest(at: origin) }
+      if row.isSelected { canvas.moveCursor(to: origin) }
     }
   }
 }
@@ -91,7 +92,8 @@ extension Theme {
   }
 
   /// Returns the border for a dialog, which always has focus.
-  package func dialog(_ title: String, right: String = "", note: String = "", rightNote: String = "") -> Frame
+  package func dialogFrame(_ title: String, right: String = "", note: String = "", rightNote: String = "")
+    -> Frame
   {
     Frame(
       title, right: right, note: note, rightNote: rightNote, style: style(.focusedFrame),
@@ -101,7 +103,7 @@ extension Theme {
 
 extension Rect {
   /// Returns a rectangle of the given size, centered in this one and shrunk to fit.
-  package func centred(_ size: Size) -> Rect {
+  package func centered(_ size: Size) -> Rect {
     let width = min(size.width, self.width)
     let height = min(size.height, self.height)
     return Rect(
@@ -110,7 +112,7 @@ extension Rect {
 }
 
 /// Joins as many leading `texts` as fit in `width` columns, and drops the rest.
-package func joined(_ texts: [String], by separator: String = " · ", width: Int) -> String {
+package func joinedToFit(_ texts: [String], by separator: String = " · ", width: Int) -> String {
   var result = ""
   for text in texts {
     let candidate = result.isEmpty ? text : result + separator + text
@@ -122,7 +124,7 @@ package func joined(_ texts: [String], by separator: String = " · ", width: Int
 
 extension Canvas {
   /// Moves the terminal's cursor to a point, unless the point is clipped or off the canvas.
-  package mutating func rest(at point: Point) {
+  package mutating func moveCursor(to point: Point) {
     if clip.contains(point), Rect(size).contains(point) { cursor = point }
   }
 }

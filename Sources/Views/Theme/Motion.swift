@@ -6,7 +6,7 @@ package enum Motion: Hashable, Sendable {
   case stepped
 
   /// Returns where to draw a message, as a fraction of its path, given its progress from 0 to 1.
-  package func share(at progress: Double) -> Double {
+  package func fraction(at progress: Double) -> Double {
     // Stay just inside the ends of the path, so that the message is clear of both cards.
     let start = 0.02
     let end = 0.98
@@ -21,9 +21,9 @@ package enum Motion: Hashable, Sendable {
 
   /// Returns where to draw a message that a wall blocks at the fraction `stop`, and whether it has hit the
   /// wall.
-  func share(at progress: Double, before stop: Double) -> (fraction: Double, isStopped: Bool) {
+  func fraction(at progress: Double, before stop: Double) -> (fraction: Double, isStopped: Bool) {
     guard progress < stop else { return (stop, progress > stop) }
-    return (self == .smooth ? progress : min(stop, share(at: progress)), false)
+    return (self == .smooth ? progress : min(stop, fraction(at: progress)), false)
   }
 
   /// Whether a message leaves a two-cell trail in its color.

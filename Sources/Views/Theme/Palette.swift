@@ -20,34 +20,34 @@ package enum Role: CaseIterable, Sendable {
 package struct Palette: Equatable, Sendable {
   /// The color depth and background that a palette is designed for. Even eight-color terminals need a
   /// separate variant for light backgrounds.
-  package enum Column: CaseIterable, Sendable { case dark, light, eight, eightLight, mono }
+  package enum Variant: CaseIterable, Sendable { case dark, light, eightColor, eightColorLight, mono }
 
-  package let column: Column
-  package init(_ variant: Column) { self.column = variant }
+  package let variant: Variant
+  package init(_ variant: Variant) { self.variant = variant }
 
   package func style(_ role: Role) -> Style {
-    switch column {
+    switch variant {
     case .dark: Self.dark(role)
     case .light: Self.light(role)
-    case .eight: Self.eight(role)
-    case .eightLight: Self.eightLight(role)
+    case .eightColor: Self.eightColor(role)
+    case .eightColorLight: Self.eightColorLight(role)
     case .mono: Self.mono(role)
     }
   }
 
   /// Returns the color that identifies an epoch or a node. Colors repeat, so they only supplement its number
   /// or name.
-  package func identity(_ index: Int) -> Style {
+  package func identityColor(_ index: Int) -> Style {
     let colors: [Int16] =
-      switch column {
+      switch variant {
       // The color closest to the accent comes last, because few runs get that far.
       case .dark: [84, 87, 105, 36, 202, 226]
       // No reds, because red means `bad`.
       case .light: [29, 21, 54, 22, 60, 63]
       // Red means `bad`, and yellow is the accent.
-      case .eight: [2, 6, 5, 4]
+      case .eightColor: [2, 6, 5, 4]
       // Magenta means `waiting` here, because yellow is unreadable on a light background.
-      case .eightLight: [4, 6, 2]
+      case .eightColorLight: [4, 6, 2]
       case .mono: [-1]
       }
     let count = colors.count
@@ -55,11 +55,11 @@ package struct Palette: Equatable, Sendable {
   }
 
   /// The style of everything behind a dialog.
-  package var behind: Style {
-    switch column {
+  package var dimmed: Style {
+    switch variant {
     case .dark: Style(foreground: 239)
     case .light: Style(foreground: 250)
-    case .eight, .eightLight, .mono: Style(attributes: .dim)
+    case .eightColor, .eightColorLight, .mono: Style(attributes: .dim)
     }
   }
 
@@ -95,7 +95,7 @@ package struct Palette: Equatable, Sendable {
     }
   }
 
-  private static func eight(_ role: Role) -> Style {
+  private static func eightColor(_ role: Role) -> Style {
     switch role {
     case .text, .activeWire: .plain
     case .muted, .frame, .wire: Style(attributes: .dim)
@@ -108,12 +108,12 @@ package struct Palette: Equatable, Sendable {
     }
   }
 
-  private static func eightLight(_ role: Role) -> Style {
+  private static func eightColorLight(_ role: Role) -> Style {
     switch role {
     case .accent: Style(attributes: .bold)
     case .focusedFrame: Style(foreground: 4, attributes: .bold)
     case .waiting: Style(foreground: 5)
-    default: eight(role)
+    default: eightColor(role)
     }
   }
 

@@ -7,7 +7,7 @@ package struct Theme: Equatable, Sendable {
   package let motion: Motion
 
   package init(
-    _ variant: Palette.Column = .dark, glyphs: GlyphLevel = .braille, motion: Motion = .smooth
+    _ variant: Palette.Variant = .dark, glyphs: GlyphLevel = .braille, motion: Motion = .smooth
   ) {
     palette = Palette(variant)
     self.glyphs = glyphs
@@ -16,17 +16,17 @@ package struct Theme: Equatable, Sendable {
 
   /// Creates the theme that best suits a terminal's capabilities and background.
   package init(_ capabilities: Capabilities, isLight: Bool) {
-    let variant: Palette.Column =
-      switch capabilities.colours {
+    let variant: Palette.Variant =
+      switch capabilities.colors {
       case .none: .mono
-      case .eight: isLight ? .eightLight : .eight
+      case .eight: isLight ? .eightColorLight : .eightColor
       case .palette256: isLight ? .light : .dark
       }
     self.init(variant, glyphs: capabilities.glyphs)
   }
 
   package func style(_ role: Role) -> Style { palette.style(role) }
-  package func glyph(_ glyph: Glyph) -> Unicode.Scalar { glyph.at(glyphs) }
+  package func glyph(_ glyph: Glyph) -> Unicode.Scalar { glyph.scalar(for: glyphs) }
 
   /// Returns the border for a panel.
   package func frame(_ title: String, right: String = "", note: String = "", isFocused: Bool = false) -> Frame
@@ -40,20 +40,24 @@ package struct Theme: Equatable, Sendable {
   /// Replaces non-ASCII characters in `rect` if the terminal can't display them.
   ///
   /// Panes draw with the full set of glyphs and call this as their last step.
-  package func settle(_ canvas: inout Canvas, in rect: Rect) {
+  package func applyASCIIFallback(_ canvas: inout Canvas, in rect: Rect) {
     guard glyphs == .ascii else { return }
     for y in rect.y..<rect.maxY {
       for x in rect.x..<rect.maxX {
         let cell = canvas[Point(x, y)]
-        if !cell.scalar.isASCII { canvas[Point(x, y)] = Cell(Self.ascii(cell.scalar), cell.style) }
+        if !cell.scalar.isASCII {
+          canvas[Point(x, y)] = Cell(Self.asciiFallback(for: cell.scalar), cell.style)
+        }
       }
     }
   }
 
   /// Returns an ASCII stand-in for a non-ASCII character, or `?` if there is none.
-  package static func ascii(_ scalar: Unicode.Scalar) -> Unicode.Scalar { table[scalar] ?? "?" }
+  package static func asciiFallback(for scalar: Unicode.Scalar) -> Unicode.Scalar {
+    asciiFallbacks[scalar] ?? "?"
+  }
 
-  private static let table: [Unicode.Scalar: Unicode.Scalar] = {
+  private static let asciiFallbacks: [Unicode.Scalar: Unicode.Scalar] = {
     let groups: [(Unicode.Scalar, String)] = [
       ("-", "─‐–—−╶╴□"), ("|", "│┃├┤"), ("+", "╭╮╰╯┌┐└┘┬┴┼"), ("=", "━▓"), ("#", "┏┓┗┛█■"),
       (".", "╌·░"), ("~", "…"), (":", "╎┊"), ("X", "╳"), ("/", "╱"), ("\\", "╲"), ("&", "▒"), ("x", "×"),
@@ -104,14 +108,14 @@ extension Canvas {
   package mutating func write(_ spans: [Span], at point: Point, width: Int) -> Int {
     var x = point.x
     for span in spans where x < point.x + width {
-      x = write(span.text.fitted(to: point.x + width - x), at: Point(x, point.y), style: span.style)
+      x = write(span.text.truncated(to: point.x + width - x), at: Point(x, point.y), style: span.style)
     }
     return x
   }
 }
 
 /// Returns a progress bar that's `width` cells wide and filled to `fraction`, from 0 to 1.
-package func bar(_ fraction: Double, width: Int) -> String {
+package func progressBar(_ fraction: Double, width: Int) -> String {
   let filledCount = min(width, max(0, Int((fraction * Double(width)).rounded(.up))))
   // Build the UTF-8 directly. Every card draws a bar, and appending scalars is several times slower.
   var bytes: [UInt8] = []

@@ -10,39 +10,39 @@ import Wording
 /// so does each other branch.
 package struct TimelinePane: Pane {
   /// What a marker stands for. When two markers share a column, the later case wins.
-  package enum Sign: Comparable, Sendable {
+  package enum MarkerKind: Comparable, Sendable {
     /// A client request, shown as its first letter.
     case operation(Unicode.Scalar)
     /// Any other command, shown as its key or a symbol.
-    case act(Unicode.Scalar)
+    case action(Unicode.Scalar)
     /// Links were restored, or a node restarted or resumed.
-    case repair, restart
-    case election, freeze, cut, crash, violation
+    case heal, restart
+    case newEpoch, freeze, partition, crash, violation
     /// The point where two compared runs diverge.
-    case parting
+    case divergence
 
-    var scalar: Unicode.Scalar {
+    var symbol: Unicode.Scalar {
       switch self {
-      case .operation(let letter), .act(let letter): letter
-      case .repair: "="
+      case .operation(let letter), .action(let letter): letter
+      case .heal: "="
       case .restart: "+"
-      case .election: "E"
+      case .newEpoch: "E"
       case .freeze: "f"
-      case .cut: "╳"
+      case .partition: "╳"
       case .crash: "×"
       case .violation: "!"
-      case .parting: "≠"
+      case .divergence: "≠"
       }
     }
 
     func style(_ theme: Theme) -> Style {
       switch self {
       case .operation: .plain
-      case .act, .freeze: theme.style(.waiting)
-      case .repair, .restart: theme.style(.good).adding(.bold)
-      case .election: theme.style(.waiting).adding(.bold)
-      case .parting: theme.style(.waiting).adding([.bold, .reverse])
-      case .cut, .crash, .violation: theme.style(.bad).adding(.bold)
+      case .action, .freeze: theme.style(.waiting)
+      case .heal, .restart: theme.style(.good).adding(.bold)
+      case .newEpoch: theme.style(.waiting).adding(.bold)
+      case .divergence: theme.style(.waiting).adding([.bold, .reverse])
+      case .partition, .crash, .violation: theme.style(.bad).adding(.bold)
       }
     }
 
@@ -53,28 +53,29 @@ package struct TimelinePane: Pane {
   }
 
   /// Every marker symbol and its meaning, for `netsplit help keys`.
-  package static let signTable: [(symbol: String, meaning: String)] = [
+  package static let markerHelp: [(symbol: String, meaning: String)] = [
     ("w r", "a client request, by its first letter (write, read)"),
-    (signText(.crash), "a node crashed"), (signText(.freeze), "a node was frozen"),
-    (signText(.restart), "a node restarted or resumed"), (signText(.cut), "links were cut"),
-    (signText(.repair), "links were restored"), (signText(.election), "a new epoch began"),
-    (signText(.violation), "a guarantee was violated"),
-    (signText(.parting), "the compared runs diverge here"),
+    (symbolText(for: .crash), "a node crashed"), (symbolText(for: .freeze), "a node was frozen"),
+    (symbolText(for: .restart), "a node restarted or resumed"),
+    (symbolText(for: .partition), "links were cut"),
+    (symbolText(for: .heal), "links were restored"), (symbolText(for: .newEpoch), "a new epoch began"),
+    (symbolText(for: .violation), "a guarantee was violated"),
+    (symbolText(for: .divergence), "the compared runs diverge here"),
     ("┬", "this branch forked from its parent here"),
     ("d u o a J", "the action for that key happened here"),
     ("~ ▒ ·", "a node or link was slowed; a link was clogged; any other action"),
 
   ]
-  private static func signText(_ kind: Sign) -> String { String(Character(kind.scalar)) }
+  private static func symbolText(for kind: MarkerKind) -> String { String(Character(kind.symbol)) }
 
   /// An event to mark on the timeline.
-  package struct Mark: Equatable, Sendable {
+  package struct Marker: Equatable, Sendable {
     package var time: Instant
-    package var sign: Sign
+    package var kind: MarkerKind
 
-    package init(_ time: Instant, _ kind: Sign) {
+    package init(_ time: Instant, _ kind: MarkerKind) {
       self.time = time
-      self.sign = kind
+      self.kind = kind
     }
   }
 
@@ -82,17 +83,17 @@ package struct TimelinePane: Pane {
   package struct Band: Equatable, Sendable {
     package var start: Instant
     package var label: String
-    package var identity: Int
+    package var colorIndex: Int
 
-    package init(_ start: Instant, _ label: String, identity: Int) {
+    package init(_ start: Instant, _ label: String, colorIndex: Int) {
       self.start = start
       self.label = label
-      self.identity = identity
+      self.colorIndex = colorIndex
     }
   }
 
   /// The interval during which a fault was active. `end` is nil if it still is.
-  package struct Spell: Equatable, Sendable {
+  package struct FaultSpan: Equatable, Sendable {
     package var kind: FaultInterval.Kind
     package var start: Instant
     package var end: Instant?
@@ -120,16 +121,16 @@ package struct TimelinePane: Pane {
   }
 
   package var bands: [Band]
-  package var marks: [Mark]
-  package var spells: [Spell] = []
+  package var markers: [Marker]
+  package var faultSpans: [FaultSpan] = []
   package var siblings: [Sibling] = []
   package var now: Instant
 
   /// The latest moment that the run has reached.
-  package var edge: Instant
+  package var latest: Instant
 
   /// The timeline extends at least this far, so that two timelines can share a scale.
-  package var least = Instant.zero
+  package var minEnd = Instant.zero
 
   package var branch: String
 
@@ -138,27 +139,27 @@ package struct TimelinePane: Pane {
   package var heading: (name: String, columns: Int)?
 
   /// Whether the status bar covers the bottom border, which then lies just outside the pane's rectangle.
-  package var isOpen = false
+  package var isBottomBorderCovered = false
 
   /// When this branch forked from its parent, or nil if it has no parent.
   package var fork: Instant?
 
-  package var others: Int
+  package var otherBranchCount: Int
   package var theme: Theme
   package var isFocused: Bool
 
   package init(
-    bands: [Band], marks: [Mark], now: Instant, edge: Instant, branch: String = "main",
-    fork: Instant? = nil, others: Int = 0, theme: Theme,
+    bands: [Band], markers: [Marker], now: Instant, latest: Instant, branch: String = "main",
+    fork: Instant? = nil, otherBranchCount: Int = 0, theme: Theme,
     isFocused: Bool = false
   ) {
     self.bands = bands
-    self.marks = marks
+    self.markers = markers
     self.now = now
-    self.edge = edge
+    self.latest = latest
     self.branch = branch
     self.fork = fork
-    self.others = others
+    self.otherBranchCount = otherBranchCount
     self.theme = theme
     self.isFocused = isFocused
   }
@@ -166,64 +167,67 @@ package struct TimelinePane: Pane {
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
     canvas.clipped(to: rect) { canvas in
-      let positionText = isLive ? "live" : "latest \(seconds(edge - .zero))"
-      let track = tape(in: rect)
+      let positionText = isAtLatest ? "live" : "latest \(secondsText(latest - .zero))"
+      let track = trackRect(in: rect)
       if let heading {
         let style = isFocused ? theme.style(.accent).adding(.bold) : Style(attributes: .bold)
-        canvas.write(heading.name.fitted(to: heading.columns), at: Point(rect.x + 1, rect.y), style: style)
-      } else if isFramed(rect) {
+        canvas.write(heading.name.truncated(to: heading.columns), at: Point(rect.x + 1, rect.y), style: style)
+      } else if hasBorder(rect) {
         theme.frame(
-          "Timeline", right: "\(branch)\(family) · \(positionText)", note: isFocused ? Sign.legend : "",
+          "Timeline", right: "\(branch)\(branchDetails) · \(positionText)",
+          note: isFocused ? MarkerKind.legend : "",
           isFocused: isFocused
-        ).draw(on: &canvas, in: whole(rect), glyphs: theme.glyphs)
+        ).draw(on: &canvas, in: borderRect(for: rect), glyphs: theme.glyphs)
       } else {
         let (_, right) = rect.split(right: rect.width >= 60 ? 16 : 0)
         let column = right.x + 1
         if !right.isEmpty {
-          canvas.write(shortBranch.fitted(to: 15), at: Point(column, rect.y), style: theme.style(.muted))
-          canvas.write(positionText.fitted(to: 15), at: Point(column, rect.y + 1), style: theme.style(.muted))
+          canvas.write(
+            shortBranchText.truncated(to: 15), at: Point(column, rect.y), style: theme.style(.muted))
+          canvas.write(
+            positionText.truncated(to: 15), at: Point(column, rect.y + 1), style: theme.style(.muted))
         }
       }
       canvas.clipped(to: track) { canvas in
         let rows = rows(track.height)
-        drawLine(rows.line, on: &canvas, in: track)
+        drawBaseline(rows.line, on: &canvas, in: track)
         if rows.hasBands { drawBands(on: &canvas, in: track) }
-        if let row = rows.faults { drawSpells(row, on: &canvas, in: track) }
+        if let row = rows.faults { drawFaultSpans(row, on: &canvas, in: track) }
         drawPlayhead(rows.line, on: &canvas, in: track)
-        drawMarks(rows.markers, on: &canvas, in: track)
+        drawMarkers(rows.markers, on: &canvas, in: track)
         drawSiblings(from: rows.markers + 1, on: &canvas, in: track)
       }
-      theme.settle(&canvas, in: rect)
+      theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
-  private var shortBranch: String { others == 0 ? branch : "\(branch) +\(others)" }
+  private var shortBranchText: String { otherBranchCount == 0 ? branch : "\(branch) +\(otherBranchCount)" }
 
   /// The text after the branch name, such as ` from 2.0s, 1 other`.
-  private var family: String {
-    let start = fork.map { " from \(seconds($0 - .zero))" } ?? ""
-    switch others {
+  private var branchDetails: String {
+    let start = fork.map { " from \(secondsText($0 - .zero))" } ?? ""
+    switch otherBranchCount {
     case 0: return start
     case 1: return start + ", 1 other"
-    default: return start + ", \(others) others"
+    default: return start + ", \(otherBranchCount) others"
     }
   }
 
-  private func isFramed(_ rect: Rect) -> Bool { whole(rect).height >= 4 }
+  private func hasBorder(_ rect: Rect) -> Bool { borderRect(for: rect).height >= 4 }
 
   /// Returns the rectangle for the border, including a bottom edge that the status bar covers.
-  private func whole(_ rect: Rect) -> Rect {
-    Rect(x: rect.x, y: rect.y, width: rect.width, height: rect.height + (isOpen ? 1 : 0))
+  private func borderRect(for rect: Rect) -> Rect {
+    Rect(x: rect.x, y: rect.y, width: rect.width, height: rect.height + (isBottomBorderCovered ? 1 : 0))
   }
 
   /// Returns the area for the track itself, without the border, margins and text around it.
-  private func tape(in rect: Rect) -> Rect {
+  private func trackRect(in rect: Rect) -> Rect {
     if let heading {
       let (_, afterHeading) = rect.split(left: min(heading.columns + 3, rect.width / 2))
       return afterHeading.split(right: 1).0
     }
-    if isFramed(rect) {
-      let inside = whole(rect).inset(by: 1)
+    if hasBorder(rect) {
+      let inside = borderRect(for: rect).inset(by: 1)
       return Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
     }
     let (left, _) = rect.split(right: rect.width >= 60 ? 16 : 0)
@@ -232,23 +236,23 @@ package struct TimelinePane: Pane {
 
   /// Returns the time at a screen column, clamped to the ends of the track.
   package func time(at column: Int, in rect: Rect) -> Instant {
-    let track = tape(in: rect)
+    let track = trackRect(in: rect)
     let offset = min(max(0, column - track.x), max(0, track.width - 1))
-    return Instant(microseconds: end * Int64(offset) / Int64(max(1, track.width - 1)))
+    return Instant(microseconds: endMicroseconds * Int64(offset) / Int64(max(1, track.width - 1)))
   }
 
-  private var isLive: Bool { now >= edge }
+  private var isAtLatest: Bool { now >= latest }
 
   /// The time at the right end of the track. The run so far fills the track, which spans at least 10 ms, or 1
   /// s before the run starts.
-  private var end: Int64 {
-    let reached = max(edge, now, least).microseconds
+  private var endMicroseconds: Int64 {
+    let reached = max(latest, now, minEnd).microseconds
     return reached == 0 ? 1_000_000 : max(10_000, reached)
   }
 
-  private func column(_ time: Instant, _ rect: Rect) -> Int {
+  private func column(at time: Instant, in rect: Rect) -> Int {
     let last = max(0, rect.width - 1)
-    return rect.x + Int(min(end, max(0, time.microseconds)) * Int64(last) / end)
+    return rect.x + Int(min(endMicroseconds, max(0, time.microseconds)) * Int64(last) / endMicroseconds)
   }
 
   /// Assigns the rows of the track. Faults take the top row if there are no epochs. Otherwise they get their
@@ -259,43 +263,43 @@ package struct TimelinePane: Pane {
     return (line: 0, hasBands: true, faults: 1, markers: 2)
   }
 
-  private func drawLine(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
-    let playhead = column(now, rect)
-    let limit = column(max(edge, now), rect)
+  private func drawBaseline(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
+    let playhead = column(at: now, in: rect)
+    let limit = column(at: max(latest, now), in: rect)
     for x in rect.x..<rect.maxX where x <= limit {
       canvas[Point(x, rect.y + row)] = Cell(x <= playhead ? "─" : "░", theme.style(.wire))
     }
   }
 
   private func drawBands(on canvas: inout Canvas, in rect: Rect) {
-    let playhead = column(now, rect)
-    let limit = column(max(edge, now), rect)
+    let playhead = column(at: now, in: rect)
+    let limit = column(at: max(latest, now), in: rect)
     for (index, band) in bands.enumerated() {
-      let start = column(band.start, rect)
-      let nextStart = index + 1 < bands.count ? column(bands[index + 1].start, rect) : limit + 1
+      let start = column(at: band.start, in: rect)
+      let nextStart = index + 1 < bands.count ? column(at: bands[index + 1].start, in: rect) : limit + 1
       guard start < nextStart else { continue }
-      let color = theme.palette.identity(band.identity)
+      let color = theme.palette.identityColor(band.colorIndex)
       let block = Cell(index % 2 == 0 ? "█" : "▓", color)
       for x in start..<nextStart {
         canvas[Point(x, rect.y)] = x > playhead ? Cell("░", theme.style(.muted)) : block
       }
-      write(
+      drawLabel(
         band.label, from: start, to: nextStart, row: rect.y, color.adding(.bold), on: &canvas, in: rect)
     }
   }
 
   /// Draws a label at the start of a band if it fits. Where possible, the label shifts right to avoid the
   /// playhead and the fork symbol, which are drawn on top.
-  private func write(
+  private func drawLabel(
     _ label: String, from start: Int, to nextStart: Int, row: Int, _ style: Style, on canvas: inout Canvas,
     in rect: Rect
   ) {
     let label = " \(label) "
-    let playhead = column(now, rect)
+    let playhead = column(at: now, in: rect)
     guard label.columns + 1 <= nextStart - start else { return }
     let isCovered = (start..<start + label.columns).contains(playhead)
     var x = start
-    for obstacle in [playhead, fork.map { column($0, rect) } ?? playhead].sorted()
+    for obstacle in [playhead, fork.map { column(at: $0, in: rect) } ?? playhead].sorted()
     where (x..<x + label.columns).contains(obstacle) && obstacle + label.columns < nextStart {
       x = obstacle + 1
     }
@@ -305,20 +309,20 @@ package struct TimelinePane: Pane {
 
   /// Draws the intervals in which nodes were down, frozen or slow, or links were cut. Where they overlap, the
   /// most severe one wins.
-  private func drawSpells(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
-    let playhead = column(now, rect)
+  private func drawFaultSpans(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
+    let playhead = column(at: now, in: rect)
     let y = rect.y + row
-    let limit = column(max(edge, now), rect)
-    let faultsBySeverity = spells.sorted { ($0.kind, $0.start) < ($1.kind, $1.start) }
+    let limit = column(at: max(latest, now), in: rect)
+    let faultsBySeverity = faultSpans.sorted { ($0.kind, $0.start) < ($1.kind, $1.start) }
     var faultIndexByColumn: [Int: Int] = [:]
     for (index, fault) in faultsBySeverity.enumerated() {
-      let first = column(fault.start, rect)
-      let last = min(limit, fault.end.map { max(first, column($0, rect) - 1) } ?? limit)
+      let first = column(at: fault.start, in: rect)
+      let last = min(limit, fault.end.map { max(first, column(at: $0, in: rect) - 1) } ?? limit)
       for x in first...max(first, last) { faultIndexByColumn[x] = index }
     }
     for x in rect.x...max(rect.x, limit) {
       guard let fault = faultIndexByColumn[x].map({ faultsBySeverity[$0] }) else { continue }
-      let style = theme.style(fault.kind == .down || fault.kind == .cut ? .bad : .waiting)
+      let style = theme.style(fault.kind == .down || fault.kind == .partition ? .bad : .waiting)
       let block = Cell(fault.kind == .down ? "█" : "▓", style)
       canvas[Point(x, y)] = x > playhead ? Cell("░", theme.style(.muted)) : block
     }
@@ -327,8 +331,9 @@ package struct TimelinePane: Pane {
       var next = start + 1
       while next <= limit, faultIndexByColumn[next] == faultIndexByColumn[start] { next += 1 }
       if let fault = faultIndexByColumn[start].map({ faultsBySeverity[$0] }) {
-        let style = theme.style(fault.kind == .down || fault.kind == .cut ? .bad : .waiting).adding(.bold)
-        write(fault.label, from: start, to: next, row: y, style, on: &canvas, in: rect)
+        let style = theme.style(fault.kind == .down || fault.kind == .partition ? .bad : .waiting).adding(
+          .bold)
+        drawLabel(fault.label, from: start, to: next, row: y, style, on: &canvas, in: rect)
       }
       start = next
     }
@@ -338,21 +343,21 @@ package struct TimelinePane: Pane {
   private func drawPlayhead(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
     if let fork {
       // Everything before this point is shared with the parent branch.
-      canvas[Point(column(fork, rect), rect.y + row)] = Cell("┬", theme.style(.waiting).adding(.bold))
+      canvas[Point(column(at: fork, in: rect), rect.y + row)] = Cell("┬", theme.style(.waiting).adding(.bold))
     }
-    canvas[Point(column(now, rect), rect.y + row)] = Cell("│", theme.style(.accent).adding(.bold))
+    canvas[Point(column(at: now, in: rect), rect.y + row)] = Cell("│", theme.style(.accent).adding(.bold))
   }
 
-  private func drawMarks(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
+  private func drawMarkers(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
     let row = rect.y + row
-    var kindByColumn: [Int: Sign] = [:]
-    for marker in marks {
-      let x = column(marker.time, rect)
-      kindByColumn[x] = max(kindByColumn[x] ?? marker.sign, marker.sign)
+    var kindByColumn: [Int: MarkerKind] = [:]
+    for marker in markers {
+      let x = column(at: marker.time, in: rect)
+      kindByColumn[x] = max(kindByColumn[x] ?? marker.kind, marker.kind)
     }
-    let playhead = column(now, rect)
-    drawSeconds(row, on: &canvas, in: rect, taken: Set(kindByColumn.keys).union([playhead]))
-    for (x, kind) in kindByColumn { canvas[Point(x, row)] = Cell(kind.scalar, kind.style(theme)) }
+    let playhead = column(at: now, in: rect)
+    drawTimeLabels(row, on: &canvas, in: rect, occupiedColumns: Set(kindByColumn.keys).union([playhead]))
+    for (x, kind) in kindByColumn { canvas[Point(x, row)] = Cell(kind.symbol, kind.style(theme)) }
     canvas[Point(playhead, row)] = Cell("▲", theme.style(.accent).adding(.bold))
   }
 
@@ -361,8 +366,8 @@ package struct TimelinePane: Pane {
     for (index, sibling) in siblings.enumerated() where rect.y + row + index < rect.maxY {
       let y = rect.y + row + index
       let style = theme.style(.muted)
-      let start = column(sibling.start, rect)
-      let end = column(sibling.end, rect)
+      let start = column(at: sibling.start, in: rect)
+      let end = column(at: sibling.end, in: rect)
       for x in start...max(start, end) { canvas[Point(x, y)] = Cell("─", style) }
       canvas[Point(start, y)] = Cell("└", style)
       let name = " \(sibling.name) "
@@ -374,30 +379,30 @@ package struct TimelinePane: Pane {
   }
 
   /// Draws time labels at round intervals, skipping any that would touch a marker.
-  private func drawSeconds(_ row: Int, on canvas: inout Canvas, in rect: Rect, taken: Set<Int>) {
+  private func drawTimeLabels(_ row: Int, on canvas: inout Canvas, in rect: Rect, occupiedColumns: Set<Int>) {
     // Candidate steps, in milliseconds.
     let subsecondSteps: [Int64] = [1, 2, 5, 10, 20, 50, 100, 200, 500]
     let wholeSecondSteps: [Int64] = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map { $0 * 1_000 }
     // Use steps of less than a second only for short runs.
     var steps = wholeSecondSteps
-    if end < 1_000_000 {
+    if endMicroseconds < 1_000_000 {
       steps = subsecondSteps + wholeSecondSteps
-    } else if end < 3_000_000 {
+    } else if endMicroseconds < 3_000_000 {
       steps = subsecondSteps.suffix(3) + wholeSecondSteps
     }
     let step = steps.map { $0 * 1_000 }.first { step in
-      rect.width * Int(step) / Int(end) >= (step < 1_000_000 ? 12 : 8)
+      rect.width * Int(step) / Int(endMicroseconds) >= (step < 1_000_000 ? 12 : 8)
     }
-    for time in stride(from: Int64(0), through: end, by: Int64.Stride(step ?? end)) {
-      let label = Self.label(time, step: step ?? end)
-      let x = min(column(Instant(microseconds: time), rect), rect.maxX - label.columns)
-      guard !(x - 1...x + label.columns).contains(where: taken.contains) else { continue }
+    for time in stride(from: Int64(0), through: endMicroseconds, by: Int64.Stride(step ?? endMicroseconds)) {
+      let label = Self.timeLabel(time, step: step ?? endMicroseconds)
+      let x = min(column(at: Instant(microseconds: time), in: rect), rect.maxX - label.columns)
+      guard !(x - 1...x + label.columns).contains(where: occupiedColumns.contains) else { continue }
       canvas.write(label, at: Point(x, row), style: theme.style(.muted))
     }
   }
 
   /// Formats a time in microseconds with no more precision than the step needs: `20ms`, `0.4s`, `3s` or `2m`.
-  private static func label(_ time: Int64, step: Int64) -> String {
+  private static func timeLabel(_ time: Int64, step: Int64) -> String {
     if time == 0 { return "0s" }
     if step >= 1_000_000 {
       return time % 60_000_000 == 0 ? "\(time / 60_000_000)m" : "\(time / 1_000_000)s"

@@ -24,10 +24,10 @@ struct TimelinePanel: Panel {
       context.viewpoint == nil
       ? TimelinePane(context.session, lesson: context.lesson, theme: theme)
       : TimelinePane(
-        bands: [], marks: [], now: context.now, edge: context.now, branch: context.session.branchName,
+        bands: [], markers: [], now: context.now, latest: context.now, branch: context.session.branchName,
         theme: theme)
     pane.isFocused = isFocused
-    pane.isOpen = ScreenLayout.isOpen(tape: rect, context.size)
+    pane.isBottomBorderCovered = ScreenLayout.statusCoversBottomBorder(ofTimeline: rect, on: context.size)
     return pane
   }
 
@@ -46,24 +46,24 @@ struct TimelinePanel: Panel {
   }
 
   /// Returns how the timeline draws one of the session's markers.
-  static func sign(of kind: Marks.Kind) -> TimelinePane.Sign {
+  static func markerKind(of kind: TimelineMarkers.Kind) -> TimelinePane.MarkerKind {
     switch kind {
     case .operation(let request): .operation(request.unicodeScalars.first ?? "·")
-    case .epoch: .election
+    case .epoch: .newEpoch
     case .violation: .violation
     case .command("crash"): .crash
     case .command("freeze"): .freeze
     case .command("restart"), .command("thaw"): .restart
-    case .command("partition"), .command("isolate"), .command("cut"): .cut
-    case .command("heal"), .command("restore"): .repair
-    case .command("drop"): .act("d")
-    case .command("duplicate"): .act("u")
-    case .command("hold"): .act("o")
-    case .command("set"): .act("a")
-    case .command("clock"): .act("J")
-    case .command("slow"), .command("link"): .act("~")
-    case .command("clog"): .act("▒")
-    case .command: .act("·")
+    case .command("partition"), .command("isolate"), .command("cut"): .partition
+    case .command("heal"), .command("restore"): .heal
+    case .command("drop"): .action("d")
+    case .command("duplicate"): .action("u")
+    case .command("hold"): .action("o")
+    case .command("set"): .action("a")
+    case .command("clock"): .action("J")
+    case .command("slow"), .command("link"): .action("~")
+    case .command("clog"): .action("▒")
+    case .command: .action("·")
     }
   }
 }
@@ -72,25 +72,28 @@ extension TimelinePane {
   /// Creates the full timeline of a run. While a lesson's run is in progress, it extends to that run's end.
   package init(_ session: Session, lesson: LessonRun?, theme: Theme) {
     let world = session.world
-    let epochLetter = world.schema.description.epoch?.prefix(1).uppercased() ?? ""
+    let epochLetter = world.schema.description.epochField?.prefix(1).uppercased() ?? ""
     let latest = lesson?.stage == .open ? max(session.end, lesson?.runEnd ?? session.end) : session.end
     self.init(
-      bands: session.marks.bands.map { Band($0.instant, "\(epochLetter)\($0.epoch)", identity: $0.epoch) },
-      marks: session.marks.marks.map { Mark($0.instant, TimelinePanel.sign(of: $0.kind)) },
-      now: session.now, edge: latest, branch: session.branchName, fork: session.branches.fork?.instant,
-      others: session.branches.count - 1, theme: theme)
-    spells = session.marks.faultIntervals.map { fault in
+      bands: session.markers.epochs.map {
+        Band($0.instant, "\(epochLetter)\($0.epoch)", colorIndex: $0.epoch)
+      },
+      markers: session.markers.all.map { Marker($0.instant, TimelinePanel.markerKind(of: $0.kind)) },
+      now: session.now, latest: latest, branch: session.branchName,
+      fork: session.branches.forkPosition?.instant,
+      otherBranchCount: session.branches.count - 1, theme: theme)
+    faultSpans = session.markers.faultIntervals.map { fault in
       let name = fault.node.map { world.roster.name($0) + " " } ?? ""
-      return Spell(fault.kind, fault.start, fault.end, name + Self.word(fault.kind))
+      return FaultSpan(fault.kind, fault.start, fault.end, name + Self.faultLabel(for: fault.kind))
     }
-    siblings = session.branches.others.map { Sibling(session.branchName($0.number), $0.start, $0.end) }
+    siblings = session.branches.otherBranches.map { Sibling(session.branchName($0.number), $0.start, $0.end) }
   }
 
-  private static func word(_ kind: FaultInterval.Kind) -> String {
+  private static func faultLabel(for kind: FaultInterval.Kind) -> String {
     switch kind {
     case .down: "down"
     case .frozen: "frozen"
-    case .cut: "partition"
+    case .partition: "partition"
     case .slow: "slow"
     }
   }

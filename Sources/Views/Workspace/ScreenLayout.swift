@@ -10,7 +10,7 @@ package struct ScreenLayout: Equatable, Sendable {
   package private(set) var panels: [PanelID: Rect] = [:]
 
   /// The message to show instead of any panels if the screen is too small.
-  package private(set) var complaint: String?
+  package private(set) var tooSmallMessage: String?
 
   /// Lays out a screen.
   ///
@@ -30,25 +30,25 @@ package struct ScreenLayout: Equatable, Sendable {
   ///   - timelineRows: The height of the timeline on a huge screen, including its border.
   ///   - cardSize: Returns the size that node cards would have if the cluster filled a given rectangle.
   init(
-    _ size: Size, open: Set<PanelID> = [], focus: PanelID = .diagram, zoomed: Bool = false,
+    _ size: Size, open: Set<PanelID> = [], focus: PanelID = .diagram, isZoomed: Bool = false,
     lessonRows: @escaping (Int) -> Int = { _ in 5 }, lessonMayWiden: Bool = false,
-    lessonMayFill: Bool = false, stage: PanelID = .diagram, named: [PanelID] = [],
-    preferredSizes: [PanelID: PreferredSize] = [:], statusRows: Int = 1, tapeRows: Int = 4,
-    cards: (Rect) -> CardSize = { _ in .small }
+    lessonMayFill: Bool = false, stage: PanelID = .diagram, lessonPanels: [PanelID] = [],
+    preferredSizes: [PanelID: PreferredSize] = [:], statusRows: Int = 1, timelineRows: Int = 4,
+    cardSize: (Rect) -> CardSize = { _ in .small }
   ) {
     self.size = size
     if size.width < 40 || size.height < 12 {
-      complaint = "\(size.width)x\(size.height) is too small: at least 40x12"
+      tooSmallMessage = "\(size.width)x\(size.height) is too small: at least 40x12"
       return
     }
     let (title, belowTitle) = Rect(size).split(top: 1)
     let fitsOnlyOnePanel = size.width < 80 || size.height < 24
-    let hasTallFooter = Self.hasTwoRowsOfKeys(size)
+    let hasTallFooter = Self.hasTwoFooterRows(size)
     let statusExpands = !hasTallFooter && !fitsOnlyOnePanel && statusRows > 1
-    let (content, bars) = belowTitle.split(bottom: hasTallFooter || statusExpands && zoomed ? 3 : 2)
+    let (content, bars) = belowTitle.split(bottom: hasTallFooter || statusExpands && isZoomed ? 3 : 2)
     let (status, footer) = bars.split(top: bars.height == 3 && statusRows > 1 ? 2 : 1)
     panels = [.title: title, .status: status, .footer: footer]
-    if fitsOnlyOnePanel || zoomed {
+    if fitsOnlyOnePanel || isZoomed {
       let (main, timeline) = content.split(bottom: size.height >= 16 ? 2 : 0)
       panels[.timeline] = timeline.isEmpty ? nil : timeline
       let isBarFocused = focus == .timeline || PanelID.bars.contains(focus)
@@ -57,30 +57,30 @@ package struct ScreenLayout: Equatable, Sendable {
       return
     }
     // The panel on the stage doesn't need a second slot.
-    let sidePanels = named.filter { open.contains($0) && $0 != stage }
+    let sidePanels = lessonPanels.filter { open.contains($0) && $0 != stage }
     let rowsNeeded = lessonMayWiden ? lessonRows : nil
     switch (size.width, size.height) {
-    case _ where Self.isHuge(size): arrangeHuge(content, open, sidePanels, preferredSizes, tapeRows)
+    case _ where Self.isHuge(size): arrangeHuge(content, open, sidePanels, preferredSizes, timelineRows)
     case (140..., 30...): arrangeWide(content, open, sidePanels, preferredSizes, rowsNeeded)
-    case (100..., 30...): arrangeUsual(content, open, sidePanels, preferredSizes, cards, rowsNeeded)
-    case (100..., _): arrangeFlat(content, open, rowsNeeded)
+    case (100..., 30...): arrangeStandard(content, open, sidePanels, preferredSizes, cardSize, rowsNeeded)
+    case (100..., _): arrangeShort(content, open, rowsNeeded)
     default: arrangeSmall(content, open, lessonRows(size.width), lessonMayFill && focus == .lesson)
     }
     if open.contains(.conditions) { makeRoomForConditions() }
     if stage == .diagram, !open.contains(.spaceTime) {
       for panel in sidePanels where panels[panel] == nil {
-        if let preferredSize = preferredSizes[panel] { makeRoom(for: panel, preferredSize, cards) }
+        if let preferredSize = preferredSizes[panel] { makeRoom(for: panel, preferredSize, cardSize) }
       }
     }
     arrangeStage(stage, open)
-    show(focus)
-    if statusExpands { takeEdge(status) }
+    ensureVisible(focus)
+    if statusExpands { expandStatusUpward(status) }
   }
 
   package subscript(panel: PanelID) -> Rect? { panels[panel] }
 
   /// The visible panels, in drawing order.
-  package var inOrder: [(PanelID, Rect)] {
+  package var visiblePanels: [(PanelID, Rect)] {
     PanelID.allCases.compactMap { panel in self[panel].map { (panel, $0) } }
   }
 
@@ -93,16 +93,16 @@ package struct ScreenLayout: Equatable, Sendable {
   static func isHuge(_ size: Size) -> Bool { size.width >= 200 && size.height >= 50 }
 
   /// Returns whether the cluster and the space-time diagram fit on the screen together.
-  static func holdsBoth(_ size: Size, hasLesson: Bool = false) -> Bool {
+  static func fitsBothDiagrams(_ size: Size, hasLesson: Bool = false) -> Bool {
     isHuge(size) || !hasLesson && size.width >= 160 && size.height >= 45
   }
 
   /// Returns whether a two-row status bar has taken over the timeline's bottom border.
-  static func isOpen(tape timeline: Rect, _ size: Size) -> Bool {
-    !hasTwoRowsOfKeys(size) && timeline.maxY == size.height - 3
+  static func statusCoversBottomBorder(ofTimeline timeline: Rect, on size: Size) -> Bool {
+    !hasTwoFooterRows(size) && timeline.maxY == size.height - 3
   }
 
-  private static func hasTwoRowsOfKeys(_ size: Size) -> Bool {
+  private static func hasTwoFooterRows(_ size: Size) -> Bool {
     size.height >= 24 && (size.width < 100 || size.height < 30)
   }
 
@@ -130,16 +130,17 @@ package struct ScreenLayout: Equatable, Sendable {
   }
 
   /// From 100x24: the lesson or the inspector gets a column next to the cluster.
-  private mutating func arrangeFlat(_ content: Rect, _ open: Set<PanelID>, _ rowsNeeded: ((Int) -> Int)?) {
+  private mutating func arrangeShort(_ content: Rect, _ open: Set<PanelID>, _ rowsNeeded: ((Int) -> Int)?) {
     let (upper, timeline) = content.split(bottom: 2)
     panels[.timeline] = timeline
     let defaultWidth = min(44, 37 + max(0, size.width - 100) / 4)
-    let width = Self.columns(defaultWidth, most: size.width * 3 / 4, rows: upper.height, rowsNeeded)
+    let width = Self.lessonWidth(
+      default: defaultWidth, max: size.width * 3 / 4, height: upper.height, rowsNeeded: rowsNeeded)
     assign(upper.split(right: width), to: .diagram, and: open.contains(.lesson) ? .lesson : .inspector)
   }
 
   /// From 100x30: adds the events below the cluster, and a border around the timeline.
-  private mutating func arrangeUsual(
+  private mutating func arrangeStandard(
     _ content: Rect, _ open: Set<PanelID>, _ sidePanels: [PanelID],
     _ preferredSizes: [PanelID: PreferredSize], _ cardSize: (Rect) -> CardSize, _ rowsNeeded: ((Int) -> Int)?
   ) {
@@ -151,7 +152,8 @@ package struct ScreenLayout: Equatable, Sendable {
     var events = bottom
     if open.contains(.lesson), let rowsNeeded, rowsNeeded(defaultWidth) > top.height {
       // To show a question in full, take space from the events first and then from the cluster.
-      let width = Self.columns(defaultWidth, most: size.width * 3 / 5, rows: upper.height, rowsNeeded)
+      let width = Self.lessonWidth(
+        default: defaultWidth, max: size.width * 3 / 5, height: upper.height, rowsNeeded: rowsNeeded)
       left = top.split(right: width).0
       right = upper.split(right: width).1
       events = bottom.split(right: width).0
@@ -165,7 +167,7 @@ package struct ScreenLayout: Equatable, Sendable {
       let candidates = (sidePanels + defaultPanels).filter { preferredSizes[$0] != nil || $0 == .history }
       if let first = candidates.first, top.height >= 19 {
         let maxRows = preferredSizes[first].map { min(max(5, $0.size.height), 9) }
-        let rows = maxRows.map { Self.rows($0, left, cardSize) } ?? 6
+        let rows = maxRows.map { Self.panelHeight(max: $0, in: left, cardSize: cardSize) } ?? 6
         assign(left.split(bottom: rows), to: .diagram, and: first)
         // The lesson's second panel replaces the events, which are still reachable through their own key.
         if let second = sidePanels.first(where: { $0 != first && candidates.contains($0) }) {
@@ -192,12 +194,13 @@ package struct ScreenLayout: Equatable, Sendable {
     let (main, inspector) = top.split(right: 34)
     panels[.inspector] = inspector
     if open.contains(.lesson) {
-      let width = Self.columns(38, most: main.width * 3 / 5, rows: main.height, rowsNeeded)
+      let width = Self.lessonWidth(
+        default: 38, max: main.width * 3 / 5, height: main.height, rowsNeeded: rowsNeeded)
       assign(main.split(right: width), to: .diagram, and: .lesson)
     } else {
       panels[.diagram] = main
     }
-    let extras = extras(open, sidePanels, preferredSizes)
+    let extras = extraPanels(open, sidePanels, preferredSizes)
     if let first = extras.first {
       assign(bottom.split(left: bottom.width / 2), to: .events, and: first)
     } else {
@@ -217,7 +220,7 @@ package struct ScreenLayout: Equatable, Sendable {
     let (upper, timeline) = left.split(bottom: timelineRows)
     panels[.timeline] = timeline
     assign(right.split(top: right.height * 2 / 5), to: .inspector, and: .events)
-    let extras = extras(open, sidePanels, preferredSizes)
+    let extras = extraPanels(open, sidePanels, preferredSizes)
     let (top, bottom) = upper.split(bottom: extras.isEmpty ? 0 : max(8, upper.height / 4))
     if open.contains(.lesson) {
       assign(top.split(right: 42), to: .diagram, and: .lesson)
@@ -236,7 +239,7 @@ package struct ScreenLayout: Equatable, Sendable {
   }
 
   /// Returns the additional panels for a large screen: the lesson's first, then the history and the charts.
-  private func extras(
+  private func extraPanels(
     _ open: Set<PanelID>, _ sidePanels: [PanelID], _ preferredSizes: [PanelID: PreferredSize]
   ) -> [PanelID] {
     var extras = sidePanels.filter { preferredSizes[$0] != nil || [.history, .chart].contains($0) }
@@ -247,16 +250,16 @@ package struct ScreenLayout: Equatable, Sendable {
   }
 
   /// Returns the width of the lesson's column, which grows from the default until the page fits in `height`.
-  private static func columns(
-    _ defaultWidth: Int, most maxWidth: Int, rows: Int, _ rowsNeeded: ((Int) -> Int)?
+  private static func lessonWidth(
+    default defaultWidth: Int, max maxWidth: Int, height: Int, rowsNeeded: ((Int) -> Int)?
   ) -> Int {
     guard let rowsNeeded else { return defaultWidth }
     let widths = stride(from: defaultWidth, to: maxWidth, by: 4)
-    return widths.first { rowsNeeded($0) <= rows } ?? max(defaultWidth, maxWidth)
+    return widths.first { rowsNeeded($0) <= height } ?? max(defaultWidth, maxWidth)
   }
 
   /// Returns the height of a panel below the cluster, reduced if that lets the cluster keep readable cards.
-  private static func rows(_ maxRows: Int, _ rect: Rect, _ cardSize: (Rect) -> CardSize) -> Int {
+  private static func panelHeight(max maxRows: Int, in rect: Rect, cardSize: (Rect) -> CardSize) -> Int {
     let candidates = [maxRows, 6, 5].filter { $0 <= maxRows }
     func height(allowing size: CardSize) -> Int? {
       candidates.first { cardSize(rect.split(bottom: $0).0) <= size }
@@ -310,7 +313,7 @@ package struct ScreenLayout: Equatable, Sendable {
       panels[.diagram] = panels[stage]
       panels[stage] = rect
     } else if open.contains(.spaceTime) {
-      if Self.holdsBoth(size, hasLesson: open.contains(.lesson)) {
+      if Self.fitsBothDiagrams(size, hasLesson: open.contains(.lesson)) {
         let halves =
           rect.height >= 32 ? rect.split(bottom: rect.height / 2) : rect.split(right: rect.width / 2)
         assign(halves, to: .diagram, and: .spaceTime)
@@ -322,7 +325,7 @@ package struct ScreenLayout: Equatable, Sendable {
   }
 
   /// Makes sure that a panel is visible. If it has no slot, it takes over the cluster's or the next best one.
-  private mutating func show(_ panel: PanelID) {
+  private mutating func ensureVisible(_ panel: PanelID) {
     let candidates: [PanelID] = [.diagram, .spaceTime, .chart, .lesson]
     guard panels[panel] == nil, let donor = candidates.first(where: { panels[$0] != nil }) else { return }
     panels[panel] = panels[donor]
@@ -330,7 +333,7 @@ package struct ScreenLayout: Equatable, Sendable {
   }
 
   /// Gives the status bar a second row by covering the bottom border of the panels above, so nothing moves.
-  private mutating func takeEdge(_ status: Rect) {
+  private mutating func expandStatusUpward(_ status: Rect) {
     for panel in PanelID.allCases {
       if let rect = panels[panel], rect.maxY == status.y { panels[panel] = rect.split(bottom: 1).0 }
     }

@@ -51,7 +51,7 @@ package struct Workspace: Sendable {
   }
 
   /// Tells every panel that the lesson turned to another page.
-  package mutating func turnPage(in context: ViewContext) {
+  package mutating func pageDidChange(in context: ViewContext) {
     for index in panels.indices { _ = panels[index].handle(.pageChanged, in: context) }
   }
 
@@ -95,13 +95,13 @@ package struct Workspace: Sendable {
 
   private func drawPlaceholder(for id: PanelID, on canvas: inout Canvas, in rect: Rect, _ theme: Theme) {
     guard !rect.isEmpty else { return }
-    let border = theme.frame((id.info?.view?.name ?? id.rawValue).capitalisedFirst, isFocused: id == focus)
+    let border = theme.frame((id.info?.view?.name ?? id.rawValue).capitalizedFirst, isFocused: id == focus)
     let inside = border.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
     if inside.height > 0 {
       let message = Span("A node can't see this.", theme.style(.muted))
       canvas.write([message], at: Point(inside.x + 1, inside.y), width: inside.width - 2)
     }
-    theme.settle(&canvas, in: rect)
+    theme.applyASCIIFallback(&canvas, in: rect)
   }
 
   /// Returns whether a placeholder replaces the panel, because it shows more than the viewpoint knows.
@@ -132,19 +132,19 @@ package struct Workspace: Sendable {
     let world = context.world
     // The timeline has an extra row for epochs, and one for each of the first three other branches.
     let timelineRows =
-      (world.schema.description.epoch == nil ? 4 : 5) + min(3, context.session.branches.count - 1)
+      (world.schema.description.epochField == nil ? 4 : 5) + min(3, context.session.branches.count - 1)
     return ScreenLayout(
-      size, open: Set(ids(.open, in: context)), focus: focus, zoomed: isZoomed,
-      lessonRows: { lessonPane?.leastHeight(width: $0) ?? 5 },
+      size, open: Set(ids(.open, in: context)), focus: focus, isZoomed: isZoomed,
+      lessonRows: { lessonPane?.minHeight(width: $0) ?? 5 },
       lessonMayWiden: isTextPage && !isAuthoring,
       lessonMayFill: (isTextPage || isOpenGoal) && !isAuthoring,
-      stage: stage == .spaceTime ? .diagram : stage, named: context.lessonPanels,
+      stage: stage == .spaceTime ? .diagram : stage, lessonPanels: context.lessonPanels,
       preferredSizes: context.lessonPanels.reduce(into: [:]) { sizes, id in
         sizes[id] = id.index.flatMap { panels[$0].preferredSize }
       },
-      statusRows: context.status.map { StatusBar($0, theme: Theme()).wantedRows(width: size.width) } ?? 1,
-      tapeRows: timelineRows,
-      cards: { Arrangement(Members(world), in: $0.inset(by: 1)).size })
+      statusRows: context.status.map { StatusBar($0, theme: Theme()).preferredRows(width: size.width) } ?? 1,
+      timelineRows: timelineRows,
+      cardSize: { Arrangement(Topology(world), in: $0.inset(by: 1)).size })
   }
 
   private func ids(_ availability: Availability, in context: ViewContext) -> [PanelID] {
@@ -187,7 +187,7 @@ package struct Workspace: Sendable {
 
   /// Returns the panel that gets focus when it's the learner's turn to act.
   package func actionPanel(in context: ViewContext) -> PanelID {
-    context.lessonPanels.first { status(of: $0, in: context).invitation != nil } ?? context.home
+    context.lessonPanels.first { status(of: $0, in: context).actionPrompt != nil } ?? context.homePanel
   }
 
   /// Returns the panels that Tab visits: the primary ones, then the lesson's, then the rest.

@@ -18,28 +18,31 @@ struct CheckCommand: ParsableCommand {
 
   func run() throws {
     var worstStatus: ExitStatus?
-    for file in try files.flatMap(expanded) {
+    for file in try files.flatMap(lessonFiles) {
       do throws(LessonFileError) {
         if let original = LessonFile.original(of: file) {
           let translation = try LessonFile.read(
             original.path, translation: file, systems: .netsplit, panels: PanelInfo.lessonNames)
-          for part in translation.missing { warn(located(file, part) + " (the original is shown)") }
+          for part in translation.missing {
+            printError(locatedMessage(file, part) + " (the original is shown)")
+          }
         } else {
-          let advice = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames).advice
-          guard advice.isEmpty else { throw LessonFileError.lesson(file, advice) }
+          let advice = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames).warnings
+          guard advice.isEmpty else { throw LessonFileError.invalidLesson(file, advice) }
         }
-        say("\(shownPath(file)): ok")
+        printLine("\(printablePath(file)): ok")
       } catch { worstStatus = ExitStatus.worse(worstStatus, error.report()) }
     }
     if let worstStatus { throw ExitCode(worstStatus.rawValue) }
   }
 
   /// Returns the lessons and translations in a folder, or just `path` if it isn't a folder.
-  private func expanded(_ path: String) throws -> [String] {
-    guard LessonShelf.isFolder(path) else { return [path] }
-    let paths = LessonShelf.texts(in: path)
+  private func lessonFiles(at path: String) throws -> [String] {
+    guard LessonLibrary.isFolder(path) else { return [path] }
+    let paths = LessonLibrary.filePaths(in: path)
     guard !paths.isEmpty else {
-      throw ExitStatus.cannotOpen.error(at: "cannot open \(shownPath(path)): no *.lesson.md in this folder")
+      throw ExitStatus.cannotOpen.error(
+        withLocation: "cannot open \(printablePath(path)): no *.lesson.md in this folder")
     }
     return paths
   }
@@ -48,8 +51,8 @@ struct CheckCommand: ParsableCommand {
 extension LessonFileError {
   /// Prints the errors to standard error and returns their exit status.
   func report() -> ExitStatus {
-    for line in lines { warn(line) }
-    return isUnopened ? .cannotOpen : .badInput
+    for line in lines { printError(line) }
+    return isOpenFailure ? .cannotOpen : .badInput
   }
 }
 

@@ -25,14 +25,14 @@ struct NewLesson: ParsableCommand {
   @Option(name: .customLong("in"), help: "The folder to create it in.") var folder = "."
 
   func run() throws {
-    guard LessonSkeleton.isID(id) else {
+    guard LessonTemplate.isValidID(id) else {
       throw ExitStatus.usage.error("\(quotedForMessage(id)) must be a letter, then letters, digits or -")
     }
-    let skeleton = LessonSkeleton(id: id, system: try find(system: system))
+    let skeleton = LessonTemplate(id: id, system: try find(system: system))
     let path = folder == "." ? "\(id).lesson.md" : "\(folder)/\(id).lesson.md"
     do {
       try TextFile.create(path, skeleton.text)
     } catch { throw ExitStatus.cannotOpen.error(error.description) }
-    say(shownPath(path))
+    printLine(printablePath(path))
   }
 }

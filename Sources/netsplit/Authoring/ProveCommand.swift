@@ -40,7 +40,7 @@ struct ProveCommand: ParsableCommand {
         subject = finding.subject
         label = finding.label
         holds = finding.holds
-        sentence = finding.sentence
+        sentence = finding.message
         seed = finding.counterexample?.seed
         script = finding.counterexample?.lines
       }
@@ -53,20 +53,20 @@ struct ProveCommand: ParsableCommand {
   }
 
   func run() throws {
-    let range = try readSeeds()
+    let range = try parseSeeds()
     var worstStatus: ExitStatus?
     var reports: [Report] = []
     for file in files {
       do {
         let lesson = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames)
-        let findings = Proof.of(lesson, seeds: range)
+        let findings = Proof.findings(for: lesson, seeds: range)
         let holds = findings.allSatisfy(\.holds)
         reports.append(
           Report(
             file: file, lesson: lesson.header.id, holds: holds, claims: findings.map(Report.Claim.init)))
         if !json { print(file, findings) }
         for finding in findings where !finding.holds {
-          warn(located(file, Diagnostic(line: finding.line, column: 1, finding.text)))
+          printError(locatedMessage(file, Diagnostic(line: finding.line, column: 1, finding.text)))
         }
         if !holds { worstStatus = ExitStatus.worse(worstStatus, .checkFailed) }
       } catch { worstStatus = ExitStatus.worse(worstStatus, error.report()) }
@@ -75,7 +75,7 @@ struct ProveCommand: ParsableCommand {
     if let worstStatus { throw ExitCode(worstStatus.rawValue) }
   }
 
-  private func readSeeds() throws -> Range<UInt64> {
+  private func parseSeeds() throws -> Range<UInt64> {
     do {
       return try Range(seeds: seeds)
     } catch { throw ExitStatus.usage.error("--seeds: \(error)") }
@@ -84,12 +84,14 @@ struct ProveCommand: ParsableCommand {
   private func print(_ file: String, _ findings: [Proof.Finding]) {
     for finding in findings {
       let verdict = finding.holds ? "ok      " : "FAILED  "
-      say(verdict + "line \(finding.line)".padded(to: 10) + finding.text)
+      printLine(verdict + "line \(finding.line)".padded(to: 10) + finding.text)
       guard let counterexample = finding.counterexample else { continue }
-      for line in counterexample.lines { say("          \(line)") }
-      if !finding.holds { say("reproduce: netsplit prove \(shellWord(file)) --seeds \(counterexample.seed)") }
+      for line in counterexample.lines { printLine("          \(line)") }
+      if !finding.holds {
+        printLine("reproduce: netsplit prove \(shellQuoted(file)) --seeds \(counterexample.seed)")
+      }
     }
     let provenCount = findings.count { $0.holds }
-    say("\(shownPath(file)): \(provenCount) of \(findings.count) claims hold")
+    printLine("\(printablePath(file)): \(provenCount) of \(findings.count) claims hold")
   }
 }

@@ -43,19 +43,19 @@ struct LessonsCommand: ParsableCommand {
     /// Why the lesson can't be loaded, if it can't.
     let problem: String?
 
-    init(_ entry: LessonShelf.Entry) {
+    init(_ entry: LessonLibrary.Entry) {
       id = entry.header?.id
       path = entry.path
       title = entry.header?.title
       chapter = entry.header?.chapter
       chapterTitle = entry.chapterTitle
       minutes = entry.header?.minutes
-      needs = entry.header?.needs ?? []
+      needs = entry.header?.prerequisites ?? []
       concepts = entry.header?.concepts ?? []
       lang = entry.header?.lang
       translations = entry.translations.map(\.lang)
       isOnTrack = entry.header.map { FastTrack.ids.contains($0.id) } ?? false
-      isOwn = entry.isOwn
+      isOwn = entry.isUserLesson
       problem = entry.problem
     }
   }
@@ -66,8 +66,8 @@ struct LessonsCommand: ParsableCommand {
   }
 
   func run() throws {
-    let settings = PersonalFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
-    let shelf = LessonShelf(
+    let settings = UserFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
+    let shelf = LessonLibrary(
       .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
       languages: language.languages(settings))
     try requireFolder(ofLessons: lessons)
@@ -78,7 +78,7 @@ struct LessonsCommand: ParsableCommand {
       } catch {
         throw ExitCode(error.report().rawValue)
       }
-      for line in PlainText().lines(of: ReferenceCard(lesson).paragraphs) { say(line) }
+      for line in PlainText().lines(of: ReferenceCard(lesson).paragraphs) { printLine(line) }
       return
     }
     let allRows = (track ? shelf.fastTrack : shelf.entries).map(Row.init)
@@ -92,18 +92,19 @@ struct LessonsCommand: ParsableCommand {
       try printJSON(rows)
     } else {
       print(rows)
-      for entry in definitions { say("\(entry.word): \(entry.sentence) (\(entry.lesson))") }
+      for entry in definitions { printLine("\(entry.term): \(entry.definition) (\(entry.lesson))") }
     }
     guard words.isEmpty || !rows.isEmpty || allRows.isEmpty else {
       throw ExitStatus.checkFailed.error(
         "no lesson matches \(quotedForMessage(query))")
     }
-    for problem in shelf.entries.compactMap(\.problem) + shelf.problems { warn(problem) }
+    for problem in shelf.entries.compactMap(\.problem) + shelf.problems { printError(problem) }
     guard rows.isEmpty else { return }
     guard shelf.entries.isEmpty else {
-      throw ExitStatus.cannotOpen.error("no fast track lessons found in \(shownPath(shelf.folder ?? "."))")
+      throw ExitStatus.cannotOpen.error(
+        "no fast track lessons found in \(printablePath(shelf.folder ?? "."))")
     }
-    let searchedFolders = shelf.searched.prefix(3).map(shownPath).joined(separator: ", ")
+    let searchedFolders = shelf.searchedFolders.prefix(3).map(printablePath).joined(separator: ", ")
     throw ExitStatus.cannotOpen.error(
       "no lessons found (looked in \(searchedFolders) and other places); use --lessons DIR")
   }
@@ -117,9 +118,10 @@ struct LessonsCommand: ParsableCommand {
     let chapterWidth = chapters.map(\.count).max() ?? 0
     for (row, chapter) in zip(rows, chapters) {
       let minutes = row.minutes.map { "\($0) min" } ?? ""
-      let title = row.title ?? "cannot be read: \(shownPath(row.path))"
+      let title = row.title ?? "cannot be read: \(printablePath(row.path))"
       let id = row.id ?? "?"
-      say(id.padded(to: idWidth + 2) + chapter.padded(to: chapterWidth + 2) + minutes.padded(to: 8) + title)
+      printLine(
+        id.padded(to: idWidth + 2) + chapter.padded(to: chapterWidth + 2) + minutes.padded(to: 8) + title)
     }
   }
 }

@@ -16,28 +16,28 @@ struct ProgressCommand: ParsableCommand {
     subcommands: [Card.self, Export.self, Import.self, Reset.self])
 
   func run() throws {
-    let files = try PersonalFiles.current
+    let files = try UserFiles.current
     guard files.progressFile.exists else {
-      say("You haven't started any lessons yet.")
+      printLine("You haven't started any lessons yet.")
       return
     }
-    var progress = try files.progressFile.read(strictlyFor: "read")
-    progress.rename(LessonShelf(.current(), systems: .netsplit, panels: PanelInfo.lessonNames).renamedIDs)
-    let states = progress.lessons.map { (id: $0, state: progress.state(of: $0)) }
+    var progress = try files.progressFile.readStrictly(to: "read")
+    progress.rename(LessonLibrary(.current(), systems: .netsplit, panels: PanelInfo.lessonNames).renamedIDs)
+    let states = progress.lessonIDs.map { (id: $0, state: progress.state(of: $0)) }
     let doneCount = states.count { $0.state == .done }
-    let startedCount = states.count { if case .at = $0.state { true } else { false } }
-    let answers = count(progress.answers.count, "answer")
-    say("\(count(doneCount, "lesson")) done, \(startedCount) started, \(answers) given.")
+    let startedCount = states.count { if case .inProgress = $0.state { true } else { false } }
+    let answers = quantity(progress.answers.count, "answer")
+    printLine("\(quantity(doneCount, "lesson")) done, \(startedCount) started, \(answers) given.")
     let width = states.map(\.id.count).max() ?? 0
     for (id, state) in states {
-      let step = progress.step(in: id)
+      let step = progress.currentStep(in: id)
       let status =
         switch state {
-        case .untouched: "opened"
-        case .at(let step): "at \(step)"
+        case .notStarted: "opened"
+        case .inProgress(let step): "at \(step)"
         case .done: step.map { "done, again at \($0)" } ?? "done"
         }
-      say("\(id.padded(to: width + 2))\(status)")
+      printLine("\(id.padded(to: width + 2))\(status)")
     }
   }
 
@@ -47,10 +47,10 @@ struct ProgressCommand: ParsableCommand {
       commandName: "card", abstract: "Print a shareable summary of lessons done, dates and hints used.")
 
     func run() throws {
-      let shelf = LessonShelf(.current(), systems: .netsplit, panels: PanelInfo.lessonNames)
-      var progress = try PersonalFiles.current.progressFile.read(strictlyFor: "print")
+      let shelf = LessonLibrary(.current(), systems: .netsplit, panels: PanelInfo.lessonNames)
+      var progress = try UserFiles.current.progressFile.readStrictly(to: "print")
       progress.rename(shelf.renamedIDs)
-      for line in ProgressCard(progress, of: shelf).lines { say(line) }
+      for line in ProgressCard(progress, of: shelf).lines { printLine(line) }
     }
   }
 
@@ -62,9 +62,9 @@ struct ProgressCommand: ParsableCommand {
     @Argument(help: "The file to write. Default: standard output.") var file: String?
 
     func run() throws {
-      let progress = try PersonalFiles.current.progressFile.read(strictlyFor: "export")
+      let progress = try UserFiles.current.progressFile.readStrictly(to: "export")
       guard let file else {
-        say(progress.text, ending: "")
+        printLine(progress.text, terminator: "")
         return
       }
       do {
@@ -82,20 +82,22 @@ struct ProgressCommand: ParsableCommand {
 
     func run() throws {
       let importedProgress = try ProgressFile.read(file)
-      let files = try PersonalFiles.current
-      guard files.prepare() else { throw ExitStatus.cannotOpen.error(files.obstacle) }
+      let files = try UserFiles.current
+      guard files.prepare() else { throw ExitStatus.cannotOpen.error(files.unavailableReason) }
       let original = files.progressFile.read()
-      if let problem = original.problem { warn("netsplit: \(problem)") }
-      let outcome = files.progressFile.apply([.merge(importedProgress)], known: original.progress)
-      if let problem = outcome.problem { warn("netsplit: \(problem)") }
+      if let problem = original.problem { printError("netsplit: \(problem)") }
+      let outcome = files.progressFile.apply([.merge(importedProgress)], fallingBackTo: original.progress)
+      if let problem = outcome.problem { printError("netsplit: \(problem)") }
       guard outcome.isWritten else { throw ExitCode(ExitStatus.cannotOpen.rawValue) }
       let newAnswerCount = outcome.progress.answers.count - original.progress.answers.count
-      let newLessonCount = finished(outcome.progress) - finished(original.progress)
-      say("Imported: \(count(newLessonCount, "lesson")) done, \(count(newAnswerCount, "answer")).")
+      let newLessonCount =
+        completedLessonCount(in: outcome.progress) - completedLessonCount(in: original.progress)
+      printLine(
+        "Imported: \(quantity(newLessonCount, "lesson")) done, \(quantity(newAnswerCount, "answer")).")
     }
 
-    private func finished(_ progress: Lessons.Progress) -> Int {
-      progress.lessons.count { progress.state(of: $0) == .done }
+    private func completedLessonCount(in progress: Lessons.CourseProgress) -> Int {
+      progress.lessonIDs.count { progress.state(of: $0) == .done }
     }
   }
 
@@ -107,40 +109,40 @@ struct ProgressCommand: ParsableCommand {
     @Option(help: "Reset only the lesson with this id.") var lesson: String?
 
     func run() throws {
-      let files = try PersonalFiles.current
+      let files = try UserFiles.current
       if let lesson {
-        let lessonIDs = try files.progressFile.read(strictlyFor: "reset").lessons
+        let lessonIDs = try files.progressFile.readStrictly(to: "reset").lessonIDs
         guard lessonIDs.contains(lesson) else {
           throw ExitStatus.usage.error(
             "no progress for lesson \(quotedForMessage(lesson))\(didYouMean(lesson, among: lessonIDs))")
         }
       }
       let (outcome, backupPath) = files.progressFile.reset(lesson: lesson)
-      if let problem = outcome.problem { warn("netsplit: \(problem)") }
+      if let problem = outcome.problem { printError("netsplit: \(problem)") }
       guard outcome.isWritten else { throw ExitCode(ExitStatus.cannotOpen.rawValue) }
       guard let backupPath else {
-        say("There was nothing to reset.")
+        printLine("There was nothing to reset.")
         return
       }
-      say("Reset: \(lesson ?? "all progress"). A backup is in \(shownPath(backupPath)).")
+      printLine("Reset: \(lesson ?? "all progress"). A backup is in \(printablePath(backupPath)).")
     }
   }
 }
 
 /// Formats a number with a singular or plural noun: `1 lesson`, `2 lessons`.
-private func count(_ number: Int, _ noun: String) -> String {
+private func quantity(_ number: Int, _ noun: String) -> String {
   "\(number) \(noun)\(number == 1 ? "" : "s")"
 }
 
-extension PersonalFiles {
+extension UserFiles {
   /// The current user's files.
   ///
   /// - Throws: An exit code if the environment doesn't say where they're stored.
-  static var current: PersonalFiles {
+  static var current: UserFiles {
     get throws {
-      let files = PersonalFiles(environment: ProcessInfo.processInfo.environment)
-      guard files.hasPlace else {
-        throw ExitStatus.cannotOpen.error("progress can't be saved: \(files.obstacle)")
+      let files = UserFiles(environment: ProcessInfo.processInfo.environment)
+      guard files.hasStateFolder else {
+        throw ExitStatus.cannotOpen.error("progress can't be saved: \(files.unavailableReason)")
       }
       return files
     }
@@ -151,21 +153,21 @@ extension ProgressFile {
   /// Reads the progress file at `path`.
   ///
   /// - Throws: An exit code, after printing why the file can't be opened or parsed.
-  static func read(_ path: String) throws -> Lessons.Progress {
+  static func read(_ path: String) throws -> Lessons.CourseProgress {
     do {
       return try progress(in: path)
     } catch let error as TextFileError {
       if case .cannotOpen = error { throw ExitStatus.cannotOpen.error("\(error)") }
-      throw ExitStatus.badInput.error(at: "\(error)")
-    } catch { throw ExitStatus.badInput.error(at: "\(error)") }
+      throw ExitStatus.badInput.error(withLocation: "\(error)")
+    } catch { throw ExitStatus.badInput.error(withLocation: "\(error)") }
   }
 
   /// Reads the saved progress without ever modifying the file. A missing or damaged file is an error.
   ///
   /// - Parameter action: The verb for the error message "there is no progress to export yet".
-  func read(strictlyFor action: String) throws -> Lessons.Progress {
+  func readStrictly(to action: String) throws -> Lessons.CourseProgress {
     guard exists else {
-      throw ExitStatus.cannotOpen.error("there is no progress to \(action) yet (\(shownPath(path)))")
+      throw ExitStatus.cannotOpen.error("there is no progress to \(action) yet (\(printablePath(path)))")
     }
     do {
       try TextFile.requireRegularFile(path)

@@ -19,21 +19,21 @@ struct RecapCommand: ParsableCommand {
 
   func run() throws {
     try requireFolder(ofLessons: lessons)
-    let settings = PersonalFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
-    let shelf = LessonShelf(
+    let settings = UserFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
+    let shelf = LessonLibrary(
       .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
       languages: language.languages(settings))
     let loadedLesson: Lesson
     do {
       loadedLesson = try shelf.lesson(lesson)
     } catch {
-      if case .unknown = error { throw ExitStatus.usage.error(error.lines.joined(separator: "\n")) }
+      if case .unknownLesson = error { throw ExitStatus.usage.error(error.lines.joined(separator: "\n")) }
       throw ExitCode(error.report().rawValue)
     }
     guard let recap = ReferenceCard(recapOf: loadedLesson) else {
       throw ExitStatus.badInput.error(
         "\(loadedLesson.header.id) has no recap; try `netsplit lessons --card \(loadedLesson.header.id)`")
     }
-    for line in PlainText().lines(of: recap.paragraphs) { say(line) }
+    for line in PlainText().lines(of: recap.paragraphs) { printLine(line) }
   }
 }

@@ -24,21 +24,21 @@ struct ReviewCommand: ParsableCommand {
   func run() throws {
     if plain {
       let environment = ProcessInfo.processInfo.environment
-      try converse(screen.program(PersonalFiles(environment: environment), environment))
+      try runInPlainMode(screen.makeApp(UserFiles(environment: environment), environment))
       return
     }
     try screen.run { app in
       guard let explanation = app.openReview(isFinal: isFinal) else { return }
-      say(explanation)
+      printLine(explanation)
       throw ExitCode.success
     } orElse: { app, _ in
-      try converse(app)
+      try runInPlainMode(app)
     }
   }
 
-  private func converse(_ app: App) throws {
+  private func runInPlainMode(_ app: App) throws {
     var app = app
     if isFinal { _ = app.openReview(isFinal: true) }
-    try Conversation(reviewOf: app).run()
+    try PlainModeLoop(reviewOf: app).run()
   }
 }

@@ -50,10 +50,10 @@ struct StatsCommand: ParsableCommand {
   }
 
   func run() throws {
-    let files = try PersonalFiles.current
-    var progress = Lessons.Progress()
+    let files = try UserFiles.current
+    var progress = Lessons.CourseProgress()
     if files.progressFile.exists {
-      progress = try files.progressFile.read(strictlyFor: "count")
+      progress = try files.progressFile.readStrictly(to: "count")
     }
     let stats = AnswerStats(progress.answers)
     if json {
@@ -61,24 +61,27 @@ struct StatsCommand: ParsableCommand {
       return
     }
     var lines = stats.questions.isEmpty ? ["You haven't answered any questions yet."] : table(stats)
-    let hints = progress.hints.map { "\($0.lesson) \($0.count)" }.joined(separator: ", ")
+    let hints = progress.hintCounts.map { "\($0.lesson) \($0.count)" }.joined(separator: ", ")
     if !hints.isEmpty { lines += ["", "Hints used: \(hints)"] }
-    say(lines.joined(separator: "\n"))
+    printLine(lines.joined(separator: "\n"))
   }
 
-  private func report(_ stats: AnswerStats, _ progress: Lessons.Progress) -> Report {
+  private func report(_ stats: AnswerStats, _ progress: Lessons.CourseProgress) -> Report {
     let rows = stats.questions.flatMap { question in
       question.options.map { option in
         Row(
           lesson: question.lesson, question: question.question, isReview: question.isReview,
-          option: option.option, isRight: option.isRight, guess: option.counts[0], thinkSo: option.counts[1],
-          certain: option.counts[2], unrated: option.unrated)
+          option: option.option, isRight: option.isCorrect, guess: option.countsByConfidence[0],
+          thinkSo: option.countsByConfidence[1],
+          certain: option.countsByConfidence[2], unrated: option.unratedCount)
       }
     }
     return Report(
       options: rows,
-      calibration: stats.calibration.map { .init(sure: $0.sure, right: $0.right, answers: $0.count) },
-      hints: progress.hints.map { .init(lesson: $0.lesson, count: $0.count) })
+      calibration: stats.calibration.map {
+        .init(sure: $0.confidence, right: $0.correctCount, answers: $0.count)
+      },
+      hints: progress.hintCounts.map { .init(lesson: $0.lesson, count: $0.count) })
   }
 
   private func table(_ stats: AnswerStats) -> [String] {
@@ -90,10 +93,12 @@ struct StatsCommand: ParsableCommand {
     for question in stats.questions {
       for (index, option) in question.options.enumerated() {
         let title = index == 0 ? name(question) : ""
-        let verdict = option.isRight ? "right" : "wrong"
+        let verdict = option.isCorrect ? "right" : "wrong"
         let columns = [
-          right(option.option, 6), verdict.padded(to: 7), right(option.counts[0], 5),
-          right(option.counts[1], 8), right(option.counts[2], 7), right(option.unrated, 7),
+          rightAligned(option.option, width: 6), verdict.padded(to: 7),
+          rightAligned(option.countsByConfidence[0], width: 5),
+          rightAligned(option.countsByConfidence[1], width: 8),
+          rightAligned(option.countsByConfidence[2], width: 7), rightAligned(option.unratedCount, width: 7),
         ]
         lines.append(title.padded(to: width) + columns.joined(separator: "  "))
       }
@@ -101,13 +106,14 @@ struct StatsCommand: ParsableCommand {
     let confidenceLabels = ["a guess", "\"I think so\"", "\"certain\""]
     lines.append("")
     for level in stats.calibration {
-      let accuracy = level.percent.map { "\(level.right) of \(level.count) right, \($0)%" } ?? "no answer"
-      lines.append("Given as \(confidenceLabels[level.sure - 1]): \(accuracy)")
+      let accuracy =
+        level.percentCorrect.map { "\(level.correctCount) of \(level.count) right, \($0)%" } ?? "no answer"
+      lines.append("Given as \(confidenceLabels[level.confidence - 1]): \(accuracy)")
     }
     return lines
   }
 
-  private func right(_ number: Int, _ width: Int) -> String {
+  private func rightAligned(_ number: Int, width: Int) -> String {
     let text = "\(number)"
     return String(repeating: " ", count: max(0, width - text.count)) + text
   }

@@ -7,18 +7,18 @@ import Engine
 enum CommandsHelp {
   static var page: HelpPage {
     var page = HelpPage("Commands")
-    page.say(
+    page.addParagraph(
       """
       Run one of these with `netsplit SUBCOMMAND`. `netsplit help SUBCOMMAND` lists its arguments and \
       options.
       """)
-    page.list(subcommands(of: Netsplit.self))
-    runs(&page)
-    chaos(&page)
-    prompt(&page)
-    forms(&page)
-    page.section("Exit status")
-    page.list([("0", "success")] + ExitStatus.allCases.map { ("\($0.rawValue)", $0.sentence) })
+    page.addTable(subcommands(of: Netsplit.self))
+    explainHeadlessRuns(on: &page)
+    explainChaos(on: &page)
+    explainCommandLine(on: &page)
+    explainOtherForms(on: &page)
+    page.addSection("Exit status")
+    page.addTable([("0", "success")] + ExitStatus.allCases.map { ("\($0.rawValue)", $0.summary) })
     return page
   }
 
@@ -34,27 +34,27 @@ enum CommandsHelp {
     }
   }
 
-  private static func runs(_ page: inout HelpPage) {
-    page.section("Headless runs")
-    page.say(
+  private static func explainHeadlessRuns(on page: inout HelpPage) {
+    page.addSection("Headless runs")
+    page.addParagraph(
       """
       `netsplit run SYSTEM` runs a system for 10 s of simulated time, or as long as `--until` says, and \
       prints the results. The last line is `digest=` and 16 hex digits, a hash of everything that happened. \
       The same seed and commands give the same digest on every machine and in every build, because runs \
       never depend on the real clock.
       """)
-    page.say(
+    page.addParagraph(
       """
       `--script FILE` injects faults and requests. A script has one command per line, preceded by its time:
       """)
-    page.show("4s  partition n1 west | n2 n3 east", "5s  op west write cart \"book\"", "9s  heal")
-    page.say(
+    page.addExamples("4s  partition n1 west | n2 n3 east", "5s  op west write cart \"book\"", "9s  heal")
+    page.addParagraph(
       """
       The report lists the system's own metrics, and every command that had no effect, with the reason. \
       `--json` has them as `metrics` and `ignoredCommands`, with times in microseconds and percentages in \
       parts per million.
       """)
-    page.say(
+    page.addParagraph(
       """
       `--trace FILE` writes every event to a file. `--history FILE` writes the clients' requests and \
       responses, for `netsplit history check`. `netsplit replay FILE` plays a recording on screen; with \
@@ -62,9 +62,9 @@ enum CommandsHelp {
       """)
   }
 
-  private static func chaos(_ page: inout HelpPage) {
-    page.section("Many runs with random faults")
-    page.say(
+  private static func explainChaos(on page: inout HelpPage) {
+    page.addSection("Many runs with random faults")
+    page.addParagraph(
       """
       `netsplit chaos SYSTEM` runs a system once per seed. The seed determines which kinds of fault occur, \
       how often, and for how long. At the end every fault is healed, and the system has to make progress \
@@ -72,15 +72,15 @@ enum CommandsHelp {
       watch it. It also prints a minimized script that you can paste into a shell. `netsplit inspect SYSTEM` \
       lists a system's guarantees and the faults it tolerates.
       """)
-    page.show("netsplit chaos replicated-kv --set ack=at_once --seeds 0...9")
-    page.say(
+    page.addExamples("netsplit chaos replicated-kv --set ack=at_once --seeds 0...9")
+    page.addParagraph(
       """
       `--linearizable` goes beyond what the system may guarantee: the operations on each key must have an \
       order that explains every response. For example, this finds a client retry that brings back an old \
       value:
       """)
-    page.show("netsplit chaos replicated-kv --set reads=leader --linearizable --seeds 0...29")
-    page.say(
+    page.addExamples("netsplit chaos replicated-kv --set reads=leader --linearizable --seeds 0...29")
+    page.addParagraph(
       """
       `chaos` runs one seed per core, or `--jobs` seeds at a time. The output is the same either way. You \
       can also split the seeds across processes: `--shard 2/8` runs the second of eight shards. `--shard \
@@ -90,29 +90,29 @@ enum CommandsHelp {
       """)
   }
 
-  private static func prompt(_ page: inout HelpPage) {
-    page.section("The command line")
-    page.say(
+  private static func explainCommandLine(on page: inout HelpPage) {
+    page.addSection("The command line")
+    page.addParagraph(
       """
       Press `:` during a run to open the command line. `tab` completes a word, and `ctrl-p` searches for a \
       command. Most keys are shortcuts for one of these commands. If you leave out the node, link or \
       message, the command applies to the selected one. `del` deletes the character under the cursor, \
       `ctrl-w` the previous word, and `ctrl-u` the whole line.
       """)
-    page.say(
+    page.addParagraph(
       """
       These commands change the run. They're recorded, and `z` undoes them. They also work in scripts and \
       lessons:
       """)
-    page.list(lines(beginningWith: CommandText.names) { !isSetting($0) })
-    page.say("These commands change what you see, how time passes, or your place in a lesson:")
-    page.list(lines(beginningWith: CommandTable.names + ["set"]) { $0.first != "set" || isSetting($0) })
+    page.addTable(examples(ofCommands: CommandText.commandNames) { !isSetting($0) })
+    page.addParagraph("These commands change what you see, how time passes, or your place in a lesson:")
+    page.addTable(examples(ofCommands: CommandTable.names + ["set"]) { $0.first != "set" || isSetting($0) })
   }
 
   /// Returns a table row for each distinct example of these commands in `CommandTable`, in the order of
   /// `names`. A row has the example, then its title and key.
-  private static func lines(
-    beginningWith names: [String], where isIncluded: ([Substring]) -> Bool
+  private static func examples(
+    ofCommands names: [String], where isIncluded: ([Substring]) -> Bool
   ) -> [(String, String)] {
     var seenCommands: Set<String> = []
     return names.flatMap { name in
@@ -133,9 +133,9 @@ enum CommandsHelp {
     words.first == "set" && words.count > 1 && Setting.names.contains(String(words[1]))
   }
 
-  private static func forms(_ page: inout HelpPage) {
-    page.section("Other forms")
-    page.list([
+  private static func explainOtherForms(on page: inout HelpPage) {
+    page.addSection("Other forms")
+    page.addTable([
       ("n1>n2   n1-n2   all", "one direction of a link, both directions, every link"),
       ("partition n1 | rest", "`rest` means every node you didn't name"),
       ("isolate n1 n2", "isolates them together; adds to the current partition, which `partition` replaces"),
@@ -150,12 +150,12 @@ enum CommandsHelp {
       ("answer 2", "submits option 2; `answer 2 sure 3` adds your confidence, from 1 to 3"),
       ("compare off", "ends the comparison of two runs"),
     ])
-    page.say(
+    page.addParagraph(
       """
       A message can show two numbers. `chat#2` is the second chat message on its link, and that's how \
       commands refer to it: `hold p>r chat#2`. In `chat time=7`, the number is part of the payload.
       """)
-    page.say(
+    page.addParagraph(
       """
       `set scheduling manual` puts you in charge of the network. Every message waits at its receiver until \
       you deliver it: `m` selects the next message, and `enter` delivers it. `view deliveries` lists them, \
@@ -163,6 +163,6 @@ enum CommandsHelp {
       name to every node in rack R1. Timers keep running in the meantime. `set scheduling automatic` \
       delivers any waiting messages in the order they arrived.
       """)
-    page.say("A slow command, such as `seek 10h`, shows its progress. Press `esc` to stop it.")
+    page.addParagraph("A slow command, such as `seek 10h`, shows its progress. Press `esc` to stop it.")
   }
 }

@@ -7,17 +7,17 @@ struct HelpPage {
 
   var text: String { lines.joined(separator: "\n") + "\n" }
 
-  mutating func section(_ title: String) { lines += ["", title.uppercased()] }
+  mutating func addSection(_ title: String) { lines += ["", title.uppercased()] }
 
   /// Adds a paragraph. Text in backticks is never split across lines.
-  mutating func say(_ paragraph: String) { lines += [""] + HelpPage.set(paragraph, indent: 0) }
+  mutating func addParagraph(_ paragraph: String) { lines += [""] + HelpPage.wrap(paragraph, indent: 0) }
 
   /// Adds a table of names and descriptions. A name longer than `maxNameWidth` gets a line of its own.
-  mutating func list(_ entries: [(name: String, summary: String)], column maxNameWidth: Int = 26) {
+  mutating func addTable(_ entries: [(name: String, summary: String)], maxNameWidth: Int = 26) {
     let nameWidth = entries.map(\.name.count).filter { $0 <= maxNameWidth }.max() ?? maxNameWidth
     lines.append("")
     for (name, summary) in entries {
-      var rows = HelpPage.set(summary, indent: nameWidth + 4)
+      var rows = HelpPage.wrap(summary, indent: nameWidth + 4)
       if name.count <= nameWidth {
         rows[0] = "  " + name.padded(to: nameWidth + 2) + rows[0].dropFirst(nameWidth + 4)
       } else {
@@ -28,10 +28,10 @@ struct HelpPage {
   }
 
   /// Adds examples, each on its own line.
-  mutating func show(_ examples: String...) { lines += [""] + examples.map { "  " + $0 } }
+  mutating func addExamples(_ examples: String...) { lines += [""] + examples.map { "  " + $0 } }
 
   /// Wraps a paragraph to the page width, indenting every line by `indent` spaces.
-  private static func set(_ paragraph: String, indent: Int) -> [String] {
+  private static func wrap(_ paragraph: String, indent: Int) -> [String] {
     let margin = String(repeating: " ", count: indent)
     var rows = [margin]
     for word in words(of: paragraph) {

@@ -14,7 +14,7 @@ enum HelpTopic: String, CaseIterable {
   /// command line.
   ///
   /// - Throws: A usage error if the argument of `help` is neither a topic nor a subcommand.
-  static func asked(for arguments: [String], subcommands: [String]) throws -> HelpTopic? {
+  static func requested(by arguments: [String], subcommands: [String]) throws -> HelpTopic? {
     guard arguments.count == 2, arguments[0] == "help", !arguments[1].hasPrefix("-") else { return nil }
     let name = arguments[1]
     if let topic = HelpTopic(rawValue: name) { return topic }

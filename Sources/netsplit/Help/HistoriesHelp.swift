@@ -6,57 +6,57 @@ import Console
 enum HistoriesHelp {
   static var page: HelpPage {
     var page = HelpPage("Histories")
-    page.say(
+    page.addParagraph(
       """
       A history records the requests that clients sent to a database and the responses they got. `netsplit \
       history check` tells you whether those responses satisfy a consistency model. It reads histories from \
       Jepsen (history.edn, its log, history.txt), Knossos, Porcupine (kv files) and netsplit. `netsplit run \
       SYSTEM --history FILE` writes one.
       """)
-    page.show(
+    page.addExamples(
       "netsplit run replicated-kv --faults 1 --history answers.edn",
       "netsplit history check answers.edn --model register")
-    page.section("Your own database")
-    page.say(
+    page.addSection("Your own database")
+    page.addParagraph(
       """
       Write one line of JSON when a client sends a request, and another when it gets the response. The \
       response's `type` is ok, fail (it definitely didn't happen) or info (outcome unknown). An operation \
       with no response doesn't need a second line, and `key` is optional. Lines must be in chronological \
       order. Use `-` as the file name to read standard input.
       """)
-    page.show(
+    page.addExamples(
       #"{"process": 1, "type": "invoke", "f": "write", "key": "x", "value": 5}"#,
       #"{"process": 1, "type": "ok", "f": "write", "key": "x", "value": 5}"#,
       #"{"process": 2, "type": "invoke", "f": "read", "key": "x"}"#,
       #"{"process": 2, "type": "ok", "f": "read", "key": "x", "value": 5}"#)
-    page.section("Verdict")
-    page.say(
+    page.addSection("Verdict")
+    page.addParagraph(
       """
       The verdict is ok, not ok or unknown. If a history is not ok, netsplit explains why. It then shows \
       either the longest valid order and the operation that doesn't fit, or a cycle of transactions with the \
       reason for each edge. One bad key is enough for a verdict, so other keys may have violations too.
       """)
-    page.say(
+    page.addParagraph(
       """
       A file is never ok unless netsplit understood it. It's an error if the file has content but no client \
       operations, a line that looks like an operation in an unknown format, or an operation that the model \
       doesn't have. The verdict is unknown if no operation succeeded, or if a successful one has no value.
       """)
-    page.section("Models")
-    page.say("`--model` is the kind of object the clients were using:")
-    page.list(HistoryQuestion.models)
-    page.section("Consistency")
-    page.say(
+    page.addSection("Models")
+    page.addParagraph("`--model` is the kind of object the clients were using:")
+    page.addTable(HistorySpecification.models)
+    page.addSection("Consistency")
+    page.addParagraph(
       """
       `--consistency` is the guarantee to check. By default, transactions must be strict-serializable, and \
       other models except set-full and bank must be linearizable: each operation takes effect at one instant \
       between its request and its response. For a register, you can check a weaker guarantee:
       """)
-    page.list(Consistency.allCases.map { ($0.rawValue, $0.sentence) })
-    page.say(
+    page.addTable(Consistency.allCases.map { ($0.rawValue, $0.summary) })
+    page.addParagraph(
       """
       For transactions, you can check any of these isolation levels: \
-      \(HistoryQuestion.levels.joined(separator: ", ")).
+      \(HistorySpecification.isolationLevels.joined(separator: ", ")).
       """)
     explainJepsenWorkloads(on: &page)
     explainOptions(on: &page)
@@ -64,8 +64,8 @@ enum HistoriesHelp {
   }
 
   private static func explainJepsenWorkloads(on page: inout HelpPage) {
-    page.section("Jepsen's set-full and bank")
-    page.say(
+    page.addSection("Jepsen's set-full and bank")
+    page.addParagraph(
       """
       `--model set-full` checks a set that clients `add` to and `read` in full. It needs no search, so it \
       handles large histories. An element is lost if it was acknowledged or seen and the last read lacks it. \
@@ -73,20 +73,20 @@ enum HistoriesHelp {
       stale ones are only with `--consistency linearizable`. If no element is stable, which means that the \
       last read has it, the verdict is unknown.
       """)
-    page.say(
+    page.addParagraph(
       """
       `--model bank` checks clients that `transfer` money and `read` all balances, as a map from account to \
       balance. Every read must add up to `--total`, with no balance nil or negative. Like Jepsen, it doesn't \
       compare the balances with the transfers.
       """)
-    page.show(
+    page.addExamples(
       "netsplit history check history.edn --model set-full",
       "netsplit history check history.edn --model bank --total 80 --accounts 8")
   }
 
   private static func explainOptions(on page: inout HelpPage) {
-    page.section("Options")
-    page.list([
+    page.addSection("Options")
+    page.addTable([
       ("--initial 0", "each key's value before the first write, nil by default"),
       ("--independent", "each value is `[key value]`, as in Jepsen's independent tests"),
       ("--whole", "checks all keys as one object, which is slower"),
@@ -98,13 +98,13 @@ enum HistoriesHelp {
       ("--negative-balances", "for bank: allows balances below zero"),
       ("--json", "prints all findings as JSON"),
     ])
-    page.say(
+    page.addParagraph(
       """
       Without `--initial`, a history that's valid only if its keys started as 0, false, an empty string or \
       an empty list is ok, and the verdict notes that assumption. Without `--independent`, values are \
       treated as `[key value]` if a client reads `[key nil]`.
       """)
-    page.say(
+    page.addParagraph(
       """
       If a search hits one of these limits, the verdict is unknown. The exit status is \
       \(ExitStatus.checkFailed.rawValue) for not ok and \(ExitStatus.unknown.rawValue) for unknown.
@@ -114,7 +114,7 @@ enum HistoriesHelp {
 
 extension Consistency {
   /// Describes the guarantee for people who haven't read the papers.
-  fileprivate var sentence: String {
+  fileprivate var summary: String {
     switch self {
     case .sequential: "one total order explains every response and preserves each client's order"
     case .causal: "each client's reads fit an order in which every cause precedes its effect"

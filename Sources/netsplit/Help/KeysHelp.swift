@@ -5,21 +5,21 @@ import Views
 enum KeysHelp {
   static var page: HelpPage {
     var page = HelpPage("Keys")
-    page.say(
+    page.addParagraph(
       """
       These keys work during a run. Press `?` to see them on screen; the footer shows the ones that are \
       useful right now. `netsplit keys` lists the command behind each key.
       """)
     for (title, bindings) in sections {
-      page.section(title)
-      page.list(bindings.map { ($0.keys.map(\.description).joined(separator: " "), $0.help) })
+      page.addSection(title)
+      page.addTable(bindings.map { ($0.keys.map(\.description).joined(separator: " "), $0.help) })
     }
-    course(&page)
-    asking(&page)
-    past(&page)
-    views(&page)
-    comparison(&page)
-    mouse(&page)
+    explainCourse(on: &page)
+    explainRequests(on: &page)
+    explainRewinding(on: &page)
+    explainViews(on: &page)
+    explainComparison(on: &page)
+    explainMouse(on: &page)
     return page
   }
 
@@ -39,16 +39,16 @@ enum KeysHelp {
     return sections.filter { $0.bindings[0].panel == nil } + sections.filter { $0.bindings[0].panel != nil }
   }
 
-  private static func course(_ page: inout HelpPage) {
-    page.section("In the course menu")
-    page.say(
+  private static func explainCourse(on page: inout HelpPage) {
+    page.addSection("In the course menu")
+    page.addParagraph(
       """
       netsplit opens with a menu of lessons, systems and recordings. No lesson is locked, and prerequisites \
       are only suggestions.
       """)
-    page.list(Menu.keyTable.map { ($0.keys, $0.summary) })
-    page.section("In a lesson")
-    page.say(
+    page.addTable(Menu.keyTable.map { ($0.keys, $0.summary) })
+    page.addSection("In a lesson")
+    page.addParagraph(
       """
       To answer a question, press an option's number and then `enter`. If you like, use `left` and `right` \
       to say how sure you are before you submit. As a command, that's `answer 2` or `answer 2 sure 3`. Every \
@@ -56,9 +56,9 @@ enum KeysHelp {
       """)
   }
 
-  private static func asking(_ page: inout HelpPage) {
-    page.section("Requests and settings")
-    page.say(
+  private static func explainRequests(on page: inout HelpPage) {
+    page.addSection("Requests and settings")
+    page.addParagraph(
       """
       Press `i` to send a request as a client. If the system has no clients, the request goes to the \
       selected node. Press `a` to change the system's settings. In a lesson, the ones that the current step \
@@ -66,26 +66,26 @@ enum KeysHelp {
       """)
   }
 
-  private static func past(_ page: inout HelpPage) {
-    page.section("Changing the past")
-    page.say(
+  private static func explainRewinding(on page: inout HelpPage) {
+    page.addSection("Changing the past")
+    page.addParagraph(
       """
       You can rewind and do something different. That starts a new branch of the run. The old future is \
       kept, and `z` brings it back. When the timeline has focus (press `tab` to get there), `up` and `down` \
       switch between branches.
       """)
-    page.say(
+    page.addParagraph(
       """
       While `V` shows one node's view, `.` and `,` step through that node's events only, and `[` and `]` \
       are off. Stopping anywhere else would give away something the node can't know.
       """)
-    page.section("Timeline markers")
-    page.list(TimelinePane.signTable.map { ($0.symbol, $0.meaning) })
+    page.addSection("Timeline markers")
+    page.addTable(TimelinePane.markerHelp.map { ($0.symbol, $0.meaning) })
   }
 
-  private static func views(_ page: inout HelpPage) {
-    page.section("Space-time, lists and charts")
-    page.say(
+  private static func explainViews(on page: inout HelpPage) {
+    page.addSection("Space-time, lists and charts")
+    page.addParagraph(
       """
       The space-time diagram has a line for each node and shows every message from send to receive. The \
       arrow keys move between events, and `enter` picks one. Once you've picked two, press `1`, `2` or `3` \
@@ -94,7 +94,7 @@ enum KeysHelp {
       scrolls back to the selected event. At 160x45 or larger it appears next to the cluster; press `t` once \
       to focus it and again to close it.
       """)
-    page.say(
+    page.addParagraph(
       """
       In the event list, the history, charts and the inspector, the arrow keys move a cursor and `enter` \
       jumps to that moment. The history shows the clients' requests and responses. If no order of operations \
@@ -102,25 +102,25 @@ enum KeysHelp {
       """)
   }
 
-  private static func comparison(_ page: inout HelpPage) {
-    page.section("Comparing two runs")
-    page.say(
+  private static func explainComparison(on page: inout HelpPage) {
+    page.addSection("Comparing two runs")
+    page.addParagraph(
       """
       Press `b` to bookmark the run under a name, say alone. Then press `R` to replay it with one setting \
       changed, say as changed. `:compare alone changed` shows both runs at the same moment. Nodes that \
       differ are marked ≠, a list shows the differences, and the top line says when the runs diverge. `[` \
       and `]` jump to that moment. You can't change a run while comparing; press `esc` to end the comparison.
       """)
-    page.say(
+    page.addParagraph(
       """
       `:view runs` lists the bookmarked runs and the current one. Use `up`, `down` and `enter` to pick one \
       to compare with the current run.
       """)
   }
 
-  private static func mouse(_ page: inout HelpPage) {
-    page.section("The mouse")
-    page.say(
+  private static func explainMouse(on page: inout HelpPage) {
+    page.addSection("The mouse")
+    page.addParagraph(
       """
       Click something to select it, or click a key in the footer to press it. Drag along the timeline to \
       move through time. The wheel steps through events or scrolls text. Press `f12` to release the mouse so \

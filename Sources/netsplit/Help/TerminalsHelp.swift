@@ -7,26 +7,26 @@ import TUI
 enum TerminalsHelp {
   static var page: HelpPage {
     var page = HelpPage("Terminals")
-    page.say(
+    page.addParagraph(
       """
       netsplit works in any terminal with cursor addressing that's at least 40x12. All panels are available \
       at 80x24. It restores your terminal however it exits, even after a signal or a crash.
       """)
-    page.section("Colors and glyphs")
-    page.say(
+    page.addSection("Colors and glyphs")
+    page.addParagraph(
       """
       netsplit asks the terminal for its background color and picks a theme to match. The full palette needs \
       256 colors; with 8 or none, shapes and words carry the same information. It falls back to ASCII on the \
       Linux console, on a VT100, in a locale that isn't UTF-8, and in terminals that draw box characters two \
       cells wide, as some do for Chinese, Japanese and Korean. To override these choices:
       """)
-    page.list([
+    page.addTable([
       ("--glyphs LEVEL", GlyphLevel.allCases.map(\.rawValue).joined(separator: ", ")),
       ("--theme NAME", Palette.Name.allCases.map(\.rawValue).joined(separator: ", ")),
     ])
-    page.say("`netsplit help files` explains how to make them permanent.")
-    page.section("Environment variables")
-    page.list([
+    page.addParagraph("`netsplit help files` explains how to make them permanent.")
+    page.addSection("Environment variables")
+    page.addTable([
       ("TERM", "the terminal type, which tells netsplit what it supports"),
       ("TERM_PROGRAM", "in Apple's Terminal, netsplit skips queries that would show up as text"),
       ("NO_COLOR", "turns off color when set"),
@@ -34,39 +34,39 @@ enum TerminalsHelp {
       ("LC_ALL, LC_CTYPE, LANG", "the locale, which determines whether to use UTF-8"),
       ("SSH_CONNECTION", "over SSH, netsplit draws 10 frames per second instead of 30"),
     ])
-    page.section("Other keyboards")
-    page.say(
+    page.addSection("Other keyboards")
+    page.addParagraph(
       """
       On a Russian, Ukrainian or Greek layout, each letter acts as the Latin letter on the same key. \
       Full-width letters work too. The command line takes your input literally, so it needs Latin letters.
       """)
-    page.section("Mouse and clipboard")
-    page.say(
+    page.addSection("Mouse and clipboard")
+    page.addParagraph(
       """
       The mouse works in xterm-compatible terminals, including through tmux and screen. Press `f12` to \
       release it to the terminal. `Y` copies a panel's text to the clipboard (OSC 52). In tmux, add `set -g \
       set-clipboard on` to your configuration.
       """)
-    page.say(
+    page.addParagraph(
       """
       Pasted text is never treated as key presses. During a run it goes to the command line one line at a \
       time, and `enter` runs each one. In the course menu it's ignored. The exceptions are the Linux console \
       and some old terminals, which lack bracketed paste, so pasting there is the same as typing.
       """)
-    page.section("Slow connections")
-    page.say(
+    page.addSection("Slow connections")
+    page.addParagraph(
       """
       If the terminal falls behind, netsplit drops frames but never loses a key press. It uses synchronized \
       output where available, so you don't see half-drawn frames.
       """)
-    page.section("Plain text mode")
-    page.say(
+    page.addSection("Plain text mode")
+    page.addParagraph(
       """
       `netsplit learn ID --plain` presents a lesson line by line, for screen readers, serial lines and \
       scripts. `learn` switches to this mode automatically if TERM is dumb or the output is a pipe. Lines \
       are at most \(PlainText.comfortableWidth) columns wide, with no cursor movement.
       """)
-    page.say(
+    page.addParagraph(
       """
       Press `enter` on an empty line to continue. To answer a question, type `answer 2`, or `answer 2 sure \
       3` to add your confidence from 1 to 3. Every command works, and so does any key typed on a line by \
@@ -74,7 +74,7 @@ enum TerminalsHelp {
       time, `status` describes the current state, and `help` lists the rest. Progress is shared with \
       full-screen mode. The same input always produces the same output, because no real time passes.
       """)
-    page.say(
+    page.addParagraph(
       """
       `netsplit review --plain` does the same for review questions, and `netsplit recap LESSON` prints a \
       lesson's recap. Other full-screen subcommands exit with status \(ExitStatus.noTerminal.rawValue) if \

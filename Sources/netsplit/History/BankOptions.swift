@@ -15,7 +15,7 @@ struct BankOptions: ParsableArguments {
   /// Returns a bank checker configured with these options.
   ///
   /// - Throws: A usage error if `--accounts` is less than 1.
-  func checker() throws -> Bank {
+  func makeChecker() throws -> Bank {
     if let accounts, accounts < 1 {
       throw ExitStatus.usage.error("--accounts \(accounts): expected 1 or more")
     }

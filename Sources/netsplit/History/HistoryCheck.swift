@@ -19,7 +19,7 @@ struct HistoryCheck {
   ///   - independent: Whether the parser has already split each value into `[key value]`.
   /// - Throws: A `Diagnostic` for the first operation that the model doesn't support.
   init(
-    _ history: History, _ specification: HistoryQuestion, initial: Value?, independent: Bool,
+    _ history: History, _ specification: HistorySpecification, initial: Value?, independent: Bool,
     within bounds: Bounds
   ) throws(Diagnostic) {
     self.history = history
@@ -32,25 +32,25 @@ struct HistoryCheck {
       let call = history.calls[witness]
       let location = call.line.map { " in line \($0)" } ?? ""
       notes.append(
-        "each value is read as [key value], as with --independent, because of \(call.words)\(location)")
+        "each value is read as [key value], as with --independent, because of \(call.summary)\(location)")
     }
     report = try specification.report(on: self.history, initial: initial, within: bounds)
     if initial == nil, report.verdict == .notOk { try tryInitialValues(specification, within: bounds) }
-    if report.verdict == .ok, let gap {
+    if report.verdict == .ok, let gap = inconclusiveReason {
       report.verdict = .unknown
-      report.obstacle = gap
+      report.unknownReason = gap
     }
   }
 
   /// Creates the result of a check that timed out.
-  init(abandonedAfter seconds: Int) {
+  init(timedOutAfter seconds: Int) {
     history = History()
-    report = Report(.unknown, obstacle: "the check timed out")
+    report = Report(.unknown, unknownReason: "the check timed out")
     notes = ["the check was stopped after \(seconds) s; raise --seconds to give it longer"]
   }
 
   /// Why the history can't be called ok even though no violation was found, or nil if it can.
-  private var gap: String? {
+  private var inconclusiveReason: String? {
     if let call = history.calls.first(where: \.lacksValue) {
       return
         "the \(call.function) that begins in line \(call.line ?? 0) succeeded but has no \"value\" field, "
@@ -61,10 +61,10 @@ struct HistoryCheck {
   }
 
   /// Retries a failed check with common initial values, in case the keys didn't start out empty.
-  private mutating func tryInitialValues(_ specification: HistoryQuestion, within bounds: Bounds)
+  private mutating func tryInitialValues(_ specification: HistorySpecification, within bounds: Bounds)
     throws(Diagnostic)
   {
-    for value in usualBeginnings where specification.canBegin(with: value) {
+    for value in candidateInitialValues where specification.allowsInitialValue(value) {
       // Limit the retry in proportion to the first attempt, so that a guess can't dominate the running time.
       var retryBounds = bounds
       retryBounds.steps = min(bounds.steps, 10 * report.steps + 1_000_000)
@@ -75,26 +75,26 @@ struct HistoryCheck {
       assumption = "with an initial value of \(EDN(value: value))"
       notes.append(
         "it's not ok if keys started out empty; pass --initial nil to check that, or "
-          + "--initial \(shellWord(EDN(value: value).description)) to confirm this value")
+          + "--initial \(shellQuoted(EDN(value: value).description)) to confirm this value")
       return
     }
-    noteInitialValue(specification)
+    suggestInitialValue(specification)
   }
 
   /// The common default values of databases that some operation in this history observed.
-  private var usualBeginnings: [Value] {
+  private var candidateInitialValues: [Value] {
     let defaults: [Value] = [.int(0), .text(""), .bool(false), .list([])]
-    return defaults.filter { value in history.calls.contains { $0.found == value } }
+    return defaults.filter { value in history.calls.contains { $0.observedValue == value } }
   }
 
   /// Suggests `--initial` if a client read a value that nobody wrote, since it may have been there all along.
-  private mutating func noteInitialValue(_ specification: HistoryQuestion) {
+  private mutating func suggestInitialValue(_ specification: HistorySpecification) {
     guard let finding = report.findings.first(where: { $0.name == "thin-air read" }),
       let index = finding.calls.first(where: { history.calls[$0].outcome == .ok })
     else { return }
-    let value = history.calls[index].found
-    guard specification.canBegin(with: value) else { return }
+    let value = history.calls[index].observedValue
+    guard specification.allowsInitialValue(value) else { return }
     let text = EDN(value: value).description
-    notes.append("if \(text) was there before the first write, pass --initial \(shellWord(text))")
+    notes.append("if \(text) was there before the first write, pass --initial \(shellQuoted(text))")
   }
 }

@@ -27,10 +27,10 @@ struct HistoryCommand: ParsableCommand {
         too little information.
 
         Models:
-        \(HistoryQuestion.models.map { "  \($0.name.padded(to: 15))\($0.summary)" }.joined(separator: "\n"))
+        \(HistorySpecification.models.map { "  \($0.name.padded(to: 15))\($0.summary)" }.joined(separator: "\n"))
 
-        Consistency of register: linearizable, \(HistoryQuestion.consistencies.joined(separator: ", ")); of \
-        list-append and rw-register: \(HistoryQuestion.levels.joined(separator: ", ")); of set-full: \
+        Consistency of register: linearizable, \(HistorySpecification.registerConsistencies.joined(separator: ", ")); of \
+        list-append and rw-register: \(HistorySpecification.isolationLevels.joined(separator: ", ")); of set-full: \
         eventual, linearizable; of all other models except bank: linearizable.
         """)
 
@@ -46,56 +46,56 @@ struct HistoryCommand: ParsableCommand {
     var whole = false
     @Option(help: "The maximum number of search steps. Default: unlimited.")
     var steps: Int?
-    @Option(help: "How long each history may take to parse and check.") var seconds = Bounds.usualSeconds
+    @Option(help: "How long each history may take to parse and check.") var seconds = Bounds.defaultSeconds
     @Option(help: "How much memory each search may use, such as 512MB.") var memory = "1GB"
     @OptionGroup var bank: BankOptions
     @Flag(help: "Print JSON.") var json = false
 
     func run() throws {
-      let specification = try HistoryQuestion(
+      let specification = try HistorySpecification(
         model: model, consistency: consistency, whole: whole, bank: bank)
-      let initial = try initial.map { try readInitial($0, specification) }
-      let memoryLimit = try readSize(memory)
+      let initial = try initial.map { try parseInitialValue($0, specification) }
+      let memoryLimit = try parseMemorySize(memory)
       guard (steps ?? 0) >= 0, (0...1_000_000_000).contains(seconds) else {
         throw ExitStatus.usage.error("--steps and --seconds can't be negative, --seconds at most 1000000000")
       }
-      var tally = HistoryCount()
+      var tally = VerdictTally()
       var reports: [HistoryReport] = []
       for file in files {
         do {
-          let (verdict, report) = try check(file, specification, initial, bytes: memoryLimit)
+          let (verdict, report) = try check(file, specification, initial, memoryLimit: memoryLimit)
           tally.add(verdict)
           if json {
             reports.append(report)
           } else {
-            say(report.lines.map { escapingControls($0) }.joined(separator: "\n"))
+            printLine(report.lines.map { escapingControls($0) }.joined(separator: "\n"))
           }
-        } catch { tally.addUnread(error.report()) }
+        } catch { tally.addUnreadable(error.report()) }
       }
       if json {
         try printJSON(reports)
       } else if files.count > 1 {
-        say(tally.text)
+        printLine(tally.text)
       }
-      if let status = tally.ending { throw ExitCode(status.rawValue) }
+      if let status = tally.exitStatus { throw ExitCode(status.rawValue) }
     }
 
     /// The maximum size of a history file.
-    private static let mostBytes = 256 << 20
+    private static let maxFileBytes = 256 << 20
     /// How long past `--seconds` we wait for a checker to report its partial result.
     private static var gracePeriod: DispatchTimeInterval { .milliseconds(250) }
 
     /// Reads and checks one file. The file name `-` means standard input.
     private func check(
-      _ file: String, _ specification: HistoryQuestion, _ initial: Value?, bytes memoryLimit: Int
+      _ file: String, _ specification: HistorySpecification, _ initial: Value?, memoryLimit: Int
     ) throws(HistoryFileError) -> (Verdict, HistoryReport) {
       let name = file == "-" ? "standard input" : file
       let text: String
       // Don't validate the characters, because a Jepsen log also has arbitrary output from other loggers.
       do {
-        text = String(decoding: try TextFile.bytes(of: file, mostBytes: Self.mostBytes), as: UTF8.self)
-      } catch { throw .text(error) }
-      var bounds = Bounds.usual(seconds: seconds)
+        text = String(decoding: try TextFile.bytes(of: file, maxBytes: Self.maxFileBytes), as: UTF8.self)
+      } catch { throw .unreadable(error) }
+      var bounds = Bounds.timeLimited(seconds: seconds)
       bounds.steps = steps ?? .max
       bounds.memory = memoryLimit
       // The searches enforce the time limit themselves. This deadline covers the rest, such as parsing.
@@ -110,20 +110,20 @@ struct HistoryCommand: ParsableCommand {
       }
       switch outcome {
       case .success(let (verdict, report)): return (verdict, report)
-      case .failure(let diagnostic): throw .content(path: name, diagnostic)
+      case .failure(let diagnostic): throw .invalid(path: name, diagnostic)
       case nil:
-        return (.unknown, HistoryReport(file: name, HistoryCheck(abandonedAfter: seconds), specification))
+        return (.unknown, HistoryReport(file: name, HistoryCheck(timedOutAfter: seconds), specification))
       }
     }
 
     /// Parses the value of `--initial`, which is written in EDN.
-    private func readInitial(_ text: String, _ specification: HistoryQuestion) throws -> Value {
+    private func parseInitialValue(_ text: String, _ specification: HistorySpecification) throws -> Value {
       guard let elements = try? EDNReader.read(text), elements.count == 1 else {
         throw ExitStatus.usage.error(
           "--initial \(quotedForMessage(text)): expected one value, such as 0, nil or '\"a text\"'")
       }
       let value = elements[0].value
-      guard value == .none || specification.canBegin(with: value) else {
+      guard value == .none || specification.allowsInitialValue(value) else {
         throw ExitStatus.usage.error(
           "--initial \(quotedForMessage(text)): \(specification.model) can't start with this value; "
             + "expected a string for kv-append, an integer for counter, any value for registers, "
@@ -138,29 +138,29 @@ struct HistoryCommand: ParsableCommand {
 /// An error that prevents a history file from being checked.
 private enum HistoryFileError: Error {
   /// The file can't be read.
-  case text(TextFileError)
+  case unreadable(TextFileError)
   /// The file has a syntax error, or an operation that the model doesn't support.
-  case content(path: String, Diagnostic)
+  case invalid(path: String, Diagnostic)
 
   /// Prints the error to standard error and returns its exit status.
   func report() -> ExitStatus {
     switch self {
-    case .text(let error):
-      warn(error.description)
+    case .unreadable(let error):
+      printError(error.description)
       if case .cannotOpen = error { return .cannotOpen }
-    case .content(let path, let diagnostic): warn(located(path, diagnostic))
+    case .invalid(let path, let diagnostic): printError(locatedMessage(path, diagnostic))
     }
     return .badInput
   }
 }
 
 /// Counts histories by verdict, along with the files that couldn't be read.
-private struct HistoryCount {
+private struct VerdictTally {
   private var notOk = 0
   private var ok = 0
   private var unknown = 0
-  private var unread = 0
-  private var unreadEnding: ExitStatus?
+  private var unreadable = 0
+  private var unreadableStatus: ExitStatus?
 
   mutating func add(_ verdict: Verdict) {
     switch verdict {
@@ -170,27 +170,27 @@ private struct HistoryCount {
     }
   }
 
-  mutating func addUnread(_ status: ExitStatus) {
-    unread += 1
-    unreadEnding = ExitStatus.worse(unreadEnding, status)
+  mutating func addUnreadable(_ status: ExitStatus) {
+    unreadable += 1
+    unreadableStatus = ExitStatus.worse(unreadableStatus, status)
   }
 
   var text: String {
-    "\(notOk + ok + unknown + unread) histories: \(notOk) not ok, \(ok) ok, \(unknown) unknown"
-      + (unread > 0 ? ", \(unread) not read" : "")
+    "\(notOk + ok + unknown + unreadable) histories: \(notOk) not ok, \(ok) ok, \(unknown) unknown"
+      + (unreadable > 0 ? ", \(unreadable) not read" : "")
   }
 
   /// The overall exit status, or nil if every history is ok. An unreadable file takes precedence over
   /// `not ok`, which takes precedence over `unknown`.
-  var ending: ExitStatus? {
-    if let status = unreadEnding { return status }
+  var exitStatus: ExitStatus? {
+    if let status = unreadableStatus { return status }
     if notOk > 0 { return .checkFailed }
     return unknown > 0 ? .unknown : nil
   }
 }
 
 /// Parses the value of `--memory`, such as `512MB`, into bytes. Units are powers of 1024.
-func readSize(_ text: String) throws -> Int {
+func parseMemorySize(_ text: String) throws -> Int {
   let digits = text.prefix { $0.isASCII && $0.isNumber }
   let shiftByUnit = ["KB": 10, "MB": 20, "GB": 30]
   if let number = Int(digits), let shift = shiftByUnit[String(text.dropFirst(digits.count))],
@@ -202,13 +202,13 @@ func readSize(_ text: String) throws -> Int {
 }
 
 extension Bounds {
-  static var usualSeconds: Int { 60 }
+  static var defaultSeconds: Int { 60 }
 
   /// Returns the bounds for a search that starts now and may run for `seconds`.
   ///
   /// - Parameter isCanceled: Returns true to stop the search early.
-  static func usual(
-    seconds: Int = usualSeconds, or isCanceled: @escaping @Sendable () -> Bool = { false }
+  static func timeLimited(
+    seconds: Int = defaultSeconds, isCanceled: @escaping @Sendable () -> Bool = { false }
   ) -> Bounds {
     let clock = ContinuousClock()
     let deadline = clock.now + .seconds(seconds)

@@ -17,13 +17,13 @@ struct HistoryReport: Encodable {
       let call = history.calls[index]
       self.index = index
       process = history.processes[call.process]
-      words = call.words
+      words = call.summary
       line = call.line
       self.state = state
     }
 
     /// Where to find the operation: `line 12`, or `operation 3` if it didn't come from a file.
-    var place: String { line.map { "line \($0)" } ?? "operation \(index)" }
+    var location: String { line.map { "line \($0)" } ?? "operation \(index)" }
     var text: String { shortened(words, to: 60) + " by \(process)" }
   }
 
@@ -68,14 +68,14 @@ struct HistoryReport: Encodable {
   /// The same counts as one line, in the checker's order.
   private let summary: String?
 
-  init(file: String, _ check: HistoryCheck, _ specification: HistoryQuestion) {
+  init(file: String, _ check: HistoryCheck, _ specification: HistorySpecification) {
     let report = check.report
     self.file = file
     model = specification.model
     consistency = specification.consistency
     verdict = report.verdict.rawValue
     steps = report.steps
-    obstacle = report.obstacle
+    obstacle = report.unknownReason
     assumption = check.assumption
     notes = check.notes
     findings = report.findings.map { Finding($0, check.history) }
@@ -85,9 +85,9 @@ struct HistoryReport: Encodable {
   }
 
   /// The maximum number of findings in the text output. The JSON output has all of them.
-  private static let mostFindings = 10
+  private static let maxFindings = 10
   /// The maximum number of operations that the text output lists for each finding.
-  private static let mostSteps = 8
+  private static let maxSteps = 8
 
   /// The text output: the verdict, followed by the notes and the findings.
   var lines: [String] {
@@ -99,8 +99,8 @@ struct HistoryReport: Encodable {
     var lines = [headline]
     if let summary { lines.append("  \(summary)") }
     lines += notes.map { "  note: \($0)" }
-    lines += findings.prefix(Self.mostFindings).flatMap { $0.lines(mostSteps: Self.mostSteps) }
-    let omittedCount = findings.count - Self.mostFindings
+    lines += findings.prefix(Self.maxFindings).flatMap { $0.lines(maxSteps: Self.maxSteps) }
+    let omittedCount = findings.count - Self.maxFindings
     if omittedCount > 0 { lines.append("  and \(omittedCount) more; --json prints all") }
     return lines
   }
@@ -109,14 +109,14 @@ struct HistoryReport: Encodable {
 extension HistoryReport.Finding {
   init(_ finding: Finding, _ history: History) {
     name = finding.name
-    sentence = finding.sentence
+    sentence = finding.explanation
     isAllowed = finding.isAllowed
     key = finding.key.map(JSONValue.init)
     calls = finding.calls.map { HistoryReport.Operation($0, history) }
     linearization = finding.linearization.map { linearization in
       HistoryReport.StuckLinearization(
         order: linearization.order.map { HistoryReport.Operation($0.call, history, state: $0.state) },
-        stuck: HistoryReport.Operation(linearization.stuck, history))
+        stuck: HistoryReport.Operation(linearization.stuckCall, history))
     }
     cycle = finding.cycle.map { edge in
       HistoryReport.Edge(
@@ -125,7 +125,7 @@ extension HistoryReport.Finding {
     }
   }
 
-  func lines(mostSteps limit: Int) -> [String] {
+  func lines(maxSteps limit: Int) -> [String] {
     var lines = ["  \(name)\(isAllowed ? " (allowed)" : ""): \(sentence)"]
     if let linearization, !linearization.order.isEmpty {
       let lastSteps = linearization.order.suffix(limit)
@@ -134,15 +134,15 @@ extension HistoryReport.Finding {
       let width = (lastSteps.map(\.text.count).max() ?? 0) + 2
       for step in lastSteps {
         let state = shortened(step.state ?? "", to: 40)
-        lines.append("      \(step.place.padded(to: 11))\(step.text.padded(to: width))then \(state)")
+        lines.append("      \(step.location.padded(to: 11))\(step.text.padded(to: width))then \(state)")
       }
       lines.append("    can't be followed by")
-      lines.append("      \(linearization.stuck.place.padded(to: 11))\(linearization.stuck.text)")
+      lines.append("      \(linearization.stuck.location.padded(to: 11))\(linearization.stuck.text)")
     } else {
-      for call in calls.prefix(limit) { lines.append("      \(call.place.padded(to: 11))\(call.text)") }
+      for call in calls.prefix(limit) { lines.append("      \(call.location.padded(to: 11))\(call.text)") }
     }
     for edge in cycle {
-      lines.append("    \(edge.from.place) before \(edge.to.place) (\(edge.kind)): \(edge.reason)")
+      lines.append("    \(edge.from.location) before \(edge.to.location) (\(edge.kind)): \(edge.reason)")
     }
     return lines
   }

@@ -35,7 +35,7 @@ struct KeysCommand: ParsableCommand {
       let details = command + scope
       let keys = row.keys.joined(separator: " ").padded(to: keyWidth + 2)
       let title = details.isEmpty ? row.title : row.title.padded(to: titleWidth + 2)
-      say(keys + title + details)
+      printLine(keys + title + details)
     }
   }
 }

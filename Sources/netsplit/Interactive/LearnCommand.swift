@@ -32,18 +32,18 @@ struct ScreenOptions: ParsableArguments {
   ///   - fallback: Runs the app in plain mode if the terminal can't be used, and receives the reason. If it's
   ///     nil, the subcommand fails instead.
   func run(
-    _ prepare: (inout App) throws -> Void, orElse fallback: ((App, OpenFailure) throws -> Void)? = nil
+    _ prepare: (inout App) throws -> Void, orElse fallback: ((App, TerminalOpenError) throws -> Void)? = nil
   ) throws {
     CurrentProcess.limitHeapGrowth()
     let environment = ProcessInfo.processInfo.environment
-    let files = PersonalFiles(environment: environment)
-    var app = try program(files, environment)
+    let files = UserFiles(environment: environment)
+    var app = try makeApp(files, environment)
     // Do this before opening the terminal, so that any errors are printed on the normal screen.
     try prepare(&app)
     var terminal: CursesTerminal
     do {
       terminal = try CursesTerminal(
-        log: files.log, environment: environment,
+        log: files.logPath, environment: environment,
         overrides: Capabilities.Overrides(glyphs: app.settings.glyphs))
     } catch {
       guard let fallback, error != .outOfResources else {
@@ -53,7 +53,7 @@ struct ScreenOptions: ParsableArguments {
       return
     }
     // This is only the default theme. One from `--theme` or the config file takes precedence.
-    let background = Background(answer: terminal.background, environment: environment)
+    let background = Background(reportedColor: terminal.backgroundColor, environment: environment)
     app.setTerminalTheme(Theme(terminal.capabilities, isLight: background == .light))
     let isRemote = environment["SSH_CONNECTION"] != nil
     let frameInterval: Duration = isRemote ? .milliseconds(100) : .milliseconds(33)
@@ -63,22 +63,22 @@ struct ScreenOptions: ParsableArguments {
     let saveError = app.finish().map { ExitStatus.cannotOpen.error($0) }
     if let signal { CurrentProcess.exit(by: Signal(rawValue: signal)) }
     if let saveError { throw saveError }
-    if let notice { warn("netsplit: \(notice)") }
+    if let notice { printError("netsplit: \(notice)") }
   }
 
   /// Creates the app. The terminal isn't open yet, so the theme is guessed from the environment.
-  func program(_ files: PersonalFiles, _ environment: [String: String]) throws -> App {
+  func makeApp(_ files: UserFiles, _ environment: [String: String]) throws -> App {
     try requireFolder(ofLessons: lessons)
     var (settings, problems) = files.readSettings()
     if let level = glyphs.flatMap(GlyphLevel.init(rawValue:)) { settings.apply(.glyphs(level)) }
     if let theme = theme.flatMap(Palette.Name.init(rawValue:)) { settings.apply(.theme(theme)) }
     let capabilities = Capabilities(
-      environment: environment, terminalColours: 256,
+      environment: environment, terminfoColorCount: 256,
       overrides: Capabilities.Overrides(glyphs: settings.glyphs))
-    let background = Background(answer: nil, environment: environment)
+    let background = Background(reportedColor: nil, environment: environment)
     return App(
       files: files,
-      shelf: LessonShelf(
+      shelf: LessonLibrary(
         .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
         languages: language.languages(settings)),
       theme: Theme(capabilities, isLight: background == .light), settings: settings, problem: problems.first)
@@ -118,42 +118,42 @@ struct LearnCommand: ParsableCommand {
   func run() throws {
     if plain {
       let environment = ProcessInfo.processInfo.environment
-      var app = try screen.program(PersonalFiles(environment: environment), environment)
+      var app = try screen.makeApp(UserFiles(environment: environment), environment)
       try open(&app)
-      try Conversation(app).run()
+      try PlainModeLoop(app).run()
       return
     }
     try screen.run(open) { app, failure in
       let reason = failure == .notATerminal ? nil : failure.description
-      try Conversation(app, reason: reason).run()
+      try PlainModeLoop(app, reason: reason).run()
     }
   }
 
   private func open(_ app: inout App) throws {
     do {
       try app.open(lesson: lesson, step: step)
-      sayIfUntranslated()
+      warnIfUntranslated()
     } catch let error as LessonFileError {
       if case .unknownStep = error { throw ExitStatus.usage.error(error.lines.joined(separator: "\n")) }
-      guard case .unknown = error else { throw ExitCode(error.report().rawValue) }
+      guard case .unknownLesson = error else { throw ExitCode(error.report().rawValue) }
       // The lesson may exist, but in a file whose header can't be parsed.
-      let problems = unreadable
-      for line in problems + error.lines { warn(line) }
+      let problems = loadErrors
+      for line in problems + error.lines { printError(line) }
       let status: ExitStatus = problems.isEmpty ? .usage : .badInput
       throw ExitCode(status.rawValue)
     }
   }
 
   /// The error messages for the lessons that failed to load.
-  private var unreadable: [String] {
-    LessonShelf(.current(folder: screen.lessons), systems: .netsplit, panels: PanelInfo.lessonNames).entries
+  private var loadErrors: [String] {
+    LessonLibrary(.current(folder: screen.lessons), systems: .netsplit, panels: PanelInfo.lessonNames).entries
       .compactMap(\.problem)
   }
 
   /// Warns if the lesson isn't available in the language that `--lang` requests.
-  private func sayIfUntranslated() {
+  private func warnIfUntranslated() {
     guard let lang = screen.language.lang, let languages = Languages(lang) else { return }
-    let shelf = LessonShelf(
+    let shelf = LessonLibrary(
       .current(folder: screen.lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
       languages: languages)
     guard let entry = shelf.entries.first(where: { $0.header?.id == lesson }),
@@ -161,6 +161,6 @@ struct LearnCommand: ParsableCommand {
     else { return }
     let translations = entry.translations.map(\.lang)
     let hint = translations.isEmpty ? "" : " (available: \(translations.joined(separator: ", ")))"
-    warn("netsplit: \(lesson) is not translated to \(lang); showing it in \(header.lang)\(hint)")
+    printError("netsplit: \(lesson) is not translated to \(lang); showing it in \(header.lang)\(hint)")
   }
 }

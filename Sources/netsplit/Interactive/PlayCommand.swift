@@ -33,18 +33,18 @@ struct PlayCommand: ParsableCommand {
     }
     let schema = entry.schema
     let settingCommands = try settings.map {
-      try readSetting($0, CommandText(roster: schema.roster(), schema: schema))
+      try parseSetting($0, CommandText(roster: schema.roster(), schema: schema))
     }
     let commandText = CommandText(roster: schema.roster(with: settingCommands), schema: schema)
-    var script = try script.map { try readScript($0, commandText) } ?? Script()
+    var script = try script.map { try loadScript($0, commandText) } ?? Script()
     if let until {
-      script.until = try readEnd(until)
+      script.until = try parseEnd(until)
       guard script.until?.events == nil else {
         throw ExitStatus.usage.error("--until \(quotedForMessage(until)): expected a time such as 10s")
       }
     }
     if let faults {
-      let (chaos, plan) = try readPlan(faults, entry, until: until, kinds: kinds, settingCommands)
+      let (chaos, plan) = try makeFaultPlan(faults, entry, until: until, kinds: kinds, settingCommands)
       script = Script(commands: chaos.play(plan, seed: seed).commands, until: Position(chaos.end))
     } else if kinds != nil {
       throw ExitStatus.usage.error("--kinds requires --faults")

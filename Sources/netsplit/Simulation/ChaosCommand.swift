@@ -16,11 +16,11 @@ struct ChaosCommand: ParsableCommand {
       script. Exits with status 1 if a guarantee was violated.
 
       Kinds of fault:
-      \(FaultKind.allCases.map { "  \($0.rawValue.padded(to: 11))\($0.sentence)" }.joined(separator: "\n"))
+      \(FaultKind.allCases.map { "  \($0.rawValue.padded(to: 11))\($0.summary)" }.joined(separator: "\n"))
       """)
 
   /// Which failing seeds to minimize.
-  enum Shrink: String, ExpressibleByArgument, CaseIterable { case first, all, none }
+  enum ShrinkPolicy: String, ExpressibleByArgument, CaseIterable { case first, all, none }
 
   @Argument(help: "The system's name, as listed by `netsplit systems`.") var system: String?
   @Option(help: "The seeds: 0...999, '0..<1000' (quoted), or just one.") var seeds = "0...999"
@@ -40,7 +40,7 @@ struct ChaosCommand: ParsableCommand {
   var kinds: String?
   @Flag(help: "Require each key's history to be linearizable.") var linearizable = false
   @Option(help: "Which failing seeds to shrink: first (one per guarantee), all or none.")
-  var shrink = Shrink.first
+  var shrink = ShrinkPolicy.first
   @Option(help: "How many seeds run at a time. Default: one for each core. The output doesn't depend on it.")
   var jobs: Int?
   @Flag(help: "Print each run's digest instead of checking it. Useful for testing determinism.")
@@ -73,26 +73,26 @@ struct ChaosCommand: ParsableCommand {
     }
     let entry = try find(system: system)
     let schema = entry.schema
-    let faultKinds = try kinds.map { try readKinds($0) }
-    let end = try until.map(readPlanEnd)
+    let faultKinds = try kinds.map { try parseFaultKinds($0) }
+    let end = try until.map(parsePlanEnd)
     let commandText = CommandText(roster: schema.roster(), schema: schema)
     let chaos = Chaos(
-      entry, until: end, settings: try settings.map { try readSetting($0, commandText) }, kinds: faultKinds,
-      demandsOrder: linearizable)
+      entry, until: end, settings: try settings.map { try parseSetting($0, commandText) }, kinds: faultKinds,
+      requiresLinearizability: linearizable)
     let (range, shard) = try parseSeeds()
     // Generate one plan up front, so that a run that's too short fails before we print anything.
     do {
       _ = try chaos.plan(0)
-    } catch { throw ExitStatus.usage.error("--until \(chaos.length): \(error)") }
+    } catch { throw ExitStatus.usage.error("--until \(chaos.durationText): \(error)") }
     if digests {
       try printDigests(chaos, of: range, shard)
       return
     }
-    if schema.guarantees.sentences.isEmpty, !linearizable {
-      warn("netsplit: \(system) makes no guarantees, so there's nothing to violate")
+    if schema.guarantees.summaries.isEmpty, !linearizable {
+      printError("netsplit: \(system) makes no guarantees, so there's nothing to violate")
     }
     if let reason = chaos.unmetAssumption {
-      warn("netsplit: these settings can't tolerate faults: \(reason)")
+      printError("netsplit: these settings can't tolerate faults: \(reason)")
     }
     try run(chaos, on: range, shard)
   }
@@ -105,9 +105,9 @@ struct ChaosCommand: ParsableCommand {
   }
 
   /// Describes the configuration, without the seeds. All shards of a job have the same description.
-  private func job(_ chaos: Chaos) -> String {
+  private func jobDescription(_ chaos: Chaos) -> String {
     let description = chaos.entry.schema.description
-    var parts = ["system \(description.name) version \(description.version)", "until \(chaos.length)"]
+    var parts = ["system \(description.name) version \(description.version)", "until \(chaos.durationText)"]
     parts += settings.map { "set \($0)" }
     if let kinds { parts.append("kinds \(kinds)") }
     if linearizable { parts.append("linearizable") }
@@ -119,11 +119,11 @@ struct ChaosCommand: ParsableCommand {
   /// - Parameters:
   ///   - faultOptions: The options that select the faults, such as `--faults 3` or `--script FILE`.
   ///   - checkOptions: Options that turn on additional checks. Only `netsplit run` accepts these.
-  private func commands(
-    _ seed: UInt64, _ faultOptions: String, _ checkOptions: [String] = []
+  private func reproductionCommands(
+    seed: UInt64, faultOptions: String, checkOptions: [String] = []
   ) -> (run: String, play: String) {
     let arguments =
-      [system ?? "", "--seed \(seed)", faultOptions] + settings.map { "--set \(shellWord($0))" }
+      [system ?? "", "--seed \(seed)", faultOptions] + settings.map { "--set \(shellQuoted($0))" }
     var runArguments = arguments + checkOptions
     if linearizable { runArguments.append("--linearizable") }
     return (
@@ -133,27 +133,27 @@ struct ChaosCommand: ParsableCommand {
   }
 
   private func printDigests(_ chaos: Chaos, of range: Range<UInt64>, _ shard: Shard) throws {
-    let digests = ParallelResults(count: shard.share(of: UInt64(range.count)), jobs: jobs) { index in
+    let digests = ParallelResults(count: shard.seedCount(outOf: UInt64(range.count)), jobs: jobs) { index in
       let seed = shard.seed(index, of: range)
       return (seed, chaos.play(try chaos.plan(seed), seed: seed).world.digest)
     }
     while let (seed, digest) = try digests.next() {
-      say("seed \(seed) digest=\(RecordingText.digestText(digest))")
+      printLine("seed \(seed) digest=\(RecordingText.digestText(digest))")
     }
   }
 
   /// Checks this shard's seeds and prints each violation in seed order. A signal stops it early.
   private func run(_ chaos: Chaos, on range: Range<UInt64>, _ shard: Shard) throws {
     let signal = StopSignal()
-    let total = shard.share(of: UInt64(range.count))
+    let total = shard.seedCount(outOf: UInt64(range.count))
     var progress = ProgressLine(name: chaos.entry.schema.description.name, total: total)
-    say(ChaosLine.head(job: job(chaos), seeds: range, shard: shard).text)
+    printLine(ChaosLine.header(job: jobDescription(chaos), seeds: range, shard: shard).text)
     var completedCount: UInt64 = 0
     var violationCount = 0
     var shrunkGuarantees: [String] = []
     let results = ParallelResults(count: total, jobs: jobs) { index in
       let seed = shard.seed(index, of: range)
-      return (seed, try Self.failure(of: seed, chaos, within: .verdict { signal.received == nil }))
+      return (seed, try Self.failure(of: seed, chaos, within: .standard { signal.received == nil }))
     }
     while signal.received == nil, let (seed, failure) = try results.next() {
       // An interrupted check proves nothing, so don't count this seed as a pass.
@@ -162,23 +162,24 @@ struct ChaosCommand: ParsableCommand {
         violationCount += 1
         progress.clear()
         let kindsOption = kinds.map { " --kinds \($0)" } ?? ""
-        let commands = commands(seed, "--faults \(seed)\(kindsOption) --until \(chaos.length)")
-        say(ChaosLine.violated(seed, sentence: failure.violation.sentence).text)
-        say(ChaosLine.reproduce(commands.run).text)
-        say(ChaosLine.show(commands.play).text)
-        let isFirstViolation = !shrunkGuarantees.contains(failure.violation.promise)
+        let commands = reproductionCommands(
+          seed: seed, faultOptions: "--faults \(seed)\(kindsOption) --until \(chaos.durationText)")
+        printLine(ChaosLine.violation(seed, message: failure.violation.sentence).text)
+        printLine(ChaosLine.reproduce(commands.run).text)
+        printLine(ChaosLine.show(commands.play).text)
+        let isFirstViolation = !shrunkGuarantees.contains(failure.violation.guarantee)
         if shrink == .all || (shrink == .first && isFirstViolation) {
-          shrunkGuarantees.append(failure.violation.promise)
-          show(Shrinking(failure, of: chaos) { signal.received == nil })
+          shrunkGuarantees.append(failure.violation.guarantee)
+          printShrunkScript(Shrinker(failure, of: chaos) { signal.received == nil })
         }
       }
       completedCount += 1
-      progress.show(completedCount, violationCount)
+      progress.update(completedCount: completedCount, violationCount: violationCount)
     }
     progress.clear()
-    say(ChaosLine.done(completedCount, of: total, violated: violationCount).text)
+    printLine(ChaosLine.summary(completedCount, of: total, violationCount: violationCount).text)
     if violationCount > 0 { throw ExitCode(ExitStatus.checkFailed.rawValue) }
-    signal.passOn()
+    signal.exitIfReceived()
   }
 
   /// Runs one seed and returns its failure, or nil if every guarantee held.
@@ -191,58 +192,66 @@ struct ChaosCommand: ParsableCommand {
       let status: ExitStatus =
         switch error {
         case .tooLarge, .undecided: .unknown
-        case .tooShort, .dials: .usage
+        case .tooShort, .unworkableSettings: .usage
         }
       throw status.error("seed \(seed): \(error)")
     }
   }
 
   /// Prints shell commands that write the minimized script to a file, rerun it, and play it on screen.
-  private func show(_ shrinking: Shrinking?) {
+  private func printShrunkScript(_ shrinking: Shrinker?) {
     guard let shrinking else {
-      say("no script reproduces it, which is a bug in netsplit")
+      printLine("no script reproduces it, which is a bug in netsplit")
       return
     }
     let script = shrinking.script
     let description = shrinking.chaos.entry.schema.description
-    let size = "\(script.commands.count) of \(shrinking.firstCount) commands"
+    let size = "\(script.commands.count) of \(shrinking.originalCommandCount) commands"
     let file = "\(description.name)-\(shrinking.seed).script"
     let remark = script.commands.isEmpty ? ", so it fails without any faults" : ""
-    say("shrunk to \(size) in \(shrinking.runs) runs\(remark):")
-    say("cat >\(file) <<'END'")
-    for line in ScriptText.print(script, text: CommandText(roster: shrinking.chaos.roster)) { say(line) }
-    say("END")
-    let commands = commands(
-      shrinking.seed, "--script \(file)", shrinking.demandsProgress ? ["--progress"] : [])
-    say(commands.run)
-    say(commands.play)
+    printLine("shrunk to \(size) in \(shrinking.runCount) runs\(remark):")
+    printLine("cat >\(file) <<'END'")
+    for line in ScriptText.print(script, text: CommandText(roster: shrinking.chaos.roster)) {
+      printLine(line)
+    }
+    printLine("END")
+    let commands = reproductionCommands(
+      seed: shrinking.seed, faultOptions: "--script \(file)",
+      checkOptions: shrinking.requiresProgress ? ["--progress"] : [])
+    printLine(commands.run)
+    printLine(commands.play)
   }
 
   /// Combines the output of several shards, and warns about seeds that are missing or were run twice.
   private func joinFiles() throws {
-    var combined = ChaosSum()
+    var combined = MergedChaosReport()
     for path in join {
-      let file = try open(path, mayBeCut: true)
+      let file = try readTextFile(path, mayBeTruncated: true)
       do {
         try combined.add(file.lines)
-      } catch { throw ExitStatus.badInput.error(at: located(path, error)) }
+      } catch { throw ExitStatus.badInput.error(withLocation: locatedMessage(path, error)) }
     }
-    for violation in combined.sortedViolations {
-      say(ChaosLine.violated(violation.seed, sentence: violation.sentence).text)
-      if let command = violation.reproduce { say(ChaosLine.reproduce(command).text) }
-      if let command = violation.show { say(ChaosLine.show(command).text) }
+    for violation in combined.sortedFailures {
+      printLine(ChaosLine.violation(violation.seed, message: violation.message).text)
+      if let command = violation.reproduceCommand { printLine(ChaosLine.reproduce(command).text) }
+      if let command = violation.showCommand { printLine(ChaosLine.show(command).text) }
     }
     let coverage = combined.coverage
-    if !coverage.twice.isEmpty { warn("netsplit: counted twice: seeds \(listed(coverage.twice))") }
-    if !coverage.missing.isEmpty { warn("netsplit: missing: seeds \(listed(coverage.missing))") }
-    say("chaos: \(combined.job ?? "")")
-    say(ChaosLine.done(coverage.run, of: coverage.of, violated: combined.violated.count).text)
-    if !combined.violated.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
+    if !coverage.repeated.isEmpty {
+      printError("netsplit: counted twice: seeds \(formatSeeds(coverage.repeated))")
+    }
+    if !coverage.missing.isEmpty { printError("netsplit: missing: seeds \(formatSeeds(coverage.missing))") }
+    printLine("chaos: \(combined.job ?? "")")
+    printLine(
+      ChaosLine.summary(
+        coverage.completedCount, of: coverage.totalCount, violationCount: combined.failures.count
+      ).text)
+    if !combined.failures.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
     if !coverage.missing.isEmpty { throw ExitCode(ExitStatus.unknown.rawValue) }
   }
 
   /// Formats up to ten ranges of seeds, such as `1, 3, 5...9`.
-  private func listed(_ ranges: [Range<UInt64>]) -> String {
+  private func formatSeeds(_ ranges: [Range<UInt64>]) -> String {
     let parts = ranges.prefix(10).map {
       $0.count == 1 ? "\($0.lowerBound)" : "\($0.lowerBound)...\($0.upperBound - 1)"
     }

@@ -19,52 +19,56 @@ struct InspectCommand: ParsableCommand {
       return
     }
     let description = schema.description
-    say("\(description.name) version \(description.version): \(description.title)")
-    say(description.summary)
-    say("Not modeled: \(description.leftOut).")
-    for source in description.sources { say("Source: \(source)") }
-    say("Nodes: \(description.nodes.joined(separator: " "))")
+    printLine("\(description.name) version \(description.version): \(description.title)")
+    printLine(description.summary)
+    printLine("Not modeled: \(description.omissions).")
+    for source in description.sources { printLine("Source: \(source)") }
+    printLine("Nodes: \(description.nodes.joined(separator: " "))")
     for client in description.clients {
-      say("Client: \(client.name) near \(client.near) timeout \(client.timeout.text) tries \(client.tries)")
+      printLine(
+        "Client: \(client.name) near \(client.near) timeout \(client.timeout.text) tries \(client.maxAttempts)"
+      )
     }
-    list(
+    printTable(
       "Settings (set NAME VALUE)",
       schema.parameters.map {
-        ("\($0.name) = \($0.value)", "\($0.sentence) (\($0.range))")
+        ("\($0.name) = \($0.value)", "\($0.summary) (\($0.rangeText))")
       })
-    list("Requests (op CLIENT ...)", schema.requests.map { ($0.text, $0.sentence) })
+    printTable("Requests (op CLIENT ...)", schema.requests.map { ($0.text, $0.summary) })
     let kinds = schema.requests.isEmpty ? schema.messageKinds : schema.allMessageKinds
-    say("\nMessages: " + kinds.joined(separator: " "))
-    say("Timers: " + schema.timers.joined(separator: " "))
-    if !schema.ownFaults.isEmpty { say("Extra faults: " + schema.ownFaults.joined(separator: ", ")) }
-    let guarantees = schema.guarantees
-    if guarantees.sentences.isEmpty { say("\nGuarantees: none") }
-    for (scope, statements) in [
-      ("at all times", guarantees.invariants + guarantees.historyGuarantees.map(\.promise)),
-      ("once all faults heal", guarantees.eventualInvariants + guarantees.progressProperties.map(\.promise)),
-    ] where !statements.isEmpty {
-      say("\nGuarantees, \(scope)")
-      for statement in statements { say("  \(statement)") }
+    printLine("\nMessages: " + kinds.joined(separator: " "))
+    printLine("Timers: " + schema.timers.joined(separator: " "))
+    if !schema.extraFaults.isEmpty {
+      printLine("Extra faults: " + schema.extraFaults.joined(separator: ", "))
     }
-    say("Tolerates: " + guarantees.survives.map(\.rawValue).joined(separator: " "))
-    list("Metrics", schema.globals.map { ("\($0.name): \($0.type.word)", $0.sentence) })
-    list("Charts", schema.series.map { ("\($0.name) in \($0.chart)", $0.sentence) })
+    let guarantees = schema.guarantees
+    if guarantees.summaries.isEmpty { printLine("\nGuarantees: none") }
+    for (scope, statements) in [
+      ("at all times", guarantees.invariants + guarantees.historyGuarantees.map(\.summary)),
+      ("once all faults heal", guarantees.eventualInvariants + guarantees.progressProperties.map(\.summary)),
+    ] where !statements.isEmpty {
+      printLine("\nGuarantees, \(scope)")
+      for statement in statements { printLine("  \(statement)") }
+    }
+    printLine("Tolerates: " + guarantees.survives.map(\.rawValue).joined(separator: " "))
+    printTable("Metrics", schema.globals.map { ("\($0.name): \($0.type.displayName)", $0.summary) })
+    printTable("Charts", schema.series.map { ("\($0.name) in \($0.chart)", $0.summary) })
     for table in schema.tables {
-      list(
-        "Table \(table.name): \(table.sentence)",
+      printTable(
+        "Table \(table.name): \(table.summary)",
         table.fields.map { field in
           let remark = field.needsGlobalView ? " (no node can know this)" : ""
-          return ("\(field.name): \(field.type.word)", field.sentence + remark)
+          return ("\(field.name): \(field.type.displayName)", field.summary + remark)
         })
     }
   }
 
   /// Prints a title and a two-column table, or nothing if there are no rows.
-  private func list(_ title: String, _ rows: [(String, String)]) {
+  private func printTable(_ title: String, _ rows: [(String, String)]) {
     guard !rows.isEmpty else { return }
-    say("\n\(title)")
+    printLine("\n\(title)")
     let width = rows.map(\.0.count).max() ?? 0
-    for (name, summary) in rows { say("  " + name.padded(to: width + 2) + summary) }
+    for (name, summary) in rows { printLine("  " + name.padded(to: width + 2) + summary) }
   }
 }
 
@@ -79,14 +83,14 @@ func find(system name: String) throws -> SystemEntry {
 
 extension Schema {
   /// The syntax of the optional faults that this system supports.
-  fileprivate var ownFaults: [String] {
-    (hasDamage ? ["corrupt MESSAGE"] : []) + (hasTornWrite ? ["crash NODE torn"] : [])
+  fileprivate var extraFaults: [String] {
+    (modelsCorruption ? ["corrupt MESSAGE"] : []) + (modelsTornWrites ? ["crash NODE torn"] : [])
   }
 }
 
 extension ValueType {
   /// The name of the type in the output of `inspect`.
-  var word: String {
+  var displayName: String {
     switch self {
     case .bool: "yes or no"
     case .int: "integer"
@@ -98,7 +102,7 @@ extension ValueType {
     case .clock: "clock"
     case .any: "any value"
     case .symbol(let symbols): symbols.isEmpty ? "none in this system" : symbols.joined(separator: " | ")
-    case .list(let element): "list of \(element.word)"
+    case .list(let element): "list of \(element.displayName)"
     }
   }
 }
@@ -142,23 +146,23 @@ private struct SchemaReport: Encodable {
     version = description.version
     title = description.title
     summary = description.summary
-    leftOut = description.leftOut
+    leftOut = description.omissions
     sources = description.sources
     nodes = description.nodes
     clients = description.clients.map(\.name)
-    parameters = schema.parameters.map { Item(name: $0.name, type: $0.range, sentence: $0.sentence) }
-    requests = schema.requests.map { Item(name: $0.kind, type: $0.text, sentence: $0.sentence) }
+    parameters = schema.parameters.map { Item(name: $0.name, type: $0.rangeText, sentence: $0.summary) }
+    requests = schema.requests.map { Item(name: $0.kind, type: $0.text, sentence: $0.summary) }
     messages = schema.messageKinds
     timers = schema.timers
-    faults = schema.ownFaults
-    promises = schema.guarantees.sentences
+    faults = schema.extraFaults
+    promises = schema.guarantees.summaries
     survives = schema.guarantees.survives.map(\.rawValue)
-    globals = schema.globals.map { Item(name: $0.name, type: $0.type.word, sentence: $0.sentence) }
-    series = schema.series.map { Item(name: $0.name, type: $0.chart, sentence: $0.sentence) }
+    globals = schema.globals.map { Item(name: $0.name, type: $0.type.displayName, sentence: $0.summary) }
+    series = schema.series.map { Item(name: $0.name, type: $0.chart, sentence: $0.summary) }
     tables = schema.tables.map { table in
       Table(
-        name: table.name, sentence: table.sentence,
-        fields: table.fields.map { Item(name: $0.name, type: $0.type.word, sentence: $0.sentence) })
+        name: table.name, sentence: table.summary,
+        fields: table.fields.map { Item(name: $0.name, type: $0.type.displayName, sentence: $0.summary) })
     }
   }
 }

@@ -25,10 +25,11 @@ struct ReplayCommand: ParsableCommand {
   }
 
   func run() throws {
-    let recording = try read()
+    let recording = try loadRecording()
     guard let lastRun = recording.runs.last else {
       throw ExitStatus.badInput.error(
-        at: located(file, Diagnostic(line: 1, column: 1, "the recording contains no run; play and save one")))
+        withLocation: locatedMessage(
+          file, Diagnostic(line: 1, column: 1, "the recording contains no run; play and save one")))
     }
     guard headless || json else {
       try screen.run { $0.replay(lastRun, of: recording) }
@@ -37,19 +38,19 @@ struct ReplayCommand: ParsableCommand {
     let world = Playback(playing: lastRun).world
     let report = RunReport(world)
     if json { try printJSON(report) } else { report.print() }
-    if let reason = world.stopReason { throw ExitStatus.unknown.error(reason.sentence(in: world.roster)) }
+    if let reason = world.stopReason { throw ExitStatus.unknown.error(reason.message(in: world.roster)) }
     if let digest = lastRun.digest, !digest.matches(world) {
       throw ExitStatus.checkFailed.error(
-        "\(shownPath(file)): out of sync: it was recorded with \(digest.text)")
+        "\(printablePath(file)): out of sync: it was recorded with \(digest.text)")
     }
   }
 
-  private func read() throws -> Recording {
-    let textFile = try open(file, mayBeCut: true)
+  private func loadRecording() throws -> Recording {
+    let textFile = try readTextFile(file, mayBeTruncated: true)
     do {
       let result = try RecordingText.read(textFile.text, systems: .netsplit)
-      for warning in result.warnings { warn(located(file, warning)) }
+      for warning in result.warnings { printError(locatedMessage(file, warning)) }
       return result.recording
-    } catch { throw ExitStatus.badInput.error(at: located(file, error)) }
+    } catch { throw ExitStatus.badInput.error(withLocation: locatedMessage(file, error)) }
   }
 }

@@ -37,7 +37,7 @@ struct RunCommand: ParsableCommand {
     let entry = try find(system: system)
     let schema = entry.schema
     let settingCommands = try settings.map {
-      try readSetting($0, CommandText(roster: schema.roster(), schema: schema))
+      try parseSetting($0, CommandText(roster: schema.roster(), schema: schema))
     }
     let commandText = CommandText(roster: schema.roster(with: settingCommands), schema: schema)
     let world: any World
@@ -52,15 +52,16 @@ struct RunCommand: ParsableCommand {
     if let trace { try write(Self.lines(ofTrace: world), "--trace", to: trace) }
     if let history { try write(Self.lines(ofHistory: world), "--history", to: history) }
     let verdict = RunVerdict(
-      of: world, demandsProgress: progress || faults != nil, demandsOrder: linearizable, within: .usual())
+      of: world, requiresProgress: progress || faults != nil, requiresLinearizability: linearizable,
+      within: .timeLimited())
     let report = RunReport(world, verdict, unreached: unreachedCommands)
     if json { try printJSON(report) } else { report.print() }
     if !verdict.violations.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
-    if let reason = world.stopReason { throw ExitStatus.unknown.error(reason.sentence(in: world.roster)) }
-    if let obstacle = verdict.orderObstacle {
+    if let reason = world.stopReason { throw ExitStatus.unknown.error(reason.message(in: world.roster)) }
+    if let obstacle = verdict.linearizabilityUnknownReason {
       throw ExitStatus.unknown.error("--linearizable: inconclusive: \(obstacle)")
     }
-    if let obstacle = verdict.obstacles.first {
+    if let obstacle = verdict.inconclusiveReasons.first {
       throw ExitStatus.badInput.error("--progress: \(obstacle)")
     }
   }
@@ -70,8 +71,8 @@ struct RunCommand: ParsableCommand {
     _ entry: SystemEntry, _ commandText: CommandText, _ settings: [Command]
   ) throws -> Playback {
     guard kinds == nil else { throw ExitStatus.usage.error("--kinds requires --faults") }
-    var script = try script.map { try readScript($0, commandText) } ?? Script()
-    if let until { script.until = try readEnd(until) }
+    var script = try script.map { try loadScript($0, commandText) } ?? Script()
+    if let until { script.until = try parseEnd(until) }
     let scenario = Scenario(
       system: entry, seed: seed, roster: commandText.roster,
       script: settings.map { Timed(.start, $0) } + script.commands)
@@ -86,12 +87,12 @@ struct RunCommand: ParsableCommand {
     plan planSeed: UInt64, _ entry: SystemEntry, _ settings: [Command]
   ) throws -> any World {
     guard script == nil else { throw ExitStatus.usage.error("--faults and --script can't be combined") }
-    let (chaos, plan) = try readPlan(planSeed, entry, until: until, kinds: kinds, settings)
+    let (chaos, plan) = try makeFaultPlan(planSeed, entry, until: until, kinds: kinds, settings)
     return chaos.play(plan, seed: seed).world
   }
 
   private static func lines(ofTrace world: any World) -> [String] {
-    (0..<world.traceCount).map { world.traceLine($0).text(in: world.roster) }
+    (0..<world.traceCount).map { world.traceView($0).text(in: world.roster) }
   }
 
   private static func lines(ofHistory world: any World) -> [String] {
@@ -108,12 +109,12 @@ struct RunCommand: ParsableCommand {
 extension TraceView {
   /// Formats the event as a line of the `--trace` file: time, nodes, kind, message and description.
   func text(in roster: Roster) -> String {
-    let nodeNames = [node, other].compactMap { $0.map(roster.name) }
+    let nodeNames = [node, peer].compactMap { $0.map(roster.name) }
     let arrow = kind == .receive ? "<" : ">"
     let subject = nodeNames.isEmpty ? "*" : nodeNames.joined(separator: arrow)
     var line = "\((time - .zero).text) \(subject) \(kind.rawValue)"
     if let message {
-      line += " \(message.numbered)"
+      line += " \(message.kindAndNumber)"
       if let copy = message.copy { line += " copy \(copy)" }
     }
     return "\(line) \(text)"

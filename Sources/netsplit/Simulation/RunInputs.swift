@@ -4,7 +4,7 @@ import Engine
 import Sessions
 
 /// Parses `name=value` as the command `set name value`.
-func readSetting(_ setting: String, _ commandText: CommandText) throws -> Command {
+func parseSetting(_ setting: String, _ commandText: CommandText) throws -> Command {
   guard let equalsIndex = setting.firstIndex(of: "="), equalsIndex != setting.startIndex else {
     throw ExitStatus.usage.error(
       "--set \(quotedForMessage(setting)): expected name=value, such as rule=majority")
@@ -17,15 +17,15 @@ func readSetting(_ setting: String, _ commandText: CommandText) throws -> Comman
 }
 
 /// Parses the value of `--until` as the position at which a run ends.
-func readEnd(_ text: String) throws -> Position {
+func parseEnd(_ text: String) throws -> Position {
   do {
     return try Position(parsing: text)
   } catch { throw ExitStatus.usage.error("--until \(quotedForMessage(text)): \(error.message)") }
 }
 
 /// Parses the value of `--until` for a fault plan, which has to end at a time rather than at an event.
-func readPlanEnd(_ text: String) throws -> Instant {
-  let position = try readEnd(text)
+func parsePlanEnd(_ text: String) throws -> Instant {
+  let position = try parseEnd(text)
   guard position.events == nil else {
     throw ExitStatus.usage.error("--until \(quotedForMessage(text)): a fault plan ends at a time such as 60s")
   }
@@ -34,7 +34,7 @@ func readPlanEnd(_ text: String) throws -> Instant {
 
 /// Parses the value of `--kinds`, such as `crash,partition`. The result is in declaration order and has no
 /// duplicates.
-func readKinds(_ text: String) throws -> [FaultKind] {
+func parseFaultKinds(_ text: String) throws -> [FaultKind] {
   let names = FaultKind.allCases.map(\.rawValue)
   let kinds = try text.split(separator: ",", omittingEmptySubsequences: false).map { name in
     guard let kind = FaultKind(rawValue: String(name)) else {
@@ -48,27 +48,28 @@ func readKinds(_ text: String) throws -> [FaultKind] {
 }
 
 /// Reads and parses the file that `--script` names.
-func readScript(_ path: String, _ commandText: CommandText) throws -> Script {
-  let file = try open(path)
+func loadScript(_ path: String, _ commandText: CommandText) throws -> Script {
+  let file = try readTextFile(path)
   do {
     return try ScriptText.read(file.lines, text: commandText)
-  } catch { throw ExitStatus.badInput.error(at: located(path, error)) }
+  } catch { throw ExitStatus.badInput.error(withLocation: locatedMessage(path, error)) }
 }
 
 /// Generates the fault plan for `--faults`. It matches the one from `netsplit chaos`, including the default
 /// length if `until` is nil.
-func readPlan(
+func makeFaultPlan(
   _ seed: UInt64, _ entry: SystemEntry, until: String?, kinds: String?, _ settings: [Command]
 ) throws -> (Chaos, FaultPlan) {
   let chaos = Chaos(
-    entry, until: try until.map(readPlanEnd), settings: settings, kinds: try kinds.map { try readKinds($0) })
+    entry, until: try until.map(parsePlanEnd), settings: settings,
+    kinds: try kinds.map { try parseFaultKinds($0) })
   do {
     return (chaos, try chaos.plan(seed))
-  } catch { throw ExitStatus.usage.error("--until \(chaos.length): \(error)") }
+  } catch { throw ExitStatus.usage.error("--until \(chaos.durationText): \(error)") }
 }
 
 /// Quotes a word for the shell, if it needs quotes.
-func shellWord(_ text: String) -> String {
+func shellQuoted(_ text: String) -> String {
   let isSafe = text.unicodeScalars.allSatisfy { scalar in
     switch scalar {
     case "0"..."9", "A"..."Z", "a"..."z": true

@@ -33,7 +33,7 @@ struct RunReport: Encodable {
 
   /// - Parameter unreached: The script's commands that were due after the run ended.
   init(_ world: any World, _ verdict: RunVerdict? = nil, unreached: [Timed<Command>] = []) {
-    let verdict = verdict ?? RunVerdict(of: world, demandsProgress: false)
+    let verdict = verdict ?? RunVerdict(of: world, requiresProgress: false)
     system = world.schema.description.name
     version = world.schema.description.version
     seed = world.setup.seed
@@ -44,7 +44,7 @@ struct RunReport: Encodable {
     sent = count(.send)
     received = count(.receive)
     lost = count(.lost)
-    inFlight = world.flights.count
+    inFlight = world.inFlightMessages.count
     operations = Dictionary(grouping: world.history, by: \.status.text).mapValues(\.count)
     lostAcknowledged = world.rows(of: "lost_acked")?.count ?? 0
     staleReads = world.rows(of: "stale_reads")?.count ?? 0
@@ -65,29 +65,29 @@ struct RunReport: Encodable {
 
   func print() {
     let time = Duration.microseconds(endMicroseconds).text
-    say("\(system) version \(version), seed \(seed), \(time), \(events) events")
-    say("messages: \(sent) sent, \(received) received, \(lost) lost, \(inFlight) in flight")
+    printLine("\(system) version \(version), seed \(seed), \(time), \(events) events")
+    printLine("messages: \(sent) sent, \(received) received, \(lost) lost, \(inFlight) in flight")
     let outcomes = operations.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }
-    say("operations: " + (outcomes.isEmpty ? "none" : outcomes.joined(separator: ", ")))
-    say("acknowledged writes lost: \(lostAcknowledged); stale reads: \(staleReads)")
+    printLine("operations: " + (outcomes.isEmpty ? "none" : outcomes.joined(separator: ", ")))
+    printLine("acknowledged writes lost: \(lostAcknowledged); stale reads: \(staleReads)")
     printMetrics()
     printIgnoredCommands()
-    say("violations: \(violations.isEmpty ? "none" : "\(violations.count)")")
-    for violation in violations { say(violation) }
-    say("digest=\(digest)")
+    printLine("violations: \(violations.isEmpty ? "none" : "\(violations.count)")")
+    for violation in violations { printLine(violation) }
+    printLine("digest=\(digest)")
   }
 
   private func printMetrics() {
     guard !metrics.isEmpty else { return }
-    say("metrics:")
-    for (name, metric) in metrics.sorted(by: { $0.key < $1.key }) { say("  \(name): \(metric.value)") }
+    printLine("metrics:")
+    for (name, metric) in metrics.sorted(by: { $0.key < $1.key }) { printLine("  \(name): \(metric.value)") }
   }
 
   private func printIgnoredCommands() {
     guard !ignoredCommands.isEmpty else { return }
-    say("commands that had no effect: \(ignoredCommands.count)")
+    printLine("commands that had no effect: \(ignoredCommands.count)")
     for entry in ignoredCommands {
-      say("  \(Duration.microseconds(entry.atMicroseconds).text) \(entry.command): \(entry.reason)")
+      printLine("  \(Duration.microseconds(entry.atMicroseconds).text) \(entry.command): \(entry.reason)")
     }
   }
 }

@@ -27,7 +27,7 @@ struct SystemsCommand: ParsableCommand {
       return
     }
     let width = rows.map(\.name.count).max() ?? 0
-    for row in rows { say(row.name.padded(to: width + 2) + row.summary) }
+    for row in rows { printLine(row.name.padded(to: width + 2) + row.summary) }
   }
 }
 

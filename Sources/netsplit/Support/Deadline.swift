@@ -13,14 +13,14 @@ func result<Output: Sendable>(by deadline: DispatchTime, of work: @escaping @Sen
 /// Passes one value between two threads. The semaphore ensures that the write happens before the read.
 private final class Mailbox<Content: Sendable>: @unchecked Sendable {
   private var content: Content?
-  private let sent = DispatchSemaphore(value: 0)
+  private let semaphore = DispatchSemaphore(value: 0)
 
   func send(_ value: Content) {
     content = value
-    sent.signal()
+    semaphore.signal()
   }
 
   func receive(by deadline: DispatchTime) -> Content? {
-    sent.wait(timeout: deadline) == .success ? content : nil
+    semaphore.wait(timeout: deadline) == .success ? content : nil
   }
 }

@@ -13,6 +13,6 @@ func reject(_ options: KeyValuePairs<String, Bool>, with mode: String) throws {
 
 /// Throws if `--lessons` was passed and doesn't name a folder.
 func requireFolder(ofLessons path: String?) throws {
-  guard let path, !LessonShelf.isFolder(path) else { return }
+  guard let path, !LessonLibrary.isFolder(path) else { return }
   throw ExitStatus.cannotOpen.error("--lessons \(path): no such folder")
 }

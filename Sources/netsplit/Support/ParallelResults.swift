@@ -19,7 +19,7 @@ final class ParallelResults<Output: Sendable> {
   private let compute: @Sendable (UInt64) throws -> Output
   private let queues: [DispatchQueue]
   private var pending: [(work: DispatchWorkItem, slot: Slot)] = []
-  private var scheduled: UInt64 = 0
+  private var nextIndex: UInt64 = 0
 
   /// - Parameter jobs: The number of threads, or nil for one per core.
   init(count: UInt64, jobs: Int?, compute: @escaping @Sendable (UInt64) throws -> Output) {
@@ -35,7 +35,7 @@ final class ParallelResults<Output: Sendable> {
 
   /// Waits for the next result. Returns nil after the last one.
   func next() throws -> Output? {
-    while scheduled < count, pending.count < queues.count * Self.lookahead { schedule() }
+    while nextIndex < count, pending.count < queues.count * Self.lookahead { schedule() }
     guard !pending.isEmpty else { return nil }
     let (work, slot) = pending.removeFirst()
     work.wait()
@@ -44,11 +44,11 @@ final class ParallelResults<Output: Sendable> {
 
   private func schedule() {
     let slot = Slot()
-    let work = DispatchWorkItem { [compute, scheduled] in
+    let work = DispatchWorkItem { [compute, scheduled = nextIndex] in
       slot.result = Result { try compute(scheduled) }
     }
-    queues[Int(scheduled % UInt64(queues.count))].async(execute: work)
+    queues[Int(nextIndex % UInt64(queues.count))].async(execute: work)
     pending.append((work, slot))
-    scheduled += 1
+    nextIndex += 1
   }
 }

@@ -9,8 +9,8 @@ struct ProgressLine {
   private let isTerminal = FileDescriptor.standardError.isTerminal
   private let clock = ContinuousClock()
   private let start: ContinuousClock.Instant
-  private var next: ContinuousClock.Instant
-  private var isShown = false
+  private var nextUpdate: ContinuousClock.Instant
+  private var isVisible = false
 
   private static func updateInterval(isTerminal: Bool) -> Duration {
     isTerminal ? .milliseconds(200) : .seconds(10)
@@ -20,24 +20,24 @@ struct ProgressLine {
     self.name = name
     self.total = total
     start = clock.now
-    next = start + Self.updateInterval(isTerminal: isTerminal)
+    nextUpdate = start + Self.updateInterval(isTerminal: isTerminal)
   }
 
   /// Prints the counts, unless the last update was too recent.
-  mutating func show(_ completedCount: UInt64, _ violationCount: Int) {
+  mutating func update(completedCount: UInt64, violationCount: Int) {
     let now = clock.now
-    guard now >= next else { return }
+    guard now >= nextUpdate else { return }
     let seconds = max(1, (now - start).components.seconds)
     let rate = completedCount / UInt64(seconds)
     let line = "\(name): \(completedCount) of \(total) seeds, \(violationCount) violated, \(rate) a second"
     writeToStandardError(isTerminal ? "\r\(line)\u{1B}[K" : "\(line)\n")
-    isShown = isTerminal
-    next = now + Self.updateInterval(isTerminal: isTerminal)
+    isVisible = isTerminal
+    nextUpdate = now + Self.updateInterval(isTerminal: isTerminal)
   }
 
   /// Removes the line from the terminal, so that something else can be printed.
   mutating func clear() {
-    if isShown { writeToStandardError("\r\u{1B}[K") }
-    isShown = false
+    if isVisible { writeToStandardError("\r\u{1B}[K") }
+    isVisible = false
   }
 }

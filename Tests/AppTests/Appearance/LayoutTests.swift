@@ -32,7 +32,7 @@ import Testing
             }
           }
           // The panels must cover the whole screen.
-          if layout.complaint == nil {
+          if layout.tooSmallMessage == nil {
             #expect(area == width * height, "\(width)x\(height) \(openPanels) \(stage)")
           }
         }
@@ -41,9 +41,9 @@ import Testing
   }
 
   @Test func `a screen that's too small reports its size and the minimum`() {
-    #expect(ScreenLayout(Size(39, 30)).complaint == "39x30 is too small: at least 40x12")
+    #expect(ScreenLayout(Size(39, 30)).tooSmallMessage == "39x30 is too small: at least 40x12")
     #expect(ScreenLayout(Size(200, 11)).panels.isEmpty)
-    #expect(ScreenLayout(Size(40, 12)).complaint == nil)
+    #expect(ScreenLayout(Size(40, 12)).tooSmallMessage == nil)
   }
 
   @Test func `80x24 fits the title, diagram, lesson, timeline, status line and footer`() {
@@ -82,7 +82,7 @@ import Testing
     let narrow = ScreenLayout(Size(60, 20), open: [.lesson], focus: .lesson)
     #expect(narrow[.lesson] == Rect(x: 0, y: 1, width: 60, height: 15))
     #expect(narrow[.diagram] == nil)
-    let zoomed = ScreenLayout(Size(140, 40), open: [.lesson], focus: .events, zoomed: true)
+    let zoomed = ScreenLayout(Size(140, 40), open: [.lesson], focus: .events, isZoomed: true)
     #expect(zoomed[.events]?.width == 140)
     #expect(zoomed[.diagram] == nil)
   }

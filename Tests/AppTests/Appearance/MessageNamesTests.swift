@@ -17,17 +17,17 @@ import Testing
     var play = try Play.free("gossip-trio", Size(100, 30))
     for _ in 0..<200 {
       _ = play.run(line: "step")
-      if let message = play.world.flights.first,
+      if let message = play.world.inFlightMessages.first,
         message.payload.description != "chat time=\(message.name.number)"
       {
         return (play, message)
       }
     }
-    throw Missing()
+    throw NoSuchMessage()
   }
 
-  private struct Missing: Error {}
-  private static func text(_ play: Play) -> String { play.drawn().rows.joined(separator: "\n") }
+  private struct NoSuchMessage: Error {}
+  private static func text(_ play: Play) -> String { play.renderScreen().rows.joined(separator: "\n") }
 
   @Test func `the sequence number follows a hash sign and is shown separately from the payload`() throws {
     var (play, message) = try Self.scene()
@@ -44,10 +44,10 @@ import Testing
     _ = play.run(line: "view space-time")
     #expect(Self.text(play).contains(shortName))
     _ = play.run(line: "hold \(name)")
-    #expect(play.world.flights.first?.isHeld == true)
+    #expect(play.world.inFlightMessages.first?.isHeld == true)
     #expect(play.status.hasPrefix("\(name) is on hold."), "\(play.status)")
     _ = play.run(line: "release \(name.replacing("#", with: " "))")
-    #expect(play.world.flights.first?.isHeld == false, "\(play.status)")
+    #expect(play.world.inFlightMessages.first?.isHeld == false, "\(play.status)")
     #expect(
       play.session.branches.commands.map { play.text.print($0.content) } == [
         "hold \(name)", "release \(name)",
@@ -57,17 +57,18 @@ import Testing
   @Test(.long) func `cached message labels match freshly computed ones in every system`() {
     for entry in Catalog.netsplit.all {
       let description = entry.schema.description
-      var world = entry.make(
+      var world = entry.makeWorld(
         Setup(seed: 3, roster: Roster(nodes: description.nodes, clients: description.clients)))
       let cache = DiagramCache()
-      cache.begin(1)
+      cache.startFrame(generation: 1)
       for milliseconds in stride(from: Int64(0), through: 6_000, by: 20) {
         world.run(until: Scenes.at(milliseconds))
-        for message in world.flights {
+        for message in world.inFlightMessages {
           for isCrowded in [false, true] {
-            let freshLabels = message.labels.inOrder(preferringValue: isCrowded)
+            let freshLabels = message.labels.candidates(preferringValue: isCrowded)
             #expect(
-              cache.labels(of: message, isCrowded) == freshLabels, "\(description.name) at \(milliseconds) ms"
+              cache.labels(of: message, preferringValue: isCrowded) == freshLabels,
+              "\(description.name) at \(milliseconds) ms"
             )
           }
         }

@@ -7,10 +7,10 @@ import Testing
 
 /// The panes that show text: the menu, lesson pages, help, the prompt and the bars.
 @Suite struct TextPaneTests {
-  private func look(
-    at name: String, _ sizes: [Size] = [Size(80, 24)], _ make: (Theme) -> any Pane
+  private func checkGolden(
+    _ name: String, sizes: [Size] = [Size(80, 24)], _ make: (Theme) -> any Pane
   ) throws {
-    try Golden.look(at: name, sizes: sizes) { size, theme in
+    try Golden.checkScene(named: name, sizes: sizes) { size, theme in
       var canvas = Canvas(size)
       make(theme).draw(on: &canvas, in: Rect(size))
       return canvas
@@ -18,30 +18,30 @@ import Testing
   }
 
   @Test func `the menu matches its golden files`() throws {
-    try look(at: "menu", [Size(80, 24), Size(200, 60), Size(40, 12)]) {
+    try checkGolden("menu", sizes: [Size(80, 24), Size(200, 60), Size(40, 12)]) {
       MenuPane(TextScenes.menu(selected: 8), theme: $0)
     }
-    try look(at: "menu-first") { MenuPane(TextScenes.firstMenu, theme: $0) }
+    try checkGolden("menu-first") { MenuPane(TextScenes.firstLaunchMenu, theme: $0) }
   }
 
   @Test func `every kind of lesson page matches its golden file`() throws {
     for page in try TextScenes.pages() {
-      try look(at: "lesson-\(page.name)", [Size(80, 5), Size(37, 19), Size(100, 26)]) {
+      try checkGolden("lesson-\(page.name)", sizes: [Size(80, 5), Size(37, 19), Size(100, 26)]) {
         LessonPane(page.view, theme: $0, isFocused: true)
       }
     }
   }
 
   @Test func `help, the prompt and the picker match their golden files`() throws {
-    try look(at: "help-keys") { TextScenes.help($0) }
-    try look(at: "help-machine") {
+    try checkGolden("help-keys") { TextScenes.help($0) }
+    try checkGolden("help-machine") {
       var pane = TextScenes.help($0)
       pane.page = .machine
       return pane
     }
-    try look(at: "prompt-list") { TextScenes.prompt($0) }
-    try look(at: "prompt-wrong") { TextScenes.wrongPrompt($0) }
-    try look(at: "prompt-choice") { TextScenes.choice($0) }
+    try checkGolden("prompt-list") { TextScenes.prompt($0) }
+    try checkGolden("prompt-wrong") { TextScenes.promptWithError($0) }
+    try checkGolden("prompt-choice") { TextScenes.choice($0) }
   }
 
   // MARK: Sweeps
@@ -53,10 +53,10 @@ import Testing
     var machineHelp = TextScenes.help(theme)
     machineHelp.page = .machine
     let others: [any Pane] = [
-      MenuPane(TextScenes.menu(), theme: theme), MenuPane(TextScenes.firstMenu, theme: theme),
-      MenuPane(MenuView([], selected: 3), theme: theme), TextScenes.help(theme), machineHelp,
+      MenuPane(TextScenes.menu(), theme: theme), MenuPane(TextScenes.firstLaunchMenu, theme: theme),
+      MenuPane(MenuView([], selectedIndex: 3), theme: theme), TextScenes.help(theme), machineHelp,
       HelpPane([], filter: "zzz", selectedIndex: 4, theme: theme), TextScenes.prompt(theme),
-      TextScenes.wrongPrompt(theme),
+      TextScenes.promptWithError(theme),
       PromptPane(String(repeating: "x", count: 300), cursor: 300, theme: theme),
       TextScenes.choice(theme), PickerPane("Nothing", [], theme: theme),
     ]
@@ -152,7 +152,7 @@ import Testing
   }
 
   @Test func `the error box points at the mistake`() {
-    let lines = rows(TextScenes.wrongPrompt(Theme()), Size(80, 4))
+    let lines = rows(TextScenes.promptWithError(Theme()), Size(80, 4))
     let digitColumn = lines[3].firstIndex(of: "9").map {
       lines[3].distance(from: lines[3].startIndex, to: $0)
     }

@@ -10,7 +10,7 @@ import Testing
 /// Draws every view across the range of terminal sizes, including absurdly small ones.
 @Suite struct ViewSweepTests {
   /// Sizes from 0x0 up to the largest that is still too small to use. Only a sweep tests them all.
-  static let tiny: [Size] = {
+  static let tinySizes: [Size] = {
     var sizes = (0...12).flatMap { width in (0...5).map { Size(width, $0) } }
     if !isSweep { sizes.removeAll { $0.width > 3 && !($0.width + $0.height).isMultiple(of: 3) } }
     for width in stride(from: 13, through: 39, by: isSweep ? 1 : 13) {
@@ -20,14 +20,14 @@ import Testing
   }()
 
   /// The minimum usable size, sizes just below the common ones, and a very large size.
-  static let edges = [
+  static let boundarySizes = [
     Size(40, 12), Size(79, 23), Size(99, 29), Size(139, 39), Size(199, 59), Size(300, 100),
   ]
 
   private static let marker = Cell("q", Style(foreground: 3))
 
   /// Returns a named drawing closure for each panel, the overlay and the comparison, or one for the menu.
-  static func parts(_ content: Views.Content) -> [(String, (inout Canvas, Rect, Theme) -> Void)] {
+  static func parts(_ content: ViewExamples.Content) -> [(String, (inout Canvas, Rect, Theme) -> Void)] {
     switch content {
     case .menu(let menu):
       return [("menu", { MenuPane(menu, theme: $2).draw(on: &$0, in: $1) })]
@@ -59,10 +59,12 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Views.names) func `no view crashes or draws out of bounds`(_ name: String) throws {
-    let content = try Views.content(name, Size(100, 30))
+  @Test(.long, arguments: ViewExamples.names) func `no view crashes or draws out of bounds`(_ name: String)
+    throws
+  {
+    let content = try ViewExamples.content(name, Size(100, 30))
     for (part, draw) in Self.parts(content) {
-      for size in Self.tiny {
+      for size in Self.tinySizes {
         var canvas = Canvas(Size(size.width + 4, size.height + 4))
         canvas.fill(Rect(canvas.size), with: Self.marker)
         let rect = Rect(x: 2, y: 2, width: size.width, height: size.height)
@@ -81,10 +83,10 @@ import Testing
     }
   }
 
-  @Test(.long, arguments: Views.names)
+  @Test(.long, arguments: ViewExamples.names)
   func `every view draws a usable screen at every size`(_ name: String) throws {
-    for size in Self.tiny + Self.edges {
-      let content = try Self.made.value(name)
+    for size in Self.tinySizes + Self.boundarySizes {
+      let content = try Self.cache.value(name)
       let unicodeCanvas = content.canvas(size)
       let asciiCanvas = content.canvas(size, Theme(.dark, glyphs: .ascii))
       #expect(asciiCanvas.cells.allSatisfy { $0.scalar.isASCII }, "\(name) at \(size.width)x\(size.height)")
@@ -99,7 +101,7 @@ import Testing
     }
   }
 
-  private static let made = Made()
+  private static let cache = ViewExampleCache()
 
   @Test(.long) func `wcwidth agrees that every glyph on the screen is one column wide`() throws {
     let symbol = try #require(dlsym(nil, "wcwidth"))
@@ -112,8 +114,8 @@ import Testing
       freelocale(locale)
     }
     var scalars: Set<Unicode.Scalar> = []
-    for name in Views.names {
-      let content = try Self.made.value(name)
+    for name in ViewExamples.names {
+      let content = try Self.cache.value(name)
       for size in [Size(100, 30), Size(200, 60)] {
         scalars.formUnion(content.canvas(size).cells.map(\.scalar))
       }
@@ -126,14 +128,14 @@ import Testing
 }
 
 /// A thread-safe cache, so that each view is built once and then drawn at every size.
-final class Made: @unchecked Sendable {
+final class ViewExampleCache: @unchecked Sendable {
   private let lock = NSLock()
-  private var contents: [String: Views.Content] = [:]
+  private var contents: [String: ViewExamples.Content] = [:]
 
-  func value(_ name: String) throws -> Views.Content {
+  func value(_ name: String) throws -> ViewExamples.Content {
     try lock.withLock {
       if let content = contents[name] { return content }
-      let content = try Views.content(name, Size(100, 30))
+      let content = try ViewExamples.content(name, Size(100, 30))
       contents[name] = content
       return content
     }

@@ -23,11 +23,11 @@ import Testing
   }
 
   @Test(.long) func `the comparison matches its golden file`() throws {
-    try Golden.look(at: "compare") { try Self.scene($0).drawn($1) }
+    try Golden.checkScene(named: "compare") { try Self.scene($0).renderScreen($1) }
   }
 
   @Test func `the difference in leaders is visible without color`() throws {
-    let text = Golden.text(try Self.scene(Size(100, 30)).drawn(Theme(.mono, glyphs: .ascii)))
+    let text = Golden.text(try Self.scene(Size(100, 30)).renderScreen(Theme(.mono, glyphs: .ascii)))
     #expect(text.contains("! leaders  2 | 1"), "\(text)")
     #expect(text.contains("majority with set rule majority"))
     #expect(text.contains("Identical until"))
@@ -36,7 +36,7 @@ import Testing
   @Test func `one playhead moves both runs, and neither can be changed`() throws {
     var play = try Self.scene(Size(100, 30))
     let originalCommands = play.session.branches.commands
-    let divergence = try #require(play.player.mode.comparison?.runs.first?.instant)
+    let divergence = try #require(play.player.mode.comparison?.runs.firstDifference?.instant)
     for (line, microseconds) in [("seek start", Int64(0)), ("seek 3s", 3_000_000), ("seek +1s", 4_000_000)] {
       _ = play.run(line: line)
       let runs = try #require(play.player.mode.comparison?.runs)
@@ -70,7 +70,7 @@ import Testing
     _ = play.run(line: "play")
     for _ in 0..<200 where play.player.isPlaying { play.tick(.milliseconds(33)) }
     #expect(
-      play.player.mode.comparison?.runs.now == play.player.mode.comparison?.runs.first?.instant
+      play.player.mode.comparison?.runs.now == play.player.mode.comparison?.runs.firstDifference?.instant
         && !play.player.isPlaying)
   }
 
@@ -106,9 +106,9 @@ import Testing
 
   @Test func `when only one run fits, Tab switches to the other`() throws {
     var play = try Self.scene(Size(70, 24))
-    #expect(Golden.text(play.drawn()).contains("─ alone "))
+    #expect(Golden.text(play.renderScreen()).contains("─ alone "))
     _ = play.update(.tab)
-    #expect(Golden.text(play.drawn()).contains("─ majority with set rule majority "))
+    #expect(Golden.text(play.renderScreen()).contains("─ majority with set rule majority "))
   }
 }
 
@@ -116,10 +116,10 @@ import Testing
 @Suite struct MotionTests {
   @Test func `with motion off, a message has three positions and no tail`() {
     let progressValues = (0...100).map { Double($0) / 100 }
-    let positions = progressValues.map { Motion.stepped.share(at: $0) }
+    let positions = progressValues.map { Motion.stepped.fraction(at: $0) }
     #expect(Set(positions) == [0.02, 0.5, 0.98] && positions == positions.sorted())
     #expect(!Motion.stepped.hasTail && Motion.smooth.hasTail)
-    #expect(Set(progressValues.map { Motion.smooth.share(at: $0) }).count > 90)
+    #expect(Set(progressValues.map { Motion.smooth.fraction(at: $0) }).count > 90)
   }
 
   @Test func `the motion setting is applied to the theme`() throws {

@@ -50,7 +50,7 @@ import Testing
       let inputs = [opener] + Self.burst(for: play, &random)
       for input in inputs {
         try Self.send(input, to: &play)
-        let cursor = play.drawn().cursor
+        let cursor = play.renderScreen().cursor
         #expect(cursor.map(Rect(play.size).contains) ?? true, "netsplit play \(system), \(state): \(inputs)")
       }
     }
@@ -88,7 +88,7 @@ import Testing
     let roster = Roster(nodes: description.nodes, clients: state == .noClients ? [] : description.clients)
     var session = Session(Scenario(system: system, seed: 1, roster: roster))
     func submit(_ lines: [String]) throws {
-      for line in lines { try session.submit(try session.text.parse(line)) }
+      for line in lines { try session.submit(try session.commandText.parse(line)) }
     }
     func crash(_ ids: [NodeID]) throws {
       try submit(ids.filter { session.world.condition(of: $0) != .down }.map { "crash \(roster.name($0))" })
@@ -100,11 +100,11 @@ import Testing
     case .nothingInFlight:
       try crash(Array(roster.ids))
       session.advance(by: .seconds(60))
-      try #require(!session.world.hasFlights)
+      try #require(!session.world.hasInFlightMessages)
     case .longLists:
-      _ = session.advance(to: .zero + .seconds(1), mostEvents: 300)
+      _ = session.advance(to: .zero + .seconds(1), maxEvents: 300)
       try submit(description.examples.map { "op \(roster.clients.first?.name ?? roster.names[0]) \($0)" })
-      _ = session.advance(to: .zero + .seconds(2), mostEvents: 100)
+      _ = session.advance(to: .zero + .seconds(2), maxEvents: 100)
       session.bookmark("earlier")
     }
     return Play(session)

@@ -37,7 +37,7 @@ import Testing
   @Test func `every command has a row with help`() {
     let documentedNames = Set(
       CommandTable.bindings.compactMap { $0.example.split(separator: " ").first.map(String.init) })
-    for name in CommandText.names + CommandTable.names {
+    for name in CommandText.commandNames + CommandTable.names {
       #expect(documentedNames.contains(name), ":\(name) has no row in the table")
     }
     let words = CommandTable.bindings.map { $0.example.split(separator: " ").map(String.init) }
@@ -55,16 +55,16 @@ import Testing
   }
 
   @Test func `the help explains every command symbol on the timeline`() {
-    let documentedSymbols = TimelinePane.signTable.map(\.symbol).joined(separator: " ").split(separator: " ")
-    for name in CommandText.names where name != "op" {
-      let symbol = TimelinePanel.sign(of: .command(name)).scalar
+    let documentedSymbols = TimelinePane.markerHelp.map(\.symbol).joined(separator: " ").split(separator: " ")
+    for name in CommandText.commandNames where name != "op" {
+      let symbol = TimelinePanel.markerKind(of: .command(name)).symbol
       #expect(
         documentedSymbols.contains(Substring(String(Character(symbol)))), "\(name) is drawn as \(symbol)")
     }
   }
 
   /// A parser whose roster has the nodes that the table's examples mention.
-  private static let fitting = CommandText(
+  private static let exampleParser = CommandText(
     roster: Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "user", near: "n1")]))
 
   @Test(arguments: CommandTable.bindings.map(\.example).filter { !$0.isEmpty })
@@ -72,8 +72,8 @@ import Testing
     if let command = try CommandParser.parseNamed(line) {
       #expect(try command.roundTrips())
     } else {
-      let command = try Self.fitting.parse(line)
-      #expect(try Self.fitting.parse(Self.fitting.print(command)) == command)
+      let command = try Self.exampleParser.parse(line)
+      #expect(try Self.exampleParser.parse(Self.exampleParser.print(command)) == command)
     }
   }
 
@@ -147,7 +147,7 @@ import Testing
   }
 
   @Test func `every command that a lesson can name is defined`() {
-    for verb in ViewVerb.allCases {
+    for verb in ViewCommandName.allCases {
       let name = String(verb.rawValue.prefix { $0 != " " })
       #expect(CommandTable.namedCommands[name] != nil, "\(verb)")
     }
@@ -179,12 +179,12 @@ import Testing
     "01-networks-and-messages/02-unreliable-networks", "05-consensus/25-split-brain",
   ]
   static let size = Size(140, 40)
-  static let others: [Key] = [.home, .end, .delete, .f(5), .f(12), .control("x"), .character("E")]
+  static let otherKeys: [Key] = [.home, .end, .delete, .f(5), .f(12), .control("x"), .character("E")]
 
   static var keys: [Key] {
     CommandTable.bindings.flatMap(\.keys)
       + (1...9).map { Key.character(Unicode.Scalar(UInt8(ascii: "0") + $0)) }
-      + others
+      + otherKeys
   }
 
   /// Returns the state at each page of a lesson, as reached by answering its questions and pressing Enter.
@@ -215,13 +215,14 @@ import Testing
     let pages = try Self.pages(path)
     #expect(pages.count >= 7)
     for page in pages {
-      let originalScreen = Self.seen(page)
+      let originalScreen = Self.screenWithoutStatus(page)
       for key in Self.keys {
         var play = page
         play.status = ""
         play.size = Self.size
         let requests = play.update(key)
-        let hasEffect = !play.status.isEmpty || !requests.isEmpty || Self.seen(play) != originalScreen
+        let hasEffect =
+          !play.status.isEmpty || !requests.isEmpty || Self.screenWithoutStatus(play) != originalScreen
         #expect(hasEffect, "\(key) on \(page.lesson?.step.id ?? "") \(page.lesson?.pageIndex ?? 0)")
         for next in [Key.enter, .character("1"), .escape, .character("z")] { _ = play.update(next) }
       }
@@ -229,7 +230,7 @@ import Testing
   }
 
   /// Draws the screen with an empty status line.
-  private static func seen(_ play: Play) -> Canvas {
+  private static func screenWithoutStatus(_ play: Play) -> Canvas {
     var play = play
     play.status = ""
     var canvas = Canvas(size)
@@ -263,7 +264,7 @@ import Testing
         system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 1,
         roster: Roster(nodes: ["n1", "n2"])))
     session.advance(by: .milliseconds(150))
-    try session.submit(try session.text.parse("crash n1"))
+    try session.submit(try session.commandText.parse("crash n1"))
     _ = session.takeLines()
     for key in Self.keys {
       var play = Play(session, mode: .replay(mismatch: nil))

@@ -24,21 +24,21 @@ import Wording
   }
 
   private func play(_ app: App) throws -> Play {
-    guard let play = app.play else { throw Missing() }
+    guard let play = app.play else { throw NotPlaying() }
     return play
   }
 
-  private struct Missing: Error {}
+  private struct NotPlaying: Error {}
 
   /// Returns the position of `text` in the lowest screen row that contains it.
-  private func place(of text: String, in app: inout App) throws -> Point {
+  private func position(of text: String, in app: inout App) throws -> Point {
     let rows = app.frame(Self.size).rows
     let y = try #require(rows.lastIndex { $0.contains(text) }, "\(text)")
     let start = try #require(rows[y].range(of: text)).lowerBound
     return Point(rows[y].unicodeScalars.distance(from: rows[y].startIndex, to: start), y)
   }
 
-  private func press(_ app: inout App, _ action: Mouse.Action, _ point: Point) {
+  private func sendMouse(_ app: inout App, _ action: Mouse.Action, _ point: Point) {
     _ = app.update(.mouse(Mouse(action, point)))
     _ = app.frame(Self.size)
   }
@@ -46,7 +46,7 @@ import Wording
   @Test func `clicking a node selects it`() throws {
     var app = try app()
     for (name, text) in [("n3", " n3 ─"), ("n2", " n2 ─"), ("west", "west"), ("n1", " n1 ━")] {
-      press(&app, .press, try place(of: text, in: &app))
+      sendMouse(&app, .press, try position(of: text, in: &app))
       let play = try play(app)
       #expect(play.selection == .node(try #require(play.roster.id(named: name))))
     }
@@ -54,11 +54,11 @@ import Wording
 
   @Test func `clicking a lost message says why it was lost, and y traces the cause`() throws {
     var app = try app()
-    _ = try change(&app, "crash n3")
-    _ = try change(&app, "seek +1s")
-    let label = try place(of: "lost: down", in: &app)
+    _ = try runCommand(&app, "crash n3")
+    _ = try runCommand(&app, "seek +1s")
+    let label = try position(of: "lost: down", in: &app)
     let row = Array(app.frame(Self.size).rows[label.y].unicodeScalars)
-    press(&app, .press, Point(try #require(row.lastIndex(of: "×")), label.y))
+    sendMouse(&app, .press, Point(try #require(row.lastIndex(of: "×")), label.y))
     let status = try play(app).status
     #expect(status.contains("is lost: n3 is down. Press y for the cause."), "\(status)")
     _ = app.update(.character("y"))
@@ -67,7 +67,7 @@ import Wording
   }
 
   /// Types a command at the prompt and returns the resulting state.
-  private func change(_ app: inout App, _ line: String) throws -> Play {
+  private func runCommand(_ app: inout App, _ line: String) throws -> Play {
     for key in [Key.character(":")] + line.unicodeScalars.map({ Key.character($0) }) + [.enter] {
       _ = app.update(key)
     }
@@ -79,8 +79,8 @@ import Wording
     _ = app.update(.character("K"))
     let healthyStatus = try play(app).status
     #expect(healthyStatus.contains(" takes 20 ms. x cuts"), "\(healthyStatus)")
-    let afterCut = try change(&app, "cut n1>n2")
-    let cutStatus = try change(&app, "select n1>n2").status
+    let afterCut = try runCommand(&app, "cut n1>n2")
+    let cutStatus = try runCommand(&app, "select n1>n2").status
     #expect(cutStatus.contains(" takes 20 ms, is cut. x restores it"), "\(cutStatus) \(afterCut.status)")
   }
 
@@ -89,7 +89,7 @@ import Wording
     _ = app.update(.character(" "))
     app.tick(.milliseconds(100))
     _ = app.frame(Self.size)
-    press(&app, .press, try place(of: "heartbeat epoch=1", in: &app))
+    sendMouse(&app, .press, try position(of: "heartbeat epoch=1", in: &app))
     let play = try play(app)
     guard case .message(let name) = play.selection else {
       Issue.record("\(String(describing: play.selection))")
@@ -101,9 +101,9 @@ import Wording
 
   @Test func `clicking a footer label presses its key`() throws {
     var app = try app()
-    press(&app, .press, try place(of: "c crash", in: &app))
+    sendMouse(&app, .press, try position(of: "c crash", in: &app))
     #expect(try play(app).world.node(NodeID(0)).condition == .down)
-    press(&app, .press, try place(of: "c restart", in: &app))
+    sendMouse(&app, .press, try position(of: "c restart", in: &app))
     #expect(try play(app).world.node(NodeID(0)).condition == .up)
   }
 
@@ -112,15 +112,15 @@ import Wording
     _ = app.updatePlay { $0.run(line: "seek 4s") }
     _ = app.frame(Self.size)
     let timeline = try #require(try play(app).layout[.timeline])
-    press(&app, .press, Point(timeline.x + timeline.width / 2, timeline.y + 1))
+    sendMouse(&app, .press, Point(timeline.x + timeline.width / 2, timeline.y + 1))
     let middle = try play(app).session.now
     #expect(middle > Instant.zero + .seconds(1) && middle < Instant.zero + .seconds(3))
-    press(&app, .drag, Point(timeline.x + timeline.width / 4, timeline.y - 9))
+    sendMouse(&app, .drag, Point(timeline.x + timeline.width / 4, timeline.y - 9))
     #expect(try play(app).session.now < middle)
-    press(&app, .drag, Point(Self.size.width + 50, 0))
+    sendMouse(&app, .drag, Point(Self.size.width + 50, 0))
     #expect(try play(app).session.now == Instant.zero + .seconds(4))
-    press(&app, .release, Point(0, 0))
-    press(&app, .drag, Point(timeline.x, timeline.y))
+    sendMouse(&app, .release, Point(0, 0))
+    sendMouse(&app, .drag, Point(timeline.x, timeline.y))
     #expect(try play(app).session.now == Instant.zero + .seconds(4), "the button was released")
     #expect(try play(app).session.end == Instant.zero + .seconds(4))
   }
@@ -128,19 +128,19 @@ import Wording
   @Test func `the wheel steps through events over the cluster, and moves the selection in a list`() throws {
     var app = try app()
     let diagram = Point(20, 8)
-    press(&app, .wheelDown, diagram)
-    press(&app, .wheelDown, diagram)
+    sendMouse(&app, .wheelDown, diagram)
+    sendMouse(&app, .wheelDown, diagram)
     let count = try play(app).world.eventCount
-    press(&app, .wheelUp, diagram)
+    sendMouse(&app, .wheelUp, diagram)
     #expect(try play(app).world.eventCount == count - 1)
     _ = app.update(.character("i"))
-    press(&app, .wheelDown, diagram)
+    sendMouse(&app, .wheelDown, diagram)
     guard case .picker(let picker) = try play(app).overlay else {
       Issue.record("the picker didn't open")
       return
     }
     #expect(picker.selectedIndex == 1)
-    press(&app, .press, try place(of: picker.rows[0].title, in: &app))
+    sendMouse(&app, .press, try position(of: picker.rows[0].title, in: &app))
     #expect(try play(app).world.operationCount == 1)
   }
 
@@ -151,16 +151,16 @@ import Wording
     _ = app.updatePlay { $0.run(line: "seek 3s") }
     _ = app.updatePlay { $0.run(line: "view space-time") }
     for _ in 0..<3 { _ = app.update(.left) }
-    press(&app, .press, try place(of: "■", in: &app))
+    sendMouse(&app, .press, try position(of: "■", in: &app))
     let event = try #require(try play(app)[SpaceTimePanel.self].selected)
     #expect(try play(app).workspace.focus == .spaceTime && event.time > .zero)
     _ = app.update(.character("e"))
-    let row = try place(of: "round=14", in: &app)
-    press(&app, .press, row)
-    press(&app, .press, try place(of: "round=13", in: &app))
+    let row = try position(of: "round=14", in: &app)
+    sendMouse(&app, .press, row)
+    sendMouse(&app, .press, try position(of: "round=13", in: &app))
     #expect(try play(app).status.contains("round=13"))
     _ = app.update(.escape)
-    press(&app, .press, try place(of: "votes  ", in: &app))
+    sendMouse(&app, .press, try position(of: "votes  ", in: &app))
     #expect(try play(app).workspace.focus == .inspector)
     _ = app.update(.character("y"))
     #expect(try play(app).status.contains("votes"))
@@ -170,7 +170,7 @@ import Wording
     var app = try app()
     _ = app.update(.f(12))
     #expect(!app.settings.mouse)
-    press(&app, .press, try place(of: "c crash", in: &app))
+    sendMouse(&app, .press, try position(of: "c crash", in: &app))
     #expect(try play(app).world.node(NodeID(0)).condition == .up, "clicks are now ignored")
     _ = app.updatePlay { $0.run(line: "set mouse on") }
     #expect(app.settings.mouse)

@@ -18,7 +18,7 @@ import Wording
         roster: Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "west", near: "n1")])))
     for (time, line) in commands {
       session.advance(by: .milliseconds(time) - (session.now - .zero))
-      try session.submit(try session.text.parse(line))
+      try session.submit(try session.commandText.parse(line))
     }
     session.advance(by: .milliseconds(end) - (session.now - .zero))
     var play = Play(session)
@@ -86,7 +86,7 @@ import Wording
   @Test func `filtering by node and kind lists the messages that the node received`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
     _ = play.run(line: "filter node n2 kind receive")
-    let events = play[EventsPanel.self].scan.found.map(play.world.traceEvent)
+    let events = play[EventsPanel.self].scan.matches.map(play.world.traceEvent)
     #expect(!events.isEmpty && events.allSatisfy { $0.node == NodeID(1) && $0.kind == .receive })
   }
 
@@ -119,10 +119,10 @@ import Wording
 
   @Test func `a message is explained by its send, and a held message by the hold`() throws {
     var play = try Self.failover([], until: 1_005)
-    let message = try #require(play.world.flights.first)
+    let message = try #require(play.world.inFlightMessages.first)
     play.selection = .message(message.name)
     _ = play.update(.character("y"))
-    #expect(play.status.contains("was sent at \(clock(message.sent)) s, when"), "\(play.status)")
+    #expect(play.status.contains("was sent at \(timestampText(message.sentAt)) s, when"), "\(play.status)")
     _ = play.run(line: "hold \(play.text.print(message.name))")
     _ = play.update(.character("y"))
     #expect(play.status.contains("has been held since 1.005 s"), "\(play.status)")
@@ -131,7 +131,7 @@ import Wording
   @Test func `a node's beliefs are checked against the actual state`() throws {
     let play = try Self.failover([(1_000, "crash n1")], until: 1_300)
     let beliefs = BeliefCheck.all(of: NodeID(1), in: Scene(play.world), play.world.schema.nodeFields)
-    #expect(beliefs.map(\.sentence).contains("believes n1 is primary; actually, n1 is down"), "\(beliefs)")
+    #expect(beliefs.map(\.summary).contains("believes n1 is primary; actually, n1 is down"), "\(beliefs)")
     let stream = Session(
       Scenario(
         system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 1,
@@ -144,26 +144,26 @@ import Wording
     _ = play.run(line: "filter node n2 kind receive text vote")
     let world = play.world
     let expected = (0..<world.traceCount).filter { index in
-      let line = world.traceLine(index)
-      return line.kind == .receive && (line.node == NodeID(1) || line.other == NodeID(1))
-        && EventScan.words(line, world.roster).contains("vote")
+      let line = world.traceView(index)
+      return line.kind == .receive && (line.node == NodeID(1) || line.peer == NodeID(1))
+        && EventScan.searchableText(line, world.roster).contains("vote")
     }
     // A text filter scans only enough to fill the screen, until the user scrolls further.
-    let matches = play[EventsPanel.self].scan.found
+    let matches = play[EventsPanel.self].scan.matches
     #expect(
       matches.count >= min(expected.count, play.size.height) && matches == expected.suffix(matches.count))
     _ = play.run(line: "filter kind timer")
     let timers = (0..<world.traceCount).filter { world.traceKind($0) == .timer }
-    #expect(play[EventsPanel.self].scan.found == timers && !timers.isEmpty)
+    #expect(play[EventsPanel.self].scan.matches == timers && !timers.isEmpty)
     play.workspace.focus = .events
     play.workspace.isZoomed = true
-    let text = Golden.text(FogTests.screen(play, Size(100, 30)))
+    let text = Golden.text(ViewpointTests.screen(play, Size(100, 30)))
     #expect(text.contains("\(timers.count) of \(world.traceCount)") && text.contains("filter kind timer"))
     // Seeking back shortens the list, and returning to the latest moment restores it.
     _ = play.run(line: "seek 2s")
     _ = play.run(line: "seek end")
     play.refreshPanels()
-    #expect(play[EventsPanel.self].scan.found == timers)
+    #expect(play[EventsPanel.self].scan.matches == timers)
     _ = play.update(.home)
     #expect(play[EventsPanel.self].eventUnderCursor(in: play.context) == timers.first)
     _ = play.update(.enter)
@@ -174,14 +174,14 @@ import Wording
 
   @Test func `an incremental scan finds the same events as a full scan`() throws {
     let play = try Self.failover([(1_000, "crash n1"), (3_000, "restart n1")], until: 20_000)
-    let query = EventScan.Question(filter: EventFilter(node: "n1"), viewpoint: nil, generation: 1)
+    let query = EventScan.Query(filter: EventFilter(node: "n1"), viewpoint: nil, generation: 1)
     var fullScan = EventScan()
     var incrementalScan = EventScan()
-    fullScan.follow(play.world, query, limit: .max / 4)
-    while !incrementalScan.isComplete || incrementalScan.question == nil {
-      incrementalScan.follow(play.world, query, limit: 37)
+    fullScan.update(play.world, query, limit: .max / 4)
+    while !incrementalScan.isComplete || incrementalScan.currentQuery == nil {
+      incrementalScan.update(play.world, query, limit: 37)
     }
-    #expect(incrementalScan.found == fullScan.found && fullScan.found.count > 100)
+    #expect(incrementalScan.matches == fullScan.matches && fullScan.matches.count > 100)
   }
 
   @Test func `find searches backward through the events and highlights matches in reverse video`() throws {
@@ -190,8 +190,8 @@ import Wording
     play.workspace.isZoomed = true
     _ = play.run(line: "find promote")
     let first = try #require(play[EventsPanel.self].eventUnderCursor(in: play.context))
-    #expect(play.world.traceLine(first).text.contains("promote"))
-    let canvas = FogTests.screen(play, Size(100, 30))
+    #expect(play.world.traceView(first).text.contains("promote"))
+    let canvas = ViewpointTests.screen(play, Size(100, 30))
     #expect(canvas.cells.count { $0.style.attributes.contains(.reverse) } >= 7)
     _ = play.update(.character("n"))
     let second = play[EventsPanel.self].eventUnderCursor(in: play.context)
@@ -229,13 +229,13 @@ import Wording
       _ = play.update(.character("y"))
       return play
     }
-    try Golden.look(at: "inspector") { try inspector($0).drawn($1) }
-    try Golden.look(at: "events") { size, theme in
+    try Golden.checkScene(named: "inspector") { try inspector($0).renderScreen($1) }
+    try Golden.checkScene(named: "events") { size, theme in
       var play = try inspector(size)
       play.workspace.focus = .events
       _ = play.run(line: "filter node n2")
       for _ in 0..<3 { _ = play.update(.up) }
-      return play.drawn(theme)
+      return play.renderScreen(theme)
     }
   }
 

@@ -12,7 +12,7 @@ import Wording
   @Test func `nine nodes and two clients use the full height`() {
     for size in [Size(59, 11), Size(76, 11), Size(59, 17), Size(102, 25), Size(131, 37), Size(36, 7)] {
       let area = Rect(x: 2, y: 1, width: size.width, height: size.height)
-      let cards = Arrangement(Members(shape: .ring, nodes: 9, near: [0, 4]), in: area).cards
+      let cards = Arrangement(Topology(shape: .ring, nodeCount: 9, nearestNodes: [0, 4]), in: area).cards
       #expect(cards.count == 11, "\(size)")
       #expect(cards.values.map(\.y).min() == area.y && cards.values.map(\.maxY).max() == area.maxY, "\(size)")
     }
@@ -20,7 +20,7 @@ import Wording
 
   @Test(arguments: 5...17) func `tiers are ordered from left to right at any height`(_ height: Int) {
     let names = ["users"] + (1...8).map { "web\($0)" } + ["db1", "db2"]
-    let members = Members(shape: .tiers, Roster(nodes: names, clients: []))
+    let members = Topology(shape: .tiers, Roster(nodes: names, clients: []))
     let cards = Arrangement(members, in: Rect(x: 2, y: 1, width: 76, height: height)).cards
     let web = (1...8).compactMap { cards[$0]?.x }
     let databases = [9, 10].compactMap { cards[$0]?.x }
@@ -33,7 +33,7 @@ import Wording
     for shape in [Shape.ring, .row, .tree, .regions] {
       for size in [Size(76, 11), Size(59, 17), Size(102, 25), Size(131, 37)] {
         let area = Rect(x: 2, y: 1, width: size.width, height: size.height)
-        let members = Members(shape: shape, nodes: 5, near: [0, 2], groups: groups)
+        let members = Topology(shape: shape, nodeCount: 5, nearestNodes: [0, 2], groups: groups)
         let arrangement = Arrangement(members, in: area)
         #expect(arrangement.regions.map(\.name) == ["eu", "us"], "\(shape) \(size)")
         for region in arrangement.regions {
@@ -52,7 +52,7 @@ import Wording
       for count in 2...5 {
         let cards = sizes.map { size in
           let area = Rect(x: 2, y: 1, width: size.width, height: size.height)
-          return Arrangement(Members(shape: shape, nodes: count), in: area).cards[0] ?? area
+          return Arrangement(Topology(shape: shape, nodeCount: count), in: area).cards[0] ?? area
         }
         for (small, large) in zip(cards, cards.dropFirst()) {
           #expect(small.height <= large.height, "\(shape) of \(count): \(cards)")
@@ -66,13 +66,13 @@ import Wording
     for (shape, count, near) in [(Shape.ring, 3, [1]), (.ring, 3, [0, 2]), (.ring, 3, []), (.tree, 3, [0])] {
       for size in sizes {
         let area = Rect(x: 2, y: 1, width: size.width, height: size.height)
-        let arrangement = Arrangement(Members(shape: shape, nodes: count, near: near), in: area)
-        let lines = Lines(arrangement, wall: nil, room: area)
+        let arrangement = Arrangement(Topology(shape: shape, nodeCount: count, nearestNodes: near), in: area)
+        let lines = DiagramGeometry(arrangement, wall: nil, bounds: area)
         let endpoints = arrangement.cards.keys.sorted()
         for from in endpoints {
           for to in endpoints where to > from {
             guard let path = lines.path(Direction(NodeID(from), NodeID(to))) else { continue }
-            let cells = (0...100).map { path.spot(at: Double($0) / 100).cell }
+            let cells = (0...100).map { path.point(at: Double($0) / 100).cell }
             for other in endpoints where other != from && other != to {
               guard let card = arrangement.cards[other], card.height > 1 else { continue }
               let label = "\(shape) of \(count), clients at \(near), \(size)"
@@ -88,17 +88,19 @@ import Wording
 
   @Test func `a tree of four nodes gets full cards at the medium size`() {
     let area = Rect(x: 2, y: 1, width: 59, height: 17)
-    #expect(Arrangement(Members(shape: .tree, nodes: 4), in: area).size != .chip)
+    #expect(Arrangement(Topology(shape: .tree, nodeCount: 4), in: area).size != .chip)
   }
 
   @Test func `nodes keep their left-to-right order when the height is halved`() {
     for count in [3, 5, 9] {
       let tallLayout = Arrangement(
-        Members(shape: .ring, nodes: count, near: [0, 1]), in: Rect(x: 2, y: 1, width: 131, height: 37))
+        Topology(shape: .ring, nodeCount: count, nearestNodes: [0, 1]),
+        in: Rect(x: 2, y: 1, width: 131, height: 37))
       let shortLayout = Arrangement(
-        Members(shape: .ring, nodes: count, near: [0, 1]), in: Rect(x: 2, y: 1, width: 131, height: 18))
+        Topology(shape: .ring, nodeCount: count, nearestNodes: [0, 1]),
+        in: Rect(x: 2, y: 1, width: 131, height: 18))
       func order(_ arrangement: Arrangement) -> [Int] {
-        (0..<count).sorted { (arrangement.cards[$0]?.centre.x ?? 0) < (arrangement.cards[$1]?.centre.x ?? 0) }
+        (0..<count).sorted { (arrangement.cards[$0]?.center.x ?? 0) < (arrangement.cards[$1]?.center.x ?? 0) }
       }
       #expect(order(tallLayout) == order(shortLayout), "\(count)")
     }
@@ -112,7 +114,7 @@ import Wording
     scene.nodes = names.enumerated().map { index, name in
       Scenes.node(index, name, badge: index == 0 ? "PRIM" : "BACK", now: 4000, ["epoch": .int(1)])
     }
-    scene.flights = []
+    scene.inFlightMessages = []
     scene.losses = []
     for size in WallTests.sizes {
       let text = DiagramTests.text(DiagramPane(scene, theme: Theme(), selection: .node(NodeID(0))), size)
@@ -151,7 +153,7 @@ import Wording
 
   @Test func `in a node's view, a peer's card shows the last message from it and its age`() {
     var scene = Scenes.failover
-    scene.heard[NodeID(0)] = Heard("heartbeat#26", at: scene.now - .milliseconds(100))
+    scene.lastHeard[NodeID(0)] = HeardMessage("heartbeat#26", at: scene.now - .milliseconds(100))
     let text = DiagramTests.text(DiagramPane(scene, theme: Theme(), viewpoint: NodeID(1)))
     #expect(text.contains("0.1 s ago") && text.contains("heartbeat#26") && text.contains("?"))
   }
@@ -159,12 +161,12 @@ import Wording
   @Test func `a crashed node shows what survived on its disk`() {
     var scene = Scenes.election
     #expect(!Self.card(scene).contains("■■■"))
-    scene.kept = [NodeID(0)]
+    scene.nodesWithDurableStrip = [NodeID(0)]
     #expect(Self.card(scene).contains("■■■"))
   }
 
   static func card(_ scene: Scene) -> String {
-    var canvas = Canvas(CardSize.large.node)
+    var canvas = Canvas(CardSize.large.nodeSize)
     NodeCard(node: scene.nodes[0], scene: scene, theme: Theme(), rows: CardRows(scene, []))
       .draw(on: &canvas, in: Rect(canvas.size))
     return Golden.text(canvas)
@@ -175,12 +177,12 @@ import Wording
     let app = AppFlowTests.Home().app()
     for (id, _) in app.shelf.course {
       let scenario = try app.shelf.lesson(id).scenario
-      let members = Members(scenario.system.make(scenario.setup))
+      let members = Topology(scenario.system.makeWorld(scenario.setup))
       let defaultLayout = Arrangement(
-        members, in: Rect(x: 2, y: 2, width: 76, height: Arrangement.usualHeight))
+        members, in: Rect(x: 2, y: 2, width: 76, height: Arrangement.referenceHeight))
       for height in 6...11 where !defaultLayout.isCrowd {
         let area = Rect(x: 2, y: 2, width: 76, height: height)
-        let keepsPositions = Arrangement(members, in: area).hasPlaces(of: defaultLayout, in: area)
+        let keepsPositions = Arrangement(members, in: area).matchesPositions(of: defaultLayout, in: area)
         #expect(keepsPositions, "\(id) in \(height) rows")
       }
     }

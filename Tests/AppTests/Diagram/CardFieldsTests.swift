@@ -13,9 +13,9 @@ import Wording
     var scene = Scenes.election
     scene.nodes = [
       NodeView(
-        id: NodeID(0), name: "X", isClient: false, condition: .up, since: .zero, slowness: 1, clock: .zero,
+        id: NodeID(0), name: "X", isClient: false, condition: .up, since: .zero, slowdown: 1, clock: .zero,
         clockError: .microseconds(error), driftPPM: 0, inspection: Inspection(badge: "BOTH", fields),
-        timers: [], lamport: 1, vector: [], waiting: 0)
+        timers: [], lamport: 1, vector: [], queueLength: 0)
     ]
     var canvas = Canvas(size)
     NodeCard(
@@ -63,7 +63,7 @@ import Wording
   ])
   func `the border and the field show the same clock error`(_ error: Int64, _ errorText: String) {
     let narrowCard = Self.card(Size(16, 4), error: error, ["error": .time(.microseconds(error))])
-    let magnitude = brief(Duration.microseconds(abs(error)))
+    let magnitude = abbreviated(Duration.microseconds(abs(error)))
     #expect(narrowCard.contains(errorText) && errorText.hasSuffix(magnitude), "\(narrowCard)")
     let wideCard = Self.card(Size(24, 4), error: error, ["error": .time(.microseconds(error))])
     #expect(wideCard.contains("\(error < 0 ? "behind" : "ahead") \(magnitude)"), "\(wideCard)")

@@ -36,9 +36,9 @@ import Wording
     nodes += [
       Scenes.node(5, "c1", now: 7310, client: true), Scenes.node(6, "c2", now: 7310, client: true),
     ]
-    var scene = Scene(shape: .regions, epoch: "term", roster: roster, now: Scenes.at(7310), nodes: nodes)
+    var scene = Scene(shape: .regions, epochField: "term", roster: roster, now: Scenes.at(7310), nodes: nodes)
     scene.sides = [[0, 1, 5].map(NodeID.init), [2, 3, 4, 6].map(NodeID.init)]
-    scene.flights = [
+    scene.inFlightMessages = [
       Scenes.message(0, 2, "Append", "index=8", progress: 0.9, blocked: true),
       Scenes.message(3, 4, "Append", "index=8", progress: 0.5),
     ]
@@ -71,7 +71,7 @@ import Wording
       scene.links[direction(from, to)] = Scenes.link(200, changed: true, loss: 5)
     }
     scene.links[direction(4, 0)] = Scenes.link(changed: true, delay: .exponential(mean: 80_000))
-    scene.flights = [
+    scene.inFlightMessages = [
       Scenes.message(2, 3, "Append", number: 1, progress: 0, clogged: true),
       Scenes.message(2, 3, "Append", number: 2, progress: 0, clogged: true),
       Scenes.message(0, 2, "Append", number: 3, progress: 0.4, corrupt: true),
@@ -89,7 +89,7 @@ import Wording
       for label in ["n1\(arrow)n2 cut", "no Vote", "200 ms 5% lost", "!Append"] {
         #expect(text.contains(label), "\(size): \(label)")
       }
-      #expect(text.unicodeScalars.contains(Glyph.clog.at(glyphs)) && text.contains("2 clogged"))
+      #expect(text.unicodeScalars.contains(Glyph.clog.scalar(for: glyphs)) && text.contains("2 clogged"))
     }
   }
 
@@ -98,7 +98,7 @@ import Wording
   {
     let painting = [NodeID(0): 0, NodeID(1): 0, NodeID(2): 1, NodeID(4): 1]
     func check(_ name: String, _ make: (Theme) -> DiagramPane) throws {
-      try Golden.look(at: "diagram-\(name)", sizes: [Self.size]) { Self.draw(make($1), $0) }
+      try Golden.checkScene(named: "diagram-\(name)", sizes: [Self.size]) { Self.draw(make($1), $0) }
     }
     try check("links") { DiagramPane(Self.links, theme: $0) }
     try check("faults") {
@@ -106,7 +106,7 @@ import Wording
     }
     try check("fog") { DiagramPane(Scenes.failover, theme: $0, viewpoint: NodeID(1)) }
     try check("painting") {
-      DiagramPane(Scenes.election, theme: $0, selection: .node(NodeID(3)), painting: painting)
+      DiagramPane(Scenes.election, theme: $0, selection: .node(NodeID(3)), partitionSides: painting)
     }
     try check("regions") { DiagramPane(Self.regions, theme: $0) }
   }
@@ -115,7 +115,7 @@ import Wording
     var columns: [Int] = []
     for progress in [0.1, 0.5, 0.9] {
       var scene = Scenes.lane
-      scene.flights = [Scenes.message(0, 1, "data", progress: progress)]
+      scene.inFlightMessages = [Scenes.message(0, 1, "data", progress: progress)]
       let row = Self.draw(DiagramPane(scene, theme: Theme())).rows.first { $0.unicodeScalars.contains("►") }
       columns.append(row.flatMap { Array($0.unicodeScalars).firstIndex(of: "►") } ?? -1)
     }
@@ -126,7 +126,7 @@ import Wording
 
   @Test func `overlapping messages are drawn as a count`() {
     var scene = Scenes.lane
-    scene.flights = (1...3).map { Scenes.message(0, 1, "data", number: $0, progress: 0.5) }
+    scene.inFlightMessages = (1...3).map { Scenes.message(0, 1, "data", number: $0, progress: 0.5) }
     #expect(Self.text(DiagramPane(scene, theme: Theme())).contains("●3 data"))
   }
 
@@ -173,24 +173,24 @@ import Wording
       var scene = Scenes.election
       scene.nodes[0] = Scenes.node(
         0, "n1", badge: "LEAD", condition: .down, since: 3000, now: 4182, crash: crash, ["term": .int(3)])
-      var canvas = Canvas(size.node)
+      var canvas = Canvas(size.nodeSize)
       NodeCard(node: scene.nodes[0], scene: scene, theme: Theme(), rows: CardRows(scene, []))
-        .draw(on: &canvas, in: Rect(size.node))
+        .draw(on: &canvas, in: Rect(size.nodeSize))
       #expect(Golden.text(canvas).contains(label), "\(Golden.text(canvas))")
     }
   }
 
   @Test func `cards stay in place when faults occur`() {
     let area = Rect(x: 1, y: 1, width: 61, height: 17)
-    let before = Arrangement(Members(shape: .ring, Scenes.election.roster), in: area)
+    let before = Arrangement(Topology(shape: .ring, Scenes.election.roster), in: area)
     var scene = Self.faults
     scene.sides = [[NodeID(0)], [NodeID(1), NodeID(2), NodeID(3), NodeID(4)]]
-    let after = Arrangement(Members(shape: scene.shape, scene.roster), in: area)
+    let after = Arrangement(Topology(shape: scene.shape, scene.roster), in: area)
     #expect(before.cards == after.cards)
   }
 
   @Test func `body text is unstyled in every theme, and the mono theme marks errors without color`() {
-    for column in Palette.Column.allCases { #expect(Palette(column).style(.text) == .plain) }
+    for column in Palette.Variant.allCases { #expect(Palette(column).style(.text) == .plain) }
     #expect(Palette(.mono).style(.bad) != Palette(.mono).style(.text))
     for role in Role.allCases { #expect(Palette(.mono).style(role).foreground == -1) }
   }

@@ -16,7 +16,7 @@ import Wording
   static func cards(_ count: Int, near: [Int] = [], _ size: Size) -> (cards: [Int: Rect], bounds: Rect) {
     let inside = Rect(size).inset(by: 1)
     let area = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
-    return (Arrangement(Members(shape: .ring, nodes: count, near: near), in: area).cards, inside)
+    return (Arrangement(Topology(shape: .ring, nodeCount: count, nearestNodes: near), in: area).cards, inside)
   }
 
   /// Returns a partitioned cluster of nodes n1, n2 and so on, with the client west near the first and east
@@ -31,13 +31,13 @@ import Wording
       Scenes.node(index, name, badge: "BACK", now: 4000, ["epoch": .int(2), "votes": .int(index)])
     }
     nodes += ["west", "east"].enumerated().map { Scenes.node(count + $0, $1, now: 4000, client: true) }
-    var scene = Scene(shape: shape, epoch: "epoch", roster: roster, now: Scenes.at(4000), nodes: nodes)
+    var scene = Scene(shape: shape, epochField: "epoch", roster: roster, now: Scenes.at(4000), nodes: nodes)
     scene.sides = sides.map { $0.map(NodeID.init) }
     for (index, side) in scene.sides.enumerated() {
       for to in scene.sides[(index + 1)...].joined() {
         for from in side {
-          scene.links[Direction(from, to)] = Scenes.link(parted: true)
-          scene.links[Direction(to, from)] = Scenes.link(parted: true)
+          scene.links[Direction(from, to)] = Scenes.link(partitioned: true)
+          scene.links[Direction(to, from)] = Scenes.link(partitioned: true)
         }
       }
     }
@@ -47,7 +47,9 @@ import Wording
         message: MessageName(from: NodeID(from), to: NodeID(to), kind: "vote", number: 1),
         time: Scenes.at(3900), reason: .partition)
     }
-    scene.flights = pairs.map { Scenes.message($0.0, $0.1, "heartbeat", progress: 0.7, blocked: true) }
+    scene.inFlightMessages = pairs.map {
+      Scenes.message($0.0, $0.1, "heartbeat", progress: 0.7, blocked: true)
+    }
     return scene
   }
 
@@ -77,18 +79,18 @@ import Wording
       for card in side {
         for y in card.y..<card.maxY {
           for x in card.x..<card.maxX {
-            #expect(wall.side(of: Spot(Double(x) + 0.5, Double(y) + 0.5)) == index, "\(label)")
+            #expect(wall.side(of: FractionalPoint(Double(x) + 0.5, Double(y) + 0.5)) == index, "\(label)")
           }
         }
       }
     }
     let corners = wall.cells.count { cell in
-      func isWall(_ dx: Int, _ dy: Int) -> Bool { wall.isStone(Point(cell.x + dx, cell.y + dy)) }
+      func isWall(_ dx: Int, _ dy: Int) -> Bool { wall.contains(Point(cell.x + dx, cell.y + dy)) }
       return (isWall(-1, 0) || isWall(1, 0)) && (isWall(0, -1) || isWall(0, 1))
     }
     #expect(corners <= 4, "\(label) has \(corners) corners")
     let isolatedCells = wall.cells.filter { cell in
-      ![(-1, 0), (1, 0), (0, -1), (0, 1)].contains { wall.isStone(Point(cell.x + $0.0, cell.y + $0.1)) }
+      ![(-1, 0), (1, 0), (0, -1), (0, 1)].contains { wall.contains(Point(cell.x + $0.0, cell.y + $0.1)) }
     }
     #expect(isolatedCells.isEmpty, "\(label) has isolated wall cells")
   }
@@ -105,8 +107,8 @@ import Wording
         let text = Golden.text(canvas)
         let inside = Rect(size).inset(by: 1)
         let lines = pane.cache.lines(of: pane, inside: inside)
-        let wallGlyph = theme.glyph(.wall)
-        let labelRect = lines.cutInside.map { Rect(x: $0.x, y: $0.y, width: 11, height: 1) }
+        let wallGlyph = theme.glyph(.partition)
+        let labelRect = lines.wallLabelPosition.map { Rect(x: $0.x, y: $0.y, width: 11, height: 1) }
         for cell in lines.wallCells where labelRect?.contains(cell) != true {
           #expect(canvas[cell].scalar == wallGlyph, "\(count) at \(size): \(cell)\n\(text)")
         }
@@ -133,13 +135,14 @@ import Wording
     let wall = try #require(lines.wall)
     let upperCard = try #require(lines.arrangement.cards[0])
     try #require(lines.arrangement.cards[2]?.y == upperCard.maxY, "the cards must touch\n\(text)")
-    #expect(wall.isStone(Point(upperCard.x, upperCard.maxY - 1)), "the wall runs behind n1's border\n\(text)")
+    #expect(
+      wall.contains(Point(upperCard.x, upperCard.maxY - 1)), "the wall runs behind n1's border\n\(text)")
     #expect(lines.path(Direction(NodeID(1), NodeID(2)))?.crossing(wall) == nil, "\(text)")
     for (from, to) in [(0, 1), (1, 0), (0, 2), (2, 0)] {
       let direction = Direction(NodeID(from), NodeID(to))
       let path = try #require(lines.path(direction))
       let stop = try #require(lines.stop(on: direction))
-      let end = path.spot(at: stop)
+      let end = path.point(at: stop)
       #expect(canvas[end.cell].scalar == pane.theme.glyph(.lost), "from \(from) to \(to)\n\(text)")
       #expect(wall.side(of: end) == (from == 0 ? 0 : 1), "from \(from) to \(to)\n\(text)")
     }
@@ -161,15 +164,15 @@ import Wording
     for (count, minoritySize) in [(3, 1), (5, 2), (9, 4)] {
       let first = Array(0..<minoritySize) + [count]
       let second = Array(minoritySize..<count) + [count + 1]
-      try Golden.look(at: "wall-\(count)", sizes: [Size(63, 19), Size(80, 13)]) {
+      try Golden.checkScene(named: "wall-\(count)", sizes: [Size(63, 19), Size(80, 13)]) {
         DiagramTests.draw(DiagramPane(Self.scene(count, [first, second]), theme: $1), $0)
       }
     }
   }
 
   @Test func `exactly half of the nodes isn't a majority`() {
-    #expect(SideWords(nodes: 2, of: 4).text == "half 2 of 4")
-    #expect(SideWords(nodes: 3, of: 4).text == "majority 3 of 4")
-    #expect(SideWords(nodes: 0, of: 3).text == "minority 0 of 3")
+    #expect(SideSize(nodeCount: 2, total: 4).text == "half 2 of 4")
+    #expect(SideSize(nodeCount: 3, total: 4).text == "majority 3 of 4")
+    #expect(SideSize(nodeCount: 0, total: 3).text == "minority 0 of 3")
   }
 }

@@ -11,27 +11,27 @@ import Testing
 /// The app stays responsive no matter how much work a key starts.
 @Suite(.timeLimit(.minutes(5))) struct BackgroundJobTests {
   /// A terminal that unblocks the watched simulation once all of its keys have been read.
-  private struct PatientTerminal: Terminal {
+  private struct UnblockingTerminal: Terminal {
     var terminal: MemoryTerminal
-    let watch: Watch
+    let watch: WorldProbe
     var keysLeft: Int
 
     var size: Size { terminal.size }
     var capabilities: Capabilities { terminal.capabilities }
     mutating func nextKey(within limit: Duration?) -> Key? {
-      if keysLeft == 0 { watch.open() }
+      if keysLeft == 0 { watch.unblock() }
       keysLeft -= 1
       return terminal.nextKey(within: limit)
     }
     mutating func show(_ canvas: Canvas) -> Bool { terminal.show(canvas) }
     mutating func repaint() { terminal.repaint() }
-    mutating func setMouse(_ isOn: Bool) -> Bool { terminal.setMouse(isOn) }
+    mutating func setMouseReporting(_ isOn: Bool) -> Bool { terminal.setMouseReporting(isOn) }
     mutating func copy(_ text: String) -> Bool { terminal.copy(text) }
     mutating func suspend() { terminal.suspend() }
   }
 
   private let home = AppFlowTests.Home()
-  private let watch = Watch()
+  private let watch = WorldProbe()
 
   private func app() throws -> App {
     var app = home.app()
@@ -50,11 +50,11 @@ import Testing
   ) throws {
     var app = try app()
     let originalDigest = app.play?.world.digest
-    watch.shut()
-    defer { watch.open() }
+    watch.block()
+    defer { watch.unblock() }
     var terminal = MemoryTerminal(
       Size(80, 24), input: [Key(key), nil, .character("2"), nil, .escape, nil, .character("?")])
-    _ = EventLoop.run(&app, on: &terminal, longestWait: .zero)
+    _ = EventLoop.run(&app, on: &terminal, maxWait: .zero)
     #expect(app.play?.world.digest == originalDigest)
     guard case .help? = app.play?.overlay else {
       Issue.record("the key after Esc was ignored: \(app.play?.status ?? "")")
@@ -66,10 +66,10 @@ import Testing
   @Test func `a signal or Ctrl-C exits the program during a background job`() throws {
     for (key, signal) in [(Key.terminated(15), 15), (.control("c"), nil)] as [(Key, Int32?)] {
       var app = try app()
-      watch.shut()
+      watch.block()
       var terminal = MemoryTerminal(Size(80, 24), input: [.character("."), nil, key])
-      #expect(EventLoop.run(&app, on: &terminal, longestWait: .zero) == signal)
-      watch.open()
+      #expect(EventLoop.run(&app, on: &terminal, maxWait: .zero) == signal)
+      watch.unblock()
     }
   }
 
@@ -78,10 +78,10 @@ import Testing
     var app = try app()
     let keys: [Key] = [.character("."), .character("c"), .character("."), .character("2"), .character("f")]
     for key in keys { _ = referenceApp.update(key) }
-    watch.shut()
-    var terminal = PatientTerminal(
+    watch.block()
+    var terminal = UnblockingTerminal(
       terminal: MemoryTerminal(Size(80, 24), input: keys), watch: watch, keysLeft: keys.count + 2)
-    _ = EventLoop.run(&app, on: &terminal, longestWait: .zero)
+    _ = EventLoop.run(&app, on: &terminal, maxWait: .zero)
     #expect(app.play?.world.digest == referenceApp.play?.world.digest)
     #expect(app.play?.status == referenceApp.play?.status)
   }
@@ -111,9 +111,9 @@ import Testing
       _ = app.updatePlay { $0.run(line: "view \(panel.rawValue)") }
       _ = app.updatePlay { $0.run(line: "focus \(panel.rawValue)") }
       while app.isWorking { app.work() }
-      let readsBefore = watch.reads
+      let readsBefore = watch.readCount
       _ = app.frame(Size(120, 36))
-      reads[panel.rawValue] = watch.reads - readsBefore
+      reads[panel.rawValue] = watch.readCount - readsBefore
     }
     return reads
   }

@@ -26,7 +26,7 @@ import Testing
     #expect(!offersSubmit())
     play.workspace.focus = .lesson
     _ = play.update(.character("1"))
-    #expect(play.lesson?.isQuestionOpen == true && play.lesson?.sure == nil)
+    #expect(play.lesson?.isQuestionOpen == true && play.lesson?.confidence == nil)
     #expect(Self.footer(play).contains("enter submit"))
     _ = play.update(.enter)
     #expect(play.lesson?.isQuestionOpen == false && Self.footer(play).contains("enter play"))

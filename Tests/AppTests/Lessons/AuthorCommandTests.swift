@@ -12,16 +12,16 @@ import Wording
 @Suite struct AuthorCommandTests {
   typealias Home = AppFlowTests.Home
 
-  private static let lines = [
+  private static let commands = [
     "seek 4s", "partition n1 west | n2 n3 east", "seek 5s", "op west write cart \"book\"", "seek 6s",
     "op east write cart \"lamp\"", "seek 8s",
   ]
 
   /// Opens the split-brain exercise, partitions the network and writes on both sides.
-  private func split() throws -> App {
+  private func splitBrainApp() throws -> App {
     var app = Home().app()
     try app.open(lesson: "split-brain", step: "break")
-    for line in Self.lines { type(line, &app) }
+    for line in Self.commands { type(line, &app) }
     return app
   }
 
@@ -43,7 +43,7 @@ import Wording
   }
 
   @Test func `why lists a goal's parts, and Enter jumps to the most recent change`() throws {
-    var app = try split()
+    var app = try splitBrainApp()
     type("why g1", &app)
     guard case .picker(let picker) = try play(app).overlay else {
       Issue.record("the list of parts didn't open")
@@ -64,7 +64,7 @@ import Wording
   }
 
   @Test func `why explains a single part in the status line, and Enter jumps to its change`() throws {
-    var app = try split()
+    var app = try splitBrainApp()
     type("why g1 1", &app)
     let status = try play(app).status
     let labels = try goalLabels()
@@ -81,7 +81,7 @@ import Wording
   @Test func `plain mode prints a goal's parts as text`() throws {
     let home = Home()
     let learner = try PlainLessonTests.learner(home, "split-brain", step: "break")
-    for line in Self.lines { learner.type(line) }
+    for line in Self.commands { learner.type(line) }
     let output = learner.type("why g1")
     #expect(output.contains("why g1: 2 of 3 hold now:"), "\(output)")
     let labels = try goalLabels()
@@ -95,7 +95,7 @@ import Wording
     let folder = NSTemporaryDirectory() + "netsplit-\(UUID().uuidString)"
     try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
     defer { try? FileManager.default.removeItem(atPath: folder) }
-    var app = try split()
+    var app = try splitBrainApp()
     let path = "\(folder)/mine.md"
     type("save-scenario \(path)", &app)
     #expect(try play(app).status == "Saved to \(path): a scenario and a run for a lesson.")

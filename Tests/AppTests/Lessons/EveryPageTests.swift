@@ -20,13 +20,13 @@ import Testing
     for _ in 0..<300 where play.lesson?.isFinished == false {
       let previousPlay = play
       if play.lesson?.hasOwnRun == true, play.lesson?.stage == .open {
-        let screen = Golden.text(play.drawn())
+        let screen = Golden.text(play.renderScreen())
         #expect(screen.contains("0 restart"), "\(path)\n\(screen)")
       }
       switch play.lesson?.page.task {
       case .question(let question, _) where play.lesson?.isQuestionOpen == true:
         expectAllOptions(of: play, path)
-        let correctOption = (question.options.firstIndex(where: \.isRight) ?? 0) + 1
+        let correctOption = (question.options.firstIndex(where: \.isCorrect) ?? 0) + 1
         _ = play.run(line: isDiligent ? "answer \(correctOption) sure 3" : "answer 1 sure 1")
       case .contrast where isDiligent && play.lesson?.stage == .open && play.lesson?.runEnd == nil:
         _ = play.update(.character("R"))
@@ -35,7 +35,7 @@ import Testing
       default: _ = play.run(line: "next")
       }
       if isDiligent, play.lesson?.page == previousPlay.lesson?.page {
-        expectWholeVerdict(of: play, after: previousPlay, path)
+        expectFullFeedback(of: play, after: previousPlay, path)
       }
     }
     #expect(play.lesson?.isFinished == true, "\(path) does not end")
@@ -58,12 +58,12 @@ import Testing
 
   /// Checks that the feedback fits at 80x24 without scrolling, and doesn't shrink the diagram below eight
   /// rows.
-  private func expectWholeVerdict(of play: Play, after previousPlay: Play, _ path: String) {
+  private func expectFullFeedback(of play: Play, after previousPlay: Play, _ path: String) {
     guard let page = play.lesson?.page, play.lesson?.stage == .done, page.task != .read else { return }
-    #expect(play.maxLessonOffset == 0, "\(path):\n\(Golden.text(play.drawn()))")
+    #expect(play.maxLessonOffset == 0, "\(path):\n\(Golden.text(play.renderScreen()))")
     if case .question = page.task { return }
     let height = play.layout[.diagram]?.height ?? 8
     let previousHeight = previousPlay.layout[.diagram]?.height ?? 0
-    #expect(height >= min(previousHeight, 8), "\(path): \(height) rows\n\(Golden.text(play.drawn()))")
+    #expect(height >= min(previousHeight, 8), "\(path): \(height) rows\n\(Golden.text(play.renderScreen()))")
   }
 }

@@ -32,7 +32,7 @@ import Testing
     var play = try Self.play("05-idempotency", "predict", size) { $0.isQuestionOpen }
     for _ in 0..<8 {
       _ = play.update(.tab)
-      let screen = Golden.text(play.drawn())
+      let screen = Golden.text(play.renderScreen())
       if play.workspace.focus != .lesson {
         #expect(Self.footer(play).first == "1-4 answer", "\(Self.footer(play))")
         #expect(play.status.contains("Question pending: 1-4 answer"), "\(play.status)")
@@ -41,13 +41,13 @@ import Testing
       var afterAnswer = play
       Self.press("2", &afterAnswer)
       #expect(
-        afterAnswer.lesson?.picked == 2 && afterAnswer.workspace.focus == .lesson,
+        afterAnswer.lesson?.selectedOption == 2 && afterAnswer.workspace.focus == .lesson,
         "\(play.workspace.focus)\n\(screen)")
       var afterEscape = play
       _ = afterEscape.update(.escape)
       #expect(
-        afterEscape.workspace.focus == afterEscape.context.home
-          && afterEscape.layout[afterEscape.context.home] != nil,
+        afterEscape.workspace.focus == afterEscape.context.homePanel
+          && afterEscape.layout[afterEscape.context.homePanel] != nil,
         "Esc returns to the main view")
     }
   }
@@ -55,13 +55,15 @@ import Testing
   @Test func `confidence can be adjusted without changing the answer`() throws {
     var play = try Self.play("05-idempotency", "predict") { $0.isQuestionOpen }
     Self.press("32", &play)
-    #expect(play.lesson?.picked == 2 && play.lesson?.sure == nil, "a second number changes the answer")
+    #expect(
+      play.lesson?.selectedOption == 2 && play.lesson?.confidence == nil, "a second number changes the answer"
+    )
     for _ in 0..<3 { _ = play.update(.right) }
-    #expect(play.lesson?.picked == 2 && play.lesson?.sure == 3)
+    #expect(play.lesson?.selectedOption == 2 && play.lesson?.confidence == 3)
     _ = play.update(.left)
-    #expect(play.lesson?.picked == 2 && play.lesson?.sure == 2)
+    #expect(play.lesson?.selectedOption == 2 && play.lesson?.confidence == 2)
     _ = play.update(.escape)
-    #expect(play.lesson?.picked == nil, "Esc clears the selection")
+    #expect(play.lesson?.selectedOption == nil, "Esc clears the selection")
   }
 
   @Test func `a run can't be changed until the learner has made a prediction`() throws {
@@ -103,7 +105,7 @@ import Testing
     Self.press("2", &play)
     _ = play.update(.enter)
     #expect(play.lesson?.goal != nil, "the learner's own run follows")
-    #expect(play.drawn().rows.contains { $0.contains("YOU SAID") })
+    #expect(play.renderScreen().rows.contains { $0.contains("YOU SAID") })
   }
 
   // MARK: Selection
@@ -113,7 +115,7 @@ import Testing
     let server = try #require(play.selection)
     _ = play.run(line: "seek 260ms")
     _ = play.run(line: "seek 260ms")
-    for _ in 0..<4 where !play.world.flights.contains(where: { $0.name.from.index == 0 }) {
+    for _ in 0..<4 where !play.world.inFlightMessages.contains(where: { $0.name.from.index == 0 }) {
       _ = play.run(line: "seek 260ms")
     }
     Self.press("m", &play)
@@ -143,7 +145,7 @@ import Testing
     Self.press("4", &play)
     #expect(play.overlay?.partitionEditor?.sides[NodeID(3)] == 0 && play.status.hasPrefix("Moved west back."))
     Self.press("4", &play)
-    let screen = Golden.text(play.drawn())
+    let screen = Golden.text(play.renderScreen())
     #expect(play.overlay?.partitionEditor?.sides[NodeID(3)] == 1 && !screen.contains("side …"), "\(screen)")
   }
 
@@ -161,11 +163,11 @@ import Testing
       }
       return frames / 30
     }
-    for _ in 0..<6 where play.world.flights.first?.name.from.index != 0 { _ = playUntilPaused() }
+    for _ in 0..<6 where play.world.inFlightMessages.first?.name.from.index != 0 { _ = playUntilPaused() }
     Self.press("md", &play)
     let watches = try #require(play.lesson).step.watches
     let retry = try #require(watches.first { $0.label == "again" })
-    #expect(playUntilPaused() <= 10 && play.status.hasPrefix(retry.sentence), "\(play.status)")
+    #expect(playUntilPaused() <= 10 && play.status.hasPrefix(retry.message), "\(play.status)")
   }
 
   // MARK: Goals
@@ -173,19 +175,20 @@ import Testing
   @Test func `a goal that doesn't fit names the key that shows all of it`() throws {
     var play = try Self.play("03-timeouts", "worlds") { $0.goal != nil }
     func isGoalFullyVisible() -> Bool {
-      let screen = Golden.text(play.drawn()).split(whereSeparator: { " │\n".contains($0) })
+      let screen = Golden.text(play.renderScreen()).split(whereSeparator: { " │\n".contains($0) })
         .joined(separator: " ")
       return (play.lesson?.goal?.parts ?? []).allSatisfy { screen.contains($0.label) }
     }
     #expect(
-      !isGoalFullyVisible() && Golden.text(play.drawn()).contains("more: Tab"), "\(Golden.text(play.drawn()))"
+      !isGoalFullyVisible() && Golden.text(play.renderScreen()).contains("more: Tab"),
+      "\(Golden.text(play.renderScreen()))"
     )
     _ = play.update(.tab)
-    #expect(isGoalFullyVisible() && play.maxLessonOffset == 0, "\(Golden.text(play.drawn()))")
+    #expect(isGoalFullyVisible() && play.maxLessonOffset == 0, "\(Golden.text(play.renderScreen()))")
     _ = play.update(.tab)
     #expect(play.layout[.diagram] != nil || play.workspace.focus != .lesson)
     // The same holds while hints are showing.
     Self.press("HH", &play)
-    #expect(isGoalFullyVisible(), "\(Golden.text(play.drawn()))")
+    #expect(isGoalFullyVisible(), "\(Golden.text(play.renderScreen()))")
   }
 }

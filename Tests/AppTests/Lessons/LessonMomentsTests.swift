@@ -92,7 +92,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
   var testDescription: String { "\(path) \(step) \(run) \(time)" }
 
   /// Returns instructions for reaching this moment by hand.
-  func way(to lesson: Lesson) -> String {
+  func instructions(for lesson: Lesson) -> String {
     "to see it: netsplit learn \(lesson.header.id) --step \(step), go to the run \(run), then :seek \(time)"
   }
 
@@ -100,32 +100,32 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
   func play(_ lesson: Lesson, _ size: Size) throws -> Play {
     var play = Play(LessonRun(lesson, isPreview: true), LessonRun.session(for: lesson), step: nil)
     play.size = size
-    for _ in 0..<120 where !isThere(play) {
+    for _ in 0..<120 where !isOnTargetPage(play) {
       switch play.lesson?.page.task {
       case .question(let question, _) where play.lesson?.isQuestionOpen == true:
-        let correctOption = (question.options.firstIndex(where: \.isRight) ?? 0) + 1
+        let correctOption = (question.options.firstIndex(where: \.isCorrect) ?? 0) + 1
         _ = play.run(line: "answer \(correctOption) sure 3")
       case .contrast where play.lesson?.runEnd == nil: _ = play.update(.character("R"))
       default: _ = play.update(.enter)
       }
     }
-    try #require(isThere(play), "\(testDescription): the lesson has no such run in that step")
+    try #require(isOnTargetPage(play), "\(testDescription): the lesson has no such run in that step")
     if case .contrast = play.lesson?.page.task { _ = play.update(.character("R")) }
-    try reach(lesson, &play)
+    try seekToMoment(lesson, &play)
     return play
   }
 
-  private func isThere(_ play: Play) -> Bool {
+  private func isOnTargetPage(_ play: Play) -> Bool {
     guard let lesson = play.lesson, lesson.step.id == step else { return false }
     return switch lesson.page.task {
     case .run(let task): task.name == run
     case .contrast(let contrast): contrast.name == run
-    default: lesson.page.allowed?.reset == run
+    default: lesson.page.activity?.newRunName == run
     }
   }
 
   /// Seeks to `time`, applying the goal's solution on the way and resuming whenever a watch pauses the run.
-  private func reach(_ lesson: Lesson, _ play: inout Play) throws {
+  private func seekToMoment(_ lesson: Lesson, _ play: inout Play) throws {
     var reader = try TokenReader(time)
     let target = Instant.zero + (try reader.time())
     func advance(to time: Instant) {
@@ -153,6 +153,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
     let lesson = try TextScenes.lesson(moment.path)
     let play = try moment.play(lesson, Size(80, 24))
     try Golden.check(
-      Golden.text(play.drawn()), "moment-\(lesson.header.id).txt", hint: moment.way(to: lesson))
+      Golden.text(play.renderScreen()), "moment-\(lesson.header.id).txt",
+      hint: moment.instructions(for: lesson))
   }
 }

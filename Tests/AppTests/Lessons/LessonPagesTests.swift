@@ -24,7 +24,7 @@ import Wording
     for _ in 0..<120 where !hasArrived(play.lesson) {
       switch play.lesson?.page.task {
       case .question(let question, _) where play.lesson?.isQuestionOpen == true:
-        let correctOption = (question.options.firstIndex(where: \.isRight) ?? 0) + 1
+        let correctOption = (question.options.firstIndex(where: \.isCorrect) ?? 0) + 1
         _ = play.run(line: "answer \(correctOption) sure 3")
       case .contrast where replaying && play.lesson?.stage == .open && play.lesson?.runEnd == nil:
         _ = play.update(.character("R"))
@@ -35,16 +35,16 @@ import Wording
     return play
   }
 
-  private static let noGlobalNow = "02-time-and-ordering/08-clock-skew"
+  private static let clockSkewLesson = "02-time-and-ordering/08-clock-skew"
 
   @Test func `a skipped replay is one Backspace away, and playing it then scores the prediction`() throws {
-    var play = try Self.play(Self.noGlobalNow, step: "name", replaying: false) { _ in true }
-    #expect(play.status.contains("skipped") && play.lesson?.scored == [])
+    var play = try Self.play(Self.clockSkewLesson, step: "name", replaying: false) { _ in true }
+    #expect(play.status.contains("skipped") && play.lesson?.scoredPredictions == [])
     _ = play.run(line: "previous")
     _ = play.update(.character("R"))
     #expect(play.lesson?.isContrast == true && play.player.isPlaying && play.session.name == "versions")
     _ = play.run(line: "next")
-    #expect(play.lesson?.scored.count == 1)
+    #expect(play.lesson?.scoredPredictions.count == 1)
     _ = play.run(line: "next")
     #expect(play.lesson?.step.id == "name", "a goal that's already met and has no prose gets no page")
   }
@@ -62,7 +62,7 @@ import Wording
   }
 
   @Test func `Space after a prediction plays the replay that scores it`() throws {
-    var play = try Self.play(Self.noGlobalNow, step: "rule") { $0.awaitsReplay }
+    var play = try Self.play(Self.clockSkewLesson, step: "rule") { $0.awaitsReplay }
     #expect(play.lesson?.awaitsReplay == true && !play.player.isPlaying)
     #expect(play.footer.first?.key == "R")
     _ = play.update(.character(" "))
@@ -70,10 +70,10 @@ import Wording
   }
 
   @Test func `R on another page says whether the replay comes earlier or later`() throws {
-    var beforeReplay = try Self.play(Self.noGlobalNow, step: "act") { _ in true }
+    var beforeReplay = try Self.play(Self.clockSkewLesson, step: "act") { _ in true }
     _ = beforeReplay.update(.character("R"))
     #expect(beforeReplay.status == "R is used later in this lesson.")
-    var afterReplay = try Self.play(Self.noGlobalNow, step: "name") { _ in true }
+    var afterReplay = try Self.play(Self.clockSkewLesson, step: "name") { _ in true }
     _ = afterReplay.update(.character("R"))
     #expect(afterReplay.status == "R is used on an earlier page: press Backspace to go back.")
   }
@@ -101,12 +101,12 @@ import Wording
       _ in true
     }
     let end = play.session.now
-    func goalStates() -> [Bool] { play.lesson?.marks(in: play.session).map(\.holds) ?? [] }
+    func goalStates() -> [Bool] { play.lesson?.goalStatus(in: play.session).map(\.holds) ?? [] }
     _ = play.run(line: "label p 3 q 2 before")
     #expect(goalStates() == [true, false, false])
     _ = play.update(.character("0"))
     #expect(play.session.now == end && goalStates() == [false, false, false])
-    #expect(Golden.text(play.drawn()).contains("now \(clock(end))"))
+    #expect(Golden.text(play.renderScreen()).contains("now \(timestampText(end))"))
     _ = play.update(.character("z"))
     #expect(play.session.now == end && goalStates() == [true, false, false], "\(play.status)")
     _ = play.run(line: "label q 2 r 3 concurrent")
@@ -148,7 +148,7 @@ import Wording
   }
 
   @Test func `dismissing a solution command reports that it was skipped`() throws {
-    var play = try Self.play(Self.noGlobalNow, step: "act") { _ in true }
+    var play = try Self.play(Self.clockSkewLesson, step: "act") { _ in true }
     try SpaceTimeTests.press("H H H", &play)
     guard case .prompt? = play.overlay else {
       Issue.record("the hint didn't open the prompt: \(play.status)")
@@ -159,7 +159,7 @@ import Wording
   }
 
   @Test func `nothing plays before the first prediction`() throws {
-    var play = try Self.play(Self.noGlobalNow, step: "predict") { _ in true }
+    var play = try Self.play(Self.clockSkewLesson, step: "predict") { _ in true }
     _ = play.update(.character(" "))
     #expect(!play.player.isPlaying && play.session.now == .zero)
   }

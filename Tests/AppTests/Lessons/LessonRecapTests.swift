@@ -28,7 +28,7 @@ import Testing
     let rows = pane.text(in: rect)
     let words = rows.joined(separator: " ").split(separator: " ")
     let lastWord = try #require(words.last)
-    let screen = Golden.text(play.drawn())
+    let screen = Golden.text(play.renderScreen())
     #expect(screen.contains(String(lastWord)) && !screen.contains("Enter scrolls"), "\(screen)")
     #expect(play.lesson?.isFinished == false)
     _ = play.update(.enter)

@@ -8,10 +8,10 @@ import Testing
 @Suite struct NextLessonTests {
   @Test func `Enter on the last page opens the next unfinished lesson`() throws {
     let home = AppFlowTests.Home()
-    var progress = Progress()
+    var progress = CourseProgress()
     progress.finish("unreliable-networks")
     _ = home.files.prepare()
-    _ = home.files.progressFile.apply([.merge(progress)], known: Progress())
+    _ = home.files.progressFile.apply([.merge(progress)], fallingBackTo: CourseProgress())
     var app = home.app()
     try app.open(lesson: "what-is-a-distributed-system")
     for _ in 0..<60 where app.play?.lesson?.isFinished == false {

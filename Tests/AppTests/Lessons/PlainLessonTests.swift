@@ -15,7 +15,7 @@ import Testing
   typealias Home = AppFlowTests.Home
 
   /// The ID of every lesson in the course.
-  static let ids: [String] = Home().app().shelf.course.map(\.id)
+  static let lessonIDs: [String] = Home().app().shelf.course.map(\.id)
 
   static func learner(_ home: Home, _ id: String, step: String? = nil, width: Int = 72) throws -> PlainLearner
   {
@@ -24,11 +24,13 @@ import Testing
     return PlainLearner(app, width: width)
   }
 
-  @Test func `the course has lessons`() { #expect(Self.ids.count >= 3) }
+  @Test func `the course has lessons`() { #expect(Self.lessonIDs.count >= 3) }
 
   /// Every lesson runs at the narrowest width, where lines are most likely to overflow.
   @Test(
-    .long, arguments: ids.map { ($0, 20) } + ids.prefix(isSweep ? .max : 3).flatMap { [($0, 40), ($0, 72)] })
+    .long,
+    arguments: lessonIDs.map { ($0, 20) }
+      + lessonIDs.prefix(isSweep ? .max : 3).flatMap { [($0, 40), ($0, 72)] })
   func `a lesson can be finished, and prints only plain ASCII lines that fit the width`(
     _ id: String, _ width: Int
   ) throws {
@@ -37,19 +39,19 @@ import Testing
     app.setTerminalTheme(Theme(.mono, glyphs: .ascii))
     try app.open(lesson: id)
     let learner = PlainLearner(app, width: width)
-    #expect(learner.takeLesson(), "\(learner.transcript.joined(separator: "\n"))")
+    #expect(learner.completeLesson(), "\(learner.transcript.joined(separator: "\n"))")
     for line in learner.transcript where !line.hasPrefix("> ") {
       let isPrintable = line.utf8.allSatisfy { $0 >= 32 && $0 < 127 }
       if !isPrintable || line.utf8.count > width || line.hasSuffix(" ") { Issue.record("\"\(line)\"") }
     }
     let run = try #require(learner.run)
-    #expect(run.answers.allSatisfy(\.isRight) && !run.answers.isEmpty)
+    #expect(run.answers.allSatisfy(\.isCorrect) && !run.answers.isEmpty)
     let goals = run.lesson.steps.flatMap(Page.pages).compactMap { page -> String? in
       if case .goal(let goal, isStretch: false) = page.task { goal.id } else { nil }
     }
     #expect(Set(goals).isSubset(of: run.reachedGoals), "\(goals) \(run.reachedGoals)")
     let outcomes = run.lesson.steps.flatMap(Page.pages).flatMap(\.prose).filter { paragraph in
-      paragraph.after != nil || paragraph.spans.contains { if case .live = $0 { true } else { false } }
+      paragraph.requiredTask != nil || paragraph.spans.contains { if case .live = $0 { true } else { false } }
     }
     #expect(
       outcomes.filter { !learner.paragraphs.contains($0) }.map(\.spans.first) == [],
@@ -65,12 +67,12 @@ import Testing
   }
 
   /// Samples every tenth lesson except in a sweep, since the digest tests already cover every system.
-  @Test(.long, arguments: ids.enumerated().filter { isSweep || $0.offset % 10 == 0 }.map(\.element))
+  @Test(.long, arguments: lessonIDs.enumerated().filter { isSweep || $0.offset % 10 == 0 }.map(\.element))
   func `the same input produces the same transcript`(_ id: String) throws {
     let learner = try Self.learner(Home(), id)
     let secondLearner = try Self.learner(Home(), id)
-    #expect(learner.takeLesson())
-    for line in learner.typed { secondLearner.type(line) }
+    #expect(learner.completeLesson())
+    for line in learner.typedLines { secondLearner.type(line) }
     #expect(secondLearner.transcript == learner.transcript)
   }
 
@@ -84,12 +86,12 @@ import Testing
     #expect(response == "Right: A is before B: both happened on n1, one after the other.")
     #expect(learner.type("label n2 1 n1 2 after").joined(separator: " ").hasPrefix("No: A "))
     #expect(learner.type("label before").joined(separator: " ").contains("Right: A is after B") == false)
-    #expect(learner.run?.evidence.claims.first?.isRight == true)
+    #expect(learner.run?.learnerState.claims.first?.isCorrect == true)
   }
 
   @Test func `the first lesson matches its golden transcript`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system")
-    #expect(learner.takeLesson())
+    #expect(learner.completeLesson())
     try Golden.check(
       learner.transcript.joined(separator: "\n") + "\n", "plain-hello-nodes-72.txt")
   }
@@ -97,21 +99,21 @@ import Testing
   @Test func `a lesson resumes at the same step, with its answers`() throws {
     let home = Home()
     let learner = try Self.learner(home, "what-is-a-distributed-system")
-    for _ in 0..<20 where learner.run?.step.id != "see" { #expect(learner.takePage()) }
+    for _ in 0..<20 where learner.run?.step.id != "see" { #expect(learner.completePage()) }
     let run = try #require(learner.run)
     #expect(run.step.id == "see")
     let position = "\(run.stepIndex + 1) of \(run.lesson.steps.count)"
     #expect(learner.lesson.farewell.joined(separator: " ").contains("to resume at step \(position)"))
     learner.lesson.close()
     let returningLearner = try Self.learner(home, "what-is-a-distributed-system")
-    #expect(returningLearner.run?.step.id == "see" && returningLearner.run?.answer(to: "p1")?.sure == 3)
+    #expect(returningLearner.run?.step.id == "see" && returningLearner.run?.answer(to: "p1")?.confidence == 3)
     #expect(returningLearner.transcript.contains("Step \(position): \(run.step.title)"))
     #expect(returningLearner.transcript.contains("Resuming where you left off. Type previous to go back."))
   }
 
   @Test func `a page that autoplays on the screen waits for the play command`() throws {
     let learner = try Self.learner(Home(), "what-is-a-distributed-system")
-    #expect(learner.run?.page.allowed?.startsPlaying == true)
+    #expect(learner.run?.page.activity?.startsPlaying == true)
     for line in ["help", "2", "reset step", "status"] {
       learner.type(line)
       #expect(learner.play?.session.now == Instant.zero, "\(line)")
@@ -128,15 +130,15 @@ import Testing
     #expect(learner.type("esc") == ["Selection cleared."])
     #expect(learner.type("answer 7 sure 1") == ["There are 4 options here."])
     let options = try #require(learner.run?.question("p1")).options
-    let wrongOption = try #require(options.first { !$0.isRight && !$0.reason.isEmpty })
+    let wrongOption = try #require(options.first { !$0.isCorrect && !$0.reason.isEmpty })
     let number = (options.firstIndex(of: wrongOption) ?? 0) + 1
     #expect(
       learner.type("answer \(number) sure 3").joined(separator: " ").contains("You said: \(wrongOption.text)")
     )
     let text = learner.type("").joined(separator: " ")
-    #expect(text.contains("Not quite.") && learner.run?.answer(to: "p1")?.sure == 3)
+    #expect(text.contains("Not quite.") && learner.run?.answer(to: "p1")?.confidence == 3)
     #expect(text.contains("\(number). \(wrongOption.text) (wrong, your answer)"), "\(text)")
-    let correctOption = try #require(options.first { $0.isRight })
+    let correctOption = try #require(options.first { $0.isCorrect })
     #expect(text.contains("\(correctOption.text) (right)"), "\(text)")
     let reason = PlainText().lines(of: [wrongOption.reason]).joined().replacing(" ", with: "")
     #expect(text.replacing(" ", with: "").contains(reason), "\(text)")
@@ -268,7 +270,7 @@ import Testing
     _ seed: UInt64
   ) throws {
     var random = Splitmix(seed)
-    let ids = Self.ids
+    let ids = Self.lessonIDs
     let learner = try Self.learner(Home(), ids[random.next(ids.count)])
     let inputs =
       CommandTable.bindings.map(\.example) + CommandTable.bindings.flatMap(\.keys).map(\.description)

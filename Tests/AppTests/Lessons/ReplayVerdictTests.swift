@@ -11,12 +11,12 @@ import Testing
 /// A replay's verdict appears only after the learner has watched the replay or skipped to its end.
 @Suite struct ReplayVerdictTests {
   /// Opens the split-brain lesson, answers correctly up to the replay page, and starts the replay.
-  private static func atContrast() throws -> Play {
+  private static func startReplay() throws -> Play {
     let lesson = try TextScenes.lesson("05-consensus/25-split-brain")
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
     for _ in 0..<120 where play.lesson?.isContrast != true {
       if case .question(let question, _) = play.lesson?.page.task, play.lesson?.isQuestionOpen == true {
-        _ = play.run(line: "answer \((question.options.firstIndex(where: \.isRight) ?? 0) + 1) sure 3")
+        _ = play.run(line: "answer \((question.options.firstIndex(where: \.isCorrect) ?? 0) + 1) sure 3")
       } else {
         _ = play.update(.enter)
       }
@@ -26,46 +26,48 @@ import Testing
     return play
   }
 
-  private static func says(_ text: String, _ play: Play) -> Bool {
-    play.drawn().rows.contains { $0.contains(text) }
+  private static func isVisible(_ text: String, in play: Play) -> Bool {
+    play.renderScreen().rows.contains { $0.contains(text) }
   }
 
   @Test(.long) func `the verdict appears only once the replay has played to the end`() throws {
-    var play = try Self.atContrast()
+    var play = try Self.startReplay()
     let end = try #require(play.lesson?.runEnd)
     #expect(play.player.isPlaying && play.session.now == .zero && end > .zero)
     for _ in 0..<2_000 where play.session.now < end {
-      #expect(play.lesson?.stage == .open && play.lesson?.scored == [] && !Self.says("Correct.", play))
+      #expect(
+        play.lesson?.stage == .open && play.lesson?.scoredPredictions == []
+          && !Self.isVisible("Correct.", in: play))
       if !play.player.isPlaying { _ = play.update(.character(" ")) }
       play.tick(.milliseconds(200))
     }
     #expect(play.session.now == end && !play.player.isPlaying, "\(play.status)")
-    #expect(play.lesson?.stage == .done && Self.says("Correct.", play))
+    #expect(play.lesson?.stage == .done && Self.isVisible("Correct.", in: play))
     #expect(play.status.hasPrefix("The run is over. Press Enter to continue"))
   }
 
   @Test func `Enter skips to the end of the replay, then continues to the goal about both runs`() throws {
-    var play = try Self.atContrast()
+    var play = try Self.startReplay()
     let end = play.lesson?.runEnd
     let pageIndex = play.lesson?.pageIndex
     play.tick(.milliseconds(200))
     #expect(play.footer.contains { $0 == ("enter", "next") })
     _ = play.update(.enter)
     #expect(play.session.now == end && play.lesson?.stage == .done && !play.player.isPlaying)
-    #expect(play.lesson?.pageIndex == pageIndex && Self.says("Correct.", play))
+    #expect(play.lesson?.pageIndex == pageIndex && Self.isVisible("Correct.", in: play))
     for _ in 0..<9 where play.lesson?.pageIndex == pageIndex { _ = play.update(.enter) }
     #expect(play.lesson?.goal?.id == "g2" && play.lesson?.stage == .done)
   }
 
   @Test func `a replayed run has one row in the runs table`() throws {
-    var play = try Self.atContrast()
+    var play = try Self.startReplay()
     _ = play.run(line: "view runs")
     #expect(play[RunsPanel.self].pane(in: play.context, Theme()).rows.count { $0.name == "majority" } == 1)
   }
 
   @Test func `in plain mode, the verdict follows the replay's events`() throws {
     let learner = try PlainLessonTests.learner(AppFlowTests.Home(), "split-brain")
-    for _ in 0..<80 where learner.run?.isContrast != true { #expect(learner.takePage()) }
+    for _ in 0..<80 where learner.run?.isContrast != true { #expect(learner.completePage()) }
     var output = learner.type("R")
     for _ in 0..<9 where learner.run?.stage == .open {
       #expect(!output.contains("Correct."), "\(output)")

@@ -28,23 +28,24 @@ import Testing
         pendingPredictions.append(question.id)
       }
       if run.isQuestionOpen {
-        run.pick(1)
-        run.rate(1)
-        _ = run.commit(in: &session)
+        run.selectOption(1)
+        run.setConfidence(1)
+        _ = run.submitAnswer(in: &session)
       }
-      _ = run.next(in: &session)
+      _ = run.nextPage(in: &session)
       let hasMoved = run.isFinished || (run.stepIndex, run.pageIndex) != (before.stepIndex, before.pageIndex)
       if hasMoved, before.stage == .open, before.goal != nil || before.isContrast {
         skippedSteps.insert(before.stepIndex)
         if before.goal != nil { skippedGoals += 1 }
         untestedPredictions.formUnion(pendingPredictions)
       }
-      pendingPredictions.removeAll(where: run.scored.contains)
-      #expect(untestedPredictions.isDisjoint(with: run.scored), "\(reproSteps)")
+      pendingPredictions.removeAll(where: run.scoredPredictions.contains)
+      #expect(untestedPredictions.isDisjoint(with: run.scoredPredictions), "\(reproSteps)")
       guard !run.isFinished else { continue }
       #expect(
         !skippedSteps.contains(run.stepIndex), "step \(run.step.id) continues after a skip: \(reproSteps)")
-      #expect(run.prose(in: session).allSatisfy { $0.after == nil }, "step \(run.step.id): \(reproSteps)")
+      #expect(
+        run.prose(in: session).allSatisfy { $0.requiredTask == nil }, "step \(run.step.id): \(reproSteps)")
       if run.page.task == .read || run.isQuestionOpen, session.now == .zero, !skippedSteps.isEmpty {
         let spans = run.prose(in: session).flatMap(\.spans)
         #expect(

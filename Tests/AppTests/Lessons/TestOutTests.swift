@@ -11,12 +11,12 @@ import Testing
   typealias Home = AppFlowTests.Home
 
   /// Starts the first chapter's test-out by pressing `o` on its first lesson.
-  private static func opened(_ home: Home) throws -> App {
+  private static func startTestOut(_ home: Home) throws -> App {
     var app = home.app()
     app.resize(to: Size(100, 30))
     for key in [Key.home, .character("o")] { _ = app.update(key) }
     let play = try #require(run(app), "\(app.menu.status)")
-    #expect(play.lesson?.isTestOut == true)
+    #expect(play.lesson?.isTestingOut == true)
     return app
   }
 
@@ -44,33 +44,33 @@ import Testing
 
   @Test(.long) func `reaching the last lesson's stretch goal without a hint completes the chapter`() throws {
     let home = Home()
-    var app = try Self.opened(home)
+    var app = try Self.startTestOut(home)
     #expect(try #require(Self.run(app)).status.hasPrefix("Test-out: solve this without a hint"))
     Self.type(Self.enoughMessengers, &app)
     let play = try #require(Self.run(app))
-    #expect(play.lesson?.stage == .done && play.lesson?.hasReachedStretch == true, "\(play.status)")
+    #expect(play.lesson?.stage == .done && play.lesson?.hasReachedStretchUnaided == true, "\(play.status)")
     let progress = home.files.progressFile.read().progress
     for id in Self.chapter {
-      #expect(progress.state(of: id) == .done && progress.isTestedOnly(id), "\(id)")
-      #expect(progress.step(in: id) == nil, "a test-out doesn't save a position in the lesson")
+      #expect(progress.state(of: id) == .done && progress.isOnlyTestedOut(id), "\(id)")
+      #expect(progress.currentStep(in: id) == nil, "a test-out doesn't save a position in the lesson")
     }
-    #expect(progress.state(of: "split-brain") == .untouched)
+    #expect(progress.state(of: "split-brain") == .notStarted)
     _ = app.update(.escape)
     Self.type(["next"], &app)
     #expect(Self.run(app) == nil)
     let row = try #require(app.menu.rows.first { $0.item == .lesson(id: "what-is-a-distributed-system") })
-    #expect(row.view.mark == .done && row.view.details.contains { $0.hasPrefix("Tested out.") })
-    #expect(Progress.lessonsDone(app.menu) == Self.chapter.count)
+    #expect(row.view.marker == .done && row.view.details.contains { $0.hasPrefix("Tested out.") })
+    #expect(CourseProgress.lessonsDone(app.menu) == Self.chapter.count)
   }
 
   @Test func `leaving a test-out without reaching the goal saves no progress`() throws {
     let home = Home()
-    var app = try Self.opened(home)
+    var app = try Self.startTestOut(home)
     Self.type(["set scheduling automatic", "seek 2s"], &app)
     #expect(Self.run(app)?.lesson?.stage == .open)
     Self.type(["next", "next"], &app)
     #expect(Self.run(app) == nil)
-    #expect(home.files.progressFile.read().progress.lessons.isEmpty)
+    #expect(home.files.progressFile.read().progress.lessonIDs.isEmpty)
   }
 
   @Test func `a system has no test-out`() {
@@ -81,7 +81,7 @@ import Testing
   }
 }
 
-extension Progress {
+extension CourseProgress {
   /// Returns the number of lessons that the menu marks as done.
-  fileprivate static func lessonsDone(_ menu: Menu) -> Int { menu.rows.count { $0.view.mark == .done } }
+  fileprivate static func lessonsDone(_ menu: Menu) -> Int { menu.rows.count { $0.view.marker == .done } }
 }

@@ -10,7 +10,7 @@ import Testing
 
 /// Translated lessons and the language setting.
 @Suite struct TranslatedLessonTests {
-  private static func german() throws -> Lesson {
+  private static func germanLesson() throws -> Lesson {
     let folder = projectRoot.appending(path: "lessons/05-consensus").path
     let (lesson, _) = try LessonFile.read(
       "\(folder)/25-split-brain.lesson.md", translation: "\(folder)/25-split-brain.de.md", systems: .netsplit,
@@ -19,7 +19,7 @@ import Testing
   }
 
   @Test func `a German question matches its golden files`() throws {
-    let lesson = try Self.german()
+    let lesson = try Self.germanLesson()
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: "predict")
     play.size = Size(80, 24)
     for key in ["2", "right", "enter"] { _ = play.update(try #require(Key(key))) }
@@ -48,7 +48,7 @@ import Testing
       return play.lesson?.lesson.header.title ?? ""
     }
     let english = try TextScenes.lesson("05-consensus/25-split-brain").header.title
-    let german = try Self.german().header.title
+    let german = try Self.germanLesson().header.title
     #expect(english != german)
     try app.open(lesson: "what-is-a-distributed-system")
     let untranslated = try title()

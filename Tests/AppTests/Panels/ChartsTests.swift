@@ -34,7 +34,7 @@ import Wording
   }
 
   @Test func `charts match their golden file`() throws {
-    try Golden.look(at: "charts") { try Self.scene($0).drawn($1) }
+    try Golden.checkScene(named: "charts") { try Self.scene($0).renderScreen($1) }
   }
 
   @Test(.long) func `charts never draw outside their rectangle`() throws {
@@ -66,7 +66,7 @@ import Wording
   }
 
   /// A lesson that charts a single run: an hour of heartbeats, unless `script` says otherwise.
-  private static func hour(_ script: String = "until 3600s") throws -> (text: String, play: Play) {
+  private static func heartbeatLesson(_ script: String = "until 3600s") throws -> (text: String, play: Play) {
     let text = """
       ---
       id: an-hour
@@ -106,7 +106,7 @@ import Wording
     let home = AppFlowTests.Home()
     try FileManager.default.createDirectory(atPath: home.folder, withIntermediateDirectories: true)
     let path = home.folder + "/an-hour.lesson.md"
-    try Self.hour().text.write(toFile: path, atomically: true, encoding: .utf8)
+    try Self.heartbeatLesson().text.write(toFile: path, atomically: true, encoding: .utf8)
     var app = home.app()
     try app.author(path)
     app.resize(to: size)
@@ -115,7 +115,7 @@ import Wording
     func play() throws -> Play { try #require(app.play) }
     func chartEnd() throws -> Int64 {
       let series = try play()[ChartsPanel.self].pane(in: play().context, Theme()).series
-      return Int64(series.buckets.count) * series.width
+      return Int64(series.buckets.count) * series.bucketWidth
     }
     let now = try play().world.now.microseconds
     #expect(try now == 3_600_000_000 && play().world.traceCount > 3 * ChartsPanel.eventsPerRefresh)
@@ -129,7 +129,7 @@ import Wording
   }
 
   @Test func `Enter advances the lesson unless the cursor has selected a time`() throws {
-    var play = try Self.hour("until 5s").play
+    var play = try Self.heartbeatLesson("until 5s").play
     play.size = Size(100, 30)
     for line in ["view charts", "seek 2s"] { _ = play.run(line: line) }
     #expect(play.workspace.focus == .chart && play.footer.contains { $0 == ("enter", "next") })
@@ -151,12 +151,12 @@ import Wording
   }
 
   /// The custom series of an overloaded server: goodput, wasted work, rejections and queue length.
-  static func own(seconds: Int) -> [OwnSeries] {
+  static func customSeries(seconds: Int) -> [SystemSeries] {
     func series(_ name: String, _ unit: SeriesSchema.Unit, _ chart: String, _ value: (Int) -> Int)
-      -> OwnSeries
+      -> SystemSeries
     {
-      OwnSeries(
-        schema: SeriesSchema(name: name, sentence: name, unit: unit, chart: chart),
+      SystemSeries(
+        schema: SeriesSchema(name: name, summary: name, unit: unit, chart: chart),
         values: (0..<seconds).map(value))
     }
     return [
@@ -173,12 +173,13 @@ import Wording
     ]
   }
 
-  private static func stacks(_ rect: Rect, _ theme: Theme, cursor: Instant? = nil) throws -> Canvas {
+  private static func drawStackedCharts(_ rect: Rect, _ theme: Theme, cursor: Instant? = nil) throws -> Canvas
+  {
     var play = try Play.free("ping-stream")
     _ = play.run(line: "seek 30s")
     _ = play.run(line: "view charts")
     var pane = play[ChartsPanel.self].pane(in: play.context, theme)
-    pane.own = own(seconds: 30)
+    pane.systemSeries = customSeries(seconds: 30)
     pane.cursor = cursor
     var canvas = Canvas(Size(rect.maxX, rect.maxY))
     pane.draw(on: &canvas, in: rect)
@@ -186,26 +187,28 @@ import Wording
   }
 
   @Test func `series that share a chart title are stacked and drawn first`() throws {
-    try Golden.look(at: "stacks", sizes: [Size(80, 13), Size(134, 24)]) {
-      try Self.stacks(Rect($0), $1, cursor: Instant(microseconds: 12_000_000))
+    try Golden.checkScene(named: "stacks", sizes: [Size(80, 13), Size(134, 24)]) {
+      try Self.drawStackedCharts(Rect($0), $1, cursor: Instant(microseconds: 12_000_000))
     }
   }
 
   @Test func `a stack gives every nonzero layer a row, and the legend shows the values`() throws {
     let play = try Play.free("ping-stream")
     var series = RunSeries()
-    series.follow(play.world, generation: 0)
-    var chart = Chart(title: "Work", unit: .perSecond, short: "work", values: [100, 1, 0, nil])
+    series.update(from: play.world, generation: 0)
+    var chart = Chart(title: "Work", unit: .perSecond, shortTitle: "work", values: [100, 1, 0, nil])
     chart.layers = [
       Chart.Layer(name: "a", values: [50, 1, 0, nil]), Chart.Layer(name: "b", values: [50, 0, 0, nil]),
     ]
-    #expect(chart.top == 100)
+    #expect(chart.axisMax == 100)
     #expect(chart.rows(at: 0, of: 4) == [0, 0, 1, 1] && chart.rows(at: 1, of: 4) == [0])
     #expect(chart.rows(at: 2, of: 4) == [] && chart.rows(at: 3, of: 4) == [])
-    chart.isOwn = true
-    #expect(chart.told(3) == 2 && chart.number(chart.layers[0], at: 3) == "-")
-    #expect(chart.number(chart.layers[0], at: 0) == "50")
-    let rows = try Self.stacks(Rect(Size(80, 13)), Theme(), cursor: Instant(microseconds: 5_000_000)).rows
+    chart.isSystemDefined = true
+    #expect(chart.lastColumnWithData(3) == 2 && chart.legendValue(chart.layers[0], at: 3) == "-")
+    #expect(chart.legendValue(chart.layers[0], at: 0) == "50")
+    let rows = try Self.drawStackedCharts(
+      Rect(Size(80, 13)), Theme(), cursor: Instant(microseconds: 5_000_000)
+    ).rows
     #expect(rows.contains { $0.contains("Work, per second  █ goodput 78  ▒ wasted 0  ░ turned away 0") })
   }
 }

@@ -10,12 +10,12 @@ import Testing
 
 /// The curve panel, which plots a metric against a setting with one point per run.
 @Suite struct CurvePanelTests {
-  private static func panel(_ play: Play) throws -> [String] {
-    play.drawn().part(try #require(play.layout[.curve])).rows
+  private static func panelRows(_ play: Play) throws -> [String] {
+    play.renderScreen().cropped(to: try #require(play.layout[.curve])).rows
   }
 
   /// Three runs of an online shop, with one, two and four web servers.
-  private static func shops(_ size: Size = Size(80, 24)) throws -> Play {
+  private static func shopRuns(_ size: Size = Size(80, 24)) throws -> Play {
     var play = try Play.free("web-tiers", seed: 26, size)
     for line in [
       "set rate 160", "set web 1", "set databases 1", "seek 3s", "bookmark one",
@@ -28,8 +28,8 @@ import Testing
 
   @Test(.long)
   func `each run is a labeled point, and larger values are plotted higher`() throws {
-    let play = try Self.shops()
-    let rows = try Self.panel(play)
+    let play = try Self.shopRuns()
+    let rows = try Self.panelRows(play)
     func row(_ name: String) throws -> Int {
       try #require(rows.firstIndex { $0.contains("\(name) ") }, "\(rows)")
     }
@@ -42,12 +42,12 @@ import Testing
 
   @Test(.long, arguments: [Size(40, 12), Size(100, 30), Size(200, 60)])
   func `all points are visible at every screen size`(_ size: Size) throws {
-    let rows = try Self.panel(Self.shops(size))
+    let rows = try Self.panelRows(Self.shopRuns(size))
     #expect(rows.joined().count { $0 == "●" } == 3, "\(rows)")
   }
 
   @Test(.long) func `the down arrow switches metrics, and a misspelled metric gets a suggestion`() throws {
-    var play = try Self.shops()
+    var play = try Self.shopRuns()
     _ = play.update(.down)
     #expect(play.status.hasPrefix("latency_p50 vs. web"), "\(play.status)")
     _ = play.run(line: "view curve web pagse")

@@ -17,7 +17,8 @@ import Testing
 
   @Test func `m selects the next message, and Enter delivers it`() throws {
     var play = try Self.scene()
-    #expect(play.world.flights.allSatisfy(\.isReady) && play.world.flights.count >= 3)
+    #expect(
+      play.world.inFlightMessages.allSatisfy(\.isAwaitingDelivery) && play.world.inFlightMessages.count >= 3)
     try SpaceTimeTests.press("m m m", &play)
     #expect(play.status.contains("is ready to deliver. Enter delivers"), "\(play.status)")
     try SpaceTimeTests.press("enter", &play)
@@ -31,8 +32,8 @@ import Testing
 
   @Test func `messages awaiting delivery are drawn at the receiver, counted and explained`() throws {
     var play = try Self.scene()
-    let text = Golden.text(play.drawn())
-    #expect(text.contains("0 in flight · \(play.world.flights.count) to deliver"), "\(text)")
+    let text = Golden.text(play.renderScreen())
+    #expect(text.contains("0 in flight · \(play.world.inFlightMessages.count) to deliver"), "\(text)")
     #expect(play.status.contains("At "))
     _ = play.run(line: "why")
     try SpaceTimeTests.press("m y", &play)
@@ -49,16 +50,18 @@ import Testing
     func promisedBallots(_ play: Play) -> [Value?] {
       play.world.nodes.suffix(3).map { $0.inspection?["ballot"] }
     }
-    #expect(Golden.text(play.drawn()).contains("1 p1>a1 a2 a3 prepare 1"), "\(Golden.text(play.drawn()))")
+    #expect(
+      Golden.text(play.renderScreen()).contains("1 p1>a1 a2 a3 prepare 1"),
+      "\(Golden.text(play.renderScreen()))")
     try SpaceTimeTests.press("1", &play)
     #expect(promisedBallots(play) == [.int(1), .int(1), .int(1)], "\(play.status)")
-    #expect(Golden.text(play.drawn()).contains("1 a1 a2 a3>p1 promise 1"))
+    #expect(Golden.text(play.renderScreen()).contains("1 a1 a2 a3>p1 promise 1"))
     try SpaceTimeTests.press("z", &play)
-    #expect(promisedBallots(play) == [.int(0), .int(0), .int(0)] && play.world.flights.count == 3)
+    #expect(promisedBallots(play) == [.int(0), .int(0), .int(0)] && play.world.inFlightMessages.count == 3)
     try SpaceTimeTests.press("ctrl-r", &play)
     #expect(promisedBallots(play) == [.int(1), .int(1), .int(1)], "\(play.status)")
     try SpaceTimeTests.press("enter", &play)
-    #expect(play.world.flights.map(\.name.kind) == ["accept", "accept", "accept"], "\(play.status)")
+    #expect(play.world.inFlightMessages.map(\.name.kind) == ["accept", "accept", "accept"], "\(play.status)")
   }
 
   @Test func `manual scheduling is offered in the settings picker and by completion`() throws {

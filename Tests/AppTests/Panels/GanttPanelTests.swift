@@ -20,7 +20,7 @@ import Testing
   }
 
   private static func rows(_ play: Play) throws -> [String] {
-    play.drawn().part(try #require(play.layout[.gantt])).rows
+    play.renderScreen().cropped(to: try #require(play.layout[.gantt])).rows
   }
 
   private static func row(of worker: String, in rows: [String]) throws -> String {

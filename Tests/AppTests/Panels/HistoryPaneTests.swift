@@ -31,7 +31,8 @@ import Wording
   private func draw(_ world: any World, _ checks: HistoryChecks, _ size: Size, _ theme: Theme) -> Canvas {
     var canvas = Canvas(size)
     HistoryPane(
-      world.history, roster: world.roster, now: world.now, verdict: checks.verdict, broken: checks.broken,
+      world.history, roster: world.roster, now: world.now, verdict: checks.verdict,
+      counterexample: checks.counterexample,
       theme: theme, isFocused: false
     ).draw(on: &canvas, in: Rect(size))
     return canvas
@@ -41,8 +42,8 @@ import Wording
     let session = try session(until: 6)
     let world = session.world
     var checks = HistoryChecks()
-    checks.follow(session)
-    try Golden.look(at: "history-broken", sizes: [Size(78, 12), Size(40, 9)]) {
+    checks.update(from: session)
+    try Golden.checkScene(named: "history-broken", sizes: [Size(78, 12), Size(40, 9)]) {
       draw(world, checks, $0, $1)
     }
   }
@@ -50,21 +51,21 @@ import Wording
   @Test func `seeking backward ignores operations that haven't happened yet`() throws {
     var session = try session(until: 6)
     var checks = HistoryChecks()
-    checks.follow(session)
+    checks.update(from: session)
     #expect(checks.verdict == "not linearizable")
     session.seek(to: Instant.zero + .seconds(4))
-    checks.follow(session)
+    checks.update(from: session)
     #expect(checks.verdict == "linearizable so far")
-    #expect(checks.broken == nil)
+    #expect(checks.counterexample == nil)
     session.seek(to: session.end)
-    checks.follow(session)
+    checks.update(from: session)
     #expect(checks.verdict == "not linearizable")
   }
 
   @Test func `after a step back, the incremental check matches a full check without rereading the history`()
     throws
   {
-    let watch = Watch()
+    let watch = WorldProbe()
     let system = WatchedWorld.entry(try Catalog.netsplit.entry(named: "heartbeat-failover"), watch)
     var play = Play.free(system)
     for number in 0..<24 {
@@ -77,17 +78,19 @@ import Wording
     var session = play.session
     var checks = HistoryChecks()
     func reads(_ body: () -> Void) -> Int {
-      let readsBefore = watch.reads
+      let readsBefore = watch.readCount
       body()
-      return watch.reads - readsBefore
+      return watch.readCount - readsBefore
     }
-    let initialReads = reads { checks.follow(session) }
+    let initialReads = reads { checks.update(from: session) }
     for steps in 1...8 {
       session.seek(to: play.session.end - .milliseconds(70 * steps))
-      let incrementalReads = reads { checks.follow(session) }
+      let incrementalReads = reads { checks.update(from: session) }
       var freshChecks = HistoryChecks()
-      freshChecks.follow(session)
-      #expect(checks.verdict == freshChecks.verdict && checks.broken?.stuck == freshChecks.broken?.stuck)
+      freshChecks.update(from: session)
+      #expect(
+        checks.verdict == freshChecks.verdict
+          && checks.counterexample?.culprit == freshChecks.counterexample?.culprit)
       #expect(
         incrementalReads * 3 < initialReads,
         "\(steps) steps back: \(incrementalReads) reads, vs. \(initialReads) at first")

@@ -27,7 +27,7 @@ import Testing
     play.overlay = .picker(Picker(title: "Nothing", rows: []))
     for key in [Key.down, .up, .character("j"), .character("0"), .character("1"), .enter] {
       _ = play.update(key)
-      #expect(play.drawn().rows.contains { $0.contains("Nothing") })
+      #expect(play.renderScreen().rows.contains { $0.contains("Nothing") })
     }
   }
 
@@ -35,6 +35,6 @@ import Testing
     var play = try Play.free("heartbeat-failover", Size(80, 230))
     for _ in 0..<220 { _ = play.run(line: "op west read cart") }
     for line in ["view matrix ops", "zoom"] { _ = play.run(line: line) }
-    #expect(play.drawn().rows.count { $0.contains("west") } >= 220)
+    #expect(play.renderScreen().rows.count { $0.contains("west") } >= 220)
   }
 }

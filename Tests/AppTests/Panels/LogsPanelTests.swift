@@ -50,7 +50,7 @@ import Testing
     return try #require(lesson, "\(problems.map(\.message))")
   }
 
-  private static func parted(_ size: Size, at time: String = "2s") throws -> Play {
+  private static func partitionedPlay(_ size: Size, at time: String = "2s") throws -> Play {
     let lesson = try lesson()
     var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
     play.size = size
@@ -60,11 +60,11 @@ import Testing
 
   /// Returns the part of the screen that the logs panel occupies.
   private static func panel(_ play: Play) throws -> Canvas {
-    play.drawn().part(try #require(play.layout[.logs]))
+    play.renderScreen().cropped(to: try #require(play.layout[.logs]))
   }
 
   @Test func `five logs fit side by side at 80x24, with each entry's term and contents`() throws {
-    let rows = try Self.panel(Self.parted(Size(80, 24))).rows
+    let rows = try Self.panel(Self.partitionedPlay(Size(80, 24))).rows
     for node in ["n1 LEAD T1", "n2 FOLL T1", "n3 FOLL T2", "n4 LEAD T2", "n5 FOLL T2"] {
       #expect(rows[1].contains(node), "\(rows)")
     }
@@ -76,7 +76,7 @@ import Testing
   }
 
   @Test func `committed entries are marked, and the partition is drawn between the columns`() throws {
-    let rows = try Self.panel(Self.parted(Size(80, 24))).rows
+    let rows = try Self.panel(Self.partitionedPlay(Size(80, 24))).rows
     let first = try #require(rows.first { $0.contains(" 1 ") })
     let second = try #require(rows.first { $0.contains("≠2") })
     #expect(first.count(of: "┃1:-") == 5, "\(rows)")
@@ -86,19 +86,19 @@ import Testing
   }
 
   @Test func `an entry has the color of its term`() throws {
-    let canvas = try Self.panel(Self.parted(Size(80, 24)))
+    let canvas = try Self.panel(Self.partitionedPlay(Size(80, 24)))
     let theme = Theme()
     let row = try #require(canvas.rows.firstIndex { $0.contains("≠2") })
     let text = canvas.rows[row].unicodeScalars.map(String.init)
     for term in [1, 2] {
       let column = try #require(text.indices.dropLast().first { text[$0] + text[$0 + 1] == "\(term):" })
-      #expect(canvas[Point(column, row)].style == theme.palette.identity(term))
+      #expect(canvas[Point(column, row)].style == theme.palette.identityColor(term))
     }
   }
 
   @Test(arguments: [Size(60, 20), Size(52, 16), Size(44, 12)])
   func `terms remain visible on a small screen`(_ size: Size) throws {
-    var play = try Self.parted(size)
+    var play = try Self.partitionedPlay(size)
     _ = play.run(line: "view logs")
     let rows = try Self.panel(play).rows
     let second = try #require(rows.first { $0.contains("≠2") })
@@ -117,7 +117,7 @@ import Testing
   }
 
   @Test func `a node's view shows only its own log`() throws {
-    var play = try Self.parted(Size(80, 24))
+    var play = try Self.partitionedPlay(Size(80, 24))
     _ = play.run(line: "node-view n1")
     let rows = try Self.panel(play).rows
     #expect(rows.contains { $0.count(of: "cart=book") == 1 } && !rows.contains { $0.contains("lamp") })
@@ -125,7 +125,7 @@ import Testing
   }
 
   @Test func `logs replace the cluster at 80x24, and appear below it on a larger screen`() throws {
-    var play = try Self.parted(Size(80, 24))
+    var play = try Self.partitionedPlay(Size(80, 24))
     #expect(play.layout[.diagram] == nil && play.layout[.logs] != nil)
     play.size = Size(100, 30)
     let cluster = try #require(play.layout[.diagram])
@@ -140,11 +140,11 @@ import Testing
   }
 
   @Test func `the partition editor temporarily replaces the logs with the cluster`() throws {
-    var play = try Self.parted(Size(80, 24), at: "500ms")
+    var play = try Self.partitionedPlay(Size(80, 24), at: "500ms")
     _ = play.update(.character("p"))
     #expect(play.layout[.diagram] != nil && play.layout[.logs] == nil)
     for key in [Key.character("1"), .enter] { _ = play.update(key) }
-    #expect(!play.world.sides.isEmpty && play.layout[.logs] != nil && play.layout[.diagram] == nil)
+    #expect(!play.world.partitionSides.isEmpty && play.layout[.logs] != nil && play.layout[.diagram] == nil)
   }
 
   @Test(.long) func `the newest entries are shown first, and the up arrow scrolls to older ones`() throws {

@@ -16,10 +16,10 @@ import Testing
     _ = play.run(line: "view matrix ops")
     #expect(play.workspace.focus == .matrix && play.layout[.diagram] == nil && play.status.hasPrefix("ops: "))
     let rect = try #require(play.layout[.matrix])
-    let rows = play.drawn().rows[rect.y..<rect.maxY]
+    let rows = play.renderScreen().rows[rect.y..<rect.maxY]
     #expect(rows.contains { $0.contains("Table ops") } && rows.contains { $0.contains("west") })
     _ = play.update(.right)
-    #expect(!play.drawn().rows.contains { $0.contains("Table ops") }, "right goes to the next table")
+    #expect(!play.renderScreen().rows.contains { $0.contains("Table ops") }, "right goes to the next table")
     _ = play.update(.escape)
     #expect(play.workspace.focus == .diagram && play.layout[.diagram] != nil && play.layout[.matrix] == nil)
   }

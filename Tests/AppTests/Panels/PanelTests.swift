@@ -11,7 +11,7 @@ import Testing
 /// The history, charts, events and runs panels, and the overlays that cover them.
 @Suite struct PanelTests {
   /// Returns a run with a stale read, followed 100 ms later by a harmless write from the same client.
-  private static func broken(_ size: Size) throws -> Play {
+  private static func staleReadRun(_ size: Size) throws -> Play {
     var play = try Play.free("heartbeat-failover", seed: 4, size)
     for line in [
       "seek 1s", "op west write cart 1", "seek 2s", "partition n1 west | n2 n3 east", "seek 4300ms",
@@ -22,7 +22,7 @@ import Testing
   }
 
   private static func history(_ play: Play) throws -> (canvas: Canvas, rect: Rect, rows: [String]) {
-    let canvas = play.drawn()
+    let canvas = play.renderScreen()
     let rect = try #require(play.layout[.history])
     let rows = canvas.rows[rect.y..<rect.maxY].map { row in
       String(String.UnicodeScalarView(row.unicodeScalars.dropFirst(rect.x).prefix(rect.width)))
@@ -33,7 +33,7 @@ import Testing
   @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
   func `a linearizability violation is listed first, and its bar and the verdict are red`(_ size: Size) throws
   {
-    let (canvas, rect, rows) = try Self.history(Self.broken(size))
+    let (canvas, rect, rows) = try Self.history(Self.staleReadRun(size))
     let operationRows = rows.filter { $0.contains("→") || $0.contains("ok ") }
     #expect(operationRows.first?.contains("!! east  read cart=1") == true, "\(rows)")
     let errorStyle = Theme().style(.bad)
@@ -48,14 +48,15 @@ import Testing
   }
 
   @Test func `arrow keys step through the operations, starting at the violation`() throws {
-    var play = try Self.broken(Size(100, 30))
+    var play = try Self.staleReadRun(Size(100, 30))
     let selection = play.selection
     _ = play.update(.down)
     #expect(play.status.hasPrefix("Read cart -> [1] by east started after write cart book"), "\(play.status)")
     var visitedOperations: [String] = []
     for _ in 0..<4 {
       _ = play.update(.down)
-      visitedOperations.append(play[HistoryPanel.self].operationUnderCursor(in: play.context)?.spoken ?? "")
+      visitedOperations.append(
+        play[HistoryPanel.self].operationUnderCursor(in: play.context)?.requestSummary ?? "")
       let rows = try Self.history(play).rows
       #expect(
         rows.contains { $0.contains("►") && $0.contains((visitedOperations.last ?? "?").prefix(9)) },
@@ -68,23 +69,23 @@ import Testing
   }
 
   @Test func `y explains how an operation ended, and Enter jumps there`() throws {
-    var play = try Self.broken(Size(100, 30))
+    var play = try Self.staleReadRun(Size(100, 30))
     for key in [Key.down, .down, .character("y")] { _ = play.update(key) }
     #expect(play.status.hasPrefix("west: write cart 1, sent at 1.000 s, ok from n1 at 1.002 s."))
     #expect(play.status.contains("arrived from n1"), "\(play.status)")
     _ = play.update(.enter)
     #expect(play.world.now == Instant(microseconds: 1_002_000), "\(play.world.now)")
-    play = try Self.broken(Size(100, 30))
+    play = try Self.staleReadRun(Size(100, 30))
     for key in [Key.down, .enter] { _ = play.update(key) }
     let read = try #require(play.world.history.last)
-    #expect(read.spoken == "read cart=1" && read.returned == play.world.now)
+    #expect(read.requestSummary == "read cart=1" && read.returned == play.world.now)
   }
 
   @Test func `a client's overlapping operations get separate rows`() {
     let roster = Roster(
       nodes: ["n1"], clients: [Client(name: "c", near: "n1"), Client(name: "d", near: "n1")])
     func operation(_ number: Int, _ client: Int, _ from: Int64, _ to: Int64?) -> Operation {
-      Scenes.write(number, client: client, node: 0, ["write", "x", "\(number)"], from: from, to: to, .ok)
+      Scenes.operation(number, client: client, node: 0, ["write", "x", "\(number)"], from: from, to: to, .ok)
     }
     let operations = [operation(0, 1, 0, 4000), operation(1, 2, 500, 900), operation(2, 1, 1000, 3000)]
     var canvas = Canvas(Size(60, 12))
@@ -105,9 +106,9 @@ import Testing
     let rect = try #require(play.layout[.chart])
     // Finish loading the data that didn't fit in one frame's time budget.
     while play.isLoadingPanels { play.refreshPanels() }
-    let before = play.drawn(theme)
+    let before = play.renderScreen(theme)
     for _ in 0..<6 { _ = play.update(.left) }
-    let after = play.drawn(theme)
+    let after = play.renderScreen(theme)
     let bars: Set<Unicode.Scalar> = ["█", "▒", "⣿", "⣶", "⣤", "⣀", "#", "&", "="]
     for y in rect.y..<rect.maxY {
       for x in rect.x..<rect.maxX where bars.contains(before[Point(x, y)].scalar) {
@@ -122,8 +123,8 @@ import Testing
     for line in ["seek 1s", "op west write cart 1", "op east write cart 2", "seek 1010ms", "view charts"] {
       _ = play.run(line: line)
     }
-    let count = play.world.flights.count
-    let rows = play.drawn().rows
+    let count = play.world.inFlightMessages.count
+    let rows = play.renderScreen().rows
     #expect(count > 0 && rows.contains { $0.contains(" \(count) in flight ") }, "\(count)")
     let chart = try #require(play.layout[.chart])
     let text = rows[chart.y..<chart.maxY].map { row in
@@ -160,7 +161,7 @@ import Testing
     var play = try Play.free("heartbeat-failover")
     for key in [Key.character("1"), .character("?")] { _ = play.update(key) }
     for scalar in "wipe".unicodeScalars { _ = play.update(.character(scalar)) }
-    let text = Golden.text(play.drawn())
+    let text = Golden.text(play.renderScreen())
     #expect(text.contains("Press Enter to run it, or type :crash n1 wipe"), "\(text)")
     _ = play.update(.enter)
     #expect(play.world.node(NodeID(0)).condition == .down)
@@ -193,7 +194,7 @@ import Testing
     _ = play.update(.character("?"))
     let headings = Help(.keys).rows(in: play).compactMap(\.heading)
     #expect(headings.count == Set(headings).count && headings.contains("Breaking things"), "\(headings)")
-    #expect(Golden.text(play.drawn()).contains("Selecting and moving"))
+    #expect(Golden.text(play.renderScreen()).contains("Selecting and moving"))
     var help = Help(.keys)
     help.filter = "crash"
     #expect(help.rows(in: play).allSatisfy { $0.heading == nil })
@@ -204,11 +205,11 @@ import Testing
     var play = try Play.free("heartbeat-failover", Size(140, 40))
     _ = play.run(line: "seek 1s")
     _ = play.update(try #require(Key(key)))
-    let canvas = play.drawn()
+    let canvas = play.renderScreen()
     let theme = Theme()
     let timeline = try #require(play.layout[.timeline])
     for x in timeline.x..<timeline.maxX {
-      #expect(canvas[Point(x, timeline.y)].style == theme.palette.behind)
+      #expect(canvas[Point(x, timeline.y)].style == theme.palette.dimmed)
     }
     let footer = try #require(canvas.rows.last)
     #expect(footer.contains("esc") && !footer.contains("crash"), "\(footer)")
@@ -216,12 +217,12 @@ import Testing
 
   @Test func `a prompt error appears in a box and leaves the rest of the timeline intact`() throws {
     var play = try Play.free("heartbeat-failover", Size(100, 30))
-    let before = play.drawn()
+    let before = play.renderScreen()
     let timeline = try #require(play.layout[.timeline])
     _ = play.update(.character(":"))
     for scalar in "crash n9".unicodeScalars { _ = play.update(.character(scalar)) }
     _ = play.update(.enter)
-    let canvas = play.drawn()
+    let canvas = play.renderScreen()
     let status = try #require(play.layout[.status])
     #expect(canvas.rows[status.y].hasPrefix(" :crash n9"))
     let pointerIndex = try #require(canvas.rows[status.y - 1].unicodeScalars.firstIndex(of: "▼"))
@@ -247,7 +248,7 @@ import Testing
     play.size = size
     _ = play.run(line: "seek 1s")
     let rect = try #require(play.layout[.events])
-    let rows = play.drawn().rows[rect.y..<rect.maxY]
+    let rows = play.renderScreen().rows[rect.y..<rect.maxY]
     let arrows = rows.filter { $0.contains("→") }
     #expect(!arrows.isEmpty)
     for row in arrows {
@@ -282,14 +283,14 @@ import Testing
       sizes.append(size)
     }
     #expect(groups.count == Set(groups).count)
-    #expect(Golden.text(play.drawn()).contains("Smallest plans are first"))
+    #expect(Golden.text(play.renderScreen()).contains("Smallest plans are first"))
   }
 
   @Test func `the runs table lists the selected run's commands and how the current run differs`() throws {
     var play = try CompareTests.scene(Size(100, 30))
     for line in ["compare off", "view runs"] { _ = play.run(line: line) }
     _ = play.update(.up)
-    let text = Golden.text(play.drawn())
+    let text = Golden.text(play.renderScreen())
     #expect(text.contains("alone: 5.000 s"), "\(text)")
     #expect(text.contains("Only in majority, the current run:"))
     #expect(text.contains("≠   0.000  set rule majority"), "\(text)")

@@ -73,14 +73,14 @@ import Wording
   }
 
   @Test func `the runs table matches its golden file`() throws {
-    try Golden.look(at: "runs") { try Self.scene($0).drawn($1) }
+    try Golden.checkScene(named: "runs") { try Self.scene($0).renderScreen($1) }
   }
 
   @Test func `bookmarked rows are fixed, and the current row follows the playhead`() throws {
     var play = try Self.scene(Size(80, 24))
     func rows() -> [[String]] {
       play[RunsPanel.self].pane(in: play.context, Theme()).rows.map {
-        [$0.name + ($0.isPresent ? "*" : "")] + $0.values.map(RunGrid.cell)
+        [$0.name + ($0.isCurrent ? "*" : "")] + $0.values.map(RunGrid.cell)
       }
     }
     #expect(rows() == [["calm", "2", "2 ms", "no"], ["mine*", "1", "2 ms", "yes"]])
@@ -96,7 +96,7 @@ import Wording
   @Test func `after a restart, the current run and each bookmark still have one row`() throws {
     var play = try Self.scene(Size(80, 24))
     func names() -> [String] {
-      play[RunsPanel.self].pane(in: play.context, Theme()).rows.map { $0.name + ($0.isPresent ? "*" : "") }
+      play[RunsPanel.self].pane(in: play.context, Theme()).rows.map { $0.name + ($0.isCurrent ? "*" : "") }
     }
     _ = play.run(line: "bookmark mine")
     _ = play.update(.character("0"))
@@ -118,9 +118,9 @@ import Wording
     var play = try Self.scene(Size(80, 24))
     let bookmark = try #require(play.session.bookmark(named: "calm"))
     var session = LessonRun.session(for: lesson)
-    session.keep(bookmark)
+    session.addBookmark(bookmark)
     var table = RunTable()
-    table.follow(session, columns: lesson.steps[0].layout?.columns ?? [])
+    table.update(from: session, columns: lesson.steps[0].layout?.columns ?? [])
     #expect(table.rows(of: session).first?.values == [.int(2), .time(.milliseconds(2)), .bool(false)])
     play = Play(LessonRun(lesson), session, step: "act")
     #expect(play[RunsPanel.self].pane(in: play.context, Theme()).rows.map(\.name) == ["calm", "mine"])
@@ -178,7 +178,7 @@ import Wording
       _ = play.run(line: line)
     }
     #expect(play.workspace.focus == .runs && play.layout[.diagram] == nil)
-    let rows = play.drawn().rows.joined(separator: "\n")
+    let rows = play.renderScreen().rows.joined(separator: "\n")
     #expect(rows.contains("one") && rows.contains("not ok"))
     _ = play.update(.escape)
     #expect(play.layout[.diagram] != nil && play.layout[.runs] == nil)
@@ -187,7 +187,7 @@ import Wording
   @Test func `a node's viewpoint hides the runs`() throws {
     var play = try Self.scene(Size(80, 24))
     _ = play.run(line: "node-view n1")
-    let rows = play.drawn().rows.joined(separator: "\n")
+    let rows = play.renderScreen().rows.joined(separator: "\n")
     #expect(rows.contains("A node can't see") && !rows.contains("calm"))
     #expect(play.workspace.describe([.runs], in: play.context).isEmpty)
   }
@@ -221,7 +221,7 @@ import Wording
   {
     var play = try Self.scene(Size(100, 30), panels: "space-time", show: "stamps: vector")
     #expect(play.workspace.stage == .spaceTime && play[SpaceTimePanel.self].stamps == .vector)
-    #expect(play.layout[.spaceTime] != nil && play.context.home == .spaceTime)
+    #expect(play.layout[.spaceTime] != nil && play.context.homePanel == .spaceTime)
     _ = play.run(line: "view cluster")
     _ = play.run(line: "set stamps none")
     _ = play.update(.enter)
@@ -230,14 +230,14 @@ import Wording
 
   @Test func `a table that is too wide truncates text first, then drops columns`() throws {
     let rows = [
-      RunTable.Row(name: "one", values: [.text("a long story"), .int(12_345)], isPresent: false),
-      RunTable.Row(name: "two", values: [.text("short"), .none], isPresent: true),
+      RunTable.Row(name: "one", values: [.text("a long story"), .int(12_345)], isCurrent: false),
+      RunTable.Row(name: "two", values: [.text("short"), .none], isCurrent: true),
     ]
     let grids = [40, 22, 17, 4].map { RunGrid(columns: ["told", "count"], rows: rows, width: $0) }
     #expect(grids[0].line(of: nil) == "run  told          count")
     #expect(grids[0].line(of: 0) == "one  a long story  12345")
     #expect(grids[1].line(of: 0) == "one  a long st…  12345")
-    #expect(grids[2].shown == 1 && grids[3].shown == 0)
+    #expect(grids[2].visibleCount == 1 && grids[3].visibleCount == 0)
     #expect(grids[3].line(of: 1) == "two")
   }
 
@@ -251,24 +251,24 @@ import Wording
 }
 
 /// Where the layout puts the runs table.
-@Suite struct RunsPlaceTests {
+@Suite struct RunsLayoutTests {
   @Test(arguments: [CardSize.small, .chip])
   func `the table goes next to a short cluster only if the cards don't shrink to chips`(
     _ narrowCardSize: CardSize
   ) {
     let layout = ScreenLayout(
-      Size(80, 24), open: [.lesson, .runs], named: [.runs],
+      Size(80, 24), open: [.lesson, .runs], lessonPanels: [.runs],
       preferredSizes: [.runs: PreferredSize(size: Size(32, 5), minimumWidth: 22)],
-      cards: { $0.width < 78 ? narrowCardSize : .small })
+      cardSize: { $0.width < 78 ? narrowCardSize : .small })
     #expect((layout[.runs] == nil) == (narrowCardSize == .chip))
     #expect(layout[.diagram]?.width == (narrowCardSize == .chip ? 80 : 48))
   }
 
   @Test func `the table shrinks to its minimum width to leave space for narrow cards`() {
     let layout = ScreenLayout(
-      Size(80, 24), open: [.lesson, .runs], named: [.runs],
+      Size(80, 24), open: [.lesson, .runs], lessonPanels: [.runs],
       preferredSizes: [.runs: PreferredSize(size: Size(32, 5), minimumWidth: 28)],
-      cards: { $0.width > 55 ? .small : $0.width > 50 ? .narrow : .chip })
+      cardSize: { $0.width > 55 ? .small : $0.width > 50 ? .narrow : .chip })
     #expect(layout[.runs]?.width == 28 && layout[.diagram]?.width == 52)
   }
 
@@ -280,8 +280,8 @@ import Wording
     let play = try moment.play(try TextScenes.lesson(moment.path), size)
     let area = try #require(play.layout[.diagram])
     #expect(play.layout[.runs] != nil)
-    let members = Members(shape: play.world.schema.description.shape, play.roster)
+    let members = Topology(shape: play.world.schema.description.shape, play.roster)
     #expect(Arrangement(members, in: area.inset(by: 1)).size < .chip)
-    #expect(play.drawn().rows.contains { $0.contains("wrong") && $0.contains("found") })
+    #expect(play.renderScreen().rows.contains { $0.contains("wrong") && $0.contains("found") })
   }
 }

@@ -26,7 +26,7 @@ import Wording
     return play
   }
 
-  static func parted(_ nodes: Int, _ size: Size) throws -> Play {
+  static func partitionedRun(_ nodes: Int, _ size: Size) throws -> Play {
     try play(
       "heartbeat-failover", nodes: nodes, size, ["seek 1s", "partition n1 n2 | rest", "seek +1405ms"])
   }
@@ -34,12 +34,12 @@ import Wording
   /// Returns the scale that maps events to cells in the diagram on the screen.
   static func scale(_ play: Play) throws -> TimeScale {
     let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
-    return pane.scale(in: pane.places(in: try #require(play.layout[.spaceTime])).diagram)
+    return pane.scale(in: pane.areas(in: try #require(play.layout[.spaceTime])).diagram)
   }
 
   static func rows(_ play: Play, _ theme: Theme = Theme()) throws -> [String] {
     let rect = try #require(play.layout[.spaceTime])
-    return play.drawn(theme).part(rect.inset(by: 1)).rows
+    return play.renderScreen(theme).cropped(to: rect.inset(by: 1)).rows
   }
 
   @Test(.long, arguments: [3, 5, 9], ScreenTests.sizes)
@@ -47,16 +47,16 @@ import Wording
     _ nodes: Int, _ size: Size
   ) throws {
     for isRotated in [false, true] {
-      var play = try Self.parted(nodes, size)
+      var play = try Self.partitionedRun(nodes, size)
       if isRotated { _ = play.run(line: "view space-time turned") }
       let scale = try Self.scale(play)
-      let canvas = play.drawn()
+      let canvas = play.renderScreen()
       var losses = 0
-      for x in scale.room.x..<scale.room.maxX {
-        for y in scale.room.y..<scale.room.maxY where canvas[Point(x, y)].scalar == "×" {
+      for x in scale.area.x..<scale.area.maxX {
+        for y in scale.area.y..<scale.area.maxY where canvas[Point(x, y)].scalar == "×" {
           losses += 1
-          let isOnLine = scale.isOnLine(Point(x, y))
-          #expect(!isOnLine || scale.step == 1, "\(size) \(nodes) nodes\n\(Golden.text(canvas))")
+          let isOnLine = scale.isOnLane(Point(x, y))
+          #expect(!isOnLine || scale.laneSpacing == 1, "\(size) \(nodes) nodes\n\(Golden.text(canvas))")
         }
       }
       #expect(losses > 0, "\(size) \(nodes) nodes, rotated \(isRotated)\n\(Golden.text(canvas))")
@@ -64,7 +64,7 @@ import Wording
   }
 
   @Test func `simultaneous losses show their count, message and cause`() throws {
-    let text = try Self.rows(try Self.parted(5, Size(140, 40))).joined(separator: "\n")
+    let text = try Self.rows(try Self.partitionedRun(5, Size(140, 40))).joined(separator: "\n")
     #expect(text.contains("×3") && text.contains(#/heartbeat#\d+(:| lost:) partition/#), "\(text)")
   }
 
@@ -72,7 +72,7 @@ import Wording
   func `a message's fate is always labeled with its name`(_ size: Size) throws {
     var play = try SpaceTimeTests.scene(size)
     try SpaceTimeTests.press("t", &play)
-    let rows = try Self.rows(play) + Self.rows(try Self.parted(5, size))
+    let rows = try Self.rows(play) + Self.rows(try Self.partitionedRun(5, size))
     for row in rows {
       for match in row.matches(of: #/\b(dropped|partition|held|doubled|clogged|waits|blocked)\b/#) {
         let before = row[..<match.range.lowerBound]
@@ -88,39 +88,40 @@ import Wording
     _ = play.run(line: "seek 300ms")
     try SpaceTimeTests.press("t left left", &play)
     let event = try #require(play[SpaceTimePanel.self].selected)
-    #expect(try Self.scale(play).shows(event.time))
+    #expect(try Self.scale(play).contains(event.time))
     for line in ["seek end", "step back", "step", "seek 1s"] {
       _ = play.run(line: line)
-      #expect(try Self.scale(play).shows(play.world.now), "\(line)")
+      #expect(try Self.scale(play).contains(play.world.now), "\(line)")
       let text = try Self.rows(play).joined(separator: "\n")
-      #expect(text.contains("now \(clock(play.world.now))"), "\(line)\n\(text)")
+      #expect(text.contains("now \(timestampText(play.world.now))"), "\(line)\n\(text)")
     }
     // The event stays selected, and an arrow key scrolls back to it.
     #expect(play[SpaceTimePanel.self].selected == event)
     try SpaceTimeTests.press("left", &play)
     let earlierEvent = try #require(play[SpaceTimePanel.self].selected)
-    #expect(try Self.scale(play).shows(earlierEvent.time) && earlierEvent.time <= event.time)
+    #expect(try Self.scale(play).contains(earlierEvent.time) && earlierEvent.time <= event.time)
     let text = try Self.rows(play).joined(separator: "\n")
     #expect(text.contains("now 1.000 ►"), "an arrow points to the offscreen playhead\n\(text)")
   }
 
   /// Checks each cell's causality symbol against the run's vector clocks, skipping cells whose events would
   /// need different symbols. Returns the symbols that were checked.
-  private static func checkSigns(
+  private static func checkSymbols(
     _ pane: SpaceTimePane, _ rect: Rect, _ comment: Comment
   ) throws -> Set<Character> {
-    var stamps = VectorStamps(endpoints: pane.world.roster.count)
-    let vectors = (0..<pane.world.traceCount).map { stamps.stamp(pane.world.traceEvent($0)) }
-    let selectedEvent = try #require(pane.chosen)
+    var stamps = VectorTimestamper(endpoints: pane.world.roster.count)
+    let vectors = (0..<pane.world.traceCount).map { stamps.timestamp(for: pane.world.traceEvent($0)) }
+    let selectedEvent = try #require(pane.selectedEvent)
     let selectedVector = try #require(vectors[selectedEvent.index])
-    let scale = pane.scale(in: pane.places(in: rect).diagram)
-    #expect(!scale.shows(selectedEvent.time), "this test needs the selected event to be offscreen")
+    let scale = pane.scale(in: pane.areas(in: rect).diagram)
+    #expect(!scale.contains(selectedEvent.time), "this test needs the selected event to be offscreen")
     var canvas = Canvas(Size(rect.maxX, rect.maxY))
     pane.draw(on: &canvas, in: rect)
     var cells: [Point: [TraceEvent]] = [:]
     for index in 0..<pane.world.traceCount {
       let event = pane.world.traceEvent(index)
-      guard event.isCounted, scale.shows(event.time), let lane = event.node.flatMap(scale.lane) else {
+      guard event.ticksLogicalClock, scale.contains(event.time), let lane = event.node.flatMap(scale.lane)
+      else {
         continue
       }
       cells[scale.cell(event.time, lane), default: []].append(event)
@@ -133,7 +134,7 @@ import Wording
       if vector[selectedNode.index] >= selectedVector[selectedNode.index] { return "►" }
       return selectedVector[node.index] >= vector[node.index] ? "■" : "○"
     }
-    for (point, events) in cells where point.x < scale.place(pane.world.now) {
+    for (point, events) in cells where point.x < scale.timePosition(pane.world.now) {
       let symbols = try Set(events.map(symbol))
       guard let expected = symbols.first, symbols.count == 1 else { continue }
       checkedSymbols.insert(expected)
@@ -153,7 +154,7 @@ import Wording
   ) throws {
     for (system, end) in [("gossip-trio", 20_000), ("heartbeat-failover", 4_000)] {
       var play = try Self.play(system, nodes: 3, size, ["seek \(end)ms"])
-      let events = (0..<play.world.traceCount).map { play.world.traceEvent($0) }.filter(\.isCounted)
+      let events = (0..<play.world.traceCount).map { play.world.traceEvent($0) }.filter(\.ticksLogicalClock)
       let rect = Rect(x: 1, y: 1, width: size.width, height: 16)
       var checkedSymbols: Set<Character> = []
       for event in events.prefix(8) {
@@ -161,14 +162,14 @@ import Wording
         play.change(SpaceTimePanel.self) { $0.select(event, in: $1) }
         _ = play.run(line: "seek \(end)ms")
         let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
-        checkedSymbols.formUnion(try Self.checkSigns(pane, rect, "\(system), \(event) on the left"))
+        checkedSymbols.formUnion(try Self.checkSymbols(pane, rect, "\(system), \(event) on the left"))
       }
       for event in events.suffix(8) {
         // Scroll the diagram to the start of the run.
         var pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
         pane.selected = event.index
-        pane.wish.anchor = .zero
-        checkedSymbols.formUnion(try Self.checkSigns(pane, rect, "\(system), \(event) on the right"))
+        pane.scaleOptions.anchor = .zero
+        checkedSymbols.formUnion(try Self.checkSymbols(pane, rect, "\(system), \(event) on the right"))
       }
       #expect(checkedSymbols.isSuperset(of: ["►", "■"]), "\(system) \(checkedSymbols)")
     }
@@ -182,10 +183,10 @@ import Wording
       play[SpaceTimePanel.self].selected = nil
       try SpaceTimeTests.press("left left", &play)
       let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
-      let event = try #require(pane.chosen)
-      let area = pane.places(in: rect).diagram
+      let event = try #require(pane.selectedEvent)
+      let area = pane.areas(in: rect).diagram
       let scale = pane.scale(in: area)
-      #expect(scale.step == 2, "this test needs closely spaced lines")
+      #expect(scale.laneSpacing == 2, "this test needs closely spaced lines")
       var canvas = Canvas(Size(80, 8))
       pane.draw(on: &canvas, in: rect)
       let point = scale.cell(event.time, try #require(event.node.flatMap(scale.lane)))
@@ -212,7 +213,8 @@ import Wording
     let scale = try Self.scale(play)
     let picks = play[SpaceTimePanel.self].causality.picks
     #expect(
-      scale.place(picks[0].time) == scale.place(picks[1].time), "this test needs both picks in one column")
+      scale.timePosition(picks[0].time) == scale.timePosition(picks[1].time),
+      "this test needs both picks in one column")
   }
 
   @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
@@ -221,9 +223,9 @@ import Wording
       let play = try Self.play(system, nodes: 3, size, ["seek 30s"])
       let scale = try Self.scale(play)
       guard !scale.isVertical else { continue }
-      let margin = scale.room.maxX - 1 - scale.place(play.world.now)
+      let margin = scale.area.maxX - 1 - scale.timePosition(play.world.now)
       #expect(
-        margin >= 1 && margin <= scale.room.width / 5, "\(system) \(size): \(margin) of \(scale.room.width)")
+        margin >= 1 && margin <= scale.area.width / 5, "\(system) \(size): \(margin) of \(scale.area.width)")
     }
   }
 
@@ -231,30 +233,30 @@ import Wording
     var play = try SpaceTimeTests.scene(Size(100, 30))
     #expect(CommandTable.binding(for: .character(")"), in: nil)?.refusal(in: play) == .needsSpaceTime)
     try SpaceTimeTests.press("t", &play)
-    let defaultScale = try Self.scale(play).perCell
+    let defaultScale = try Self.scale(play).microsecondsPerCell
     try SpaceTimeTests.press(")", &play)
-    let finerScale = try Self.scale(play).perCell
+    let finerScale = try Self.scale(play).microsecondsPerCell
     #expect(finerScale < defaultScale && finerScale * 3 > defaultScale && play.status.contains("per column"))
     try SpaceTimeTests.press("( (", &play)
-    #expect(try Self.scale(play).perCell > defaultScale)
+    #expect(try Self.scale(play).microsecondsPerCell > defaultScale)
     for _ in 0..<40 { try SpaceTimeTests.press("(", &play) }
-    _ = play.drawn()
+    _ = play.renderScreen()
     for _ in 0..<80 { try SpaceTimeTests.press(")", &play) }
-    #expect(try Self.scale(play).perCell >= 1)
+    #expect(try Self.scale(play).microsecondsPerCell >= 1)
     _ = play.run(line: "scale usual")
-    #expect(try Self.scale(play).perCell == defaultScale)
+    #expect(try Self.scale(play).microsecondsPerCell == defaultScale)
   }
 
   @Test func `events use the color of their node's epoch, as the cluster does`() throws {
     let play = try Self.play(
       "heartbeat-failover", nodes: 3, Size(140, 40), ["seek 1s", "isolate n1", "seek +3s"])
     let scale = try Self.scale(play)
-    let canvas = play.drawn()
+    let canvas = play.renderScreen()
     let scene = Scene(play.world)
     var colors: Set<Style> = []
     for (lane, id) in scale.lanes.enumerated() where !play.roster.isClient(id) {
-      let style = Theme().palette.identity(scene.identity(id))
-      let dots = (scale.room.x..<scale.room.maxX).map { canvas[Point($0, scale.line(lane))] }
+      let style = Theme().palette.identityColor(scene.colorIndex(of: id))
+      let dots = (scale.area.x..<scale.area.maxX).map { canvas[Point($0, scale.lanePosition(lane))] }
         .filter { $0.scalar == "●" }
       #expect(!dots.isEmpty && dots.allSatisfy { $0.style == style })
       colors.insert(style)
@@ -266,11 +268,12 @@ import Wording
     let rotatedPlay = try Self.play(
       "ping-stream", nodes: 2, Size(140, 40), ["view space-time turned", "seek 500ms"])
     let scale = try Self.scale(rotatedPlay)
-    #expect(scale.isVertical && scale.line(1) - scale.line(0) >= scale.room.width / 2)
+    #expect(scale.isVertical && scale.lanePosition(1) - scale.lanePosition(0) >= scale.area.width / 2)
     let play = try Self.play("heartbeat-failover", nodes: 3, Size(140, 40), ["seek 500ms"])
     let horizontalScale = try Self.scale(play)
     #expect(
-      horizontalScale.line(1) - horizontalScale.line(0) > horizontalScale.line(4) - horizontalScale.line(3))
+      horizontalScale.lanePosition(1) - horizontalScale.lanePosition(0) > horizontalScale.lanePosition(4)
+        - horizontalScale.lanePosition(3))
   }
 
   @Test func `a node's viewpoint shows the messages that it sent and received`() throws {
@@ -278,12 +281,12 @@ import Wording
     let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
     let scale = try Self.scale(play)
     let ownEvents = (0..<play.world.traceCount).map { play.world.traceEvent($0) }
-      .filter { $0.node == NodeID(0) && scale.shows($0.time) }
+      .filter { $0.node == NodeID(0) && scale.contains($0.time) }
     let text = try Self.rows(play).joined(separator: "\n")
     #expect(pane.viewpoint == NodeID(0))
     for kind in [TraceView.Kind.send, .receive] {
       let names = ownEvents.filter { $0.kind == kind }.compactMap(\.message)
-      #expect(names.contains { text.contains($0.numbered) }, "\(kind)\n\(text)")
+      #expect(names.contains { text.contains($0.kindAndNumber) }, "\(kind)\n\(text)")
     }
     _ = play.run(line: "node-view off")
   }
@@ -314,12 +317,12 @@ import Wording
       _ = play.update(.enter)
     }
     #expect(play.lesson?.step.id == step)
-    let questionEvents = play[SpaceTimePanel.self].pane(in: play.context, Theme()).asked
+    let questionEvents = play[SpaceTimePanel.self].pane(in: play.context, Theme()).lessonEvents
     let names = try #require(play.lesson?.layout.events)
     #expect(!names.isEmpty && questionEvents.compactMap { $0 }.count == names.count)
     let scale = try Self.scale(play)
-    let canvas = play.drawn()
-    #expect(!scale.isVertical && scale.shows(play.world.now))
+    let canvas = play.renderScreen()
+    #expect(!scale.isVertical && scale.contains(play.world.now))
     for (index, event) in questionEvents.enumerated() {
       let event = try #require(event)
       let letter = Unicode.Scalar(97 + UInt8(index))
@@ -327,13 +330,13 @@ import Wording
       let point = scale.cell(event.time, try #require(scale.lane(of: node)))
       // Letters that share a cell are drawn side by side.
       let isMarked = (-2...2).contains { canvas[Point(point.x + $0, point.y)].scalar == letter }
-      #expect(scale.shows(event.time) && isMarked, "\(names[index].text)\n\(Golden.text(canvas))")
+      #expect(scale.contains(event.time) && isMarked, "\(names[index].text)\n\(Golden.text(canvas))")
     }
   }
 }
 
 /// The timeline's markers, fault intervals and branches.
-@Suite struct TapeTests {
+@Suite struct TimelineMarkerTests {
   @Test func `each action has a marker, and repairs look different from faults`() throws {
     var play = try Play.free("replicated-kv", Size(200, 60))
     var expected = ""
@@ -348,10 +351,10 @@ import Wording
     }
     _ = play.run(line: "seek +300ms")
     let timeline = TimelinePanel.pane(in: play.context, Theme(), in: Rect(play.size), isFocused: false)
-    let symbols = timeline.marks.filter { $0.sign != .violation }.map { Character($0.sign.scalar) }
+    let symbols = timeline.markers.filter { $0.kind != .violation }.map { Character($0.kind.symbol) }
     #expect(String(symbols) == expected)
     let rect = try #require(play.layout[.timeline])
-    let text = play.drawn().part(rect.inset(by: 1)).rows.joined()
+    let text = play.renderScreen().cropped(to: rect.inset(by: 1)).rows.joined()
     for symbol in expected { #expect(text.contains(symbol), "\(symbol) is not in \(text)") }
   }
 
@@ -362,16 +365,16 @@ import Wording
       "partition n1 | n2 n3", "seek 12s", "crash n1", "seek 15s", "heal", "seek 20s",
     ] { _ = play.run(line: line) }
     let intervals = TimelinePanel.pane(in: play.context, Theme(), in: Rect(play.size), isFocused: false)
-      .spells
+      .faultSpans
     #expect(intervals.map(\.label) == ["n3 down", "n2 frozen", "partition", "n1 down"])
     #expect(
       intervals.map { $0.end.map { ($0 - .zero).inMicroseconds / 1_000_000 } } == [4, 7, 15, nil])
     let rect = try #require(play.layout[.timeline])
-    let row = play.drawn().part(rect.inset(by: 1)).rows[0]
+    let row = play.renderScreen().cropped(to: rect.inset(by: 1)).rows[0]
     for label in ["n3 down", "n2 frozen", "partition", "n1 down"] { #expect(row.contains(label), "\(row)") }
     _ = play.run(line: "node-view n2")
     #expect(
-      TimelinePanel.pane(in: play.context, Theme(), in: Rect(play.size), isFocused: false).spells.isEmpty,
+      TimelinePanel.pane(in: play.context, Theme(), in: Rect(play.size), isFocused: false).faultSpans.isEmpty,
       "a single node can't know about these faults")
   }
 
@@ -381,10 +384,10 @@ import Wording
       _ = play.run(line: line)
     }
     let rect = try #require(play.layout[.timeline])
-    let rows = play.drawn().part(rect.inset(by: 1)).rows
+    let rows = play.renderScreen().cropped(to: rect.inset(by: 1)).rows
     #expect(rows.contains { $0.contains("└") && $0.contains("main ") }, "\(rows)")
     #expect(rows.contains { $0.contains("└") && $0.contains("main/2") }, "\(rows)")
     let smallPlay = try Play.free("heartbeat-failover", Size(80, 24))
-    _ = smallPlay.drawn()
+    _ = smallPlay.renderScreen()
   }
 }

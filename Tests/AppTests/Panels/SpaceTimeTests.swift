@@ -41,10 +41,10 @@ import Workloads
     ("space-time-turned", "t 1 v"),
   ])
   func `space-time matches its golden file`(_ name: String, _ keys: String) throws {
-    try Golden.look(at: name) { size, theme in
+    try Golden.checkScene(named: name) { size, theme in
       var play = try Self.scene(size)
       try Self.press(keys, &play)
-      return play.drawn(theme)
+      return play.renderScreen(theme)
     }
   }
 
@@ -56,7 +56,7 @@ import Workloads
     let event = try #require(play[SpaceTimePanel.self].selected)
     let stamp = try #require(play[SpaceTimePanel.self].pane(in: play.context, Theme()).stamp(event))
     #expect(stamp.hasPrefix("[") && play.status.contains("vector \(stamp)"), "\(play.status)")
-    #expect(Golden.text(play.drawn()).contains(stamp))
+    #expect(Golden.text(play.renderScreen()).contains(stamp))
     _ = play.run(line: "set stamps none")
     #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).stamp(event) == nil)
   }
@@ -69,7 +69,7 @@ import Workloads
       let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
       for node in play.world.nodes {
         let lastEvent = (0..<play.world.traceCount).reversed().lazy.map { play.world.traceEvent($0) }
-          .first { $0.isCounted && $0.node == node.id }
+          .first { $0.ticksLogicalClock && $0.node == node.id }
         guard let lastEvent else { continue }
         #expect(
           pane.stamp(lastEvent) == "[\(node.vector.map(String.init).joined(separator: " "))]", "\(node.name)")
@@ -86,12 +86,12 @@ import Workloads
   private static func isStamped(_ number: Int, at node: Int, _ play: Play) throws -> Bool {
     let inside = try #require(play.layout[.spaceTime]).inset(by: 1)
     let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
-    let canvas = play.drawn()
+    let canvas = play.renderScreen()
     let scale = pane.scale(
       in: Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height))
     let events = (0..<play.world.traceCount).map { play.world.traceEvent($0) }
     let event = try #require(
-      events.last { $0.isCounted && $0.node == NodeID(node) && $0.lamport == number })
+      events.last { $0.ticksLogicalClock && $0.node == NodeID(node) && $0.lamport == number })
     let point = scale.cell(event.time, try #require(scale.lane(of: NodeID(node))))
     return [-1, 1].contains { rowOffset in
       let y = point.y + rowOffset
@@ -116,7 +116,9 @@ import Workloads
       let play = try moment.play(lesson, size)
       for (number, node) in timestamps {
         let isVisible = try Self.isStamped(number, at: node, play)
-        #expect(isVisible, "\(number) at \(node)\n\(Golden.text(play.drawn()))\(moment.way(to: lesson))")
+        #expect(
+          isVisible,
+          "\(number) at \(node)\n\(Golden.text(play.renderScreen()))\(moment.instructions(for: lesson))")
       }
     }
   }
@@ -125,9 +127,9 @@ import Workloads
     // A label that doesn't fit in one orientation fits in the other.
     var play = try Self.scene(Size(140, 40))
     try Self.press("t", &play)
-    var text = Golden.text(play.drawn())
+    var text = Golden.text(play.renderScreen())
     _ = play.run(line: "view space-time turned")
-    text += Golden.text(play.drawn())
+    text += Golden.text(play.renderScreen())
     for word in ["dropped", "held", "doubled", "down", "frozen", "now 0.425", "/column"] {
       #expect(text.contains(word), "\(word) is not in\n\(text)")
     }
@@ -138,7 +140,7 @@ import Workloads
     let entry =
       try Catalog.netsplit[name] ?? #require(name == "raft-shaped" ? Workload.raftShaped.system : nil)
     let description = entry.schema.description
-    var world = entry.make(
+    var world = entry.makeWorld(
       Setup(seed: 3, roster: Roster(nodes: description.nodes, clients: description.clients)))
     var stamps: [(event: TraceEvent, vector: [Int])] = []
     var vectors = world.nodes.map(\.vector)
@@ -150,14 +152,14 @@ import Workloads
         try? world.apply(
           .call(NodeID(description.nodes.count + step % description.clients.count), words), by: .learner)
       }
-      if let message = world.flights.last, step % 25 == 3 {
+      if let message = world.inFlightMessages.last, step % 25 == 3 {
         try? world.apply(.fault(step % 2 == 0 ? .duplicate(message.name) : .drop(message.name)), by: .learner)
       }
       guard world.step() else { break }
       let newVectors = world.nodes.map(\.vector)
       for (index, vector) in newVectors.enumerated() where vector != vectors[index] {
         let events = (0..<world.traceCount).reversed().lazy.map { world.traceEvent($0) }
-        let lastEvent = try #require(events.first { $0.isCounted && $0.node == NodeID(index) })
+        let lastEvent = try #require(events.first { $0.ticksLogicalClock && $0.node == NodeID(index) })
         #expect(vector.count == newVectors.count)
         stamps.append((lastEvent, vector))
       }
@@ -205,7 +207,7 @@ import Workloads
       first.index, second.index)
     for order in CausalOrder.allCases {
       var byKey = play
-      try Self.press("\(order.number)", &byKey)
+      try Self.press("\(order.shortcutDigit)", &byKey)
       #expect(byKey.status.hasPrefix(order == correctOrder ? "Right: " : "No: "), "\(byKey.status)")
       #expect(
         byKey[SpaceTimePanel.self].causality.awaitsAnswer == (order != correctOrder),
@@ -221,7 +223,7 @@ import Workloads
   }
 
   /// Opens a lesson whose goal is to label two pairs of events correctly.
-  private static func labelling(_ size: Size) throws -> Play {
+  private static func labelingLesson(_ size: Size) throws -> Play {
     let text = """
       ---
       id: order
@@ -261,15 +263,15 @@ import Workloads
   }
 
   @Test func `labels entered by key count toward a goal, and their feedback stays visible`() throws {
-    var play = try Self.labelling(Size(100, 30))
+    var play = try Self.labelingLesson(Size(100, 30))
     try Self.press("t 1 right left enter left enter", &play)
     #expect(play[SpaceTimePanel.self].causality.awaitsAnswer, "\(play.status)")
     try Self.press("1", &play)
     #expect(play.status.hasPrefix("No: A is after B"))
-    #expect(play.lesson?.evidence.claims.map(\.isRight) == [false])
+    #expect(play.lesson?.learnerState.claims.map(\.isCorrect) == [false])
     _ = play.run(line: "label after")
     #expect(play.status.hasPrefix("Right: A is after B"))
-    #expect(play.lesson?.evidence.claims.map(\.isRight) == [true])
+    #expect(play.lesson?.learnerState.claims.map(\.isCorrect) == [true])
     #expect(play.lesson?.stage == .open)
     try Self.press("escape enter", &play)
     let first = try #require(play[SpaceTimePanel.self].causality.picks.first.flatMap(play.world.name))
@@ -277,13 +279,13 @@ import Workloads
     try Self.press("left left enter 2", &play)
     #expect(play.status.hasPrefix("Right: "))
     #expect(play.status.hasSuffix("Goal reached. Press Enter to continue."))
-    #expect(play.lesson?.stage == .done && play.lesson?.evidence.verbs.contains("label") == true)
+    #expect(play.lesson?.stage == .done && play.lesson?.learnerState.commandNames.contains("label") == true)
     try Self.press("enter", &play)
     #expect(play.lesson?.isFinished == true, "Enter advances the lesson: \(play.status)")
   }
 
   @Test func `events can be labeled by name without the diagram`() throws {
-    var play = try Self.labelling(Size(100, 30))
+    var play = try Self.labelingLesson(Size(100, 30))
     for (line, expectedStatus) in [
       ("label before", "Pick two events first (t, arrows, Enter), or name them: label n1 3 n2 5 before."),
       ("label n1 2 n9 1 before", "No node or client is named \"n9\"; did you mean \"n1\"?"),
@@ -293,7 +295,9 @@ import Workloads
       _ = play.run(line: line)
       #expect(play.status == expectedStatus)
     }
-    #expect(play.lesson?.evidence.claims == [] && play.lesson?.evidence.verbs.contains("label") == false)
+    #expect(
+      play.lesson?.learnerState.claims == []
+        && play.lesson?.learnerState.commandNames.contains("label") == false)
     _ = play.run(line: "node-view n1")
     _ = play.run(line: "label n1 2 n2 2 before")
     #expect(play.status == "n2 is hidden in this node's view. Press V to switch.")
@@ -302,29 +306,29 @@ import Workloads
     #expect(play.status.hasPrefix("No: A and B are concurrent: no chain of messages"), "\(play.status)")
     _ = play.run(line: "label n1 3 n2 2 before")
     _ = play.run(line: "label n1 2 n1 3 before")
-    #expect(play.lesson?.evidence.claims.map(\.isRight) == [false, true, true])
+    #expect(play.lesson?.learnerState.claims.map(\.isCorrect) == [false, true, true])
     #expect(play.lesson?.stage == .done)
   }
 
   @Test func `an event from an abandoned future isn't shown as selected`() throws {
     var play = try Self.scene(Size(100, 30))
     try Self.press("t 1 up enter", &play)
-    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).chosen != nil)
+    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).selectedEvent != nil)
     _ = play.run(line: "seek 100ms")
     #expect(
-      play[SpaceTimePanel.self].pane(in: play.context, Theme()).chosen == nil
+      play[SpaceTimePanel.self].pane(in: play.context, Theme()).selectedEvent == nil
         && play[SpaceTimePanel.self].pane(in: play.context, Theme()).picks.isEmpty)
     _ = play.run(line: "crash n1")
     _ = play.run(line: "seek 425ms")
-    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).chosen == nil)
+    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).selectedEvent == nil)
     try Self.press("left", &play)
-    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).chosen != nil)
+    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).selectedEvent != nil)
   }
 
   @Test func `a node's viewpoint shows only that node's events`() throws {
     var play = try Self.scene(Size(140, 40))
     try Self.press("t 3 V", &play)
-    let canvas = play.drawn()
+    let canvas = play.renderScreen()
     let rect = try #require(play.layout[.spaceTime])
     let text = canvas.rows[rect.y..<rect.maxY].joined(separator: "\n")
     #expect(text.contains("what n3 saw") && !text.contains("dropped") && !text.contains("down"))
@@ -374,7 +378,7 @@ import Workloads
       for _ in 0..<400 {
         state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
         try Self.press(keys[Int(state >> 33) % keys.count], &play)
-        if state >> 40 & 7 == 0 { _ = play.drawn() }
+        if state >> 40 & 7 == 0 { _ = play.renderScreen() }
       }
     }
   }
@@ -382,7 +386,7 @@ import Workloads
   @Test(.long) func `a frame of a long run reads a bounded number of events`() throws {
     let description = Workload.raftShaped.system.schema.description
     var world = Workload.raftShaped.system
-      .make(Setup(seed: 1, roster: Roster(nodes: description.nodes, clients: description.clients)))
+      .makeWorld(Setup(seed: 1, roster: Roster(nodes: description.nodes, clients: description.clients)))
     for _ in 0..<40_000 {
       guard world.step() else { break }
     }
@@ -404,9 +408,9 @@ import Workloads
     let world = try Self.scene(Size(80, 24)).world
     for index in 0..<world.traceCount {
       let event = world.traceEvent(index)
-      let line = world.traceLine(index)
+      let line = world.traceView(index)
       #expect(event.kind == line.kind && event.time == line.time && event.lamport == line.lamport)
-      #expect(event.node == line.node && event.other == line.other && event.message == line.message)
+      #expect(event.node == line.node && event.peer == line.peer && event.message == line.message)
     }
   }
 }

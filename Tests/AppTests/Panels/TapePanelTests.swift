@@ -11,11 +11,11 @@ import Testing
 /// The panels that draw a system's tables as logs and as bar charts.
 @Suite struct TapePanelTests {
   private static func panel(_ play: Play, _ id: PanelID) throws -> [String] {
-    play.drawn().part(try #require(play.layout[id])).rows
+    play.renderScreen().cropped(to: try #require(play.layout[id])).rows
   }
 
   /// Returns a Raft run in the log view, after west has written the values 1 to `count`, 300 ms apart.
-  private static func written(_ count: Int, _ size: Size = Size(80, 24)) throws -> Play {
+  private static func raftRun(_ count: Int, _ size: Size = Size(80, 24)) throws -> Play {
     var play = try Play.free("raft", seed: 21, size)
     _ = play.run(line: "seek 1s")
     for number in 1...count {
@@ -26,7 +26,7 @@ import Testing
   }
 
   @Test func `each log is a row, with a marker at its commit index`() throws {
-    let rows = try Self.panel(Self.written(2), .tape)
+    let rows = try Self.panel(Self.raftRun(2), .tape)
     for node in ["n1", "n2", "n3", "n4", "n5"] {
       let index = try #require(rows.firstIndex { $0.contains(" \(node) ") }, "\(rows)")
       #expect(rows[index].contains("1:cart=1") && rows[index].contains("1:cart=2"), "\(rows)")
@@ -38,7 +38,7 @@ import Testing
   func `a long log shows its end and an overflow arrow, and scrolls left to its start`(
     _ size: Size
   ) throws {
-    var play = try Self.written(40, size)
+    var play = try Self.raftRun(40, size)
     let end = try Self.panel(play, .tape)
     #expect(
       end.contains { $0.contains("cart=40") || $0.contains("1:40") } && end[0].contains("of 41"), "\(end)")
@@ -72,7 +72,7 @@ import Testing
   }
 
   @Test func `v switches from logs to bars, and an unknown table gets a suggestion`() throws {
-    var play = try Self.written(1)
+    var play = try Self.raftRun(1)
     _ = play.update(.character("v"))
     #expect(play.workspace.stage == .barChart)
     _ = play.run(line: "view bars nodse")

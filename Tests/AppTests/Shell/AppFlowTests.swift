@@ -23,18 +23,18 @@ import Testing
 
     private static let course = shelf(.netsplit)
 
-    private static func shelf(_ systems: Catalog) -> LessonShelf {
+    private static func shelf(_ systems: Catalog) -> LessonLibrary {
       let root = projectRoot.path
-      return LessonShelf(
-        LessonPlaces(folder: root + "/lessons", environment: [:], workingFolder: root), systems: systems,
+      return LessonLibrary(
+        LessonSearchPaths(folder: root + "/lessons", environment: [:], workingFolder: root), systems: systems,
         panels: PanelInfo.lessonNames)
     }
 
-    var files: PersonalFiles { PersonalFiles(environment: ["HOME": folder, "XDG_STATE_HOME": folder]) }
+    var files: UserFiles { UserFiles(environment: ["HOME": folder, "XDG_STATE_HOME": folder]) }
   }
 
   /// Commands to type at the prompt, including some invalid ones.
-  private static let lines = [
+  private static let commands = [
     "crash n1", "op user read greeting", "op west write cart book", "seek 2s", "seek -1s", "seek end",
     "node-view n2", "node-view off", "bookmark a", "replay a as b with set rule majority", "compare a b",
     "compare off", "chaos 1",
@@ -51,7 +51,7 @@ import Testing
 
   /// Generates at least `count` random inputs: mostly bound keys, mixed with typed commands, pastes, mouse
   /// events and resizes to arbitrary sizes.
-  static func keys(_ count: Int, _ random: inout Splitmix) -> [Key] {
+  static func randomKeys(count: Int, using random: inout Splitmix) -> [Key] {
     let boundKeys = CommandTable.bindings.flatMap(\.keys).filter {
       $0 != .control("c") && $0 != .control("z")
     }
@@ -60,7 +60,7 @@ import Testing
     while keys.count < count {
       switch random.next(40) {
       case 0, 1:
-        let line = ":" + lines[random.next(lines.count)]
+        let line = ":" + commands[random.next(commands.count)]
         keys += line.unicodeScalars.map(Key.init(typed:)) + [.enter]
       case 2:
         size = sizes[random.next(sizes.count)]
@@ -72,7 +72,9 @@ import Testing
         let point = Point(random.next(size.width + 2), random.next(size.height + 2))
         keys.append(.mouse(Mouse(Mouse.Action.allCases[random.next(5)], point)))
       case 9...16: keys.append(.character(Unicode.Scalar(UInt8(ascii: "1") + UInt8(random.next(9)))))
-      case 17: keys.append(.paste(":\(lines[random.next(lines.count)])\n\(lines[random.next(lines.count)])"))
+      case 17:
+        keys.append(
+          .paste(":\(commands[random.next(commands.count)])\n\(commands[random.next(commands.count)])"))
       case 18...21: keys.append(.enter)
       default: keys.append(boundKeys[random.next(boundKeys.count)])
       }
@@ -91,7 +93,7 @@ import Testing
     var app = home.app()
     var random = Splitmix(seed)
     var size = Size(80, 24)
-    for (index, key) in Self.keys(2000, &random).enumerated() {
+    for (index, key) in Self.randomKeys(count: 2000, using: &random).enumerated() {
       if case .resize(let newSize) = key {
         size = newSize
         app.resize(to: size)
@@ -112,9 +114,9 @@ import Testing
         "seed \(seed), key \(index): \(key)")
     }
     app.close()
-    let entries = home.files.entries()
+    let entries = home.files.listRecordings()
     #expect(!entries.isEmpty)
-    for entry in entries { try Self.playBack(entry) }
+    for entry in entries { try Self.checkReplay(entry) }
     #expect(home.app().menu.rows.count >= 3)
   }
 
@@ -123,7 +125,7 @@ import Testing
   }
 
   /// Checks a recording's digests, then opens it as `netsplit replay` does and presses some keys.
-  private static func playBack(_ entry: PersonalFiles.Entry) throws {
+  private static func checkReplay(_ entry: UserFiles.RecordingEntry) throws {
     let text = try String(contentsOfFile: entry.path, encoding: .utf8)
     let result = try RecordingText.read(text, systems: .netsplit)
     #expect(result.warnings == [])
@@ -149,8 +151,8 @@ import Testing
         .enter, .resize(Size(100, 30)), nil, .enter, .control("l"), .character(":"), .control("l"),
         .control("z"), .escape, nil, .character("q"), nil, .character("q"),
       ])
-    #expect(EventLoop.run(&app, on: &terminal, longestWait: .seconds(600)) == nil)
-    #expect(terminal.repaints == 2 && terminal.suspensions == 1)
+    #expect(EventLoop.run(&app, on: &terminal, maxWait: .seconds(600)) == nil)
+    #expect(terminal.repaintCount == 2 && terminal.suspendCount == 1)
     #expect(terminal.frames.last?.size == Size(100, 30))
   }
 
@@ -165,8 +167,8 @@ import Testing
     var app = home.app()
     // The first lesson starts playing by itself, so open the second.
     var terminal = MemoryTerminal(Size(80, 24), input: [.down, .enter])
-    #expect(EventLoop.run(&app, on: &terminal, longestWait: .seconds(600)) == 1)
-    #expect(terminal.limits.allSatisfy { $0 == nil || $0 == .zero })
+    #expect(EventLoop.run(&app, on: &terminal, maxWait: .seconds(600)) == 1)
+    #expect(terminal.timeouts.allSatisfy { $0 == nil || $0 == .zero })
   }
 
   @Test func `an unfinished lesson resumes, and a finished one starts over`() throws {
@@ -178,7 +180,7 @@ import Testing
     var relaunchedApp = home.app()
     try relaunchedApp.open(lesson: "what-is-a-distributed-system")
     let play = try #require(relaunchedApp.play)
-    #expect(play.lesson?.step.id == "see" && play.lesson?.answer(to: "p1")?.sure == 3)
+    #expect(play.lesson?.step.id == "see" && play.lesson?.answer(to: "p1")?.confidence == 3)
     for _ in 0..<20 {
       for key in [Key.character("1"), .character("1"), .enter, .enter, .enter]
       where !Self.isFinished(relaunchedApp) {

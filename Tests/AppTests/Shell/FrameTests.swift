@@ -20,7 +20,7 @@ import Testing
     var random = Splitmix(seed)
     app.resize(to: size)
     try app.open(system: "heartbeat-failover", seed: seed)
-    for key in AppFlowTests.keys(300, &random) {
+    for key in AppFlowTests.randomKeys(count: 300, using: &random) {
       _ = app.update(key)
       for _ in 0..<random.next(8) {
         app.tick(.milliseconds(33))
@@ -57,9 +57,9 @@ import Testing
     var app = home.app()
     try app.open(system: "heartbeat-failover")
     var terminal = MemoryTerminal(Self.size, input: [.character("c")])
-    _ = EventLoop.run(&app, on: &terminal, longestWait: .seconds(600))
+    _ = EventLoop.run(&app, on: &terminal, maxWait: .seconds(600))
     #expect(terminal.frames.count == 2, "one frame at the start and one after the key")
     // The loop either blocks until the next key or polls for more input. It never sets a timer.
-    #expect(terminal.limits.allSatisfy { $0 == nil || $0 == .zero })
+    #expect(terminal.timeouts.allSatisfy { $0 == nil || $0 == .zero })
   }
 }

@@ -10,10 +10,10 @@ import Testing
   typealias Home = AppFlowTests.Home
 
   private static func app(_ home: Home, done: [String]) -> App {
-    var progress = Progress()
+    var progress = CourseProgress()
     for id in done { progress.finish(id) }
     _ = home.files.prepare()
-    _ = home.files.progressFile.apply([.merge(progress)], known: Progress())
+    _ = home.files.progressFile.apply([.merge(progress)], fallingBackTo: CourseProgress())
     var app = home.app()
     app.resize(to: Size(80, 24))
     return app
@@ -25,7 +25,7 @@ import Testing
     let home = Home()
     var app = Self.app(home, done: ["what-is-a-distributed-system"])
     Self.press([.home, .character("r")], &app)
-    #expect(app.menu.card?.id == "what-is-a-distributed-system")
+    #expect(app.menu.card?.lessonID == "what-is-a-distributed-system")
     try Golden.check(Golden.text(app.frame(Size(80, 24))), "card-80x24.txt")
     try Golden.check(Golden.text(app.frame(Size(140, 40))), "card-140x40.txt")
     _ = app.frame(Size(80, 24))
@@ -68,7 +68,7 @@ import Testing
       Self.press([.home] + Array(repeating: .down, count: index), &app)
     }
     Self.press([.character("r"), .pageDown], &app)
-    #expect(app.menu.card?.id == "split-brain")
+    #expect(app.menu.card?.lessonID == "split-brain")
     for width in stride(from: 0, through: 120, by: 7) {
       for height in stride(from: 0, through: 40, by: 3) {
         app.resize(to: Size(width, height))
@@ -80,7 +80,7 @@ import Testing
   @Test func `plain mode prints the card once the lesson is finished`() throws {
     let learner = try PlainLessonTests.learner(Home(), "what-is-a-distributed-system", step: "parts")
     #expect(learner.type("card") == ["Finish the lesson to see its reference card."])
-    #expect(learner.takeLesson())
+    #expect(learner.completeLesson())
     let output = learner.type("card")
     #expect(output.contains("Questions") && output.contains("  100ms op user read greeting"), "\(output)")
   }

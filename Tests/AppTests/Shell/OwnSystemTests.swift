@@ -24,7 +24,7 @@ import Testing
   private func screen(_ app: inout App) -> String { app.frame(Size(80, 24)).rows.joined(separator: "\n") }
 
   /// Opens the first design round of the chat scenario, with two servers and a load balancer.
-  private func chat() throws -> App {
+  private func openChatDesign() throws -> App {
     var app = home.app()
     try app.open(lesson: FinalReview.lastLesson, step: "brief")
     press("right enter right down right", &app)
@@ -37,7 +37,7 @@ import Testing
 
   @Test(.long)
   func `arrow keys add components, only those are drawn, and time doesn't advance`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     let screen = screen(&app)
     #expect(
       screen.contains("web2") && !screen.contains("web3") && screen.contains("cost 7, budget 13"), "\(screen)"
@@ -47,7 +47,7 @@ import Testing
   }
 
   @Test(.long) func `a design carries over between rounds, and there are only three`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     for nextStep in ["design-2", "design-3", "trade-off"] {
       playRound(&app)
       #expect(app.play?.lesson?.step.id == nextStep)
@@ -56,7 +56,7 @@ import Testing
   }
 
   @Test(.long) func `going back to a skipped test keeps that round's design and bet`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     for line in ["set bet nothing", "next", "next", "next"] { run(line, &app) }
     try #require(app.play?.lesson?.step.id == "design-2")
     for line in ["set servers 3", "previous"] { run(line, &app) }
@@ -65,14 +65,14 @@ import Testing
   }
 
   @Test(.long) func `the test plays to the end without pausing, even after the last user arrives`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     for line in ["set bet nothing", "next", "seek 115s", "play"] { run(line, &app) }
     for _ in 0..<200 { app.tick(.milliseconds(33)) }
     #expect(app.play?.lesson?.stage == .done)
   }
 
   @Test(.long) func `Enter starts the test, and a second Enter runs it to its end`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     for line in ["set bet nothing", "next"] { run(line, &app) }
     press("enter", &app)
     #expect(app.play?.player.isPlaying == true)
@@ -82,7 +82,7 @@ import Testing
   }
 
   @Test(.long) func `a design survives reopening the lesson`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     app.close()
     app = home.app()
     try app.open(lesson: FinalReview.lastLesson)
@@ -90,7 +90,7 @@ import Testing
   }
 
   @Test(.long) func `a shared recording replays the same run with the learner's note`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     press("down right down right", &app)
     playRound(&app)
     #expect(app.play?.lesson?.step.id == "trade-off")
@@ -100,10 +100,10 @@ import Testing
     run("note \(note)", &app)
     let goals = try #require(app.play?.lesson?.goalCount(stretch: false))
     #expect(app.play?.lesson?.stage == .done && goals.reached == goals.total)
-    let path = home.files.recordings + "/given"
+    let path = home.files.recordingsPath + "/given"
     let digest = app.play?.world.digest
     run("save-run \(path)", &app)
-    let recording = try home.files.read(path, systems: app.shelf.systems).recording
+    let recording = try home.files.readRecording(path, systems: app.shelf.systems).recording
     app.replay(try #require(recording.runs.last), of: recording)
     #expect(app.play?.status == "Note: \(note)")
     run("seek end", &app)
@@ -111,18 +111,18 @@ import Testing
   }
 
   @Test(.long) func `the course ends with twelve questions, whose confidence rating can be changed`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     press("down right down right", &app)
     playRound(&app)
-    _ = try ending(&app)
+    _ = try skipToEnd(&app)
     press("enter 2 right right right left", &app)
-    #expect(app.review?.asked.count == 12 && app.review?.picked == 2 && app.review?.sure == 2)
+    #expect(app.review?.items.count == 12 && app.review?.selectedOption == 2 && app.review?.confidence == 2)
     press("q", &app)
     #expect(app.menu.rows.contains { $0.item == .finalReview })
   }
 
   /// Skips to the last page and returns its view.
-  private func ending(_ app: inout App) throws -> LessonView {
+  private func skipToEnd(_ app: inout App) throws -> LessonView {
     for _ in 0..<60 where app.play?.lesson?.isFinished == false {
       run(app.play?.lesson?.isQuestionOpen == true ? "answer 1 sure 1" : "next", &app)
     }
@@ -130,7 +130,7 @@ import Testing
     return LessonView(try #require(play.lesson), session: play.session)
   }
 
-  private var state: Lessons.Progress.State {
+  private var savedState: Lessons.CourseProgress.State {
     home.files.progressFile.read().progress.state(of: FinalReview.lastLesson)
   }
 
@@ -138,44 +138,44 @@ import Testing
     var app = home.app()
     try app.open(lesson: FinalReview.lastLesson, step: "design-1")
     playRound(&app)
-    let view = try ending(&app)
-    #expect(view.isFailed && state == .at(step: "brief"))
+    let view = try skipToEnd(&app)
+    #expect(view.isFailed && savedState == .inProgress(step: "brief"))
     #expect(
-      view.tally.prefix(4).map { $0.contains("missed") } == [true, false, true, false], "\(view.tally)")
+      view.results.prefix(4).map { $0.contains("missed") } == [true, false, true, false], "\(view.results)")
     let screen = screen(&app)
     #expect(
       screen.contains("Not passed") && screen.contains("retry") && !screen.contains("done"), "\(screen)")
   }
 
   @Test(.long) func `a good design that was never tested to the end doesn't pass`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     press("down right down right", &app)
     for line in ["set bet nothing", "next", "seek 20s", "next", "next"] { run(line, &app) }
     #expect(app.play?.lesson?.step.id == "design-2")
-    let view = try ending(&app)
-    #expect(view.isFailed && view.tally.first?.contains("Not tested") == true && state != .done)
+    let view = try skipToEnd(&app)
+    #expect(view.isFailed && view.results.first?.contains("Not tested") == true && savedState != .done)
   }
 
   @Test(.long) func `a design that meets its SLOs passes, even after a break`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     press("down right down right", &app)
     playRound(&app)
     app.close()
     app = home.app()
     try app.open(lesson: FinalReview.lastLesson)
-    let view = try ending(&app)
-    #expect(!view.isFailed && state == .done)
-    #expect(view.tally.count == 4 && view.tally.allSatisfy { $0.contains("met") }, "\(view.tally)")
+    let view = try skipToEnd(&app)
+    #expect(!view.isFailed && savedState == .done)
+    #expect(view.results.count == 4 && view.results.allSatisfy { $0.contains("met") }, "\(view.results)")
   }
 
   @Test(.long) func `the test has crashes even if the design turned them off`() throws {
-    var app = try chat()
+    var app = try openChatDesign()
     for line in ["set crashes off", "set bet nothing", "next"] { run(line, &app) }
     #expect(app.play?.lesson?.step.id == "test-1" && app.play?.world.global("crashes") == .bool(true))
   }
 
   @Test func `the progress card lists completed lessons, dates and hints`() throws {
-    let progress = try Progress(
+    let progress = try CourseProgress(
       parsing: """
         netsplit progress 4
         done what-is-a-distributed-system

@@ -11,7 +11,7 @@ import Testing
 @Suite struct ReviewTests {
   /// A progress file with overdue questions from two lessons, most urgent last, and one from a deleted
   /// lesson.
-  static let kept = """
+  static let savedProgress = """
     netsplit progress 2
     done what-is-a-distributed-system
     at split-brain rule
@@ -23,10 +23,10 @@ import Testing
 
     """
 
-  static func home(_ text: String = kept) throws -> AppFlowTests.Home {
+  static func home(_ text: String = savedProgress) throws -> AppFlowTests.Home {
     let home = AppFlowTests.Home()
     #expect(home.files.prepare())
-    try text.write(toFile: home.files.progress, atomically: false, encoding: .utf8)
+    try text.write(toFile: home.files.progressPath, atomically: false, encoding: .utf8)
     return home
   }
 
@@ -39,15 +39,15 @@ import Testing
   }
 
   /// Returns the 1-based number of the current question's correct option.
-  static func right(_ app: App) throws -> Int {
+  static func correctOptionNumber(_ app: App) throws -> Int {
     let options = try #require(review(in: app)?.question?.options)
-    return try #require(options.firstIndex { $0.isRight }) + 1
+    return try #require(options.firstIndex { $0.isCorrect }) + 1
   }
 
   @Test func `the menu offers due questions but keeps the next lesson selected`() throws {
     let app = try Self.home().app()
     #expect(app.menu.rows[0].item == .review && app.menu.rows[0].view.title == "Review (3 due)")
-    #expect(app.menu.rows[app.menu.selected].item == .lesson(id: "unreliable-networks"))
+    #expect(app.menu.rows[app.menu.selectedIndex].item == .lesson(id: "unreliable-networks"))
     #expect(app.menu.view.keys.contains { $0.key == "v" })
     let freshApp = AppFlowTests.Home().app()
     #expect(!freshApp.menu.rows.contains { $0.item == .review })
@@ -58,26 +58,26 @@ import Testing
     let home = try Self.home()
     var app = home.app()
     try Self.press("v", &app)
-    let questions = try #require(Self.review(in: app)).asked
+    let questions = try #require(Self.review(in: app)).items
     #expect(
       questions.map(\.lesson) == [
         "what-is-a-distributed-system", "split-brain", "what-is-a-distributed-system",
       ])
     #expect(questions.map(\.variant.question.id) == ["why", "why", "q-know"])
     for index in 0..<3 {
-      let correctOption = try Self.right(app)
+      let correctOption = try Self.correctOptionNumber(app)
       let option = index == 1 ? correctOption % 3 + 1 : correctOption
       try Self.press("\(option) right right right enter", &app)
       #expect(Self.review(in: app)?.isScored == true)
       // Enter scrolls through long feedback before it moves on.
       for _ in 0..<9 where Self.review(in: app)?.isScored == true { try Self.press("enter", &app) }
     }
-    #expect(Self.review(in: app)?.isOver == true)
+    #expect(Self.review(in: app)?.isFinished == true)
     #expect(Self.review(in: app)?.view.prose.first?.hasPrefix("2 of 3 answers correct.") == true)
     let progress = home.files.progressFile.read().progress
     let reviews = progress.answers.suffix(3)
     #expect(reviews.allSatisfy { $0.occasion?.kind == .review && $0.occasion?.day == home.files.today })
-    #expect(reviews.map(\.isRight) == [true, false, true] && reviews.map(\.sure) == [3, 3, 3])
+    #expect(reviews.map(\.isCorrect) == [true, false, true] && reviews.map(\.confidence) == [3, 3, 3])
     // Saved answers use the option numbers from the lesson.
     #expect(reviews.first?.option == 2 && reviews.last?.option == 3)
     try Self.press("enter", &app)
@@ -95,7 +95,7 @@ import Testing
       try Self.press("v", &app)
       for key in ["1", "esc 2", "esc 3", "up", "up", "down", "down", "down"] {
         try Self.press(key, &app)
-        let option = try #require(Self.review(in: app)?.picked)
+        let option = try #require(Self.review(in: app)?.selectedOption)
         let rows = app.frame(size).rows
         #expect(rows.contains { $0.contains("►\(option)") }, "\(size), \(key): \(rows)")
       }
@@ -111,23 +111,24 @@ import Testing
     try Self.press("9", &app)
     #expect(Self.review(in: app)?.status == "There are 3 options here.")
     try Self.press("down down up", &app)
-    #expect(Self.review(in: app)?.picked == 1)
+    #expect(Self.review(in: app)?.selectedOption == 1)
     #expect(Self.review(in: app)?.status == "Press Enter to submit your answer.")
     try Self.press("esc", &app)
-    #expect(Self.review(in: app)?.picked == nil)
+    #expect(Self.review(in: app)?.selectedOption == nil)
     try Self.press("2 right esc 1 3 right right right left", &app)
-    #expect(Self.review(in: app)?.picked == 3 && Self.review(in: app)?.sure == 2)
+    #expect(Self.review(in: app)?.selectedOption == 3 && Self.review(in: app)?.confidence == 2)
     try Self.press("q", &app)
     #expect(Self.review(in: app) == nil && app.menu.rows[0].view.title == "Review (3 due)")
   }
 
   @Test func `a question that was removed from its lesson is skipped`() throws {
     let text =
-      Self.kept + "answer what-is-a-distributed-system other 1 sure 3 wrong check day 9000 finished 0\n"
+      Self.savedProgress
+      + "answer what-is-a-distributed-system other 1 sure 3 wrong check day 9000 finished 0\n"
     let home = try Self.home(text)
     var app = home.app()
     try Self.press("v", &app)
-    #expect(Self.review(in: app)?.asked.count == 3)
+    #expect(Self.review(in: app)?.items.count == 3)
   }
 
   @Test func `answers in a version 1 file come up for review only if they answered a check`() throws {
@@ -144,7 +145,7 @@ import Testing
       let home = try Self.home()
       var baseApp = home.app()
       try Self.press("v", &baseApp)
-      for size in ViewSweepTests.tiny + ViewSweepTests.edges {
+      for size in ViewSweepTests.tinySizes + ViewSweepTests.boundarySizes {
         var app = baseApp
         app.resize(to: size)
         try Self.press(keys, &app)
@@ -183,7 +184,7 @@ import Testing
       if Self.review(in: app) == nil { _ = app.update(.character("v")) }
       // Nothing is due anymore, so start over with the original progress.
       if Self.review(in: app) == nil {
-        try Self.kept.write(toFile: home.files.progress, atomically: false, encoding: .utf8)
+        try Self.savedProgress.write(toFile: home.files.progressPath, atomically: false, encoding: .utf8)
         app = home.app()
         answeredCount = 0
         continue
@@ -231,7 +232,7 @@ import Testing
     #expect(text.contains("then how sure you are (1 to 3)"))
     #expect(output.allSatisfy { $0.count <= PlainText.comfortableWidth || $0.hasPrefix("> ") })
     let reviews = home.files.progressFile.read().progress.answers.suffix(3)
-    #expect(reviews.map(\.sure) == [3, 2, 1] && reviews.allSatisfy { $0.occasion?.kind == .review })
+    #expect(reviews.map(\.confidence) == [3, 2, 1] && reviews.allSatisfy { $0.occasion?.kind == .review })
   }
 
   @Test func `quitting partway keeps the answers given so far`() throws {

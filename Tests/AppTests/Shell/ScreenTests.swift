@@ -9,7 +9,7 @@ import Testing
 
   @Test(arguments: ["election", "failover", "lane"])
   func `a full screen matches its golden file`(_ name: String) throws {
-    let screen = try #require(Screen.all[name])
-    try Golden.look(at: name) { screen.draw($0, $1) }
+    let screen = try #require(ScreenFixture.all[name])
+    try Golden.checkScene(named: name) { screen.draw($0, $1) }
   }
 }

@@ -30,7 +30,7 @@ import Testing
   @Test func `saved progress reads back, and leaves no temporary files`() throws {
     let folder = try Folder()
     #expect(folder.file.read().progress.isEmpty && folder.names == [])
-    let outcome = folder.file.apply([.finish("a")], known: .init())
+    let outcome = folder.file.apply([.finish("a")], fallingBackTo: .init())
     #expect(outcome.isWritten && outcome.problem == nil)
     #expect(folder.file.read().progress == outcome.progress)
     #expect(folder.text == "netsplit progress 2\ndone a\n" && folder.names == ["progress"])
@@ -43,11 +43,11 @@ import Testing
     var first = firstFile.read().progress
     var second = secondFile.read().progress
     for step in 1...20 {
-      first = firstFile.apply([.reach(step: "s\(step)", lesson: "a")], known: first).progress
-      second = secondFile.apply([.finish("b\(step)")], known: second).progress
+      first = firstFile.apply([.reach(step: "s\(step)", lesson: "a")], fallingBackTo: first).progress
+      second = secondFile.apply([.finish("b\(step)")], fallingBackTo: second).progress
     }
-    first = firstFile.apply([.finish("a")], known: first).progress
-    #expect(first.lessons.count == 21 && first.lessons.allSatisfy { first.state(of: $0) == .done })
+    first = firstFile.apply([.finish("a")], fallingBackTo: first).progress
+    #expect(first.lessonIDs.count == 21 && first.lessonIDs.allSatisfy { first.state(of: $0) == .done })
     #expect(folder.file.read().progress == first)
   }
 
@@ -57,14 +57,15 @@ import Testing
     await withTaskGroup(of: Void.self) { group in
       for writer in 1...8 {
         group.addTask {
-          var progress = Lessons.Progress()
+          var progress = Lessons.CourseProgress()
           for lesson in 1...10 {
-            progress = ProgressFile(path).apply([.finish("l\(writer)-\(lesson)")], known: progress).progress
+            progress =
+              ProgressFile(path).apply([.finish("l\(writer)-\(lesson)")], fallingBackTo: progress).progress
           }
         }
       }
     }
-    #expect(folder.file.read().progress.lessons.count == 80 && folder.names == ["progress"])
+    #expect(folder.file.read().progress.lessonIDs.count == 80 && folder.names == ["progress"])
   }
 
   @Test(arguments: [
@@ -80,9 +81,9 @@ import Testing
     #expect(problem.hasSuffix("it was saved as \(folder.path)/progress.kept-1."))
     // If the file is corrupted while the app is running, the in-memory progress takes its place.
     try folder.write(text)
-    var progressInMemory = Lessons.Progress()
+    var progressInMemory = Lessons.CourseProgress()
     progressInMemory.finish("b")
-    let writeOutcome = folder.file.apply([.finish("c")], known: progressInMemory)
+    let writeOutcome = folder.file.apply([.finish("c")], fallingBackTo: progressInMemory)
     #expect(writeOutcome.isWritten && writeOutcome.problem != nil)
     #expect(folder.names == ["progress", "progress.kept-1", "progress.kept-2"])
     #expect(folder.text == "netsplit progress 2\ndone b\ndone c\n")
@@ -93,18 +94,18 @@ import Testing
 
   @Test func `a stale process doesn't restore progress that was reset`() throws {
     let folder = try Folder()
-    let staleProgress = folder.file.apply([.finish("a")], known: .init()).progress
+    let staleProgress = folder.file.apply([.finish("a")], fallingBackTo: .init()).progress
     _ = folder.file.reset()
-    #expect(folder.file.apply([.finish("b")], known: staleProgress).progress.lessons == ["b"])
+    #expect(folder.file.apply([.finish("b")], fallingBackTo: staleProgress).progress.lessonIDs == ["b"])
   }
 
   @Test func `a reset makes a backup, and erases one lesson or all of them`() throws {
     let folder = try Folder()
     #expect(folder.file.reset().backupPath == nil && folder.names == [])
-    _ = folder.file.apply([.finish("a"), .finish("b")], known: .init())
+    _ = folder.file.apply([.finish("a"), .finish("b")], fallingBackTo: .init())
     let originalText = folder.text
     let (outcome, backupPath) = folder.file.reset(lesson: "a")
-    #expect(outcome.progress.lessons == ["b"] && backupPath == folder.file.path + ".kept-1")
+    #expect(outcome.progress.lessonIDs == ["b"] && backupPath == folder.file.path + ".kept-1")
     #expect(folder.text == "netsplit progress 2\ndone b\n")
     #expect(try String(contentsOfFile: folder.file.path + ".kept-1", encoding: .utf8) == originalText)
     #expect(folder.file.reset().backupPath == folder.file.path + ".kept-2")
@@ -116,28 +117,28 @@ import Testing
     let target = folder.path + "/elsewhere"
     try "netsplit progress 2\ndone a\n".write(toFile: target, atomically: false, encoding: .utf8)
     try FileManager.default.createSymbolicLink(atPath: folder.file.path, withDestinationPath: target)
-    #expect(folder.file.apply([.finish("b")], known: .init()).isWritten)
+    #expect(folder.file.apply([.finish("b")], fallingBackTo: .init()).isWritten)
     #expect(try FileManager.default.destinationOfSymbolicLink(atPath: folder.file.path) == target)
     #expect(try String(contentsOfFile: target, encoding: .utf8).contains("done a\ndone b"))
   }
 
   @Test func `a missing folder is reported without crashing`() {
     let file = ProgressFile("/nonexistent/netsplit/progress")
-    let outcome = file.apply([.finish("a")], known: .init())
+    let outcome = file.apply([.finish("a")], fallingBackTo: .init())
     #expect(!outcome.isWritten && outcome.problem?.hasPrefix("Progress could not be saved") == true)
-    #expect(outcome.progress.lessons == ["a"])
+    #expect(outcome.progress.lessonIDs == ["a"])
   }
 
   @Test(.long) func `a lock timeout is reported, and nothing is written`() throws {
     let folder = try Folder()
-    _ = folder.file.apply([.finish("a")], known: .init())
+    _ = folder.file.apply([.finish("a")], fallingBackTo: .init())
     let lock = open(folder.file.path + ".lock", O_RDWR)
     try #require(lock >= 0 && flock(lock, LOCK_EX) == 0)
-    let outcome = folder.file.apply([.finish("b")], known: .init())
+    let outcome = folder.file.apply([.finish("b")], fallingBackTo: .init())
     #expect(!outcome.isWritten && outcome.problem?.contains("Another netsplit") == true)
-    #expect(outcome.progress.lessons == ["a", "b"] && folder.text == "netsplit progress 2\ndone a\n")
+    #expect(outcome.progress.lessonIDs == ["a", "b"] && folder.text == "netsplit progress 2\ndone a\n")
     close(lock)
-    #expect(folder.file.apply([.finish("b")], known: .init()).isWritten)
+    #expect(folder.file.apply([.finish("b")], fallingBackTo: .init()).isWritten)
   }
 
   @Test func `two open apps keep each other's lessons and answers`() throws {
@@ -154,9 +155,9 @@ import Testing
     _ = second.update(.enter)
     _ = first.update(.enter)
     let progress = home.files.progressFile.read().progress
-    #expect(Set(progress.lessons) == ["what-is-a-distributed-system", "split-brain"])
+    #expect(Set(progress.lessonIDs) == ["what-is-a-distributed-system", "split-brain"])
     #expect(progress.answers.map(\.lesson) == ["what-is-a-distributed-system", "split-brain"])
-    #expect(progress.answers.allSatisfy { $0.sure == 3 && $0.occasion?.kind == .predict })
+    #expect(progress.answers.allSatisfy { $0.confidence == 3 && $0.occasion?.kind == .predict })
     #expect(progress.answers.allSatisfy { $0.occasion?.day == home.files.today })
   }
 

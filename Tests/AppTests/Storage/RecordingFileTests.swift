@@ -30,15 +30,16 @@ import Testing
     try first.open(system: "heartbeat-failover")
     Self.type("seek 1s", &first)
     Self.type("crash n1", &first)
-    let path = try #require(home.files.entries().first).path
+    let path = try #require(home.files.listRecordings().first).path
 
     var second = home.app()
     try second.resume(path)
     #expect(second.play?.status.contains("on a copy") == true, "\(second.play?.status ?? "")")
     Self.type("crash n2", &second)
     Self.type("crash n3", &first)
-    let commands = try home.files.entries().map { entry in
-      try home.files.read(entry.path, systems: .netsplit).recording.runs.last?.commands.map(\.content)
+    let commands = try home.files.listRecordings().map { entry in
+      try home.files.readRecording(entry.path, systems: .netsplit).recording.runs.last?.commands.map(
+        \.content)
     }
     let crash = { (node: Int) in Command.fault(.crash(NodeID(node), .plain)) }
     #expect(Set(commands) == [[crash(0), crash(1)], [crash(0), crash(2)]])
@@ -47,7 +48,7 @@ import Testing
     var third = home.app()
     try third.resume(path)
     #expect(third.play?.status.contains("on a copy") == false, "the original is no longer locked")
-    #expect(home.files.entries().count == 2)
+    #expect(home.files.listRecordings().count == 2)
   }
 
   @Test(arguments: [false, true])
@@ -58,25 +59,26 @@ import Testing
     var first = home.app()
     try first.open(system: "heartbeat-failover")
     for line in ["seek 1s", "crash n1"] { Self.type(line, &first) }
-    let path = try #require(home.files.entries().first).path
+    let path = try #require(home.files.listRecordings().first).path
 
     // The second app reads the file, then blocks partway through replaying it.
-    let probe = Watch()
+    let probe = WorldProbe()
     let system = try Catalog.netsplit.entry(named: "heartbeat-failover")
     var second = home.app(systems: Catalog([WatchedWorld.entry(system, probe)]))
     second.jobs.longestWait = .zero
-    probe.shut()
-    defer { probe.open() }
+    probe.block()
+    defer { probe.unblock() }
     try second.resume(path)
     Self.type("crash n3", &first)
     if hasQuit { first.close() }
-    probe.open()
+    probe.unblock()
     _ = second.finishJob(within: .seconds(600))
     second.jobs.longestWait = nil
 
     Self.type("crash n2", &second)
-    let commands = try home.files.entries().map { entry in
-      try home.files.read(entry.path, systems: .netsplit).recording.runs.last?.commands.map(\.content)
+    let commands = try home.files.listRecordings().map { entry in
+      try home.files.readRecording(entry.path, systems: .netsplit).recording.runs.last?.commands.map(
+        \.content)
     }
     let crash = { (node: Int) in Command.fault(.crash(NodeID(node), .plain)) }
     #expect(Set(commands) == [[crash(0), crash(1)], [crash(0), crash(2)]])
@@ -88,30 +90,30 @@ import Testing
     try app.open(system: "heartbeat-failover")
     for line in ["seek 1s", "crash n1", "bookmark first", "crash n2"] { Self.type(line, &app) }
     app.close()
-    let path = try #require(home.files.entries().first).path
+    let path = try #require(home.files.listRecordings().first).path
     try Self.lengthen(path)
 
     var resumedApp = home.app()
     try resumedApp.resume(path)
     Self.type("crash n3", &resumedApp)
     resumedApp.close()
-    let entries = home.files.entries()
+    let entries = home.files.listRecordings()
     #expect(entries.count == 2)
     let newEntry = try #require(entries.first { $0.path != path })
-    let recording = try home.files.read(newEntry.path, systems: .netsplit).recording
-    #expect(newEntry.bytes < 10_000 && recording.bookmarks.map(\.name) == ["first"])
+    let recording = try home.files.readRecording(newEntry.path, systems: .netsplit).recording
+    #expect(newEntry.byteCount < 10_000 && recording.bookmarks.map(\.name) == ["first"])
     #expect(recording.runs.last?.commands.count == 3)
   }
 
   @Test func `a named pipe is rejected as a recording, progress file or configuration file`() throws {
     let home = AppFlowTests.Home()
     let files = home.files
-    for path in [files.recordings + "/a.netsplit", files.progress, files.configuration] {
+    for path in [files.recordingsPath + "/a.netsplit", files.progressPath, files.configurationPath] {
       try FileManager.default.createDirectory(
         at: URL(filePath: path).deletingLastPathComponent(), withIntermediateDirectories: true)
       try #require(mkfifo(path, 0o600) == 0)
     }
-    #expect(files.entries().isEmpty)
+    #expect(files.listRecordings().isEmpty)
     #expect(files.progressFile.read().problem?.contains("a pipe") == true)
     #expect(home.files.readSettings().problems.first?.contains("a pipe") == true)
   }
@@ -121,8 +123,8 @@ import Testing
     var app = home.app()
     try app.open(system: "heartbeat-failover")
     Self.type("crash n1", &app)
-    let path = try #require(home.files.entries().first).path
-    for (path, expectedMode) in [(path, 0o600), (home.files.recordings, 0o700)] {
+    let path = try #require(home.files.listRecordings().first).path
+    for (path, expectedMode) in [(path, 0o600), (home.files.recordingsPath, 0o700)] {
       let mode = try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int
       #expect(mode == expectedMode, "\(path)")
     }

@@ -37,14 +37,14 @@ import Testing
     type(lines, &app)
     app.close()
     var resumedApp = home.app()
-    try resumedApp.resume(try #require(home.files.entries().first).path)
+    try resumedApp.resume(try #require(home.files.listRecordings().first).path)
     return try play(resumedApp)
   }
 
   @Test func `restored labels count toward the goal`() throws {
     var play = try Self.resumed(Home(), after: ["label p 3 q 2 before", "label q 2 r 3 concurrent"])
     #expect(play.lesson?.step.id == "label")
-    #expect(play.lesson?.marks(in: play.session).map(\.holds) == [true, true, false], "\(play.status)")
+    #expect(play.lesson?.goalStatus(in: play.session).map(\.holds) == [true, true, false], "\(play.status)")
     _ = play.run(line: "label p 3 r 6 before")
     #expect(play.lesson?.stage == .done)
   }
@@ -52,26 +52,27 @@ import Testing
   @Test(.long) func `labels and viewpoint use survive a rollover to a new recording file`() throws {
     let home = Home()
     _ = try Self.resumed(home, after: ["label p 3 q 2 before", "node-view q", "node-view off"])
-    let originalPath = try #require(home.files.entries().first).path
+    let originalPath = try #require(home.files.listRecordings().first).path
     try RecordingFileTests.lengthen(originalPath)
     var app = home.app()
     try app.resume(originalPath)
     Self.type(["label q 2 r 3 concurrent"], &app)
     app.close()
 
-    let newEntry = try #require(home.files.entries().first { $0.path != originalPath })
+    let newEntry = try #require(home.files.listRecordings().first { $0.path != originalPath })
     var resumedApp = home.app()
     try resumedApp.resume(newEntry.path)
     let play = try Self.play(resumedApp)
-    #expect(play.lesson?.marks(in: play.session).map(\.holds) == [true, true, false], "\(play.status)")
-    #expect(play.lesson?.evidence.verbs.contains("node_view") == true && play.player.viewpoint == nil)
+    #expect(play.lesson?.goalStatus(in: play.session).map(\.holds) == [true, true, false], "\(play.status)")
+    #expect(
+      play.lesson?.learnerState.commandNames.contains("node_view") == true && play.player.viewpoint == nil)
   }
 
   @Test func `restarting a step also clears its recorded labels`() throws {
     let lines = ["label p 3 q 2 before", "reset step", "label q 2 r 3 concurrent"]
     let play = try Self.resumed(Home(), after: lines)
-    #expect(play.lesson?.evidence.claims.count ?? 0 <= 1)
-    #expect(play.lesson?.marks(in: play.session).first?.holds == false)
+    #expect(play.lesson?.learnerState.claims.count ?? 0 <= 1)
+    #expect(play.lesson?.goalStatus(in: play.session).first?.holds == false)
   }
 
   @Test(.long) func `the viewpoint is restored in lessons and in free play`() throws {
@@ -83,7 +84,8 @@ import Testing
     Self.type(["seek 2s", "op p tell q", "node-view r"], &app)
     app.close()
     var resumedApp = home.app()
-    try resumedApp.resume(try #require(home.files.entries().first { $0.name.hasPrefix("gossip") }).path)
+    try resumedApp.resume(
+      try #require(home.files.listRecordings().first { $0.name.hasPrefix("gossip") }).path)
     let play = try Self.play(resumedApp)
     #expect(play.player.viewpoint == NodeID(2) && play.lesson == nil)
   }
@@ -94,7 +96,8 @@ import Testing
     try app.open(lesson: "split-brain", step: "break")
     for _ in 0..<2 { _ = app.update(.character("H")) }
     _ = app.update(.character(" "))
-    let progress = try Progress(parsing: try String(contentsOfFile: home.files.progress, encoding: .utf8))
-    #expect(progress.hints.map(\.lesson) == ["split-brain"] && progress.hints.map(\.count) == [2])
+    let progress = try CourseProgress(
+      parsing: try String(contentsOfFile: home.files.progressPath, encoding: .utf8))
+    #expect(progress.hintCounts.map(\.lesson) == ["split-brain"] && progress.hintCounts.map(\.count) == [2])
   }
 }

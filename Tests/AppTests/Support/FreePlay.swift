@@ -23,7 +23,7 @@ extension Play {
   }
 
   /// Draws the whole screen.
-  func drawn(_ theme: Theme = Theme()) -> Canvas {
+  func renderScreen(_ theme: Theme = Theme()) -> Canvas {
     var canvas = Canvas(size)
     PlayScreen(self, theme: theme).draw(on: &canvas)
     return canvas

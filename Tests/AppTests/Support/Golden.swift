@@ -22,8 +22,8 @@ enum Golden {
   ///
   /// Other variants have no golden files, because nobody would review hundreds of them. Instead, this checks
   /// that the monochrome ASCII theme draws only uncolored ASCII at every size.
-  static func look(
-    at name: String, sizes: [Size] = [Size(80, 24), Size(100, 30)],
+  static func checkScene(
+    named name: String, sizes: [Size] = [Size(80, 24), Size(100, 30)],
     sourceLocation: SourceLocation = #_sourceLocation, _ draw: (Size, Theme) throws -> Canvas
   ) throws {
     var snapshot = ""

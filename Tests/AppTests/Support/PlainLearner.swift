@@ -10,7 +10,7 @@ import Sessions
 final class PlainLearner {
   var lesson: PlainLesson
   /// The lines typed so far.
-  private(set) var typed: [String] = []
+  private(set) var typedLines: [String] = []
   /// Everything printed so far, including the echoed input.
   private(set) var transcript: [String] = []
   /// The paragraphs of every page visited so far.
@@ -29,19 +29,19 @@ final class PlainLearner {
   @discardableResult
   func type(_ line: String) -> [String] {
     let response = lesson.respond(to: line)
-    typed.append(line)
+    typedLines.append(line)
     transcript += ["> " + lesson.echo(line)] + response
     return response
   }
 
   /// The input that completes the current page correctly.
-  private var lines: [String] {
+  private var solutionLines: [String] {
     guard let run else { return [] }
     switch run.page.task {
-    case .read, .act: return ["next", "next"]
+    case .read, .experiment: return ["next", "next"]
     case .await, .run: return ["play", "next", "next"]
     case .question(let question, _):
-      return ["\(1 + (question.options.firstIndex(where: \.isRight) ?? 0))", "3", ""]
+      return ["\(1 + (question.options.firstIndex(where: \.isCorrect) ?? 0))", "3", ""]
     case .contrast(let contrast):
       let command = play?.text.print(contrast.command) ?? ""
       return ["replay \(contrast.original) as \(contrast.name) with \(command)", "", ""]
@@ -50,18 +50,21 @@ final class PlainLearner {
         return ["", ""]
       }
       // A goal about several runs has a solution for each of them.
-      return Array(solutions.map(played).joined(separator: ["reset step"])) + [""]
+      return Array(solutions.map(input).joined(separator: ["reset step"])) + [""]
     }
   }
 
   /// Returns the input that plays a solution: a seek before each command, and a final seek to its end.
-  private func played(_ solution: Solution) -> [String] {
+  private func input(_ solution: Solution) -> [String] {
     guard let play else { return [] }
     let commands = solution.script.commands.map { ($0.position.instant, play.text.print($0.content)) }
     // Solutions record view commands by name only, so supply a node for `node-view`.
     let node = play.world.roster.nodes.last ?? ""
-    let views = solution.views.map { view in
-      (view.position.instant, view.content == "node_view" ? "node-view \(node)" : Verbs.typed(view.content))
+    let views = solution.viewCommands.map { view in
+      (
+        view.position.instant,
+        view.content == "node_view" ? "node-view \(node)" : CommandNames.promptSpelling(view.content)
+      )
     }
     let claims = solution.claims.map { ($0.position.instant, $0.content.text) }
     let bookmarks = solution.bookmarks.map { ($0.position.instant, "bookmark \($0.content)") }
@@ -75,10 +78,10 @@ final class PlainLearner {
   }
 
   /// Completes the current page. Returns false if that didn't advance the lesson.
-  func takePage() -> Bool {
+  func completePage() -> Bool {
     let startPosition = run.map { [$0.stepIndex, $0.pageIndex] }
     if let run, let play { paragraphs += run.prose(in: play.session) }
-    for line in lines {
+    for line in solutionLines {
       type(line)
       // The lesson can pause a seek partway, so repeat it until it arrives.
       for _ in 0..<10 where line.hasPrefix("seek ") && !hasReached(line) { type(line) }
@@ -95,9 +98,9 @@ final class PlainLearner {
   }
 
   /// Completes every remaining page. Returns whether the lesson finished.
-  func takeLesson() -> Bool {
+  func completeLesson() -> Bool {
     for _ in 0..<200 where !isFinished {
-      guard takePage() else { return false }
+      guard completePage() else { return false }
     }
     return isFinished
   }

@@ -10,18 +10,18 @@ enum Scenes {
   static func at(_ milliseconds: Int64) -> Instant { Instant(microseconds: milliseconds * 1000) }
 
   static func node(
-    _ index: Int, _ name: String, badge: String = "", tone: Tone = .plain, condition: Condition = .up,
+    _ index: Int, _ name: String, badge: String = "", tone: Tone = .plain, condition: NodeCondition = .up,
     since: Int64 = 0, now: Int64, timer: (name: String, set: Int64, due: Int64)? = nil, client: Bool = false,
     slowness: Int = 1, clockError: Int64 = 0, crash: CrashKind? = nil,
     _ fields: KeyValuePairs<String, Value> = [:]
   ) -> NodeView {
     NodeView(
       id: NodeID(index), name: name, isClient: client, condition: condition, since: at(since),
-      slowness: slowness, clock: at(now + clockError), clockError: .milliseconds(clockError), driftPPM: 0,
+      slowdown: slowness, clock: at(now + clockError), clockError: .milliseconds(clockError), driftPPM: 0,
       inspection: client ? nil : Inspection(badge: badge, tone: tone, fields),
-      timers: timer.map { [TimerView(name: $0.name, set: at($0.set), due: at($0.due))] } ?? [],
+      timers: timer.map { [TimerView(name: $0.name, setAt: at($0.set), due: at($0.due))] } ?? [],
       lamport: 40 + index,
-      vector: [], waiting: 0, crash: crash)
+      vector: [], queueLength: 0, crash: crash)
   }
 
   static func message(
@@ -31,19 +31,20 @@ enum Scenes {
   ) -> MessageView {
     MessageView(
       name: MessageName(from: NodeID(from), to: NodeID(to), kind: kind, number: number, copy: copy),
-      payloads: { _ in payload(kind, text) }, sent: at(now - Int64(progress * 20)),
+      payloads: { _ in payload(kind, text) }, sentAt: at(now - Int64(progress * 20)),
       due: held || clogged ? nil : at(now + 20 - Int64(progress * 20)), progress: progress, isRequest: false,
       isReply: kind == "reply", willBeBlocked: blocked, isClogged: clogged, isCorrupt: corrupt)
   }
 
   static func link(
     _ latency: Int64 = 20, cut: Bool = false, kinds: [String] = [], clogged: Int64? = nil,
-    parted: Bool = false,
+    partitioned: Bool = false,
     changed: Bool = false, delay: Delay? = nil, loss: Int = 0
   ) -> LinkView {
     LinkView(
       delay: delay ?? .constant(latency * 1000), lossPPM: loss * 10_000, duplicatePPM: 0, reorderPPM: 0,
-      isCut: cut, cutKinds: kinds, cloggedUntil: clogged.map(at), isParted: parted, isChanged: changed)
+      isCut: cut, cutKinds: kinds, cloggedUntil: clogged.map(at), isPartitioned: partitioned,
+      isChanged: changed)
   }
 
   /// Builds a payload from space-separated fields as they appear in a trace, such as `index=1`.
@@ -63,14 +64,14 @@ enum Scenes {
     let clients = [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")]
     let roster = Roster(nodes: ["n1", "n2", "n3"], clients: clients)
     let event = TraceEvent(
-      index: index, time: at(time), kind: kind, node: node.map(NodeID.init), other: other.map(NodeID.init),
+      index: index, time: at(time), kind: kind, node: node.map(NodeID.init), peer: other.map(NodeID.init),
       message: nil, lamport: 0)
     let words = text.split(separator: " ", maxSplits: 1).map(String.init)
     let payload = payload(words[0], words.count > 1 ? words[1] : "")
     let content: TraceContent =
       switch kind {
       case .send, .receive: .message(payload)
-      case .lost: .loss(payload, loss ?? .chance)
+      case .lost: .loss(payload, loss ?? .random)
       case .command:
         (try? CommandText(roster: roster).parse(text)).map(TraceContent.command) ?? .note("\(text)")
       default: .note("\(text)")
@@ -78,7 +79,7 @@ enum Scenes {
     return TraceView(event, content, roster: roster)
   }
 
-  static func write(
+  static func operation(
     _ number: Int, client: Int, node: Int, _ words: [String], from: Int64, to: Int64?,
     _ status: Operation.Status, effect: Operation.Effect = .write, output: Value? = nil
   ) -> Operation {
@@ -93,7 +94,7 @@ enum Scenes {
     let now: Int64 = 4182
     func server(
       _ index: Int, _ badge: String, _ tone: Tone, term: Int, timer: (String, Int64, Int64)?, voted: String,
-      log: Int, condition: Condition = .up
+      log: Int, condition: NodeCondition = .up
     ) -> NodeView {
       node(
         index, "n\(index + 1)", badge: badge, tone: tone, condition: condition, since: 3282, now: now,
@@ -105,7 +106,8 @@ enum Scenes {
         ])
     }
     var scene = Scene(
-      shape: .ring, epoch: "term", strip: "log", roster: Roster(nodes: ["n1", "n2", "n3", "n4", "n5"]),
+      shape: .ring, epochField: "term", stripField: "log",
+      roster: Roster(nodes: ["n1", "n2", "n3", "n4", "n5"]),
       now: at(now),
       nodes: [
         server(0, "LEAD", .strong, term: 2, timer: nil, voted: "n1", log: 3, condition: .down),
@@ -114,7 +116,7 @@ enum Scenes {
         server(3, "FOLL", .plain, term: 2, timer: ("election", 4000, 4260), voted: "n1", log: 3),
         server(4, "FOLL", .plain, term: 2, timer: ("election", 4000, 4230), voted: "n1", log: 4),
       ])
-    scene.flights = [
+    scene.inFlightMessages = [
       message(1, 4, "Vote", "term=3", progress: 0.5), message(1, 3, "Vote", "term=3", progress: 0.4),
       message(2, 1, "yes", "term=3", progress: 0.3),
     ]
@@ -141,7 +143,7 @@ enum Scenes {
       nodes: ["n1", "n2", "n3"],
       clients: [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")])
     var scene = Scene(
-      shape: .ring, epoch: "epoch", strip: "log", roster: roster, now: at(now),
+      shape: .ring, epochField: "epoch", stripField: "log", roster: roster, now: at(now),
       nodes: [
         node(
           0, "n1", badge: "PRIM", tone: .strong, now: now, timer: ("heartbeat", 7200, 7400),
@@ -157,22 +159,22 @@ enum Scenes {
     scene.sides = [[NodeID(0), NodeID(3)], [NodeID(1), NodeID(2), NodeID(4)]]
     for a in scene.sides[0] {
       for b in scene.sides[1] {
-        scene.links[Direction(a, b)] = link(parted: true)
-        scene.links[Direction(b, a)] = link(parted: true)
+        scene.links[Direction(a, b)] = link(partitioned: true)
+        scene.links[Direction(b, a)] = link(partitioned: true)
       }
     }
-    scene.flights = [
+    scene.inFlightMessages = [
       message(0, 1, "heartbeat", "epoch=1", progress: 0.8, blocked: true),
       message(0, 2, "heartbeat", "epoch=1", progress: 0.3, blocked: true),
       message(1, 2, "append", "index=1", progress: 0.5), message(1, 4, "reply", "ok", progress: 0.5),
     ]
     scene.history = [
-      write(0, client: 3, node: 0, ["write", "cart", "book"], from: 5000, to: 5021, .ok),
-      write(1, client: 4, node: 1, ["write", "cart", "lamp"], from: 6000, to: 6140, .ok),
-      write(
+      operation(0, client: 3, node: 0, ["write", "cart", "book"], from: 5000, to: 5021, .ok),
+      operation(1, client: 4, node: 1, ["write", "cart", "lamp"], from: 6000, to: 6140, .ok),
+      operation(
         2, client: 3, node: 0, ["read", "cart"], from: 6300, to: 6420, .ok, effect: .read,
         output: .text("book")),
-      write(3, client: 3, node: 0, ["write", "cart", "pen"], from: 6600, to: nil, .pending),
+      operation(3, client: 3, node: 0, ["write", "cart", "pen"], from: 6600, to: nil, .pending),
     ]
     return scene
   }
@@ -190,12 +192,12 @@ enum Scenes {
   static var lane: Scene {
     let now: Int64 = 700
     var scene = Scene(
-      shape: .row, strip: "received", roster: Roster(nodes: ["n1", "n2"]), now: at(now),
+      shape: .row, stripField: "received", roster: Roster(nodes: ["n1", "n2"]), now: at(now),
       nodes: [
         node(0, "n1", badge: "SEND", now: now, timer: ("next", 650, 750), ["sent": .int(5)]),
         node(1, "n2", badge: "RECV", now: now, ["received": .list([.int(1), .int(3)]), "count": .int(2)]),
       ])
-    scene.flights = [
+    scene.inFlightMessages = [
       message(0, 1, "data", "number=2", number: 2, progress: 0.62, held: true),
       message(0, 1, "data", "number=4", number: 4, progress: 0.85),
       message(0, 1, "data", "number=4", number: 4, copy: 1, progress: 0.75),
@@ -212,47 +214,47 @@ enum Scenes {
 }
 
 /// The data for a full screen, drawn with the same layout and panes as the app uses.
-struct Screen {
+struct ScreenFixture {
   var scene: Scene
   var trace: [TraceView]
   var bands: [TimelinePane.Band]
-  var marks: [TimelinePane.Mark]
+  var markers: [TimelinePane.Marker]
   /// The run's latest moment, in milliseconds.
-  var edge: Int64
+  var end: Int64
   var selection: Selection?
-  var open: Set<PanelID>
+  var openPanels: Set<PanelID>
 
-  static let all: [String: Screen] = [
-    "election": Screen(
+  static let all: [String: ScreenFixture] = [
+    "election": ScreenFixture(
       scene: Scenes.election, trace: Scenes.electionTrace,
       bands: [
-        .init(Scenes.at(250), "T1", identity: 1), .init(Scenes.at(1450), "T2", identity: 2),
-        .init(Scenes.at(4151), "T3", identity: 3),
+        .init(Scenes.at(250), "T1", colorIndex: 1), .init(Scenes.at(1450), "T2", colorIndex: 2),
+        .init(Scenes.at(4151), "T3", colorIndex: 3),
       ],
-      marks: [
-        .init(Scenes.at(250), .election), .init(Scenes.at(800), .operation("w")),
-        .init(Scenes.at(1450), .election),
+      markers: [
+        .init(Scenes.at(250), .newEpoch), .init(Scenes.at(800), .operation("w")),
+        .init(Scenes.at(1450), .newEpoch),
         .init(Scenes.at(2300), .operation("w")), .init(Scenes.at(3282), .crash),
-        .init(Scenes.at(4151), .election),
-      ], edge: 6000, selection: .node(NodeID(1)), open: [.lesson]),
-    "failover": Screen(
+        .init(Scenes.at(4151), .newEpoch),
+      ], end: 6000, selection: .node(NodeID(1)), openPanels: [.lesson]),
+    "failover": ScreenFixture(
       scene: Scenes.failover, trace: Scenes.failoverTrace,
-      bands: [.init(.zero, "E1", identity: 1), .init(Scenes.at(4600), "E2", identity: 2)],
-      marks: [
-        .init(Scenes.at(4000), .cut), .init(Scenes.at(4600), .election),
+      bands: [.init(.zero, "E1", colorIndex: 1), .init(Scenes.at(4600), "E2", colorIndex: 2)],
+      markers: [
+        .init(Scenes.at(4000), .partition), .init(Scenes.at(4600), .newEpoch),
         .init(Scenes.at(5000), .operation("w")),
         .init(Scenes.at(6000), .operation("w")), .init(Scenes.at(6600), .operation("w")),
-      ], edge: 7310, selection: .node(NodeID(0)), open: [.history]),
-    "lane": Screen(
-      scene: Scenes.lane, trace: Scenes.laneTrace, bands: [], marks: [.init(Scenes.at(300), .act("·"))],
-      edge: 700,
+      ], end: 7310, selection: .node(NodeID(0)), openPanels: [.history]),
+    "lane": ScreenFixture(
+      scene: Scenes.lane, trace: Scenes.laneTrace, bands: [], markers: [.init(Scenes.at(300), .action("·"))],
+      end: 700,
       selection: .message(
-        MessageName(from: NodeID(0), to: NodeID(1), kind: "data", number: 5)), open: []),
+        MessageName(from: NodeID(0), to: NodeID(1), kind: "data", number: 5)), openPanels: []),
   ]
 
   func draw(_ size: Size, _ theme: Theme) -> Canvas {
     var canvas = Canvas(size)
-    let layout = ScreenLayout(size, open: open)
+    let layout = ScreenLayout(size, open: openPanels)
     for (panel, rect) in layout.panels {
       switch panel {
       case .diagram:
@@ -260,8 +262,9 @@ struct Screen {
       case .events:
         EventsPane(trace, count: 61, roster: scene.roster, theme: theme).draw(on: &canvas, in: rect)
       case .timeline:
-        TimelinePane(bands: bands, marks: marks, now: scene.now, edge: Scenes.at(edge), theme: theme).draw(
-          on: &canvas, in: rect)
+        TimelinePane(bands: bands, markers: markers, now: scene.now, latest: Scenes.at(end), theme: theme)
+          .draw(
+            on: &canvas, in: rect)
       case .inspector: InspectorPane(scene, selection: selection, theme: theme).draw(on: &canvas, in: rect)
       case .history:
         HistoryPane(scene.history, roster: scene.roster, now: scene.now, theme: theme).draw(

@@ -37,40 +37,40 @@ enum TextScenes {
     func capture(_ name: String) { pages.append((name, LessonView(run, session: session))) }
     run.open(step: "hook", in: &session)
     capture("read")
-    _ = run.next(in: &session)
+    _ = run.nextPage(in: &session)
     capture("predict")
-    run.pick(2)
+    run.selectOption(2)
     capture("picked")
-    run.rate(3)
+    run.setConfidence(3)
     capture("sure")
-    _ = run.commit(in: &session)
+    _ = run.submitAnswer(in: &session)
     capture("committed")
-    _ = run.next(in: &session)
+    _ = run.nextPage(in: &session)
     capture("run")
     run.finishRun(in: &session)
     capture("scored")
-    _ = run.next(in: &session)
+    _ = run.nextPage(in: &session)
     capture("quiz")
-    run.pick(2)
-    run.rate(2)
-    _ = run.commit(in: &session)
+    run.selectOption(2)
+    run.setConfidence(2)
+    _ = run.submitAnswer(in: &session)
     capture("right")
-    _ = run.next(in: &session)
-    _ = run.hint()
-    _ = run.hint()
+    _ = run.nextPage(in: &session)
+    _ = run.revealHint()
+    _ = run.revealHint()
     capture("goal")
     for command in ["partition n1 west | n2 n3 east", "op west write cart \"book\""] {
-      if let parsed = try? session.text.parse(command) { try session.submit(parsed) }
+      if let parsed = try? session.commandText.parse(command) { try session.submit(parsed) }
       session.advance(by: .seconds(1))
     }
     run.refresh(&session)
     capture("parts")
     run.open(step: "rule", in: &session)
-    _ = run.next(in: &session)
-    _ = run.next(in: &session)
+    _ = run.nextPage(in: &session)
+    _ = run.nextPage(in: &session)
     capture("contrast")
     run.open(step: "check", in: &session)
-    while !run.isFinished { _ = run.next(in: &session) }
+    while !run.isFinished { _ = run.nextPage(in: &session) }
     capture("finished")
     return pages
   }
@@ -87,20 +87,20 @@ enum TextScenes {
           "1  Messages",
           [
             .init(
-              "Three machines that pretend to be one", note: "8 min", mark: .done,
+              "Three machines that pretend to be one", note: "8 min", marker: .done,
               details: [
                 "One name, three machines, no shared memory: what does a client notice when one dies?",
                 "**What it breaks:**", "- \"Nodes know what I see.\"",
               ]),
             .init(
-              "Make the inbox read 1 3 2 2 5", note: "8 min", mark: .open,
+              "Make the inbox read 1 3 2 2 5", note: "8 min", marker: .notStarted,
               details: [
                 "Late, lost, doubled, out of order: you are the network, and see what a receiver can know.",
                 "**Good to have done:** Three machines that pretend to be one.", "**What it breaks:**",
                 "- \"TCP, or trying again, gives exactly once.\"",
               ]),
           ]),
-        .init("5  Agreement", [.init("Two captains", note: "step 4 of 8", mark: .begun)]),
+        .init("5  Agreement", [.init("Two captains", note: "step 4 of 8", marker: .inProgress)]),
         .init(
           "Free play",
           [
@@ -111,19 +111,20 @@ enum TextScenes {
           "Recordings",
           [
             .init("alone, Two captains", note: "yesterday, 12 s"),
-            .init("half a file", note: "3 weeks ago", mark: .broken),
+            .init("half a file", note: "3 weeks ago", marker: .broken),
           ]),
-      ], selected: selected, tally: "1 of 3 lessons done", status: "3 lessons, 3 systems, 2 recordings.")
+      ], selectedIndex: selected, progressSummary: "1 of 3 lessons done",
+      status: "3 lessons, 3 systems, 2 recordings.")
   }
 
-  static var firstMenu: MenuView {
+  static var firstLaunchMenu: MenuView {
     var menu = menu(selected: 0)
     menu.sections.removeFirst()
     menu.sections.removeLast()
     menu.welcome =
       "Welcome. Here you break small distributed systems and see what each part can know; "
       + "press Enter for the first lesson."
-    menu.tally = ""
+    menu.progressSummary = ""
     return menu
   }
 
@@ -143,7 +144,7 @@ enum TextScenes {
       selectedIndex: 1, theme: theme)
   }
 
-  static func wrongPrompt(_ theme: Theme) -> PromptPane {
+  static func promptWithError(_ theme: Theme) -> PromptPane {
     PromptPane(
       "crash n9", cursor: 8, problem: .init(at: 6, "there is no node n9; did you mean \"n1\"?"), theme: theme)
   }
@@ -160,15 +161,15 @@ enum TextScenes {
   static func bars(_ theme: Theme) -> [any Pane] {
     [
       TitleBar(
-        crumbs: ["Two captains", "Cut the cable"], isPlaying: false, now: Scenes.at(4182), speed: "1/8",
-        facts: ["seed 21", "run alone"], theme: theme),
+        breadcrumbs: ["Two captains", "Cut the cable"], isPlaying: false, now: Scenes.at(4182), speed: "1/8",
+        details: ["seed 21", "run alone"], theme: theme),
       StatusBar(text: "n3 says yes; the answer is still on the way.", theme: theme),
       FooterBar(
         items: [
           ("space", "play"), (".", "step"), ("[", "mark"), ("1-9", "node"), ("c", "crash"), ("p", "cut"),
           ("m", "message"), ("d", "drop"), ("z", "undo"), ("tab", "panel"), (":", "command"), ("?", "help"),
           ("q", "quit"),
-        ], pinned: 2, theme: theme),
+        ], pinnedCount: 2, theme: theme),
     ]
   }
 }

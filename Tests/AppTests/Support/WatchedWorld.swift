@@ -2,28 +2,28 @@ import Engine
 import Foundation
 
 /// Counts how much data is read from a run's worlds, and can block them from advancing.
-final class Watch: @unchecked Sendable {
+final class WorldProbe: @unchecked Sendable {
   private let condition = NSCondition()
   private var count = 0
-  private var isShut = false
+  private var isBlocked = false
 
   /// The number of trace records, operations and rows read so far.
-  var reads: Int { condition.withLock { count } }
-  func read(_ number: Int = 1) { condition.withLock { count += number } }
+  var readCount: Int { condition.withLock { count } }
+  func recordReads(_ number: Int = 1) { condition.withLock { count += number } }
 
   /// Blocks the worlds from advancing until `unblock()` is called.
-  func shut() { condition.withLock { isShut = true } }
+  func block() { condition.withLock { isBlocked = true } }
 
-  func open() {
+  func unblock() {
     condition.withLock {
-      isShut = false
+      isBlocked = false
       condition.broadcast()
     }
   }
 
-  func pass() {
+  func waitWhileBlocked() {
     condition.withLock {
-      while isShut { condition.wait() }
+      while isBlocked { condition.wait() }
     }
   }
 }
@@ -31,35 +31,35 @@ final class Watch: @unchecked Sendable {
 /// A wrapper around a world that reports reads to a `WorldProbe`, and waits while the probe blocks it.
 struct WatchedWorld: World {
   var inner: any World
-  let watch: Watch
+  let watch: WorldProbe
 
   /// Returns a copy of a system whose worlds all report to the probe.
-  static func entry(_ system: SystemEntry, _ watch: Watch) -> SystemEntry {
-    SystemEntry(schema: system.schema) { WatchedWorld(inner: system.make($0), watch: watch) }
+  static func entry(_ system: SystemEntry, _ watch: WorldProbe) -> SystemEntry {
+    SystemEntry(schema: system.schema) { WatchedWorld(inner: system.makeWorld($0), watch: watch) }
   }
 
   mutating func step() -> Bool {
-    watch.pass()
+    watch.waitWhileBlocked()
     return inner.step()
   }
 
   mutating func run(until end: Instant) {
-    watch.pass()
+    watch.waitWhileBlocked()
     inner.run(until: end)
   }
 
-  mutating func run(until end: Instant, mostEvents: Int) -> Bool {
-    watch.pass()
-    return inner.run(until: end, mostEvents: mostEvents)
+  mutating func run(until end: Instant, maxEvents: Int) -> Bool {
+    watch.waitWhileBlocked()
+    return inner.run(until: end, maxEvents: maxEvents)
   }
 
-  func traceLine(_ index: Int) -> TraceView { counted(1, inner.traceLine(index)) }
+  func traceView(_ index: Int) -> TraceView { counted(1, inner.traceView(index)) }
   func traceKind(_ index: Int) -> TraceView.Kind { counted(1, inner.traceKind(index)) }
   func traceEvent(_ index: Int) -> TraceEvent { counted(1, inner.traceEvent(index)) }
   func operation(_ number: Int) -> Engine.Operation { counted(1, inner.operation(number)) }
   var history: [Engine.Operation] { counted(inner.operationCount, inner.history) }
 
-  func rows(of table: String, columns: Columns) -> [[Value]]? {
+  func rows(of table: String, columns: ColumnSet) -> [[Value]]? {
     let rows = inner.rows(of: table, columns: columns)
     return counted(rows?.count ?? 0, rows)
   }
@@ -68,7 +68,7 @@ struct WatchedWorld: World {
   func digest(stride: Int) -> UInt64 { counted(inner.traceCount / stride, inner.digest(stride: stride)) }
 
   private func counted<Output>(_ readCount: Int, _ output: Output) -> Output {
-    watch.read(readCount)
+    watch.recordReads(readCount)
     return output
   }
 
@@ -79,32 +79,34 @@ struct WatchedWorld: World {
   var eventsAtNow: Int { inner.eventsAtNow }
   var nextEventTime: Instant? { inner.nextEventTime }
   var parameters: [ParameterSchema] { inner.parameters }
-  var isManual: Bool { inner.isManual }
+  var isManualScheduling: Bool { inner.isManualScheduling }
   var nodes: [NodeView] { inner.nodes }
   func node(_ id: NodeID) -> NodeView { inner.node(id) }
-  func condition(of id: NodeID) -> Condition { inner.condition(of: id) }
+  func condition(of id: NodeID) -> NodeCondition { inner.condition(of: id) }
   func lamport(of id: NodeID) -> Int { inner.lamport(of: id) }
   func timers(of id: NodeID) -> [TimerView] { inner.timers(of: id) }
   func memory(of id: NodeID) -> NodeMemory? { inner.memory(of: id) }
   func isUnchanged(_ memory: NodeMemory, _ id: NodeID) -> Bool { inner.isUnchanged(memory, id) }
   func disk(of id: NodeID) -> [Field] { inner.disk(of: id) }
-  var flights: [MessageView] { inner.flights }
-  var hasFlights: Bool { inner.hasFlights }
+  var inFlightMessages: [MessageView] { inner.inFlightMessages }
+  var hasInFlightMessages: Bool { inner.hasInFlightMessages }
   func link(from: NodeID, to: NodeID) -> LinkView { inner.link(from: from, to: to) }
-  var areLinksUsual: Bool { inner.areLinksUsual }
-  var sides: [[NodeID]] { inner.sides }
+  var hasDefaultLinks: Bool { inner.hasDefaultLinks }
+  var partitionSides: [[NodeID]] { inner.partitionSides }
   var traceCount: Int { inner.traceCount }
-  func losses(since oldest: Instant, among limit: Int) -> [Int] { inner.losses(since: oldest, among: limit) }
+  func losses(since oldest: Instant, inLast limit: Int) -> [Int] {
+    inner.losses(since: oldest, inLast: limit)
+  }
   var landmarkCount: Int { inner.landmarkCount }
   func landmark(_ index: Int) -> Int { inner.landmark(index) }
   var epochCount: Int { inner.epochCount }
   func epochChange(_ index: Int) -> EpochChange { inner.epochChange(index) }
   func clockChanges(of id: NodeID) -> [ClockChange] { inner.clockChanges(of: id) }
   var operationCount: Int { inner.operationCount }
-  func initial(of key: String) -> Value { inner.initial(of: key) }
+  func initialValue(of key: String) -> Value { inner.initialValue(of: key) }
   var violations: [String] { inner.violations }
   var unmetEventualInvariants: [String] { inner.unmetEventualInvariants }
-  var progressProperties: [Int] { inner.progressProperties }
+  var progressCounts: [Int] { inner.progressCounts }
   var traceBytes: Int { inner.traceBytes }
   func global(_ name: String) -> Value? { inner.global(name) }
   func series(_ name: String) -> [Int] { inner.series(name) }

@@ -8,54 +8,54 @@ import Wording
 /// Checks `Session.lastChange` against a brute-force oracle.
 @Suite struct ChangesTests {
   /// Reads every observable value after every event, and records when each one last changed.
-  struct Everything: Observer {
-    struct Seen: Hashable {
+  struct ChangeOracle: Observer {
+    struct LastChange: Hashable {
       var instant: Instant
-      var count: Int
+      var traceCount: Int
       var text: String
     }
 
-    var seen: [ObservedValue: Seen] = [:]
-    var texts: [ObservedValue: String] = [:]
+    var lastChanges: [ObservedValue: LastChange] = [:]
+    var currentValues: [ObservedValue: String] = [:]
 
-    private var count = 0
-    private let names = ["epoch", "log epoch", "voted for", "log", "torn"]
+    private var processedCount = 0
+    private let diskFieldNames = ["epoch", "log epoch", "voted for", "log", "torn"]
 
     mutating func observe(_ world: any World) {
       // A clog expires without an event, so only count link changes that come from a command.
-      let hasCommand = (count..<world.traceCount).contains { world.traceKind($0) == .command }
+      let hasCommand = (processedCount..<world.traceCount).contains { world.traceKind($0) == .command }
       for id in world.roster.ids {
         let node = world.node(id)
         for field in node.inspection?.fields ?? [] {
-          note(.field(id, field.name), "\(field.value)", world)
+          record(.field(id, field.name), "\(field.value)", world)
         }
         let disk = world.disk(of: id)
-        for name in Set(disk.map(\.name) + names) {
-          if count == 0 { texts[.disk(id, name)] = "none" }
-          note(.disk(id, name), disk.first { $0.name == name }.map { "\($0.value)" } ?? "none", world)
+        for name in Set(disk.map(\.name) + diskFieldNames) {
+          if processedCount == 0 { currentValues[.disk(id, name)] = "none" }
+          record(.disk(id, name), disk.first { $0.name == name }.map { "\($0.value)" } ?? "none", world)
         }
-        note(.node(id), "\(node.condition) \(node.inspection?.fields.map { "\($0)" } ?? [])", world)
-        note(.condition(id), "\(node.condition)", world)
-        note(.lamport(id), "\(node.lamport)", world)
+        record(.node(id), "\(node.condition) \(node.inspection?.fields.map { "\($0)" } ?? [])", world)
+        record(.condition(id), "\(node.condition)", world)
+        record(.lamport(id), "\(node.lamport)", world)
         for name in world.schema.timers where !world.roster.isClient(id) {
-          let timer = node.timers.first { $0.name == name }.map { "\($0.set) \($0.due)" }
-          note(.timer(id, name), timer ?? "-", world)
+          let timer = node.timers.first { $0.name == name }.map { "\($0.setAt) \($0.due)" }
+          record(.timer(id, name), timer ?? "-", world)
         }
         for to in world.roster.ids where to != id {
           let link = world.link(from: id, to: to)
-          note(.link(from: id, to: to), "\(link)", world, quietly: !hasCommand)
+          record(.link(from: id, to: to), "\(link)", world, ignoringChange: !hasCommand)
         }
       }
-      count = world.traceCount
+      processedCount = world.traceCount
     }
 
-    private mutating func note(
-      _ value: ObservedValue, _ text: String, _ world: any World, quietly: Bool = false
+    private mutating func record(
+      _ value: ObservedValue, _ text: String, _ world: any World, ignoringChange: Bool = false
     ) {
-      if let old = texts[value], old != text, !quietly {
-        seen[value] = Seen(instant: world.now, count: world.traceCount, text: text)
+      if let old = currentValues[value], old != text, !ignoringChange {
+        lastChanges[value] = LastChange(instant: world.now, traceCount: world.traceCount, text: text)
       }
-      texts[value] = text
+      currentValues[value] = text
     }
   }
 
@@ -81,15 +81,15 @@ import Wording
     for second in [isSweep ? Int64(40) : 20, 11, 3, 0] {
       session.seek(to: Instant(microseconds: second * 1_000_000 + 137))
       let digest = session.world.digest
-      var playback = Playback(session.run.scenario, observer: Everything())
+      var playback = Playback(session.run.scenario, observer: ChangeOracle())
       playback.run(session.run.branches.commands, to: Position(session.now))
       #expect(playback.world.digest == digest)
-      let oracle = try #require(playback.observer as? Everything)
-      for value in oracle.texts.keys {
+      let oracle = try #require(playback.observer as? ChangeOracle)
+      for value in oracle.currentValues.keys {
         let actual = session.lastChange(of: value)
-        let expected = oracle.seen[value]
+        let expected = oracle.lastChanges[value]
         #expect(
-          actual?.instant == expected?.instant && actual?.records.upperBound == expected?.count,
+          actual?.instant == expected?.instant && actual?.records.upperBound == expected?.traceCount,
           "\(value) at \(second) s of netsplit run \(system) --seed \(seed) --faults \(seed) --until 40s")
         comparisonCount += 1
       }
@@ -103,7 +103,7 @@ import Wording
       Scenario(
         system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1,
         roster: Roster(nodes: ["n1", "n2", "n3"])))
-    let text = session.text
+    let text = session.commandText
     session.advance(by: .seconds(1))
     try session.submit(try text.parse("freeze n1"))
     session.advance(by: .seconds(1))
@@ -112,7 +112,7 @@ import Wording
     let change = try #require(session.lastChange(of: .condition(NodeID(0))))
     #expect(change.instant == Instant(microseconds: 2_000_000) && change.new == .condition(.up))
     let record = try #require(change.record)
-    #expect(session.world.traceLine(record).text == "thaw n1")
+    #expect(session.world.traceView(record).text == "thaw n1")
     session.seek(toRecord: record)
     #expect(session.now == change.instant && session.world.condition(of: NodeID(0)) == .up)
     let didStepBack = session.stepBack()

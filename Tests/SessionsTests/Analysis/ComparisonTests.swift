@@ -24,19 +24,19 @@ import Wording
   }
 
   /// Describes everything a comparison looks at: the nodes' current state, and the trace from `record` on.
-  private func picture(_ world: any World, since record: Int) -> [String] {
+  private func comparedState(_ world: any World, since record: Int) -> [String] {
     let nodes = world.nodes.map { node in
       "\(node.name) \(node.condition) "
         + (node.inspection?.fields ?? []).map { "\($0.name)=\($0.value)" }.joined()
     }
-    let lines = (record..<world.traceCount).map { world.traceLine($0) }
+    let lines = (record..<world.traceCount).map { world.traceView($0) }
       .filter { !($0.kind == .command && $0.text.hasPrefix("set ")) }
-      .map { "\($0.time) \($0.kind) \($0.node as Any) \($0.other as Any) \($0.text) \($0.lamport)" }
+      .map { "\($0.time) \($0.kind) \($0.node as Any) \($0.peer as Any) \($0.text) \($0.lamport)" }
     return nodes + lines
   }
 
   /// Finds the first difference by comparing both runs at every instant where either has an event.
-  private func bruteForce(_ left: Run, _ right: Run) throws -> Instant? {
+  private func bruteForceDivergence(_ left: Run, _ right: Run) throws -> Instant? {
     var times: Set<Instant> = []
     for run in [left, right] {
       let world = Playback(playing: run).world
@@ -48,8 +48,8 @@ import Wording
     for time in times.sorted() {
       leftPlayback.run(left.commands, to: Position(time))
       rightPlayback.run(right.commands, to: Position(time))
-      if picture(leftPlayback.world, since: traceCounts.left)
-        != picture(rightPlayback.world, since: traceCounts.right)
+      if comparedState(leftPlayback.world, since: traceCounts.left)
+        != comparedState(rightPlayback.world, since: traceCounts.right)
       {
         return time
       }
@@ -72,9 +72,10 @@ import Wording
     for seed in UInt64(1)...6 {
       let left = try run(system, [leftSetting], seed: seed, name: "a")
       let right = try run(system, [rightSetting], seed: seed, name: "b")
-      let first = Comparison(left, right).first?.instant
+      let first = Comparison(left, right).firstDifference?.instant
       #expect(
-        first == (try bruteForce(left, right)), "\(system), seed \(seed): \(leftSetting) vs. \(rightSetting)")
+        first == (try bruteForceDivergence(left, right)),
+        "\(system), seed \(seed): \(leftSetting) vs. \(rightSetting)")
       if first != nil { divergenceCount += 1 }
     }
     #expect(leftSetting == rightSetting ? divergenceCount == 0 : divergenceCount > 0)
@@ -86,9 +87,9 @@ import Wording
     left.scenario.script.append(
       Timed(Position(Instant(microseconds: 11_999_999)), .fault(.crash(NodeID(0), .plain))))
     let comparison = Comparison(left, right)
-    #expect(comparison.first?.instant == Instant(microseconds: 11_999_999))
-    #expect(comparison.ownCommands.left.map(\.content) == [.fault(.crash(NodeID(0), .plain))])
-    #expect(comparison.ownCommands.right.isEmpty)
+    #expect(comparison.firstDifference?.instant == Instant(microseconds: 11_999_999))
+    #expect(comparison.uniqueCommands.left.map(\.content) == [.fault(.crash(NodeID(0), .plain))])
+    #expect(comparison.uniqueCommands.right.isEmpty)
   }
 
   @Test(.long) func `the shared playhead steps forward and backward through both runs`() throws {
@@ -113,11 +114,11 @@ import Wording
       let left = try run("heartbeat-failover", ["set rule alone"], seed: seed, name: "a")
       let right = try run("heartbeat-failover", ["set rule majority"], seed: seed, name: "b")
       var comparison = Comparison(left, right)
-      guard let first = comparison.first else { continue }
+      guard let first = comparison.firstDifference else { continue }
       #expect(!first.nodes.isEmpty || !first.left.isEmpty || !first.right.isEmpty)
       comparison.seek(to: Instant(microseconds: first.instant.microseconds - 1))
       #expect(comparison.differences.isEmpty, "seed \(seed)")
-      #expect(comparison.marks.contains(first.instant))
+      #expect(comparison.markerTimes.contains(first.instant))
     }
   }
 }
@@ -145,7 +146,7 @@ import Wording
     let secondCommands = session.branches.commands
     let secondEnd = session.end
     #expect(session.branches.number == 2 && session.branches.count == 2 && session.branchName == "main/2")
-    #expect(session.branches.fork?.instant == Instant(microseconds: 1_000_000))
+    #expect(session.branches.forkPosition?.instant == Instant(microseconds: 1_000_000))
     #expect(session.switchBranch(toNext: false) == true)
     #expect(
       session.branches.commands == firstCommands && session.end == firstEnd && session.branchName == "main")
@@ -160,7 +161,7 @@ import Wording
     var session = try session()
     session.advance(by: .seconds(1))
     try session.submit(.fault(.crash(NodeID(0), .plain)))
-    #expect(session.branches.count == 1 && session.branches.fork == nil)
+    #expect(session.branches.count == 1 && session.branches.forkPosition == nil)
     #expect(session.undo() == true)
     #expect(session.branches.count == 1)
   }

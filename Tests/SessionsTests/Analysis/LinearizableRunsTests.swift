@@ -13,38 +13,41 @@ import Testing
   {
     Chaos(
       try Catalog.netsplit.entry(named: system), until: Instant(microseconds: 30_000_000),
-      settings: settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: kinds, demandsOrder: true)
+      settings: settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: kinds, requiresLinearizability: true)
   }
 
   /// Counts the seeds whose runs aren't linearizable, and expects every check to be conclusive.
-  private func brokenOrders(_ chaos: Chaos, seeds: Range<UInt64>) throws -> Int {
+  private func nonlinearizableCount(_ chaos: Chaos, seeds: Range<UInt64>) throws -> Int {
     try seeds.count { seed in
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      let verdict = RunVerdict(of: world, demandsProgress: false, demandsOrder: true)
-      #expect(verdict.obstacles == [], "seed \(seed)")
-      return verdict.violations.contains { $0.promise == Violation.orderPromise }
+      let verdict = RunVerdict(of: world, requiresProgress: false, requiresLinearizability: true)
+      #expect(verdict.inconclusiveReasons == [], "seed \(seed)")
+      return verdict.violations.contains { $0.guarantee == Violation.linearizabilityGuarantee }
     }
   }
 
   @Test func `an inconclusive linearizability check doesn't count as a pass`() throws {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "heartbeat-failover"),
-      settings: [.set(parameter: "rule", to: .text("majority"))], demandsOrder: true)
+      settings: [.set(parameter: "rule", to: .text("majority"))], requiresLinearizability: true)
     #expect(try chaos.failure(of: 6) == nil)
-    let error = #expect(throws: ChaosObstacle.self) { try chaos.failure(of: 6, within: Bounds(steps: 1)) }
+    let error = #expect(throws: ChaosError.self) { try chaos.failure(of: 6, within: Bounds(steps: 1)) }
     #expect(error?.description.hasPrefix("couldn't determine whether the run is linearizable") == true)
   }
 
   @Test(.long) func `majority failover is linearizable under every fault it claims to survive`() throws {
-    #expect(try brokenOrders(chaos("heartbeat-failover", [("rule", .text("majority"))]), seeds: 0..<20) == 0)
+    #expect(
+      try nonlinearizableCount(chaos("heartbeat-failover", [("rule", .text("majority"))]), seeds: 0..<20) == 0
+    )
   }
 
   @Test(.long) func `unilateral failover violates linearizability`() throws {
-    #expect(try brokenOrders(chaos("heartbeat-failover", [("rule", .text("alone"))]), seeds: 0..<20) > 0)
+    #expect(
+      try nonlinearizableCount(chaos("heartbeat-failover", [("rule", .text("alone"))]), seeds: 0..<20) > 0)
   }
 
   @Test(.long) func `serving reads from any replica violates linearizability`() throws {
-    #expect(try brokenOrders(chaos("replicated-kv", []), seeds: 0..<30) > 0)
+    #expect(try nonlinearizableCount(chaos("replicated-kv", []), seeds: 0..<30) > 0)
   }
 
   /// If a write were applied twice, the second attempt could overwrite another client's write.
@@ -53,13 +56,13 @@ import Testing
     throws
   {
     let chaos = try chaos("replicated-kv", [("reads", .text("leader"))])
-    #expect(try brokenOrders(chaos, seeds: 0..<30) == 0)
+    #expect(try nonlinearizableCount(chaos, seeds: 0..<30) == 0)
   }
 
   /// These faults cause no retries or duplicate messages, so deduplication isn't involved.
   @Test func `leader reads are linearizable under reordering and clock faults`() throws {
     let chaos = try chaos("replicated-kv", [("reads", .text("leader"))], kinds: [.reorder, .clock])
-    #expect(try brokenOrders(chaos, seeds: 0..<20) == 0)
+    #expect(try nonlinearizableCount(chaos, seeds: 0..<20) == 0)
   }
 
   @Test(.long, arguments: ["heartbeat-failover", "replicated-kv"])
@@ -76,10 +79,15 @@ import Testing
         let operations = world.history
         var checker = OnlineChecker(key: key, of: world)
         // Feed the checker the history as it stood after each invocation and response.
-        for traceCount in Set(operations.flatMap { [$0.begun + 1, ($0.ended ?? $0.begun) + 1] }).sorted() {
-          checker.follow(operations.filter { $0.begun < traceCount }.map { $0.asItWas(at: traceCount) })
+        for traceCount in Set(
+          operations.flatMap { [$0.startTraceIndex + 1, ($0.endTraceIndex ?? $0.startTraceIndex) + 1] }
+        ).sorted() {
+          checker.update(
+            with: operations.filter { $0.startTraceIndex < traceCount }.map {
+              $0.rewound(toTraceCount: traceCount)
+            })
         }
-        checker.follow(operations)
+        checker.update(with: operations)
         let (_, report) = Linearizability.check(operations, of: world, key: key)
         if report.verdict == .notOk { violationCount += 1 }
         #expect(
@@ -104,11 +112,11 @@ import Testing
 
 extension Engine.Operation {
   /// Returns the operation as it stood when the trace had `traceCount` records.
-  fileprivate func asItWas(at traceCount: Int) -> Engine.Operation {
-    let endsLater = if let endIndex = ended { endIndex >= traceCount } else { status != .pending }
+  fileprivate func rewound(toTraceCount traceCount: Int) -> Engine.Operation {
+    let endsLater = if let endIndex = endTraceIndex { endIndex >= traceCount } else { status != .pending }
     guard endsLater else { return self }
     return Engine.Operation(
       number: number, client: client, words: words, kind: kind, effect: effect, key: key, input: input,
-      invoked: invoked, node: node, begun: begun)
+      invoked: invoked, node: node, startTraceIndex: startTraceIndex)
   }
 }

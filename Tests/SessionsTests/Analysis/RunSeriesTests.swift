@@ -10,12 +10,14 @@ import Wording
   static func world(_ name: String, seed: UInt64) throws -> any World {
     let entry = try Catalog.netsplit.entry(named: name)
     let description = entry.schema.description
-    return entry.make(
+    return entry.makeWorld(
       Setup(seed: seed, roster: Roster(nodes: description.nodes, clients: description.clients)))
   }
 
   /// Simulates a run with operations, crashes and a partition. The seed determines their timing.
-  static func run(_ name: String, seed: UInt64, seeing: (any World) -> Void = { _ in }) throws -> any World {
+  static func run(_ name: String, seed: UInt64, afterEachCommand: (any World) -> Void = { _ in }) throws
+    -> any World
+  {
     var world = try world(name, seed: seed)
     let text = CommandText(roster: world.roster, schema: world.schema)
     let clients = world.roster.clients.map(\.name)
@@ -32,15 +34,15 @@ import Wording
       let delay = Int64((seed &* 2_654_435_761 &+ UInt64(index) &* 40_503) % 900) * 1000
       world.run(until: world.now + .microseconds(delay))
       world.replay(try text.parse(line), by: .learner)
-      seeing(world)
+      afterEachCommand(world)
     }
     world.run(until: world.now + .seconds(2))
     return world
   }
 
   /// Computes a bucket directly from the full trace and history.
-  static func bucket(_ world: any World, from start: Int64, to end: Int64) -> RunSeries.Bucket {
-    var bucket = RunSeries.Bucket(events: Array(repeating: 0, count: world.roster.count))
+  static func expectedBucket(_ world: any World, from start: Int64, to end: Int64) -> RunSeries.Bucket {
+    var bucket = RunSeries.Bucket(eventCounts: Array(repeating: 0, count: world.roster.count))
     var inFlight = 0
     let operations = world.history
     for index in 0..<world.traceCount {
@@ -48,23 +50,23 @@ import Wording
       guard event.time.microseconds < end else { break }
       if let name = event.message, name.original == name { inFlight += event.kind == .send ? 1 : -1 }
       let pendingCount = operations.count { operation in
-        let isComplete = operation.status != .pending && (operation.ended ?? index) <= index
-        return operation.begun <= index && !isComplete
+        let isComplete = operation.status != .pending && (operation.endTraceIndex ?? index) <= index
+        return operation.startTraceIndex <= index && !isComplete
       }
       // A bucket starts with the counts that were current at its beginning.
       let isBefore = event.time.microseconds < start
-      bucket.inFlight = isBefore ? inFlight : max(bucket.inFlight, inFlight)
-      bucket.waiting = isBefore ? pendingCount : max(bucket.waiting, pendingCount)
-      if event.time.microseconds >= start, event.isCounted, let node = event.node {
-        bucket.events[node.index] += 1
+      bucket.maxInFlight = isBefore ? inFlight : max(bucket.maxInFlight, inFlight)
+      bucket.maxPending = isBefore ? pendingCount : max(bucket.maxPending, pendingCount)
+      if event.time.microseconds >= start, event.ticksLogicalClock, let node = event.node {
+        bucket.eventCounts[node.index] += 1
       }
     }
     for operation in world.history where operation.invoked.microseconds < end {
       let time = operation.status == .pending ? nil : operation.returned?.microseconds
       guard let time, time < end, time >= start else { continue }
-      bucket.ended += 1
+      bucket.completedCount += 1
       if operation.status == .ok {
-        bucket.answered += 1
+        bucket.successCount += 1
         bucket.latencies.append(time - operation.invoked.microseconds)
       }
     }
@@ -74,17 +76,17 @@ import Wording
   @Test(.long, arguments: ["replicated-kv", "heartbeat-failover"], [1, 2, 3, 4, 5, 6])
   func `every bucket matches the trace and the history`(_ name: String, _ seed: UInt64) throws {
     var liveSeries = RunSeries()
-    let world = try Self.run(name, seed: seed) { liveSeries.follow($0, generation: 1) }
-    liveSeries.follow(world, generation: 1)
+    let world = try Self.run(name, seed: seed) { liveSeries.update(from: $0, generation: 1) }
+    liveSeries.update(from: world, generation: 1)
     var batchSeries = RunSeries()
-    while !batchSeries.isComplete(world, generation: 1) {
-      batchSeries.follow(world, generation: 1, mostEvents: 7)
+    while !batchSeries.isUpToDate(with: world, generation: 1) {
+      batchSeries.update(from: world, generation: 1, maxEvents: 7)
     }
     #expect(liveSeries.buckets == batchSeries.buckets, "\(name), seed \(seed)")
-    #expect(liveSeries.buckets.contains { $0.answered > 0 })
+    #expect(liveSeries.buckets.contains { $0.successCount > 0 })
     for (index, bucket) in liveSeries.buckets.enumerated() {
-      let start = Int64(index) * liveSeries.width
-      var expected = Self.bucket(world, from: start, to: start + liveSeries.width)
+      let start = Int64(index) * liveSeries.bucketWidth
+      var expected = Self.expectedBucket(world, from: start, to: start + liveSeries.bucketWidth)
       expected.latencies.sort()
       var actual = bucket
       actual.latencies.sort()
@@ -105,15 +107,15 @@ import Wording
       if snapshot == nil, $0.operationCount > 2 { snapshot = $0 }
     }
     let earlierWorld = try #require(snapshot)
-    series.follow(laterWorld, generation: 1)
-    series.follow(earlierWorld, generation: 1)
+    series.update(from: laterWorld, generation: 1)
+    series.update(from: earlierWorld, generation: 1)
     var freshSeries = RunSeries()
-    freshSeries.follow(earlierWorld, generation: 1)
+    freshSeries.update(from: earlierWorld, generation: 1)
     #expect(series.buckets == freshSeries.buckets && series.buckets.count < 200)
     let otherWorld = try Self.run("replicated-kv", seed: 4)
-    series.follow(otherWorld, generation: 2)
+    series.update(from: otherWorld, generation: 2)
     var otherSeries = RunSeries()
-    otherSeries.follow(otherWorld, generation: 2)
+    otherSeries.update(from: otherWorld, generation: 2)
     #expect(series.buckets == otherSeries.buckets)
   }
 
@@ -121,10 +123,10 @@ import Wording
     var world = try Self.run("heartbeat-failover", seed: 2)
     world.run(until: Instant.zero + .seconds(120))
     var series = RunSeries()
-    series.follow(world, generation: 1)
-    #expect(series.buckets.count <= RunSeries.mostBuckets && series.width > RunSeries.leastWidth)
-    let eventCount = (0..<world.traceCount).filter { world.traceEvent($0).isCounted }.count
-    #expect(series.buckets.flatMap(\.events).reduce(0, +) == eventCount)
-    #expect(series.merged(by: 5).flatMap(\.events).reduce(0, +) == eventCount)
+    series.update(from: world, generation: 1)
+    #expect(series.buckets.count <= RunSeries.maxBuckets && series.bucketWidth > RunSeries.minBucketWidth)
+    let eventCount = (0..<world.traceCount).filter { world.traceEvent($0).ticksLogicalClock }.count
+    #expect(series.buckets.flatMap(\.eventCounts).reduce(0, +) == eventCount)
+    #expect(series.merged(by: 5).flatMap(\.eventCounts).reduce(0, +) == eventCount)
   }
 }

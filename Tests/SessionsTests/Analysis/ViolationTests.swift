@@ -6,42 +6,42 @@ import Wording
 @testable import Sessions
 
 /// Checks the messages for violations, using scripts that cause them.
-@Suite struct BreachTests {
+@Suite struct ViolationTests {
   private func verdict(
-    _ system: String, _ lines: String, until end: String, progress: Bool = false
+    _ system: String, _ lines: String, until end: String, requiresProgress: Bool = false
   ) throws -> RunVerdict {
     var reader = ScenarioReader(systems: .netsplit)
     let lines = ["system \(system)", "seed 21"] + lines.split(separator: "\n").map(String.init)
     for (index, text) in lines.enumerated() { try reader.read(text, line: index + 1) }
     let branches = Branches(end: try Position(parsing: end))
     let run = try Run(name: "test", scenario: reader.finish(), branches: branches)
-    return RunVerdict(of: Playback(playing: run).world, demandsProgress: progress)
+    return RunVerdict(of: Playback(playing: run).world, requiresProgress: requiresProgress)
   }
 
-  private func sentences(
-    _ system: String, _ lines: String, until end: String, progress: Bool = false
+  private func messages(
+    _ system: String, _ lines: String, until end: String, requiresProgress: Bool = false
   ) throws -> [String] {
-    let verdict = try verdict(system, lines, until: end, progress: progress)
-    #expect(verdict.obstacles == [])
+    let verdict = try verdict(system, lines, until: end, requiresProgress: requiresProgress)
+    #expect(verdict.inconclusiveReasons == [])
     return verdict.violations.map(\.sentence)
   }
 
   @Test func `an invariant violation names the event that caused it`() throws {
     let script = "set ack at_once\n1s op user write greeting bye"
     #expect(
-      try sentences("replicated-kv", script, until: "2s") == [
+      try messages("replicated-kv", script, until: "2s") == [
         "at 1.021s, as n1 received n2>n1 forward#1: guarantee violated: "
           + "acknowledged writes are on disk on a majority of replicas"
       ])
     let promotionScript = "set rule alone\n1s cut n1>n2\n1s cut n1>n3\n1s cut n2>n3"
     #expect(
-      try sentences("heartbeat-failover", promotionScript, until: "3s") == [
+      try messages("heartbeat-failover", promotionScript, until: "3s") == [
         "at 2.02s, as n3 fired its timer promote: guarantee violated: "
           + "each epoch has at most one primary"
       ])
   }
 
-  private let cut = """
+  private let splitBrainScript = """
     set rule alone
     4s partition n1 west | n2 n3 east
     5s op west write cart "book"
@@ -49,7 +49,7 @@ import Wording
     """
 
   @Test func `a lost write names its client, its node and when it was acknowledged`() throws {
-    let violations = try sentences("heartbeat-failover", cut + "\n9s heal", until: "12s")
+    let violations = try messages("heartbeat-failover", splitBrainScript + "\n9s heal", until: "12s")
     #expect(
       violations == [
         "at 12s, write cart \"book\" by west, acknowledged at 5.002s by n1, can no longer be read: "
@@ -58,7 +58,8 @@ import Wording
   }
 
   @Test func `a stale read names the write that it missed`() throws {
-    let violations = try sentences("heartbeat-failover", cut + "\n7s op west read cart", until: "8s")
+    let violations = try messages(
+      "heartbeat-failover", splitBrainScript + "\n7s op west read cart", until: "8s")
     #expect(
       violations == [
         "at 8s, read cart by west, started at 7s, got [book] from n1 and missed "
@@ -97,7 +98,7 @@ import Wording
       13s op east write cart book
       """
     #expect(
-      try sentences("heartbeat-failover", script, until: "15s", progress: true) == [
+      try messages("heartbeat-failover", script, until: "15s", requiresProgress: true) == [
         "at 15s, with no faults since 2s: guarantee violated: "
           + "there is one primary, and no election is in progress",
         "at 15s, each write since 12s was refused, most recently write cart book by east, with no faults "
@@ -105,11 +106,11 @@ import Wording
       ])
     let healedScript =
       "set retry 10s\n1s cut n1>n2\n1s cut n1>n3\n1001ms op n1 write k v\n2s heal\n18s op user read k"
-    #expect(try sentences("replicated-kv", healedScript, until: "20s", progress: true) == [])
+    #expect(try messages("replicated-kv", healedScript, until: "20s", requiresProgress: true) == [])
     let slowLinkScript =
       "set retry 10s\nlink n1-n2 3s\nlink n1-n3 3s\n1s op user read k\n17s op user write k v"
     #expect(
-      try sentences("replicated-kv", slowLinkScript, until: "20s", progress: true) == [
+      try messages("replicated-kv", slowLinkScript, until: "20s", requiresProgress: true) == [
         "at 20s, write k v by user, started at 17s, ended with timeout, with no faults since 0s: "
           + "guarantee violated: "
           + "every operation is answered once all faults heal"
@@ -119,17 +120,17 @@ import Wording
   @Test func `stalled progress is detected even though no invariant is violated`() throws {
     // n1 holds the only token until 200 ms, so wiping its disk destroys the token.
     let lostTokenScript = "100ms crash n1 wipe\n1s restart n1"
-    #expect(try sentences("token-ring", lostTokenScript, until: "20s") == [])
+    #expect(try messages("token-ring", lostTokenScript, until: "20s") == [])
     #expect(
-      try sentences("token-ring", lostTokenScript, until: "20s", progress: true) == [
+      try messages("token-ring", lostTokenScript, until: "20s", requiresProgress: true) == [
         "from 20s on, with no faults since 1s, not once in 5s: guarantee violated: "
           + "the token arrives somewhere at least every 5s"
       ])
     // Progress continues after a restart that preserves the disk, and on a moderately slow ring.
     for script in ["100ms crash n1\n1s restart n1", "set hold 1s\nlink all 3s"] {
-      #expect(try sentences("token-ring", script, until: "20s", progress: true) == [], "\(script)")
+      #expect(try messages("token-ring", script, until: "20s", requiresProgress: true) == [], "\(script)")
     }
-    #expect(try sentences("token-ring", "link all 9s", until: "20s", progress: true).count == 1)
+    #expect(try messages("token-ring", "link all 9s", until: "20s", requiresProgress: true).count == 1)
   }
 
   @Test(arguments: [
@@ -145,7 +146,7 @@ import Wording
   ])
   func `liveness is only checked after all faults have healed`(_ script: String, _ reason: String) throws {
     let verdict = try verdict(
-      "heartbeat-failover", "set rule majority\n" + script, until: "30s", progress: true)
-    #expect(verdict.obstacles.contains(reason) && verdict.violations == [], "\(verdict)")
+      "heartbeat-failover", "set rule majority\n" + script, until: "30s", requiresProgress: true)
+    #expect(verdict.inconclusiveReasons.contains(reason) && verdict.violations == [], "\(verdict)")
   }
 }

@@ -12,9 +12,9 @@ import Wording
   /// timer running, then applies `lines`.
   private func session(after lines: [String]) throws -> Session {
     let scenario = try Scripts.scenario("seed 5\n100ms op user write greeting bye", of: "replicated-kv")
-    var session = Session(scenario, observer: Witness())
+    var session = Session(scenario, observer: CountingObserver())
     session.advance(by: .milliseconds(130))
-    for line in lines { try session.submit(session.text.parse(line)) }
+    for line in lines { try session.submit(session.commandText.parse(line)) }
     return session
   }
 
@@ -44,19 +44,19 @@ import Wording
   @Test(.long, arguments: faults)
   func `one undo reverts a fault and one redo reapplies it`(_ setup: [String], _ line: String) throws {
     var session = try session(after: setup)
-    let stateBefore = portrait(session.world)
-    let command = try session.text.parse(line)
+    let stateBefore = stateDump(session.world)
+    let command = try session.commandText.parse(line)
     try session.submit(command)
-    let stateAfter = portrait(session.world)
+    let stateAfter = stateDump(session.world)
     // Redo also executes any events that the command triggers immediately, so the states would differ.
     let hasEventDue = session.world.nextEventTime == session.now
     #expect(stateAfter != stateBefore, "the command has a visible effect")
     session.advance(by: .seconds(5))
-    let finalState = portrait(session.world)
-    #expect(session.undo() == true && portrait(session.world) == stateBefore)
-    #expect(session.redo() == true && (hasEventDue || portrait(session.world) == stateAfter))
+    let finalState = stateDump(session.world)
+    #expect(session.undo() == true && stateDump(session.world) == stateBefore)
+    #expect(session.redo() == true && (hasEventDue || stateDump(session.world) == stateAfter))
     session.seek(to: session.end)
-    #expect(portrait(session.world) == finalState)
+    #expect(stateDump(session.world) == finalState)
     // Replaying the recording produces the same run.
     session.finish()
     let text = ([RecordingText.header] + session.takeLines()).joined(separator: "\n") + "\n"

@@ -13,11 +13,11 @@ func chaos(_ system: String, _ settings: [Command] = [], kinds: [FaultKind]? = n
     try Catalog.netsplit.entry(named: system), until: Instant.zero + .seconds(60), settings: settings,
     kinds: kinds)
 }
-let majority = Command.set(parameter: "rule", to: .text("majority"))
+let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
 
 @Suite struct PlannedRunTests {
   @Test(.long) func `the same seed produces the same plan and the same run`() throws {
-    let chaos = try chaos("heartbeat-failover", [majority])
+    let chaos = try chaos("heartbeat-failover", [majorityRule])
     for seed in 0..<UInt64(10) {
       let plan = try chaos.plan(seed)
       #expect(try plan == chaos.plan(seed))
@@ -44,15 +44,15 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
     for seed in firstSeed..<firstSeed + (isSweep ? 8 : 2) {
       let plan = try chaos.plan(seed)
       let run = chaos.play(plan, seed: seed)
-      #expect(run.world.unhealed == [], "seed \(seed)")
-      #expect(RunVerdict(of: run.world, demandsProgress: true).obstacles == [], "seed \(seed)")
+      #expect(run.world.unhealedFaults == [], "seed \(seed)")
+      #expect(RunVerdict(of: run.world, requiresProgress: true).inconclusiveReasons == [], "seed \(seed)")
       let faults = run.commands.filter { if case .fault = $0.content { true } else { false } }
-      #expect(faults.allSatisfy { $0.position.instant <= plan.phases.healed })
+      #expect(faults.allSatisfy { $0.position.instant <= plan.phases.healedAt })
     }
   }
 
   @Test(.long) func `running the recorded commands as a script reproduces the run`() throws {
-    let chaos = try chaos("heartbeat-failover", [majority], kinds: FaultKind.allCases)
+    let chaos = try chaos("heartbeat-failover", [majorityRule], kinds: FaultKind.allCases)
     for seed in 0..<UInt64(20) {
       let plannedRun = chaos.play(try chaos.plan(seed), seed: seed)
       let script = Script(commands: plannedRun.commands, until: Position(chaos.end))
@@ -73,8 +73,8 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
       guard case .command(.call(let id, let words)) = step.content else { continue }
       keys.insert(words[1].text)
       if words.count == 3 { values.append(words[2].text) }
-      if step.position.instant >= plan.phases.settled { callersAfterRecovery.insert(id) }
-      #expect(step.position.instant <= plan.phases.last)
+      if step.position.instant >= plan.phases.recoveredAt { callersAfterRecovery.insert(id) }
+      #expect(step.position.instant <= plan.phases.lastOperationAt)
     }
     #expect(keys == ["greeting", "k"] && values.count > 10 && Set(values).count == values.count)
     #expect(
@@ -83,12 +83,13 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
 
   @Test func `a plan requires enough time for all its phases`() throws {
     let entry = try Catalog.netsplit.entry(named: "replicated-kv")
-    #expect(throws: PlanTooShort(system: "replicated-kv", least: .seconds(18))) {
+    #expect(throws: PlanTooShort(system: "replicated-kv", minDuration: .seconds(18))) {
       try Chaos(entry, until: Instant.zero + .milliseconds(17_999)).plan(1)
     }
     let plan = try Chaos(entry, until: Instant.zero + .seconds(18)).plan(1)
     #expect(
-      plan.phases.healed == Instant.zero + .seconds(1) && plan.phases.settled == Instant.zero + .seconds(16))
+      plan.phases.healedAt == Instant.zero + .seconds(1)
+        && plan.phases.recoveredAt == Instant.zero + .seconds(16))
   }
 
   @Test func `a long run stops promptly when it's canceled`() throws {
@@ -96,7 +97,7 @@ let majority = Command.set(parameter: "rule", to: .text("majority"))
     chaos = Chaos(chaos.entry, until: Instant.zero + .seconds(3_600))
     let plan = try chaos.plan(0)
     let run = chaos.play(plan, seed: 0, within: Bounds { true })
-    #expect(run.isCut && run.world.eventCount < 50_000, "\(run.world.eventCount) events")
+    #expect(run.isCanceled && run.world.eventCount < 50_000, "\(run.world.eventCount) events")
     #expect(try chaos.failure(of: 0, within: Bounds { true }) == nil)
   }
 }

@@ -28,7 +28,7 @@ import Testing
     var coveredSeeds: [UInt64] = []
     for number in 1...count {
       let shard = try Shard(parsing: "\(number)/\(count)")
-      coveredSeeds += (0..<shard.share(of: UInt64(seeds.count))).map { shard.seed($0, of: seeds) }
+      coveredSeeds += (0..<shard.seedCount(outOf: UInt64(seeds.count))).map { shard.seed($0, of: seeds) }
     }
     #expect(coveredSeeds.sorted() == Array(seeds))
   }
@@ -76,31 +76,33 @@ import Testing
   }
 }
 
-@Suite struct ChaosSumTests {
+@Suite struct MergedChaosReportTests {
   private let job = "system x version 1, until 60s, set a=\"; seeds 1\""
 
-  private func lines(_ shard: String, violated: [UInt64] = [], done: UInt64? = nil) throws -> [String] {
+  private func output(_ shard: String, failingSeeds: [UInt64] = [], completedCount: UInt64? = nil) throws
+    -> [String]
+  {
     let seeds: Range<UInt64> = 0..<20
     let shard = try Shard(parsing: shard)
-    let total = shard.share(of: 20)
-    return [ChaosLine.head(job: job, seeds: seeds, shard: shard).text]
-      + violated.flatMap {
+    let total = shard.seedCount(outOf: 20)
+    return [ChaosLine.header(job: job, seeds: seeds, shard: shard).text]
+      + failingSeeds.flatMap {
         [
-          ChaosLine.violated($0, sentence: "at 2s: guarantee violated: p").text,
+          ChaosLine.violation($0, message: "at 2s: guarantee violated: p").text,
           ChaosLine.reproduce("netsplit run x --seed \($0)").text, "shrunk to 1 of 7 commands in 3 runs:",
           "4s crash n1", "END",
         ]
-      } + [ChaosLine.done(done ?? total, of: total, violated: violated.count).text]
+      } + [ChaosLine.summary(completedCount ?? total, of: total, violationCount: failingSeeds.count).text]
   }
 
   @Test func `report lines round-trip through text`() throws {
     let lines: [ChaosLine] = [
-      .head(job: job, seeds: 3..<9, shard: .whole),
-      .head(job: job, seeds: 0..<1000, shard: try Shard(parsing: "2/8")),
-      .violated(34, sentence: "at 5.2s: guarantee violated: one: two"),
+      .header(job: job, seeds: 3..<9, shard: .unsharded),
+      .header(job: job, seeds: 0..<1000, shard: try Shard(parsing: "2/8")),
+      .violation(34, message: "at 5.2s: guarantee violated: one: two"),
       .reproduce("netsplit run x --seed 34"),
       .show("netsplit play x --seed 34"),
-      .done(5, of: 9, violated: 2), .done(9, of: 9, violated: 0),
+      .summary(5, of: 9, violationCount: 2), .summary(9, of: 9, violationCount: 0),
     ]
     for line in lines { #expect(ChaosLine(parsing: line.text) == line) }
     for text in ["4s crash n1", "END", "", "shrunk to 1 of 2 commands in 3 runs:"] {
@@ -109,34 +111,36 @@ import Testing
   }
 
   @Test func `merging every shard gives a complete report`() throws {
-    var report = ChaosSum()
-    try report.add(lines("2/3", violated: [4, 1]))
-    try report.add(lines("1/3") + lines("3/3", violated: [2]))
-    #expect(report.job == job && report.sortedViolations.map(\.seed) == [1, 2, 4])
-    #expect(report.sortedViolations.last?.reproduce == "netsplit run x --seed 4")
-    #expect(report.sortedViolations.first?.sentence == "at 2s: guarantee violated: p")
+    var report = MergedChaosReport()
+    try report.add(output("2/3", failingSeeds: [4, 1]))
+    try report.add(output("1/3") + output("3/3", failingSeeds: [2]))
+    #expect(report.job == job && report.sortedFailures.map(\.seed) == [1, 2, 4])
+    #expect(report.sortedFailures.last?.reproduceCommand == "netsplit run x --seed 4")
+    #expect(report.sortedFailures.first?.message == "at 2s: guarantee violated: p")
     let coverage = report.coverage
-    #expect(coverage.run == 20 && coverage.of == 20 && coverage.missing == [] && coverage.twice == [])
+    #expect(
+      coverage.completedCount == 20 && coverage.totalCount == 20 && coverage.missing == []
+        && coverage.repeated == [])
   }
 
   @Test func `missing and repeated seeds are reported`() throws {
-    var report = ChaosSum()
-    try report.add(lines("1/2", violated: [2], done: 3))
-    try report.add(lines("1/2", violated: [2], done: 2))
-    try report.add(Array(lines("2/2").dropLast()))
-    #expect(report.coverage.twice == [0..<1, 2..<3] && report.coverage.run == 3)
+    var report = MergedChaosReport()
+    try report.add(output("1/2", failingSeeds: [2], completedCount: 3))
+    try report.add(output("1/2", failingSeeds: [2], completedCount: 2))
+    try report.add(Array(output("2/2").dropLast()))
+    #expect(report.coverage.repeated == [0..<1, 2..<3] && report.coverage.completedCount == 3)
     #expect(report.coverage.missing == [1..<2, 3..<4, 5..<20])
-    #expect(report.violated.count == 1)
+    #expect(report.failures.count == 1)
   }
 
   @Test func `malformed output and output from another job are rejected`() throws {
-    var report = ChaosSum()
+    var report = MergedChaosReport()
     #expect(throws: (any Error).self) { try report.add(["hello"]) }
     #expect(throws: (any Error).self) { try report.add(["seed 3: something"]) }
-    try report.add(lines("1/2"))
-    let otherJob = try ["", lines("2/2")[0].replacing("60s", with: "61s")]
+    try report.add(output("1/2"))
+    let otherJob = try ["", output("2/2")[0].replacing("60s", with: "61s")]
     #expect(throws: (any Error).self) { try report.add(otherJob) }
-    let wrongCounts = try lines("2/2").map { $0.replacing("10 of 10", with: "11 of 11") }
+    let wrongCounts = try output("2/2").map { $0.replacing("10 of 10", with: "11 of 11") }
     #expect(throws: (any Error).self) { try report.add(wrongCounts) }
   }
 }

@@ -5,11 +5,11 @@ import Testing
 @testable import Sessions
 
 @Suite struct TextFileTests {
-  private func read(_ bytes: [UInt8], cut: Bool = false) throws(TextFileError) -> TextFile {
-    try TextFile(bytes, path: "f.txt", mayBeCut: cut)
+  private func read(_ bytes: [UInt8], allowsPartialLastLine: Bool = false) throws(TextFileError) -> TextFile {
+    try TextFile(bytes, path: "f.txt", allowsPartialLastLine: allowsPartialLastLine)
   }
 
-  private func refusal(_ bytes: [UInt8]) -> String {
+  private func errorMessage(_ bytes: [UInt8]) -> String {
     do throws(TextFileError) {
       return "read as \(try read(bytes).lines)"
     } catch {
@@ -17,32 +17,32 @@ import Testing
     }
   }
 
-  private func refusal(_ text: String) -> String { refusal(Array(text.utf8)) }
+  private func errorMessage(_ text: String) -> String { errorMessage(Array(text.utf8)) }
 
   @Test func `lines can end in LF or CRLF`() throws {
     let file = try read(Array("\u{FEFF}a\r\nb\tü\n\nlast".utf8))
-    #expect(file.lines == ["a", "b\tü", "", "last"] && file.isCut)
+    #expect(file.lines == ["a", "b\tü", "", "last"] && file.hasPartialLastLine)
     #expect(file.text == "a\nb\tü\n\nlast")
     #expect(try read(Array("a\n".utf8)).text == "a\n")
   }
 
   @Test func `each kind of invalid file has its own error message`() {
-    #expect(refusal([]) == "f.txt:1:1: the file is empty")
+    #expect(errorMessage([]) == "f.txt:1:1: the file is empty")
     #expect(
-      refusal([0x61, 0x0A, 0x62, 0xFF])
+      errorMessage([0x61, 0x0A, 0x62, 0xFF])
         == "f.txt:2:2: found the byte 0xFF, which isn't valid UTF-8; save the text as UTF-8")
     let rule = "only printable characters are allowed"
-    #expect(refusal("a\nb\u{1B}[2J") == "f.txt:2:2: found the character U+001B; \(rule)")
-    #expect(refusal("a\rb") == "f.txt:1:2: found the character U+000D; \(rule)")
-    #expect(refusal("\0") == "f.txt:1:1: found the character U+0000; \(rule)")
-    #expect(refusal("ab\u{9B}") == "f.txt:1:3: found the character U+009B; \(rule)")
-    #expect(refusal("ab\u{202E}") == "f.txt:1:3: found the character U+202E; \(rule)")
-    #expect(refusal("ü\u{2066}") == "f.txt:1:2: found the character U+2066; \(rule)")
-    #expect(refusal("a\u{200B}b").hasSuffix("found the character U+200B; \(rule)"))
+    #expect(errorMessage("a\nb\u{1B}[2J") == "f.txt:2:2: found the character U+001B; \(rule)")
+    #expect(errorMessage("a\rb") == "f.txt:1:2: found the character U+000D; \(rule)")
+    #expect(errorMessage("\0") == "f.txt:1:1: found the character U+0000; \(rule)")
+    #expect(errorMessage("ab\u{9B}") == "f.txt:1:3: found the character U+009B; \(rule)")
+    #expect(errorMessage("ab\u{202E}") == "f.txt:1:3: found the character U+202E; \(rule)")
+    #expect(errorMessage("ü\u{2066}") == "f.txt:1:2: found the character U+2066; \(rule)")
+    #expect(errorMessage("a\u{200B}b").hasSuffix("found the character U+200B; \(rule)"))
     #expect(
-      refusal([UInt8](repeating: 0x61, count: (16 << 20) + 1))
+      errorMessage([UInt8](repeating: 0x61, count: (16 << 20) + 1))
         == "f.txt:1:1: the file is larger than 16 MiB, which is the limit")
-    #expect(located("a\u{1B}.txt", Diagnostic(line: 1, column: 2, "x")) == "a?.txt:1:2: x")
+    #expect(locatedMessage("a\u{1B}.txt", Diagnostic(line: 1, column: 2, "x")) == "a?.txt:1:2: x")
   }
 
   @Test func `invalid UTF-8 is reported at its first byte`() {
@@ -55,9 +55,9 @@ import Testing
   }
 
   @Test func `a partial last line can end in the middle of a character`() throws {
-    let file = try read([0x61, 0x0A, 0x62, 0xC3], cut: true)
-    #expect(file.lines.count == 2 && file.isCut)
-    #expect(throws: TextFileError.self) { try read([0x61, 0xC3, 0x0A, 0x62], cut: true) }
+    let file = try read([0x61, 0x0A, 0x62, 0xC3], allowsPartialLastLine: true)
+    #expect(file.lines.count == 2 && file.hasPartialLastLine)
+    #expect(throws: TextFileError.self) { try read([0x61, 0xC3, 0x0A, 0x62], allowsPartialLastLine: true) }
   }
 
   @Test func `the error says why a file can't be opened`() throws {

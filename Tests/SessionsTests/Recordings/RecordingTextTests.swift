@@ -28,15 +28,15 @@ import Testing
 
     """
 
-  private func read(_ text: String) throws(Diagnostic) -> RecordingText.Result {
+  private func read(_ text: String) throws(Diagnostic) -> RecordingText.ParseResult {
     try RecordingText.read(text, systems: Example.systems)
   }
 
-  private func refusal(_ text: String) -> String {
-    Example.refusal { () throws(Diagnostic) in try read(text) }
+  private func errorMessage(_ text: String) -> String {
+    Example.errorMessage { () throws(Diagnostic) in try read(text) }
   }
 
-  private let head = "netsplit recording 2\nrun a\nsystem heartbeat-failover\n"
+  private let preamble = "netsplit recording 2\nrun a\nsystem heartbeat-failover\n"
 
   @Test func `the example recording parses`() throws {
     let result = try read(Self.example)
@@ -68,7 +68,7 @@ import Testing
     #expect(RecordingText.line(.run("majority", from: "alone"), in: text) == "run majority from alone")
     #expect(RecordingText.line(.command(run.commands[2]), in: text) == "6s/2 op east write cart \"lamp\"")
     #expect(
-      RecordingText.line(.head(.set(parameter: "rule", to: .text("majority"))), in: text)
+      RecordingText.line(.scenarioCommand(.set(parameter: "rule", to: .text("majority"))), in: text)
         == "set rule majority")
     #expect([.undo, .redo].map { RecordingText.line($0, in: text) } == ["undo", "redo"])
     #expect(RecordingText.line(.bookmark("alone", at: nil), in: text) == "bookmark alone")
@@ -85,19 +85,20 @@ import Testing
   }
 
   @Test func `parsing replays forks, undos and redos in order`() throws {
-    let forkedText = head + "4s crash n1\n8s crash n2\n9s reached\n5s heal\n"
+    let forkedText = preamble + "4s crash n1\n8s crash n2\n9s reached\n5s heal\n"
     #expect(try read(forkedText).recording.runs[0].commands.map(\.position) == [at(4_000), at(5_000)])
     let undoneRun = try read(forkedText + "undo\n").recording.runs[0]
     #expect(undoneRun.commands.map(\.position) == [at(4_000), at(8_000)] && undoneRun.end == at(9_000))
     let redoneRun = try read(forkedText + "undo\nredo\n6s reached\n").recording.runs[0]
     #expect(redoneRun.commands.map(\.position) == [at(4_000), at(5_000)] && redoneRun.end == at(6_000))
     #expect(redoneRun.branches.canUndo)
-    #expect(refusal(head + "undo\n") == "4:1: there is nothing to undo here")
-    #expect(refusal(head + "1s heal\nredo\n") == "5:1: there is nothing to redo here")
+    #expect(errorMessage(preamble + "undo\n") == "4:1: there is nothing to undo here")
+    #expect(errorMessage(preamble + "1s heal\nredo\n") == "5:1: there is nothing to redo here")
   }
 
   @Test func `a bookmark isn't affected by later changes to the run`() throws {
-    let text = head + "4s crash n1\n8s crash n2\nbookmark both\n6s bookmark one\n5s heal\nrun b from both\n"
+    let text =
+      preamble + "4s crash n1\n8s crash n2\nbookmark both\n6s bookmark one\n5s heal\nrun b from both\n"
     let recording = try read(text).recording
     #expect(recording.run(named: "both")?.commands.map(\.position) == [at(4_000), at(8_000)])
     #expect(recording.run(named: "one")?.commands.map(\.position) == [at(4_000)])
@@ -108,7 +109,7 @@ import Testing
   }
 
   @Test func `changing a run invalidates its digest`() throws {
-    let finishedText = head + "4s heal\n12s end digest=0000000000000001\n"
+    let finishedText = preamble + "4s heal\n12s end digest=0000000000000001\n"
     #expect(try read(finishedText + "11s reached\n").recording.runs[0].digest?.bits == 1)
     for line in ["13s reached", "13s heal", "5s heal", "undo"] {
       #expect(try read(finishedText + line + "\n").recording.runs[0].digest == nil)
@@ -116,12 +117,14 @@ import Testing
   }
 
   @Test func `scenario lines must come before the user's actions`() throws {
-    let run = try read(head + "at 4s crash n1\n5s restart n1\n").recording.runs[0]
+    let run = try read(preamble + "at 4s crash n1\n5s restart n1\n").recording.runs[0]
     #expect(run.scenario.script.map(\.position) == [at(4_000)] && run.commands.map(\.position) == [at(5_000)])
     #expect(
-      refusal(head + "5s heal\nat 6s crash n1\n").hasPrefix("5:1: expected a time such as 4s, undo, redo"))
+      errorMessage(preamble + "5s heal\nat 6s crash n1\n").hasPrefix(
+        "5:1: expected a time such as 4s, undo, redo"))
     #expect(
-      refusal(head + "5s heal\nset rule alone\n").hasPrefix("5:1: expected a time such as 4s, undo, redo"))
+      errorMessage(preamble + "5s heal\nset rule alone\n").hasPrefix(
+        "5:1: expected a time such as 4s, undo, redo"))
   }
 
   @Test func `a truncated last line is skipped with a warning`() throws {
@@ -135,7 +138,7 @@ import Testing
       let isLastRunValid = !text.contains("run alone\n") || text.contains("version 2\n")
       #expect(result.warnings.count == (text.hasSuffix("\n") ? 0 : 1) + (isLastRunValid ? 0 : 1))
     }
-    let truncatedResult = try read(head + "4s crash n1\n5s cra")
+    let truncatedResult = try read(preamble + "4s crash n1\n5s cra")
     #expect(truncatedResult.recording.runs[0].commands.count == 1)
     #expect(
       truncatedResult.warnings.map(\.description) == [
@@ -151,7 +154,7 @@ import Testing
   }
 
   @Test func `a different system version produces a warning`() throws {
-    let text = head.replacing("failover\n", with: "failover version 1\n")
+    let text = preamble.replacing("failover\n", with: "failover version 1\n")
     let message =
       "recorded with version 1 of heartbeat-failover, the program has 2: the run may differ"
     #expect(try read(text).warnings == [Diagnostic(line: 2, column: 1, message)])
@@ -188,22 +191,22 @@ import Testing
       "4:4: expected reached, end, bookmark or a command, found \"rached\"; did you mean \"reached\"?"
     ),
   ]) func `each syntax error has its own message`(text: String, message: String) {
-    #expect(refusal(text) == message)
+    #expect(errorMessage(text) == message)
   }
 
   @Test(.long) func `each size limit has its own message`() {
     let header = "netsplit recording 2\n"
     let runs = (1...1_001).map { "run r\($0)\nsystem heartbeat-failover\n" }.joined()
-    #expect(refusal(header + runs) == "2002:5: a recording can have at most 1000 runs")
+    #expect(errorMessage(header + runs) == "2002:5: a recording can have at most 1000 runs")
     let oversizedText = header + String(repeating: "#", count: 16 << 20)
-    #expect(refusal(oversizedText) == "1:1: the recording has 16777237 bytes; the limit is 16777216")
+    #expect(errorMessage(oversizedText) == "1:1: the recording has 16777237 bytes; the limit is 16777216")
     let lines = header + String(repeating: "\n", count: 1_000_000)
-    #expect(refusal(lines) == "1000001:1: a recording can have at most 1000000 lines")
+    #expect(errorMessage(lines) == "1000001:1: a recording can have at most 1000000 lines")
   }
 
   @Test func `a recording of a very long session still parses`() throws {
     let heals = String(repeating: "4s heal\n", count: 10_001)
-    let longRecording = try RecordingText.read(head + heals, systems: .netsplit).recording
+    let longRecording = try RecordingText.read(preamble + heals, systems: .netsplit).recording
     #expect(longRecording.runs.last?.commands.count == 10_001)
     let restarts = (1...1_001).map { "run main\nsystem heartbeat-failover\nseed \($0)\n" }.joined()
     let firstRun = "netsplit recording 2\nrun first\nsystem heartbeat-failover\n"

@@ -6,7 +6,7 @@ import Testing
 @testable import Sessions
 
 @Suite struct RunDigestTests {
-  private func played(_ lines: String..., for duration: Duration) throws -> Session {
+  private func session(_ lines: String..., for duration: Duration) throws -> Session {
     var session = Session(try ScenarioText.read(["system heartbeat-failover"] + lines, systems: .netsplit))
     session.advance(by: duration)
     return session
@@ -18,12 +18,12 @@ import Testing
   }
 
   @Test func `a short run gets the full digest`() throws {
-    let world = try played(for: .seconds(2)).world
+    let world = try session(for: .seconds(2)).world
     #expect(RunDigest(of: world) == RunDigest(bits: world.digest, stride: 1))
   }
 
   @Test(.long) func `a long run is sampled, and its recording replays in sync`() throws {
-    var session = try self.played(for: .seconds(10))
+    var session = try self.session(for: .seconds(10))
     while session.world.traceCount < 3 * RunDigest.sampleSize { session.advance(by: .seconds(10)) }
     session.finish()
     let run = try lastRun(session.takeLines())
@@ -33,8 +33,8 @@ import Testing
   }
 
   @Test func `a sampled digest notices a small change between its samples`() throws {
-    let earlyCrash = try played("at 1001ms crash n3", "at 1050ms restart n3", for: .seconds(3)).world
-    let lateCrash = try played("at 1002ms crash n3", "at 1050ms restart n3", for: .seconds(3)).world
+    let earlyCrash = try session("at 1001ms crash n3", "at 1050ms restart n3", for: .seconds(3)).world
+    let lateCrash = try session("at 1002ms crash n3", "at 1050ms restart n3", for: .seconds(3)).world
     let stride = earlyCrash.traceCount + 1
     #expect(earlyCrash.digest(stride: stride) != lateCrash.digest(stride: stride))
   }

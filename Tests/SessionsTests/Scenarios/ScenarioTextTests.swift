@@ -7,11 +7,11 @@ import Testing
 enum Example {
   static let schema = Schema(
     description: SystemDescription(
-      name: "heartbeat-failover", version: 2, title: "", summary: "", sources: [], leftOut: "", shape: .row,
+      name: "heartbeat-failover", version: 2, title: "", summary: "", sources: [], omissions: "", shape: .row,
       nodes: ["n1", "n2", "n3"], clients: [Client(name: "c", near: "n2")]),
     parameters: [
       ParameterSchema(
-        name: "rule", type: .symbol(["alone", "majority"]), sentence: "", range: "alone or majority",
+        name: "rule", type: .symbol(["alone", "majority"]), summary: "", rangeText: "alone or majority",
         value: .text("alone"))
     ],
     requests: [Usage("write", ["KEY", "VALUE"], "")], messageKinds: ["heartbeat"], timers: ["election"],
@@ -21,14 +21,14 @@ enum Example {
     SystemEntry(schema: schema) { _ in preconditionFailure("the stub can't be run") }
   ])
 
-  static let text = CommandText(roster: Roster(nodes: schema.description.nodes), schema: schema)
+  static let commandText = CommandText(roster: Roster(nodes: schema.description.nodes), schema: schema)
 
   static func scenario(_ text: String) throws(Diagnostic) -> Scenario {
     try ScenarioText.read(
       text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init), systems: systems)
   }
 
-  static func refusal<T>(_ read: () throws(Diagnostic) -> T) -> String {
+  static func errorMessage<T>(_ read: () throws(Diagnostic) -> T) -> String {
     do throws(Diagnostic) {
       return "read as \(try read())"
     } catch {
@@ -42,11 +42,11 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
 }
 
 @Suite struct ScenarioTextTests {
-  private func refusal(_ text: String) -> String {
-    Example.refusal { () throws(Diagnostic) in try Example.scenario(text) }
+  private func errorMessage(_ text: String) -> String {
+    Example.errorMessage { () throws(Diagnostic) in try Example.scenario(text) }
   }
 
-  private static let whole = """
+  private static let example = """
     system heartbeat-failover version 2
     seed 21
     nodes n1 n2 n3 n4
@@ -62,11 +62,12 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
     """
 
   @Test func `a scenario round-trips through text`() throws {
-    let scenario = try Example.scenario(Self.whole)
+    let scenario = try Example.scenario(Self.example)
     #expect(scenario.seed == 21 && scenario.version == 2)
     #expect(scenario.roster.nodes == ["n1", "n2", "n3", "n4"])
     #expect(
-      scenario.roster.clients[0] == Client(name: "west", near: "n1", timeout: .milliseconds(500), tries: 3))
+      scenario.roster.clients[0]
+        == Client(name: "west", near: "n1", timeout: .milliseconds(500), maxAttempts: 3))
     #expect(scenario.roster.groups.map(\.name) == ["eu", "R1"])
     #expect(scenario.script.map(\.position) == [.start, .start, at(4_000, 2), at(4_000), at(9_000)])
     let lines = ScenarioText.print(scenario)
@@ -93,11 +94,12 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
     #expect(try times("every 500ms until 2s crash n1") == [at(500), at(1_000), at(1_500), at(2_000)])
     #expect(try times("every 500ms from 0s until 1s crash n1") == [at(0), at(500), at(1_000)])
     let limitMessage = "2:1: this line takes the run over its limit of 10000 commands"
-    #expect(refusal(systemLine + "every 1us until 1d heal").contains(limitMessage))
-    #expect(refusal(systemLine + "every 500ms heal").hasPrefix("2:13: expected until and a time"))
-    #expect(refusal(systemLine + "every 0s until 1s heal") == "2:7: an interval must be longer than 0s")
+    #expect(errorMessage(systemLine + "every 1us until 1d heal").contains(limitMessage))
+    #expect(errorMessage(systemLine + "every 500ms heal").hasPrefix("2:13: expected until and a time"))
+    #expect(errorMessage(systemLine + "every 0s until 1s heal") == "2:7: an interval must be longer than 0s")
     #expect(
-      refusal(systemLine + "every 1s from 3s until 2s heal") == "2:24: this ends before it begins, at 3s")
+      errorMessage(systemLine + "every 1s from 3s until 2s heal") == "2:24: this ends before it begins, at 3s"
+    )
     #expect(try times("every 1us until 10000us heal").count == 10_000)
   }
 
@@ -155,11 +157,11 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
       "2:10: expected a value of rule: alone or majority, found \"none\""
     ),
   ]) func `each syntax error has its own message`(text: String, message: String) {
-    #expect(refusal(text) == message)
+    #expect(errorMessage(text) == message)
   }
 
   @Test func `an unknown statement suggests the closest match`() {
-    let message = refusal("system heartbeat-failover\nclinet w near n1")
+    let message = errorMessage("system heartbeat-failover\nclinet w near n1")
     #expect(message.hasPrefix("2:1: expected a statement or a command (system, seed, nodes, client"))
     #expect(message.hasSuffix("found \"clinet\"; did you mean \"client\"?"))
   }
@@ -167,21 +169,22 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
   @Test func `each size limit has its own message`() throws {
     let systemLine = "system heartbeat-failover\n"
     let nodes = (1...201).map { "n\($0)" }.joined(separator: " ")
-    #expect(refusal(systemLine + "nodes \(nodes)") == "2:899: a run can have at most 200 nodes")
+    #expect(errorMessage(systemLine + "nodes \(nodes)") == "2:899: a run can have at most 200 nodes")
     let clients = (1...51).map { "client w\($0) near n1" }.joined(separator: "\n")
-    #expect(refusal(systemLine + clients) == "52:8: a run can have at most 50 clients")
+    #expect(errorMessage(systemLine + clients) == "52:8: a run can have at most 50 clients")
     let name = String(repeating: "x", count: 33)
     #expect(
-      refusal(systemLine + "nodes \(name)") == "2:7: names can have up to 32 characters, found \"\(name)\"")
+      errorMessage(systemLine + "nodes \(name)")
+        == "2:7: names can have up to 32 characters, found \"\(name)\"")
     let heals = String(repeating: "heal\n", count: 10_001)
     #expect(
-      refusal(systemLine + heals)
+      errorMessage(systemLine + heals)
         == "10002:1: this line takes the run over its limit of 10000 commands")
   }
 
   @Test func `errors use the line numbers of the enclosing file`() {
     var reader = ScenarioReader(systems: Example.systems)
-    let message = Example.refusal { () throws(Diagnostic) in
+    let message = Example.errorMessage { () throws(Diagnostic) in
       try reader.read("system heartbeat-failover", line: 20)
       try reader.read("crash n4", line: 21)
     }
@@ -191,18 +194,18 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
 
 @Suite struct ScriptTextTests {
   private func read(_ text: String) throws(Diagnostic) -> Script {
-    try ScriptText.read(text.split(separator: "\n").map(String.init), text: Example.text)
+    try ScriptText.read(text.split(separator: "\n").map(String.init), text: Example.commandText)
   }
 
-  private func refusal(_ text: String) -> String {
-    Example.refusal { () throws(Diagnostic) in try read(text) }
+  private func errorMessage(_ text: String) -> String {
+    Example.errorMessage { () throws(Diagnostic) in try read(text) }
   }
 
   @Test func `a script is sorted by time and round-trips through text`() throws {
     let script = try read("# a plan\nat 5s heal\n4s crash n1\nuntil 12s\n4s/2 thaw n2\n4s restart n1")
     #expect(script.until == at(12_000))
     let lines = ["4s/2 thaw n2", "4s crash n1", "4s restart n1", "5s heal", "until 12s"]
-    #expect(ScriptText.print(script, text: Example.text) == lines)
+    #expect(ScriptText.print(script, text: Example.commandText) == lines)
     #expect(try read(lines.joined(separator: "\n")) == script)
     #expect(try read("") == Script())
   }
@@ -216,6 +219,6 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
     ("5s heal\nuntil 4s", "1:1: 5s is after the end, until 4s"),
     ("at at heal", "1:4: expected a time in the run such as 4s or 4s/2, found \"at\""),
   ]) func `errors explain what a script can contain`(text: String, message: String) {
-    #expect(refusal(text).hasPrefix(message))
+    #expect(errorMessage(text).hasPrefix(message))
   }
 }

@@ -12,13 +12,13 @@ import Testing
     var branches = Branches()
     branches.submit(crash, at: at(4_000))
     branches.submit(restart, at: at(6_000))
-    branches.reach(at(9_000))
+    branches.extend(to: at(9_000))
     let before = branches
-    #expect(branches.wouldCut(at: at(5_000)))
+    #expect(branches.wouldFork(at: at(5_000)))
     branches.submit(heal, at: at(5_000))
     #expect(branches.commands.map(\.content) == [crash, heal])
     #expect(branches.end == at(5_000))
-    branches.reach(at(7_000))
+    branches.extend(to: at(7_000))
     let after = branches
     #expect(branches.undo() == at(5_000))
     #expect(branches.commands == before.commands && branches.end == at(9_000))
@@ -45,12 +45,12 @@ import Testing
   }
 
   @Test func `a command at the same instant goes last unless it has a lower event count`() {
-    #expect(!at(4_000).isPast(of: at(4_000)))
-    #expect(!at(4_000, 2).isPast(of: at(4_000)))
-    #expect(!at(4_000).isPast(of: at(4_000, 2)))
-    #expect(at(4_000, 1).isPast(of: at(4_000, 2)))
-    #expect(!at(4_000, 2).isPast(of: at(4_000, 2)))
-    #expect(at(3_999).isPast(of: at(4_000, 0)))
+    #expect(!at(4_000).precedes(at(4_000)))
+    #expect(!at(4_000, 2).precedes(at(4_000)))
+    #expect(!at(4_000).precedes(at(4_000, 2)))
+    #expect(at(4_000, 1).precedes(at(4_000, 2)))
+    #expect(!at(4_000, 2).precedes(at(4_000, 2)))
+    #expect(at(3_999).precedes(at(4_000, 0)))
     var branches = Branches()
     branches.submit(crash, at: at(4_000))
     branches.submit(restart, at: at(4_000, 3))
@@ -61,10 +61,10 @@ import Testing
 
   @Test func `replaying the past doesn't move the end`() {
     var branches = Branches()
-    branches.reach(at(9_000))
-    branches.reach(at(4_000))
+    branches.extend(to: at(9_000))
+    branches.extend(to: at(4_000))
     #expect(branches.end == at(9_000) && !branches.canUndo)
-    branches.reach(at(9_000, 1))
+    branches.extend(to: at(9_000, 1))
     #expect(branches.end == at(9_000))
   }
 
@@ -79,7 +79,7 @@ import Testing
       }
       #expect(
         zip(branches.commands, branches.commands.dropFirst()).allSatisfy {
-          !$1.position.isPast(of: $0.position)
+          !$1.position.precedes($0.position)
         })
       for expected in states.dropLast().reversed() {
         #expect(branches.undo() != nil)

@@ -18,39 +18,39 @@ import Testing
     return Playback(playing: run).world
   }
 
-  private func given(_ text: String) throws -> GivenOrder {
+  private func parseOrder(_ text: String) throws -> OrderClaim {
     var reader = try TokenReader(text)
-    return try GivenOrder(&reader)
+    return try OrderClaim(&reader)
   }
 
   /// Two concurrent writes, followed by a read that returns the value of the one invoked first.
-  private static let atOnce = [
+  private static let concurrentWrites = [
     "1s op kim write dose 5", "1400ms op lee write dose 10", "4s op sam read dose",
   ]
 
   @Test func `a later read determines the order of two concurrent writes`() throws {
-    let checker = OrderJudge(try play(Self.atOnce))
-    #expect(checker.flaw(of: try given("b a c")) == nil)
-    #expect(checker.flaw(of: try given("2 1 3")) == nil, "operations can also be identified by number")
-    #expect(checker.flaw(of: try given("a b c")) == .unread(2, value: .text("10")))
-    #expect(checker.steps(of: [1, 0]).values == [.text("10"), .text("5")])
+    let checker = OrderChecker(try play(Self.concurrentWrites))
+    #expect(checker.flaw(of: try parseOrder("b a c")) == nil)
+    #expect(checker.flaw(of: try parseOrder("2 1 3")) == nil, "operations can also be identified by number")
+    #expect(checker.flaw(of: try parseOrder("a b c")) == .mismatchedRead(2, value: .text("10")))
+    #expect(checker.replay([1, 0]).values == [.text("10"), .text("5")])
   }
 
   @Test func `an operation that completed must precede one invoked later`() throws {
-    let checker = OrderJudge(try play(Self.atOnce))
-    #expect(checker.flaw(of: try given("c b a")) == .reversed(first: 1, second: 2))
-    #expect(checker.flaw(of: try given("b a")) == .missing(2))
-    #expect(checker.flaw(of: try given("b a c g")) == .unknown(6))
+    let checker = OrderChecker(try play(Self.concurrentWrites))
+    #expect(checker.flaw(of: try parseOrder("c b a")) == .reversed(first: 1, second: 2))
+    #expect(checker.flaw(of: try parseOrder("b a")) == .missing(2))
+    #expect(checker.flaw(of: try parseOrder("b a c g")) == .noSuchOperation(6))
   }
 
   @Test func `a write with no response may or may not have taken effect`() throws {
     let lines = ["1s op kim write dose 5", "4s op lee write dose 10", "4100ms cut n1>lee"]
-    let withoutRead = OrderJudge(try play(lines))
-    #expect(withoutRead.flaw(of: try given("a")) == nil)
-    #expect(withoutRead.flaw(of: try given("a b")) == nil)
-    let withRead = OrderJudge(try play(lines + ["6s op sam read dose"]))
-    #expect(withRead.flaw(of: try given("a b c")) == nil)
-    #expect(withRead.flaw(of: try given("a c")) == .unread(2, value: .text("5")))
+    let withoutRead = OrderChecker(try play(lines))
+    #expect(withoutRead.flaw(of: try parseOrder("a")) == nil)
+    #expect(withoutRead.flaw(of: try parseOrder("a b")) == nil)
+    let withRead = OrderChecker(try play(lines + ["6s op sam read dose"]))
+    #expect(withRead.flaw(of: try parseOrder("a b c")) == nil)
+    #expect(withRead.flaw(of: try parseOrder("a c")) == .mismatchedRead(2, value: .text("5")))
   }
 
   @Test func `an operation is impossible if the history is only linearizable without it`() throws {
@@ -59,15 +59,17 @@ import Testing
       "3100ms partition n1 n3 | n2 sam",
       "5s op kim read dose", "7s op sam read dose",
     ]
-    let checker = OrderJudge(try play(lines))
-    #expect(checker.flaw(of: try given("impossible d")) == nil)
-    #expect(checker.flaw(of: try given("impossible c")) == .stillImpossible(without: 2))
-    #expect(OrderJudge(try play(Self.atOnce)).flaw(of: try given("impossible c")) == .possible)
+    let checker = OrderChecker(try play(lines))
+    #expect(checker.flaw(of: try parseOrder("impossible d")) == nil)
+    #expect(checker.flaw(of: try parseOrder("impossible c")) == .stillImpossible(without: 2))
+    #expect(
+      OrderChecker(try play(Self.concurrentWrites)).flaw(of: try parseOrder("impossible c")) == .orderExists)
   }
 
   /// Returns every permutation of every subset of `operations`, each appended to `order`.
-  private func orders(_ operations: [Int], from order: [Int] = []) -> [[Int]] {
-    [order] + operations.flatMap { next in orders(operations.filter { $0 != next }, from: order + [next]) }
+  private func allOrders(of operations: [Int], prefix order: [Int] = []) -> [[Int]] {
+    [order]
+      + operations.flatMap { next in allOrders(of: operations.filter { $0 != next }, prefix: order + [next]) }
   }
 
   @Test(arguments: [UInt64(1), 2, 3, 4, 5, 6])
@@ -85,9 +87,9 @@ import Testing
       }
       lines.append("2s partition n1 n3 | n2 sam")
       let world = try play(lines, seed: seed)
-      let checker = OrderJudge(world)
+      let checker = OrderChecker(world)
       let verdict = Linearizability.check(world.history, of: world).1.verdict
-      let hasValidOrder = orders(Array(checker.operations.indices)).contains {
+      let hasValidOrder = allOrders(of: Array(checker.operations.indices)).contains {
         checker.flaw(of: .order($0)) == nil
       }
       #expect(hasValidOrder == (verdict == .ok), "\(lines)")

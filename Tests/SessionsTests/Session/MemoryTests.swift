@@ -5,21 +5,21 @@ import Sampling
 @testable import Sessions
 
 /// A system whose only node stores another list of `size` numbers every millisecond and never frees any.
-private struct Hoard: System {
+private struct LeakySystem: System {
   var size = 10
 
   static let description = SystemDescription(
-    name: "hoard", version: 1, title: "", summary: "", sources: [], leftOut: "", shape: .row, nodes: ["n1"])
+    name: "hoard", version: 1, title: "", summary: "", sources: [], omissions: "", shape: .row, nodes: ["n1"])
 
-  static let parameters: [Parameter<Hoard>] = [.count("size", \.size, 0...10_000, "how much it keeps")]
+  static let parameters: [Parameter<LeakySystem>] = [.count("size", \.size, 0...10_000, "how much it keeps")]
 
-  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Keeper {
-    Keeper(list: Array(repeating: 7, count: size))
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> LeakyNode {
+    LeakyNode(list: Array(repeating: 7, count: size))
   }
 
-  func adjust(_ node: inout Keeper) { node.list = Array(repeating: 7, count: size) }
+  func reconfigure(_ node: inout LeakyNode) { node.list = Array(repeating: 7, count: size) }
 
-  struct Keeper: Node {
+  struct LeakyNode: Node {
     typealias Request = Never
     enum Message: String, CaseIterable, NamedKinds { case none }
     enum Timer: String, CaseIterable, NamedKinds { case tick }
@@ -27,7 +27,7 @@ private struct Hoard: System {
     var list: [Int]
     var lists: [[Int]] = []
 
-    static let fields: [NodeField<Keeper>] = [
+    static let fields: [NodeField<LeakyNode>] = [
       NodeField("lists", .int, "how many it has") { .int($0.lists.count) }
     ]
 
@@ -41,40 +41,40 @@ private struct Hoard: System {
   }
 
   static func scenario(size: Int) -> Scenario {
-    let entry = SystemEntry(Hoard.self)
+    let entry = SystemEntry(LeakySystem.self)
     let setting = Timed(Position.start, Command.set(parameter: "size", to: .int(size)))
     return Scenario(system: entry, roster: entry.schema.roster(), script: [setting])
   }
 }
 
 @Suite struct MemoryTests {
-  private func played(size: Int, for duration: Duration) -> any World {
-    var playback = Playback(Hoard.scenario(size: size))
+  private func simulate(size: Int, for duration: Duration) -> any World {
+    var playback = Playback(LeakySystem.scenario(size: size))
     playback.run([], to: Position(.zero + duration))
     return playback.world
   }
 
   @Test func `a run with unbounded growth stops, names the setting, and rejects commands`() throws {
-    var world = played(size: 1_500, for: .seconds(60))
+    var world = simulate(size: 1_500, for: .seconds(60))
     let reason = try #require(world.stopReason)
     #expect(
-      reason.sentence(in: world.roster)
+      reason.message(in: world.roster)
         == "nothing happens after 16 s, because the run became too large: end it earlier, or set size 10")
     #expect(world.now == Instant.zero + .seconds(60) && world.nextEventTime == nil)
     #expect(throws: reason) { try world.apply(.fault(.crash(NodeID(0), .plain)), by: .learner) }
-    #expect(played(size: 10, for: .seconds(60)).stopReason == nil)
+    #expect(simulate(size: 10, for: .seconds(60)).stopReason == nil)
   }
 
   @Test func `node state counts several times, since snapshots copy it`() {
     // The state is 68 MB when first measured, which only exceeds the limit once copies are counted.
-    let world = played(size: 512, for: .seconds(17))
-    #expect(world.stateBytes < MemoryUse.most / 2 && world.stopReason != nil)
+    let world = simulate(size: 512, for: .seconds(17))
+    #expect(world.stateBytes < MemoryUse.maxBytes / 2 && world.stopReason != nil)
   }
 
   @Test func `the contents of dictionaries and sets count toward memory use`() {
     let list = Array(repeating: 0, count: 1_000)
-    #expect(bytesOutside(of: [1: list, 2: list]) > 16_000)
-    #expect(bytesOutside(of: Set([list])) > 8_000)
+    #expect(heapBytes(of: [1: list, 2: list]) > 16_000)
+    #expect(heapBytes(of: Set([list])) > 8_000)
   }
 
   @Test(arguments: [
@@ -82,16 +82,16 @@ private struct Hoard: System {
     (90_061_000_000, "1 d 1 h"),
   ])
   func `the stop time is rounded for readability`(microseconds: Int, text: String) {
-    let error = CommandError.runTooLarge(since: Instant(microseconds: Int64(microseconds)), usual: [])
-    #expect(error.sentence(in: Hoard.scenario(size: 1).roster).contains("after \(text),"))
+    let error = CommandError.runTooLarge(since: Instant(microseconds: Int64(microseconds)), defaults: [])
+    #expect(error.message(in: LeakySystem.scenario(size: 1).roster).contains("after \(text),"))
   }
 
   @Test func `a run stops at the same event no matter how it's batched`() {
-    let unbatchedWorld = played(size: 1_500, for: .seconds(60))
-    var playback = Playback(Hoard.scenario(size: 1_500))
+    let unbatchedWorld = simulate(size: 1_500, for: .seconds(60))
+    var playback = Playback(LeakySystem.scenario(size: 1_500))
     for second in 1...60 {
       var eventLimit = 0
-      while !playback.run([], to: Position(Instant.zero + .seconds(second)), mostEvents: eventLimit) {
+      while !playback.run([], to: Position(Instant.zero + .seconds(second)), maxEvents: eventLimit) {
         eventLimit += 777
       }
     }
@@ -101,13 +101,13 @@ private struct Hoard: System {
   }
 
   @Test(.long) func `large snapshots are thinned out, and seeking still works`() {
-    var session = Session(Hoard.scenario(size: 36))
+    var session = Session(LeakySystem.scenario(size: 36))
     session.advance(by: .seconds(100))
     #expect(session.world.stopReason == nil && session.world.stateBytes > 25_000_000)
     #expect(session.snapshots.reduce(0) { $0 + $1.world.stateBytes } <= 60_000_000)
     for second in [3, 41, 77] {
       session.seek(to: Instant.zero + .seconds(second))
-      #expect(session.world.digest == played(size: 36, for: .seconds(second)).digest)
+      #expect(session.world.digest == simulate(size: 36, for: .seconds(second)).digest)
     }
   }
 }

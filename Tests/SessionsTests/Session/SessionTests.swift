@@ -8,18 +8,18 @@ import Wording
 
 @Suite struct SessionTests {
   private func session(_ text: String = Scripts.heartbeat) throws -> Session {
-    Session(try Scripts.scenario(text), observer: Witness())
+    Session(try Scripts.scenario(text), observer: CountingObserver())
   }
 
   private func submit(_ line: String, to session: inout Session) throws {
-    try session.submit(session.text.parse(line))
+    try session.submit(session.commandText.parse(line))
   }
 
   @Test func `running the same scenario twice gives the same digest`() throws {
     let run = Run(
       name: "a", scenario: try Scripts.scenario(Scripts.heartbeat), branches: Branches(end: at(5_000)))
     let world = Playback(playing: run).world
-    #expect(portrait(Playback(playing: run).world) == portrait(world))
+    #expect(stateDump(Playback(playing: run).world) == stateDump(world))
     var reseededRun = run
     reseededRun.scenario.seed = 22
     #expect(Playback(playing: reseededRun).world.digest != world.digest)
@@ -35,7 +35,7 @@ import Wording
       session.seek(to: instant)
       var freshPlayback = Playback(session.scenario)
       freshPlayback.run([], to: Position(instant))
-      #expect(portrait(session.world) == portrait(freshPlayback.world), "\((instant - .zero).text)")
+      #expect(stateDump(session.world) == stateDump(freshPlayback.world), "\((instant - .zero).text)")
     }
     session.seek(to: Instant.zero + .seconds(60))
     #expect(session.now == Instant.zero + .seconds(3), "seeking stops at the latest moment")
@@ -44,20 +44,20 @@ import Wording
   @Test(.long, arguments: [Scripts.heartbeat, Scripts.busy])
   func `stepping back reverses a step at every position`(_ text: String) throws {
     var session = try session(text)
-    var states = [portrait(session.world)]
+    var states = [stateDump(session.world)]
     while session.now < Instant.zero + .milliseconds(text == Scripts.busy ? 900 : 3_000), session.step() {
-      states.append(portrait(session.world))
+      states.append(stateDump(session.world))
       if states.count % 10 == 0 {
         #expect(session.stepBack() == true)
-        #expect(portrait(session.world) == states[states.count - 2])
+        #expect(stateDump(session.world) == states[states.count - 2])
         #expect(session.step() == true)
-        #expect(portrait(session.world) == states[states.count - 1])
+        #expect(stateDump(session.world) == states[states.count - 1])
       }
     }
     #expect(states.count > 60)
     for expected in states.dropLast().reversed() {
       #expect(session.stepBack() == true)
-      guard portrait(session.world) == expected else {
+      guard stateDump(session.world) == expected else {
         Issue.record("wrong state after stepping back to event \(session.world.eventCount)")
         return
       }
@@ -65,7 +65,7 @@ import Wording
     #expect(session.stepBack() == false, "there is nothing before the start")
     for expected in states.dropFirst() {
       #expect(session.step() == true)
-      guard portrait(session.world) == expected else {
+      guard stateDump(session.world) == expected else {
         Issue.record("wrong state after stepping forward to event \(session.world.eventCount)")
         return
       }
@@ -75,7 +75,7 @@ import Wording
   @Test func `stepping stops at commands in both directions`() throws {
     var session = Session(
       try Scripts.scenario("seed 1\n1s crash n3\n1500ms op user write cart book", of: "replicated-kv"),
-      observer: Witness())
+      observer: CountingObserver())
     var forwardTimes: [Instant] = []
     while session.now < Instant.zero + .milliseconds(1_600), session.step() {
       forwardTimes.append(session.now)
@@ -89,28 +89,28 @@ import Wording
 
   @Test func `stepping back stops at the start, even after an undo`() throws {
     var session = try session()
-    let initialState = portrait(session.world)
+    let initialState = stateDump(session.world)
     try submit("op west write a b", to: &session)
     session.advance(by: .milliseconds(300))
     #expect(session.undo() == true)
     _ = session.step()
     while session.stepBack() {}
-    #expect(portrait(session.world) == initialState)
-    session.observe(with: Witness())
+    #expect(stateDump(session.world) == initialState)
+    session.setObserver(CountingObserver())
     while session.stepBack() {}
-    #expect(portrait(session.world) == initialState)
+    #expect(stateDump(session.world) == initialState)
   }
 
   @Test func `a command at the start survives stepping back and seeking`() throws {
     var session = try session()
     try submit("crash n3", to: &session)
-    let state = portrait(session.world)
+    let state = stateDump(session.world)
     _ = session.step()
     #expect(session.stepBack() == true)
-    #expect(portrait(session.world) == state)
+    #expect(stateDump(session.world) == state)
     session.advance(by: .seconds(1))
     session.seek(to: .zero)
-    #expect(portrait(session.world) == state)
+    #expect(stateDump(session.world) == state)
     #expect(session.world.nodes[2].condition == .down)
   }
 
@@ -121,25 +121,25 @@ import Wording
     session.advance(by: .seconds(1))
     try submit("restart n2", to: &session)
     session.advance(by: .seconds(2))
-    let originalEndState = portrait(session.world)
+    let originalEndState = stateDump(session.world)
     let originalRun = session.run
     session.seek(to: Instant.zero + .milliseconds(2_500))
-    #expect(!session.isAtEdge)
+    #expect(!session.isAtLatest)
     try submit("crash n3", to: &session)
-    #expect(session.isAtEdge && session.run.commands.count == 2)
+    #expect(session.isAtLatest && session.run.commands.count == 2)
     session.advance(by: .seconds(4))
-    let forkEndState = portrait(session.world)
+    let forkEndState = stateDump(session.world)
     let forkedRun = session.run
     #expect(session.undo() == true)
     #expect(session.run.commands == originalRun.commands && session.run.end == originalRun.end)
     #expect(
       session.now == Instant.zero + .milliseconds(2_500), "the playhead is where the command was undone")
     session.seek(to: session.end)
-    #expect(portrait(session.world) == originalEndState)
+    #expect(stateDump(session.world) == originalEndState)
     #expect(session.redo() == true)
     #expect(session.run == forkedRun)
     session.seek(to: session.end)
-    #expect(portrait(session.world) == forkEndState)
+    #expect(stateDump(session.world) == forkEndState)
   }
 
   @Test func `a bookmark ends at the playhead and can be replayed with another setting`() throws {
@@ -147,23 +147,24 @@ import Wording
     session.advance(by: .seconds(3))
     try submit("op west write cart late", to: &session)
     session.advance(by: .seconds(1))
-    let endState = portrait(session.world)
+    let endState = stateDump(session.world)
     session.bookmark("alone")
     session.seek(to: Instant.zero + .seconds(2))
     session.bookmark("early")
     let alone = try #require(session.bookmark(named: "alone"))
     let early = try #require(session.bookmark(named: "early"))
-    #expect(portrait(Playback(playing: alone).world) == endState)
+    #expect(stateDump(Playback(playing: alone).world) == endState)
     #expect(early.commands == [] && early.end.instant == Instant.zero + .seconds(2))
-    let rule = try session.text.parse("set rule majority")
-    let majority = Session.replay(alone, as: "majority", with: rule)
+    let rule = try session.commandText.parse("set rule majority")
+    let majority = Session.makeReplay(of: alone, named: "majority", with: rule)
     #expect(majority.commands == alone.commands && majority.scenario.seed == alone.scenario.seed)
     let world = Playback(playing: majority).world
     let originalWorld = Playback(playing: alone).world
     #expect(world.parameters.first { $0.name == "rule" }?.value == .text("majority"))
     #expect(world.now == alone.end.instant && world.digest != originalWorld.digest)
     // Switching back to the original rule replaces the setting instead of adding another.
-    let revertedRun = Session.replay(majority, as: "again", with: try session.text.parse("set rule alone"))
+    let revertedRun = Session.makeReplay(
+      of: majority, named: "again", with: try session.commandText.parse("set rule alone"))
     #expect(revertedRun.scenario.script.filter { $0.content == rule } == [])
   }
 
@@ -180,10 +181,10 @@ import Wording
     ]
     let run = Run(
       name: "other", scenario: scenario, branches: Branches(commands: commands, end: at(2_000)))
-    session.open(run, observer: Witness())
-    let expected = Playback(playing: run, observer: Witness())
-    #expect(portrait(session.world) == portrait(expected.world))
-    #expect(session.observer as? Witness == expected.observer as? Witness)
+    session.open(run, observer: CountingObserver())
+    let expected = Playback(playing: run, observer: CountingObserver())
+    #expect(stateDump(session.world) == stateDump(expected.world))
+    #expect(session.observer as? CountingObserver == expected.observer as? CountingObserver)
     session.finish()
     let lines = [RecordingText.header] + session.takeLines()
     let recording = try RecordingText.read(lines.joined(separator: "\n") + "\n", systems: .netsplit).recording
@@ -203,19 +204,21 @@ import Wording
     session.advance(by: .seconds(1))
     try submit("op west write cart a", to: &session)
     session.advance(by: .seconds(2))
-    let observer = try #require(session.observer as? Witness)
-    #expect(observer.gaps == 0 && observer.events == session.world.eventCount)
+    let observer = try #require(session.observer as? CountingObserver)
+    #expect(observer.gapCount == 0 && observer.eventCount == session.world.eventCount)
     let commandCount = (0..<session.world.traceCount).count { session.world.traceKind($0) == .command }
-    #expect(observer.looks == 1 + observer.events + commandCount)
+    #expect(observer.callCount == 1 + observer.eventCount + commandCount)
     session.seek(to: Instant.zero + .milliseconds(500))
     session.seek(to: session.end)
-    #expect(session.observer as? Witness == observer, "seeking back and forth doesn't repeat any events")
-    session.observe(with: Witness())
-    #expect(session.observer as? Witness == observer, "an observer added later sees the whole run")
+    #expect(
+      session.observer as? CountingObserver == observer, "seeking back and forth doesn't repeat any events")
+    session.setObserver(CountingObserver())
+    #expect(session.observer as? CountingObserver == observer, "an observer added later sees the whole run")
   }
 
   @Test func `an observer can pause playback at a specific event`() throws {
-    var session = Session(try Scripts.scenario(Scripts.heartbeat), observer: Witness(pauseAt: 30))
+    var session = Session(
+      try Scripts.scenario(Scripts.heartbeat), observer: CountingObserver(pauseAtEvent: 30))
     #expect(session.advance(by: .milliseconds(100)) == true)
     #expect(session.advance(by: .seconds(10)) == false)
     #expect(session.world.eventCount == 30)
@@ -226,9 +229,9 @@ import Wording
     var session = Session(try Scripts.scenario("2s crash n2", of: "ping-stream"))
     while session.step() {}
     #expect(session.now == Instant.zero + .seconds(2), "the crash is the last thing scheduled")
-    let endState = portrait(session.world)
+    let endState = stateDump(session.world)
     #expect(session.step() == false)
-    #expect(portrait(session.world) == endState)
+    #expect(stateDump(session.world) == endState)
     #expect(session.stepBack() == true)
     #expect(session.now < Instant.zero + .seconds(1))
   }
@@ -236,9 +239,9 @@ import Wording
   @Test func `a rejected command leaves the run unchanged`() throws {
     var session = try session()
     _ = session.takeLines()
-    let before = portrait(session.world)
+    let before = stateDump(session.world)
     #expect(throws: CommandError.isUp(NodeID(0))) { try session.submit(.fault(.restart(NodeID(0)))) }
-    #expect(session.run.commands == [] && session.takeLines() == [] && portrait(session.world) == before)
+    #expect(session.run.commands == [] && session.takeLines() == [] && stateDump(session.world) == before)
     #expect(session.undo() == false)
   }
 }
@@ -251,7 +254,7 @@ import Wording
   @Test func `a scripted command executes after the number of events in its position`() throws {
     let run = Run(name: "a", scenario: try Scripts.scenario(script), branches: Branches(end: at(1_000)))
     let world = Playback(playing: run).world
-    let lines = (0..<world.traceCount).map(world.traceLine).filter { $0.time == Instant.zero + .seconds(1) }
+    let lines = (0..<world.traceCount).map(world.traceView).filter { $0.time == Instant.zero + .seconds(1) }
     let kinds = lines.map(\.kind)
     #expect(kinds.first == .timer, "\(lines.map(\.text))")
     let write = try #require(lines.firstIndex { $0.text.hasPrefix("op west write") })
@@ -264,9 +267,9 @@ import Wording
     let text = "seed 1\n1s/99 crash n3\n1050ms/7 crash n2"
     let run = Run(name: "a", scenario: try Scripts.scenario(text), branches: Branches(end: at(1_060, 5)))
     let world = Playback(playing: run).world
-    let crashes = (0..<world.traceCount).map(world.traceLine).filter { $0.text.hasPrefix("crash") }
+    let crashes = (0..<world.traceCount).map(world.traceView).filter { $0.text.hasPrefix("crash") }
     #expect(crashes.map(\.time.microseconds) == [1_000_000, 1_050_000])
-    let previousRecord = (0..<crashes[0].index).map(world.traceLine).last
+    let previousRecord = (0..<crashes[0].index).map(world.traceView).last
     #expect(
       previousRecord?.time == Instant.zero + .seconds(1) && world.now == Instant.zero + .milliseconds(1_060))
   }
@@ -276,21 +279,21 @@ import Wording
     session.advance(by: .seconds(1))
     #expect(session.world.eventsAtNow > 0 && session.world.nodes[2].condition == .down)
     try session.submit(.fault(.restart(NodeID(2))))
-    let expectedState = portrait(session.world)
-    #expect(portrait(Playback(playing: session.run).world) == expectedState)
+    let expectedState = stateDump(session.world)
+    #expect(stateDump(Playback(playing: session.run).world) == expectedState)
     session.advance(by: .seconds(1))
     session.seek(to: Instant.zero + .seconds(1))
-    #expect(portrait(session.world) == expectedState)
+    #expect(stateDump(session.world) == expectedState)
   }
 
   @Test func `commands at the same instant keep their order, and undo removes the last`() throws {
     var session = Session(try Scripts.scenario("seed 1"))
     session.advance(by: .milliseconds(1_050))
     for line in ["fire n1 heartbeat", "crash n2", "restart n2", "fire n2 promote"] {
-      try session.submit(session.text.parse(line))
+      try session.submit(session.commandText.parse(line))
     }
-    let expectedState = portrait(session.world)
-    #expect(portrait(Playback(playing: session.run).world) == expectedState)
+    let expectedState = stateDump(session.world)
+    #expect(stateDump(Playback(playing: session.run).world) == expectedState)
     _ = session.step()
     #expect(session.now == Instant.zero + .milliseconds(1_050), "a fired timer runs at the same instant")
     #expect(session.undo() == true)
@@ -299,6 +302,6 @@ import Wording
     #expect(session.world.nodes[1].condition == .down)
     #expect(session.redo() == true)
     #expect(session.redo() == true)
-    #expect(portrait(session.world) == expectedState)
+    #expect(stateDump(session.world) == expectedState)
   }
 }

@@ -9,13 +9,13 @@ import Wording
 /// Property tests that drive a session with random actions.
 @Suite struct SessionWalkTests {
   private func walk(_ scenario: Scenario, seed: UInt64, actions: Int) throws {
-    var walk = try Walk(scenario, seed: seed)
+    var walk = try RandomWalk(scenario, seed: seed)
     for _ in 0..<actions {
-      walk.act()
-      let failure = try walk.fault ?? walk.difference()
+      walk.performRandomAction()
+      let failure = try walk.failure ?? walk.differenceFromFreshRun()
       guard failure == nil else {
         Issue.record(
-          "walk \(seed) of \(scenario.system): \(failure ?? "")\n\(walk.story.joined(separator: "\n"))")
+          "walk \(seed) of \(scenario.system): \(failure ?? "")\n\(walk.log.joined(separator: "\n"))")
         return
       }
     }
@@ -33,12 +33,12 @@ import Wording
 
   @Test(.long, arguments: 0..<6)
   func `every prefix of a recording resumes where the session was`(seed: Int) throws {
-    var walk = try Walk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed))
+    var walk = try RandomWalk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed))
     var lines = [RecordingText.header]
     var states: [(lineCount: Int, run: Run)] = []
     for _ in 0..<40 {
-      walk.act()
-      walk.session.noteReached()
+      walk.performRandomAction()
+      walk.session.recordLatestMoment()
       lines += walk.session.takeLines()
       states.append((lines.count, walk.session.run))
     }
@@ -48,7 +48,7 @@ import Wording
       let parsedRun = try #require(result.recording.runs.last)
       guard parsedRun.commands == run.commands, parsedRun.end == run.end, parsedRun.scenario == run.scenario
       else {
-        let text = walk.session.text
+        let text = walk.session.commandText
         let commands = run.commands.map { "\($0.position.text) \(text.print($0.content))" }
         let ends = "\(parsedRun.end.text) instead of \(run.end.text), \(commands)"
         Issue.record("walk \(seed): \(ends)\n\(lines[..<lineCount].joined(separator: "\n"))")
@@ -56,7 +56,7 @@ import Wording
       }
       var resumedSession = Session(resuming: parsedRun, bookmarks: result.recording.bookmarks)
       let expected = Playback(playing: run)
-      #expect(portrait(resumedSession.world) == portrait(expected.world), "walk \(seed), line \(lineCount)")
+      #expect(stateDump(resumedSession.world) == stateDump(expected.world), "walk \(seed), line \(lineCount)")
       #expect(resumedSession.takeLines() == [])
       // The undo history survives resuming.
       while resumedSession.undo() {}
@@ -76,12 +76,12 @@ import Wording
 
   @Test(arguments: 0..<6)
   func `the recording of a random walk replays to the same digest`(seed: Int) throws {
-    var walk = try Walk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed))
-    for _ in 0..<40 { walk.act() }
+    var walk = try RandomWalk(Scripts.scenario(Scripts.heartbeat), seed: UInt64(seed))
+    for _ in 0..<40 { walk.performRandomAction() }
     walk.session.finish()
     let text = ([RecordingText.header] + walk.session.takeLines()).joined(separator: "\n") + "\n"
     let run = try #require(try RecordingText.read(text, systems: .netsplit).recording.runs.last)
     #expect(run.digest?.bits == walk.session.worldAtEnd.digest)
-    #expect(Playback(playing: run).world.digest == run.digest?.bits, "walk \(seed): \(walk.story)")
+    #expect(Playback(playing: run).world.digest == run.digest?.bits, "walk \(seed): \(walk.log)")
   }
 }

@@ -36,18 +36,18 @@ import Wording
     #expect(try world("majority", script, until: "1659ms").field("n2", "role") == .text("candidate"))
     #expect(try world("majority", script, until: "1660ms").field("n2", "role") == .text("primary"))
     let withoutMajority = try world("majority", "1010ms crash n1\n1010ms crash n3", until: "20s")
-    #expect(withoutMajority.field("n2", "role") == .text("candidate"), "\(withoutMajority.story)")
+    #expect(withoutMajority.field("n2", "role") == .text("candidate"), "\(withoutMajority.traceDump)")
   }
 
   @Test func `a node votes only once per epoch`() throws {
     // Both backups become candidates in epoch 2 at the same time, and n2's request reaches n1 first.
     let script = "link n1-n3 30ms\n1010ms fire n2 promote\n1010ms fire n3 promote"
     let world = try world("majority", script, until: "1100ms")
-    #expect(world.field("n2", "role") == .text("primary"), "\(world.story)")
-    let votes = (0..<world.traceCount).map(world.traceLine).filter {
+    #expect(world.field("n2", "role") == .text("primary"), "\(world.traceDump)")
+    let votes = (0..<world.traceCount).map(world.traceView).filter {
       $0.kind == .send && $0.text.hasPrefix("vote")
     }
-    #expect(votes.map { world.roster.name($0.other ?? NodeID(0)) } == ["n2"], "\(world.story)")
+    #expect(votes.map { world.roster.name($0.peer ?? NodeID(0)) } == ["n2"], "\(world.traceDump)")
     // Without n1, each candidate has only its own vote.
     let splitVote = try self.world("majority", "1s crash n1\n" + script, until: "1200ms")
     #expect(roles(splitVote).suffix(2) == [.text("candidate"), .text("candidate")])
@@ -64,9 +64,9 @@ import Wording
     let beforeCrash = try world("majority", script, until: "4900ms")
     #expect(beforeCrash.operation(by: "west")?.status == .ok && beforeCrash.field("n3", "log") == .list([]))
     let afterFailover = try world("majority", script, until: "15s")
-    #expect(afterFailover.field("n2", "role") == .text("primary"), "\(afterFailover.story)")
+    #expect(afterFailover.field("n2", "role") == .text("primary"), "\(afterFailover.traceDump)")
     #expect(afterFailover.field("n3", "log") == .list([.text("cart=book")]))
-    let votes = (0..<afterFailover.traceCount).map(afterFailover.traceLine).filter {
+    let votes = (0..<afterFailover.traceCount).map(afterFailover.traceView).filter {
       $0.kind == .send && $0.text.hasPrefix("vote")
     }
     #expect(votes.allSatisfy { $0.node == NodeID(2) }, "n2 must never vote for n3")
@@ -93,7 +93,7 @@ import Wording
     let world = try world("alone", script, until: "5s")
     #expect(roles(world) == [.text("backup"), .text("primary"), .text("backup")])
     #expect(world.field("n1", "log") == .list([]))
-    let notes = (0..<world.traceCount).map(world.traceLine).filter { $0.kind == .note }.map(\.text)
+    let notes = (0..<world.traceCount).map(world.traceView).filter { $0.kind == .note }.map(\.text)
     #expect(notes.contains { $0.hasPrefix("discards cart=book") }, "\(notes)")
   }
 
@@ -119,7 +119,7 @@ import Wording
     let withoutDisk = try world("majority", "set persist off\n" + script, until: "10s")
     #expect(
       withoutDisk.history[0].status == .ok && withoutDisk.rows(of: "lost_acked")?.count == 1,
-      "\(withoutDisk.story)")
+      "\(withoutDisk.traceDump)")
   }
 
   @Test func `a forgotten vote allows two primaries in one epoch`() throws {
@@ -135,6 +135,6 @@ import Wording
     let guarantee = "each epoch has at most one primary"
     #expect(try world("majority", script, until: "12s").violations == [])
     let world = try world("majority", "set persist off\n" + script, until: "12s")
-    #expect(world.violations == [guarantee], "\(world.story)")
+    #expect(world.violations == [guarantee], "\(world.traceDump)")
   }
 }

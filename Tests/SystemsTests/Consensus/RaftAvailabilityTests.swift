@@ -55,7 +55,7 @@ import Testing
   func `random faults violate no guarantee`(_ settings: [String], _ seed: UInt64) throws {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "raft"), until: Instant.zero + .seconds(60),
-      settings: settings.map { .set(parameter: $0, to: .bool(true)) }, demandsOrder: true)
+      settings: settings.map { .set(parameter: $0, to: .bool(true)) }, requiresLinearizability: true)
     let options = settings.map { "--set \($0)=on" }.joined(separator: " ")
     #expect(
       try chaos.failure(of: seed)?.violation.sentence == nil,

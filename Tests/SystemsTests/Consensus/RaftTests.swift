@@ -6,14 +6,14 @@ import Wording
 
 @testable import Systems
 
-private let safety = Raft.Store.safety.map(\.name)
+private let safetyNames = Raft.Store.safetyInvariants.map(\.name)
 
 /// Tests the rules of the Raft paper one by one.
 ///
 /// Most tests trigger each election manually, and set the election timeout to 30 s so that no other election
 /// starts. Messages take 10 ms.
 @Suite struct RaftTests {
-  private func world(_ script: String, byHand manualElections: Bool = true, until end: String) throws
+  private func world(_ script: String, manualElections: Bool = true, until end: String) throws
     -> any World
   {
     try play("raft", script + (manualElections ? "\nset timeout 30s" : ""), until: end)
@@ -31,7 +31,7 @@ private let safety = Raft.Store.safety.map(\.name)
     let afterElection = try world(script, until: "220ms")
     #expect(
       leaders(afterElection) == ["n1"] && afterElection.field("n1", "term") == .int(1),
-      "\(afterElection.story)")
+      "\(afterElection.traceDump)")
     #expect(["n2", "n3"].allSatisfy { afterElection.field($0, "voted_for") == .text("n1") })
     let withoutMajority = try world(script + "\n150ms crash n3", until: "1s")
     #expect(
@@ -40,10 +40,10 @@ private let safety = Raft.Store.safety.map(\.name)
   }
 
   @Test func `a leader is elected within a second of startup or a leader crash`() throws {
-    let afterStartup = try world("", byHand: false, until: "1s")
-    let firstLeader = try #require(leaders(afterStartup).first, "\(afterStartup.story)")
-    let afterCrash = try world("1s crash \(firstLeader)", byHand: false, until: "2s")
-    #expect(leaders(afterCrash).count == 1 && leaders(afterCrash) != [firstLeader], "\(afterCrash.story)")
+    let afterStartup = try world("", manualElections: false, until: "1s")
+    let firstLeader = try #require(leaders(afterStartup).first, "\(afterStartup.traceDump)")
+    let afterCrash = try world("1s crash \(firstLeader)", manualElections: false, until: "2s")
+    #expect(leaders(afterCrash).count == 1 && leaders(afterCrash) != [firstLeader], "\(afterCrash.traceDump)")
   }
 
   @Test func `a partitioned leader still thinks it leads, but can't commit`() throws {
@@ -55,7 +55,7 @@ private let safety = Raft.Store.safety.map(\.name)
       1200ms op east write cart lamp
       """
     let duringPartition = try world(script, until: "4s")
-    #expect(leaders(duringPartition) == ["n1", "n3"], "\(duringPartition.story)")
+    #expect(leaders(duringPartition) == ["n1", "n3"], "\(duringPartition.traceDump)")
     #expect(duringPartition.field("n1", "term") == .int(1) && duringPartition.field("n3", "term") == .int(2))
     #expect(
       duringPartition.operation(by: "west")?.status == .timeout
@@ -82,11 +82,11 @@ private let safety = Raft.Store.safety.map(\.name)
     #expect(
       leaders(withoutRestriction) == ["n5"]
         && withoutRestriction.column("client", of: "lost_acked") == [.text("west")])
-    #expect(withoutRestriction.violations.contains(safety[3]), "\(withoutRestriction.story)")
+    #expect(withoutRestriction.violations.contains(safetyNames[3]), "\(withoutRestriction.traceDump)")
   }
 
   @Test func `without randomized timeouts, every election ends in a split vote`() throws {
-    let world = try world("set spread 0s", byHand: false, until: "10s")
+    let world = try world("set spread 0s", manualElections: false, until: "10s")
     #expect(leaders(world) == [] && world.epoch ?? 0 > 60)
   }
 
@@ -103,7 +103,7 @@ private let safety = Raft.Store.safety.map(\.name)
       """
     #expect(try world(script, until: "1s").violations == [])
     let world = try world(script + "\nset persist_votes off", until: "1s")
-    #expect(world.violations.contains(safety[0]), "\(world.story)")
+    #expect(world.violations.contains(safetyNames[0]), "\(world.traceDump)")
   }
 
   // MARK: Commitment (§5.4.2)
@@ -133,11 +133,11 @@ private let safety = Raft.Store.safety.map(\.name)
 
   @Test func `an entry from an earlier term isn't safe just because a majority has it`() throws {
     let anyTerm = try world(Self.figure8 + "\nset commit any_term", until: "3s")
-    #expect(anyTerm.column("value", of: "lost_acked") == [.text("old")], "\(anyTerm.story)")
+    #expect(anyTerm.column("value", of: "lost_acked") == [.text("old")], "\(anyTerm.traceDump)")
     let currentTerm = try world(Self.figure8, until: "3s")
     #expect(
       currentTerm.history[1].status == .ok && currentTerm.column("value", of: "lost_acked") == [],
-      "\(currentTerm.story)")
+      "\(currentTerm.traceDump)")
     #expect(currentTerm.violations == [] && leaders(currentTerm) == [])
   }
 
@@ -158,11 +158,11 @@ private let safety = Raft.Store.safety.map(\.name)
       4100ms fire n3 election
       """
     let duringPartition = try world(script, until: "2900ms")
-    #expect(duringPartition.column("logs", of: "writes") == [.int(2)], "\(duringPartition.story)")
+    #expect(duringPartition.column("logs", of: "writes") == [.int(2)], "\(duringPartition.traceDump)")
     let afterHealing = try world(script, until: "6s")
     #expect(
       afterHealing.column("status", of: "writes") == [.text("timeout"), .text("timeout")],
-      "\(afterHealing.story)")
+      "\(afterHealing.traceDump)")
     #expect(afterHealing.column("logs", of: "writes") == [.int(0), .int(5)])
     #expect(afterHealing.column("committed", of: "writes") == [.bool(false), .bool(true)])
   }
@@ -189,7 +189,7 @@ private let safety = Raft.Store.safety.map(\.name)
   }
 
   /// Runs a cluster of `serverCount` servers led by n1. Each message takes 1 ms to send and 5 ms to arrive.
-  private func sending(by serverCount: Int, _ writes: String, until end: String) throws -> any World {
+  private func slowSendingCluster(serverCount: Int, writes: String, until end: String) throws -> any World {
     let nodes = (1...serverCount).map { "n\($0)" }.joined(separator: " ")
     let script = """
       nodes \(nodes)
@@ -207,9 +207,9 @@ private let safety = Raft.Store.safety.map(\.name)
     _ servers: Int, _ expected: Int
   ) throws {
     let writes = "every 1ms from 200ms until 1500ms op c write cart book"
-    let world = try sending(by: servers, writes, until: "1500ms")
+    let world = try slowSendingCluster(serverCount: servers, writes: writes, until: "1500ms")
     let throughputs = (expected - 2...expected + 2).map { Value.int($0) }
-    #expect(throughputs.contains(try #require(world.global("throughput"))), "\(world.story.suffix(400))")
+    #expect(throughputs.contains(try #require(world.global("throughput"))), "\(world.traceDump.suffix(400))")
     #expect(world.violations == [])
   }
 
@@ -217,11 +217,12 @@ private let safety = Raft.Store.safety.map(\.name)
   func `a write's latency includes sending it to a majority one server at a time`(
     _ servers: Int, _ milliseconds: Int64
   ) throws {
-    let world = try sending(by: servers, "220ms op c write cart book", until: "1s")
+    let world = try slowSendingCluster(
+      serverCount: servers, writes: "220ms op c write cart book", until: "1s")
     let write = try #require(world.history.first)
     let responseTime = try #require(write.returned)
     // The round trip between the client and the leader takes 2 ms.
-    #expect(responseTime - write.invoked == .milliseconds(2 + milliseconds), "\(world.story)")
+    #expect(responseTime - write.invoked == .milliseconds(2 + milliseconds), "\(world.traceDump)")
   }
 
   @Test func `a write that's retried after a lost response is applied only once`() throws {
@@ -231,7 +232,7 @@ private let safety = Raft.Store.safety.map(\.name)
       withSessions.history[0].status == .ok && withSessions.history[0].attempts == 2
         && withSessions.violations == [])
     let withoutSessions = try world(script + "\nset sessions off", until: "2s")
-    #expect(withoutSessions.violations == ["no write takes effect twice"], "\(withoutSessions.story)")
+    #expect(withoutSessions.violations == ["no write takes effect twice"], "\(withoutSessions.traceDump)")
   }
 
   @Test func `a leader that serves reads locally can return a stale value`() throws {
@@ -248,7 +249,7 @@ private let safety = Raft.Store.safety.map(\.name)
       confirmedReads.history[2].status == .timeout && confirmedReads.rows(of: "stale_reads")?.count == 0)
     let localReads = try world(script + "\nset reads local", until: "5s")
     #expect(localReads.history[2].output == .text("book"))
-    #expect(localReads.column("value", of: "stale_reads") == [.text("book")], "\(localReads.story)")
+    #expect(localReads.column("value", of: "stale_reads") == [.text("book")], "\(localReads.traceDump)")
   }
 
   @Test func `a new leader needs an entry from its own term to learn what's committed`() throws {
@@ -266,7 +267,7 @@ private let safety = Raft.Store.safety.map(\.name)
     let withoutNoOp = try world(script + "\nset noop off", until: "2s")
     #expect(
       withoutNoOp.history[1].status == .ok && withoutNoOp.history[2].output == .text("book"),
-      "\(withoutNoOp.story)")
+      "\(withoutNoOp.traceDump)")
   }
 }
 
@@ -287,11 +288,11 @@ private struct RaftWithLogs: System {
   ///   - configure: Adjusts the servers' configuration.
   static func world(
     _ logs: [[Int]], terms: [Int], votedFor: [Int: Int] = [:], seed: UInt64 = 1,
-    _ configure: (inout RaftRules) -> Void = { _ in }
+    _ configure: (inout RaftConfig) -> Void = { _ in }
   ) -> Simulation<RaftWithLogs> {
     var system = RaftWithLogs()
-    system.raft.rules.timeout = .seconds(30)
-    configure(&system.raft.rules)
+    system.raft.config.electionTimeout = .seconds(30)
+    configure(&system.raft.config)
     system.disks = logs.indices.map { server in
       var disk = Raft.Store.Disk()
       disk.currentTerm = terms[server]
@@ -313,7 +314,7 @@ private struct RaftWithLogs: System {
     return raft.boot(id, nodes: nodes, power)
   }
 
-  func adjust(_ node: inout Raft.Store) {}
+  func reconfigure(_ node: inout Raft.Store) {}
 }
 
 extension Simulation<RaftWithLogs> {
@@ -338,28 +339,29 @@ extension Simulation<RaftWithLogs> {
     [1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
   ]
 
-  static let sevens = Array(repeating: 7, count: 7)
+  static let figure7Terms = Array(repeating: 7, count: 7)
 
   @Test func `a leader brings every follower's log in line with its own`() throws {
-    var world = RaftWithLogs.world(Self.figure7, terms: Self.sevens)
+    var world = RaftWithLogs.world(Self.figure7, terms: Self.figure7Terms)
     try world.elect(0)
     #expect(world.leader == 0 && world.violations == [])
-    #expect(world.terms == Self.figure7.map { _ in Self.figure7[0] + [8] }, "\(world.story)")
+    #expect(world.terms == Self.figure7.map { _ in Self.figure7[0] + [8] }, "\(world.traceDump)")
   }
 
   @Test func `without the consistency check, servers apply different entries`() throws {
-    var world = RaftWithLogs.world(Self.figure7, terms: Self.sevens) { $0.check = false }
+    var world = RaftWithLogs.world(Self.figure7, terms: Self.figure7Terms) { $0.consistencyCheck = false }
     try world.elect(0)
-    #expect(world.violations == [safety[2], safety[3], safety[4]], "\(world.story)")
+    #expect(world.violations == [safetyNames[2], safetyNames[3], safetyNames[4]], "\(world.traceDump)")
   }
 
   @Test func `a server doesn't vote for a candidate with an older log`() throws {
     // These servers' logs are at least as up to date as those of a majority.
     let electableServers = [0, 1, 3, 4]
     for server in Self.figure7.indices {
-      var world = RaftWithLogs.world(Self.figure7, terms: Self.sevens)
+      var world = RaftWithLogs.world(Self.figure7, terms: Self.figure7Terms)
       try world.elect(server)
-      #expect((world.leader == server) == electableServers.contains(server), "n\(server + 1): \(world.story)")
+      #expect(
+        (world.leader == server) == electableServers.contains(server), "n\(server + 1): \(world.traceDump)")
       #expect(world.violations == [])
     }
   }
@@ -372,7 +374,7 @@ extension Simulation<RaftWithLogs> {
     try world.elect(0)
     #expect(world.leader == nil)
     try world.elect(0)
-    #expect(world.leader == 0 && world.terms == Array(repeating: [1, 3], count: 5), "\(world.story)")
+    #expect(world.leader == 0 && world.terms == Array(repeating: [1, 3], count: 5), "\(world.traceDump)")
   }
 
   // MARK: Figure 16
@@ -385,8 +387,8 @@ extension Simulation<RaftWithLogs> {
     try (0..<runs).map { run in
       let logs = [[1, 1, 1, 1, 1], [1, 1, 1, 1], [1, 1, 1], [1, 1], [1]]
       var world = RaftWithLogs.world(logs, terms: [1, 1, 1, 1, 1], seed: UInt64(run)) {
-        $0.timeout = .milliseconds(150)
-        $0.spread = spread
+        $0.electionTimeout = .milliseconds(150)
+        $0.electionJitter = spread
       }
       let delay = Delay.jitter(base: 3_500, spread: 1_750)
       try world.apply(.fault(.link(.all, LinkChange(delay: delay))), by: .script)
@@ -412,7 +414,7 @@ extension Simulation<RaftWithLogs> {
   private func chaos(_ settings: [(String, Value)] = [], kinds: [FaultKind]? = nil) throws -> Chaos {
     Chaos(
       try Catalog.netsplit.entry(named: "raft"), until: Instant.zero + .seconds(60),
-      settings: settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: kinds, demandsOrder: true)
+      settings: settings.map { .set(parameter: $0.0, to: $0.1) }, kinds: kinds, requiresLinearizability: true)
   }
 
   /// With this seed, n1 is reelected and then receives a delayed reply from its first term.
@@ -433,39 +435,48 @@ extension Simulation<RaftWithLogs> {
   }
 
   /// A setting that turns off one of Raft's rules, and the guarantees that can fail as a result.
-  struct Rule: Sendable, CustomTestStringConvertible {
+  struct DisabledRule: Sendable, CustomTestStringConvertible {
     let name: String
-    let off: Value
-    let breaks: [String]
+    let disabledValue: Value
+    let violatedGuarantees: [String]
     /// The first seed that exposed the bug when this test was written.
     let seed: UInt64
-    var testDescription: String { "\(name)=\(off)" }
+    var testDescription: String { "\(name)=\(disabledValue)" }
   }
 
-  static let rules = [
-    Rule(name: "restriction", off: .bool(false), breaks: [safety[3], safety[4]], seed: 0),
-    Rule(name: "check", off: .bool(false), breaks: [safety[2], safety[3], safety[4]], seed: 25),
-    Rule(name: "sessions", off: .bool(false), breaks: ["no write takes effect twice"], seed: 0),
-    Rule(name: "reads", off: .text("local"), breaks: [HistoryGuarantee.staleReads.promise], seed: 31),
-    Rule(
-      name: "spread", off: .time(.zero), breaks: ["there is one leader, and every server follows it"],
+  static let disabledRules = [
+    DisabledRule(
+      name: "restriction", disabledValue: .bool(false), violatedGuarantees: [safetyNames[3], safetyNames[4]],
+      seed: 0),
+    DisabledRule(
+      name: "check", disabledValue: .bool(false),
+      violatedGuarantees: [safetyNames[2], safetyNames[3], safetyNames[4]], seed: 25),
+    DisabledRule(
+      name: "sessions", disabledValue: .bool(false), violatedGuarantees: ["no write takes effect twice"],
+      seed: 0),
+    DisabledRule(
+      name: "reads", disabledValue: .text("local"), violatedGuarantees: [HistoryGuarantee.staleReads.summary],
+      seed: 31),
+    DisabledRule(
+      name: "spread", disabledValue: .time(.zero),
+      violatedGuarantees: ["there is one leader, and every server follows it"],
       seed: 2),
   ]
 
-  @Test(.long, arguments: rules)
-  func `random faults expose each missing rule`(_ rule: Rule) throws {
-    let chaos = try chaos([(rule.name, rule.off)])
+  @Test(.long, arguments: disabledRules)
+  func `random faults expose each missing rule`(_ rule: DisabledRule) throws {
+    let chaos = try chaos([(rule.name, rule.disabledValue)])
     var firstFailure: Chaos.FailingSeed?
     for seed in rule.seed..<rule.seed + 40 where firstFailure == nil {
-      let result = Result { () throws(ChaosObstacle) in try chaos.failure(of: seed) }
-      if case .failure(.dials(_, let guarantee)) = result {
+      let result = Result { () throws(ChaosError) in try chaos.failure(of: seed) }
+      if case .failure(.unworkableSettings(_, let guarantee)) = result {
         // Without randomized timeouts, no leader is elected even in a run with no faults.
-        #expect(rule.breaks == [guarantee])
+        #expect(rule.violatedGuarantees == [guarantee])
         return
       }
       firstFailure = try result.get()
     }
     let failure = try #require(firstFailure, "none of the 40 seeds exposed the bug")
-    #expect(rule.breaks.contains(failure.violation.promise), "\(failure.violation.sentence)")
+    #expect(rule.violatedGuarantees.contains(failure.violation.guarantee), "\(failure.violation.sentence)")
   }
 }

@@ -13,13 +13,13 @@ import Wording
     try play(Self.system, seed: 23, script, until: end)
   }
 
-  private func broken(_ world: any World) -> [String] {
-    RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
+  private func violatedGuarantees(_ world: any World) -> [String] {
+    RunVerdict(of: world, requiresProgress: false).violations.map(\.guarantee)
   }
 
-  private func chosen(_ world: any World) -> [Value] { world.column("value", of: "decisions") }
+  private func chosenValues(_ world: any World) -> [Value] { world.column("value", of: "decisions") }
 
-  private func accepted(_ world: any World) -> [Value?] {
+  private func acceptedProposals(_ world: any World) -> [Value?] {
     ["a1", "a2", "a3"].map { world.field($0, "accepted") }
   }
 
@@ -28,22 +28,24 @@ import Wording
   @Test func `an uncontested proposer gets its value chosen in two round trips`() throws {
     let world = try world("1s op p1 propose red")
     let operation = world.history[0]
-    #expect(operation.output == .text("red"), "\(world.story)")
+    #expect(operation.output == .text("red"), "\(world.traceDump)")
     #expect(operation.returned == operation.invoked + .milliseconds(200))
-    #expect(accepted(world) == Array(repeating: .text("1:red"), count: 3))
+    #expect(acceptedProposals(world) == Array(repeating: .text("1:red"), count: 3))
   }
 
   @Test func `a value is chosen once a majority accepts it, even if nobody knows`() throws {
     let script = "1s op p1 propose red\n1s cut p1>a3 kind accept\n1160ms crash p1"
     let world = try world(script)
-    #expect(chosen(world) == [.text("red")] && world.field("a3", "accepted") == Value.none, "\(world.story)")
+    #expect(
+      chosenValues(world) == [.text("red")] && world.field("a3", "accepted") == Value.none,
+      "\(world.traceDump)")
     #expect(world.history[0].status == .pending)
   }
 
   @Test func `a proposer with a higher ballot adopts the chosen value`() throws {
     let world = try world("1s op p1 propose red\n2s op p2 propose blue")
-    #expect(world.history.map(\.output) == [.text("red"), .text("red")], "\(world.story)")
-    #expect(accepted(world) == Array(repeating: .text("2:red"), count: 3))
+    #expect(world.history.map(\.output) == [.text("red"), .text("red")], "\(world.traceDump)")
+    #expect(acceptedProposals(world) == Array(repeating: .text("2:red"), count: 3))
   }
 
   @Test func `a proposer adopts the accepted value with the highest ballot`() throws {
@@ -63,22 +65,26 @@ import Wording
       4s op p1 propose green
       """
     let world = try world(script)
-    #expect(chosen(world) == [.text("blue")] && world.history.last?.output == .text("blue"), "\(world.story)")
+    #expect(
+      chosenValues(world) == [.text("blue")] && world.history.last?.output == .text("blue"),
+      "\(world.traceDump)")
   }
 
   @Test func `an acceptor rejects ballots lower than the one it promised`() throws {
     // The acceptors promise p2's ballot after promising p1's, but before p1's accept requests arrive.
     let world = try world("1s op p1 propose red\n1050ms op p2 propose blue", until: "1150ms")
-    #expect(accepted(world) == [Value.none, Value.none, Value.none], "\(world.story)")
+    #expect(acceptedProposals(world) == [Value.none, Value.none, Value.none], "\(world.traceDump)")
     let later = try self.world("1s op p1 propose red\n1050ms op p2 propose blue")
-    #expect(chosen(later).allSatisfy { $0 == .text("blue") } && !chosen(later).isEmpty, "\(later.story)")
+    #expect(
+      chosenValues(later).allSatisfy { $0 == .text("blue") } && !chosenValues(later).isEmpty,
+      "\(later.traceDump)")
     #expect(later.history.map(\.output) == [.text("blue"), .text("blue")])
   }
 
   @Test func `two proposers never use the same ballot number`() throws {
     let world = try world("1s op p1 propose red\n1050ms op p2 propose blue", until: "1200ms")
     let ballots = ["p1", "p2"].map { world.field($0, "ballot") }
-    #expect(ballots == [.int(3), .int(2)], "\(world.story)")
+    #expect(ballots == [.int(3), .int(2)], "\(world.traceDump)")
   }
 
   @Test func `a proposer succeeds with one acceptor down, even after a rejection`() throws {
@@ -102,7 +108,7 @@ import Wording
   @Test func `with backoff, a rejected proposer delays its next ballot`() throws {
     let script = "1s op p1 propose red\n1050ms op p2 propose blue"
     let world = try world("set backoff 10s\n" + script, until: "1210ms")
-    #expect(world.field("p1", "ballot") == .int(1), "\(world.story)")
+    #expect(world.field("p1", "ballot") == .int(1), "\(world.traceDump)")
     #expect(try self.world("set backoff 1s\n" + script).history.allSatisfy { $0.output == .text("blue") })
   }
 
@@ -114,12 +120,12 @@ import Wording
 
   @Test func `a proposer that ignores accepted values gets a second value chosen`() throws {
     let world = try world("set adopt off\n1s op p1 propose red\n2s op p2 propose blue")
-    #expect(chosen(world) == [.text("red"), .text("blue")], "\(world.story)")
-    #expect(broken(world).contains("at most one value is chosen"))
+    #expect(chosenValues(world) == [.text("red"), .text("blue")], "\(world.traceDump)")
+    #expect(violatedGuarantees(world).contains("at most one value is chosen"))
   }
 
   /// a2 promises ballot 2, crashes, and then receives the accept request for ballot 1.
-  private let amnesia = """
+  private let amnesiaScript = """
     1s op p1 propose red
     1s cut a3>p1
     1s cut p1>a3
@@ -135,17 +141,19 @@ import Wording
     """
 
   @Test func `an acceptor that forgets its promise in a crash lets a second value be chosen`() throws {
-    let world = try world("set persists accepted\n" + amnesia, until: "3s")
-    #expect(broken(world).contains("at most one value is chosen"), "\(world.story)")
-    let withPersistence = try self.world(amnesia, until: "3s")
-    #expect(broken(withPersistence) == [] && !chosen(withPersistence).isEmpty, "\(withPersistence.story)")
-    #expect(chosen(withPersistence).allSatisfy { $0 == .text("blue") })
+    let world = try world("set persists accepted\n" + amnesiaScript, until: "3s")
+    #expect(violatedGuarantees(world).contains("at most one value is chosen"), "\(world.traceDump)")
+    let withPersistence = try self.world(amnesiaScript, until: "3s")
+    #expect(
+      violatedGuarantees(withPersistence) == [] && !chosenValues(withPersistence).isEmpty,
+      "\(withPersistence.traceDump)")
+    #expect(chosenValues(withPersistence).allSatisfy { $0 == .text("blue") })
   }
 
   // MARK: Under random faults
 
   /// Returns the guarantees that are violated under the fault plans of these seeds.
-  private func brokenByChaos(
+  private func chaosViolations(
     _ seeds: Range<UInt64>, until seconds: Int64 = 60, kinds: [FaultKind]? = nil, _ settings: [Command] = []
   ) throws -> Set<String> {
     let entry = try Catalog.netsplit.entry(named: Self.system)
@@ -153,25 +161,25 @@ import Wording
     let chaos = Chaos(entry, until: end, settings: settings, kinds: kinds)
     return try seeds.reduce(into: []) { guarantees, seed in
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      guarantees.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
+      guarantees.formUnion(RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee))
     }
   }
 
   @Test(.long)
   func `under tolerated faults, only one value is chosen and every proposer learns it`() throws {
-    #expect(try brokenByChaos(0..<40) == [], "netsplit chaos synod --seeds 0...39")
+    #expect(try chaosViolations(0..<40) == [], "netsplit chaos synod --seeds 0...39")
   }
 
   @Test(.long) func `random faults expose each classic bug`() throws {
-    let withoutAdoption = try brokenByChaos(0..<20, [.set(parameter: "adopt", to: .bool(false))])
+    let withoutAdoption = try chaosViolations(0..<20, [.set(parameter: "adopt", to: .bool(false))])
     #expect(withoutAdoption.contains("at most one value is chosen"), "--set adopt=off")
-    let withoutDisk = try brokenByChaos(0..<40, [.set(parameter: "persists", to: .text("nothing"))])
+    let withoutDisk = try chaosViolations(0..<40, [.set(parameter: "persists", to: .text("nothing"))])
     #expect(withoutDisk.contains("at most one value is chosen"), "--set persists=nothing")
     // A forgotten promise matters only until a value is chosen, so use short runs with slow links.
     let settings: [Command] = [
       .set(parameter: "persists", to: .text("accepted")), .set(parameter: "retry", to: .time(.seconds(3))),
     ]
-    let withoutPromises = try brokenByChaos(
+    let withoutPromises = try chaosViolations(
       0..<40, until: 6, kinds: [.crash, .delay, .reorder, .hold], settings)
     #expect(
       withoutPromises.contains("at most one value is chosen"),

@@ -26,15 +26,15 @@ import Wording
 
   private func log(_ entries: String...) -> Value { .list(entries.map(Value.text)) }
 
-  private func broken(_ world: any World) -> [String] {
-    RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
+  private func violatedGuarantees(_ world: any World) -> [String] {
+    RunVerdict(of: world, requiresProgress: false).violations.map(\.guarantee)
   }
 
   // MARK: The vote (Bernstein, Hadzilacos, Goodman 1987, 7.4)
 
   @Test func `a transfer commits on both branches when both vote yes`() throws {
     let world = try world("1s op ana transfer 100")
-    #expect(balances(world) == [.int(500), .int(500)], "\(world.story)")
+    #expect(balances(world) == [.int(500), .int(500)], "\(world.traceDump)")
     #expect(logs(world) == Array(repeating: log("t1 committed"), count: 3))
     // One round trip between the nodes, plus 2 ms for the client's.
     let operation = world.history[0]
@@ -43,40 +43,42 @@ import Wording
 
   @Test func `a single no vote aborts the transfer`() throws {
     let world = try world("1s op ana transfer 700\n2s op ana return 400\n3s op ana return 1")
-    #expect(world.history.map(\.status) == [.refused, .ok, .refused], "\(world.story)")
-    #expect(balances(world) == [.int(1_000), .int(0)] && broken(world) == [])
+    #expect(world.history.map(\.status) == [.refused, .ok, .refused], "\(world.traceDump)")
+    #expect(balances(world) == [.int(1_000), .int(0)] && violatedGuarantees(world) == [])
   }
 
   @Test func `a vote that times out counts as no`() throws {
     let world = try world("1s cut paris>milan\n1s op ana transfer 100\n3s heal")
     let operation = world.history[0]
-    #expect(operation.status == .refused, "\(world.story)")
+    #expect(operation.status == .refused, "\(world.traceDump)")
     #expect(operation.returned == operation.invoked + .milliseconds(502))
     #expect(balances(world) == [.int(600), .int(400)])
-    #expect(world.field("lyon", "lock") == Value.none && broken(world) == [])
+    #expect(world.field("lyon", "lock") == Value.none && violatedGuarantees(world) == [])
   }
 
   @Test func `a branch whose account is locked votes no on the next transfer`() throws {
     let world = try world("1s op ana transfer 100\n1010ms op ana return 50")
-    #expect(world.history.map(\.status) == [.ok, .refused], "\(world.story)")
+    #expect(world.history.map(\.status) == [.ok, .refused], "\(world.traceDump)")
     #expect(balances(world) == [.int(500), .int(500)])
   }
 
   // MARK: Between the vote and the decision
 
   /// paris crashes after both branches vote yes at 1021 ms, but before their votes arrive at 1041 ms.
-  private let crash = "1s op ana transfer 100\n1030ms crash paris"
+  private let coordinatorCrash = "1s op ana transfer 100\n1030ms crash paris"
 
   @Test func `a prepared branch blocks, and so do reads of its locked account`() throws {
-    let world = try world(crash + "\n9s op shop balance", until: "9500ms")
-    for branch in ["lyon", "milan"] { #expect(world.field(branch, "lock") == .text("t1"), "\(world.story)") }
+    let world = try world(coordinatorCrash + "\n9s op shop balance", until: "9500ms")
+    for branch in ["lyon", "milan"] {
+      #expect(world.field(branch, "lock") == .text("t1"), "\(world.traceDump)")
+    }
     #expect(world.field("lyon", "waiting") == .int(1) && world.operation(by: "shop")?.status == .pending)
   }
 
   @Test func `a restarted coordinator aborts undecided transfers`() throws {
-    let world = try world(crash + "\n5s restart paris\n6s op shop balance")
-    #expect(logs(world) == Array(repeating: log("t1 aborted"), count: 3), "\(world.story)")
-    #expect(world.operation(by: "shop")?.output == .int(600) && broken(world) == [])
+    let world = try world(coordinatorCrash + "\n5s restart paris\n6s op shop balance")
+    #expect(logs(world) == Array(repeating: log("t1 aborted"), count: 3), "\(world.traceDump)")
+    #expect(world.operation(by: "shop")?.output == .int(600) && violatedGuarantees(world) == [])
   }
 
   @Test func `a logged decision survives a coordinator crash`() throws {
@@ -87,42 +89,44 @@ import Wording
       2s crash paris
       """
     let before = try world(script, until: "4s")
-    #expect(before.history[0].status == .ok && before.global("total") == .int(1_000), "\(before.story)")
+    #expect(before.history[0].status == .ok && before.global("total") == .int(1_000), "\(before.traceDump)")
     #expect(before.field("lyon", "lock") == .text("t1"))
     let after = try world(script + "\n4s heal\n4s restart paris")
-    #expect(balances(after) == [.int(500), .int(500)] && broken(after) == [], "\(after.story)")
+    #expect(
+      balances(after) == [.int(500), .int(500)] && violatedGuarantees(after) == [], "\(after.traceDump)")
   }
 
   @Test func `a branch that crashes after voting recovers its vote and asks for the decision`() throws {
     let world = try world("1s op ana transfer 100\n1030ms crash milan\n3s restart milan")
-    #expect(world.history[0].status == .ok, "\(world.story)")
-    #expect(balances(world) == [.int(500), .int(500)] && broken(world) == [])
+    #expect(world.history[0].status == .ok, "\(world.traceDump)")
+    #expect(balances(world) == [.int(500), .int(500)] && violatedGuarantees(world) == [])
   }
 
   @Test func `a prepared branch that aborts on its own can lose an acknowledged transfer`() throws {
     let script = "1s cut paris>milan kind commit\n1s op ana transfer 100\n3s heal"
     let buggyRun = try world("set wait off\n" + script)
-    #expect(balances(buggyRun) == [.int(500), .int(400)], "\(buggyRun.story)")
+    #expect(balances(buggyRun) == [.int(500), .int(400)], "\(buggyRun.traceDump)")
     #expect(buggyRun.rows(of: "lost_acked")?.count == 1)
-    #expect(broken(buggyRun).contains("no transfer is committed at one node and aborted at another"))
+    #expect(
+      violatedGuarantees(buggyRun).contains("no transfer is committed at one node and aborted at another"))
     let correctRun = try world(script)
-    #expect(balances(correctRun) == [.int(500), .int(500)], "\(correctRun.story)")
+    #expect(balances(correctRun) == [.int(500), .int(500)], "\(correctRun.traceDump)")
   }
 
   @Test func `a duplicate request doesn't move money twice`() throws {
     let world = try world("999ms link ana>paris dup 100%\n1s op ana transfer 100")
-    #expect(balances(world) == [.int(500), .int(500)], "\(world.story)")
+    #expect(balances(world) == [.int(500), .int(500)], "\(world.traceDump)")
   }
 
   // MARK: Replicated mode (Gray, Lamport 2006, 4)
 
-  private func group(_ script: String, until end: String = "10s") throws -> any World {
+  private func replicatedWorld(_ script: String, until end: String = "10s") throws -> any World {
     try world("set mode replicated\n" + script, until: end)
   }
 
   @Test func `in replicated mode, a coordinator crash doesn't block the branches`() throws {
-    let world = try group(crash + "\n2s op shop balance", until: "3s")
-    #expect(world.operation(by: "shop")?.output == .int(600), "\(world.story)")
+    let world = try replicatedWorld(coordinatorCrash + "\n2s op shop balance", until: "3s")
+    #expect(world.operation(by: "shop")?.output == .int(600), "\(world.traceDump)")
     #expect(["lyon", "milan"].allSatisfy { world.field($0, "lock") == Value.none })
   }
 
@@ -134,15 +138,17 @@ import Wording
       1s op ana transfer 100
       1200ms crash paris
       """
-    let world = try group(script, until: "3s")
-    #expect(world.history[0].status == .ok && balances(world) == [.int(500), .int(500)], "\(world.story)")
+    let world = try replicatedWorld(script, until: "3s")
+    #expect(
+      world.history[0].status == .ok && balances(world) == [.int(500), .int(500)], "\(world.traceDump)")
   }
 
   @Test func `an isolated coordinator can't commit`() throws {
     let script = "1s op ana transfer 100\n1030ms partition paris ana | lyon milan\n5s heal"
-    let world = try group(script)
-    #expect(world.history[0].status != .ok && balances(world) == [.int(600), .int(400)], "\(world.story)")
-    #expect(logs(world) == Array(repeating: log("t1 aborted"), count: 3) && broken(world) == [])
+    let world = try replicatedWorld(script)
+    #expect(
+      world.history[0].status != .ok && balances(world) == [.int(600), .int(400)], "\(world.traceDump)")
+    #expect(logs(world) == Array(repeating: log("t1 aborted"), count: 3) && violatedGuarantees(world) == [])
   }
 
   @Test func `a member that decides without a majority can lose an acknowledged transfer`() throws {
@@ -156,61 +162,63 @@ import Wording
       4s heal
       4s restart paris
       """
-    let buggyRun = try group("set majority off\n" + script)
-    #expect(buggyRun.rows(of: "lost_acked")?.count == 1, "\(buggyRun.story)")
-    let correctRun = try group(script)
-    #expect(correctRun.history[0].status != .ok && broken(correctRun) == [], "\(correctRun.story)")
+    let buggyRun = try replicatedWorld("set majority off\n" + script)
+    #expect(buggyRun.rows(of: "lost_acked")?.count == 1, "\(buggyRun.traceDump)")
+    let correctRun = try replicatedWorld(script)
+    #expect(
+      correctRun.history[0].status != .ok && violatedGuarantees(correctRun) == [], "\(correctRun.traceDump)")
   }
 
   // MARK: A saga (Garcia-Molina, Salem 1987)
 
-  private func saga(_ script: String, until end: String = "10s") throws -> any World {
+  private func sagaWorld(_ script: String, until end: String = "10s") throws -> any World {
     try world("set mode saga\n" + script, until: end)
   }
 
   @Test func `a saga takes no locks, so clients can see intermediate state`() throws {
     let script = "1s cut paris>milan\n1s op ana transfer 100\n1100ms op shop balance\n2s op shop balance"
-    let world = try saga(script, until: "3s")
+    let world = try sagaWorld(script, until: "3s")
     let observedBalances = world.history.filter { world.roster.name($0.client) == "shop" }.map(\.output)
-    #expect(observedBalances == [.int(500), .int(600)], "\(world.story)")
+    #expect(observedBalances == [.int(500), .int(600)], "\(world.traceDump)")
     #expect(world.history[0].status == .refused && world.global("total") == .int(1_000))
   }
 
   @Test func `when one branch of a saga refuses, the other compensates`() throws {
     let script = "1s op ana transfer 700"
-    #expect(try saga(script, until: "1030ms").global("total") == .int(1_700))
-    let world = try saga(script)
+    #expect(try sagaWorld(script, until: "1030ms").global("total") == .int(1_700))
+    let world = try sagaWorld(script)
     #expect(world.history[0].status == .refused && balances(world) == [.int(600), .int(400)])
-    #expect(logs(world) == Array(repeating: log("t1 aborted"), count: 3) && broken(world) == [])
+    #expect(logs(world) == Array(repeating: log("t1 aborted"), count: 3) && violatedGuarantees(world) == [])
   }
 
   @Test func `a lost compensation request is resent until it succeeds`() throws {
     let script =
       "1s cut paris>milan kind undo\n1s op ana transfer 700\n2s crash paris\n3s restart paris\n5s heal"
-    let correctRun = try saga(script)
+    let correctRun = try sagaWorld(script)
     #expect(
-      balances(correctRun) == [.int(600), .int(400)] && broken(correctRun) == [], "\(correctRun.story)")
-    let buggyRun = try saga("set resend off\n" + script)
-    #expect(balances(buggyRun) == [.int(600), .int(1_100)], "\(buggyRun.story)")
+      balances(correctRun) == [.int(600), .int(400)] && violatedGuarantees(correctRun) == [],
+      "\(correctRun.traceDump)")
+    let buggyRun = try sagaWorld("set resend off\n" + script)
+    #expect(balances(buggyRun) == [.int(600), .int(1_100)], "\(buggyRun.traceDump)")
   }
 
   @Test func `a compensation that overtakes its transfer still cancels it`() throws {
     let script = "1s op ana transfer 700\n1010ms hold paris>milan apply#1\n3s release paris>milan apply#1"
-    let world = try saga(script)
-    #expect(balances(world) == [.int(600), .int(400)], "\(world.story)")
+    let world = try sagaWorld(script)
+    #expect(balances(world) == [.int(600), .int(400)], "\(world.traceDump)")
   }
 
   // MARK: Naive mode
 
   @Test func `in naive mode, a crash between the two steps loses the money`() throws {
-    let world = try world("set mode naive\n" + crash + "\n2s restart paris")
-    #expect(balances(world) == [.int(500), .int(400)], "\(world.story)")
+    let world = try world("set mode naive\n" + coordinatorCrash + "\n2s restart paris")
+    #expect(balances(world) == [.int(500), .int(400)], "\(world.traceDump)")
     #expect(world.global("total") == .int(900))
   }
 
   @Test func `in naive mode, a lost message is resent and no money is lost`() throws {
     let world = try world("set mode naive\n1s cut paris>milan\n1s op ana transfer 100\n3s heal")
-    #expect(balances(world) == [.int(500), .int(500)], "\(world.story)")
+    #expect(balances(world) == [.int(500), .int(500)], "\(world.traceDump)")
     let reverseTransfer = try self.world("set mode naive\n1s op ana return 500\n2s op ana return 400")
     #expect(
       reverseTransfer.history.map(\.status) == [.refused, .ok]
@@ -220,13 +228,13 @@ import Wording
   // MARK: Under random faults
 
   /// Returns the guarantees that are violated under the fault plans of the first 40 seeds.
-  private func brokenByChaos(_ settings: [String: Value]) throws -> Set<String> {
+  private func chaosViolations(_ settings: [String: Value]) throws -> Set<String> {
     let entry = try Catalog.netsplit.entry(named: Self.system)
     let commands = settings.sorted { $0.key < $1.key }.map { Command.set(parameter: $0.key, to: $0.value) }
     let chaos = Chaos(entry, until: Instant(microseconds: 60_000_000), settings: commands)
     return try (UInt64(0)..<40).reduce(into: []) { guarantees, seed in
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      guarantees.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
+      guarantees.formUnion(RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee))
     }
   }
 
@@ -234,7 +242,7 @@ import Wording
   func `under tolerated faults, transfers end up atomic and nobody blocks forever`(
     _ mode: String
   ) throws {
-    let guarantees = try brokenByChaos(["mode": .text(mode)])
+    let guarantees = try chaosViolations(["mode": .text(mode)])
     #expect(guarantees == [], "netsplit chaos two-phase-commit --set mode=\(mode) --seeds 0...39")
   }
 
@@ -250,6 +258,6 @@ import Wording
       (["mode": .text("naive")], "no money is missing"),
     ] as [([String: Value], String)])
   func `random faults expose each classic bug`(_ settings: [String: Value], _ guarantee: String) throws {
-    #expect(try brokenByChaos(settings).contains(guarantee), "\(settings)")
+    #expect(try chaosViolations(settings).contains(guarantee), "\(settings)")
   }
 }

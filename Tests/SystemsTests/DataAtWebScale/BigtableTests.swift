@@ -19,70 +19,72 @@ import Wording
     return index.map { world.column(column, of: "tablets")[$0] }
   }
 
-  private func broken(_ world: any World) -> [String] {
-    RunVerdict(of: world, demandsProgress: false, demandsOrder: true).violations.map(\.promise)
+  private func violatedGuarantees(_ world: any World) -> [String] {
+    RunVerdict(of: world, requiresProgress: false, requiresLinearizability: true).violations.map(\.guarantee)
   }
 
   @Test func `a write is logged before it's applied to the memtable and acknowledged`() throws {
     let write = "1s op west write ana 20"
     let early = try world(write, until: "1015ms")
-    #expect(cell("log", of: "a-d", in: early) == .text("ana=20"), "\(early.story)")
+    #expect(cell("log", of: "a-d", in: early) == .text("ana=20"), "\(early.traceDump)")
     #expect(cell("memtable", of: "a-d", in: early) == .text("-") && early.history[0].status == .pending)
     let late = try world(write, until: "1030ms")
     #expect(cell("memtable", of: "a-d", in: late) == .text("ana=20") && late.history[0].status == .ok)
   }
 
-  private let crash = "1s op west write ana 20\n2s crash t1\n3s op east read ana\n6s op east read ana"
+  private let crashScript = "1s op west write ana 20\n2s crash t1\n3s op east read ana\n6s op east read ana"
 
   @Test func `a crashed server's rows are unavailable until another server replays their logs`() throws {
-    let world = try world(crash)
-    #expect(world.history.map(\.status) == [.ok, .timeout, .ok], "\(world.story)")
-    #expect(world.history[2].output == .text("20") && broken(world) == [])
+    let world = try world(crashScript)
+    #expect(world.history.map(\.status) == [.ok, .timeout, .ok], "\(world.traceDump)")
+    #expect(world.history[2].output == .text("20") && violatedGuarantees(world) == [])
     #expect(cell("moves", of: "a-d", in: world) == .int(1) && cell("moves", of: "e-h", in: world) == .int(0))
   }
 
   @Test func `a restarted server doesn't get its tablets back`() throws {
-    let world = try world(crash + "\n7s restart t1")
-    #expect(world.field("t1", "serves") == .list([]), "\(world.story)")
+    let world = try world(crashScript + "\n7s restart t1")
+    #expect(world.field("t1", "serves") == .list([]), "\(world.traceDump)")
   }
 
   /// t1 is paused long enough to lose its lock, and the tablet's new owner accepts a write.
-  private let freeze = "1s op west write ana 20\n2s freeze t1\n6s op east write ana 90\n8s thaw t1\n"
+  private let freezeScript = "1s op west write ana 20\n2s freeze t1\n6s op east write ana 90\n8s thaw t1\n"
 
   @Test func `a paused server notices that it lost its lock and forwards requests`() throws {
-    let world = try world(freeze + "9s op west read ana\n10s op west write ana 95\n11s op east read ana")
-    #expect(world.history.map(\.status) == [.ok, .ok, .ok, .ok, .ok], "\(world.story)")
+    let world = try world(
+      freezeScript + "9s op west read ana\n10s op west write ana 95\n11s op east read ana")
+    #expect(world.history.map(\.status) == [.ok, .ok, .ok, .ok, .ok], "\(world.traceDump)")
     #expect(world.history[2].output == .text("90") && world.history[4].output == .text("95"))
-    #expect(world.story.contains("stops serving its tablets") && broken(world) == [])
+    #expect(world.traceDump.contains("stops serving its tablets") && violatedGuarantees(world) == [])
   }
 
   @Test func `without the lock check, a paused server serves stale reads`() throws {
-    let world = try world("set check off\n" + freeze + "9s op west read ana")
-    #expect(world.history[2].output == .text("20"), "\(world.story)")
+    let world = try world("set check off\n" + freezeScript + "9s op west read ana")
+    #expect(world.history[2].output == .text("20"), "\(world.traceDump)")
     #expect(cell("stale_owner", of: "a-d", in: world) == .text("t1"))
-    #expect(broken(world).contains("no read misses a write that was acknowledged before it"))
+    #expect(violatedGuarantees(world).contains("no read misses a write that was acknowledged before it"))
   }
 
   @Test func `GFS rejects a write with a stale fencing token`() throws {
-    let world = try world("set check off\n" + freeze + "9s op west write ana 95")
-    #expect(world.history[2].status == .timeout && world.global("late_writes") == .int(1), "\(world.story)")
+    let world = try world("set check off\n" + freezeScript + "9s op west write ana 95")
+    #expect(
+      world.history[2].status == .timeout && world.global("late_writes") == .int(1), "\(world.traceDump)")
     #expect(cell("log", of: "a-d", in: world) == .text("ana=20 ana=90"))
   }
 
-  private func found(_ settings: [Command]) throws -> Set<String> {
+  private func chaosViolations(_ settings: [Command]) throws -> Set<String> {
     let entry = try Catalog.netsplit.entry(named: "bigtable")
     let chaos = Chaos(entry, until: Instant(microseconds: 60_000_000), settings: settings)
     return try Set(
       (UInt64(0)..<8).flatMap { seed in
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
-        return RunVerdict(of: world, demandsProgress: true).violations.map(\.promise)
+        return RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee)
       })
   }
 
   @Test(.long)
   func `chaos finds violations only when the lock check is off`() throws {
-    #expect(try found([]) == [], "netsplit chaos bigtable --seeds 0...7")
-    let violations = try found([.set(parameter: "check", to: .bool(false))])
+    #expect(try chaosViolations([]) == [], "netsplit chaos bigtable --seeds 0...7")
+    let violations = try chaosViolations([.set(parameter: "check", to: .bool(false))])
     #expect(violations.contains("no read misses a write that was acknowledged before it"), "--set check=off")
   }
 }

@@ -8,11 +8,11 @@ import Wording
 
 /// Tests the behavior described in `Durability`'s documentation. One second is a month, so 12 s is a year.
 @Suite struct DurabilityTests {
-  private func service(_ script: String, seed: UInt64 = 1, until end: String = "10s") throws -> any World {
+  private func run(_ script: String, seed: UInt64 = 1, until end: String = "10s") throws -> any World {
     try play("durability", seed: seed, script, until: end)
   }
 
-  private func number(_ name: String, in world: any World) -> Int {
+  private func metric(_ name: String, in world: any World) -> Int {
     if case .int(let value)? = world.global(name) { value } else { -1 }
   }
 
@@ -21,19 +21,19 @@ import Wording
   }
 
   /// Returns the nines and the years per loss for the default settings, as modified by `change`.
-  private func odds(_ change: (inout Durability) -> Void) -> (nines: Double, years: Int) {
+  private func estimate(_ change: (inout Durability) -> Void) -> (nines: Double, years: Int) {
     var settings = Durability()
     change(&settings)
-    let odds = Durability.Odds(of: settings, buildings: 3)
+    let odds = Durability.Estimate(of: settings, dataCenters: 3)
     return (odds.nines, odds.yearsPerLoss)
   }
 
   /// Returns the nines for an erasure code in which any five fragments can reconstruct a photo.
   private func erasureCodeNines(fragments: Int, hasFires: Bool = true) -> Double {
-    let result = odds {
+    let result = estimate {
       $0.copies = fragments
-      $0.needed = 5
-      if !hasFires { $0.fire = 0 }
+      $0.minFragments = 5
+      if !hasFires { $0.yearsBetweenFires = 0 }
     }
     return result.nines
   }
@@ -43,26 +43,26 @@ import Wording
   /// The numbers that the course quotes, for independent disk failures at 2% per year.
   @Test(arguments: [(1, 6, 1.7), (2, 6, 6.3), (3, 6, 10.9), (3, 7 * 24, 8.1)])
   func `more copies and faster repairs add nines`(_ copies: Int, _ hours: Int, _ nines: Double) {
-    let result = odds {
+    let result = estimate {
       $0.copies = copies
-      $0.repair = .seconds(hours * 3_600)
-      $0.fire = 0
+      $0.repairDuration = .seconds(hours * 3_600)
+      $0.yearsBetweenFires = 0
     }
     #expect(result.nines == nines)
   }
 
   @Test func `with eleven nines, one of ten million photos is lost every nine thousand years`() {
-    #expect(odds { _ in }.nines == 10.9)
-    #expect(abs(odds { _ in }.years - 8_900) <= 200, "\(odds { _ in }.years)")
+    #expect(estimate { _ in }.nines == 10.9)
+    #expect(abs(estimate { _ in }.years - 8_900) <= 200, "\(estimate { _ in }.years)")
   }
 
   @Test(arguments: 2...9)
   func `in a single data center, fires cap durability regardless of the number of copies`(
     _ copies: Int
   ) {
-    let result = odds {
+    let result = estimate {
       $0.copies = copies
-      $0.buildings = 1
+      $0.dataCenterCount = 1
     }
     #expect(result.nines == 4)
   }
@@ -73,21 +73,21 @@ import Wording
     #expect(erasureCodeNines(fragments: 8) < 8)
     // With nine fragments, it takes two fires within six hours: 6e-8 / 1461 per year.
     #expect(erasureCodeNines(fragments: 9) == 10.4)
-    let world = try service("set copies 9\nset min_fragments 5", until: "1s")
-    #expect(world.global("overhead") == .number(1.8) && number("lost", in: world) == 0)
+    let world = try run("set copies 9\nset min_fragments 5", until: "1s")
+    #expect(world.global("overhead") == .number(1.8) && metric("lost", in: world) == 0)
   }
 
   @Test func `every photo is lost if there are fewer copies than min_fragments`() throws {
     #expect(erasureCodeNines(fragments: 3) == 0)
-    #expect(number("lost", in: try service("set min_fragments 5", until: "1s")) == 160)
+    #expect(metric("lost", in: try run("set min_fragments 5", until: "1s")) == 160)
   }
 
   /// The settings for one comparison of the Markov chain with the simulation.
   struct Case: Sendable {
     let copies: Int
-    let needed: Int
+    let minFragments: Int
     let afr: Int
-    let days: Int
+    let repairDays: Int
     let years: Int
   }
 
@@ -95,30 +95,30 @@ import Wording
   @Test(
     .long,
     arguments: [
-      Case(copies: 1, needed: 1, afr: 10, days: 7, years: 5),
-      Case(copies: 2, needed: 1, afr: 100, days: 14, years: 8),
-      Case(copies: 3, needed: 1, afr: 100, days: 60, years: 8),
-      Case(copies: 4, needed: 2, afr: 100, days: 30, years: 8),
+      Case(copies: 1, minFragments: 1, afr: 10, repairDays: 7, years: 5),
+      Case(copies: 2, minFragments: 1, afr: 100, repairDays: 14, years: 8),
+      Case(copies: 3, minFragments: 1, afr: 100, repairDays: 60, years: 8),
+      Case(copies: 4, minFragments: 2, afr: 100, repairDays: 30, years: 8),
     ])
 
   func `the Markov chain predicts the losses in the simulation`(_ testCase: Case) throws {
     let script = """
       set copies \(testCase.copies)
-      set min_fragments \(testCase.needed)
+      set min_fragments \(testCase.minFragments)
       set afr \(testCase.afr)
-      set repair \(testCase.days)d
+      set repair \(testCase.repairDays)d
       set fire 0
       """
     let lostCount = try (UInt64(1)...4).reduce(0) {
-      $0 + number("lost", in: try service(script, seed: $1, until: "\(12 * testCase.years)s"))
+      $0 + metric("lost", in: try run(script, seed: $1, until: "\(12 * testCase.years)s"))
     }
     var settings = Durability()
     settings.copies = testCase.copies
-    settings.needed = testCase.needed
-    settings.afr = testCase.afr
-    settings.fire = 0
-    settings.repair = .seconds(testCase.days * 86_400)
-    let annualSurvival = 1 - Durability.Odds(of: settings, buildings: 3).yearlyLoss
+    settings.minFragments = testCase.minFragments
+    settings.annualFailureRate = testCase.afr
+    settings.yearsBetweenFires = 0
+    settings.repairDuration = .seconds(testCase.repairDays * 86_400)
+    let annualSurvival = 1 - Durability.Estimate(of: settings, dataCenters: 3).annualLossProbability
     let expected = 1 - (0..<testCase.years).reduce(1.0) { survival, _ in survival * annualSurvival }
     let measured = Double(lostCount) / (4 * 160)
     #expect(abs(measured - expected) < 0.06, "lost \(measured), expected \(expected)")
@@ -127,7 +127,7 @@ import Wording
   @Test(.long) func `fires destroy a single data center's photos at the expected rate`() throws {
     let script = "set datacenters 1\nset fire 5"
     let totalLosses = try (UInt64(1)...40).count { seed in
-      number("lost", in: try service(script, seed: seed, until: "60s")) == 160
+      metric("lost", in: try run(script, seed: seed, until: "60s")) == 160
     }
     // After five years, 63% of the runs should have had a fire.
     #expect(abs(totalLosses - 25) <= 8, "\(totalLosses) of 40")
@@ -137,8 +137,8 @@ import Wording
 
   @Test func `a lost copy stays missing until its repair completes`() throws {
     let script = "set copies 3\nset afr 20\nset repair 30d"
-    let world = try service(script, until: "10s")
-    let losses = world.story.split(separator: "\n").filter { $0.contains("loses a disk") }
+    let world = try run(script, until: "10s")
+    let losses = world.traceDump.split(separator: "\n").filter { $0.contains("loses a disk") }
     #expect(losses.count > 50, "\(losses.count)")
     let missing = ["north", "east", "south"].reduce(0) { $0 + field("missing", of: $1, in: world) }
     // A fifth of the 480 disks fail each year, and each repair takes a month.
@@ -149,35 +149,35 @@ import Wording
   }
 
   @Test func `a data center that burns down rebuilds its copies from the others`() throws {
-    let afterFire = try service("5s crash north wipe", until: "8s")
-    #expect(number("lost", in: afterFire) == 0 && field("reads", of: "users", in: afterFire) == 160)
-    let afterRestart = try service("5s crash north wipe\n8s restart north", until: "9s")
-    #expect(field("disks", of: "north", in: afterRestart) == 160, "\(afterRestart.story.suffix(500))")
+    let afterFire = try run("5s crash north wipe", until: "8s")
+    #expect(metric("lost", in: afterFire) == 0 && field("reads", of: "users", in: afterFire) == 160)
+    let afterRestart = try run("5s crash north wipe\n8s restart north", until: "9s")
+    #expect(field("disks", of: "north", in: afterRestart) == 160, "\(afterRestart.traceDump.suffix(500))")
   }
 
   @Test func `with a single data center, one fire destroys every copy`() throws {
-    let world = try service("set datacenters 1\n5s crash north wipe\n8s restart north")
-    #expect(number("lost", in: world) == 160 && world.violations == ["no photo is lost"])
+    let world = try run("set datacenters 1\n5s crash north wipe\n8s restart north")
+    #expect(metric("lost", in: world) == 160 && world.violations == ["no photo is lost"])
   }
 
   @Test func `a network partition blocks all reads but loses nothing`() throws {
     let script = "5s partition users | north east south"
-    let partitioned = try service(script, until: "10s")
-    #expect(field("reads", of: "users", in: partitioned) == 0 && number("lost", in: partitioned) == 0)
-    let healed = try service(script + "\n10s heal", until: "11s")
+    let partitioned = try run(script, until: "10s")
+    #expect(field("reads", of: "users", in: partitioned) == 0 && metric("lost", in: partitioned) == 0)
+    let healed = try run(script + "\n10s heal", until: "11s")
     #expect(field("reads", of: "users", in: healed) == 160)
   }
 
   @Test func `a data center keeps its copies through a power outage`() throws {
     let script = "set copies 1\nset afr 1\nset fire 0\n1s crash north"
-    let duringOutage = try service(script, until: "9s")
-    #expect(field("reads", of: "users", in: duringOutage) < 108 && number("lost", in: duringOutage) < 5)
-    let afterRestart = try service(script + "\n9s restart north", until: "10s")
+    let duringOutage = try run(script, until: "9s")
+    #expect(field("reads", of: "users", in: duringOutage) < 108 && metric("lost", in: duringOutage) < 5)
+    let afterRestart = try run(script + "\n9s restart north", until: "10s")
     #expect(field("reads", of: "users", in: afterRestart) > 150)
   }
 
   @Test func `simulating ten years takes fewer than 10,000 events`() throws {
-    #expect(try service("", until: "120s").eventCount < 10_000)
+    #expect(try run("", until: "120s").eventCount < 10_000)
   }
 
   // MARK: Random faults
@@ -188,8 +188,8 @@ import Wording
     let entry = try Catalog.netsplit.entry(named: "durability")
     let chaos = Chaos(entry, until: Instant(microseconds: 60_000_000), settings: settings, kinds: kinds)
     return try seeds.flatMap { seed in
-      RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, demandsProgress: true).violations
-        .map { ($0.promise, seed) }
+      RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, requiresProgress: true).violations
+        .map { ($0.guarantee, seed) }
     }
   }
 

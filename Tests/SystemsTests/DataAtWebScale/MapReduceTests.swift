@@ -125,7 +125,7 @@ import Wording
         settings: settings.map { .set(parameter: $0.0, to: .text($0.1)) })
       return try seeds.filter { seed in
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
-        return !RunVerdict(of: world, demandsProgress: true).violations.isEmpty
+        return !RunVerdict(of: world, requiresProgress: true).violations.isEmpty
       }
     }
     #expect(try failures([], 0..<6) == [], "netsplit chaos mapreduce --seeds 0...5")

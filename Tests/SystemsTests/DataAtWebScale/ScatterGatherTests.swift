@@ -20,7 +20,7 @@ import Wording
   }
 
   /// Returns a percentage metric as a number from 0 to 100, or -1 if it has no value.
-  private func share(_ name: String, _ world: any World) -> Double {
+  private func percentage(_ name: String, _ world: any World) -> Double {
     if case .percent(let ppm) = world.global(name) { Double(ppm) / 10_000 } else { -1 }
   }
 
@@ -55,10 +55,10 @@ import Wording
   /// 1 - 0.95^20 = 64%.
   @Test(.long) func `with 20 servers that are slow 5% of the time, two thirds of searches are slow`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("replicas 1", seed: $0) }
-    let slow = worlds.map { share("slow", $0) }
+    let slow = worlds.map { percentage("slow", $0) }
     #expect(abs(mean(slow) - 64.2) < 5, "\(slow)")
-    #expect(worlds.allSatisfy { share("coverage", $0) == 100 && share("extra_load", $0) == 0 })
-    #expect(share("slow", try searches("replicas 1", "servers 1")) < 12)
+    #expect(worlds.allSatisfy { percentage("coverage", $0) == 100 && percentage("extra_load", $0) == 0 })
+    #expect(percentage("slow", try searches("replicas 1", "servers 1")) < 12)
   }
 
   /// 1 - 0.99^100 = 63%.
@@ -75,29 +75,29 @@ import Wording
       """
     let world = try play(Self.system, script, until: "1s")
     #expect(world.global("searches") == .int(50))
-    #expect(abs(share("slow", world) - 63.4) < 20, "\(share("slow", world))")
+    #expect(abs(percentage("slow", world) - 63.4) < 20, "\(percentage("slow", world))")
   }
 
   /// Both replicas are slow 1 time in 400, and 1 - (399/400)^20 = 4.9%.
   @Test(.long) func `hedging after 15 ms cuts slow searches to 5% at the cost of 5% more requests`() throws {
     let worlds = try (UInt64(1)...3).map { try searches("hedge 15ms", seed: $0) }
-    let slow = worlds.map { share("slow", $0) }
-    let extraLoad = worlds.map { share("extra_load", $0) }
+    let slow = worlds.map { percentage("slow", $0) }
+    let extraLoad = worlds.map { percentage("extra_load", $0) }
     #expect(abs(mean(slow) - 4.9) < 3, "\(slow)")
     #expect(abs(mean(extraLoad) - 5) < 1, "\(extraLoad)")
-    #expect(worlds.allSatisfy { share("coverage", $0) == 100 })
+    #expect(worlds.allSatisfy { percentage("coverage", $0) == 100 })
   }
 
   @Test(.long) func `hedging too early doubles the load, and hedging too late doesn't help`() throws {
-    #expect(share("extra_load", try searches("hedge 5ms", until: "1s")) > 95)
-    #expect(share("slow", try searches("hedge 150ms", until: "2s")) > 50)
+    #expect(percentage("extra_load", try searches("hedge 5ms", until: "1s")) > 95)
+    #expect(percentage("slow", try searches("hedge 150ms", until: "2s")) > 50)
   }
 
   // MARK: Missing shards
 
   @Test(.long) func `a short deadline keeps searches fast by skipping slow shards`() throws {
     let world = try searches("replicas 1", "deadline 50ms")
-    #expect(share("slow", world) == 0 && abs(share("coverage", world) - 95) < 2)
+    #expect(percentage("slow", world) == 0 && abs(percentage("coverage", world) - 95) < 2)
   }
 
   @Test(.long) func `when a shard is down, the results omit its pages and say so`() throws {
@@ -109,12 +109,12 @@ import Wording
     // With replication, the next server has the same shard.
     let replicated = try searches("slow_once_in 0", then: "at 500ms crash n17", until: "2s")
     #expect(hits(replicated).first == "search-scatter-gather")
-    #expect(replicated.column("on", of: "hits").first == .text("n18") && share("slow", replicated) == 0)
+    #expect(replicated.column("on", of: "hits").first == .text("n18") && percentage("slow", replicated) == 0)
   }
 
   @Test(.long) func `a search that times out counts as slow`() throws {
     let world = try searches("slow_once_in 0", then: "at 1s crash rank", until: "3s")
-    #expect(share("slow", world) > 30)
+    #expect(percentage("slow", world) > 30)
     let timeouts = try #require(world.column("searches", of: "latencies").last)
     #expect(timeouts != .int(0))
   }
@@ -133,8 +133,8 @@ import Wording
       let chaos = Chaos(entry, settings: settings)
       return try seeds.flatMap { seed in
         let run = chaos.play(try chaos.plan(seed), seed: seed)
-        return RunVerdict(of: run.world, demandsProgress: true).violations.map {
-          "\($0.promise): netsplit run \(Self.system) --seed \(seed) --faults \(seed)"
+        return RunVerdict(of: run.world, requiresProgress: true).violations.map {
+          "\($0.guarantee): netsplit run \(Self.system) --seed \(seed) --faults \(seed)"
         }
       }
     }

@@ -5,7 +5,7 @@ import Wording
 
 @Suite struct HeartbeatFDTests {
   /// The lesson's setup: n1 is nearby, n2 is far away, and n3 is far away and sometimes busy.
-  static let lesson = """
+  static let lessonSetup = """
     link n1-monitor 5ms
     link n2-monitor 80ms jitter 40ms
     link n3-monitor 80ms jitter 40ms
@@ -13,7 +13,7 @@ import Wording
     """
 
   /// Returns the suspected node of each false suspicion, or of each correct one.
-  private func nodes(_ world: any World, wrong isFalse: Bool) -> [String] {
+  private func suspects(_ world: any World, falsely isFalse: Bool) -> [String] {
     zip(world.column("node", of: "suspicions"), world.column("wrong", of: "suspicions"))
       .filter { $0.1 == .bool(isFalse) }.map(\.0.description)
   }
@@ -23,7 +23,7 @@ import Wording
   @Test func `a node is suspected after staying silent for the timeout`() throws {
     let world = try play("heartbeat-fd", "2050ms crash n1", until: "5s")
     // Its last heartbeat was sent at 2 s and took 10 ms.
-    #expect(world.column("heard", of: "suspicions") == [.time(.milliseconds(2_010))], "\(world.story)")
+    #expect(world.column("heard", of: "suspicions") == [.time(.milliseconds(2_010))], "\(world.traceDump)")
     #expect(world.column("at", of: "suspicions") == [.time(.milliseconds(3_010))])
     #expect(world.column("detect_time", of: "suspicions") == [.time(.milliseconds(960))])
     #expect(world.column("wrong", of: "suspicions") == [.bool(false)])
@@ -33,7 +33,8 @@ import Wording
   @Test func `a heartbeat clears the suspicion`() throws {
     let world = try play("heartbeat-fd", "2s freeze n2 for 3s", until: "8s")
     #expect(
-      nodes(world, wrong: true) == ["n2"] && world.global("false_suspicions") == .int(1), "\(world.story)")
+      suspects(world, falsely: true) == ["n2"] && world.global("false_suspicions") == .int(1),
+      "\(world.traceDump)")
     #expect(world.field("monitor", "suspects") == .list([]))
     #expect(world.column("until", of: "suspicions") == [.time(.milliseconds(5_010))])
   }
@@ -42,9 +43,11 @@ import Wording
   @Test func `every crashed node is eventually suspected for good`() throws {
     for detector in ["fixed", "phi"] {
       let world = try play(
-        "heartbeat-fd", Self.lesson + "\nset detector \(detector)\n3s crash n1\n4s crash n3", until: "30s")
+        "heartbeat-fd", Self.lessonSetup + "\nset detector \(detector)\n3s crash n1\n4s crash n3",
+        until: "30s")
       #expect(
-        world.field("monitor", "suspects") == .list([.text("n1"), .text("n3")]), "\(detector) \(world.story)")
+        world.field("monitor", "suspects") == .list([.text("n1"), .text("n3")]),
+        "\(detector) \(world.traceDump)")
     }
   }
 
@@ -56,7 +59,8 @@ import Wording
       #expect(world.field("monitor", "suspects") == .list([]), "\(detector)")
       #expect(world.unmetEventualInvariants.isEmpty, "\(detector)")
       #expect(
-        nodes(world, wrong: true).contains("n1") && nodes(world, wrong: false) == ["n3"], "\(world.story)")
+        suspects(world, falsely: true).contains("n1") && suspects(world, falsely: false) == ["n3"],
+        "\(world.traceDump)")
     }
   }
 
@@ -68,7 +72,7 @@ import Wording
   @Test func `a restarted monitor clears its suspicions but keeps their history`() throws {
     let world = try play("heartbeat-fd", "2s crash n1\n5s crash monitor\n5500ms restart monitor", until: "6s")
     #expect(world.field("monitor", "suspects") == .list([]))
-    #expect(world.column("until", of: "suspicions") == [.time(.milliseconds(5_500))], "\(world.story)")
+    #expect(world.column("until", of: "suspicions") == [.time(.milliseconds(5_500))], "\(world.traceDump)")
   }
 
   // MARK: Tuning
@@ -76,12 +80,12 @@ import Wording
   @Test func `a 300 ms timeout causes a few false suspicions, all of the busy node`() throws {
     for seed in UInt64(1)...5 {
       let world = try play(
-        "heartbeat-fd", seed: seed, Self.lesson + "\nset timeout 300ms", until: "60s")
-      let falseSuspects = nodes(world, wrong: true)
+        "heartbeat-fd", seed: seed, Self.lessonSetup + "\nset timeout 300ms", until: "60s")
+      let falseSuspects = suspects(world, falsely: true)
       #expect(
         (1...12).contains(falseSuspects.count) && Set(falseSuspects) == ["n3"],
         "seed \(seed): \(falseSuspects)")
-      #expect(nodes(world, wrong: false) == [])
+      #expect(suspects(world, falsely: false) == [])
     }
   }
 
@@ -90,8 +94,8 @@ import Wording
     var times: [Value] = []
     for timeout in ["300ms", "600ms", "1200ms", "5s"] {
       let world = try play(
-        "heartbeat-fd", seed: 4, Self.lesson + "\nset timeout \(timeout)\n59s crash n3", until: "70s")
-      mistakeCounts.append(nodes(world, wrong: true).count)
+        "heartbeat-fd", seed: 4, Self.lessonSetup + "\nset timeout \(timeout)\n59s crash n3", until: "70s")
+      mistakeCounts.append(suspects(world, falsely: true).count)
       times += world.column("detect_time", of: "suspicions").suffix(1)
     }
     #expect(
@@ -105,7 +109,8 @@ import Wording
 
   @Test func `phi waits longer for a node with irregular heartbeats`() throws {
     let world = try play(
-      "heartbeat-fd", seed: 4, Self.lesson + "\nset detector phi\n50s crash n1\n50s crash n2", until: "55s")
+      "heartbeat-fd", seed: 4, Self.lessonSetup + "\nset detector phi\n50s crash n1\n50s crash n2",
+      until: "55s")
     let detectionTimes = Dictionary(
       zip(
         world.column("node", of: "suspicions"), world.column("detect_time", of: "suspicions")
@@ -113,7 +118,7 @@ import Wording
     guard case .time(let near)? = detectionTimes[.text("n1")],
       case .time(let far)? = detectionTimes[.text("n2")]
     else {
-      Issue.record("\(world.story)")
+      Issue.record("\(world.traceDump)")
       return
     }
     #expect(near < .milliseconds(320) && far > .milliseconds(350) && far < .milliseconds(600))
@@ -122,14 +127,14 @@ import Wording
   /// The lesson's stretch goal: never suspect n3, yet detect n1's crash within 700 ms.
   @Test func `phi avoids the false suspicions of an equally fast fixed timeout`() throws {
     func run(_ setting: String) throws -> any World {
-      try play("heartbeat-fd", seed: 6, Self.lesson + "\n\(setting)\n60s crash n1", until: "62s")
+      try play("heartbeat-fd", seed: 6, Self.lessonSetup + "\n\(setting)\n60s crash n1", until: "62s")
     }
     let phi = try run("set detector phi\nset threshold 60")
-    #expect(nodes(phi, wrong: true) == [] && nodes(phi, wrong: false) == ["n1"])
+    #expect(suspects(phi, falsely: true) == [] && suspects(phi, falsely: false) == ["n1"])
     #expect(phi.column("detect_time", of: "suspicions") == [.time(.microseconds(532_946))])
-    #expect(nodes(try run("set timeout 700ms"), wrong: true).contains("n3"))
+    #expect(suspects(try run("set timeout 700ms"), falsely: true).contains("n3"))
     // The default threshold in Akka and Cassandra is too aggressive for gaps like these.
-    #expect(nodes(try run("set detector phi"), wrong: true).contains("n3"))
+    #expect(suspects(try run("set detector phi"), falsely: true).contains("n3"))
   }
 
   // MARK: Charts

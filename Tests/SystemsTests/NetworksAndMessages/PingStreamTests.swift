@@ -17,11 +17,11 @@ import Wording
       350ms duplicate n1>n2 number#2
       410ms drop n1>n2 number#4
       """, until: "2s")
-    #expect(world.field("n2", "received") == .list([1, 3, 2, 2, 5].map(Value.int)), "\(world.story)")
+    #expect(world.field("n2", "received") == .list([1, 3, 2, 2, 5].map(Value.int)), "\(world.traceDump)")
   }
 
   @Test func `a message can be held before it is sent`() throws {
     let world = try play("ping-stream", "0s hold n1>n2 number#2", until: "2s")
-    #expect(world.field("n2", "received") == .list([1, 3, 4, 5].map(Value.int)), "\(world.story)")
+    #expect(world.field("n2", "received") == .list([1, 3, 4, 5].map(Value.int)), "\(world.traceDump)")
   }
 }

@@ -18,14 +18,14 @@ import Wording
 
   /// Returns the seconds from the end of the stall until goodput stays at 60 or more for five seconds, or nil
   /// if it never does.
-  private static func recovery(_ world: any World) -> Int? {
+  private static func recoverySeconds(_ world: any World) -> Int? {
     let goodput = world.series("goodput")
     return (13..<max(13, goodput.count - 5)).first { second in
       goodput[second..<second + 5].allSatisfy { $0 >= 60 }
     }.map { $0 - 13 }
   }
 
-  private static func number(_ name: String, _ world: any World) -> Int {
+  private static func metric(_ name: String, _ world: any World) -> Int {
     if case .int(let value) = world.global(name) { value } else { -1 }
   }
 
@@ -60,7 +60,7 @@ import Wording
   @Test(.long) func `a 10 percent retry budget always recovers, in about 16 seconds on average`() throws {
     let seconds = try (UInt64(1)...(isSweep ? 40 : 5)).map { seed in
       let world = try Self.stalled("budget on", seed: seed, until: isSweep ? "70s" : "45s")
-      return try #require(Self.recovery(world), "seed \(seed)")
+      return try #require(Self.recoverySeconds(world), "seed \(seed)")
     }
     let count = Double(seconds.count)
     let mean = Double(seconds.reduce(0, +)) / count
@@ -71,7 +71,8 @@ import Wording
   /// 1 s timeout, and that one bad second restarts the five-second count.
   @Test(.long) func `a queue limit of 80 always recovers, within a second in nine runs out of ten`() throws {
     let seconds = try (UInt64(1)...(isSweep ? 40 : 3)).map { seed in
-      try #require(Self.recovery(Self.stalled("queue_cap 80", seed: seed, until: "25s")), "seed \(seed)")
+      try #require(
+        Self.recoverySeconds(Self.stalled("queue_cap 80", seed: seed, until: "25s")), "seed \(seed)")
     }
     #expect(seconds.count { $0 > 1 } * 10 <= seconds.count, "starting with seed 1: \(seconds)")
   }
@@ -84,14 +85,14 @@ import Wording
   }
 
   @Test func `LIFO recovers immediately, and dropping late requests recovers within seconds`() throws {
-    #expect(Self.recovery(try Self.stalled("order lifo", until: "25s")) == 0)
-    let seconds = try #require(Self.recovery(Self.stalled("drop_late on")))
+    #expect(Self.recoverySeconds(try Self.stalled("order lifo", until: "25s")) == 0)
+    let seconds = try #require(Self.recoverySeconds(Self.stalled("drop_late on")))
     #expect(seconds <= 5)
   }
 
   @Test func `without retries, spare capacity drains the backlog`() throws {
     // 240 requests arrive during the stall, and responses are on time again once at most 100 are queued.
-    let seconds = try #require(Self.recovery(Self.stalled("max_retries 0")))
+    let seconds = try #require(Self.recoverySeconds(Self.stalled("max_retries 0")))
     #expect((5...12).contains(seconds))
   }
 
@@ -111,14 +112,14 @@ import Wording
     #expect(goodput[13..<17].allSatisfy { $0 == 0 })
     #expect(wasted[13..<17].allSatisfy { $0 > 70 }, "\(wasted)")
     // The server still handles 100 requests per second, so from the inside it looks healthy.
-    #expect(Self.number("wasted", world) == wasted.reduce(0, +))
+    #expect(Self.metric("wasted", world) == wasted.reduce(0, +))
   }
 
   @Test func `a client never exceeds its retry limit`() throws {
     for maxRetries in [0, 1, 3] {
       let world = try Self.stalled("max_retries \(maxRetries)", until: "18s")
       let offered = world.series("offered").reduce(0, +)
-      let retries = Self.number("retries", world)
+      let retries = Self.metric("retries", world)
       #expect(retries <= (offered - retries) * maxRetries && (maxRetries == 0) == (retries == 0))
     }
   }
@@ -126,7 +127,7 @@ import Wording
   @Test func `the budget allows one retry per ten calls`() throws {
     let world = try Self.stalled("budget on")
     let offered = world.series("offered").reduce(0, +)
-    let retries = Self.number("retries", world)
+    let retries = Self.metric("retries", world)
     #expect(retries > 20 && retries * 10 <= offered - retries, "\(retries) of \(offered)")
   }
 
@@ -144,7 +145,7 @@ import Wording
     // The series recorded during the stall must not change once the stall ends.
     let before = try play("queue-server", "set queue_cap 0\n10s freeze server for 3s", until: "12999ms")
     let after = try play("queue-server", "set queue_cap 0\n10s freeze server for 3s", until: "15s")
-    let queueLength = Self.number("queue", before)
+    let queueLength = Self.metric("queue", before)
     let queueSeries = after.series("queue")
     #expect(abs(queueLength - queueSeries[12]) <= 3, "\(queueLength) at 12.999 s, then \(queueSeries[12])")
     // A request that arrives at the very end of a second may be counted in the next.
@@ -163,8 +164,8 @@ import Wording
       }
     }
     #expect(down.series("queue")[21] == 0 && after.series("queue")[21] == 0)
-    #expect(after.series("queue")[24] > 0 && Self.number("queue", down) == 0)
-    #expect(Self.number("wasted", after) == after.series("wasted").reduce(0, +))
+    #expect(after.series("queue")[24] > 0 && Self.metric("queue", down) == 0)
+    #expect(Self.metric("wasted", after) == after.series("wasted").reduce(0, +))
     let clientRestart = try Self.stalled(then: "20s crash clients\n22s restart clients", until: "25s")
     #expect(clientRestart.series("offered")[..<20] == before.series("offered")[..<20])
     #expect(clientRestart.series("offered")[21] == 0 && clientRestart.series("offered")[23] > 0)
@@ -173,7 +174,7 @@ import Wording
   @Test func `the queue never exceeds its limit`() throws {
     // When the stall ends, every request sent during it arrives at once.
     let world = try Self.stalled("queue_cap 80", until: "13s")
-    #expect(Self.number("queue", world) == 80 && Self.number("rejected", world) > 100)
+    #expect(Self.metric("queue", world) == 80 && Self.metric("rejected", world) > 100)
   }
 
   @Test(.long) func `chaos testing finds the unbounded queue bug`() throws {
@@ -198,7 +199,7 @@ import Wording
 @Suite struct QueueTheoryTests {
   /// Each request's arrival time and sojourn time (from arrival to response), in microseconds, taken from the
   /// trace.
-  private struct Stays {
+  private struct RequestTimes {
     var arrivals: [Int64] = []
     var sojourns: [Int64] = []
     var end: Int64
@@ -217,33 +218,33 @@ import Wording
     }
 
     /// The sojourn times after the warm-up period, during which the queue is unrepresentatively short.
-    var settled: ArraySlice<Int64> { sojourns.dropFirst(sojourns.count / 20) }
+    var steadyState: ArraySlice<Int64> { sojourns.dropFirst(sojourns.count / 20) }
     /// The mean sojourn time in milliseconds.
-    var mean: Double { Double(settled.reduce(0, +)) / Double(settled.count) / 1_000 }
+    var mean: Double { Double(steadyState.reduce(0, +)) / Double(steadyState.count) / 1_000 }
 
     func quantile(_ percent: Int) -> Double {
-      let sorted = settled.sorted()
+      let sorted = steadyState.sorted()
       return Double(sorted[(sorted.count * percent + 99) / 100 - 1]) / 1_000
     }
 
     /// Returns the half-width of a statistic's 99.9% confidence interval in milliseconds, from 20 consecutive
     /// batches.
     func halfWidth(_ statistic: ([Int64]) -> Double) -> Double {
-      let size = settled.count / 20
-      let means = (0..<20).map { statistic(Array(settled.dropFirst($0 * size).prefix(size))) }
+      let size = steadyState.count / 20
+      let means = (0..<20).map { statistic(Array(steadyState.dropFirst($0 * size).prefix(size))) }
       let mean = means.reduce(0, +) / 20
       let variance = means.reduce(0) { $0 + ($1 - mean) * ($1 - mean) } / 19
       return 3.883 * (variance / 20).squareRoot() / 1_000  // Student's t, 19 degrees of freedom
     }
   }
 
-  private static func run(_ work: String, rate: Int, seconds: Int, seed: UInt64 = 1) throws -> Stays {
+  private static func run(_ work: String, rate: Int, seconds: Int, seed: UInt64 = 1) throws -> RequestTimes {
     let world = try play(
       "queue-server", seed: seed,
       "set work \(work)\nset rate \(rate)\nset max_retries 0\nset timeout 1d\nset queue_cap 0",
       until: "\(seconds)s")
     #expect(world.global("retries") == .int(0) && world.global("wasted") == .int(0))
-    return try Stays(world)
+    return try RequestTimes(world)
   }
 
   /// Times are in milliseconds, and the mean service time is 10. In M/M/1, sojourn times are exponential with
@@ -288,7 +289,7 @@ import Wording
       let server = try #require(world.server)
       requestCount = Int64(server.queue.count + (server.isBusy ? 1 : 0))
     }
-    let times = try Stays(world)
+    let times = try RequestTimes(world)
     let unfinishedTime = times.arrivals.dropFirst(times.sojourns.count).reduce(0) { $0 + previousTime - $1 }
     #expect(times.sojourns.count > 1_000)
     #expect(area == times.sojourns.reduce(0, +) + unfinishedTime, "L = lambda W")

@@ -9,16 +9,16 @@ import Wording
 
   @Test func `a corrupted entry is detected and resent`() throws {
     let world = try play("replicated-kv", write + "130ms corrupt n1>n3 replicate#1", until: "5s")
-    #expect(world.violations == [], "\(world.story)")
-    for node in nodes { #expect(world.field(node, "values") == greeting("bye"), "\(world.story)") }
-    let losses = (0..<world.traceCount).compactMap { world.traceLine($0).loss }
-    #expect(losses == [.damaged])
+    #expect(world.violations == [], "\(world.traceDump)")
+    for node in nodes { #expect(world.field(node, "values") == greeting("bye"), "\(world.traceDump)") }
+    let losses = (0..<world.traceCount).compactMap { world.traceView($0).lossReason }
+    #expect(losses == [.corrupted])
   }
 
   @Test func `without checksums, a corrupted entry violates an invariant`() throws {
     let world = try play(
       "replicated-kv", "set checksum off\n" + write + "130ms corrupt n1>n3 replicate#1", until: "5s")
-    #expect(world.violations.count == 1, "\(world.story)")
+    #expect(world.violations.count == 1, "\(world.traceDump)")
     #expect(world.field("n3", "values") != greeting("bye") && world.field("n1", "values") == greeting("bye"))
   }
 
@@ -26,10 +26,11 @@ import Wording
   func `without checksums, a corrupted write is acknowledged and lost`(_ fault: String) throws {
     let unchecked = try play("replicated-kv", "set checksum off\n" + write + fault, until: "5s")
     #expect(
-      unchecked.history[0].status == .ok && unchecked.rows(of: "lost_acked")?.count == 1, "\(unchecked.story)"
+      unchecked.history[0].status == .ok && unchecked.rows(of: "lost_acked")?.count == 1,
+      "\(unchecked.traceDump)"
     )
     let checked = try play("replicated-kv", write + fault, until: "5s")
-    #expect(checked.rows(of: "lost_acked")?.count == 0, "\(checked.story)")
+    #expect(checked.rows(of: "lost_acked")?.count == 0, "\(checked.traceDump)")
   }
 
   @Test func `without checksums, a corrupted response reaches the client`() throws {
@@ -37,10 +38,10 @@ import Wording
     let unchecked = try play("replicated-kv", "set checksum off\n" + script, until: "5s")
     #expect(
       unchecked.history[0].output != .text("hello") && unchecked.history[0].status == .ok,
-      "\(unchecked.story)")
+      "\(unchecked.traceDump)")
     let checked = try play("replicated-kv", script, until: "5s")
     #expect(
-      checked.history[0].output == .text("hello") && checked.history[0].attempts == 2, "\(checked.story)")
+      checked.history[0].output == .text("hello") && checked.history[0].attempts == 2, "\(checked.traceDump)")
   }
 
   @Test(arguments: [
@@ -49,45 +50,45 @@ import Wording
   ])
   func `every kind of message can be corrupted`(_ message: String) throws {
     let world = try play("replicated-kv", "corrupt \(message)\n" + write + "1s op user read k", until: "5s")
-    let notes = (0..<world.traceCount).map(world.traceLine).filter {
+    let notes = (0..<world.traceCount).map(world.traceView).filter {
       $0.text.hasPrefix("\(message) is corrupted: ")
     }
-    let note = try #require(notes.first, "\(world.story)")
+    let note = try #require(notes.first, "\(world.traceDump)")
     let change = note.text.dropFirst("\(message) is corrupted: ".count)
     #expect(change.split(separator: " became ").count == 2)
     #expect(Set(change.split(separator: " became ")).count == 2, "the content should change: \(note.text)")
   }
 
   /// n3 crashes just after writing the entry.
-  private let torn = "150ms crash n3 torn\n1s restart n3"
+  private let tornWrite = "150ms crash n3 torn\n1s restart n3"
 
   @Test func `a torn entry is discarded on restart and resent`() throws {
-    let world = try play("replicated-kv", write + torn, until: "5s")
-    #expect(world.violations == [] && world.field("n3", "values") == greeting("bye"), "\(world.story)")
-    #expect(world.story.contains("discards greeting=b, a torn write"), "\(world.story)")
+    let world = try play("replicated-kv", write + tornWrite, until: "5s")
+    #expect(world.violations == [] && world.field("n3", "values") == greeting("bye"), "\(world.traceDump)")
+    #expect(world.traceDump.contains("discards greeting=b, a torn write"), "\(world.traceDump)")
   }
 
   @Test func `without checksums, a torn entry violates an invariant`() throws {
     let world = try play(
       "replicated-kv", "set checksum off\n" + write + "150ms crash n3 torn\n151ms restart n3", until: "170ms")
-    #expect(world.violations.count == 1, "\(world.story)")
-    #expect(world.field("n3", "values") == greeting("b"), "\(world.story)")
+    #expect(world.violations.count == 1, "\(world.traceDump)")
+    #expect(world.field("n3", "values") == greeting("b"), "\(world.traceDump)")
   }
 
   @Test func `a crash with no write in progress tears nothing`() throws {
     let world = try play(
       "replicated-kv", write + "1s op n3 read greeting\n1500ms crash n3 torn\n2s restart n3", until: "5s")
     #expect(
-      !world.story.contains("a torn write") && world.field("n3", "values") == greeting("bye"),
-      "\(world.story)")
+      !world.traceDump.contains("a torn write") && world.field("n3", "values") == greeting("bye"),
+      "\(world.traceDump)")
   }
 
   @Test func `an unsynced entry is lost in a crash and resent`() throws {
     let world = try play(
       "replicated-kv", write + "150ms crash n3 unsynced\n1s restart n3", until: "1s")
-    #expect(world.field("n3", "values") == greeting("hello"), "\(world.story)")
+    #expect(world.field("n3", "values") == greeting("hello"), "\(world.traceDump)")
     let later = try play("replicated-kv", write + "150ms crash n3 unsynced\n1s restart n3", until: "5s")
-    #expect(later.field("n3", "values") == greeting("bye"), "\(later.story)")
+    #expect(later.field("n3", "values") == greeting("bye"), "\(later.traceDump)")
   }
 
   @Test(arguments: [
@@ -110,9 +111,9 @@ import Wording
     let command = try CommandText(roster: world.roster).parse(line)
     var copy = world
     let error = #expect(throws: CommandError.self) { try copy.apply(command, by: .learner) }
-    #expect(error?.sentence(in: world.roster) == reason && copy.digest == digest)
+    #expect(error?.message(in: world.roster) == reason && copy.digest == digest)
     copy.replay(command, by: .script)
-    #expect(copy.traceLine(copy.traceCount - 1).refusal == error)
+    #expect(copy.traceView(copy.traceCount - 1).refusal == error)
     // A script that uses the fault is rejected when it's parsed.
     let refusal = #expect(throws: Diagnostic.self) {
       try CommandText(roster: world.roster, schema: world.schema).parse(line)

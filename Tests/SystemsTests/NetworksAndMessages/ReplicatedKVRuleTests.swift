@@ -39,7 +39,7 @@ import Wording
     let script = "link all loss 60%\n1s op n1 write greeting bye\n1s op n1 write k v"
     let world = try world(script, until: "60s")
     for node in ["n2", "n3"] {
-      #expect(world.field(node, "log") == world.field("n1", "log"), "\(world.story)")
+      #expect(world.field(node, "log") == world.field("n1", "log"), "\(world.traceDump)")
     }
   }
 

@@ -77,7 +77,7 @@ import Wording
       let world = try play("two-generals", "set k \(k)", until: "9s")
       let lastOddMessage = k % 2 == 0 ? k + 1 : k
       let lastEvenMessage = k % 2 == 0 ? k : k + 1
-      #expect(world.field("g1", "knows") == .int(max(1, lastEvenMessage)), "\(world.story)")
+      #expect(world.field("g1", "knows") == .int(max(1, lastEvenMessage)), "\(world.traceDump)")
       #expect(world.field("g2", "knows") == .int(lastOddMessage))
     }
     let world = try play("two-generals", "set k 2", until: "9s")
@@ -88,7 +88,7 @@ import Wording
   @Test func `both attack if no messenger is captured`() throws {
     for k in 0...6 {
       let world = try play("two-generals", "set k \(k)", until: "9s")
-      #expect(world.global("victories") == .int(1) && world.global("alone") == .int(0), "\(world.story)")
+      #expect(world.global("victories") == .int(1) && world.global("alone") == .int(0), "\(world.traceDump)")
     }
   }
 
@@ -102,7 +102,7 @@ import Wording
 
   @Test func `a general that is down at dawn decides from its disk on restart`() throws {
     let world = try play("two-generals", "3s crash g1\n10s restart g1", until: "11s")
-    #expect(world.field("g1", "decision") == .text("attack"), "\(world.story)")
+    #expect(world.field("g1", "decision") == .text("attack"), "\(world.traceDump)")
   }
 
   @Test func `extra copies make disagreement exponentially rarer, but never impossible`() throws {

@@ -16,13 +16,13 @@ import Wording
 
   private func lines(_ world: any World) -> String { world.field("storage", "lines")?.description ?? "-" }
 
-  private func broken(_ world: any World) -> [String] {
-    RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
+  private func violatedGuarantees(_ world: any World) -> [String] {
+    RunVerdict(of: world, requiresProgress: false).violations.map(\.guarantee)
   }
 
   @Test func `a worker acquires the lock, appends its line and writes the file back`() throws {
     let world = try world("1s op worker1 add nuts\n2s op worker2 add aspirin\n3s op storage read")
-    #expect(lines(world) == "[nuts aspirin]", "\(world.story)")
+    #expect(lines(world) == "[nuts aspirin]", "\(world.traceDump)")
     #expect(world.history[0].returned == Instant(microseconds: 1_180_000))
     #expect(world.history[2].output == .list([.text("nuts"), .text("aspirin")]))
     #expect(world.field("lock", "holder") == Value.none)
@@ -50,31 +50,32 @@ import Wording
       "1s op worker1 add nuts\n1100ms freeze worker1\n1700ms op worker2 add aspirin\n6s thaw worker1"
     for fencing in ["off", "writes", "all"] {
       let world = try world("set fencing \(fencing)\n" + pauseBeforeCheck)
-      #expect(lines(world) == "[aspirin nuts]" && broken(world) == [], "\(world.story)")
+      #expect(lines(world) == "[aspirin nuts]" && violatedGuarantees(world) == [], "\(world.traceDump)")
     }
   }
 
   /// worker1 is paused between checking its lease and writing.
-  private let pause = "1s op worker1 add nuts\n1150ms freeze worker1\n1700ms op worker2 add aspirin\n"
+  private let pauseAfterCheck =
+    "1s op worker1 add nuts\n1150ms freeze worker1\n1700ms op worker2 add aspirin\n"
 
   @Test
   func `without fencing, a worker paused after its check overwrites the next holder`()
     throws
   {
-    let twoHolders = try world("set fencing off\n" + pause, until: "4300ms")
+    let twoHolders = try world("set fencing off\n" + pauseAfterCheck, until: "4300ms")
     #expect(
       twoHolders.field("worker1", "holds") == .bool(true)
         && twoHolders.field("worker2", "holds") == .bool(true))
-    let world = try world("set fencing off\n" + pause + "6s thaw worker1")
-    #expect(lines(world) == "[nuts]" && world.history.allSatisfy(\.isAcknowledged), "\(world.story)")
-    #expect(broken(world).contains("no acknowledged write is lost"))
+    let world = try world("set fencing off\n" + pauseAfterCheck + "6s thaw worker1")
+    #expect(lines(world) == "[nuts]" && world.history.allSatisfy(\.isAcknowledged), "\(world.traceDump)")
+    #expect(violatedGuarantees(world).contains("no acknowledged write is lost"))
     #expect(world.column("applied", of: "writes") == [.bool(true), .bool(true)])
     #expect(world.column("highest", of: "writes") == [.int(2), .int(2)])
   }
 
   @Test func `with fencing, storage rejects the stale token and the worker starts over`() throws {
-    let world = try world(pause + "6s thaw worker1")
-    #expect(lines(world) == "[aspirin nuts]" && broken(world) == [], "\(world.story)")
+    let world = try world(pauseAfterCheck + "6s thaw worker1")
+    #expect(lines(world) == "[aspirin nuts]" && violatedGuarantees(world) == [], "\(world.traceDump)")
     #expect(world.column("token", of: "writes") == [.int(2), .int(1), .int(3)])
     #expect(world.column("applied", of: "writes") == [.bool(true), .bool(false), .bool(true)])
   }
@@ -84,12 +85,12 @@ import Wording
     throws
   {
     // worker2 reads at 4.23 s and writes at 4.37 s.
-    let script = pause + "4300ms thaw worker1"
+    let script = pauseAfterCheck + "4300ms thaw worker1"
     let buggyRun = try world("set fencing writes\n" + script)
     #expect(lines(buggyRun) == "[aspirin]" && buggyRun.history.allSatisfy(\.isAcknowledged))
-    #expect(broken(buggyRun).contains("no acknowledged write is lost"), "\(buggyRun.story)")
+    #expect(violatedGuarantees(buggyRun).contains("no acknowledged write is lost"), "\(buggyRun.traceDump)")
     let world = try world(script)
-    #expect(lines(world) == "[aspirin nuts]" && broken(world) == [])
+    #expect(lines(world) == "[aspirin nuts]" && violatedGuarantees(world) == [])
   }
 
   @Test func `a delayed message causes the same bug without any pause`() throws {
@@ -101,22 +102,22 @@ import Wording
       3s release worker1>storage write#1 copy 1
       """
     let buggyRun = try world("set fencing off\n" + script)
-    #expect(lines(buggyRun) == "[nuts]", "\(buggyRun.story)")
+    #expect(lines(buggyRun) == "[nuts]", "\(buggyRun.traceDump)")
     let world = try world(script)
-    #expect(lines(world) == "[nuts aspirin]" && broken(world) == [], "\(world.story)")
+    #expect(lines(world) == "[nuts aspirin]" && violatedGuarantees(world) == [], "\(world.traceDump)")
   }
 
   @Test func `a restarted lock service waits out the lease and never reuses a token`() throws {
     let world = try world(
       "1s op worker1 add nuts\n1100ms crash lock\n1200ms restart lock\n1300ms op worker2 add aspirin",
       until: "5s")
-    #expect(lines(world) == "[nuts aspirin]", "\(world.story)")
+    #expect(lines(world) == "[nuts aspirin]", "\(world.traceDump)")
     #expect(world.column("token", of: "writes") == [.int(1), .int(2)])
   }
 
   @Test func `a line isn't added twice when its acknowledgment is lost`() throws {
     let world = try world("1s op worker1 add nuts\n1s cut storage>worker1 kind written\n5s heal")
-    #expect(lines(world) == "[nuts]" && world.history[0].isAcknowledged, "\(world.story)")
+    #expect(lines(world) == "[nuts]" && world.history[0].isAcknowledged, "\(world.traceDump)")
   }
 
   // MARK: Under random faults
@@ -128,7 +129,7 @@ import Wording
       settings: settings)
     return try (UInt64(0)..<40).reduce(into: []) { guarantees, seed in
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      guarantees.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
+      guarantees.formUnion(RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee))
     }
   }
 

@@ -10,12 +10,12 @@ import Wording
 @Suite struct SWIMTests {
   /// Returns the settings for a cluster that skips suspicion and declares unresponsive members dead
   /// immediately.
-  private static func hasty(_ indirect: Int) -> String {
+  private static func noSuspicion(indirect: Int) -> String {
     "set members 12\nset suspicion 0s\nset indirect \(indirect)"
   }
 
   /// Returns the value of a field on every member that isn't down.
-  private func members(_ world: any World, _ field: String) -> [Value] {
+  private func memberValues(in world: any World, field: String) -> [Value] {
     world.nodes.compactMap { $0.condition == .down ? nil : $0.inspection?[field] }
   }
 
@@ -24,20 +24,26 @@ import Wording
   /// Section 3.1.
   @Test func `an unresponsive member is suspected, then declared dead after the timeout`() throws {
     let duringSuspicion = try play("swim", "5s crash n7", until: "7s")
-    #expect(members(duringSuspicion, "suspects").contains(.list([.text("n7")])), "\(duringSuspicion.story)")
-    #expect(!members(duringSuspicion, "dead").contains(.list([.text("n7")])))
+    #expect(
+      memberValues(in: duringSuspicion, field: "suspects").contains(.list([.text("n7")])),
+      "\(duringSuspicion.traceDump)")
+    #expect(!memberValues(in: duringSuspicion, field: "dead").contains(.list([.text("n7")])))
     let afterTimeout = try play("swim", "5s crash n7", until: "15s")
-    #expect(members(afterTimeout, "dead").allSatisfy { $0 == .list([.text("n7")]) }, "\(afterTimeout.story)")
+    #expect(
+      memberValues(in: afterTimeout, field: "dead").allSatisfy { $0 == .list([.text("n7")]) },
+      "\(afterTimeout.traceDump)")
     #expect(afterTimeout.unmetEventualInvariants == [])
   }
 
   /// Section 3.1.
   @Test(.long) func `indirect pings keep a single cut link from causing a false positive`() throws {
-    let withIndirectPings = try play("swim", "\(Self.hasty(3))\n1s cut n3-n7", until: "60s")
+    let withIndirectPings = try play("swim", "\(Self.noSuspicion(indirect: 3))\n1s cut n3-n7", until: "60s")
     #expect(
-      withIndirectPings.global("wrongly_dead") == .int(0) && !withIndirectPings.story.contains("declares"))
-    let withoutIndirectPings = try play("swim", "\(Self.hasty(0))\n1s cut n3-n7", until: "60s")
-    #expect(withoutIndirectPings.story.contains("declares n7 dead"), "\(withoutIndirectPings.story)")
+      withIndirectPings.global("wrongly_dead") == .int(0) && !withIndirectPings.traceDump.contains("declares")
+    )
+    let withoutIndirectPings = try play(
+      "swim", "\(Self.noSuspicion(indirect: 0))\n1s cut n3-n7", until: "60s")
+    #expect(withoutIndirectPings.traceDump.contains("declares n7 dead"), "\(withoutIndirectPings.traceDump)")
   }
 
   /// Section 4.3: at most 2n - 1 periods for a list of n members.
@@ -67,7 +73,7 @@ import Wording
     let period = SWIM.period.inMicroseconds
     return (0..<world.traceCount).compactMap { index in
       let event = world.traceEvent(index)
-      guard event.kind == .send, event.message?.kind == "ping", let from = event.node, let to = event.other
+      guard event.kind == .send, event.message?.kind == "ping", let from = event.node, let to = event.peer
       else { return nil }
       return Ping(from: from.index, to: to.index, period: Int(event.time.microseconds / period))
     }
@@ -75,7 +81,7 @@ import Wording
 
   /// Returns the mean number of periods until a member is next pinged, averaged over every member and every
   /// period in which it could have crashed.
-  private func meanDetection(_ members: Int, _ order: String, until end: String) throws -> Double {
+  private func meanDetectionTime(_ members: Int, _ order: String, until end: String) throws -> Double {
     let world = try play("swim", seed: 3, "set members \(members)\nset order \(order)", until: end)
     let allPings = pings(in: world)
     let periods = (allPings.map(\.period).max() ?? 0) + 1
@@ -98,9 +104,9 @@ import Wording
   func `with random pings, detection time barely depends on cluster size`(
     _ members: Int, _ end: String, _ expected: Double
   ) throws {
-    let mean = try meanDetection(members, "random", until: end)
+    let mean = try meanDetectionTime(members, "random", until: end)
     #expect(abs(mean - expected) < 0.05, "\(mean)")
-    #expect(try meanDetection(members, "round_robin", until: end) < expected + 0.05)
+    #expect(try meanDetectionTime(members, "round_robin", until: end) < expected + 0.05)
   }
 
   // MARK: Rumors
@@ -108,9 +114,12 @@ import Wording
   /// Section 4.2.
   @Test func `a suspected member refutes the rumor with a higher incarnation`() throws {
     let world = try play("swim", "set suspicion 6s\n5s freeze n7 for 3s", until: "15s")
-    #expect(world.story.contains("suspects n7") && !world.story.contains("declares"), "\(world.story)")
+    #expect(
+      world.traceDump.contains("suspects n7") && !world.traceDump.contains("declares"), "\(world.traceDump)")
     #expect(world.field("n7", "incarnation") != .int(0))
-    #expect(members(world, "suspects").allSatisfy { $0 == .list([]) } && world.unmetEventualInvariants == [])
+    #expect(
+      memberValues(in: world, field: "suspects").allSatisfy { $0 == .list([]) }
+        && world.unmetEventualInvariants == [])
   }
 
   @Test func `without refutation, a member that was declared dead stays dead`() throws {
@@ -124,7 +133,9 @@ import Wording
   @Test(.long) func `both sides rediscover each other after a partition heals`() throws {
     let world = try play(
       "swim", "1s partition n1 n2 n3 n4 n5 n6 | rest\n20s heal", until: "60s")
-    #expect(world.unmetEventualInvariants == [] && world.story.contains("declares n1 dead"), "\(world.story)")
+    #expect(
+      world.unmetEventualInvariants == [] && world.traceDump.contains("declares n1 dead"),
+      "\(world.traceDump)")
   }
 
   /// Section 4.1: in O(log n) periods.
@@ -143,7 +154,7 @@ import Wording
 
   /// These match HashiCorp's memberlist with a multiplier of 3.
   @Test func `the retransmit limit is three times the logarithm of the cluster size`() {
-    #expect([0, 1, 9, 10, 99, 100].map(SWIM.copies) == [0, 3, 3, 6, 6, 9])
+    #expect([0, 1, 9, 10, 99, 100].map(SWIM.retransmitLimit) == [0, 3, 3, 6, 6, 9])
   }
 
   // MARK: Load
@@ -159,7 +170,9 @@ import Wording
   @Test func `all-to-all also detects a crash and recovers from a false positive`() throws {
     let world = try play(
       "swim", "set detector all_to_all\nset suspicion 1s\n3s crash n2\n5s freeze n7 for 4s", until: "20s")
-    #expect(world.story.contains("declares n7 dead") && world.unmetEventualInvariants == [], "\(world.story)")
+    #expect(
+      world.traceDump.contains("declares n7 dead") && world.unmetEventualInvariants == [],
+      "\(world.traceDump)")
   }
 
   // MARK: The number of members
@@ -188,7 +201,7 @@ import Wording
     }
     let run = try Run(
       name: "few", scenario: reader.finish(), branches: Branches(end: try Position(parsing: "20s")))
-    let largerRun = Session.replay(run, as: "many", with: .set(parameter: "members", to: .int(24)))
+    let largerRun = Session.makeReplay(of: run, named: "many", with: .set(parameter: "members", to: .int(24)))
     let world = Playback(playing: largerRun).world
     #expect(world.roster.nodes.count == 24)
     #expect(world.column("member", of: "rumors") == [.text("n7")])

@@ -13,10 +13,10 @@ import Wording
   @Test func `replicas respond immediately and converge after the next exchange`() throws {
     let script = "100ms op ann like\n100ms op ben like\n200ms op ben like"
     let early = try play(Self.system, script, until: "900ms")
-    #expect(values(early) == [.int(1), .int(2), .int(0)], "\(early.story)")
+    #expect(values(early) == [.int(1), .int(2), .int(0)], "\(early.traceDump)")
     #expect(early.global("converged") == .bool(false))
     let late = try play(Self.system, script, until: "1100ms")
-    #expect(values(late) == [.int(3), .int(3), .int(3)], "\(late.story)")
+    #expect(values(late) == [.int(3), .int(3), .int(3)], "\(late.traceDump)")
     #expect(late.global("likes") == .int(3) && late.global("converged") == .bool(true))
   }
 
@@ -24,9 +24,9 @@ import Wording
     for (fault, count) in [("duplicate", 2), ("drop", 0)] {
       let script = "100ms op ann like\n500ms \(fault) n1>n2 update#1"
       let plain = try play(Self.system, "set type counter\n" + script, until: "9s")
-      #expect(values(plain) == [.int(1), .int(count), .int(1)], "\(plain.story)")
+      #expect(values(plain) == [.int(1), .int(count), .int(1)], "\(plain.traceDump)")
       let merging = try play(Self.system, script, until: "9s")
-      #expect(values(merging) == [.int(1), .int(1), .int(1)], "\(merging.story)")
+      #expect(values(merging) == [.int(1), .int(1), .int(1)], "\(merging.traceDump)")
     }
   }
 
@@ -44,7 +44,7 @@ import Wording
       ("lww-set", "clock n2 -1s\n", empty),
     ] {
       let world = try play(Self.system, "set type \(type)\n\(clock)\(script)", until: "4s")
-      #expect(values(world) == [value, value, value], "\(type) \(clock)\n\(world.story)")
+      #expect(values(world) == [value, value, value], "\(type) \(clock)\n\(world.traceDump)")
     }
   }
 
@@ -60,9 +60,9 @@ import Wording
     let chaos = Chaos(entry, until: Instant(microseconds: 60_000_000), settings: settings, kinds: nil)
     return try (UInt64(0)..<20).flatMap { seed in
       let run = chaos.play(try chaos.plan(seed), seed: seed)
-      return RunVerdict(of: run.world, demandsProgress: true).violations.map {
+      return RunVerdict(of: run.world, requiresProgress: true).violations.map {
         let options = "--until 60s --set type=\(type)"
-        return ($0.promise, "netsplit run \(Self.system) --seed \(seed) --faults \(seed) \(options)")
+        return ($0.guarantee, "netsplit run \(Self.system) --seed \(seed) --faults \(seed) \(options)")
       }
     }
   }

@@ -53,7 +53,7 @@ import Testing
       // Use few distinct times and items, to provoke ties.
       let time = Instant(microseconds: Int64(Int(random.below(4))))
       let item = ["milk", "bread"][Int(random.below(2))]
-      set.apply(.init(item: item, time: time, node: replica, isThere: Int(random.below(2)) == 0))
+      set.apply(.init(item: item, time: time, node: replica, isPresent: Int(random.below(2)) == 0))
     }
     checkLaws(of: ORSet()) { set, replica, random in
       let item = ["milk", "bread"][Int(random.below(2))]
@@ -76,7 +76,7 @@ import Testing
 
   @Test func `in an lww-set, the later timestamp wins and the node ID breaks ties`() {
     func change(_ time: Int64, _ node: Int, _ isPresent: Bool) -> LWWSet.Change {
-      .init(item: "milk", time: Instant(microseconds: time), node: NodeID(node), isThere: isPresent)
+      .init(item: "milk", time: Instant(microseconds: time), node: NodeID(node), isPresent: isPresent)
     }
     for (first, second, items) in [
       (change(5, 0, true), change(4, 1, false), ["milk"]), (change(5, 0, true), change(5, 1, false), []),

@@ -14,8 +14,8 @@ import Wording
   }
 
   /// Returns an operation's output, `-` if it succeeded without one, or else its status.
-  private func answer(_ number: Int, of world: any World) throws -> String {
-    let operation = try #require(world.history.first { $0.number == number }, "\(world.story)")
+  private func result(_ number: Int, of world: any World) throws -> String {
+    let operation = try #require(world.history.first { $0.number == number }, "\(world.traceDump)")
     return operation.status == .ok ? operation.output?.description ?? "-" : "\(operation.status)"
   }
 
@@ -27,7 +27,7 @@ import Wording
 
   @Test func `a cart is stored on the first N distinct nodes after its key`() throws {
     let world = try world("1s op tom add cart pen", until: "5s")
-    #expect(carts(world) == ["pen", "-", "pen", "-", "pen"], "\(world.story)")
+    #expect(carts(world) == ["pen", "-", "pen", "-", "pen"], "\(world.traceDump)")
     #expect(world.rows(of: "hints") == [])
   }
 
@@ -48,7 +48,7 @@ import Wording
 
   // MARK: A sloppy quorum, and hinted handoff (4.5, 4.6)
 
-  private let cut = """
+  private let partition = """
     1s op mia add cart pen
     2s partition A B mia | C D E tom
     3s op mia add cart book
@@ -56,28 +56,28 @@ import Wording
     """
 
   @Test func `another node substitutes for an unreachable home and stores a hint`() throws {
-    let world = try world(cut, until: "5s")
-    #expect(try answer(1, of: world) == "-", "\(world.story)")
+    let world = try world(partition, until: "5s")
+    #expect(try result(1, of: world) == "-", "\(world.traceDump)")
     #expect(carts(world) == ["book+pen", "book+pen", "pen", "-", "pen"])
     #expect(world.field("B", "hints") == .list([.text("C")]))
     #expect(world.rows(of: "hints")?.count == 1)
   }
 
   @Test func `the substitute hands off the cart and deletes it once the home is reachable`() throws {
-    let world = try world(cut + "5s heal", until: "8s")
-    #expect(carts(world) == ["book+pen", "-", "book+pen", "-", "book+pen"], "\(world.story)")
+    let world = try world(partition + "5s heal", until: "8s")
+    #expect(carts(world) == ["book+pen", "-", "book+pen", "-", "book+pen"], "\(world.traceDump)")
     #expect(world.rows(of: "hints") == [])
   }
 
   @Test func `without handoff, a side with only one home can't accept writes`() throws {
-    let world = try world("set handoff off\n" + cut, until: "5s")
-    #expect(try answer(1, of: world) == "timeout", "\(world.story)")
+    let world = try world("set handoff off\n" + partition, until: "5s")
+    #expect(try result(1, of: world) == "timeout", "\(world.traceDump)")
     #expect(world.rows(of: "hints") == [])
   }
 
   // MARK: Versions (4.4)
 
-  private let both = """
+  private let concurrentWrites = """
     3s op tom add cart lamp
     4s op mia remove cart pen
     6s heal
@@ -88,16 +88,16 @@ import Wording
   func `concurrent versions become siblings, and a read returns their union`()
     throws
   {
-    let world = try world(cut + both + "9s op tom read cart", until: "11s")
-    #expect(world.field("A", "cart") == .text("book"), "\(world.story)")
+    let world = try world(partition + concurrentWrites + "9s op tom read cart", until: "11s")
+    #expect(world.field("A", "cart") == .text("book"), "\(world.traceDump)")
     #expect(world.field("A", "siblings") == .text("or lamp+pen"))
-    #expect(try answer(4, of: world) == "[book lamp pen]", "the pen that mia removed reappears")
+    #expect(try result(4, of: world) == "[book lamp pen]", "the pen that mia removed reappears")
     #expect(world.rows(of: "siblings")?.count == 6 && world.rows(of: "lost_acked") == [])
   }
 
   @Test func `a write supersedes every version that its client has read`() throws {
-    let world = try world(cut + both + "9s op tom remove cart pen", until: "12s")
-    #expect(carts(world) == ["book+lamp", "-", "book+lamp", "-", "book+lamp"], "\(world.story)")
+    let world = try world(partition + concurrentWrites + "9s op tom remove cart pen", until: "12s")
+    #expect(carts(world) == ["book+lamp", "-", "book+lamp", "-", "book+lamp"], "\(world.traceDump)")
   }
 
   @Test func `read repair updates a home that returned a stale version`() throws {
@@ -111,22 +111,22 @@ import Wording
       5s cut D>E
       """
     let beforeRead = try world(script, until: "6s")
-    #expect(beforeRead.field("C", "cart") == .text("pen"), "\(beforeRead.story)")
+    #expect(beforeRead.field("C", "cart") == .text("pen"), "\(beforeRead.traceDump)")
     let afterRead = try world(script + "\n6s op tom read cart", until: "7s")
-    #expect(afterRead.field("C", "cart") == .text("book+pen"), "\(afterRead.story)")
+    #expect(afterRead.field("C", "cart") == .text("book+pen"), "\(afterRead.traceDump)")
   }
 
   @Test func `a write without a context supersedes nothing, so items can't be removed`() throws {
     let script = "1s op mia add cart pen\n2s op mia remove cart pen\n3s op mia read cart"
-    #expect(try answer(2, of: world(script)) == "[]")
+    #expect(try result(2, of: world(script)) == "[]")
     let withoutContext = try world("set context off\n" + script)
-    #expect(try answer(2, of: withoutContext) == "[pen]", "\(withoutContext.story)")
+    #expect(try result(2, of: withoutContext) == "[pen]", "\(withoutContext.traceDump)")
     #expect(withoutContext.field("A", "siblings") == .text("or nothing"))
   }
 
   @Test func `a duplicated write is applied once`() throws {
     let world = try world("link mia>A dup 100%\n1s op mia add cart pen")
-    #expect(world.field("A", "clocks") == .list([.text("[1 0 0 0 0]")]), "\(world.story)")
+    #expect(world.field("A", "clocks") == .list([.text("[1 0 0 0 0]")]), "\(world.traceDump)")
   }
 
   // MARK: Under random faults
@@ -138,7 +138,7 @@ import Wording
     return try Set(
       seeds.flatMap { seed in
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
-        return RunVerdict(of: world, demandsProgress: true).violations.map(\.promise)
+        return RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee)
       })
   }
 

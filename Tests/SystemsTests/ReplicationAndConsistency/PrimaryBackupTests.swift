@@ -16,17 +16,17 @@ import Wording
   }
 
   private func latency(_ number: Int, of world: any World) throws -> Duration {
-    try #require(world.history[number].returned, "\(world.story)") - world.history[number].invoked
+    try #require(world.history[number].returned, "\(world.traceDump)") - world.history[number].invoked
   }
 
-  private func broken(_ world: any World) -> [String] {
-    RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
+  private func violations(_ world: any World) -> [String] {
+    RunVerdict(of: world, requiresProgress: false).violations.map(\.guarantee)
   }
 
   @Test func `with sync, a write is acknowledged once both nodes have it`() throws {
     let world = try world("1s op n1 add ana")
     #expect(try latency(0, of: world) == .milliseconds(40))
-    #expect(log("n1", world) == "[ana]" && log("n2", world) == "[ana]", "\(world.story)")
+    #expect(log("n1", world) == "[ana]" && log("n2", world) == "[ana]", "\(world.traceDump)")
   }
 
   @Test func `with async, a write is acknowledged immediately and replicated later in a batch`() throws {
@@ -34,23 +34,23 @@ import Wording
     let before = try world(script, until: "1519ms")
     let after = try world(script, until: "1520ms")
     #expect(try latency(0, of: before) == .zero && before.field("n1", "lag") == .int(2))
-    #expect(log("n2", before) == "[]" && log("n2", after) == "[ana ben]", "\(after.story)")
+    #expect(log("n2", before) == "[]" && log("n2", after) == "[ana ben]", "\(after.traceDump)")
   }
 
-  private let takeover =
+  private let failover =
     "1s op n1 add ana\n1600ms op n1 add ben\n1700ms crash n1\n2700ms op n2 promote\n"
 
   @Test func `with async, a failover loses the writes that weren't replicated yet`() throws {
-    let world = try world("set mode async\n" + takeover + "4s restart n1")
-    #expect(log("n1", world) == "[ana]" && log("n2", world) == "[ana]", "\(world.story)")
+    let world = try world("set mode async\n" + failover + "4s restart n1")
+    #expect(log("n1", world) == "[ana]" && log("n2", world) == "[ana]", "\(world.traceDump)")
     #expect(world.history.prefix(2).allSatisfy { $0.isAcknowledged })
-    #expect(broken(world) == ["no acknowledged write is lost"])
+    #expect(violations(world) == ["no acknowledged write is lost"])
   }
 
   @Test func `with sync, a failover loses nothing, and the old primary rejoins as the backup`() throws {
-    let world = try world(takeover + "3s op n2 add cem\n4s restart n1\n5s op n2 add dia")
+    let world = try world(failover + "3s op n2 add cem\n4s restart n1\n5s op n2 add dia")
     #expect(log("n1", world) == "[ana ben cem dia]" && log("n2", world) == "[ana ben cem dia]")
-    #expect(world.field("n1", "role") == .text("backup") && broken(world) == [], "\(world.story)")
+    #expect(world.field("n1", "role") == .text("backup") && violations(world) == [], "\(world.traceDump)")
   }
 
   @Test func `with sync, writes block while the backup is down`() throws {
@@ -71,8 +71,8 @@ import Wording
       7s heal
       """
     )
-    #expect(log("n1", world) == "[ana cem]" && log("n2", world) == "[ana cem]", "\(world.story)")
-    #expect(world.history[2].status == .refused && broken(world) == [])
+    #expect(log("n1", world) == "[ana cem]" && log("n2", world) == "[ana cem]", "\(world.traceDump)")
+    #expect(world.history[2].status == .refused && violations(world) == [])
   }
 
   @Test func `a backup that may be missing writes refuses promotion`() throws {
@@ -85,30 +85,30 @@ import Wording
       7s restart n2
       8s heal
       """
-    let world = try world(takeover + script)
-    #expect(world.history[3].status == .refused && broken(world) == [], "\(world.story)")
+    let world = try world(failover + script)
+    #expect(world.history[3].status == .refused && violations(world) == [], "\(world.traceDump)")
     #expect(log("n1", world) == "[ana ben]" && world.field("n2", "role") == .text("primary"))
   }
 
   // MARK: Under random faults
 
-  private func broken(mode: String) throws -> Set<String> {
+  private func violations(mode: String) throws -> Set<String> {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "primary-backup"), until: Instant(microseconds: 60_000_000),
       settings: [.set(parameter: "mode", to: .text(mode))])
     return try (UInt64(0)..<40).reduce(into: []) { guarantees, seed in
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      guarantees.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
+      guarantees.formUnion(RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee))
     }
   }
 
   @Test(.long)
   func `with sync, the guarantees hold under random faults and promotions`() throws {
-    #expect(try broken(mode: "sync") == [], "netsplit chaos primary-backup --seeds 0...39")
+    #expect(try violations(mode: "sync") == [], "netsplit chaos primary-backup --seeds 0...39")
   }
 
   @Test(.long) func `with async, chaos finds lost acknowledged writes`() throws {
-    let guarantees = try broken(mode: "async")
+    let guarantees = try violations(mode: "async")
     #expect(guarantees.contains("no acknowledged write is lost"), "--set mode=async: \(guarantees)")
   }
 }

@@ -14,18 +14,18 @@ import Wording
   }
 
   /// Returns an operation's output, `-` if it succeeded without one, or else its status.
-  private func answer(_ number: Int, of world: any World) throws -> String {
-    let operation = try #require(world.history.first { $0.number == number }, "\(world.story)")
+  private func result(_ number: Int, of world: any World) throws -> String {
+    let operation = try #require(world.history.first { $0.number == number }, "\(world.traceDump)")
     return operation.status == .ok ? operation.output?.description ?? "-" : "\(operation.status)"
   }
 
   private func latency(_ number: Int, of world: any World) throws -> Duration {
     let operation = world.history[number]
-    return try #require(operation.returned, "\(world.story)") - operation.invoked
+    return try #require(operation.returned, "\(world.traceDump)") - operation.invoked
   }
 
-  private func broken(_ world: any World) -> [String] {
-    RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
+  private func violations(_ world: any World) -> [String] {
+    RunVerdict(of: world, requiresProgress: false).violations.map(\.guarantee)
   }
 
   // MARK: N, R and W (Gifford 1979; Dynamo 4.5)
@@ -39,12 +39,12 @@ import Wording
     }
     let partitioned = try world(
       "partition n1 far west east | n2 n3 mid\n1s op west write price 10", until: "3s")
-    #expect(try answer(0, of: partitioned) == "timeout", "far doesn't count toward W")
+    #expect(try result(0, of: partitioned) == "timeout", "far doesn't count toward W")
     #expect(partitioned.field("far", "values") == .list([.text("price=10")]))
   }
 
   /// The second write reaches no replica but n1.
-  private let late = """
+  private let partialWrite = """
     1s op west write price 10
     2s cut n1>n2
     2s cut n1>n3
@@ -54,28 +54,28 @@ import Wording
     """
 
   @Test func `a read can miss an acknowledged write only if R + W is at most N`() throws {
-    let weak = try world("set w 1\nset r 1\n" + late, until: "5s")
-    #expect(try answer(1, of: weak) == "-" && answer(2, of: weak) == "10", "\(weak.story)")
-    #expect(broken(weak) == ["no read misses a write that was acknowledged before it"])
-    let readAll = try world("set w 1\nset r 3\n" + late, until: "6s")
-    #expect(try answer(2, of: readAll) == "timeout", "R = 3 needs n1, which is unreachable")
-    let strict = try world(late, until: "5s")
-    #expect(try answer(1, of: strict) == "timeout" && broken(strict) == [])
+    let weak = try world("set w 1\nset r 1\n" + partialWrite, until: "5s")
+    #expect(try result(1, of: weak) == "-" && result(2, of: weak) == "10", "\(weak.traceDump)")
+    #expect(violations(weak) == ["no read misses a write that was acknowledged before it"])
+    let readAll = try world("set w 1\nset r 3\n" + partialWrite, until: "6s")
+    #expect(try result(2, of: readAll) == "timeout", "R = 3 needs n1, which is unreachable")
+    let strict = try world(partialWrite, until: "5s")
+    #expect(try result(1, of: strict) == "timeout" && violations(strict) == [])
   }
 
   @Test func `reads don't write back, so a later read can return an older value`() throws {
     let world = try world(
-      late.replacing("2s cut n1>n2", with: "2s cut n1>n2 kind store")
+      partialWrite.replacing("2s cut n1>n2", with: "2s cut n1>n2 kind store")
         + "3500ms op west read price", until: "6s")
     // West reads 12 from n1. Half a second later, mid reads 10 from n2 and n3.
-    #expect(try answer(2, of: world) == "12" && answer(3, of: world) == "10", "\(world.story)")
-    #expect(broken(world) == [], "the write wasn't acknowledged yet")
+    #expect(try result(2, of: world) == "12" && result(3, of: world) == "10", "\(world.traceDump)")
+    #expect(violations(world) == [], "the write wasn't acknowledged yet")
     #expect(!isLinearizable(world))
   }
 
   private func isLinearizable(_ world: any World) -> Bool {
-    let verdict = RunVerdict(of: world, demandsProgress: false, demandsOrder: true)
-    return !verdict.violations.contains { $0.promise == HistoryGuarantee.linearizable.promise }
+    let verdict = RunVerdict(of: world, requiresProgress: false, requiresLinearizability: true)
+    return !verdict.violations.contains { $0.guarantee == HistoryGuarantee.linearizable.summary }
   }
 
   // MARK: With a leader (DynamoDB)
@@ -91,26 +91,26 @@ import Wording
       3s op east read price
       """
     let eventual = try world("set reads any\n" + script)
-    #expect(try answer(2, of: eventual) == "10" && answer(3, of: eventual) == "12", "\(eventual.story)")
+    #expect(try result(2, of: eventual) == "10" && result(3, of: eventual) == "12", "\(eventual.traceDump)")
     #expect(try latency(2, of: eventual) == .milliseconds(2))
     let strong = try world("set reads leader\n" + script)
-    #expect(try answer(2, of: strong) == "12" && answer(3, of: strong) == "12")
+    #expect(try result(2, of: strong) == "12" && result(3, of: strong) == "12")
     #expect(try latency(2, of: strong) == .milliseconds(162))
-    #expect(broken(strong) == [] && strong.node("n1")?.inspection?.badge == "LEAD")
+    #expect(violations(strong) == [] && strong.node("n1")?.inspection?.badge == "LEAD")
   }
 
   @Test func `with leader reads, every write needs the leader's acknowledgment`() throws {
     let script = "cut n3>n1\n1s op mid write price 10"
-    #expect(try answer(0, of: world("set reads leader\n" + script, until: "3s")) == "timeout")
-    #expect(try answer(0, of: world(script, until: "3s")) == "-")
+    #expect(try result(0, of: world("set reads leader\n" + script, until: "3s")) == "timeout")
+    #expect(try result(0, of: world(script, until: "3s")) == "-")
   }
 
   // MARK: How often a read misses (Bailis et al., VLDB 2012)
 
   /// Returns every combination of `count` numbers from 1 through `total`.
-  private func choices(_ count: Int, of total: Int) -> [[Int]] {
+  private func combinations(_ count: Int, of total: Int) -> [[Int]] {
     if count == 0 { return [[]] }
-    return (0..<total).flatMap { last in choices(count - 1, of: last).map { $0 + [last + 1] } }
+    return (0..<total).flatMap { last in combinations(count - 1, of: last).map { $0 + [last + 1] } }
   }
 
   /// Returns every sequence of `length` quorums, with repetition.
@@ -126,17 +126,18 @@ import Wording
     let r: Int
     let w: Int
     /// Element k - 1 is the probability that a read returns one of the last k writes.
-    let fresh: [Double]
+    let freshProbabilities: [Double]
     var testDescription: String { "N=\(n) R=\(r) W=\(w)" }
   }
 
   @Test(
     .long,
     arguments: [
-      Staleness(n: 3, r: 1, w: 1, fresh: [0.3333, 0.5556, 0.7037]),
-      Staleness(n: 3, r: 2, w: 1, fresh: [0.6667, 0.8889]),
-      Staleness(n: 3, r: 1, w: 2, fresh: [0.6667, 0.8889]), Staleness(n: 3, r: 2, w: 2, fresh: [1, 1]),
-      Staleness(n: 5, r: 1, w: 1, fresh: [0.2, 0.36]),
+      Staleness(n: 3, r: 1, w: 1, freshProbabilities: [0.3333, 0.5556, 0.7037]),
+      Staleness(n: 3, r: 2, w: 1, freshProbabilities: [0.6667, 0.8889]),
+      Staleness(n: 3, r: 1, w: 2, freshProbabilities: [0.6667, 0.8889]),
+      Staleness(n: 3, r: 2, w: 2, freshProbabilities: [1, 1]),
+      Staleness(n: 5, r: 1, w: 1, freshProbabilities: [0.2, 0.36]),
     ])
   func `a read misses the last k writes as often as the quorum formula predicts`(
     _ testCase: Staleness
@@ -155,19 +156,19 @@ import Wording
       set retry 10s
 
       """
-    for (index, expected) in testCase.fresh.enumerated() {
+    for (index, expected) in testCase.freshProbabilities.enumerated() {
       let count = index + 1
       var freshReads = 0
       var totalReads = 0
-      for writes in sequences(count, of: choices(testCase.w, of: testCase.n)) {
+      for writes in sequences(count, of: combinations(testCase.w, of: testCase.n)) {
         let writeSteps = writes.enumerated().map { offset, quorum in
           restrict(quorum, kind: "store", at: offset + 1) + "\(offset + 1)s op c write price \(offset)\n"
         }
-        for read in choices(testCase.r, of: testCase.n) {
+        for read in combinations(testCase.r, of: testCase.n) {
           let script = setup + writeSteps.joined() + restrict(read, kind: "query", at: count + 1)
           let world = try world(script + "\(count + 1)s op c read price", until: "\(count + 2)s")
-          #expect(world.history.count(where: \.isAcknowledged) == count + 1, "\(world.story)")
-          if try answer(count, of: world) != "-" { freshReads += 1 }
+          #expect(world.history.count(where: \.isAcknowledged) == count + 1, "\(world.traceDump)")
+          if try result(count, of: world) != "-" { freshReads += 1 }
           totalReads += 1
         }
       }
@@ -179,7 +180,7 @@ import Wording
 
   /// Samples the latency of LinkedIn's SSDs in microseconds: 91.22% Pareto, and otherwise exponential (Bailis
   /// et al., table 3).
-  private func delay(_ random: inout Random) -> Int64 {
+  private func ssdLatency(_ random: inout Random) -> Int64 {
     func uniform() -> Double { (Double(random.next() >> 11) + 0.5) / Double(1 << 53) }
     return Int64(1_000 * (uniform() < 0.9122 ? 0.235 / pow(uniform(), 1 / 10) : -log(uniform()) / 1.66))
   }
@@ -194,7 +195,7 @@ import Wording
     func drawDelays(_ world: inout any World) throws {
       for node in (0..<3).map(NodeID.init) {
         for (from, to) in [(far, node), (node, far)] {
-          let change = LinkChange(delay: .constant(delay(&random)))
+          let change = LinkChange(delay: .constant(ssdLatency(&random)))
           try world.apply(.fault(.link(LinkSet.one(from: from, to: to), change)), by: .script)
         }
       }
@@ -218,21 +219,21 @@ import Wording
 
   // MARK: Under random faults
 
-  private func broken(by settings: [(String, Value)], seeds: UInt64) throws -> Set<String> {
+  private func violations(by settings: [(String, Value)], seeds: UInt64) throws -> Set<String> {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "quorum-kv"), until: Instant(microseconds: 60_000_000),
       settings: settings.map { .set(parameter: $0.0, to: $0.1) })
     return try Set(
       (0..<seeds).flatMap { seed in
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
-        return RunVerdict(of: world, demandsProgress: true).violations.map(\.promise)
+        return RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee)
       })
   }
 
   @Test(.long) func `the guarantees hold under faults if R + W exceeds N or reads go to the leader`() throws {
-    #expect(try broken(by: [], seeds: 20) == [], "netsplit chaos quorum-kv --seeds 0...19")
-    #expect(try broken(by: [("reads", .text("leader"))], seeds: 12) == [], "--set reads=leader")
-    #expect(try broken(by: [("w", .int(3)), ("r", .int(1))], seeds: 8) == [], "--set w=3 --set r=1")
+    #expect(try violations(by: [], seeds: 20) == [], "netsplit chaos quorum-kv --seeds 0...19")
+    #expect(try violations(by: [("reads", .text("leader"))], seeds: 12) == [], "--set reads=leader")
+    #expect(try violations(by: [("w", .int(3)), ("r", .int(1))], seeds: 8) == [], "--set w=3 --set r=1")
   }
 
   @Test(.long)
@@ -240,7 +241,7 @@ import Wording
     throws
   {
     let stale: Set = ["no read misses a write that was acknowledged before it"]
-    #expect(try broken(by: [("r", .int(1))], seeds: 10) == stale, "--set r=1")
-    #expect(try broken(by: [("reads", .text("any"))], seeds: 10) == stale, "--set reads=any")
+    #expect(try violations(by: [("r", .int(1))], seeds: 10) == stale, "--set r=1")
+    #expect(try violations(by: [("reads", .text("any"))], seeds: 10) == stale, "--set reads=any")
   }
 }

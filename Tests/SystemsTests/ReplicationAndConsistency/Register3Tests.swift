@@ -13,8 +13,8 @@ import Wording
   }
 
   /// Returns an operation's output, `-` if it succeeded without one, or else its status.
-  private func answer(_ number: Int, of world: any World) throws -> String {
-    let operation = try #require(world.history.first { $0.number == number }, "\(world.story)")
+  private func result(_ number: Int, of world: any World) throws -> String {
+    let operation = try #require(world.history.first { $0.number == number }, "\(world.traceDump)")
     return operation.status == .ok ? operation.output?.description ?? "-" : "\(operation.status)"
   }
 
@@ -23,8 +23,8 @@ import Wording
     return try #require(operation.returned) - operation.invoked
   }
 
-  private func broken(_ world: any World) -> [String] {
-    RunVerdict(of: world, demandsProgress: false).violations.map(\.promise)
+  private func violations(_ world: any World) -> [String] {
+    RunVerdict(of: world, requiresProgress: false).violations.map(\.guarantee)
   }
 
   // MARK: Majority mode (Attiya, Bar-Noy, Dolev 1995; Lynch, Shvartsman 1997)
@@ -54,7 +54,7 @@ import Wording
       """
     let before = try world(script, until: "3999ms")
     #expect(before.field("n3", "values") == .list([.text("seat=free")]))
-    #expect(try answer(2, of: world(script)) == "taken")
+    #expect(try result(2, of: world(script)) == "taken")
   }
 
   /// The second write only reaches n1. West reads from n1, and then east reads from n2 and n3.
@@ -72,18 +72,18 @@ import Wording
     throws
   {
     let world = try world(inversion, until: "9s")
-    #expect(try answer(2, of: world) == "timeout" && answer(3, of: world) == "free", "\(world.story)")
-    #expect(broken(world) == [])
+    #expect(try result(2, of: world) == "timeout" && result(3, of: world) == "free", "\(world.traceDump)")
+    #expect(violations(world) == [])
     let healed = try self.world(inversion + "\n8s heal\n9s op east read seat")
-    #expect(try answer(4, of: healed) == "taken" && broken(healed) == [])
+    #expect(try result(4, of: healed) == "taken" && violations(healed) == [])
   }
 
   @Test func `without write-back, a later read can go back in time, violating only linearizability`()
     throws
   {
     let world = try world("set write_back off\n" + inversion, until: "9s")
-    #expect(try answer(2, of: world) == "taken" && answer(3, of: world) == "free", "\(world.story)")
-    #expect(broken(world) == ["the operations on each key are linearizable"])
+    #expect(try result(2, of: world) == "taken" && result(3, of: world) == "free", "\(world.traceDump)")
+    #expect(violations(world) == ["the operations on each key are linearizable"])
   }
 
   @Test func `a duplicated write is applied once`() throws {
@@ -92,10 +92,10 @@ import Wording
       1s op west write seat free
       """
     let world = try world(script + "\n2s op east write seat taken")
-    #expect(world.field("n1", "stamps") == .list([.list([.int(2), .text("n3")])]), "\(world.story)")
+    #expect(world.field("n1", "stamps") == .list([.list([.int(2), .text("n3")])]), "\(world.traceDump)")
   }
 
-  private let cut = """
+  private let partition = """
     1s op west write seat free
     4s partition n1 n2 west mid | n3 east
     5s op west write seat taken
@@ -104,46 +104,46 @@ import Wording
     """
 
   @Test func `during a partition, only the majority side gets responses`() throws {
-    let world = try world(cut, until: "8900ms")
-    #expect(try answer(1, of: world) == "-")
-    #expect(try answer(2, of: world) == "timeout" && answer(3, of: world) == "timeout")
+    let world = try world(partition, until: "8900ms")
+    #expect(try result(1, of: world) == "-")
+    #expect(try result(2, of: world) == "timeout" && result(3, of: world) == "timeout")
     #expect(world.global("unanswered") == .int(2) && world.field("n3", "open") == .int(2))
-    #expect(broken(world) == [])
+    #expect(violations(world) == [])
   }
 
   @Test func `a request that timed out can still take effect after the partition heals`() throws {
-    let world = try world(cut + "\n9s heal\n10s op west read seat", until: "12s")
-    #expect(try answer(4, of: world) == "sold" && world.global("unanswered") == .int(0))
-    #expect(broken(world) == [])
+    let world = try world(partition + "\n9s heal\n10s op west read seat", until: "12s")
+    #expect(try result(4, of: world) == "sold" && world.global("unanswered") == .int(0))
+    #expect(violations(world) == [])
   }
 
   // MARK: Local mode (Gilbert, Lynch 2002)
 
   @Test func `in local mode, a replica responds immediately and may return stale data`() throws {
-    let world = try world("set mode local\n" + cut, until: "8s")
-    #expect(try (0..<4).map { try answer($0, of: world) } == ["-", "-", "free", "-"])
+    let world = try world("set mode local\n" + partition, until: "8s")
+    #expect(try (0..<4).map { try result($0, of: world) } == ["-", "-", "free", "-"])
     #expect(try (0..<4).allSatisfy { try latency($0, of: world) == .milliseconds(2) })
-    #expect(broken(world).contains("no read misses a write that was acknowledged before it"))
+    #expect(violations(world).contains("no read misses a write that was acknowledged before it"))
   }
 
   @Test func `after a partition heals, the highest timestamp wins and the node ID breaks ties`()
     throws
   {
-    let tied = try world("set mode local\n" + cut + "\n9s heal")
+    let tied = try world("set mode local\n" + partition + "\n9s heal")
     // Each side wrote once during the partition, with timestamps (2, n1) and (2, n3).
     for node in ["n1", "n2", "n3"] { #expect(tied.field(node, "values") == .list([.text("seat=sold")])) }
-    let extraWrite = try world("set mode local\n" + cut + "\n5500ms op mid write seat held\n9s heal")
+    let extraWrite = try world("set mode local\n" + partition + "\n5500ms op mid write seat held\n9s heal")
     for node in ["n1", "n2", "n3"] {
       #expect(extraWrite.field(node, "values") == .list([.text("seat=held")]))
     }
     #expect(
-      broken(extraWrite).contains("no acknowledged write is lost"),
+      violations(extraWrite).contains("no acknowledged write is lost"),
       "east's write was acknowledged and came last")
   }
 
   @Test func `switching to local mode completes the requests that are waiting for a majority`() throws {
-    let world = try world(cut + "\n7500ms set mode local", until: "9s")
-    #expect(try answer(3, of: world) == "-" && world.field("n3", "open") == .int(0), "\(world.story)")
+    let world = try world(partition + "\n7500ms set mode local", until: "9s")
+    #expect(try result(3, of: world) == "-" && world.field("n3", "open") == .int(0), "\(world.traceDump)")
   }
 
   // MARK: Under random faults
@@ -158,7 +158,7 @@ import Wording
   func `in local mode, a running replica responds to every request it receives`()
     throws
   {
-    let kinds = FaultKind.usual.filter { $0 != .duplicate }
+    let kinds = FaultKind.defaultKinds.filter { $0 != .duplicate }
     let chaos = try chaos([.set(parameter: "mode", to: .text("local"))], kinds: kinds)
     var totalRequests = 0
     for seed in UInt64(0)..<20 {
@@ -176,10 +176,10 @@ import Wording
     var guarantees: Set<String> = []
     for seed in UInt64(0)..<30 {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      guarantees.formUnion(RunVerdict(of: world, demandsProgress: true).violations.map(\.promise))
+      guarantees.formUnion(RunVerdict(of: world, requiresProgress: true).violations.map(\.guarantee))
     }
     #expect(
-      guarantees.isSubset(of: chaos.entry.schema.guarantees.historyGuarantees.map(\.promise)), "\(guarantees)"
+      guarantees.isSubset(of: chaos.entry.schema.guarantees.historyGuarantees.map(\.summary)), "\(guarantees)"
     )
     #expect(guarantees.contains("the operations on each key are linearizable"))
   }
@@ -193,9 +193,9 @@ import Wording
     func violatedGuarantees(_ chaos: Chaos) throws -> [String] {
       try (UInt64(0)..<60).flatMap { seed in
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
-        let verdict = RunVerdict(of: world, demandsProgress: true)
-        #expect(verdict.obstacles == [], "seed \(seed)")
-        return verdict.violations.map(\.promise)
+        let verdict = RunVerdict(of: world, requiresProgress: true)
+        #expect(verdict.inconclusiveReasons == [], "seed \(seed)")
+        return verdict.violations.map(\.guarantee)
       }
     }
     #expect(try violatedGuarantees(withWriteBack) == [], "netsplit chaos register-3 --seeds 0...59")

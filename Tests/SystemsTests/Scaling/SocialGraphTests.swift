@@ -22,39 +22,41 @@ import Wording
     }
   }
 
-  private func asked(_ world: any World) -> Double {
+  private func shardsRead(_ world: any World) -> Double {
     if case .number(let number)? = world.global("shards_read") { number } else { -1 }
   }
 
   /// Returns the number of servers that a timeline needs, averaged over all users.
-  private func servers(_ placement: SocialGraph.Placement, _ fanout: SocialGraph.Fanout = .read) -> Double {
+  private func meanServerCount(_ placement: SocialGraph.Placement, _ fanout: SocialGraph.Fanout = .read)
+    -> Double
+  {
     var system = SocialGraph()
     system.placement = placement
     system.fanout = fanout
-    let counts = (0..<Following.users).map { system.sources(of: $0, among: Self.towns).count }
+    let counts = (0..<FollowerGraph.userCount).map { system.timelineServers(of: $0, among: Self.towns).count }
     return Double(counts.reduce(0, +)) / Double(counts.count)
   }
 
   @Test func `every user follows twenty people, nearly all in the same town`() {
-    for (user, people) in Following.usual.followed.enumerated() {
+    for (user, people) in FollowerGraph.withoutCelebrity.followees.enumerated() {
       #expect(Set(people).count == 20 && !people.contains(user))
     }
-    let localFollows = Following.usual.followed.enumerated().flatMap { user, people in
-      people.filter { Following.town(of: $0) == Following.town(of: user) }
+    let localFollows = FollowerGraph.withoutCelebrity.followees.enumerated().flatMap { user, people in
+      people.filter { FollowerGraph.town(of: $0) == FollowerGraph.town(of: user) }
     }
     #expect((7_500...7_900).contains(localFollows.count), "\(localFollows.count) of 8000")
   }
 
   @Test func `with hash placement, a timeline needs seven or eight of the eight servers`() throws {
     // 8 (1 - (7/8)^20) = 7.45
-    #expect(abs(servers(.hash) - 7.45) < 0.1, "\(servers(.hash))")
-    let average = try asked(world(""))
+    #expect(abs(meanServerCount(.hash) - 7.45) < 0.1, "\(meanServerCount(.hash))")
+    let average = try shardsRead(world(""))
     #expect(abs(average - 7.45) < 0.25, "\(average)")
   }
 
   @Test func `a timeline needs about two servers with town placement, and one with fan-out on write`() {
-    #expect(abs(servers(.town) - 1.7) < 0.2, "\(servers(.town))")
-    #expect(servers(.hash, .write) == 1 && servers(.town, .write) == 1)
+    #expect(abs(meanServerCount(.town) - 1.7) < 0.2, "\(meanServerCount(.town))")
+    #expect(meanServerCount(.hash, .write) == 1 && meanServerCount(.town, .write) == 1)
   }
 
   @Test func `a celebrity's server is a hot spot with town placement and fan-out on read`() throws {
@@ -94,8 +96,8 @@ import Wording
   @Test func `a lost message leaves a gap in a timeline only with retry off`() throws {
     func gaps(_ extraLines: String) throws -> [String] {
       let script = "set fanout write\n1s link all loss 20%\n3s heal" + extraLines
-      let verdict = RunVerdict(of: try world(script, until: "9s"), demandsProgress: true)
-      return verdict.obstacles + verdict.violations.map(\.promise)
+      let verdict = RunVerdict(of: try world(script, until: "9s"), requiresProgress: true)
+      return verdict.inconclusiveReasons + verdict.violations.map(\.guarantee)
     }
     #expect(try gaps("") == [])
     #expect(
@@ -107,7 +109,7 @@ import Wording
       try Catalog.netsplit.entry(named: Self.system), until: Instant(microseconds: 30_000_000),
       settings: [.set(parameter: "fanout", to: .text("write"))])
     for seed in UInt64(0)..<4 {
-      let verdict = RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, demandsProgress: true)
+      let verdict = RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, requiresProgress: true)
       let command =
         "netsplit run \(Self.system) --set fanout=write --seed \(seed) --faults \(seed) --until 30s"
       #expect(verdict.violations.map(\.sentence) == [], "\(command)")

@@ -12,7 +12,8 @@ import Wording
   private static let system = "web-tiers"
 
   /// Runs 160 requests per second against web servers that share one database.
-  private func shop(_ settings: String..., then extraLines: String = "", until end: String = "10s") throws
+  private func withDatabase(_ settings: String..., then extraLines: String = "", until end: String = "10s")
+    throws
     -> any World
   {
     let nodes = "nodes users web1 web2 web3 web4 web5 web6 web7 web8 db1 db2"
@@ -21,7 +22,8 @@ import Wording
   }
 
   /// Runs 120 requests per second against four web servers behind a load balancer.
-  private func balanced(_ settings: String..., then extraLines: String = "", until end: String = "20s") throws
+  private func withBalancer(_ settings: String..., then extraLines: String = "", until end: String = "20s")
+    throws
     -> any World
   {
     let lines = [
@@ -32,7 +34,7 @@ import Wording
   }
 
   /// Returns a metric as an integer, with times in milliseconds, or -1 if it has no value.
-  private func number(_ name: String, _ world: any World) -> Int {
+  private func metric(_ name: String, _ world: any World) -> Int {
     switch world.global(name) {
     case .int(let value): value
     case .time(let time): Int(time.inMicroseconds / 1_000)
@@ -41,66 +43,66 @@ import Wording
   }
 
   /// Returns a server's utilization in percent, or -1 if it has no value.
-  private func busy(_ node: String, _ world: any World) -> Int {
+  private func utilization(_ node: String, _ world: any World) -> Int {
     if case .percent(let ppm) = world.field(node, "busy") { ppm / 10_000 } else { -1 }
   }
 
   @Test(.long) func `throughput grows with web servers until the database saturates`() throws {
-    let pages = try [1, 2, 4, 8].map { number("pages", try shop("web \($0)")) }
+    let pages = try [1, 2, 4, 8].map { metric("pages", try withDatabase("web \($0)")) }
     for (actual, expected) in zip(pages, [50, 100, 120, 120]) {
       #expect(abs(actual - expected) <= expected / 8, "\(pages)")
     }
-    let eightServers = try shop("web 8")
-    #expect(busy("db1", eightServers) >= 98 && busy("web1", eightServers) < 80)
+    let eightServers = try withDatabase("web 8")
+    #expect(utilization("db1", eightServers) >= 98 && utilization("web1", eightServers) < 80)
     #expect(
       eightServers.node("db1")?.inspection?.badge == "FULL"
         && eightServers.node("web1")?.inspection?.badge == "")
   }
 
   @Test(.long) func `a cache or a second database takes the load off the first one`() throws {
-    #expect(number("pages", try shop("web 5", "cache on")) >= 145)
-    #expect(number("pages", try shop("web 5", "databases 2")) >= 145)
+    #expect(metric("pages", try withDatabase("web 5", "cache on")) >= 145)
+    #expect(metric("pages", try withDatabase("web 5", "databases 2")) >= 145)
   }
 
   @Test func `a full queue rejects requests immediately`() throws {
-    let world = try shop("web 1", "queue_cap 5")
+    let world = try withDatabase("web 1", "queue_cap 5")
     // Serving six requests takes 120 ms on average.
-    #expect(number("latency_p99", world) < 400)
+    #expect(metric("latency_p99", world) < 400)
     #expect(world.series("failed").dropFirst(2).allSatisfy { $0 > 80 })
   }
 
   @Test func `one large web server costs more than small ones with the same capacity`() throws {
-    #expect(number("cost", try shop("web 4", until: "1s")) == 9)
-    #expect(number("cost", try shop("web 1", "workers 4", until: "1s")) == 15)
-    #expect(number("pages", try shop("web 1", "workers 4", "cache on")) >= 145)
+    #expect(metric("cost", try withDatabase("web 4", until: "1s")) == 9)
+    #expect(metric("cost", try withDatabase("web 1", "workers 4", until: "1s")) == 15)
+    #expect(metric("pages", try withDatabase("web 1", "workers 4", "cache on")) >= 145)
   }
 
   @Test(.long)
   func `round-robin overloads a slow server, and load-aware policies don't`() throws {
-    let roundRobin = try balanced("policy round_robin", "slow_web 4")
-    #expect(number("latency_p99", roundRobin) >= 9_000 && number("latency_p50", roundRobin) < 100)
+    let roundRobin = try withBalancer("policy round_robin", "slow_web 4")
+    #expect(metric("latency_p99", roundRobin) >= 9_000 && metric("latency_p50", roundRobin) < 100)
     for policy in ["two_choices", "least_connections"] {
-      let world = try balanced("policy \(policy)", "slow_web 4")
-      #expect(number("latency_p99", world) <= 2_000, "\(policy)")
-      #expect(number("pages", world) >= 105, "\(policy)")
+      let world = try withBalancer("policy \(policy)", "slow_web 4")
+      #expect(metric("latency_p99", world) <= 2_000, "\(policy)")
+      #expect(metric("pages", world) >= 105, "\(policy)")
     }
   }
 
   @Test(.long)
   func `a dead server does less harm than a slow one, because it fails the health check`() throws {
-    let afterCrash = try balanced("policy round_robin", "slow_web 4", then: "1s crash web4")
-    #expect(number("latency_p99", afterCrash) <= 1_500 && number("pages", afterCrash) >= 105)
+    let afterCrash = try withBalancer("policy round_robin", "slow_web 4", then: "1s crash web4")
+    #expect(metric("latency_p99", afterCrash) <= 1_500 && metric("pages", afterCrash) >= 105)
     // The server gets requests again once it passes a health check.
-    let afterRestart = try balanced(
+    let afterRestart = try withBalancer(
       "policy round_robin", then: "1s crash web4\n5s restart web4", until: "10s")
-    #expect(busy("web4", afterRestart) > 20)
+    #expect(utilization("web4", afterRestart) > 20)
   }
 
   @Test func `a lone load balancer is a single point of failure, and a second one takes over`() throws {
-    let oneBalancer = try balanced(then: "3s crash lb1", until: "10s")
-    #expect(number("pages", oneBalancer) == 0)
-    let twoBalancers = try balanced("balancers 2", then: "3s crash lb1", until: "12s")
-    #expect(number("pages", twoBalancers) >= 105)
+    let oneBalancer = try withBalancer(then: "3s crash lb1", until: "10s")
+    #expect(metric("pages", oneBalancer) == 0)
+    let twoBalancers = try withBalancer("balancers 2", then: "3s crash lb1", until: "12s")
+    #expect(metric("pages", twoBalancers) >= 105)
   }
 
   @Test func `users arrive at the same times regardless of how they're served`() throws {
@@ -110,8 +112,8 @@ import Wording
         return event.kind == .send && event.message?.kind == "request" && event.message?.from == NodeID(0)
       }.map { Int(world.traceEvent($0).time.microseconds) }
     }
-    let oneServer = arrivalTimes(try shop("web 1", until: "3s"))
-    let eightServers = arrivalTimes(try shop("web 8", "policy random", until: "3s"))
+    let oneServer = arrivalTimes(try withDatabase("web 1", until: "3s"))
+    let eightServers = arrivalTimes(try withDatabase("web 8", "policy random", until: "3s"))
     #expect(oneServer.count > 400 && oneServer == eightServers)
   }
 
@@ -125,8 +127,8 @@ import Wording
     let chaos = Chaos(entry, until: Instant(microseconds: 40_000_000), settings: settings, kinds: nil)
     return try seeds.flatMap { seed in
       let run = chaos.play(try chaos.plan(seed), seed: seed)
-      return RunVerdict(of: run.world, demandsProgress: true).violations.map {
-        ($0.promise, "netsplit run \(Self.system) --seed \(seed) --faults \(seed) --until 40s\(options)")
+      return RunVerdict(of: run.world, requiresProgress: true).violations.map {
+        ($0.guarantee, "netsplit run \(Self.system) --seed \(seed) --faults \(seed) --until 40s\(options)")
       }
     }
   }
@@ -150,7 +152,7 @@ import Wording
 @Suite struct WebTiersTheoryTests {
   /// Returns the mean time from request to response, excluding 2 ms of network latency, as a multiple of the
   /// 20 ms mean service time.
-  private func sojourn(
+  private func meanSojournTime(
     _ settings: String, web: Int = 1, rate: Int, seconds: Int, seed: UInt64 = 1
   ) throws -> Double {
     let nodes = ["users"] + (1...web).map { "web\($0)" } + ["db1", "db2"]
@@ -191,7 +193,7 @@ import Wording
     ]) func `a server behaves like an M/M/c queue`(_ workers: Int, _ rate: Int, _ expected: Double) throws
   {
     let runs = try (UInt64(1)...3).map { seed in
-      try sojourn("set workers \(workers)", rate: rate, seconds: 24_000 / rate, seed: seed)
+      try meanSojournTime("set workers \(workers)", rate: rate, seconds: 24_000 / rate, seed: seed)
     }
     let mean = runs.reduce(0, +) / 3
     #expect(abs(mean - expected) < expected * 0.1, "\(runs), expected \(expected)")
@@ -200,17 +202,18 @@ import Wording
   /// In the limit of many servers at 80% load, the sojourn time is 5 with one random choice and 1.9474 with
   /// two. With 50 servers it's slightly higher.
   @Test(.long) func `two random choices match the supermarket model`() throws {
-    let twoChoices = try sojourn("set policy two_choices", web: 50, rate: 2_000, seconds: 10)
+    let twoChoices = try meanSojournTime("set policy two_choices", web: 50, rate: 2_000, seconds: 10)
     #expect(abs(twoChoices - 1.9474) < 0.15, "\(twoChoices)")
-    let leastConnections = try sojourn("set policy least_connections", web: 50, rate: 2_000, seconds: 5)
+    let leastConnections = try meanSojournTime(
+      "set policy least_connections", web: 50, rate: 2_000, seconds: 5)
     #expect(leastConnections < twoChoices, "\(leastConnections)")
   }
 
   @Test(.long) func `one random choice performs like independent M/M/1 queues`() throws {
-    let random = try sojourn("set policy random", web: 10, rate: 250, seconds: 60)
+    let random = try meanSojournTime("set policy random", web: 10, rate: 250, seconds: 60)
     #expect(abs(random - 2) < 0.2, "\(random)")
     // Round-robin spaces out each server's requests more evenly than random choice does.
-    let roundRobin = try sojourn("set policy round_robin", web: 10, rate: 250, seconds: 60)
+    let roundRobin = try meanSojournTime("set policy round_robin", web: 10, rate: 250, seconds: 60)
     #expect(roundRobin < random && roundRobin > 1, "\(roundRobin)")
   }
 }

@@ -58,22 +58,24 @@ import Wording
   }
 
   @Test func `chaos finds that three generals are too few, and two traitors too many`() throws {
-    #expect(try broken(["generals": .int(3)]) == "loyal lieutenants obey a loyal commander")
-    #expect(try broken(["traitor": .text("both")]) == "all loyal lieutenants agree")
+    #expect(try firstViolation(["generals": .int(3)]) == "loyal lieutenants obey a loyal commander")
+    #expect(try firstViolation(["traitor": .text("both")]) == "all loyal lieutenants agree")
   }
 
   /// Returns the first guarantee that random faults violate, or nil if they all hold.
-  private func broken(_ settings: KeyValuePairs<String, Value> = [:], seeds: UInt64 = 3) throws -> String? {
+  private func firstViolation(_ settings: KeyValuePairs<String, Value> = [:], seeds: UInt64 = 3) throws
+    -> String?
+  {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "generals"),
       settings: settings.map { .set(parameter: $0.key, to: $0.value) })
     for seed in 0..<seeds {
-      if let failure = try chaos.failure(of: seed) { return failure.violation.promise }
+      if let failure = try chaos.failure(of: seed) { return failure.violation.guarantee }
     }
     return nil
   }
 
   @Test func `the guarantees hold under every fault the system claims to survive`() throws {
-    #expect(try broken() == nil, "netsplit chaos generals --seeds 0...2")
+    #expect(try firstViolation() == nil, "netsplit chaos generals --seeds 0...2")
   }
 }

@@ -16,9 +16,9 @@ import Wording
     let frames = [1, 2].map { floor.encode(celsius: 200, version: $0) }
     #expect(frames == ["00C8", "temp=200,bat=9"])
     #expect(frames.map(floor.decode) == [200, 200])
-    floor.reads = .v1
+    floor.readableFormats = .v1
     #expect(frames.map(floor.decode) == [200, nil])
-    floor.reads = .v2
+    floor.readableFormats = .v2
     #expect(frames.map(floor.decode) == [nil, 200])
     #expect(floor.decode("bat=9") == nil)
     floor.isTolerant = false
@@ -56,24 +56,27 @@ import Wording
   }
 
   @Test func `chaos finds the parsing, unit and buffering mistakes`() throws {
-    #expect(try broken(["reads": .text("v1")]) == "the gateway can read every frame")
-    #expect(try broken(["tolerant": .bool(false)]) == "the gateway can read every frame")
-    #expect(try broken(["fahrenheit": .bool(true)]) == "the siren never sounds a false alarm")
-    #expect(try broken(["resend": .bool(false)], seeds: 10)?.hasPrefix("readings are lost only") == true)
+    #expect(try firstViolation(["reads": .text("v1")]) == "the gateway can read every frame")
+    #expect(try firstViolation(["tolerant": .bool(false)]) == "the gateway can read every frame")
+    #expect(try firstViolation(["fahrenheit": .bool(true)]) == "the siren never sounds a false alarm")
+    #expect(
+      try firstViolation(["resend": .bool(false)], seeds: 10)?.hasPrefix("readings are lost only") == true)
   }
 
   /// Returns the first guarantee that random faults violate, or nil if they all hold.
-  private func broken(_ settings: KeyValuePairs<String, Value> = [:], seeds: UInt64 = 3) throws -> String? {
+  private func firstViolation(_ settings: KeyValuePairs<String, Value> = [:], seeds: UInt64 = 3) throws
+    -> String?
+  {
     let chaos = Chaos(
       try Catalog.netsplit.entry(named: "factory"),
       settings: settings.map { .set(parameter: $0.key, to: $0.value) })
     for seed in 0..<seeds {
-      if let failure = try chaos.failure(of: seed) { return failure.violation.promise }
+      if let failure = try chaos.failure(of: seed) { return failure.violation.guarantee }
     }
     return nil
   }
 
   @Test func `the guarantees hold under every fault the system claims to survive`() throws {
-    #expect(try broken() == nil, "netsplit chaos factory --seeds 0...2")
+    #expect(try firstViolation() == nil, "netsplit chaos factory --seeds 0...2")
   }
 }

@@ -6,7 +6,7 @@ import Testing
 /// Tests the behavior documented on `SecureChannel`.
 @Suite struct SecureChannelTests {
   /// Returns the bank's payments after ana orders 100 and these commands follow, one per second.
-  private func paid(_ setting: String, _ commands: String...) throws -> String? {
+  private func payments(_ setting: String, _ commands: String...) throws -> String? {
     let lines = (["set \(setting)", "op ana pay 100"] + commands).enumerated().map { "\($0)s \($1)" }
     return try play("secure-channel", lines.joined(separator: "\n")).field("bank", "paid")?.description
   }
@@ -29,18 +29,18 @@ import Testing
   }
 
   @Test func `a MAC doesn't stop a replay, but a sequence number does`() throws {
-    #expect(try paid("protection mac", "op eve send") == "[100 100]")
-    #expect(try paid("protection numbered", "op eve send") == "[100]")
+    #expect(try payments("protection mac", "op eve send") == "[100 100]")
+    #expect(try payments("protection numbered", "op eve send") == "[100]")
   }
 
   @Test func `a forged sequence number is rejected harmlessly only if the MAC covers it`() throws {
-    #expect(try paid("mac_seq on", "op eve renumber", "op eve send", "op ana pay 7") == "[100 7]")
-    #expect(try paid("mac_seq off", "op eve renumber", "op eve send", "op ana pay 7") == "[100 100]")
+    #expect(try payments("mac_seq on", "op eve renumber", "op eve send", "op ana pay 7") == "[100 7]")
+    #expect(try payments("mac_seq off", "op eve renumber", "op eve send", "op ana pay 7") == "[100 100]")
   }
 
   @Test func `sequence numbers survive a crash at either end`() throws {
-    #expect(try paid("persist on", "crash bank", "restart bank", "op eve send") == "[100]")
-    #expect(try paid("persist on", "crash ana", "restart ana", "op ana pay 7") == "[100 7]")
+    #expect(try payments("persist on", "crash bank", "restart bank", "op eve send") == "[100]")
+    #expect(try payments("persist on", "crash ana", "restart ana", "op ana pay 7") == "[100 7]")
   }
 
   @Test(arguments: ["a", "a b", "a b c d"]) func `the system runs with any number of nodes`(_ nodes: String)
@@ -50,12 +50,12 @@ import Testing
   }
 
   @Test func `the guarantees hold under every fault the system claims to survive`() throws {
-    #expect(try promisesBroken(in: "secure-channel") == [])
+    #expect(try guaranteesViolatedUnderChaos(in: "secure-channel") == [])
   }
 
   @Test func `chaos violates one more guarantee for each missing defense`() throws {
     let counts = try ["mac", "encrypted", "plain"].map {
-      try promisesBroken(in: "secure-channel", with: ["protection": .text($0)]).count
+      try guaranteesViolatedUnderChaos(in: "secure-channel", with: ["protection": .text($0)]).count
     }
     #expect(counts == [1, 2, 3])
   }
@@ -64,7 +64,7 @@ import Testing
   func `chaos finds a replay if the sequence number isn't authenticated or persisted`(_ setting: String)
     throws
   {
-    let guarantees = try promisesBroken(
+    let guarantees = try guaranteesViolatedUnderChaos(
       in: "secure-channel", with: [setting: .bool(false)], seeds: 0..<20, kinds: [.crash])
     #expect(guarantees == ["the bank never pays an order twice"])
   }

@@ -5,42 +5,42 @@ import Testing
 /// Tests the behavior documented on `ServiceIdentity`.
 @Suite struct ServiceIdentityTests {
   /// Runs the commands one second apart and returns the response to the last operation.
-  private func answer(_ check: String, _ commands: String...) throws -> String? {
+  private func response(_ check: String, _ commands: String...) throws -> String? {
     let lines = (["set check \(check)"] + commands).enumerated().map { "\($0)s \($1)" }
     return try play("service-identity", lines.joined(separator: "\n")).history.last?.output?.description
   }
 
-  private let home = "op gateway home ana"
-  private let card = "op recs ask profile card ana"
-  private let movies = "op recs ask profile movies ana"
+  private let openHomePage = "op gateway home ana"
+  private let stealCard = "op recs ask profile card ana"
+  private let stealMovies = "op recs ask profile movies ana"
 
   @Test(arguments: ["nothing", "caller", "token", "scoped"])
   func `legitimate pages load at every check level`(_ check: String) throws {
-    #expect(try answer(check, home) == "Alien")
-    #expect(try answer(check, "op gateway account ben") == "5500-42")
+    #expect(try response(check, openHomePage) == "Alien")
+    #expect(try response(check, "op gateway account ben") == "5500-42")
   }
 
   @Test func `an allowlist of callers stops a direct query, but not the confused deputy`() throws {
-    #expect(try answer("nothing", "op recs ask billing card ana") == "4111-07")
-    #expect(try answer("caller", "op recs ask billing card ana") == "denied: bad caller")
-    #expect(try answer("caller", card) == "4111-07")
+    #expect(try response("nothing", "op recs ask billing card ana") == "4111-07")
+    #expect(try response("caller", "op recs ask billing card ana") == "denied: bad caller")
+    #expect(try response("caller", stealCard) == "4111-07")
   }
 
   @Test func `tokens limit the leak to users whose token has passed through recs`() throws {
-    #expect(try answer("token", home, card) == "4111-07")
-    #expect(try answer("token", "op gateway home ben", card) == "denied: bad token")
-    #expect(try answer("token", "op gateway account ana", card) == "denied: bad token")
+    #expect(try response("token", openHomePage, stealCard) == "4111-07")
+    #expect(try response("token", "op gateway home ben", stealCard) == "denied: bad token")
+    #expect(try response("token", "op gateway account ana", stealCard) == "denied: bad token")
   }
 
   @Test func `a scoped token only gives the intruder the data that recs needs`() throws {
-    #expect(try answer("scoped", home, card) == "denied: bad scope")
-    #expect(try answer("scoped", home, movies) == "Alien")
+    #expect(try response("scoped", openHomePage, stealCard) == "denied: bad scope")
+    #expect(try response("scoped", openHomePage, stealMovies) == "Alien")
   }
 
   @Test func `a token expires according to the clock of the service that checks it`() throws {
-    #expect(try answer("scoped", home, movies, movies, movies) == "denied: bad time")
-    #expect(try answer("scoped", home, movies, "clock profile -2s", movies) == "Alien")
-    #expect(try answer("scoped", "clock profile +5s", home) == "denied: bad time")
+    #expect(try response("scoped", openHomePage, stealMovies, stealMovies, stealMovies) == "denied: bad time")
+    #expect(try response("scoped", openHomePage, stealMovies, "clock profile -2s", stealMovies) == "Alien")
+    #expect(try response("scoped", "clock profile +5s", openHomePage) == "denied: bad time")
   }
 
   @Test(arguments: ["a", "a b", "a b c", "a b c d e"])
@@ -50,17 +50,18 @@ import Testing
   }
 
   @Test func `the guarantees hold under every fault the system claims to survive`() throws {
-    #expect(try promisesBroken(in: "service-identity") == [])
+    #expect(try guaranteesViolatedUnderChaos(in: "service-identity") == [])
   }
 
   @Test func `clock skew locks users out but never leaks a card`() throws {
-    let guarantees = try promisesBroken(in: "service-identity", seeds: 0..<6, kinds: [.clock])
+    let guarantees = try guaranteesViolatedUnderChaos(in: "service-identity", seeds: 0..<6, kinds: [.clock])
     #expect(guarantees == ["each kind of request is served once all faults heal"])
   }
 
   @Test(.long, arguments: ["nothing", "caller", "token"])
   func `chaos steals a card under every weaker check`(_ check: String) throws {
-    let guarantees = try promisesBroken(in: "service-identity", with: ["check": .text(check)], seeds: 0..<10)
+    let guarantees = try guaranteesViolatedUnderChaos(
+      in: "service-identity", with: ["check": .text(check)], seeds: 0..<10)
     #expect(guarantees == ["recs never learns a card number"])
   }
 }

@@ -13,26 +13,26 @@ import Wording
   }
 
   /// Returns the shop's highest p99 latency so far, in milliseconds.
-  private func worst(_ world: any World) -> Int {
+  private func worstP99(_ world: any World) -> Int {
     if case .time(let time)? = world.global("shop_worst") { Int(time.inMicroseconds / 1_000) } else { -1 }
   }
 
-  private func waiting(_ node: String, _ world: any World) -> Int {
+  private func pendingCount(_ node: String, _ world: any World) -> Int {
     if case .int(let count)? = world.field(node, "waiting") { count } else { -1 }
   }
 
   @Test func `with FIFO, one tenant's burst delays all the others`() throws {
     let calm = try pool("policy fifo", "burst 0")
     let noisy = try pool("policy fifo")
-    #expect(worst(calm) <= 70, "\(worst(calm))")
-    #expect(worst(noisy) >= 10 * worst(calm), "\(worst(noisy))")
+    #expect(worstP99(calm) <= 70, "\(worstP99(calm))")
+    #expect(worstP99(noisy) >= 10 * worstP99(calm), "\(worstP99(noisy))")
   }
 
   @Test func `with fair queuing, the burst barely affects the shop, and no tenant starves`()
     throws
   {
     let world = try pool("policy fair")
-    #expect(worst(world) <= 120 && waiting("videos", world) == 0, "\(worst(world))")
+    #expect(worstP99(world) <= 120 && pendingCount("videos", world) == 0, "\(worstP99(world))")
   }
 
   @Test(.long)
@@ -40,8 +40,8 @@ import Wording
     let nineServers = try pool("policy quota")
     let fifteenServers = try pool("policy quota", "servers 15")
     #expect(
-      worst(nineServers) > 120 && worst(fifteenServers) <= 120,
-      "\(worst(nineServers)) \(worst(fifteenServers))")
+      worstP99(nineServers) > 120 && worstP99(fifteenServers) <= 120,
+      "\(worstP99(nineServers)) \(worstP99(fifteenServers))")
   }
 
   @Test func `a tenant with three times the weight gets three times as many turns`() {
@@ -50,11 +50,13 @@ import Wording
     settings.weight = 3
     settings.servers = 1
     for number in 0..<100 {
-      for tenant in 0..<3 { pool.take(number, of: NodeID(tenant)) }
+      for tenant in 0..<3 { pool.enqueue(number, from: NodeID(tenant)) }
     }
     var turns = [0, 0, 0]
     for _ in 0..<50 {
-      if let server = pool.begin(settings), let job = pool.finish(server) { turns[job.sender.index] += 1 }
+      if let server = pool.startNextJob(settings), let job = pool.finish(server) {
+        turns[job.sender.index] += 1
+      }
     }
     #expect(turns == [30, 10, 10])
   }
@@ -63,25 +65,25 @@ import Wording
     var settings = SharedPool()
     var pool = SharedPool.Pool(tenants: 2)
     settings.servers = 1
-    func serveNextTenant() -> Int? { pool.begin(settings).flatMap { pool.finish($0) }?.sender.index }
-    for number in 0..<100 { pool.take(number, of: NodeID(0)) }
+    func serveNextTenant() -> Int? { pool.startNextJob(settings).flatMap { pool.finish($0) }?.sender.index }
+    for number in 0..<100 { pool.enqueue(number, from: NodeID(0)) }
     for _ in 0..<50 { #expect(serveNextTenant() == 0) }
-    for number in 0..<100 { pool.take(number, of: NodeID(1)) }
+    for number in 0..<100 { pool.enqueue(number, from: NodeID(1)) }
     let turns = (0..<20).compactMap { _ in serveNextTenant() }
     #expect(turns.count { $0 == 0 } == 10, "\(turns)")
   }
 
   @Test func `with enough weight for the shop, six servers do the work of fifteen`() throws {
     let world = try pool("servers 6", "weight 5", until: "16s")
-    #expect(worst(world) <= 120 && waiting("videos", world) == 0, "\(worst(world))")
+    #expect(worstP99(world) <= 120 && pendingCount("videos", world) == 0, "\(worstP99(world))")
   }
 
   private func violations(_ settings: [Command], seeds: Range<UInt64>) throws -> [String] {
     let entry = try Catalog.netsplit.entry(named: "shared-pool")
     let chaos = Chaos(entry, until: Instant(microseconds: 55_000_000), settings: settings, kinds: nil)
     return try seeds.flatMap { seed in
-      RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, demandsProgress: true).violations
-        .map { "seed \(seed): \($0.promise)" }
+      RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, requiresProgress: true).violations
+        .map { "seed \(seed): \($0.guarantee)" }
     }
   }
 

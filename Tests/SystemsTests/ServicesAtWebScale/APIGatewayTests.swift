@@ -13,35 +13,35 @@ import Testing
   private func number(_ value: Value?) -> Int { if case .int(let number)? = value { number } else { -1 } }
 
   /// Returns the number of failed playback requests. About 300 arrive during the outage.
-  private func failed(_ world: any World) -> Int { number(world.global("plays_failed")) }
+  private func failedPlays(_ world: any World) -> Int { number(world.global("plays_failed")) }
 
   @Test func `without any protection, fewer than a fifth of the movies start`() throws {
-    #expect(failed(try outage("timeout 0s", "bulkhead off", "breaker off")) > 240)
+    #expect(failedPlays(try outage("timeout 0s", "bulkhead off", "breaker off")) > 240)
   }
 
   @Test func `with only a timeout, about two thirds of the movies start`() throws {
-    let count = failed(try outage("bulkhead off", "breaker off"))
+    let count = failedPlays(try outage("bulkhead off", "breaker off"))
     #expect((90...150).contains(count))
   }
 
   @Test func `with a breaker, playback fails until it opens, and then recs is relieved of load`() throws {
     let early = try outage("bulkhead off", until: "12s")
     let late = try outage("bulkhead off")
-    #expect(failed(early) > 15)
-    #expect(failed(late) == failed(early))
+    #expect(failedPlays(early) > 15)
+    #expect(failedPlays(late) == failedPlays(early))
     #expect(number(late.field("recs", "busy")) <= 2)
   }
 
   @Test func `a bulkhead protects playback but doesn't relieve recs`() throws {
     let world = try outage("breaker off", "fallback off")
-    #expect(failed(world) == 0)
+    #expect(failedPlays(world) == 0)
     #expect(number(world.field("recs", "busy")) > 40)
     #expect(number(world.global("error_pages")) > 275)
   }
 
   @Test func `with every protection, users see no errors and the breaker closes again`() throws {
     let world = try outage(until: "32s")
-    #expect(failed(world) == 0 && world.global("error_pages") == .int(0))
+    #expect(failedPlays(world) == 0 && world.global("error_pages") == .int(0))
     #expect(number(world.global("popular_pages")) > 275)
     #expect(world.field("gateway", "circuit") == .text("closed"))
   }
@@ -55,18 +55,19 @@ import Testing
 
   @Test(arguments: ["a", "a b", "a b c d"]) func `any number of nodes works`(_ nodes: String) throws {
     let world = try play("api-gateway", "nodes \(nodes)", until: "1s")
-    #expect(world.violations.isEmpty && world.misnamed().isEmpty)
+    #expect(world.violations.isEmpty && world.namingProblems().isEmpty)
   }
 
   @Test(.long) func `tolerated faults never violate a guarantee`() throws {
-    #expect(try promisesBroken(in: "api-gateway") == [])
+    #expect(try guaranteesViolatedUnderChaos(in: "api-gateway") == [])
   }
 
   @Test(.long) func `chaos finds the shared pool and the missing timeout`() throws {
-    let withSharedPool = try promisesBroken(
+    let withSharedPool = try guaranteesViolatedUnderChaos(
       in: "api-gateway", with: ["bulkhead": .bool(false)], kinds: [.crash])
     #expect(withSharedPool == ["no service starves another of threads"])
-    let withoutTimeout = try promisesBroken(in: "api-gateway", with: ["timeout": .time(.zero)], kinds: [.cut])
+    let withoutTimeout = try guaranteesViolatedUnderChaos(
+      in: "api-gateway", with: ["timeout": .time(.zero)], kinds: [.cut])
     #expect(withoutTimeout.contains("no thread waits forever for a response"))
     #expect(withoutTimeout.contains("a healthy service's breaker is closed"))
   }

@@ -19,7 +19,7 @@ import Testing
       let digests = Int(Double(Float(size) / totalMemory) * 40 * 8)
       return (0..<digests).flatMap { number in
         MD5.words(of: "10.0.1.\(index + 1):11211-\(number)").map {
-          HashRing.Token(place: UInt64($0), node: NodeID(index))
+          HashRing.Token(position: UInt64($0), node: NodeID(index))
         }
       }
     }
@@ -54,7 +54,7 @@ import Testing
   }
 
   @Test func `the ring wraps around after the last position`() {
-    let ring = HashRing(tokens: [.init(place: 20, node: NodeID(1)), .init(place: 10, node: NodeID(0))])
+    let ring = HashRing(tokens: [.init(position: 20, node: NodeID(1)), .init(position: 10, node: NodeID(0))])
     #expect([0, 10, 11, 20, 21, .max].map(ring.node) == [0, 0, 1, 1, 0, 0].map(NodeID.init))
     #expect(HashRing(tokens: []).node(at: 5) == nil)
     #expect(HashRing(tokens: []).nodes(after: "key") == [])

@@ -13,13 +13,14 @@ import Wording
     // Each station holds the token for 200 ms, and passing it takes 10 ms.
     let world = try play(Self.system, "300ms op user use", until: "1s")
     #expect(
-      ["n1", "n2", "n3"].map { world.field($0, "number") } == [.int(4), .int(5), .int(3)], "\(world.story)")
+      ["n1", "n2", "n3"].map { world.field($0, "number") } == [.int(4), .int(5), .int(3)],
+      "\(world.traceDump)")
     #expect(world.history[0].output == .int(4))
   }
 
   @Test func `a lost token is resent`() throws {
     let world = try play(Self.system, "100ms cut n1>n2\n900ms restore n1>n2", until: "1100ms")
-    #expect(world.field("n2", "state") == .text("holds"), "\(world.story)")
+    #expect(world.field("n2", "state") == .text("holds"), "\(world.traceDump)")
   }
 
   /// Returns the guarantees violated in 40 chaos runs, each with a command that reproduces it.
@@ -31,8 +32,8 @@ import Wording
     let chaos = Chaos(entry, until: Instant(microseconds: 60_000_000), settings: settings, kinds: kinds)
     return try (UInt64(0)..<40).flatMap { seed in
       let run = chaos.play(try chaos.plan(seed), seed: seed)
-      return RunVerdict(of: run.world, demandsProgress: true).violations.map {
-        ($0.promise, "netsplit run \(Self.system) --seed \(seed) --faults \(seed) --until 60s\(options)")
+      return RunVerdict(of: run.world, requiresProgress: true).violations.map {
+        ($0.guarantee, "netsplit run \(Self.system) --seed \(seed) --faults \(seed) --until 60s\(options)")
       }
     }
   }

@@ -9,15 +9,15 @@ import Wording
 /// Runs `Workshop` designs through the scenario from the `design-your-own` lesson.
 @Suite struct WorkshopTests {
   private static let bank = "servers 2, balancer on, replicas 3, shards 2, auth on"
-  private static let twoSides = "servers 2, balancer on, replicas 2, replication async"
+  private static let asyncReplicas = "servers 2, balancer on, replicas 2, replication async"
 
   /// A passing design for each brief.
   private static let designs = [
-    "bank": bank, "chat": twoSides, "video": twoSides + ", cache on, auth on",
+    "bank": bank, "chat": asyncReplicas, "video": asyncReplicas + ", cache on, auth on",
     "sensors": "servers 2, balancer on, queue on, auth on",
   ]
 
-  private func test(_ brief: String, _ design: String) throws -> any World {
+  private func runScenario(_ brief: String, _ design: String) throws -> any World {
     let script = """
       nodes \(Workshop.description.nodes.joined(separator: " "))
       region west users1 web1 web3 a1 a3 b1 b3
@@ -34,15 +34,15 @@ import Wording
     return try play("workshop", seed: 44, script, until: "120s")
   }
 
-  private func broken(_ brief: String, _ design: String) throws -> [String] {
-    let rows = try #require(try test(brief, design).rows(of: "slos"))
+  private func missedSLOs(_ brief: String, _ design: String) throws -> [String] {
+    let rows = try #require(try runScenario(brief, design).rows(of: "slos"))
     return rows.filter { $0[2] != .text("met") }.map(\.[0].description)
   }
 
   @Test(.long, arguments: Workshop.Brief.allCases.map(\.rawValue))
   func `each reference design passes its own brief and fails the others`(_ brief: String) throws {
     for (intendedBrief, design) in Self.designs {
-      let missed = try broken(brief, design)
+      let missed = try missedSLOs(brief, design)
       #expect(missed.isEmpty == (intendedBrief == brief), "the design for \(intendedBrief) misses \(missed)")
     }
   }
@@ -55,7 +55,7 @@ import Wording
       ("auth off", "security"),
     ]) func `one wrong component makes the bank miss an SLO`(_ change: String, _ slo: String) throws
   {
-    #expect(try broken("bank", "\(Self.bank), \(change)").first == slo)
+    #expect(try missedSLOs("bank", "\(Self.bank), \(change)").first == slo)
   }
 
   @Test(
@@ -69,7 +69,7 @@ import Wording
       ("sensors", "queue on, replicas 2"), ("sensors", "replicas 3, replication async"),
     ]) func `other sensible designs pass too`(_ brief: String, _ parts: String) throws
   {
-    #expect(try broken(brief, "servers 2, balancer on, auth on, \(parts)") == [])
+    #expect(try missedSLOs(brief, "servers 2, balancer on, auth on, \(parts)") == [])
   }
 
   @Test(
@@ -83,7 +83,7 @@ import Wording
   func `a single server fails, and so do quorums where both regions must keep working`(
     _ brief: String, _ design: String, _ missed: String
   ) throws {
-    #expect(try broken(brief, design).contains(missed))
+    #expect(try missedSLOs(brief, design).contains(missed))
   }
 
   @Test func `no SLO is met or missed before the test is over`() throws {
@@ -93,7 +93,7 @@ import Wording
   }
 
   /// Returns every combination of components within the brief's budget.
-  private static func affordable(for brief: Workshop.Brief) -> [Workshop] {
+  private static func affordableDesigns(for brief: Workshop.Brief) -> [Workshop] {
     var designs = [Workshop()]
     func vary<Setting>(_ setting: WritableKeyPath<Workshop, Setting>, _ values: [Setting]) {
       designs = designs.flatMap { design in
@@ -107,65 +107,69 @@ import Wording
     vary(\.servers, [1, 2, 3, 4])
     vary(\.replicas, [1, 2, 3])
     vary(\.shards, [1, 2])
-    vary(\.copying, Workshop.Copying.allCases)
-    for part in [\Workshop.balancer, \.cache, \.breaker, \.queue, \.identity] { vary(part, [false, true]) }
+    vary(\.replication, Workshop.Replication.allCases)
+    for part in [\Workshop.hasBalancer, \.hasCache, \.hasBreaker, \.hasQueue, \.hasAuth] {
+      vary(part, [false, true])
+    }
     return designs.filter { $0.cost <= brief.budget }
   }
 
   private static func settings(of design: Workshop) -> String {
     let parts = [
-      ("balancer", design.balancer), ("cache", design.cache), ("breaker", design.breaker),
-      ("queue", design.queue), ("auth", design.identity),
+      ("balancer", design.hasBalancer), ("cache", design.hasCache), ("breaker", design.hasBreaker),
+      ("queue", design.hasQueue), ("auth", design.hasAuth),
     ]
     let counts = "servers \(design.servers), replicas \(design.replicas), shards \(design.shards)"
-    return "\(counts), replication \(design.copying)" + parts.filter(\.1).map { ", \($0.0) on" }.joined()
+    return "\(counts), replication \(design.replication)" + parts.filter(\.1).map { ", \($0.0) on" }.joined()
   }
 
   @Test(.enabled(if: isSweep), arguments: Workshop.Brief.allCases.map(\.rawValue))
   func `several architectures pass each brief, but most designs don't`(_ name: String) throws {
     let brief = try #require(Workshop.Brief(rawValue: name))
-    let designs = Self.affordable(for: brief)
-    let passing = try designs.filter { try broken(name, Self.settings(of: $0)).isEmpty }
+    let designs = Self.affordableDesigns(for: brief)
+    let passing = try designs.filter { try missedSLOs(name, Self.settings(of: $0)).isEmpty }
     let list = passing.map(Self.settings).joined(separator: "\n")
     #expect(Set(passing.map { [$0.servers, $0.replicas, $0.shards] }).count >= 3, "\(list)")
     #expect(passing.count >= 5 && passing.count * 10 <= designs.count, "\(list)")
-    #expect(passing.allSatisfy { $0.servers > 1 && $0.balancer }, "\(list)")
+    #expect(passing.allSatisfy { $0.servers > 1 && $0.hasBalancer }, "\(list)")
     let makesTheTradeOff = passing.allSatisfy { design in
       switch brief {
-      case .bank: design.copying == .quorum && design.replicas == 3 && !design.cache && !design.queue
-      case .chat: design.copying == .async && design.replicas > 1
-      case .video: design.cache
-      case .sensors: design.queue || design.copying == .async
+      case .bank:
+        design.replication == .quorum && design.replicas == 3 && !design.hasCache && !design.hasQueue
+      case .chat: design.replication == .async && design.replicas > 1
+      case .video: design.hasCache
+      case .sensors: design.hasQueue || design.replication == .async
       }
     }
     #expect(makesTheTradeOff, "\(list)")
   }
 
   @Test func `a cache shows replies before their posts`() throws {
-    #expect(try broken("chat", Self.twoSides + ", cache on") == ["consistency"])
+    #expect(try missedSLOs("chat", Self.asyncReplicas + ", cache on") == ["consistency"])
   }
 
   @Test func `without a queue, the alarm is delayed until the partition heals`() throws {
-    let world = try test("sensors", "servers 2, balancer on")
+    let world = try runScenario("sensors", "servers 2, balancer on")
     guard case .time(let delay) = world.column("measured", of: "slos")[1] else { throw CancellationError() }
     #expect(delay > .seconds(5))
   }
 
   @Test(.long) func `a breaker saves most users from waiting for unreachable stores`() throws {
     func slowRequestCount(_ breaker: String) throws -> Int {
-      let run = try #require(try test("bank", "\(Self.bank), breaker \(breaker)") as? Simulation<Workshop>)
-      return Workshop.Audit(run.machines).visits.count { $0.end - $0.begin >= 1_000_000 }
+      let run = try #require(
+        try runScenario("bank", "\(Self.bank), breaker \(breaker)") as? Simulation<Workshop>)
+      return Workshop.Audit(run.machines).records.count { $0.end - $0.start >= 1_000_000 }
     }
     #expect(try slowRequestCount("on") * 2 < slowRequestCount("off"))
   }
 
   @Test(.long) func `the report names overloaded stores as a cause`() throws {
-    let causes = try test("video", Self.twoSides).column("target", of: "report")
+    let causes = try runScenario("video", Self.asyncReplicas).column("target", of: "report")
     #expect(causes.contains { $0.description.hasSuffix("stores overloaded") })
   }
 
   @Test(.long) func `the monkey causes ten crashes, hits every machine, and they all restart`() throws {
-    let world = try test("bank", Self.bank)
+    let world = try runScenario("bank", Self.bank)
     let crashes = (world.rows(of: "faults") ?? []).filter {
       $0[0] == .text("crash") && $0[3] == .text("monkey")
     }

@@ -7,7 +7,7 @@ import Wording
 @Suite struct GossipTrioTests {
   /// A short version of Tests/Golden/runs/gossip-trio.script, with loss, duplication, a partition, a crash
   /// and clock drift.
-  static let troubled = """
+  static let faultScript = """
     link all uniform 100ms 600ms loss 5% dup 10% reorder 10%
     1s op p lock
     1s op q lock
@@ -26,7 +26,7 @@ import Wording
   func `a node's Lamport clock always matches the engine's`(_ seed: UInt64) throws {
     var comparisons = 0
     for millisecond in stride(from: Int64(0), through: 30_000, by: 500) {
-      let world = try play("gossip-trio", seed: seed, Self.troubled, until: "\(millisecond)ms")
+      let world = try play("gossip-trio", seed: seed, Self.faultScript, until: "\(millisecond)ms")
       for node in world.nodes where node.inspection != nil && node.condition != .down {
         #expect(node.inspection?["counter"] == .int(node.lamport), "seed \(seed) at \(millisecond) ms")
         comparisons += 1
@@ -34,15 +34,15 @@ import Wording
     }
     #expect(comparisons > 150)
     // Every message also carries the Lamport time at which it was sent.
-    let world = try play("gossip-trio", seed: seed, Self.troubled, until: "30s")
-    let sends = (0..<world.traceCount).map(world.traceLine).filter { $0.kind == .send }
+    let world = try play("gossip-trio", seed: seed, Self.faultScript, until: "30s")
+    let sends = (0..<world.traceCount).map(world.traceView).filter { $0.kind == .send }
     #expect(sends.count > 60)
     for send in sends { #expect(send.text.split(separator: " ")[1] == "time=\(send.lamport)") }
   }
 
   /// Returns a node's nth event, numbered as in `labels`: `p 3` is p's third event.
   private func event(_ node: String, _ number: Int, in world: any World) throws -> TraceEvent {
-    try #require(world.event(EventName(node, number)), "\(world.story)")
+    try #require(world.event(EventName(node, number)), "\(world.traceDump)")
   }
 
   /// The paper's observations about Figure 1: p1 happens before r4 by way of q, p3 and q3 are concurrent, and
@@ -75,10 +75,10 @@ import Wording
       Causality(world, from: a.index, to: b.index).order(a.index, b.index)
     }
     for (a, b) in [(p1, q2), (q1, p2), (q2, q4), (q4, r4), (p1, r4), (q5, p4), (q3, p4)] {
-      #expect(order(a, b) == .before && order(b, a) == .after, "\(world.story)")
+      #expect(order(a, b) == .before && order(b, a) == .after, "\(world.traceDump)")
       #expect(a.lamport < b.lamport)
     }
-    #expect(order(p3, q3) == .concurrent && order(q3, p3) == .concurrent, "\(world.story)")
+    #expect(order(p3, q3) == .concurrent && order(q3, p3) == .concurrent, "\(world.traceDump)")
     #expect(q3.time < p3.time, "they're concurrent even though q3 is earlier in real time")
     let chain = Causality(world, from: p1.index, to: r4.index).chain(from: p1.index, to: r4.index)
     #expect(chain?.map { "\(world.roster.name($0.from))>\(world.roster.name($0.to))" } == ["p>q", "q>r"])
@@ -90,11 +90,11 @@ import Wording
   )
     throws
   {
-    let world = try play("gossip-trio", seed: seed, Self.troubled, until: "16s")
+    let world = try play("gossip-trio", seed: seed, Self.faultScript, until: "16s")
     var log = EventLog()
-    log.follow(world)
+    log.update(from: world)
     let events = (0..<world.traceCount).map(world.traceEvent)
-    let clockedEvents = zip(events.filter { $0.node != nil }, log.rows).filter { $0.0.isCounted }
+    let clockedEvents = zip(events.filter { $0.node != nil }, log.rows).filter { $0.0.ticksLogicalClock }
     let causality = Causality(events)
     var orderedPairs = 0
     var concurrentPairs = 0
@@ -106,7 +106,7 @@ import Wording
         guard case .clock(let otherVector) = otherRow[4] else { continue }
         let isSmaller = zip(otherVector, vector).allSatisfy { $0 <= $1 } && otherVector != vector
         guard past.contains(other.index) == isSmaller else {
-          Issue.record("seed \(seed): lines \(other.index) and \(event.index)\n\(world.story)")
+          Issue.record("seed \(seed): lines \(other.index) and \(event.index)\n\(world.traceDump)")
           return
         }
         if isSmaller {
@@ -128,11 +128,11 @@ import Wording
     let sends = (0..<world.traceCount).map(world.traceEvent).filter { $0.kind == .send }
     let counts = (0..<3).map { node in sends.count { $0.node == NodeID(node) } }
     #expect(counts[2] == 0 && (40...60).contains(counts[0]) && (40...60).contains(counts[1]), "\(counts)")
-    for peer in [1, 2] { #expect(sends.contains { $0.node == NodeID(0) && $0.other == NodeID(peer) }) }
+    for peer in [1, 2] { #expect(sends.contains { $0.node == NodeID(0) && $0.peer == NodeID(peer) }) }
     // A node that becomes a sender later starts chatting after its next event.
     let later = try play(
       "gossip-trio", seed: 7, "set senders 0\n2s set senders 1\n3s op q tell p", until: "9s")
-    #expect(later.node("p").map { $0.lamport > 6 } == true, "\(later.story)")
+    #expect(later.node("p").map { $0.lamport > 6 } == true, "\(later.traceDump)")
   }
 
   @Test func `tell sends to a peer and rejects any other name`() throws {

@@ -28,7 +28,7 @@ import Wording
 
   @Test func `the higher timestamp wins even if its write came first`() throws {
     let skewed = try world("clock A +1200ms\n" + draftThenFinal)
-    #expect(titles(skewed) == [.text("draft"), .text("draft")], "\(skewed.story)")
+    #expect(titles(skewed) == [.text("draft"), .text("draft")], "\(skewed.traceDump)")
     #expect(skewed.history.map(\.status) == [.ok, .ok, .ok])
     #expect(skewed.history[1].output == .text("draft"), "ben read the draft before writing")
     #expect(skewed.column("survives", of: "ops") == [.bool(true), .none, .bool(false)])
@@ -68,7 +68,7 @@ import Wording
     let script = "1s cut A-B\n1s op ann write title draft\n5s crash A\n6s restart A\n7s heal"
     let world = try world(script, until: "9s")
     #expect(titles(world) == [.text("draft"), .text("draft")])
-    #expect(world.nextEventTime == nil, "resending should stop: \(world.story.suffix(300))")
+    #expect(world.nextEventTime == nil, "resending should stop: \(world.traceDump.suffix(300))")
   }
 
   private func violations(_ seeds: Range<UInt64>, _ settings: [Command]) throws -> [(UInt64, Violation)] {
@@ -76,7 +76,7 @@ import Wording
     let chaos = Chaos(entry, until: Instant(microseconds: 60_000_000), settings: settings, kinds: nil)
     return try seeds.flatMap { seed in
       let run = chaos.play(try chaos.plan(seed), seed: seed)
-      return RunVerdict(of: run.world, demandsProgress: true).violations.map { (seed, $0) }
+      return RunVerdict(of: run.world, requiresProgress: true).violations.map { (seed, $0) }
     }
   }
 
@@ -87,6 +87,6 @@ import Wording
 
   @Test(.long) func `with clocks, chaos testing finds lost writes and no other violation`() throws {
     let failures = try violations(0..<40, [])
-    #expect(Set(failures.map(\.1.promise)) == ["no write loses to a value its replica already had"])
+    #expect(Set(failures.map(\.1.guarantee)) == ["no write loses to a value its replica already had"])
   }
 }

@@ -16,7 +16,7 @@ import Wording
 
   private func states(_ world: any World) -> [Value?] { world.nodes.map { $0.inspection?["state"] } }
 
-  private func mutexMessages(_ world: any World) -> Int {
+  private func mutexMessageCount(_ world: any World) -> Int {
     (0..<world.traceCount).count { index in
       let event = world.traceEvent(index)
       guard event.kind == .send, let message = event.message else { return false }
@@ -26,7 +26,7 @@ import Wording
 
   /// Returns the nodes that entered the critical section, in order.
   private func entries(_ world: any World) -> [String] {
-    (0..<world.traceCount).map(world.traceLine).filter { $0.text == "enters the critical section" }
+    (0..<world.traceCount).map(world.traceView).filter { $0.text == "enters the critical section" }
       .compactMap { $0.node.map(world.roster.name) }
   }
 
@@ -34,12 +34,12 @@ import Wording
   func `each entry takes three messages per peer`(_ nodes: String, _ messages: Int) throws {
     let uncontended = try world("1s op p lock", nodes: nodes)
     #expect(
-      mutexMessages(uncontended) == messages && uncontended.history.map(\.status) == [.ok],
-      "\(uncontended.story)")
+      mutexMessageCount(uncontended) == messages && uncontended.history.map(\.status) == [.ok],
+      "\(uncontended.traceDump)")
     // The cost is the same when every node requests the lock at once.
     let names = nodes.split(separator: " ")
     let contended = try world(names.map { "1s op \($0) lock" }.joined(separator: "\n"), nodes: nodes)
-    #expect(mutexMessages(contended) == messages * names.count, "\(contended.story)")
+    #expect(mutexMessageCount(contended) == messages * names.count, "\(contended.traceDump)")
     #expect(contended.history.allSatisfy { $0.status == .ok })
   }
 
@@ -50,22 +50,22 @@ import Wording
     #expect(states(try world(script, until: "1800ms"))[0] == .text("inside"))
     // Any later message will do. r never gets the request, but it messages p after hearing from q.
     let indirect = try world("link p-r 400ms\ncut p>r\n1s op p lock\n1300ms op q tell r\n1500ms op r tell p")
-    #expect(entries(indirect) == ["p"], "\(indirect.story)")
+    #expect(entries(indirect) == ["p"], "\(indirect.traceDump)")
   }
 
   @Test func `requests are granted in timestamp order, with ties broken by node`() throws {
     let tied = try world("1s op r lock\n1s op q lock\n1s op p lock")
-    #expect(entries(tied) == ["p", "q", "r"], "\(tied.story)")
+    #expect(entries(tied) == ["p", "q", "r"], "\(tied.traceDump)")
     // r has had more events, so its request has the highest timestamp even though it's first in real time.
     let busyRequester = try world(
       "cut r>p\n900ms op r tell p\n910ms op r tell p\n990ms op r lock\n991ms heal\n1s op q lock\n"
         + "1010ms op p lock"
     )
-    #expect(entries(busyRequester) == ["p", "q", "r"], "\(busyRequester.story)")
+    #expect(entries(busyRequester) == ["p", "q", "r"], "\(busyRequester.traceDump)")
     #expect(busyRequester.history.filter { $0.kind == "lock" }.map(\.output) == [6, 2, 2].map(Value.int))
     // A request made after hearing of another queues behind it.
     let causallyLater = try world("1s op r lock\n1100ms op p lock")
-    #expect(entries(causallyLater) == ["r", "p"], "\(causallyLater.story)")
+    #expect(entries(causallyLater) == ["r", "p"], "\(causallyLater.traceDump)")
   }
 
   @Test func `grants timestamps always increase under contention`() throws {
@@ -74,7 +74,9 @@ import Wording
       "gossip-trio", seed: 9,
       "link all uniform 100ms 600ms reorder 20% dup 10%\nset stay 50ms\n" + requests.joined(separator: "\n"),
       until: "60s")
-    let grants = run.history.filter { $0.status == .ok }.sorted { ($0.ended ?? 0) < ($1.ended ?? 0) }
+    let grants = run.history.filter { $0.status == .ok }.sorted {
+      ($0.endTraceIndex ?? 0) < ($1.endTraceIndex ?? 0)
+    }
     let times = grants.compactMap { operation -> [Int]? in
       guard case .int(let time)? = operation.output else { return nil }
       return [time, operation.client.index]
@@ -97,33 +99,33 @@ import Wording
       5s release q>p request#1
       """
     let early = try world(script, until: "4s")
-    #expect(entries(early) == ["q", "p"], "\(early.story)")
+    #expect(entries(early) == ["q", "p"], "\(early.traceDump)")
     // The stale request arrives after q has left, and must not reenter the queue.
     let late = try world(script, until: "10s")
-    #expect(late.nodes.allSatisfy { $0.inspection?["queue"] == .list([]) }, "\(late.story)")
+    #expect(late.nodes.allSatisfy { $0.inspection?["queue"] == .list([]) }, "\(late.traceDump)")
     #expect(late.violations == [] && late.unmetEventualInvariants == [])
   }
 
   @Test func `nobody enters while a node is down, until it restarts`() throws {
     let script = "1s crash r\n2s op p lock\n3s op q lock\n"
     let stuck = try world(script, until: "60s")
-    #expect(states(stuck).prefix(2) == [.text("waiting"), .text("waiting")], "\(stuck.story)")
+    #expect(states(stuck).prefix(2) == [.text("waiting"), .text("waiting")], "\(stuck.traceDump)")
     #expect(stuck.history.allSatisfy { $0.status == .pending } && stuck.violations == [])
     let recovered = try world(script + "20s restart r", until: "40s")
     #expect(
-      entries(recovered) == ["p", "q"] && recovered.unmetEventualInvariants == [], "\(recovered.story)")
+      entries(recovered) == ["p", "q"] && recovered.unmetEventualInvariants == [], "\(recovered.traceDump)")
   }
 
   @Test func `a node that crashes holding the lock releases it on restart`() throws {
     let script = "set stay 5s\n1s op p lock\n1100ms op q lock\n2s crash p\n"
     #expect(states(try world(script, until: "30s"))[1] == .text("waiting"))
     let recovered = try world(script + "10s restart p", until: "30s")
-    #expect(entries(recovered) == ["p", "q"] && recovered.violations == [], "\(recovered.story)")
+    #expect(entries(recovered) == ["p", "q"] && recovered.violations == [], "\(recovered.traceDump)")
   }
 
   @Test func `entering without hearing from every peer violates mutual exclusion`() throws {
     let buggy = try world("set enter when_first\n1s op q lock\n1s op p lock", until: "1s")
-    #expect(buggy.violations.contains("at most one node is in the critical section"), "\(buggy.story)")
+    #expect(buggy.violations.contains("at most one node is in the critical section"), "\(buggy.traceDump)")
     let correct = try world("1s op q lock\n1s op p lock")
     #expect(correct.violations == [] && entries(correct) == ["p", "q"])
   }
@@ -142,9 +144,9 @@ import Wording
       2060ms op p lock
       """
     let wiped = try world(script.replacing("CRASH", with: "wipe"))
-    #expect(wiped.violations.contains("at most one node is in the critical section"), "\(wiped.story)")
+    #expect(wiped.violations.contains("at most one node is in the critical section"), "\(wiped.traceDump)")
     let intact = try world(script.replacing(" CRASH", with: ""))
-    #expect(intact.violations == [] && entries(intact) == ["q", "p"], "\(intact.story)")
+    #expect(intact.violations == [] && entries(intact) == ["q", "p"], "\(intact.traceDump)")
   }
 
   @Test(.long) func `the guarantees hold under every fault the system claims to survive`() throws {
@@ -154,7 +156,7 @@ import Wording
     var entryCount = 0
     for seed in UInt64(0)..<30 {
       let run = chaos.play(try chaos.plan(seed), seed: seed)
-      let violations = RunVerdict(of: run.world, demandsProgress: true).violations
+      let violations = RunVerdict(of: run.world, requiresProgress: true).violations
       let reproduce = "reproduce: netsplit run gossip-trio --seed \(seed) --faults \(seed) --until 60s"
       #expect(violations.map(\.sentence) == [], Comment(rawValue: reproduce))
       faults += run.world.rows(of: "faults")?.count ?? 0
@@ -168,7 +170,7 @@ import Wording
     let chaos = Chaos(
       entry, until: Instant(microseconds: 60_000_000),
       settings: [.set(parameter: "enter", to: .text("when_first"))])
-    let violations = try (UInt64(0)..<5).compactMap { try chaos.failure(of: $0)?.violation.promise }
+    let violations = try (UInt64(0)..<5).compactMap { try chaos.failure(of: $0)?.violation.guarantee }
     #expect(violations.contains("at most one node is in the critical section"))
   }
 }

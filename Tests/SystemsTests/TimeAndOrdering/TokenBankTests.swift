@@ -82,7 +82,8 @@ import Wording
       let expected = try coins(at: time)
       let snapshot = try #require(GlobalSnapshot(at: expected.world.now, in: later))
       let content = try #require(snapshot.content(in: later))
-      #expect(content.held == expected.held && content.total == 1000 && content.isConsistent, "at \(time)")
+      #expect(
+        content.amountOnNodes == expected.held && content.total == 1000 && content.isConsistent, "at \(time)")
       #expect(content.span == .zero, "the snapshot is instantaneous")
     }
   }
@@ -95,9 +96,11 @@ import Wording
       return try GlobalSnapshot(&reader).content(in: world)
     }
     let inconsistent = try #require(try content("oslo 1 bern 2 rome 1"))
-    #expect(inconsistent.total == 1100 && inconsistent.effectWithoutCause?.kind == "coins")
+    #expect(inconsistent.total == 1100 && inconsistent.orphanMessage?.kind == "coins")
     let inFlight = try #require(try content("oslo 3 bern 1 rome 1"))
-    #expect(inFlight.isConsistent && inFlight.held == 900 && inFlight.moving == 100 && inFlight.span == .zero)
+    #expect(
+      inFlight.isConsistent && inFlight.amountOnNodes == 900 && inFlight.amountInFlight == 100
+        && inFlight.span == .zero)
     #expect(inconsistent.span > .zero)
     // Events on one node at the same instant form a single step.
     #expect(try content("oslo 2 bern 1 rome 1") == inFlight)

@@ -8,7 +8,7 @@ import Wording
 
 @Suite struct TrueTimeTests {
   /// X is 4 ms fast and Y is 4 ms slow, both within an ε of 5 ms.
-  private let skewed = """
+  private let skewedClocks = """
     set epsilon 5ms
     set drift 0
     clock X +4ms
@@ -28,29 +28,30 @@ import Wording
       settings: [.set(parameter: "wait", to: .bool(wait))], kinds: kinds)
   }
 
-  private static func violations(_ world: any World) -> Int {
+  private static func violationCount(_ world: any World) -> Int {
     world.rows(of: "external_order_violations")?.count ?? 0
   }
 
   // MARK: The lesson's scenarios
 
   @Test func `without commit wait, the later transaction gets the lower timestamp`() throws {
-    let world = try play("truetime", "set wait off\n" + skewed, until: "2s")
+    let world = try play("truetime", "set wait off\n" + skewedClocks, until: "2s")
     #expect(
-      world.column("stamp", of: "txns") == [1_010, 1_004].map { .time(.milliseconds($0)) }, "\(world.story)")
-    #expect(Self.violations(world) == 1)
+      world.column("stamp", of: "txns") == [1_010, 1_004].map { .time(.milliseconds($0)) },
+      "\(world.traceDump)")
+    #expect(Self.violationCount(world) == 1)
   }
 
   @Test func `with commit wait, the later transaction gets the higher timestamp`() throws {
-    let world = try play("truetime", skewed, until: "2s")
-    #expect(Self.violations(world) == 0 && world.violations == [], "\(world.story)")
-    let waits = try micros(world, "commit_wait")
+    let world = try play("truetime", skewedClocks, until: "2s")
+    #expect(Self.violationCount(world) == 0 && world.violations == [], "\(world.traceDump)")
+    let waits = try microseconds(world, "commit_wait")
     #expect(waits.count == 2 && waits.allSatisfy { (10_000...10_020).contains($0) }, "\(waits)")
   }
 
   @Test func `a clock that is off by more than epsilon silently breaks the order`() throws {
-    let world = try play("truetime", "clock X +5ms\n" + skewed, until: "2s")
-    #expect(Self.violations(world) == 1, "\(world.story)")
+    let world = try play("truetime", "clock X +5ms\n" + skewedClocks, until: "2s")
+    #expect(Self.violationCount(world) == 1, "\(world.traceDump)")
     #expect(world.history[0].status == .ok)
   }
 
@@ -66,7 +67,7 @@ import Wording
   }
 
   @Test func `a busy key does not delay other keys on its shard`() throws {
-    let world = try play("truetime", skewed + "2s op app burst x 10\n2s op app commit z", until: "4s")
+    let world = try play("truetime", skewedClocks + "2s op app burst x 10\n2s op app commit z", until: "4s")
     func latency(_ number: Int) throws -> Duration {
       try #require(world.history[number].returned) - world.history[number].invoked
     }
@@ -76,8 +77,8 @@ import Wording
   // MARK: The sawtooth
 
   @Test func `epsilon is a sawtooth from 1 to 7 ms with a 30 second period`() throws {
-    let world = try play("truetime", Self.steady, until: "91s")
-    let epsilons = try micros(world, "epsilon")
+    let world = try play("truetime", Self.steadyLoad, until: "91s")
+    let epsilons = try microseconds(world, "epsilon")
     #expect(epsilons.min() == 1_100 && epsilons.max() == 6_900, "\(epsilons)")
     let mean = Double(epsilons.reduce(0, +)) / Double(epsilons.count)
     #expect((3_990...4_010).contains(mean), "\(mean) us")
@@ -87,19 +88,19 @@ import Wording
   }
 
   @Test func `commit wait lasts at least two epsilon, and little more on average`() throws {
-    let world = try play("truetime", Self.steady, until: "91s")
-    let waits = try micros(world, "commit_wait")
-    let epsilons = try micros(world, "epsilon")
+    let world = try play("truetime", Self.steadyLoad, until: "91s")
+    let waits = try microseconds(world, "commit_wait")
+    let epsilons = try microseconds(world, "epsilon")
     for (wait, epsilon) in zip(waits, epsilons) { #expect(wait > 2 * epsilon) }
     let ratio = Double(waits.reduce(0, +)) / Double(epsilons.reduce(0, +))
     #expect((2.0...2.02).contains(ratio), "\(ratio)")
   }
 
   /// One transaction per second, on the half second, alternating between X and Y.
-  private static let steady = (0..<90).map { "\($0)500ms op app commit \($0 % 2 == 0 ? "x" : "y")" }
+  private static let steadyLoad = (0..<90).map { "\($0)500ms op app commit \($0 % 2 == 0 ? "x" : "y")" }
     .joined(separator: "\n")
 
-  private func micros(_ world: any World, _ field: String) throws -> [Int64] {
+  private func microseconds(_ world: any World, _ field: String) throws -> [Int64] {
     try world.column(field, of: "txns").map { value in
       guard case .time(let time) = value else { throw NotATime() }
       return time.inMicroseconds
@@ -125,9 +126,9 @@ import Wording
         ]
         let world = try play("truetime", seed: seed, (script + chains).joined(separator: "\n"), until: "4s")
         #expect(world.history.allSatisfy { $0.status == .ok })
-        totalViolations += Self.violations(world)
+        totalViolations += Self.violationCount(world)
         commitCount += world.rows(of: "txns")?.count ?? 0
-        if wait == "on" { #expect(Self.violations(world) == 0, "seed \(seed), errors \(errors)") }
+        if wait == "on" { #expect(Self.violationCount(world) == 0, "seed \(seed), errors \(errors)") }
       }
       #expect(
         (totalViolations > 0) == (wait == "off"), "\(totalViolations) of \(commitCount) with wait \(wait)")
@@ -145,8 +146,8 @@ import Wording
     var faults = 0
     for seed in UInt64(0)..<(isSweep ? 1_000 : 12) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
-      let violations = RunVerdict(of: world, demandsProgress: true).violations
-      #expect(violations.map(\.sentence) == [] && Self.violations(world) == 0, Self.reproduce(seed))
+      let violations = RunVerdict(of: world, requiresProgress: true).violations
+      #expect(violations.map(\.sentence) == [] && Self.violationCount(world) == 0, Self.reproduce(seed))
       let run = try #require(world as? Simulation<TrueTime>)
       var numbers: Set<Int> = []
       for replica in run.replicas {
@@ -164,7 +165,7 @@ import Wording
     for (wait, kinds) in [(false, nil), (true, [FaultKind.clock])] as [(Bool, [FaultKind]?)] {
       let chaos = try Self.chaos(wait: wait, kinds: kinds)
       let hasViolation = try (UInt64(0)..<40).contains { seed in
-        Self.violations(chaos.play(try chaos.plan(seed), seed: seed).world) > 0
+        Self.violationCount(chaos.play(try chaos.plan(seed), seed: seed).world) > 0
       }
       #expect(hasViolation, "no violation was found with wait \(wait)")
     }

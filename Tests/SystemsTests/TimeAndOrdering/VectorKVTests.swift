@@ -8,7 +8,7 @@ import Wording
 
 @Suite struct VectorKVTests {
   /// Both sides of a partition write to the same key, and then the network heals.
-  private let cut = """
+  private let partitionedWrites = """
     2s partition A ann | B C ben
     3s op ann write plan tea
     4s op ben write plan cake
@@ -33,18 +33,18 @@ import Wording
   // MARK: The lesson's scenarios
 
   @Test func `writes on both sides of a partition become siblings`() throws {
-    let world = try play("vector-kv", cut, until: "8s")
+    let world = try play("vector-kv", partitionedWrites, until: "8s")
     for node in nodes {
-      #expect(world.field(node, "value") == .text("tea [1 0 0]"), "\(world.story)")
-      #expect(world.field(node, "sibling") == .text("cake [0 1 0]"), "\(world.story)")
+      #expect(world.field(node, "value") == .text("tea [1 0 0]"), "\(world.traceDump)")
+      #expect(world.field(node, "sibling") == .text("cake [0 1 0]"), "\(world.traceDump)")
     }
     #expect(world.column("value", of: "siblings").count == 6 && world.rows(of: "lost_acked") == [])
   }
 
   @Test func `a merge replaces its replica's siblings everywhere`() throws {
-    let world = try play("vector-kv", cut + "8s op ann merge plan both", until: "10s")
+    let world = try play("vector-kv", partitionedWrites + "8s op ann merge plan both", until: "10s")
     for node in nodes {
-      #expect(world.field(node, "value") == .text("both [2 1 0]"), "\(world.story)")
+      #expect(world.field(node, "value") == .text("both [2 1 0]"), "\(world.traceDump)")
       #expect(world.field(node, "sibling") == Value.none)
     }
     #expect(world.rows(of: "siblings") == [] && world.rows(of: "lost_acked") == [])
@@ -53,11 +53,12 @@ import Wording
   }
 
   @Test func `a blind write keeps values its client has not seen`() throws {
-    let blind = try play("vector-kv", cut + "8s op ann write plan mine", until: "10s")
-    #expect(blind.field("B", "value") == .text("mine [2 0 0]"), "\(blind.story)")
+    let blind = try play("vector-kv", partitionedWrites + "8s op ann write plan mine", until: "10s")
+    #expect(blind.field("B", "value") == .text("mine [2 0 0]"), "\(blind.traceDump)")
     #expect(blind.field("B", "sibling") == .text("cake [0 1 0]"))
-    let informed = try play("vector-kv", cut + "8s op ann read plan\n9s op ann write plan mine", until: "11s")
-    #expect(informed.field("B", "value") == .text("mine [2 1 0]"), "\(informed.story)")
+    let informed = try play(
+      "vector-kv", partitionedWrites + "8s op ann read plan\n9s op ann write plan mine", until: "11s")
+    #expect(informed.field("B", "value") == .text("mine [2 1 0]"), "\(informed.traceDump)")
     #expect(informed.operation(by: "ann")?.status == .ok && informed.field("B", "sibling") == Value.none)
   }
 
@@ -69,7 +70,7 @@ import Wording
       2s op ann write plan coffee
       """
     let world = try play("vector-kv", script, until: "6s")
-    #expect(world.field("C", "value") == .text("coffee [1 1 0]"), "\(world.story)")
+    #expect(world.field("C", "value") == .text("coffee [1 1 0]"), "\(world.traceDump)")
     #expect(world.rows(of: "siblings") == [])
   }
 
@@ -81,7 +82,7 @@ import Wording
       3s op ann write plan coffee
       """
     let world = try play("vector-kv", script, until: "6s")
-    #expect(world.field("C", "value") == .text("tea [1 0 0]"), "\(world.story)")
+    #expect(world.field("C", "value") == .text("tea [1 0 0]"), "\(world.traceDump)")
     #expect(world.field("C", "sibling") == .text("coffee [0+2 0 0]"))
     #expect(Set(world.column("client", of: "siblings")) == [.text("ann")])
   }
@@ -97,9 +98,9 @@ import Wording
       3s op ann write plan tea
       """
     let world = try play("vector-kv", script + "\n8s restart A", until: "12s")
-    #expect(world.operation(by: "ann")?.status == .ok, "\(world.story)")
+    #expect(world.operation(by: "ann")?.status == .ok, "\(world.traceDump)")
     for node in nodes {
-      #expect(world.field(node, "value") == .text("cake [0 1 0]"), "\(world.story)")
+      #expect(world.field(node, "value") == .text("cake [0 1 0]"), "\(world.traceDump)")
       #expect(world.field(node, "sibling") == .text("tea [0 0+2 0]"))
     }
     #expect(world.rows(of: "lost_acked") == [])
@@ -111,8 +112,8 @@ import Wording
   }
 
   @Test func `with Lamport timestamps, the higher one wins and the other write is lost`() throws {
-    let world = try play("vector-kv", "set rule lamport\n" + cut, until: "8s")
-    for node in nodes { #expect(world.field(node, "value") == .text("cake L1"), "\(world.story)") }
+    let world = try play("vector-kv", "set rule lamport\n" + partitionedWrites, until: "8s")
+    for node in nodes { #expect(world.field(node, "value") == .text("cake L1"), "\(world.traceDump)") }
     #expect(world.column("value", of: "lost_acked") == [.text("tea")])
   }
 
@@ -122,14 +123,14 @@ import Wording
     let chaos = try Self.chaos()
     var writes = 0
     var siblings = 0
-    for seed in UInt64(0)..<sweep(15, 300) {
+    for seed in UInt64(0)..<seedCount(15, 300) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let run = try #require(world as? Simulation<VectorKV>)
       var history = CausalHistory(world)
-      history.follow(world)
-      let records = run.replicas.map { $0.disk?.written ?? [] }
-      #expect(records.map(\.count) == history.madeAt.map(\.count), Self.reproduce(seed))
-      let versions = history.inOrder { node, index in records[node][index].version }
+      history.replay(world)
+      let records = run.replicas.map { $0.disk?.acceptedWrites ?? [] }
+      #expect(records.map(\.count) == history.writesByNode.map(\.count), Self.reproduce(seed))
+      let versions = history.mapWrites { node, index in records[node][index].version }
       for a in history.writes.indices {
         for b in history.writes.indices where a != b && history.writes[a].key == history.writes[b].key {
           let isBefore = versions[a].clock.isKnown(to: versions[b].clock)
@@ -139,7 +140,7 @@ import Wording
       for (node, replica) in run.replicas.enumerated() {
         for key in history.keys {
           let stored = replica.disk?.versions(of: key) ?? []
-          let latest = history.held(node, key).map { versions[$0] }
+          let latest = history.survivingWrites(node, key).map { versions[$0] }
           #expect(Set(stored) == Set(latest), Self.reproduce(seed))
           siblings = max(siblings, stored.count)
         }
@@ -156,7 +157,7 @@ import Wording
     for seed in UInt64(0)..<4 {
       let run = try #require(
         chaos.play(try chaos.plan(seed), seed: seed).world as? Simulation<VectorKV>)
-      let records = run.replicas.compactMap(\.disk).flatMap(\.written)
+      let records = run.replicas.compactMap(\.disk).flatMap(\.acceptedWrites)
       let versions = records.filter { $0.key == "plan" }.map(\.version)
       for rule in VectorKV.Rule.allCases {
         func merged(_ a: [VectorKV.Version], _ b: [VectorKV.Version]) -> [VectorKV.Version] {
@@ -178,10 +179,10 @@ import Wording
       let chaos = try Self.chaos(rule)
       var lostWrites = 0
       var faults = 0
-      for seed in UInt64(0)..<sweep(20, 1_000) {
+      for seed in UInt64(0)..<seedCount(20, 1_000) {
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
-        let violations = RunVerdict(of: world, demandsProgress: true).violations
-        let otherViolations = violations.filter { $0.promise != HistoryGuarantee.lostAcked.promise }
+        let violations = RunVerdict(of: world, requiresProgress: true).violations
+        let otherViolations = violations.filter { $0.guarantee != HistoryGuarantee.lostAcked.summary }
         #expect(otherViolations.map(\.sentence) == [], Self.reproduce(seed, rule))
         lostWrites += world.rows(of: "lost_acked")?.count ?? 0
         faults += world.rows(of: "faults")?.count ?? 0
@@ -193,7 +194,7 @@ import Wording
 }
 
 /// Returns how many seeds to try: `few` normally, and `many` in a sweep.
-private func sweep(_ few: UInt64, _ many: UInt64) -> UInt64 { isSweep ? many : few }
+private func seedCount(_ few: UInt64, _ many: UInt64) -> UInt64 { isSweep ? many : few }
 
 /// An independent oracle for causality. It replays a run's trace and tracks what each write had seen as plain
 /// sets of write numbers, without version vectors.
@@ -206,60 +207,62 @@ private struct CausalHistory {
 
   private(set) var writes: [Write] = []
   /// The writes that each node accepted, in order.
-  private(set) var madeAt: [[Int]]
+  private(set) var writesByNode: [[Int]]
   /// The writes that have reached each node, by key.
-  private var holds: [[String: Set<Int>]]
+  private var receivedWrites: [[String: Set<Int>]]
   /// Each requester's context for each key, from its latest response. A requester is a client, or a node that
   /// was called directly.
-  private var told: [[String: Set<Int>]]
+  private var contexts: [[String: Set<Int>]]
   /// Each request's context when it was issued, which retries and queueing don't change.
-  private var asked: [[[String]: Set<Int>]]
+  private var requestContexts: [[[String]: Set<Int>]]
   /// The writes that each message carries, by message name. Duplicates share a name.
-  private var carried: [String: Set<Int>] = [:]
+  private var writesByMessage: [String: Set<Int>] = [:]
   /// The write that each request produced.
-  private var taken: [String: Int] = [:]
+  private var writesByRequest: [String: Int] = [:]
   /// The key and context of each node's latest response.
-  private var answers: [(key: String, writes: Set<Int>)]
+  private var lastResponses: [(key: String, writes: Set<Int>)]
   /// The key that each reply is about, by message name.
-  private var keysOfReplies: [String: String] = [:]
+  private var replyKeys: [String: String] = [:]
 
   var keys: [String] { Set(writes.map(\.key)).sorted() }
 
   init(_ world: any World) {
-    madeAt = Array(repeating: [], count: world.roster.nodes.count)
-    holds = Array(repeating: [:], count: world.roster.nodes.count)
-    told = Array(repeating: [:], count: world.roster.count)
-    asked = Array(repeating: [:], count: world.roster.count)
-    answers = Array(repeating: ("", []), count: world.roster.count)
+    writesByNode = Array(repeating: [], count: world.roster.nodes.count)
+    receivedWrites = Array(repeating: [:], count: world.roster.nodes.count)
+    contexts = Array(repeating: [:], count: world.roster.count)
+    requestContexts = Array(repeating: [:], count: world.roster.count)
+    lastResponses = Array(repeating: ("", []), count: world.roster.count)
   }
 
-  mutating func follow(_ world: any World) {
+  mutating func replay(_ world: any World) {
     for index in 0..<world.traceCount {
-      let line = world.traceLine(index)
+      let line = world.traceView(index)
       // A client that crashes forgets its contexts.
-      if case .crash(let id, _)? = line.fault, world.roster.isClient(id) { told[id.index] = [:] }
+      if case .crash(let id, _)? = line.fault, world.roster.isClient(id) { contexts[id.index] = [:] }
       if case .call(let id, let words)? = line.command {
-        asked[id.index][words.map(\.text)] = told[id.index][words[1].text] ?? []
+        requestContexts[id.index][words.map(\.text)] = contexts[id.index][words[1].text] ?? []
       }
       guard let node = line.node?.index else { continue }
       let words = line.text.split(separator: " ").map(String.init)
       let name = line.message.map { "\($0.from.index)>\($0.to.index) \($0.kind)#\($0.number)" } ?? ""
       switch (line.kind, words.first ?? "") {
-      case (.send, "read"), (.send, "write"), (.send, "merge"): carried[name] = context(of: words, by: node)
+      case (.send, "read"), (.send, "write"), (.send, "merge"):
+        writesByMessage[name] = context(of: words, by: node)
       case (.receive, "read"), (.receive, "write"), (.receive, "merge"):
-        serve(words, at: node, name, context: carried[name] ?? [])
+        serve(words, at: node, name, context: writesByMessage[name] ?? [])
       case (.serve, _):
         serve(words, at: node, "\(index)", context: context(of: words, by: node))
-        told[node][words[1]] = answers[node].writes
-      case (.send, "replicate"): carried[name] = holds[node][key(words[1])] ?? []
-      case (.receive, "replicate"): holds[node][key(words[1]), default: []].formUnion(carried[name] ?? [])
+        contexts[node][words[1]] = lastResponses[node].writes
+      case (.send, "replicate"): writesByMessage[name] = receivedWrites[node][key(words[1])] ?? []
+      case (.receive, "replicate"):
+        receivedWrites[node][key(words[1]), default: []].formUnion(writesByMessage[name] ?? [])
       case (.send, "reply"):
-        carried[name] = answers[node].writes
-        keysOfReplies[name] = answers[node].key
+        writesByMessage[name] = lastResponses[node].writes
+        replyKeys[name] = lastResponses[node].key
       case (.receive, "reply"):
         // A reply counts only if it completes an operation that was still pending.
         guard index + 1 < world.traceCount, world.traceKind(index + 1) == .outcome else { continue }
-        told[node][keysOfReplies[name] ?? ""] = carried[name] ?? []
+        contexts[node][replyKeys[name] ?? ""] = writesByMessage[name] ?? []
       default: continue
       }
     }
@@ -267,44 +270,44 @@ private struct CausalHistory {
 
   /// Returns a request's context. Every write has a unique value, so its first three words identify it.
   private func context(of words: [String], by node: Int) -> Set<Int> {
-    asked[node][Array(words.prefix(3))] ?? []
+    requestContexts[node][Array(words.prefix(3))] ?? []
   }
 
   private func key(_ part: String) -> String { String(part.dropFirst("key=".count)) }
 
   /// Returns the context that a client gets by reading a key from a node.
   private func read(_ key: String, at node: Int) -> Set<Int> {
-    held(node, key).reduce(into: []) { $0.formUnion(writes[$1].past.union([$1])) }
+    survivingWrites(node, key).reduce(into: []) { $0.formUnion(writes[$1].past.union([$1])) }
   }
 
   private mutating func serve(_ words: [String], at node: Int, _ request: String, context: Set<Int>) {
     let key = words[1]
     if words[0] == "read" {
-      answers[node] = (key, read(key, at: node))
+      lastResponses[node] = (key, read(key, at: node))
       return
     }
-    let number = taken[request] ?? writes.count
+    let number = writesByRequest[request] ?? writes.count
     if number == writes.count {
-      taken[request] = number
+      writesByRequest[request] = number
       let past = words[0] == "merge" ? context.union(read(key, at: node)) : context
       writes.append(Write(key: key, past: past))
-      madeAt[node].append(number)
-      holds[node][key, default: []].insert(number)
+      writesByNode[node].append(number)
+      receivedWrites[node][key, default: []].insert(number)
     }
-    answers[node] = (key, writes[number].past.union([number]))
+    lastResponses[node] = (key, writes[number].past.union([number]))
   }
 
   /// Returns a node's writes to a key that none of its other writes supersede.
-  func held(_ node: Int, _ key: String) -> Set<Int> {
-    let candidates = holds[node][key] ?? []
+  func survivingWrites(_ node: Int, _ key: String) -> Set<Int> {
+    let candidates = receivedWrites[node][key] ?? []
     return candidates.filter { write in !candidates.contains { writes[$0].past.contains(write) } }
   }
 
   /// Returns one value per write, in write order. `value` takes a node and an index into the writes it
   /// accepted.
-  func inOrder<T>(_ value: (Int, Int) -> T) -> [T] {
+  func mapWrites<T>(_ value: (Int, Int) -> T) -> [T] {
     var numberedValues: [(Int, T)] = []
-    for (node, numbers) in madeAt.enumerated() {
+    for (node, numbers) in writesByNode.enumerated() {
       for (index, number) in numbers.enumerated() { numberedValues.append((number, value(node, index))) }
     }
     return numberedValues.sorted { $0.0 < $1.0 }.map(\.1)

@@ -40,7 +40,7 @@ enum ChaosCommand: NamedCommand {
     case .free, .compare: break
     }
     let schema = play.world.schema
-    guard !schema.guarantees.sentences.isEmpty else {
+    guard !schema.guarantees.summaries.isEmpty else {
       return .message("\(schema.description.name) has no guarantees to check.")
     }
     let changedParameters = play.world.parameters.filter { parameter in
@@ -82,7 +82,7 @@ private struct ChaosSearch: LongTask {
       let failure = try chaos.failure(of: UInt64(finishedCount), within: play.progress.checkerBounds)
       if let failure { failures.append(failure) }
     } catch {
-      return .finished(.invalid(error.description.capitalisedFirst + "."))
+      return .finished(.invalid(error.description.capitalizedFirst + "."))
     }
     finishedCount += 1
     return finishedCount < planCount ? .unfinished : .finished(findings)
@@ -105,7 +105,7 @@ private struct ChaosSearch: LongTask {
 
   /// The failing seeds grouped by guarantee, with the most often violated first. Small plans lead each group.
   private var rows: [Picker.Row] {
-    let groups = Dictionary(grouping: failures, by: \.violation.promise)
+    let groups = Dictionary(grouping: failures, by: \.violation.guarantee)
       .sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }
     return groups.flatMap { guarantee, group -> [Picker.Row] in
       let smallestFirst = group.sorted {
@@ -114,7 +114,7 @@ private struct ChaosSearch: LongTask {
       return smallestFirst.prefix(Self.maxSeedsPerGuarantee).enumerated().map { index, failure in
         let faults = quantity(failure.faultCount, "fault")
         return Picker.Row(
-          title: "seed \(failure.seed): \(faults), at \(clock(failure.violation.time)) s",
+          title: "seed \(failure.seed): \(faults), at \(timestampText(failure.violation.time)) s",
           detail: index == 0 ? "\(guarantee) (\(quantity(group.count, "seed")))" : guarantee,
           command: ChaosCommand.open(seed: failure.seed))
       }
@@ -134,7 +134,7 @@ private struct ChaosShrink: LongTask {
   }
 
   func advance(in play: inout Play) -> LongTaskState {
-    let shrinking = Shrinking(failure, of: chaos, mostRuns: Self.maxRuns) { [progress = play.progress] in
+    let shrinking = Shrinker(failure, of: chaos, maxRuns: Self.maxRuns) { [progress = play.progress] in
       !progress.isCanceled
     }
     let script =
@@ -144,8 +144,10 @@ private struct ChaosShrink: LongTask {
     play.player.open(run)
     // Removing faults may have changed when the guarantee is violated.
     let verdict = RunVerdict(
-      of: play.world, demandsProgress: shrinking?.demandsProgress ?? true, demandsOrder: chaos.demandsOrder)
-    let violation = verdict.violations.first { $0.promise == failure.violation.promise } ?? failure.violation
+      of: play.world, requiresProgress: shrinking?.requiresProgress ?? true,
+      requiresLinearizability: chaos.requiresLinearizability)
+    let violation =
+      verdict.violations.first { $0.guarantee == failure.violation.guarantee } ?? failure.violation
     play.player.session.seek(to: .zero)
     play.player.speed = .comfortable(for: play.world, until: script.until?.instant)
     let commands = quantity(script.commands.count, "command")
@@ -165,5 +167,5 @@ extension Chaos.FailingSeed {
 
 extension JobProgress {
   /// The checkers' usual limits, which also stop a check once the job is canceled.
-  fileprivate var checkerBounds: Bounds { .verdict { [self] in !isCanceled } }
+  fileprivate var checkerBounds: Bounds { .standard { [self] in !isCanceled } }
 }

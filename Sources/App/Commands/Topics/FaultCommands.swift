@@ -33,8 +33,10 @@ struct DeliverCommand: UserCommand {
     let outcome = play.player.deliver(messages)
     guard selectsNext, !outcome.isFailure else { return outcome }
     play.show(outcome)
-    if let next = play.world.flights.first(where: \.isReady) { play.selection = .message(next.name) }
-    play.workspace.focus = play.context.home
+    if let next = play.world.inFlightMessages.first(where: \.isAwaitingDelivery) {
+      play.selection = .message(next.name)
+    }
+    play.workspace.focus = play.context.homePanel
     return nil
   }
 }
@@ -57,7 +59,7 @@ enum NodeFaultKeys: CommandDefinition {
       world.condition(of: node) == .frozen ? .thaw(node) : .freeze(node, for: nil)
     },
     onNode("w", "slow the node down 10x, or restore it", example: "slow n2 10") { node, world in
-      .slow(node, times: world.node(node).slowness == 1 ? 10 : 1)
+      .slow(node, times: world.node(node).slowdown == 1 ? 10 : 1)
     }
     .refused(unlessServerIsSelected),
     Binding("J", "jump the node's clock, or change its rate", example: "clock n2 +400ms drift 50ppm") {
@@ -120,10 +122,10 @@ enum NetworkFaultKeys: CommandDefinition {
     Binding("P", "heal everything", label: "heal", example: "heal", SubmitCommand(.fault(.heal))),
     onLink("x", "cut or restore one direction of the selected link", example: "cut n1>n2") {
       direction, link in
-      link.isCut ? .mend(direction.oneWay) : .cut(direction.oneWay)
+      link.isCut ? .restore(direction.oneWay) : .cut(direction.oneWay)
     },
     onLink("s", "slow down or restore the selected link", example: "link n1-n2 200ms") { direction, link in
-      let delay = link.isChanged ? link.usual : .constant(max(minSlowDelay, link.delay.typical * 10))
+      let delay = link.isChanged ? link.defaultDelay : .constant(max(minSlowDelay, link.delay.typical * 10))
       return .link(.both(direction.from, direction.to), LinkChange(delay: delay))
     },
     Binding.prompt("restore ", "restore a cut link", example: "restore n1>n2"),
@@ -174,6 +176,6 @@ enum MessageFaultKeys: CommandDefinition {
 
   private static func selectedMessage(in play: Play) -> MessageView? {
     guard case .message(let name) = play.selection else { return nil }
-    return play.world.flights.first { $0.name == name }
+    return play.world.inFlightMessages.first { $0.name == name }
   }
 }

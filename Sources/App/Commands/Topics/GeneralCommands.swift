@@ -47,7 +47,7 @@ struct HelpCommand: SimpleCommand {
 /// Shows a glossary entry in the status line.
 struct DefineTermCommand: UserCommand {
   let entry: Glossary.Entry
-  var definition: String { "\(entry.word): \(entry.sentence)" }
+  var definition: String { "\(entry.term): \(entry.definition)" }
 
   func run(in play: inout Play) -> CommandOutcome? { .message(definition) }
 }
@@ -104,13 +104,13 @@ struct CloseCommand: UserCommand {
       play.workspace.isZoomed = false
       return nil
     }
-    if let lesson = play.lesson, lesson.isQuestionOpen, lesson.picked != nil {
-      play.player.mode.lesson?.unpick()
+    if let lesson = play.lesson, lesson.isQuestionOpen, lesson.selectedOption != nil {
+      play.player.mode.lesson?.clearSelection()
       return .message("Selection cleared.")
     }
     if mayLeave { return .request(.lessons) }
-    guard focus != play.context.home else { return .message("Nothing to close. Press q to quit.") }
-    play.workspace.focus = play.context.home
+    guard focus != play.context.homePanel else { return .message("Nothing to close. Press q to quit.") }
+    play.workspace.focus = play.context.homePanel
     return .message("Focus is back on the diagram.\(play.lesson?.pendingQuestionReminder ?? "")")
   }
 }
@@ -166,6 +166,6 @@ struct PreferenceCommand: NamedCommand {
   func run(in play: inout Play) -> CommandOutcome? {
     if case .speed(let speed) = setting { return SpeedCommand(speed: speed).run(in: &play) }
     if case .stamps(let stamps) = setting { play.send(.stampsChanged(stamps), to: .spaceTime) }
-    return .request(.set(setting), confirmation: setting.sentence)
+    return .request(.set(setting), confirmation: setting.confirmation)
   }
 }

@@ -24,7 +24,9 @@ struct ConfirmCommand: UserCommand {
 
   func run(in play: inout Play) -> CommandOutcome? {
     if play.inquiry.cause != nil { return .redirect(JumpToCauseCommand()) }
-    if play.world.isManual, play.workspace.focus != .lesson, case .message(let name) = play.selection {
+    if play.world.isManualScheduling, play.workspace.focus != .lesson,
+      case .message(let name) = play.selection
+    {
       return .redirect(DeliverCommand(messages: [name], selectsNext: true))
     }
     if let end = Self.unfinishedTestEnd(in: play) {
@@ -36,13 +38,13 @@ struct ConfirmCommand: UserCommand {
   }
 
   private static func unfinishedTestEnd(in play: Play) -> Instant? {
-    guard let end = play.lesson?.testEnd, play.session.now < end else { return nil }
+    guard let end = play.lesson?.gradedRunEnd, play.session.now < end else { return nil }
     return end
   }
 
   @Sendable private static func label(in play: Play) -> String? {
     // With an answer still missing, Enter would only say so.
-    guard let lesson = play.lesson, lesson.missing == nil else { return nil }
+    guard let lesson = play.lesson, lesson.answerKeyHint == nil else { return nil }
     let panelHasEnter = play.workspace.focus.info?.keys.contains { $0.key == .enter } == true
     if panelHasEnter, !play.advancesLessonOnEnter { return nil }
     if lesson.isFinished { return play.nextLesson == nil ? "lessons" : "next lesson" }
@@ -68,7 +70,7 @@ struct NextCommand: SimpleCommand {
       play.workspace.focus = .lesson
       return .redirect(SubmitAnswerCommand())
     }
-    if let reminder = play.player.changeLesson({ $0.next(in: &$1) }) {
+    if let reminder = play.player.changeLesson({ $0.nextPage(in: &$1) }) {
       return play.lesson?.stage == .done ? play.player.pause(with: .reminder(reminder)) : .message(reminder)
     }
     play.showPage()
@@ -76,7 +78,7 @@ struct NextCommand: SimpleCommand {
     let verdict = finished.isPassed ? "Lesson done" : "Not passed yet"
     let message =
       "\(verdict). Press Enter for \(play.nextLesson?.title ?? "the course"), or Backspace to go back."
-    return finished.isTestOut ? .request(.lessons, confirmation: message) : .message(message)
+    return finished.isTestingOut ? .request(.lessons, confirmation: message) : .message(message)
   }
 }
 
@@ -89,7 +91,7 @@ struct PreviousCommand: SimpleCommand {
   ]
 
   func run(in play: inout Play) -> CommandOutcome? {
-    play.turnPage { $0.previous(in: &$1) }
+    play.turnPage { $0.previousPage(in: &$1) }
     return nil
   }
 }
@@ -118,8 +120,8 @@ struct AnswerCommand: NamedCommand {
       return .message("There's no question to answer here.")
     }
     guard option <= lesson.optionCount else { return .invalid(lesson.optionCountMessage) }
-    play.player.mode.lesson?.pick(option)
-    play.player.mode.lesson?.rate(confidence)
+    play.player.mode.lesson?.selectOption(option)
+    play.player.mode.lesson?.setConfidence(confidence)
     return .redirect(SubmitAnswerCommand())
   }
 }
@@ -127,10 +129,10 @@ struct AnswerCommand: NamedCommand {
 /// Submits the option that's picked.
 struct SubmitAnswerCommand: UserCommand {
   func run(in play: inout Play) -> CommandOutcome? {
-    if let problem = play.player.changeLesson({ $0.commit(in: &$1) }) { return .message(problem) }
+    if let problem = play.player.changeLesson({ $0.submitAnswer(in: &$1) }) { return .message(problem) }
     play.show(.message("Answered."))
     // A prediction has no feedback yet, so go straight to the run that tests it.
-    if play.lesson?.isPrediction == true { play.turnPage { _ = $0.next(in: &$1) } }
+    if play.lesson?.isPrediction == true { play.turnPage { _ = $0.nextPage(in: &$1) } }
     return nil
   }
 }
@@ -152,8 +154,8 @@ struct HintCommand: SimpleCommand {
     if lesson.stage == .done, lesson.goal != nil {
       return .message("You've already reached the goal. Press Enter to continue.")
     }
-    let problem = play.player.mode.lesson?.hint()
-    if let line = play.player.mode.lesson?.handOutCommand() {
+    let problem = play.player.mode.lesson?.revealHint()
+    if let line = play.player.mode.lesson?.nextHintCommand() {
       // Keep the picture in view, so that the learner sees what the line does.
       play.workspace.focus = play.workspace.actionPanel(in: play.context)
       let message = "From the solution: press Enter to run this line, then H for the next one."
@@ -175,7 +177,7 @@ struct SolutionLineCommand: UserCommand {
 
   func run(in play: inout Play) -> CommandOutcome? {
     if let request = play.perform(command).first { return .request(request) }
-    guard let lesson = play.lesson, lesson.hasHandedOutAll, lesson.stage == .open, !play.isWorking else {
+    guard let lesson = play.lesson, lesson.isAtLastHintCommand, lesson.stage == .open, !play.isWorking else {
       return nil
     }
     return .message("\(play.status) That was the last line. Press Space to play.")

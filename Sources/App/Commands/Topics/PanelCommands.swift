@@ -61,19 +61,20 @@ struct PanelEventCommand: UserCommand {
 /// Hands a command to the panel that declares it, whichever panel has focus.
 struct ForwardToPanelCommand: UserCommand {
   let payload: PanelCommand
-  var verb: ViewVerb? { payload.verb }
+  var verb: ViewCommandName? { payload.commandName }
 
   func line(in play: Play) -> String? {
-    payload.arguments.isEmpty ? payload.verb.rawValue : "\(payload.verb.rawValue) \(payload.arguments)"
+    payload.arguments.isEmpty
+      ? payload.commandName.rawValue : "\(payload.commandName.rawValue) \(payload.arguments)"
   }
 
   func run(in play: inout Play) -> CommandOutcome? {
     guard let panel = payload.panel, let intents = play.send(.command(payload), to: panel) else {
       return .ignored
     }
-    guard Claim.verbs.contains(payload.verb.name) else { return nil }
+    guard Claim.commandNames.contains(payload.commandName.name) else { return nil }
     // A command that makes claims only counts once it has made one.
-    let madeClaim = intents.contains { if case .note = $0 { true } else { false } }
+    let madeClaim = intents.contains { if case .record = $0 { true } else { false } }
     return madeClaim ? nil : .ignored
   }
 }
@@ -133,7 +134,7 @@ struct OrderCommand: ForwardedCommand {
   let payload: PanelCommand
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
-    Self(payload: .order(try GivenOrder(&reader)))
+    Self(payload: .order(try OrderClaim(&reader)))
   }
 }
 

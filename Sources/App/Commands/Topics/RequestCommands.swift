@@ -88,7 +88,7 @@ struct PickRequestCommand: UserCommand {
   /// Returns the requests that the lesson has mentioned so far.
   private func lessonRequests(from sender: String, in play: Play) -> [Command] {
     var countByKind: [String: Int] = [:]
-    return (play.lesson?.operations ?? []).filter { request in
+    return (play.lesson?.suggestedOperations ?? []).filter { request in
       guard case .call(let id, let words) = request, play.roster.name(id) == sender else { return false }
       let kind = words.first?.text ?? ""
       countByKind[kind, default: 0] += 1
@@ -112,7 +112,7 @@ struct PickSettingCommand: UserCommand {
 
   func run(in play: inout Play) -> CommandOutcome? {
     // Once scheduling is manual, it's already among the parameters.
-    let scheduling = play.world.isManual ? [] : [ParameterSchema.scheduling(isManual: false)]
+    let scheduling = play.world.isManualScheduling ? [] : [ParameterSchema.scheduling(isManual: false)]
     let rows = (play.player.parameters + scheduling).flatMap { parameter in
       parameter.pickerRows(command: SubmitCommand.init, promptPrefix: "")
     }
@@ -125,7 +125,7 @@ struct PickSettingCommand: UserCommand {
 extension Player {
   /// The system's parameters, starting with those that the lesson has mentioned so far.
   var parameters: [ParameterSchema] {
-    let mentioned = lesson?.namesInProse ?? []
+    let mentioned = lesson?.identifiersInProse ?? []
     let all = session.world.parameters
     return all.filter { mentioned.contains($0.name) } + all.filter { !mentioned.contains($0.name) }
   }
@@ -149,15 +149,15 @@ extension ParameterSchema {
   func pickerRows(command: (Command) -> any UserCommand, promptPrefix: String) -> [Picker.Row] {
     guard !choices.isEmpty else {
       let prompt = OpenPromptCommand(text: "\(promptPrefix)set \(name) ")
-      return [Picker.Row(title: "\(name) \(value) ...", detail: sentence, command: prompt, summary: sentence)]
+      return [Picker.Row(title: "\(name) \(value) ...", detail: summary, command: prompt, summary: summary)]
     }
     let current = value.description
     // The description is about the parameter, not any one value, so it appears only once.
     let firstAlternative = choices.first { $0.text != current }?.text
     return choices.map { text, setting in
-      var row = Picker.Row(title: "\(name) \(text)", detail: "", command: command(setting), summary: sentence)
+      var row = Picker.Row(title: "\(name) \(text)", detail: "", command: command(setting), summary: summary)
       if text == current { row.detail = "current value" }
-      if text == firstAlternative { row.detail = sentence }
+      if text == firstAlternative { row.detail = summary }
       return row
     }
   }

@@ -139,9 +139,9 @@ struct ReplayCommand: NamedCommand {
       return .unknownRun(original, among: play.session.bookmarks.map(\.name))
     }
     if play.session.bookmark(named: original) == nil { play.player.session.bookmark(original) }
-    play.player.session.open(Session.replay(run, as: copy, with: command))
+    play.player.session.open(Session.makeReplay(of: run, named: copy, with: command))
     play.player.session.bookmark(copy)
-    play.player.changeLesson { $0.watchAgain(&$1) }
+    play.player.changeLesson { $0.resetObserver(in: &$1) }
     return .message("This run is \(copy), with \(change.text). Try :compare \(original) \(copy).")
   }
 
@@ -193,7 +193,7 @@ enum CompareCommand: NamedCommand {
     play.player.viewpoint = nil
     let title = "Comparing \(leftName) and \(rightName)"
     let progress = play.progress
-    progress.begin(title)
+    progress.start(title)
     play.player.mode.comparison = RunComparison(
       Comparison(left, right, at: play.session.now) { progress.report($0) })
     return .message("\(title). Playback keys move both. Press Esc to exit.")

@@ -38,8 +38,8 @@ struct DigitCommand: UserCommand {
     if play.send(.digit(digit), to: play.workspace.focus) != nil { return nil }
     if let lesson = play.lesson, lesson.isQuestionOpen {
       play.workspace.focus = .lesson
-      play.player.mode.lesson?.pick(digit)
-      let isOption = play.lesson?.picked == digit
+      play.player.mode.lesson?.selectOption(digit)
+      let isOption = play.lesson?.selectedOption == digit
       return .message(isOption ? "Press Enter to submit your answer." : lesson.optionCountMessage)
     }
     let roster = play.roster
@@ -50,7 +50,7 @@ struct DigitCommand: UserCommand {
     }
     play.perform(SelectTargetCommand(target: .node(NodeID(number - 1))))
     play.selectionState.digits.number = number
-    play.workspace.focus = play.context.home
+    play.workspace.focus = play.context.homePanel
     return nil
   }
 }
@@ -77,9 +77,9 @@ struct MoveCommand: UserCommand {
   func destination(in play: Play) -> NodeID {
     let current = play.selection?.node
     if move.isVertical, play.hasScreen, let current, let rect = play.layout[.diagram]?.inset(by: 1) {
-      let arrangement = Arrangement(Members(play.world), in: DiagramCache.room(inside: rect))
+      let arrangement = Arrangement(Topology(play.world), in: DiagramCache.cardArea(inside: rect))
       if arrangement.isCrowd {
-        return arrangement.neighbour(of: current.index, isUp: move == .up).map(NodeID.init) ?? current
+        return arrangement.neighbor(of: current.index, isAbove: move == .up).map(NodeID.init) ?? current
       }
     }
     return NodeID((0..<play.roster.count).cycle(from: current?.index, by: move.step) ?? 0)
@@ -116,13 +116,13 @@ struct FocusCommand: NamedCommand {
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     reader.offer(.panel)
-    return Self(panelName: try reader.bare("a panel such as lesson").text)
+    return Self(panelName: try reader.unquotedToken("a panel such as lesson").text)
   }
 
   func run(in play: inout Play) -> CommandOutcome? {
     let focusable = play.workspace.tabOrder(in: play.context)
     guard let panel = PanelID(named: panelName), focusable.contains(panel) else {
-      return .invalid(unknownName("No panel", panelName, among: focusable.map(\.rawValue)))
+      return .invalid(unknownNameMessage("No panel", panelName, among: focusable.map(\.rawValue)))
     }
     play.workspace.focus = panel
     return nil
@@ -151,7 +151,7 @@ enum SelectCommand: NamedCommand {
   static let bindings = [
     Binding("m", "next message in flight", label: "message", SelectCommand.nextMessage)
       .adding(.hiddenInNodeView)
-      .refused { $0.world.hasFlights ? nil : .needsMessageInFlight }
+      .refused { $0.world.hasInFlightMessages ? nil : .needsMessageInFlight }
   ]
 
   var arguments: String { if case .named(let name) = self { name } else { "message" } }
@@ -159,7 +159,7 @@ enum SelectCommand: NamedCommand {
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     reader.offer(.endpoint)
     if reader.take(word: "message") { return .nextMessage }
-    return .named(try reader.bare("a node such as n2, a link such as n1>n2, or message").text)
+    return .named(try reader.unquotedToken("a node such as n2, a link such as n1>n2, or message").text)
   }
 
   /// Returns the node or link with a name such as `n2`, `n1>n2` or `n1-n2`.
@@ -173,7 +173,7 @@ enum SelectCommand: NamedCommand {
   func run(in play: inout Play) -> CommandOutcome? {
     guard case .named(let name) = self else { return CycleMessagesCommand(step: 1).run(in: &play) }
     guard let target = Self.target(named: name, in: play.roster) else {
-      return .invalid(unknownName("No node or client named", name, among: play.roster.names))
+      return .invalid(unknownNameMessage("No node or client named", name, among: play.roster.names))
     }
     return .redirect(SelectTargetCommand(target: target))
   }
@@ -184,7 +184,7 @@ struct PreviousMessageCommand: UserCommand {
   static let bindings = [
     Binding("M", "previous message in flight", example: "select message", PreviousMessageCommand())
       .adding([.hiddenInNodeView, .omittedFromPlainHelp])
-      .refused { $0.world.hasFlights ? nil : .needsMessageInFlight }
+      .refused { $0.world.hasInFlightMessages ? nil : .needsMessageInFlight }
       .withExample { _ in "" }
   ]
 
@@ -196,11 +196,11 @@ struct CycleMessagesCommand: UserCommand {
   let step: Int
 
   func run(in play: inout Play) -> CommandOutcome? {
-    let messages = play.world.flights.map { Selection.message($0.name) }
+    let messages = play.world.inFlightMessages.map { Selection.message($0.name) }
     guard let next = messages.cycle(from: play.selection, by: step) else {
       return .message("No messages are in flight. Press Space to play, or . for the next event.")
     }
-    if play.world.isManual { play.workspace.focus = play.context.home }
+    if play.world.isManualScheduling { play.workspace.focus = play.context.homePanel }
     return SelectTargetCommand(target: next).run(in: &play)
   }
 }
@@ -234,7 +234,7 @@ struct NextLinkCommand: UserCommand {
 /// Selects a node, link or message, and describes it.
 struct SelectTargetCommand: UserCommand {
   let target: Selection
-  var verb: ViewVerb? { if case .message = target { nil } else { .select } }
+  var verb: ViewCommandName? { if case .message = target { nil } else { .select } }
 
   func run(in play: inout Play) -> CommandOutcome? {
     play.selection = target
@@ -243,11 +243,11 @@ struct SelectTargetCommand: UserCommand {
       if let viewpoint = play.player.viewpoint, viewpoint != id {
         return .message("\(play.roster.name(id)) is hidden. Press V to switch to its view.")
       }
-      return .message(Sentence.of(play.world.node(id), in: play.world))
+      return .message(StatusSentence.describe(play.world.node(id), in: play.world))
     case .link(let link): return describe(link, in: play)
     case .message(let name):
       play.player.isPlaying = false
-      return play.world.flights.first { $0.name == name }.map { describe($0, in: play) }
+      return play.world.inFlightMessages.first { $0.name == name }.map { describe($0, in: play) }
     }
   }
 
@@ -257,11 +257,11 @@ struct SelectTargetCommand: UserCommand {
       return .message("\(name) is hidden, because nodes can't see links. Press V to exit.")
     }
     let link = play.world.link(from: direction.from, to: direction.to)
-    var facts = ["takes \(link.delay.brief)"]
+    var facts = ["takes \(link.delay.abbreviated)"]
     if link.isCut { facts.append("is cut") }
-    if link.isParted { facts.append("is blocked by the partition") }
+    if link.isPartitioned { facts.append("is blocked by the partition") }
     facts += link.cutKinds.map { "blocks \($0)" }
-    if let end = link.cloggedUntil { facts.append("is clogged for \(brief(end - play.world.now))") }
+    if let end = link.cloggedUntil { facts.append("is clogged for \(abbreviated(end - play.world.now))") }
     if link.lossPPM > 0 { facts.append("loses \(percentText(ppm: link.lossPPM))") }
     let keys = StatusHint.linkKeys(isCut: link.isCut, isChanged: link.isChanged)
     return .message("\(name) \(facts.joined(separator: ", ")).", hint: keys)
@@ -270,10 +270,10 @@ struct SelectTargetCommand: UserCommand {
   private func describe(_ message: MessageView, in play: Play) -> CommandOutcome {
     var subject = play.text.print(message.name)
     if let field = message.payload.parts.first {
-      subject += " (\(field.label.map { "\($0)=" } ?? "")\(field.words))"
+      subject += " (\(field.label.map { "\($0)=" } ?? "")\(field.roundedText))"
     }
-    let isHeld = message.due == nil && !message.isClogged && !message.isReady
-    let deliverKey = play.world.isManual ? "Enter delivers, " : ""
+    let isHeld = message.due == nil && !message.isClogged && !message.isAwaitingDelivery
+    let deliverKey = play.world.isManualScheduling ? "Enter delivers, " : ""
     let keys = "\(deliverKey)d drops, u duplicates, o \(isHeld ? "releases" : "holds") it."
     return .message("\(subject) \(message.deliveryState(at: play.world.now)). \(keys)")
   }
@@ -282,8 +282,8 @@ struct SelectTargetCommand: UserCommand {
 extension MessageView {
   /// Returns a phrase such as `arrives in 20 ms` or `is held`.
   func deliveryState(at now: Instant) -> String {
-    if let due { return "arrives in \(brief(due - now))" }
+    if let due { return "arrives in \(abbreviated(due - now))" }
     if isClogged { return "is stuck on a clogged link" }
-    return isReady ? "is ready to deliver" : "is held"
+    return isAwaitingDelivery ? "is ready to deliver" : "is held"
   }
 }

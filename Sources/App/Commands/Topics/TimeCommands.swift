@@ -29,7 +29,7 @@ struct PlayCommand: SimpleCommand {
   func run(in play: inout Play) -> CommandOutcome? {
     if play.lesson?.awaitsReplay == true { return ReplayCommand.replayContrast(with: &play.player) }
     if play.lesson?.leadsToRun == true {
-      play.turnPage { _ = $0.next(in: &$1) }
+      play.turnPage { _ = $0.nextPage(in: &$1) }
       return play.lesson?.awaitsReplay == true || play.player.isAtPlayEnd ? nil : play.player.play()
     }
     return play.player.isAtPlayEnd ? play.player.pause(with: play.player.endOfRun) : play.player.play()
@@ -56,7 +56,7 @@ struct StepCommand: NamedCommand {
   let isForward: Bool
   var arguments: String { isForward ? "" : "back" }
   var traits: CommandTraits { .worksWhileComparing }
-  var verb: ViewVerb? { isForward ? .step : .stepBack }
+  var verb: ViewCommandName? { isForward ? .step : .stepBack }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     Self(isForward: !reader.take(word: "back"))
@@ -97,7 +97,7 @@ struct MarkerCommand: NamedCommand {
   func run(in play: inout Play) -> CommandOutcome? {
     let noMarker = isNext ? "No later markers." : "No earlier markers."
     if let comparison = play.player.mode.comparison {
-      guard let time = nearest(of: comparison.runs.marks, from: comparison.runs.now) else {
+      guard let time = nearest(of: comparison.runs.markerTimes, from: comparison.runs.now) else {
         return .message((isNext ? comparison.unreachableMarkerMessage : nil) ?? noMarker)
       }
       play.player.isPlaying = false
@@ -107,7 +107,7 @@ struct MarkerCommand: NamedCommand {
       return .message("Markers are hidden in a node's view. Press V to see everything.")
     }
     play.player.isPlaying = false
-    guard let time = nearest(of: play.session.marks.marks.map(\.instant), from: play.session.now) else {
+    guard let time = nearest(of: play.session.markers.all.map(\.instant), from: play.session.now) else {
       return .message(noMarker)
     }
     play.player.session.seek(to: time)
@@ -139,7 +139,8 @@ struct SpeedCommand: NamedCommand {
   func run(in play: inout Play) -> CommandOutcome? {
     play.player.speed = speed
     return .message(
-      "Speed x\(speed.text): one simulated second takes \(brief(speed.realTimePerSecond)) of real time.")
+      "Speed x\(speed.text): one simulated second takes \(abbreviated(speed.realTimePerSecond)) of real time."
+    )
   }
 }
 
@@ -215,7 +216,7 @@ struct JumpCommand: UserCommand {
     case .event(let index): play.player.session.seek(toRecord: index)
     case .instant(let time): play.player.session.seek(to: time)
     }
-    return .message(play.playhead.lastEvent, hint: StatusHint.goesBack)
+    return .message(play.playhead.lastEvent, hint: StatusHint.returnToLatest)
   }
 }
 
@@ -230,7 +231,7 @@ struct SwitchBranchCommand: UserCommand {
     let didSwitch = play.player.session.switchBranch(toNext: isNext)
     let name = play.session.branchName
     if didSwitch {
-      let fork = play.session.branches.fork.map { ", forked at \(minutes($0.instant))" } ?? ""
+      let fork = play.session.branches.forkPosition.map { ", forked at \(stopwatchText($0.instant))" } ?? ""
       return play.player.pause(with: .message("Branch \(name)\(fork). This is where it diverges."))
     }
     if play.session.branches.count == 1 {
@@ -267,7 +268,7 @@ enum ResetCommand: String, CaseIterable, NamedCommand {
       return .message("This erases all your progress. Run \":reset all\" again to confirm.")
     case .lesson where play.lesson != nil:
       play.turnPage { lesson, session in
-        session.begin(lesson.lesson.scenario, name: session.name)
+        session.start(lesson.lesson.scenario, name: session.name)
         lesson = LessonRun(lesson.lesson, isPreview: lesson.isPreview)
         lesson.open(step: nil, in: &session)
       }

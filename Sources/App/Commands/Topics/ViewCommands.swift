@@ -20,7 +20,7 @@ struct ViewCommand: NamedCommand {
   static let name = "view"
   static let bindings = [
     Binding("t", "toggle the space-time diagram", label: "space-time", example: "view space-time") { play in
-      ViewCommand(view: play.context.home == .spaceTime ? .cluster : .spaceTime)
+      ViewCommand(view: play.context.homePanel == .spaceTime ? .cluster : .spaceTime)
     },
     Binding(
       "v", "next view: cluster, space-time, space-time turned, charts, runs, tape, gantt, bars",
@@ -50,7 +50,7 @@ struct AllEventsCommand: UserCommand {
   func run(in play: inout Play) -> CommandOutcome? {
     let isOpen = play.workspace.isZoomed && play.workspace.focus == .events
     play.workspace.isZoomed = !isOpen
-    play.workspace.focus = isOpen ? play.context.home : .events
+    play.workspace.focus = isOpen ? play.context.homePanel : .events
     return nil
   }
 }
@@ -123,7 +123,7 @@ struct Inquiry: Sendable {
 
   mutating func answer(with explanation: Explanation) -> CommandOutcome {
     cause = explanation.origin
-    return .message(explanation.sentence, hint: cause == nil ? nil : StatusHint.goesThere)
+    return .message(explanation.text, hint: cause == nil ? nil : StatusHint.jumpToCause)
   }
 }
 
@@ -182,7 +182,7 @@ enum WhyCommand: NamedCommand {
       }
       return play.inquiry.answer(with: explainer.explain(part))
     }
-    let changes = parts.map { ($0.last?.record ?? -1, $0.last?.instant ?? .zero) }
+    let changes = parts.map { ($0.lastChange?.traceIndex ?? -1, $0.lastChange?.instant ?? .zero) }
     return .goalBreakdown(
       GoalBreakdown(
         goal: id, parts: parts.map { ($0.label, $0.holds, explainer.summary(of: $0)) },
@@ -227,9 +227,9 @@ struct JumpToCauseCommand: UserCommand {
     let outcome = JumpCommand(destination: cause).run(in: &play)
     guard case .event(let index) = cause, index < play.world.traceCount else { return outcome }
     play.inquiry.subject = index
-    let event = play.world.traceLine(index)
+    let event = play.world.traceView(index)
     return .message(
-      "\(clock(play.context.localTime(event.time))) s, \(event.sentence)", hint: StatusHint.asksOn)
+      "\(timestampText(play.context.localTime(event.time))) s, \(event.sentence)", hint: StatusHint.digDeeper)
   }
 }
 
@@ -251,7 +251,7 @@ struct NodeViewCommand: NamedCommand {
   /// The node's name; nil to show everything.
   let node: String?
   var arguments: String { node ?? "off" }
-  var verb: ViewVerb? { node == nil ? nil : .fog }
+  var verb: ViewCommandName? { node == nil ? nil : .nodeView }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     reader.offer(.endpoint)
@@ -265,7 +265,7 @@ struct NodeViewCommand: NamedCommand {
       return .message("Showing everything again. No node in the system has this view.")
     }
     guard let id = play.roster.id(named: node) else {
-      play.show(.invalid(unknownName("No node", node, among: play.roster.names)))
+      play.show(.invalid(unknownNameMessage("No node", node, among: play.roster.names)))
       return .ignored
     }
     play.player.viewpoint = id

@@ -10,12 +10,12 @@ import Engine
 ///
 /// Client sessions and reads follow §6.3 and §6.4 of Ongaro's dissertation.
 struct Raft: System {
-  enum Reads: String, CaseIterable, Sendable { case confirmed, local }
+  enum ReadMode: String, CaseIterable, Sendable { case confirmed, local }
 
-  var rules = RaftRules()
+  var config = RaftConfig()
   var sessions = true
-  var reads = Reads.confirmed
-  var service = Duration.zero
+  var reads = ReadMode.confirmed
+  var timePerEvent = Duration.zero
   var servers = 5
 
   init() {}
@@ -28,45 +28,47 @@ struct Raft: System {
       "Ongaro & Ousterhout, In Search of an Understandable Consensus Algorithm, USENIX ATC 2014",
       "Ongaro, Consensus: Bridging Theory and Practice, Stanford University, 2014",
     ],
-    leftOut: "membership changes, snapshots, and session expiry",
+    omissions: "membership changes, snapshots, and session expiry",
     shape: .ring, nodes: ["n1", "n2", "n3", "n4", "n5"],
     clients: [
-      Client(name: "west", near: "n1", timeout: .milliseconds(500), tries: 4),
-      Client(name: "east", near: "n4", timeout: .milliseconds(500), tries: 4),
+      Client(name: "west", near: "n1", timeout: .milliseconds(500), maxAttempts: 4),
+      Client(name: "east", near: "n4", timeout: .milliseconds(500), maxAttempts: 4),
     ],
-    examples: ["write cart book", "write cart lamp", "read cart"], epoch: "term",
-    leader: "leader", strip: "log", firstVoter: 0)
+    examples: ["write cart book", "write cart lamp", "read cart"], epochField: "term",
+    leaderRole: "leader", stripField: "log", firstVoter: 0)
 
   static let parameters: [Parameter<Raft>] = [
     .time(
-      "timeout", \.rules.timeout, .milliseconds(10)...(.seconds(60)),
+      "timeout", \.config.electionTimeout, .milliseconds(10)...(.seconds(60)),
       "the minimum election timeout"),
     .time(
-      "spread", \.rules.spread, .zero...(.seconds(60)),
+      "spread", \.config.electionJitter, .zero...(.seconds(60)),
       "the random extra added to the election timeout; 0s causes split votes"),
     .time(
-      "heartbeat", \.rules.heartbeat, .milliseconds(5)...(.seconds(60)),
+      "heartbeat", \.config.heartbeatInterval, .milliseconds(5)...(.seconds(60)),
       "how often the leader sends heartbeats"),
     .flag(
-      "restriction", \.rules.restriction, "whether a server votes only for candidates with up-to-date logs"),
-    .flag("check", \.rules.check, "whether followers run the AppendEntries consistency check"),
+      "restriction", \.config.electionRestriction,
+      "whether a server votes only for candidates with up-to-date logs"),
+    .flag("check", \.config.consistencyCheck, "whether followers run the AppendEntries consistency check"),
     .choice(
-      "commit", \.rules.commit,
+      "commit", \.config.commitRule,
       "which entries a leader commits by counting replicas: the current term's, or any term's"),
-    .flag("noop", \.rules.noop, "whether a new leader starts its term with a no-op entry"),
-    .flag("persist_votes", \.rules.persistVotes, "whether a server remembers its vote after a restart"),
+    .flag("noop", \.config.appendsNoOp, "whether a new leader starts its term with a no-op entry"),
+    .flag("persist_votes", \.config.persistVotes, "whether a server remembers its vote after a restart"),
     .flag(
-      "prevote", \.rules.preVote, "PreVote: whether a server checks that it could win before it starts a term"
+      "prevote", \.config.preVote,
+      "PreVote: whether a server checks that it could win before it starts a term"
     ),
     .flag(
-      "check_quorum", \.rules.checkQuorum,
+      "check_quorum", \.config.checkQuorum,
       "CheckQuorum: whether a leader steps down when it stops hearing from a majority"),
     .flag("sessions", \.sessions, "whether client sessions deduplicate retried writes"),
     .choice("reads", \.reads, "whether the leader checks with a majority before serving a read"),
-    .count("batch", \.rules.batch, 1...1_000, "the maximum number of entries per message"),
-    .time("service", \.service, .zero...(.seconds(1)), "how long a server takes to process a message"),
+    .count("batch", \.config.maxBatchSize, 1...1_000, "the maximum number of entries per message"),
+    .time("service", \.timePerEvent, .zero...(.seconds(1)), "how long a server takes to process a message"),
     .time(
-      "sending", \.rules.sending, .zero...(.seconds(1)), "how long the leader takes to send one message"),
+      "sending", \.config.sendTime, .zero...(.seconds(1)), "how long the leader takes to send one message"),
     .nodes("servers", \.servers, 1...15, "the number of servers in the cluster"),
   ]
 
@@ -74,7 +76,7 @@ struct Raft: System {
     Metric("throughput", .int, "writes applied by the leader in the last second") { run in
       let leaders = run.replicas.compactMap(\.process).filter { $0.raft.role == .leader }
       let leader = leaders.max { $0.disk.currentTerm < $1.disk.currentTerm }
-      return .int(leader?.recent.count(at: run.now.microseconds) ?? 0)
+      return .int(leader?.recentWrites.count(at: run.now.microseconds) ?? 0)
     }
   ]
 
@@ -110,7 +112,7 @@ struct Raft: System {
       let leader = servers.filter { $0.role == .leader }.max { $0.disk.currentTerm < $1.disk.currentTerm }
       return servers.flatMap { server -> [[Value]] in
         var rows: [[Value]] = [[.node(server.id), .text("committed"), .int(server.commitIndex)]]
-        if let matchIndex = leader?.matched(by: server.id) {
+        if let matchIndex = leader?.matchIndex(of: server.id) {
           rows.append([.node(server.id), .text("matched"), .int(matchIndex)])
         }
         return rows
@@ -161,9 +163,11 @@ struct Raft: System {
         FieldSchema("votes", .int, "how many servers could vote for it, including itself"),
       ]
     ) { run in
-      let ends = run.replicas.map { (node: $0.id, end: $0.disk?.log.end ?? LogPosition(term: 0, index: 0)) }
+      let ends = run.replicas.map {
+        (node: $0.id, end: $0.disk?.log.lastPosition ?? LogPosition(term: 0, index: 0))
+      }
       return ends.compactMap { node, end in
-        let votes = run.system.rules.restriction ? ends.count { $0.end <= end } : ends.count
+        let votes = run.system.config.electionRestriction ? ends.count { $0.end <= end } : ends.count
         return votes > ends.count / 2 ? [.node(node), .int(votes)] : nil
       }
     },
@@ -172,7 +176,7 @@ struct Raft: System {
   static let series: [Series<Raft>] = [
     Series("elections", "elections started in that second", unit: .perSecond, chart: "Elections") { run in
       let counts = run.replicas.compactMap { replica in
-        run.process(lastAt: replica.id)?.raft.measures.elections.series(until: run.now)
+        run.latestProcess(at: replica.id)?.raft.observations.elections.series(until: run.now)
       }
       return (0..<(counts.map(\.count).max() ?? 0)).map { second in
         counts.reduce(0) { $0 + (second < $1.count ? $1[second] : 0) }
@@ -181,8 +185,9 @@ struct Raft: System {
   ]
 
   static let invariants =
-    Store.safety + [
-      Invariant<Store>("no write takes effect twice") { stores in stores.allSatisfy { $0.mostEffects <= 1 } }
+    Store.safetyInvariants + [
+      Invariant<Store>("no write takes effect twice") { stores in stores.allSatisfy { $0.maxApplyCount <= 1 }
+      }
     ]
 
   static let historyGuarantees = [HistoryGuarantee.lostAcked, .staleReads]
@@ -193,32 +198,32 @@ struct Raft: System {
       return leaders.count == 1 && stores.allSatisfy { $0.raft.leader == leaders.first }
     },
     Invariant<Store>("all servers hold the same log") { stores in
-      stores.allSatisfy { $0.disk.log.end == stores[0].disk.log.end }
+      stores.allSatisfy { $0.disk.log.lastPosition == stores[0].disk.log.lastPosition }
     },
   ]
 
   static let progressProperties = [
     ProgressProperty<Store>("a majority responds to the leader", atLeastEvery: .seconds(1)) { stores in
-      stores.filter { $0.raft.role == .leader }.map(\.raft.confirmed).max() ?? 0
+      stores.filter { $0.raft.role == .leader }.map(\.raft.confirmedRound).max() ?? 0
     }
   ]
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Store.Disk>) -> Store {
     var disk = Store.Disk()
     if case .restart(let savedDisk) = power { disk = savedDisk }
-    return Store(raft: RaftServer(id: id, servers: nodes, rules: rules, disk: disk), settings: self)
+    return Store(raft: RaftServer(id: id, servers: nodes, config: config, disk: disk), settings: self)
   }
 
-  func adjust(_ node: inout Store) {
+  func reconfigure(_ node: inout Store) {
     node.settings = self
-    node.raft.rules = rules
+    node.raft.config = config
   }
 
   func epoch(of node: Store) -> Int? { node.disk.currentTerm }
 
   /// The most up-to-date log contains every committed entry, and so will the log of every future leader.
   func survivingWrites(in replicas: [Replica<Store>]) -> SurvivingWrites {
-    let log = replicas.compactMap(\.disk?.log).max { $0.end < $1.end }
+    let log = replicas.compactMap(\.disk?.log).max { $0.lastPosition < $1.lastPosition }
     return .numbers(log?.entries.compactMap(\.serial) ?? [])
   }
 
@@ -234,17 +239,17 @@ struct Raft: System {
     fileprivate var settings: Raft
     private var values: [String: String] = [:]
     /// How many times each write has been applied on this server, by operation number.
-    fileprivate private(set) var effects: [Int: Int] = [:]
+    fileprivate private(set) var applyCounts: [Int: Int] = [:]
     /// The largest value in `applyCounts`.
-    fileprivate private(set) var mostEffects = 0
+    fileprivate private(set) var maxApplyCount = 0
     /// The recently applied writes, for the `throughput` metric.
-    fileprivate private(set) var recent = SlidingWindowCounter()
+    fileprivate private(set) var recentWrites = SlidingWindowCounter()
     /// On a leader: the writes that are waiting for their entries to be applied, by log index.
-    private var writes: [Int: CallID] = [:]
+    private var pendingWrites: [Int: CallID] = [:]
     /// On a leader: the reads that are waiting for a majority to confirm its leadership.
-    private var reads: [(key: String, call: CallID, readIndex: RaftServer<Store>.ReadPoint)] = []
+    private var pendingReads: [(key: String, call: CallID, readIndex: RaftServer<Store>.ReadIndex)] = []
     /// The requests that are waiting for a leader to be known.
-    private var early: [(request: Request, call: CallID)] = []
+    private var queuedRequests: [(request: Request, call: CallID)] = []
 
     fileprivate init(raft: RaftServer<Store>, settings: Raft) {
       self.raft = raft
@@ -301,74 +306,76 @@ struct Raft: System {
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       raft.wake(timer, &io)
-      proceed(&io)
+      processPendingWork(&io)
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       if case .forward(let request, let call) = message {
         // A former leader drops the request, or two servers could forward it to each other forever.
-        if raft.role == .leader { take(request, call, &io) }
+        if raft.role == .leader { handle(request, call: call, &io) }
       } else {
         raft.receive(message, from: sender, &io)
       }
-      proceed(&io)
+      processPendingWork(&io)
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      early.append((request, call))
-      proceed(&io)
+      queuedRequests.append((request, call))
+      processPendingWork(&io)
     }
 
-    mutating func keepMeasures(of last: Self) { raft.keepMeasures(of: last.raft) }
+    mutating func inheritStatistics(from last: Self) { raft.inheritObservations(from: last.raft) }
 
     /// Routes queued requests to the leader, applies committed entries and responds to waiting clients.
-    private mutating func proceed(_ io: inout Effects<Self>) {
+    private mutating func processPendingWork(_ io: inout Effects<Self>) {
       if let leader = raft.leader {
-        for (request, call) in early {
+        for (request, call) in queuedRequests {
           if leader == raft.id {
-            take(request, call, &io)
+            handle(request, call: call, &io)
           } else {
             io.send(.forward(request, call), to: leader)
           }
         }
-        early = []
+        queuedRequests = []
       }
       if raft.role != .leader {
         // The clients will time out and retry.
-        writes = [:]
-        reads = []
+        pendingWrites = [:]
+        pendingReads = []
       }
       while let (index, entry) = raft.nextCommitted() {
         apply(entry, at: io.monotonic)
-        if let call = writes.removeValue(forKey: index) { io.reply(.none, to: call) }
+        if let call = pendingWrites.removeValue(forKey: index) { io.reply(.none, to: call) }
       }
-      for read in reads where raft.isReady(read.readIndex) { answer(read.key, read.call, &io) }
-      reads.removeAll { raft.isReady($0.readIndex) }
+      for read in pendingReads where raft.isReady(read.readIndex) {
+        replyWithValue(of: read.key, to: read.call, &io)
+      }
+      pendingReads.removeAll { raft.isReady($0.readIndex) }
     }
 
     /// Handles a client's request on the leader.
-    private mutating func take(_ request: Request, _ call: CallID, _ io: inout Effects<Self>) {
+    private mutating func handle(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
-      case .read(let key) where settings.reads == .local: answer(key, call, &io)
-      case .read(let key): reads.append((key, call, raft.beginRead(&io)))
-      case .write where settings.sessions && effects[call.number] != nil: io.reply(.none, to: call)  // §8
+      case .read(let key) where settings.reads == .local: replyWithValue(of: key, to: call, &io)
+      case .read(let key): pendingReads.append((key, call, raft.beginRead(&io)))
+      case .write where settings.sessions && applyCounts[call.number] != nil: io.reply(.none, to: call)  // §8
       case .write:
         let index = raft.submit(request, serial: call.number, &io)
-        writes[index] = call
+        pendingWrites[index] = call
       }
     }
 
     private mutating func apply(_ entry: RaftEntry<Command>, at time: Instant) {
       guard case .write(let key, let value)? = entry.command, let serial = entry.serial else { return }
-      let count = effects[serial, default: 0]
+      let count = applyCounts[serial, default: 0]
       if count > 0, settings.sessions { return }  // sessions apply each command only once (§8)
       values[key] = value
-      effects[serial] = count + 1
-      mostEffects = max(mostEffects, count + 1)
-      recent.note(time.microseconds)
+      applyCounts[serial] = count + 1
+      maxApplyCount = max(maxApplyCount, count + 1)
+      recentWrites.record(time.microseconds)
     }
 
-    private func answer(_ key: String, _ call: CallID, _ io: inout Effects<Self>) {
+    private func replyWithValue(of key: String, to call: CallID, _ io: inout Effects<Self>) {
       io.reply(values[key].map(Value.text) ?? .none, to: call)
     }
   }

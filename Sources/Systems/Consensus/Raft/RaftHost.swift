@@ -9,32 +9,36 @@ protocol RaftHost: Node {
 }
 
 /// The history of one server, recorded for invariants and charts. The protocol never reads it.
-struct RaftMeasures: Sendable {
+struct RaftObservations: Sendable {
   /// The terms in which this server was elected leader.
-  var won: Set<Int> = []
-  var lastWon: Int?
+  var termsWon: Set<Int> = []
+  var lastTermWon: Int?
   /// The log as of this server's last append as leader.
-  var written = LogMark()
+  var leaderPrefix = LogPrefix()
   /// The longest log prefix that this server has ever applied.
-  var applied = LogMark()
+  var appliedPrefix = LogPrefix()
   /// The term that this server was in when it applied the last entry of `appliedPrefix`.
-  var appliedIn = 0
+  var appliedTerm = 0
   /// How many elections this server started in each second.
-  var elections = EachSecond()
+  var elections = PerSecondSeries()
 }
 
 extension RaftHost {
   /// The five safety properties of Figure 3, in the paper's order.
-  static var safety: [Invariant<Self>] {
+  static var safetyInvariants: [Invariant<Self>] {
     [
       Invariant("at most one leader is elected in each term") { nodes in
         nodes.allSatisfy { node in
-          guard let term = node.raft.measures.lastWon else { return true }
-          return nodes.allSatisfy { $0.raft.id == node.raft.id || !$0.raft.measures.won.contains(term) }
+          guard let term = node.raft.observations.lastTermWon else { return true }
+          return nodes.allSatisfy {
+            $0.raft.id == node.raft.id || !$0.raft.observations.termsWon.contains(term)
+          }
         }
       },
       Invariant("a leader only appends to its log") { nodes in
-        nodes.allSatisfy { $0.raft.role != .leader || $0.raft.disk.log.has($0.raft.measures.written) }
+        nodes.allSatisfy {
+          $0.raft.role != .leader || $0.raft.disk.log.starts(with: $0.raft.observations.leaderPrefix)
+        }
       },
       Invariant("logs that share an entry's index and term are identical up to that entry") { nodes in
         nodes.allSatisfy { node in nodes.allSatisfy { $0.raft.disk.log.matches(node.raft.disk.log) } }
@@ -43,15 +47,17 @@ extension RaftHost {
         nodes.allSatisfy { leader in
           leader.raft.role != .leader
             || nodes.allSatisfy {
-              $0.raft.measures.appliedIn > leader.raft.disk.currentTerm
-                || leader.raft.disk.log.has($0.raft.measures.applied)
+              $0.raft.observations.appliedTerm > leader.raft.disk.currentTerm
+                || leader.raft.disk.log.starts(with: $0.raft.observations.appliedPrefix)
             }
         }
       },
       Invariant("no two servers apply different entries at the same index") { nodes in
         nodes.allSatisfy { node in
-          let applied = node.raft.measures.applied
-          return nodes.allSatisfy { $0.raft.lastApplied < applied.index || $0.raft.disk.log.has(applied) }
+          let applied = node.raft.observations.appliedPrefix
+          return nodes.allSatisfy {
+            $0.raft.lastApplied < applied.index || $0.raft.disk.log.starts(with: applied)
+          }
         }
       },
     ]

@@ -28,7 +28,7 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
   private var digests: [UInt64] = []
 
   var count: Int { entries.count }
-  var end: LogPosition { position(at: count) }
+  var lastPosition: LogPosition { position(at: count) }
   var value: Value { .list(entries.map { .text("\($0)") }) }
 
   func position(at index: Int) -> LogPosition {
@@ -42,27 +42,31 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
   }
 
   /// Removes the entry at `index` and all that follow it.
-  mutating func remove(from index: Int) {
+  mutating func truncate(from index: Int) {
     entries.removeSubrange((index - 1)...)
     digests.removeSubrange((index - 1)...)
   }
 
   /// Returns a fingerprint of the entries up to and including `index`.
-  func mark(at index: Int) -> LogMark { LogMark(index: index, digest: index == 0 ? 0 : digests[index - 1]) }
+  func prefix(through index: Int) -> LogPrefix {
+    LogPrefix(index: index, digest: index == 0 ? 0 : digests[index - 1])
+  }
 
   /// Whether this log starts with the entries that `prefix` identifies.
-  func has(_ prefix: LogMark) -> Bool { prefix.index <= count && self.mark(at: prefix.index) == prefix }
+  func starts(with prefix: LogPrefix) -> Bool {
+    prefix.index <= count && self.prefix(through: prefix.index) == prefix
+  }
 
   /// Whether the logs are identical up to the last index where their terms agree (the Log Matching property).
   func matches(_ other: Self) -> Bool {
     var index = min(count, other.count)
     while index > 0, entries[index - 1].term != other.entries[index - 1].term { index -= 1 }
-    return other.has(mark(at: index))
+    return other.starts(with: prefix(through: index))
   }
 }
 
 /// A fingerprint of the first `index` entries of a log.
-struct LogMark: Equatable, Sendable {
+struct LogPrefix: Equatable, Sendable {
   var index = 0
   var digest: UInt64 = 0
 }

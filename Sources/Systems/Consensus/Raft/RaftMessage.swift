@@ -28,12 +28,12 @@ enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKinds {
 }
 
 /// The arguments of the AppendEntries RPC (Figure 2). A heartbeat has no entries.
-struct AppendEntries<Command: CustomStringConvertible & Sendable>: Readable, Sendable {
+struct AppendEntries<Command: CustomStringConvertible & Sendable>: Inspectable, Sendable {
   let term: Int
   /// The position of the entry just before `entries`.
   let prevLog: LogPosition
   let entries: [RaftEntry<Command>]
-  let committed: Int
+  let leaderCommit: Int
   /// The leader's heartbeat round. Replies echo it, which lets the leader confirm reads.
   let round: Int
 
@@ -41,7 +41,7 @@ struct AppendEntries<Command: CustomStringConvertible & Sendable>: Readable, Sen
     [
       Field(name: "term", value: .int(term)), Field(name: "prevLog", value: .text("\(prevLog)")),
       Field(name: "entries", value: .list(entries.map { .text("\($0)") })),
-      Field(name: "leaderCommit", value: .int(committed)), Field(name: "round", value: .int(round)),
+      Field(name: "leaderCommit", value: .int(leaderCommit)), Field(name: "round", value: .int(round)),
     ]
   }
 }

@@ -46,7 +46,7 @@ struct TwoPhaseCommit: System {
       "Gray & Lamport, Consensus on Transaction Commit, ACM Transactions on Database Systems 31(1), 2006",
       "Garcia-Molina & Salem, Sagas, SIGMOD 1987",
     ],
-    leftOut: "cooperative termination in two_phase, and coordinator replicas on separate machines",
+    omissions: "cooperative termination in two_phase, and coordinator replicas on separate machines",
     shape: .tree, nodes: ["paris", "lyon", "milan"],
     clients: [
       Client(name: "ana", near: "paris"), Client(name: "shop", near: "lyon"),
@@ -69,7 +69,7 @@ struct TwoPhaseCommit: System {
   ]
 
   static let metrics = [
-    Metric<Self>("total", .int, "the money in all accounts together", god: true) { run in
+    Metric<Self>("total", .int, "the money in all accounts together", needsGlobalView: true) { run in
       .int(run.replicas.reduce(0) { $0 + ($1.disk?.balance ?? 0) })
     }
   ]
@@ -84,40 +84,40 @@ struct TwoPhaseCommit: System {
       return transfers(.committed).isDisjoint(with: transfers(.aborted))
     },
     Invariant("no money is missing unless a transfer is in progress") { servers in
-      servers.contains { $0.disk.log.contains(where: \.isOpen) } || isComplete(servers)
+      servers.contains { $0.disk.log.contains(where: \.isOpen) } || isMoneyConserved(in: servers)
     },
   ]
 
   static let historyGuarantees = [HistoryGuarantee.lostAcked]
 
   static let eventualInvariants = [
-    Invariant<Server>("no money is missing") { isComplete($0) },
+    Invariant<Server>("no money is missing") { isMoneyConserved(in: $0) },
     Invariant("no account is locked") { servers in servers.allSatisfy { $0.lock == nil } },
-    Invariant("no customer is left waiting") { servers in servers.allSatisfy(\.waiting.isEmpty) },
+    Invariant("no customer is left waiting") { servers in servers.allSatisfy(\.blockedReads.isEmpty) },
   ]
 
   static let keepsOnlyLastWrite = false
   static let hasOrderedReads = false
 
   /// The initial balance of each branch, in node order.
-  private static let openings = [600, 400]
+  private static let openingBalances = [600, 400]
 
   /// Whether the balances add up to the initial total.
-  private static func isComplete(_ servers: [Server]) -> Bool {
+  private static func isMoneyConserved(in servers: [Server]) -> Bool {
     // The total can't be checked while a node is down.
     guard let count = servers.first?.nodes.count, servers.count == count else { return true }
     let money = servers.reduce(0) { $0 + ($1.disk.balance ?? 0) }
-    return money == openings.prefix(count - 1).reduce(0, +)
+    return money == openingBalances.prefix(count - 1).reduce(0, +)
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
     let branch = id.index - 1
-    let balance = Self.openings.indices.contains(branch) ? Self.openings[branch] : nil
+    let balance = Self.openingBalances.indices.contains(branch) ? Self.openingBalances[branch] : nil
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk(balance: balance))
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // A prepared branch counts too, because it will eventually commit any transfer that was acknowledged.

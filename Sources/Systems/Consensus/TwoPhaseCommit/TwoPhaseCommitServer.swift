@@ -43,24 +43,24 @@ extension TwoPhaseCommit {
     }
 
     /// A transfer that the coordinator is working on. It's kept only in memory, so a crash loses it.
-    private struct Open: Sendable {
+    private struct ActiveTransfer: Sendable {
       let call: CallID
       let transfer: Transfer
       /// The branches that have voted yes.
-      var agreed: [NodeID] = []
+      var yesVoters: [NodeID] = []
     }
 
     let id: NodeID
     let nodes: [NodeID]
     var settings: TwoPhaseCommit
     var disk: Disk
-    private var open: [Open] = []
+    private var activeTransfers: [ActiveTransfer] = []
     /// For each saga that's being rolled back, the branches that have confirmed their compensation.
-    private var undone: [Transfer: [NodeID]] = [:]
+    private var compensatedBranches: [Transfer: [NodeID]] = [:]
     /// The Paxos ballots that this node is leading, in replicated mode.
     var ballots: [Ballot] = []
     /// The balance requests that are blocked until the account is unlocked.
-    private(set) var waiting: [CallID] = []
+    private(set) var blockedReads: [CallID] = []
 
     init(id: NodeID, nodes: [NodeID], settings: TwoPhaseCommit, disk: Disk) {
       self.id = id
@@ -85,7 +85,7 @@ extension TwoPhaseCommit {
       NodeField("log", .list(.text), "the transfers on its disk, oldest first, each with its state") { node in
         .list(node.disk.log.map { .text("\($0)") })
       },
-      NodeField("waiting", .int, "customers waiting for the lock") { .int($0.waiting.count) },
+      NodeField("waiting", .int, "customers waiting for the lock") { .int($0.blockedReads.count) },
     ]
 
     var badge: Badge {
@@ -96,9 +96,9 @@ extension TwoPhaseCommit {
     mutating func start(_ io: inout Effects<Self>) {
       for entry in disk.log {
         switch entry.state {
-        case .voting: giveUpVote(on: entry.transfer, &io)
-        case .prepared: io.setTimer(.timeout(entry.transfer), after: patience(for: entry.transfer))
-        case .undoing: if settings.resend { undoParts(of: entry.transfer, &io) }
+        case .voting: abandonVoting(on: entry.transfer, &io)
+        case .prepared: io.setTimer(.timeout(entry.transfer), after: decisionTimeout(for: entry.transfer))
+        case .undoing: if settings.resend { requestCompensation(for: entry.transfer, &io) }
         case .committed, .aborted: break
         }
       }
@@ -107,10 +107,10 @@ extension TwoPhaseCommit {
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
       case .transfer(let amount) where id == coordinator && branches.count == 2:
-        begin(Transfer(number: call.number, amount: amount, mode: settings.mode), call, &io)
+        startTransfer(Transfer(number: call.number, amount: amount, mode: settings.mode), call: call, &io)
       case .balance where disk.balance != nil:
-        waiting.append(call)
-        answerWaiting(&io)
+        blockedReads.append(call)
+        serveBlockedReads(&io)
       default:
         // Don't refuse a retry: an earlier attempt may have reached the right node and could still succeed.
         if call.attempt == 1 { io.reply(.none, to: call, .refused) }
@@ -120,10 +120,10 @@ extension TwoPhaseCommit {
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .prepare(let transfer): vote(on: transfer, &io)
-      case .yes(let transfer): count(sender, for: transfer, &io)
-      case .no(let transfer): decide(.aborted, transfer, &io)
-      case .commit(let transfer): learn(.committed, transfer, &io)
-      case .abort(let transfer): learn(.aborted, transfer, &io)
+      case .yes(let transfer): recordYesVote(from: sender, on: transfer, &io)
+      case .no(let transfer): decide(.aborted, on: transfer, &io)
+      case .commit(let transfer): learn(.committed, on: transfer, &io)
+      case .abort(let transfer): learn(.aborted, on: transfer, &io)
       case .getDecision(let transfer):
         switch state(of: transfer) {
         case .committed: io.send(.commit(transfer), to: sender)
@@ -132,10 +132,10 @@ extension TwoPhaseCommit {
         }
       case .apply(let transfer):
         vote(on: transfer, &io)
-        settle(.committed, transfer, &io)
-      case .undo(let transfer): undo(transfer, &io)
-      case .undone(let transfer): count(undoneBy: sender, transfer, &io)
-      case .nextBallot, .promise, .accept, .accepted: receiveInGroup(message, from: sender, &io)
+        resolve(.committed, on: transfer, &io)
+      case .undo(let transfer): compensate(for: transfer, &io)
+      case .undone(let transfer): recordCompensation(by: sender, for: transfer, &io)
+      case .nextBallot, .promise, .accept, .accepted: handlePaxosMessage(message, from: sender, &io)
       }
     }
 
@@ -144,15 +144,15 @@ extension TwoPhaseCommit {
       switch state(of: transfer) {
       case .voting:
         io.note("times out after \(settings.timeout) waiting for votes on \(transfer)")
-        giveUpVote(on: transfer, &io)
+        abandonVoting(on: transfer, &io)
       case .prepared where !settings.wait:
         io.note("aborts \(transfer) on its own after \(settings.timeout) without a decision")
-        settle(.aborted, transfer, &io)
-      case .prepared where transfer.mode == .replicated: claim(transfer, &io)
+        resolve(.aborted, on: transfer, &io)
+      case .prepared where transfer.mode == .replicated: startBallot(for: transfer, &io)
       case .prepared:
         io.send(.getDecision(transfer), to: coordinator)
         io.setTimer(timer, after: settings.timeout)
-      case .undoing: if settings.resend { undoParts(of: transfer, &io) }
+      case .undoing: if settings.resend { requestCompensation(for: transfer, &io) }
       case nil: applyNext(transfer, &io)
       case .committed, .aborted: break
       }
@@ -163,7 +163,7 @@ extension TwoPhaseCommit {
       disk.log.last { $0.transfer == transfer }?.state
     }
 
-    private mutating func write(_ state: State, _ transfer: Transfer) {
+    private mutating func log(_ state: State, for transfer: Transfer) {
       if let index = disk.log.lastIndex(where: { $0.transfer == transfer }) {
         disk.log[index].state = state
       } else {
@@ -172,43 +172,50 @@ extension TwoPhaseCommit {
     }
 
     /// Acts on a commit or abort decision, as the coordinator or as a branch.
-    mutating func learn(_ decision: State, _ transfer: Transfer, _ io: inout Effects<Self>) {
-      if id == coordinator { decide(decision, transfer, &io) } else { settle(decision, transfer, &io) }
+    mutating func learn(_ decision: State, on transfer: Transfer, _ io: inout Effects<Self>) {
+      if id == coordinator {
+        decide(decision, on: transfer, &io)
+      } else {
+        resolve(decision, on: transfer, &io)
+      }
     }
 
     // MARK: The coordinator
 
-    private mutating func begin(_ transfer: Transfer, _ call: CallID, _ io: inout Effects<Self>) {
+    private mutating func startTransfer(_ transfer: Transfer, call: CallID, _ io: inout Effects<Self>) {
       let isLogged = disk.log.contains { $0.transfer.number == transfer.number }
-      let isInProgress = open.contains { $0.transfer.number == transfer.number }
+      let isInProgress = activeTransfers.contains { $0.transfer.number == transfer.number }
       if isLogged || isInProgress { return }
-      open.append(Open(call: call, transfer: transfer))
+      activeTransfers.append(ActiveTransfer(call: call, transfer: transfer))
       if transfer.mode == .naive {
         applyNext(transfer, &io)
         return
       }
-      write(.voting, transfer)
+      log(.voting, for: transfer)
       io.broadcast(transfer.mode == .saga ? .apply(transfer) : .prepare(transfer), to: branches)
       io.setTimer(.timeout(transfer), after: settings.timeout)
     }
 
-    private mutating func count(_ branch: NodeID, for transfer: Transfer, _ io: inout Effects<Self>) {
-      guard let index = open.firstIndex(where: { $0.transfer == transfer }),
-        !open[index].agreed.contains(branch)
+    private mutating func recordYesVote(from branch: NodeID, on transfer: Transfer, _ io: inout Effects<Self>)
+    {
+      guard let index = activeTransfers.firstIndex(where: { $0.transfer == transfer }),
+        !activeTransfers[index].yesVoters.contains(branch)
       else { return }
-      open[index].agreed.append(branch)
-      if open[index].agreed.count < branches.count {
+      activeTransfers[index].yesVoters.append(branch)
+      if activeTransfers[index].yesVoters.count < branches.count {
         if state(of: transfer) == nil { applyNext(transfer, &io) }
       } else if transfer.mode == .replicated {
         proposeCommit(transfer, &io)
       } else {
-        decide(.committed, transfer, &io)
+        decide(.committed, on: transfer, &io)
       }
     }
 
     /// Naive mode: asks the next branch to apply its part, starting with the one that pays.
     private mutating func applyNext(_ transfer: Transfer, _ io: inout Effects<Self>) {
-      guard let finishedBranches = open.first(where: { $0.transfer == transfer })?.agreed else { return }
+      guard let finishedBranches = activeTransfers.first(where: { $0.transfer == transfer })?.yesVoters else {
+        return
+      }
       let order = transfer.amount > 0 ? branches : branches.reversed()
       if let next = order.first(where: { !finishedBranches.contains($0) }) {
         io.send(.apply(transfer), to: next)
@@ -218,47 +225,52 @@ extension TwoPhaseCommit {
 
     /// Stops waiting for votes and treats the missing ones as no. That's safe because a commit would have
     /// been logged before anyone was told about it.
-    private mutating func giveUpVote(on transfer: Transfer, _ io: inout Effects<Self>) {
+    private mutating func abandonVoting(on transfer: Transfer, _ io: inout Effects<Self>) {
       // If this node has proposed a commit, a majority may yet accept it, so only a new ballot can decide.
-      if hasAccepted(transfer) { claim(transfer, &io) } else { decide(.aborted, transfer, &io) }
+      if hasAccepted(transfer) {
+        startBallot(for: transfer, &io)
+      } else {
+        decide(.aborted, on: transfer, &io)
+      }
     }
 
     /// Logs and announces the coordinator's decision, and responds to the client. A decision that's already
     /// in the log is never changed.
-    private mutating func decide(_ decision: State, _ transfer: Transfer, _ io: inout Effects<Self>) {
+    private mutating func decide(_ decision: State, on transfer: Transfer, _ io: inout Effects<Self>) {
       if state(of: transfer) == .undoing { return }
       io.cancel(.timeout(transfer))
       if state(of: transfer) == .voting {
-        write(decision, transfer)
+        log(decision, for: transfer)
         io.note("logs \(transfer) as \(decision.rawValue)")
         if transfer.mode != .saga {
           io.broadcast(decision == .committed ? .commit(transfer) : .abort(transfer), to: branches)
         } else if decision == .aborted {
-          write(.undoing, transfer)
-          undoParts(of: transfer, &io)
+          log(.undoing, for: transfer)
+          requestCompensation(for: transfer, &io)
         }
       }
-      for finishedTransfer in open where finishedTransfer.transfer == transfer {
+      for finishedTransfer in activeTransfers where finishedTransfer.transfer == transfer {
         io.reply(.none, to: finishedTransfer.call, decision == .committed ? .ok : .refused)
       }
-      open.removeAll { $0.transfer == transfer }
+      activeTransfers.removeAll { $0.transfer == transfer }
     }
 
     /// Saga mode: asks the branches to compensate, including any that may not have applied their part yet.
-    private mutating func undoParts(of transfer: Transfer, _ io: inout Effects<Self>) {
-      let finishedBranches = undone[transfer, default: []]
+    private mutating func requestCompensation(for transfer: Transfer, _ io: inout Effects<Self>) {
+      let finishedBranches = compensatedBranches[transfer, default: []]
       io.broadcast(.undo(transfer), to: branches.filter { !finishedBranches.contains($0) })
       io.setTimer(.timeout(transfer), after: settings.timeout)
     }
 
-    private mutating func count(
-      undoneBy branch: NodeID, _ transfer: Transfer, _ io: inout Effects<Self>
+    private mutating func recordCompensation(
+      by branch: NodeID, for transfer: Transfer, _ io: inout Effects<Self>
     ) {
-      guard state(of: transfer) == .undoing, !undone[transfer, default: []].contains(branch) else { return }
-      undone[transfer, default: []].append(branch)
-      guard undone[transfer]?.count == branches.count else { return }
-      undone[transfer] = nil
-      write(.aborted, transfer)
+      guard state(of: transfer) == .undoing, !compensatedBranches[transfer, default: []].contains(branch)
+      else { return }
+      compensatedBranches[transfer, default: []].append(branch)
+      guard compensatedBranches[transfer]?.count == branches.count else { return }
+      compensatedBranches[transfer] = nil
+      log(.aborted, for: transfer)
       io.cancel(.timeout(transfer))
     }
 
@@ -270,49 +282,53 @@ extension TwoPhaseCommit {
       if state(of: transfer) == nil {
         if let lock {
           io.note("votes no on \(transfer): the account is locked by \(lock)")
-          write(.aborted, transfer)
-        } else if (disk.balance ?? 0) + change(by: transfer) < 0 {
+          log(.aborted, for: transfer)
+        } else if (disk.balance ?? 0) + balanceChange(for: transfer) < 0 {
           io.note("votes no on \(transfer): insufficient funds")
-          write(.aborted, transfer)
+          log(.aborted, for: transfer)
         } else {
-          write(.prepared, transfer)
-          io.setTimer(.timeout(transfer), after: patience(for: transfer))
+          log(.prepared, for: transfer)
+          io.setTimer(.timeout(transfer), after: decisionTimeout(for: transfer))
         }
       }
       io.send(state(of: transfer) == .aborted ? .no(transfer) : .yes(transfer), to: coordinator)
     }
 
     /// Commits or aborts a prepared transfer, which unlocks the account.
-    private mutating func settle(_ decision: State, _ transfer: Transfer, _ io: inout Effects<Self>) {
+    private mutating func resolve(_ decision: State, on transfer: Transfer, _ io: inout Effects<Self>) {
       guard state(of: transfer) == .prepared else { return }
-      write(decision, transfer)
-      if decision == .committed { book(change(by: transfer), "commits \(transfer)", &io) }
+      log(decision, for: transfer)
+      if decision == .committed {
+        adjustBalance(by: balanceChange(for: transfer), reason: "commits \(transfer)", &io)
+      }
       io.cancel(.timeout(transfer))
-      answerWaiting(&io)
+      serveBlockedReads(&io)
     }
 
     /// Saga mode: reverses this branch's part. Compensation must not fail, so it may overdraw the account.
-    private mutating func undo(_ transfer: Transfer, _ io: inout Effects<Self>) {
-      if state(of: transfer) == .committed { book(-change(by: transfer), "compensates for \(transfer)", &io) }
-      write(.aborted, transfer)  // so that a late `apply` is refused
+    private mutating func compensate(for transfer: Transfer, _ io: inout Effects<Self>) {
+      if state(of: transfer) == .committed {
+        adjustBalance(by: -balanceChange(for: transfer), reason: "compensates for \(transfer)", &io)
+      }
+      log(.aborted, for: transfer)  // so that a late `apply` is refused
       io.send(.undone(transfer), to: coordinator)
     }
 
     /// Returns the amount by which the transfer changes this branch's balance.
-    private func change(by transfer: Transfer) -> Int {
+    private func balanceChange(for transfer: Transfer) -> Int {
       id == branches.first ? -transfer.amount : transfer.amount
     }
 
-    private mutating func book(_ amount: Int, _ reason: String, _ io: inout Effects<Self>) {
+    private mutating func adjustBalance(by amount: Int, reason: String, _ io: inout Effects<Self>) {
       guard let balance = disk.balance else { return }
       disk.balance = balance + amount
       io.note("\(reason): the balance goes from \(balance) to \(balance + amount)")
     }
 
-    private mutating func answerWaiting(_ io: inout Effects<Self>) {
+    private mutating func serveBlockedReads(_ io: inout Effects<Self>) {
       guard lock == nil, let balance = disk.balance else { return }
-      for call in waiting { io.reply(.int(balance), to: call) }
-      waiting = []
+      for call in blockedReads { io.reply(.int(balance), to: call) }
+      blockedReads = []
     }
   }
 }

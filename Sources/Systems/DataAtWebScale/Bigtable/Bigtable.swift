@@ -16,9 +16,9 @@ import Engine
 /// tokens follow §2.4 of the Chubby paper. Clients don't locate tablets themselves: a server that gets a
 /// request for a row it doesn't own asks the master for the owner and forwards the request.
 struct Bigtable: System {
-  var check = true
+  var checksLock = true
   var lease = Duration.seconds(2)
-  var replay = Duration.milliseconds(500)
+  var replayTime = Duration.milliseconds(500)
 
   static let tablets = ["a-d", "e-h", "i-l", "m-p", "q-t", "u-z"]
   static let servers = [NodeID(0), NodeID(1), NodeID(2)]
@@ -42,20 +42,20 @@ struct Bigtable: System {
       "Chang et al., Bigtable: A Distributed Storage System for Structured Data, OSDI 2006",
       "Burrows, The Chubby Lock Service for Loosely-Coupled Distributed Systems, OSDI 2006",
     ],
-    leftOut: "replication of GFS, Chubby and the master, and tablet splits",
+    omissions: "replication of GFS, Chubby and the master, and tablet splits",
     shape: .tiers, nodes: ["t1", "t2", "t3", "master", "chubby", "gfs"],
     clients: [Client(name: "west", near: "t1"), Client(name: "east", near: "t2")],
     examples: ["write ana 20", "read ana", "write tom 5"])
 
   /// Leases assume that all clocks run at about the same rate.
-  static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let survives = FaultKind.defaultKinds.filter { $0 != .clock }
 
   static let parameters: [Parameter<Bigtable>] = [
-    .flag("check", \.check, "whether a server checks that it still holds its lock before acting"),
+    .flag("check", \.checksLock, "whether a server checks that it still holds its lock before acting"),
     .time(
       "lease", \.lease, .milliseconds(500)...(.seconds(60)),
       "how long a server's lock lasts without renewal"),
-    .time("replay", \.replay, .milliseconds(1)...(.seconds(60)), "how long it takes to replay a log"),
+    .time("replay", \.replayTime, .milliseconds(1)...(.seconds(60)), "how long it takes to replay a log"),
   ]
 
   static let invariants = [
@@ -63,7 +63,7 @@ struct Bigtable: System {
       let logs = nodes.filter { $0.id == gfs }.flatMap(\.disk.logs)
       return logs.isEmpty
         || nodes.allSatisfy { node in
-          node.serving.allSatisfy { logs[$0.place].entries.starts(with: $0.entries) }
+          node.serving.allSatisfy { logs[$0.index].entries.starts(with: $0.memtable) }
         }
     }
   ]
@@ -72,7 +72,7 @@ struct Bigtable: System {
 
   static let eventualInvariants = [
     Invariant<Server>("each tablet has one server") { nodes in
-      nodes.flatMap { $0.serving.map(\.place) }.sorted() == Array(tablets.indices)
+      nodes.flatMap { $0.serving.map(\.index) }.sorted() == Array(tablets.indices)
     }
   ]
 
@@ -84,10 +84,10 @@ struct Bigtable: System {
     }
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
-    .numbers(replicas.logs.flatMap(\.entries).compactMap(\.call))
+    .numbers(replicas.logs.flatMap(\.entries).compactMap(\.callNumber))
   }
 }
 
@@ -104,7 +104,7 @@ extension [Replica<Bigtable.Server>] {
 extension Bigtable {
   static let metrics: [Metric<Bigtable>] = [
     Metric("late_writes", .int, "writes that arrived after another server had opened the log") { run in
-      .int(run.replicas.disk(of: gfs).refused)
+      .int(run.replicas.disk(of: gfs).rejectedWrites)
     }
   ]
 
@@ -125,22 +125,22 @@ extension Bigtable {
       let logs = replicas.logs
       return replicas.disk(of: master).owners.enumerated().map { tabletIndex, owner in
         let process = replicas[owner.server.index].process
-        let tablet = process?.serving.first { $0.place == tabletIndex && $0.token == owner.token }
+        let tablet = process?.serving.first { $0.index == tabletIndex && $0.token == owner.token }
         let state = if tablet != nil { "served" } else if process == nil { "offline" } else { "loading" }
         let staleOwner = servers.first { server in
           let tablets = replicas[server.index].process?.serving ?? []
-          return server != owner.server && tablets.contains { $0.place == tabletIndex }
+          return server != owner.server && tablets.contains { $0.index == tabletIndex }
         }
         return [
           .text(tablets[tabletIndex]), .node(owner.server), .text(state),
-          .text(text(logs[tabletIndex].entries)), .text(text(tablet?.entries ?? [])),
+          .text(describe(logs[tabletIndex].entries)), .text(describe(tablet?.memtable ?? [])),
           staleOwner.map(Value.node) ?? .none, .int(owner.token - 1),
         ]
       }
     }
   ]
 
-  private static func text(_ entries: [Entry]) -> String {
+  private static func describe(_ entries: [Entry]) -> String {
     entries.isEmpty ? "-" : entries.map(\.text).joined(separator: " ")
   }
 }

@@ -2,9 +2,9 @@ import Engine
 
 extension Bigtable {
   /// Identifies a tablet in a message, where it's displayed as a row range such as `m-p`.
-  struct Rows: Equatable, Sendable, CustomStringConvertible {
-    let place: Int
-    var description: String { tablets[place] }
+  struct RowRange: Equatable, Sendable, CustomStringConvertible {
+    let tabletIndex: Int
+    var description: String { tablets[tabletIndex] }
   }
 
   /// A tablet's commit log. It accepts only writes that carry the token it was last opened with.
@@ -23,17 +23,17 @@ extension Bigtable {
   struct Owner: Equatable, Sendable {
     var server: NodeID
     /// The number of the lock that the server held when it was assigned the tablet.
-    var lock = 1
+    var lockNumber = 1
     /// The fencing token of this assignment.
     var token = 1
   }
 
   /// A tablet's in-memory state: its memtable and the writes that haven't been logged yet.
   struct Tablet: Sendable {
-    let place: Int
+    let index: Int
     let token: Int
-    var entries: [Entry] = []
-    var waiting: [(entry: Entry, call: CallID)] = []
+    var memtable: [Entry] = []
+    var pendingWrites: [(entry: Entry, call: CallID)] = []
   }
 
   /// A tablet server, the master, Chubby or GFS, depending on its ID.
@@ -48,25 +48,25 @@ extension Bigtable {
       /// Each server's lock number (0 if it has none), timestamped with Chubby's clock.
       case locks([Int], at: Instant)
       /// Assigns a tablet to a server, provided that it still holds this lock.
-      case serve(Rows, token: Int, lock: Int)
-      case open(Rows, token: Int)
-      case opened(Rows, token: Int, [Entry])
-      case log(Entry, Rows, token: Int)
-      case logged(Rows, token: Int, call: Int)
+      case serve(RowRange, token: Int, lock: Int)
+      case open(RowRange, token: Int)
+      case opened(RowRange, token: Int, [Entry])
+      case log(Entry, RowRange, token: Int)
+      case logged(RowRange, token: Int, call: Int)
       /// Rejects a write because the log has been reopened with a newer token.
-      case closed(Rows, token: Int)
+      case closed(RowRange, token: Int)
       case find(KeyValueRequest, CallID)
       case found(NodeID, KeyValueRequest, CallID)
       case forward(KeyValueRequest, CallID)
     }
 
     /// The persistent state of the master, Chubby and GFS. Tablet servers don't use theirs.
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       var owners = tablets.indices.map { Owner(server: servers[$0 % servers.count]) }
       var locks = servers.map { _ in Lock() }
       var logs = tablets.map { _ in Log() }
       /// The number of writes that GFS rejected for having a stale token.
-      var refused = 0
+      var rejectedWrites = 0
 
       var fields: [Field] {
         let holders = locks.indices.filter { locks[$0].isHeld }.map { Value.node(servers[$0]) }
@@ -83,31 +83,31 @@ extension Bigtable {
     private(set) var disk: Disk
 
     // Tablet server state. A tablet moves from `opening` to `replaying` to `serving`.
-    private(set) var asked: [Tablet] = []
-    private(set) var reading: [Tablet] = []
+    private(set) var opening: [Tablet] = []
+    private(set) var replaying: [Tablet] = []
     private(set) var serving: [Tablet] = []
     /// The number of this server's lock, or 0 if it has none.
-    private var lock = 0
+    private var lockNumber = 0
     private var leaseEnd = Instant.zero
 
     // Chubby state, indexed by server.
     /// When the latest renewal arrived.
-    private var heard: [Instant] = []
+    private var lastRenewals: [Instant] = []
     /// The sender's timestamp on the latest renewal, used to drop delayed and duplicate ones.
-    private var stamps: [Instant?] = []
+    private var renewalTimestamps: [Instant?] = []
 
     // Master state: Chubby's latest report of the lock numbers, and its timestamp.
-    private var locks: [Int] = []
-    private var stamp = Instant.zero
+    private var reportedLocks: [Int] = []
+    private var lockReportTimestamp = Instant.zero
 
     init(id: NodeID, settings: Bigtable, disk: Disk, isFirst: Bool = false) {
       self.id = id
       self.settings = settings
       self.disk = disk
       guard isFirst, servers.contains(id) else { return }
-      lock = 1
+      lockNumber = 1
       leaseEnd = .zero + settings.lease
-      serving = tablets.indices.filter { disk.owners[$0].server == id }.map { Tablet(place: $0, token: 1) }
+      serving = tablets.indices.filter { disk.owners[$0].server == id }.map { Tablet(index: $0, token: 1) }
     }
 
     static let fields: [NodeField<Server>] = [
@@ -119,44 +119,44 @@ extension Bigtable {
       },
     ]
 
-    var badge: Badge { reading.isEmpty ? Badge() : Badge("LOAD", tone: .waiting) }
+    var badge: Badge { replaying.isEmpty ? Badge() : Badge("LOAD", tone: .waiting) }
     private var lockHolders: [NodeID] { servers.filter { disk.locks[$0.index].isHeld } }
-    private var servedTablets: [Value] { serving.map { .text(tablets[$0.place]) } }
+    private var servedTablets: [Value] { serving.map { .text(tablets[$0.index]) } }
 
     // MARK: Handlers
 
     mutating func start(_ io: inout Effects<Self>) {
       // Leases granted before a crash may still be running, so treat them all as just renewed.
-      heard = servers.map { _ in io.monotonic }
-      stamps = servers.map { _ in nil }
+      lastRenewals = servers.map { _ in io.monotonic }
+      renewalTimestamps = servers.map { _ in nil }
       wake(.heartbeat, &io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       checkLock(&io)
       if timer == .replay {
-        endReading(&io)
+        finishReplay(&io)
         return
       }
       io.setTimer(.heartbeat, after: id == master ? .seconds(1) : .milliseconds(250))
       switch id {
       case master:
-        assign(&io)
-        for tabletIndex in tablets.indices { tellServer(of: tabletIndex, &io) }
+        reassignTablets(&io)
+        for tabletIndex in tablets.indices { sendAssignment(of: tabletIndex, &io) }
       case Bigtable.chubby:
-        endLeases(&io)
-        tellMaster(&io)
+        expireLeases(&io)
+        reportLocks(&io)
       case gfs: break
       default:
-        io.send(.renew(lock: lock, at: io.monotonic), to: Bigtable.chubby)
-        for tablet in serving { writeNext(of: tablet, &io) }
+        io.send(.renew(lock: lockNumber, at: io.monotonic), to: Bigtable.chubby)
+        for tablet in serving { logNextWrite(of: tablet, &io) }
       }
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       checkLock(&io)
       if servers.contains(id) {
-        if !answer(request, call, &io) { io.send(.find(request, call), to: master) }
+        if !handleLocally(request, call, &io) { io.send(.find(request, call), to: master) }
       } else if call.attempt == 1 {
         io.reply(.list([.text("ask"), .node(servers[0])]), to: call, .refused)
       }
@@ -165,27 +165,27 @@ extension Bigtable {
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       checkLock(&io)
       switch message {
-      case .renew(let number, let time): renew(number, of: sender, time, &io)
-      case .renewed(let number, let time): take(lock: number, time, &io)
+      case .renew(let number, let time): renewLock(number, of: sender, time, &io)
+      case .renewed(let number, let time): acceptLease(lock: number, time, &io)
       case .locks(let numbers, let time):
-        guard time >= stamp else { return }
-        locks = numbers
-        stamp = time
-        assign(&io)
-      case .serve(let rows, let token, let number): begin(rows.place, token, number, &io)
+        guard time >= lockReportTimestamp else { return }
+        reportedLocks = numbers
+        lockReportTimestamp = time
+        reassignTablets(&io)
+      case .serve(let rows, let token, let number): openTablet(rows.tabletIndex, token, number, &io)
       case .open(let rows, let token):
-        guard token >= disk.logs[rows.place].token else { return }
-        disk.logs[rows.place].token = token
-        io.send(.opened(rows, token: token, disk.logs[rows.place].entries), to: sender)
-      case .opened(let rows, let token, let entries): read(rows.place, token, entries, &io)
-      case .log(let entry, let rows, let token): append(entry, rows.place, token, from: sender, &io)
-      case .logged(let rows, let token, let call): applyNext(of: rows.place, token, call, &io)
+        guard token >= disk.logs[rows.tabletIndex].token else { return }
+        disk.logs[rows.tabletIndex].token = token
+        io.send(.opened(rows, token: token, disk.logs[rows.tabletIndex].entries), to: sender)
+      case .opened(let rows, let token, let entries): startReplay(rows.tabletIndex, token, entries, &io)
+      case .log(let entry, let rows, let token): append(entry, rows.tabletIndex, token, from: sender, &io)
+      case .logged(let rows, let token, let call): applyNextWrite(of: rows.tabletIndex, token, call, &io)
       case .closed(let rows, let token):
-        serving.removeAll { $0.place == rows.place && $0.token == token }
+        serving.removeAll { $0.index == rows.tabletIndex && $0.token == token }
       case .find(let request, let call):
         io.send(.found(disk.owners[tablet(of: request.key ?? "")].server, request, call), to: sender)
       case .found(let server, let request, let call): io.send(.forward(request, call), to: server)
-      case .forward(let request, let call): _ = answer(request, call, &io)
+      case .forward(let request, let call): _ = handleLocally(request, call, &io)
       }
     }
   }
@@ -196,92 +196,97 @@ extension Bigtable {
 extension Bigtable.Server {
   /// Drops all tablets once the lease has expired, because another server may own them by now.
   private mutating func checkLock(_ io: inout Effects<Self>) {
-    guard settings.check, io.monotonic >= leaseEnd, !(serving + asked + reading).isEmpty else { return }
+    guard settings.checksLock, io.monotonic >= leaseEnd, !(serving + opening + replaying).isEmpty else {
+      return
+    }
     io.note("stops serving its tablets: it has lost its lock")
     serving = []
-    asked = []
-    reading = []
-    lock = 0
+    opening = []
+    replaying = []
+    lockNumber = 0
   }
 
-  private mutating func take(lock number: Int, _ time: Instant, _ io: inout Effects<Self>) {
-    guard number >= lock else { return }
-    if number > lock, settings.check {
+  private mutating func acceptLease(lock number: Int, _ time: Instant, _ io: inout Effects<Self>) {
+    guard number >= lockNumber else { return }
+    if number > lockNumber, settings.checksLock {
       serving = []
-      asked = []
-      reading = []
+      opening = []
+      replaying = []
     }
-    lock = number
+    lockNumber = number
     leaseEnd = max(leaseEnd, time + settings.lease)
   }
 
   /// Handles the request if this server has the row's tablet, and returns whether it does.
-  private mutating func answer(
+  private mutating func handleLocally(
     _ request: KeyValueRequest, _ call: CallID, _ io: inout Effects<Self>
   ) -> Bool {
     let tabletIndex = Bigtable.tablet(of: request.key ?? "")
-    guard let index = serving.firstIndex(where: { $0.place == tabletIndex }) else { return false }
+    guard let index = serving.firstIndex(where: { $0.index == tabletIndex }) else { return false }
     let tablet = serving[index]
     switch request {
     case .read(let key):
-      io.reply(tablet.entries.last { $0.key == key }.map { .text($0.value) } ?? .none, to: call)
+      io.reply(tablet.memtable.last { $0.key == key }.map { .text($0.value) } ?? .none, to: call)
     case .write(let key, let value):
-      if tablet.entries.contains(where: { $0.call == call.number }) {
+      if tablet.memtable.contains(where: { $0.callNumber == call.number }) {
         io.reply(.none, to: call)
-      } else if !tablet.waiting.contains(where: { $0.call.number == call.number }) {
-        serving[index].waiting.append((Entry(key: key, value: value, call: call.number), call))
-        if tablet.waiting.isEmpty { writeNext(of: serving[index], &io) }
+      } else if !tablet.pendingWrites.contains(where: { $0.call.number == call.number }) {
+        serving[index].pendingWrites.append((Entry(key: key, value: value, callNumber: call.number), call))
+        if tablet.pendingWrites.isEmpty { logNextWrite(of: serving[index], &io) }
       }
     }
     return true
   }
 
   /// Sends the oldest pending write to GFS. Writes go one at a time, to keep the memtable in log order.
-  private func writeNext(of tablet: Bigtable.Tablet, _ io: inout Effects<Self>) {
-    guard let next = tablet.waiting.first else { return }
-    io.send(.log(next.entry, Bigtable.Rows(place: tablet.place), token: tablet.token), to: Bigtable.gfs)
+  private func logNextWrite(of tablet: Bigtable.Tablet, _ io: inout Effects<Self>) {
+    guard let next = tablet.pendingWrites.first else { return }
+    io.send(
+      .log(next.entry, Bigtable.RowRange(tabletIndex: tablet.index), token: tablet.token), to: Bigtable.gfs)
   }
 
   /// Applies a logged write to the memtable and acknowledges it to the client (§5.3).
-  private mutating func applyNext(of tabletIndex: Int, _ token: Int, _ call: Int, _ io: inout Effects<Self>) {
-    guard let index = serving.firstIndex(where: { $0.place == tabletIndex && $0.token == token }),
-      serving[index].waiting.first?.call.number == call
+  private mutating func applyNextWrite(
+    of tabletIndex: Int, _ token: Int, _ call: Int, _ io: inout Effects<Self>
+  ) {
+    guard let index = serving.firstIndex(where: { $0.index == tabletIndex && $0.token == token }),
+      serving[index].pendingWrites.first?.call.number == call
     else { return }
-    let next = serving[index].waiting.removeFirst()
-    serving[index].entries.append(next.entry)
+    let next = serving[index].pendingWrites.removeFirst()
+    serving[index].memtable.append(next.entry)
     io.reply(.none, to: next.call)
-    writeNext(of: serving[index], &io)
+    logNextWrite(of: serving[index], &io)
   }
 
-  private mutating func begin(
+  private mutating func openTablet(
     _ tabletIndex: Int, _ token: Int, _ assignedLock: Int, _ io: inout Effects<Self>
   ) {
-    let isAlreadyOpen = (serving + reading).contains { $0.place == tabletIndex && $0.token >= token }
-    guard assignedLock == lock, io.monotonic < leaseEnd, !isAlreadyOpen else { return }
-    asked.removeAll { $0.place == tabletIndex }
-    asked.append(Bigtable.Tablet(place: tabletIndex, token: token))
-    io.send(.open(Bigtable.Rows(place: tabletIndex), token: token), to: Bigtable.gfs)
+    let isAlreadyOpen = (serving + replaying).contains { $0.index == tabletIndex && $0.token >= token }
+    guard assignedLock == lockNumber, io.monotonic < leaseEnd, !isAlreadyOpen else { return }
+    opening.removeAll { $0.index == tabletIndex }
+    opening.append(Bigtable.Tablet(index: tabletIndex, token: token))
+    io.send(.open(Bigtable.RowRange(tabletIndex: tabletIndex), token: token), to: Bigtable.gfs)
   }
 
-  private mutating func read(
+  private mutating func startReplay(
     _ tabletIndex: Int, _ token: Int, _ entries: [Entry], _ io: inout Effects<Self>
   ) {
-    guard let index = asked.firstIndex(where: { $0.place == tabletIndex && $0.token == token }) else {
+    guard let index = opening.firstIndex(where: { $0.index == tabletIndex && $0.token == token }) else {
       return
     }
-    asked.remove(at: index)
-    reading.append(Bigtable.Tablet(place: tabletIndex, token: token, entries: entries))
-    if reading.count == 1 { io.setTimer(.replay, after: settings.replay) }
+    opening.remove(at: index)
+    replaying.append(Bigtable.Tablet(index: tabletIndex, token: token, memtable: entries))
+    if replaying.count == 1 { io.setTimer(.replay, after: settings.replayTime) }
   }
 
-  private mutating func endReading(_ io: inout Effects<Self>) {
-    if reading.isEmpty { return }
-    let tablet = reading.removeFirst()
-    let name = Bigtable.tablets[tablet.place]
-    io.note("starts serving \(name) after replaying its log (writes: \(tablet.entries.count))")
-    serving.removeAll { $0.place == tablet.place }
+  private mutating func finishReplay(_ io: inout Effects<Self>) {
+    if replaying.isEmpty { return }
+    let tablet = replaying.removeFirst()
+    let name = Bigtable.tablets[tablet.index]
+    io.note("starts serving \(name) after replaying its log (writes: \(tablet.memtable.count))")
+    serving.removeAll { $0.index == tablet.index }
     serving.append(tablet)
-    if !reading.isEmpty { io.setTimer(.replay, after: settings.replay) }
+    if !replaying.isEmpty { io.setTimer(.replay, after: settings.replayTime) }
   }
 }
 
@@ -291,42 +296,42 @@ extension Bigtable.Server {
   private mutating func append(
     _ entry: Entry, _ tabletIndex: Int, _ token: Int, from server: NodeID, _ io: inout Effects<Self>
   ) {
-    guard token == disk.logs[tabletIndex].token, let call = entry.call else {
-      disk.refused += 1
+    guard token == disk.logs[tabletIndex].token, let call = entry.callNumber else {
+      disk.rejectedWrites += 1
       io.note("rejects \(entry.text) from \(server): another server has opened the log")
-      io.send(.closed(Bigtable.Rows(place: tabletIndex), token: token), to: server)
+      io.send(.closed(Bigtable.RowRange(tabletIndex: tabletIndex), token: token), to: server)
       return
     }
     if !disk.logs[tabletIndex].entries.contains(entry) { disk.logs[tabletIndex].entries.append(entry) }
-    io.send(.logged(Bigtable.Rows(place: tabletIndex), token: token, call: call), to: server)
+    io.send(.logged(Bigtable.RowRange(tabletIndex: tabletIndex), token: token, call: call), to: server)
   }
 }
 
 // MARK: - Chubby
 
 extension Bigtable.Server {
-  private mutating func renew(
+  private mutating func renewLock(
     _ number: Int, of server: NodeID, _ time: Instant, _ io: inout Effects<Self>
   ) {
-    if let previous = stamps[server.index], time <= previous { return }
-    stamps[server.index] = time
-    endLeases(&io)
+    if let previous = renewalTimestamps[server.index], time <= previous { return }
+    renewalTimestamps[server.index] = time
+    expireLeases(&io)
     if number == 0 || !disk.locks[server.index].isHeld {
       disk.locks[server.index] = Bigtable.Lock(number: disk.locks[server.index].number + 1)
     }
-    heard[server.index] = io.monotonic
+    lastRenewals[server.index] = io.monotonic
     io.send(.renewed(lock: disk.locks[server.index].number, at: time), to: server)
   }
 
-  private mutating func endLeases(_ io: inout Effects<Self>) {
+  private mutating func expireLeases(_ io: inout Effects<Self>) {
     for server in Bigtable.servers where disk.locks[server.index].isHeld {
-      if io.monotonic - heard[server.index] < settings.lease { continue }
+      if io.monotonic - lastRenewals[server.index] < settings.lease { continue }
       io.note("expires \(server)'s lock: no renewal for \(settings.lease.text)")
       disk.locks[server.index].isHeld = false
     }
   }
 
-  private func tellMaster(_ io: inout Effects<Self>) {
+  private func reportLocks(_ io: inout Effects<Self>) {
     io.send(.locks(disk.locks.map { $0.isHeld ? $0.number : 0 }, at: io.monotonic), to: Bigtable.master)
   }
 }
@@ -335,23 +340,25 @@ extension Bigtable.Server {
 
 extension Bigtable.Server {
   /// Moves each tablet whose owner has lost its lock to the least loaded server that holds one.
-  private mutating func assign(_ io: inout Effects<Self>) {
-    if locks.isEmpty { return }
-    let holders = Bigtable.servers.filter { locks[$0.index] > 0 }
+  private mutating func reassignTablets(_ io: inout Effects<Self>) {
+    if reportedLocks.isEmpty { return }
+    let holders = Bigtable.servers.filter { reportedLocks[$0.index] > 0 }
     for tabletIndex in Bigtable.tablets.indices {
       let owner = disk.owners[tabletIndex]
-      if locks[owner.server.index] == owner.lock { continue }
+      if reportedLocks[owner.server.index] == owner.lockNumber { continue }
       let loads = Bigtable.servers.map { server in disk.owners.count { $0.server == server } }
       guard let newOwner = holders.min(by: { loads[$0.index] < loads[$1.index] }) else { return }
       io.note("reassigns \(Bigtable.tablets[tabletIndex]) to \(newOwner): \(owner.server) has lost its lock")
       disk.owners[tabletIndex] = Bigtable.Owner(
-        server: newOwner, lock: locks[newOwner.index], token: owner.token + 1)
-      tellServer(of: tabletIndex, &io)
+        server: newOwner, lockNumber: reportedLocks[newOwner.index], token: owner.token + 1)
+      sendAssignment(of: tabletIndex, &io)
     }
   }
 
-  private func tellServer(of tabletIndex: Int, _ io: inout Effects<Self>) {
+  private func sendAssignment(of tabletIndex: Int, _ io: inout Effects<Self>) {
     let owner = disk.owners[tabletIndex]
-    io.send(.serve(Bigtable.Rows(place: tabletIndex), token: owner.token, lock: owner.lock), to: owner.server)
+    io.send(
+      .serve(Bigtable.RowRange(tabletIndex: tabletIndex), token: owner.token, lock: owner.lockNumber),
+      to: owner.server)
   }
 }

@@ -9,16 +9,16 @@ extension Durability {
   /// The photo is lost when fewer than `min_fragments` copies remain. Repair times are exponentially
   /// distributed in the chain but fixed in the simulation, which makes no difference as long as a repair is
   /// much shorter than a disk's lifetime.
-  struct Odds: Sendable {
+  struct Estimate: Sendable {
     /// The probability that a photo is lost within a year.
-    private(set) var yearlyLoss = 1.0
+    private(set) var annualLossProbability = 1.0
 
     /// Annual durability in nines, rounded to one decimal. A 1 in 1,000 chance of loss is 99.9%, or 3 nines.
-    var nines: Double { max(0, (-10 * Numerics.ln(yearlyLoss) / Numerics.ln(10)).rounded() / 10) }
+    var nines: Double { max(0, (-10 * Numerics.ln(annualLossProbability) / Numerics.ln(10)).rounded() / 10) }
 
     /// The mean number of years until one of ten million photos is lost, to two significant digits.
     var yearsPerLoss: Int {
-      let years = 1e-7 / yearlyLoss
+      let years = 1e-7 / annualLossProbability
       var unit = 1.0
       while years / unit >= 100 { unit *= 10 }
       return years < 1e17 ? Int((years / unit).rounded() * unit) : Int(1e17)
@@ -27,15 +27,15 @@ extension Durability {
     init() {}
 
     /// Computes the estimate for `settings`, using at most `maxDataCenters` data centers.
-    init(of settings: Durability, buildings maxDataCenters: Int) {
-      let maxMissing = settings.copies - settings.needed
-      let dataCenters = min(settings.buildings, maxDataCenters)
+    init(of settings: Durability, dataCenters maxDataCenters: Int) {
+      let maxMissing = settings.copies - settings.minFragments
+      let dataCenters = min(settings.dataCenterCount, maxDataCenters)
       guard maxMissing >= 0, dataCenters > 0 else { return }
       let copyCounts = (0..<dataCenters).map { (settings.copies - $0 + dataCenters - 1) / dataCenters }
       let chain = Self.chain(settings, copyCounts: copyCounts, maxMissing: maxMissing)
-      let rate = 1 / chain.timeToEnd
+      let rate = 1 / chain.meanTimeToAbsorption
       // For tiny rates, subtracting from 1 would lose all precision, and the rate is a close approximation.
-      yearlyLoss = rate < 1e-6 ? rate : 1 - Numerics.exp(-rate)
+      annualLossProbability = rate < 1e-6 ? rate : 1 - Numerics.exp(-rate)
     }
 
     /// Builds the chain for one photo, with rates per year.
@@ -44,15 +44,15 @@ extension Durability {
     ///   - settings: The source of the failure, repair and fire rates.
     ///   - copyCounts: The number of copies in each data center.
     ///   - maxMissing: How many copies can be missing without losing the photo.
-    private static func chain(_ settings: Durability, copyCounts: [Int], maxMissing: Int) -> Chain {
+    private static func chain(_ settings: Durability, copyCounts: [Int], maxMissing: Int) -> MarkovChain {
       var states: [[Int]] = [[]]
       for copies in copyCounts { states = states.flatMap { state in (0...copies).map { state + [$0] } } }
       states.removeAll { $0.reduce(0, +) > maxMissing }
-      let failureRate = Double(settings.afr) / 100
+      let failureRate = Double(settings.annualFailureRate) / 100
       let microsecondsPerYear = 365.25 * 86_400e6
-      let repairRate = microsecondsPerYear / Double(settings.repair.inMicroseconds)
-      let fireRate = settings.fire == 0 ? 0 : 1 / Double(settings.fire)
-      var chain = Chain(states: states.count)
+      let repairRate = microsecondsPerYear / Double(settings.repairDuration.inMicroseconds)
+      let fireRate = settings.yearsBetweenFires == 0 ? 0 : 1 / Double(settings.yearsBetweenFires)
+      var chain = MarkovChain(states: states.count)
       for (source, state) in states.enumerated() {
         for (dataCenter, missing) in state.enumerated() {
           let copies = copyCounts[dataCenter]
@@ -73,29 +73,29 @@ extension Durability {
   }
 
   /// A continuous-time Markov chain that starts in state 0 and has a single absorbing state.
-  private struct Chain {
+  private struct MarkovChain {
     /// The transition rates, indexed by source state and then by target state.
     private var rates: [[Double]]
     /// The rate from each state to the absorbing state.
-    private var ends: [Double]
+    private var absorptionRates: [Double]
 
     init(states: Int) {
-      ends = Array(repeating: 0, count: states)
-      rates = Array(repeating: ends, count: states)
+      absorptionRates = Array(repeating: 0, count: states)
+      rates = Array(repeating: absorptionRates, count: states)
     }
 
     /// Adds a transition. A nil `target` is the absorbing state.
     mutating func add(_ rate: Double, from state: Int, to target: Int?) {
-      if let target { rates[state][target] += rate } else { ends[state] += rate }
+      if let target { rates[state][target] += rate } else { absorptionRates[state] += rate }
     }
 
     /// The mean time to absorption, computed by eliminating states from last to first. The algorithm never
     /// subtracts, so it stays accurate even when absorption is very unlikely (Grassmann, Taksar & Heyman,
     /// Operations Research 33(5), 1985).
-    var timeToEnd: Double {
+    var meanTimeToAbsorption: Double {
       var rates = rates
-      var exitRates = ends
-      var times = ends.map { _ in 1.0 }
+      var exitRates = absorptionRates
+      var times = absorptionRates.map { _ in 1.0 }
       for last in exitRates.indices.dropFirst().reversed() {
         let totalRate = rates[last][..<last].reduce(exitRates[last], +)
         for state in 0..<last where rates[state][last] > 0 {

@@ -22,16 +22,16 @@ import Engine
 /// chunk's records, so a server that missed some catches up.
 struct GFS: System {
   enum Placement: String, CaseIterable, Sendable { case any, racks }
-  enum Repair: String, CaseIterable, Sendable { case number, fewest }
+  enum RepairOrder: String, CaseIterable, Sendable { case number, fewest }
 
   var placement = Placement.racks
-  var repair = Repair.fewest
-  var checksum = true
-  var copying = Duration.milliseconds(500)
+  var repair = RepairOrder.fewest
+  var usesChecksums = true
+  var copyTime = Duration.milliseconds(500)
   var lease = Duration.seconds(2)
 
   static let chunks = 1...24
-  static let copies = 3
+  static let replicationFactor = 3
   static let servers = (0..<6).map(NodeID.init)
   static let master = NodeID(6)
   static let app = NodeID(7)
@@ -47,7 +47,7 @@ struct GFS: System {
 
   /// Returns a chunk's initial replicas, primary first. Replicas and primaries are spread evenly over the
   /// servers.
-  func firstServers(of chunk: Int) -> [NodeID] {
+  func initialReplicas(of chunk: Int) -> [NodeID] {
     let (group, position) = (chunk - 1).quotientAndRemainder(dividingBy: 8)
     let servers: [Int]
     switch placement {
@@ -59,7 +59,7 @@ struct GFS: System {
       let offsets = [[0, 1, 2], [0, 1, 3], [0, 2, 3], [0, 2, 4]][(chunk - 1) / 6]
       servers = offsets.map { ($0 + chunk) % 6 }
     }
-    return (0..<Self.copies).map { NodeID(servers[($0 + group) % Self.copies]) }
+    return (0..<Self.replicationFactor).map { NodeID(servers[($0 + group) % Self.replicationFactor]) }
   }
 
   init() {}
@@ -68,7 +68,7 @@ struct GFS: System {
     name: "gfs", version: 2, title: "Google File System",
     summary: "Six servers store 24 chunks, three replicas each. A master re-replicates any that are lost.",
     sources: ["Ghemawat, Gobioff & Leung, The Google File System, SOSP 2003"],
-    leftOut: "master replication, multi-chunk files, and clients that cache chunk locations",
+    omissions: "master replication, multi-chunk files, and clients that cache chunk locations",
     shape: .tiers, nodes: ["s1", "s2", "s3", "s4", "s5", "s6", "master", "app"],
     clients: [Client(name: "user", near: "app")], examples: ["read 7", "append 7 ana"])
 
@@ -77,9 +77,9 @@ struct GFS: System {
   static let parameters: [Parameter<GFS>] = [
     .choice("placement", \.placement, "where replicas go: any servers, or different racks when possible"),
     .choice("repair", \.repair, "which chunk is re-replicated first: by number, or fewest replicas"),
-    .flag("checksum", \.checksum, "whether a server uses checksums to detect flipped bits"),
+    .flag("checksum", \.usesChecksums, "whether a server uses checksums to detect flipped bits"),
     .time(
-      "copying", \.copying, .milliseconds(10)...(.seconds(60)), "how long it takes to copy a whole chunk"),
+      "copying", \.copyTime, .milliseconds(10)...(.seconds(60)), "how long it takes to copy a whole chunk"),
     .time(
       "lease", \.lease, .milliseconds(500)...(.seconds(60)),
       "how long a server can be silent before it's declared dead"),
@@ -89,7 +89,7 @@ struct GFS: System {
     Invariant<Server>("replicas with the same version have the same records, in the same order") { nodes in
       let disks = nodes.map(\.disk)
       return chunks.allSatisfy { chunk in
-        let replicas = disks.compactMap { $0[chunk] }.filter { !$0.records.isEmpty && !$0.isDamaged }
+        let replicas = disks.compactMap { $0[chunk] }.filter { !$0.records.isEmpty && !$0.isCorrupt }
         return replicas.allSatisfy { replica in
           replicas.allSatisfy {
             $0.version != replica.version || zip($0.records, replica.records).allSatisfy(==)
@@ -103,28 +103,28 @@ struct GFS: System {
 
   static let eventualInvariants = [
     Invariant<Server>("every chunk has three replicas, and no stale ones remain") { nodes in
-      nodes.flatMap(\.disk.places).allSatisfy { location in
+      nodes.flatMap(\.disk.locations).allSatisfy { location in
         let actualHolders = nodes.filter { $0.disk[location.chunk] != nil }.map(\.id)
-        return actualHolders.count == copies && Set(actualHolders) == Set(location.holders)
+        return actualHolders.count == replicationFactor && Set(actualHolders) == Set(location.holders)
       }
     }
   ]
 
   /// In the worst case, every chunk has to be re-replicated.
-  var recovery: Duration { Self.settling + copying * Self.chunks.count }
+  var recoveryTime: Duration { Self.defaultRecoveryTime + copyTime * Self.chunks.count }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, settings: self, disk: disk) }
     var disk = Server.Disk()
     if id == Self.master {
-      disk.places = Self.chunks.map { Place(chunk: $0, holders: firstServers(of: $0)) }
+      disk.locations = Self.chunks.map { ChunkLocation(chunk: $0, holders: initialReplicas(of: $0)) }
     } else if case .first = power {
-      for chunk in Self.chunks where firstServers(of: chunk).contains(id) { disk[chunk] = Copy() }
+      for chunk in Self.chunks where initialReplicas(of: chunk).contains(id) { disk[chunk] = ChunkReplica() }
     }
     return Server(id: id, settings: self, disk: disk)
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     // The first holder that still has the chunk will be the next primary, even if it's down right now.
@@ -180,7 +180,7 @@ struct GFS: System {
   }
 
   /// A read returns every value appended to the key, so the initial value is an empty list.
-  static func initial(of key: String) -> Value { .list([]) }
+  static func initialValue(of key: String) -> Value { .list([]) }
 }
 
 // MARK: - Metrics and tables
@@ -190,28 +190,28 @@ extension [Replica<GFS.Server>] {
     self[node.index].process?.disk ?? self[node.index].disk
   }
 
-  fileprivate var locations: [GFS.Place] { disk(of: GFS.master)?.places ?? [] }
+  fileprivate var locations: [GFS.ChunkLocation] { disk(of: GFS.master)?.locations ?? [] }
 }
 
 extension GFS {
   /// The condition of a chunk's replicas, as shown in tables and metrics.
-  fileprivate struct State {
+  fileprivate struct ChunkHealth {
     let chunk: Int
     /// One per server: ■ readable, × on a server that's down, ? corrupt, + being copied, · no replica.
-    let signs: [Character]
-    var copies: Int { signs.count { $0 == "■" } }
+    let symbols: [Character]
+    var readableCount: Int { symbols.count { $0 == "■" } }
 
-    var word: String {
-      switch copies {
-      case GFS.copies...: "healthy"
+    var status: String {
+      switch readableCount {
+      case GFS.replicationFactor...: "healthy"
       case 1...: "degraded"
-      default: signs.contains("×") ? "offline" : "lost"
+      default: symbols.contains("×") ? "offline" : "lost"
       }
     }
   }
 
   /// Returns the health of every chunk, in chunk order.
-  fileprivate static func states(in replicas: [Replica<Server>]) -> [State] {
+  fileprivate static func chunkHealth(in replicas: [Replica<Server>]) -> [ChunkHealth] {
     // Conditions read this after every event, so each disk is copied only once.
     let disks = servers.map { replicas.disk(of: $0) }
     let isDown = servers.map { replicas[$0.index].process == nil }
@@ -219,21 +219,21 @@ extension GFS {
       var symbols = Array(repeating: Character("·"), count: servers.count)
       for server in location.holders {
         guard let replica = disks[server.index]?[location.chunk] else { continue }
-        symbols[server.index] = if replica.isDamaged { "?" } else if isDown[server.index] { "×" } else { "■" }
+        symbols[server.index] = if replica.isCorrupt { "?" } else if isDown[server.index] { "×" } else { "■" }
       }
       if let joining = location.joining {
         symbols[joining.index] = disks[joining.index]?[location.chunk] == nil ? "+" : "■"
       }
-      return State(chunk: location.chunk, signs: symbols)
+      return ChunkHealth(chunk: location.chunk, symbols: symbols)
     }
   }
 
   static let metrics: [Metric<GFS>] = [
     Metric("degraded", .int, "chunks with fewer than three readable replicas") { run in
-      .int(states(in: run.replicas).count { $0.copies < copies })
+      .int(chunkHealth(in: run.replicas).count { $0.readableCount < replicationFactor })
     },
     Metric("lost", .int, "chunks that are no longer on any disk") { run in
-      .int(states(in: run.replicas).count { $0.word == "lost" })
+      .int(chunkHealth(in: run.replicas).count { $0.status == "lost" })
     },
   ]
 
@@ -248,7 +248,7 @@ extension GFS {
           "healthy: three replicas; offline: only on servers that are down; lost: not on any disk"),
       ]
     ) { run in
-      states(in: run.replicas).map { [.int($0.chunk), .int($0.copies), .text($0.word)] }
+      chunkHealth(in: run.replicas).map { [.int($0.chunk), .int($0.readableCount), .text($0.status)] }
     },
     Table(
       "disks", "which chunks are on which disk",
@@ -263,31 +263,32 @@ extension GFS {
       ]
     ) { run in
       let replicas = run.replicas
-      let states = states(in: replicas)
+      let states = chunkHealth(in: replicas)
       let rows = servers.map { server -> [Value] in
         let process = replicas[server.index].process
-        let incomingChunk = process?.arriving.first?.place.chunk
+        let incomingChunk = process?.transfers.first?.location.chunk
         let note = process == nil ? "down" : incomingChunk.map { "copying chunk \($0)" } ?? ""
         return [
-          .node(server), .text("\(rack(of: server))"), .text(row(states.map { $0.signs[server.index] })),
+          .node(server), .text("\(rack(of: server))"),
+          .text(grouped(states.map { $0.symbols[server.index] })),
           .text(note),
         ]
       }
-      let replicaCounts = row(states.map { Character("\($0.copies)") })
-      return rows + [[.text("all"), .text(""), .text(replicaCounts), .text(sum(states))]]
+      let replicaCounts = grouped(states.map { Character("\($0.readableCount)") })
+      return rows + [[.text("all"), .text(""), .text(replicaCounts), .text(healthSummary(states))]]
     },
   ]
 
   /// Joins the symbols in groups of eight, which makes a chunk's column easier to find.
-  private static func row(_ symbols: [Character]) -> String {
+  private static func grouped(_ symbols: [Character]) -> String {
     stride(from: 0, to: symbols.count, by: 8).map { String(symbols[$0..<min($0 + 8, symbols.count)]) }
       .joined(separator: " ")
   }
 
-  private static func sum(_ states: [State]) -> String {
-    let lost = states.count { $0.word == "lost" }
+  private static func healthSummary(_ states: [ChunkHealth]) -> String {
+    let lost = states.count { $0.status == "lost" }
     if lost > 0 { return "\(lost) lost" }
-    let degraded = states.count { $0.copies < copies }
+    let degraded = states.count { $0.readableCount < replicationFactor }
     return degraded > 0 ? "\(degraded) degraded" : "all have 3"
   }
 }

@@ -10,15 +10,15 @@ extension GFS {
   }
 
   /// One replica of a chunk on a server's disk.
-  struct Copy: Sendable {
+  struct ChunkReplica: Sendable {
     var version = 1
     var records: [Record] = []
     /// Whether a bit has flipped on disk. A server can only find out by verifying the checksum.
-    var isDamaged = false
+    var isCorrupt = false
   }
 
   /// The master's record of which servers store a chunk.
-  struct Place: Equatable, Sendable, Readable {
+  struct ChunkLocation: Equatable, Sendable, Inspectable {
     let chunk: Int
     /// Incremented when the master picks a new replica set, so that stale replicas can be detected.
     var version = 1
@@ -48,38 +48,38 @@ extension GFS {
       case heartbeat([Int], at: Instant)
       case lease(at: Instant)
       /// Tells a chunk's primary about its current replica set.
-      case lead(Place)
+      case lead(ChunkLocation)
       /// Tells a server to delete a stale replica.
       case discard(chunk: Int, version: Int)
       case find(chunk: Int, call: Int, append: Bool)
       /// The response to `find`, including the replicas that can serve reads.
-      case found(Place, readers: [NodeID], call: Int)
+      case found(ChunkLocation, readers: [NodeID], call: Int)
       case fetch(chunk: Int, version: Int, call: Int)
       /// The response to `fetch`: the chunk's records, or nil if the server has no valid replica.
       case data([Record]?, call: Int)
-      case add(Record, Place)
+      case add(Record, ChunkLocation)
       /// Forwards all of a chunk's records to the next server in the chain.
-      case store(Place, [Record], call: Int?)
+      case store(ChunkLocation, [Record], call: Int?)
       /// Confirms that every server in the chain has stored this operation's record.
       case stored(call: Int)
     }
 
     /// A chunkserver's replicas, or the master's metadata.
-    struct Disk: Sendable, Readable {
-      private var copies: [Copy?] = chunks.map { _ in nil }
+    struct Disk: Sendable, Inspectable {
+      private var replicas: [ChunkReplica?] = chunks.map { _ in nil }
       /// Empty except on the master.
-      var places: [Place] = []
+      var locations: [ChunkLocation] = []
 
-      subscript(chunk: Int) -> Copy? {
-        get { copies[chunk - 1] }
-        set { copies[chunk - 1] = newValue }
+      subscript(chunk: Int) -> ChunkReplica? {
+        get { replicas[chunk - 1] }
+        set { replicas[chunk - 1] = newValue }
       }
 
-      var versions: [Int] { copies.map { $0?.version ?? 0 } }
+      var versions: [Int] { replicas.map { $0?.version ?? 0 } }
 
       var fields: [Field] {
-        if !places.isEmpty {
-          let rows = places.filter { $0.version > 1 }.map { $0.fields.map(\.value) }
+        if !locations.isEmpty {
+          let rows = locations.filter { $0.version > 1 }.map { $0.fields.map(\.value) }
           return [Field(name: "changed", value: .table(rows))]
         }
         let storedChunks = chunks.filter { self[$0] != nil }
@@ -92,20 +92,20 @@ extension GFS {
     }
 
     /// A chunk that's being copied to this server.
-    struct Arrival: Sendable {
-      var place: Place
+    struct Transfer: Sendable {
+      var location: ChunkLocation
       var records: [Record]
       /// The appends waiting for the copy to finish. A nil entry stands for the re-replication itself.
       var calls: [Int?]
     }
 
     /// A client request that the app hasn't responded to yet.
-    private struct Job: Sendable {
+    private struct PendingRequest: Sendable {
       let request: Request
       let call: CallID
-      var tries = 0
+      var retryCount = 0
       /// Whether the next heartbeat retries the request. It's toggled on every heartbeat.
-      var isOld = false
+      var isDueForRetry = false
     }
 
     let id: NodeID
@@ -115,16 +115,16 @@ extension GFS {
     // Chunkserver state.
     private var leaseEnd = Instant.zero
     /// The chunks being copied here. Only the first is in progress.
-    private(set) var arriving: [Arrival] = []
+    private(set) var transfers: [Transfer] = []
 
     // Master state. The first three arrays are indexed by server and describe its latest heartbeat.
-    private var heard: [Instant] = []
-    private var stamps: [Instant] = []
-    private var reports: [[Int]] = []
-    private var alive = servers
+    private var lastHeard: [Instant] = []
+    private var heartbeatTimestamps: [Instant] = []
+    private var reportedVersions: [[Int]] = []
+    private var liveServers = servers
 
     // App state.
-    private var jobs: [Job] = []
+    private var pendingRequests: [PendingRequest] = []
 
     init(id: NodeID, settings: GFS, disk: Disk) {
       self.id = id
@@ -137,48 +137,48 @@ extension GFS {
         servers.contains(node.id) ? .int(node.disk.versions.count { $0 > 0 }) : .none
       },
       NodeField("gets", .int, "on a server: the chunk being copied to it") { node in
-        node.arriving.first.map { .int($0.place.chunk) } ?? .none
+        node.transfers.first.map { .int($0.location.chunk) } ?? .none
       },
       NodeField("dead", .list(.node), "on the master: the servers it considers dead") {
         $0.id == master ? .list($0.deadServers.map(Value.node)) : .none
       },
       NodeField("open", .int, "on the app: its pending requests") {
-        $0.id == app ? .int($0.jobs.count) : .none
+        $0.id == app ? .int($0.pendingRequests.count) : .none
       },
     ]
 
-    var badge: Badge { arriving.isEmpty ? Badge() : Badge("COPY", tone: .waiting) }
-    private var deadServers: [NodeID] { servers.filter { !alive.contains($0) } }
+    var badge: Badge { transfers.isEmpty ? Badge() : Badge("COPY", tone: .waiting) }
+    private var deadServers: [NodeID] { servers.filter { !liveServers.contains($0) } }
 
     // MARK: Handlers
 
     mutating func start(_ io: inout Effects<Self>) {
-      heard = servers.map { _ in io.monotonic }
-      stamps = servers.map { _ in .zero }
-      reports = servers.map { _ in [] }
+      lastHeard = servers.map { _ in io.monotonic }
+      heartbeatTimestamps = servers.map { _ in .zero }
+      reportedVersions = servers.map { _ in [] }
       wake(.heartbeat, &io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       if timer == .copy {
-        endCopy(&io)
+        finishTransfer(&io)
         return
       }
       io.setTimer(.heartbeat, after: id == master ? .seconds(1) : .milliseconds(250))
       switch id {
-      case master: review(&io)
-      case app: askAgain(&io)
-      default: report(&io)
+      case master: reconcile(&io)
+      case app: retryPendingRequests(&io)
+      default: sendHeartbeat(&io)
       }
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
-      case .flip(let chunk): flip(chunk, call, &io)
+      case .flip(let chunk): flipBit(chunk, call, &io)
       case .read, .append:
         if id == app {
-          jobs.append(Job(request: request, call: call))
-          ask(jobs[jobs.count - 1], &io)
+          pendingRequests.append(PendingRequest(request: request, call: call))
+          locateChunk(pendingRequests[pendingRequests.count - 1], &io)
         } else if call.attempt == 1 {
           // Refuse only the first attempt, because the app may already have executed an earlier one.
           io.reply(.list([.text("ask"), .node(app)]), to: call, .refused)
@@ -188,26 +188,26 @@ extension GFS {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .heartbeat(let versions, let time): hear(versions, at: time, from: sender, &io)
+      case .heartbeat(let versions, let time): handleHeartbeat(versions, at: time, from: sender, &io)
       case .lease(let time): leaseEnd = max(leaseEnd, time + settings.lease)
       case .lead(let location):
-        if let records = lead(location, &io) { pass(location, records, nil, &io) }
+        if let records = becomePrimary(location, &io) { forward(location, records, nil, &io) }
       case .discard(let chunk, let version):
         if disk[chunk]?.version == version { disk[chunk] = nil }
       case .find(let chunk, let call, let isAppend):
-        if isAppend { completeChain(of: chunk, &io) }
-        let location = disk.places[chunk - 1]
+        if isAppend { pruneChain(of: chunk, &io) }
+        let location = disk.locations[chunk - 1]
         io.send(.found(location, readers: readers(of: location), call: call), to: sender)
-      case .found(let location, let readers, let call): goOn(with: call, at: location, readers, &io)
+      case .found(let location, let readers, let call): dispatchRequest(for: call, at: location, readers, &io)
       case .fetch(let chunk, let version, let call):
-        let replica = check(chunk, &io)
+        let replica = verifiedReplica(chunk, &io)
         let isCurrent = (replica?.version ?? 0) >= version
         io.send(.data(isCurrent ? replica?.records : nil, call: call), to: sender)
-      case .data(let records, let call): read(records, for: call, &io)
+      case .data(let records, let call): handleData(records, for: call, &io)
       case .add(let record, let location): append(record, location, &io)
       case .store(let location, let records, let call): store(location, records, call, &io)
       case .stored(let call):
-        if id == app { end(call, .none, &io) } else { io.send(.stored(call: call), to: app) }
+        if id == app { complete(call, .none, &io) } else { io.send(.stored(call: call), to: app) }
       }
     }
   }
@@ -216,16 +216,16 @@ extension GFS {
 // MARK: - Chunkserver
 
 extension GFS.Server {
-  private func report(_ io: inout Effects<Self>) {
+  private func sendHeartbeat(_ io: inout Effects<Self>) {
     io.send(.heartbeat(disk.versions, at: io.monotonic), to: GFS.master)
   }
 
-  private mutating func flip(_ chunk: Int, _ call: CallID, _ io: inout Effects<Self>) {
+  private mutating func flipBit(_ chunk: Int, _ call: CallID, _ io: inout Effects<Self>) {
     guard var replica = disk[chunk] else {
       io.reply(.text("no replica here"), to: call, .refused)
       return
     }
-    replica.isDamaged = true
+    replica.isCorrupt = true
     if !replica.records.isEmpty {
       replica.records[0].value = bitFlipped(replica.records[0].value, &io.random)
     }
@@ -234,47 +234,54 @@ extension GFS.Server {
   }
 
   /// Returns this server's replica of a chunk. If its checksum is wrong, discards it and returns nil (§5.2).
-  private mutating func check(_ chunk: Int, _ io: inout Effects<Self>) -> GFS.Copy? {
-    guard settings.checksum, disk[chunk]?.isDamaged == true else { return disk[chunk] }
+  private mutating func verifiedReplica(_ chunk: Int, _ io: inout Effects<Self>) -> GFS.ChunkReplica? {
+    guard settings.usesChecksums, disk[chunk]?.isCorrupt == true else { return disk[chunk] }
     io.note("discards its replica of chunk \(chunk): checksum mismatch")
     disk[chunk] = nil
-    report(&io)
+    sendHeartbeat(&io)
     return nil
   }
 
   /// Adopts the chunk's new version as its primary and returns its records. Returns nil if this server has no
   /// valid replica, or if `location` is out of date.
-  private mutating func lead(_ location: GFS.Place, _ io: inout Effects<Self>) -> [GFS.Record]? {
-    guard let replica = check(location.chunk, &io), replica.version <= location.version else { return nil }
+  private mutating func becomePrimary(_ location: GFS.ChunkLocation, _ io: inout Effects<Self>) -> [GFS
+    .Record]?
+  {
+    guard let replica = verifiedReplica(location.chunk, &io), replica.version <= location.version else {
+      return nil
+    }
     disk[location.chunk]?.version = location.version
     return replica.records
   }
 
-  private mutating func append(_ record: GFS.Record, _ location: GFS.Place, _ io: inout Effects<Self>) {
+  private mutating func append(_ record: GFS.Record, _ location: GFS.ChunkLocation, _ io: inout Effects<Self>)
+  {
     // It's safe to drop the append, because the app will retry.
-    guard io.monotonic < leaseEnd, var records = lead(location, &io) else { return }
+    guard io.monotonic < leaseEnd, var records = becomePrimary(location, &io) else { return }
     if !records.contains(where: { $0.call == record.call }) { records.append(record) }
     disk[location.chunk]?.records = records
-    pass(location, records, record.call, &io)
+    forward(location, records, record.call, &io)
   }
 
   private mutating func store(
-    _ location: GFS.Place, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>
+    _ location: GFS.ChunkLocation, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>
   ) {
     guard let replica = disk[location.chunk] else {
-      beginCopy(location, records, call, &io)
+      startTransfer(location, records, call, &io)
       return
     }
     if replica.version > location.version { return }
     // Within a version, only the primary adds records, so the longer list is the newer one.
     if replica.version < location.version || replica.records.count < records.count {
-      disk[location.chunk] = GFS.Copy(version: location.version, records: records)
+      disk[location.chunk] = GFS.ChunkReplica(version: location.version, records: records)
     }
-    pass(location, records, call, &io)
+    forward(location, records, call, &io)
   }
 
   /// Forwards the records to the next server in the chain. The last server confirms the append instead.
-  private func pass(_ location: GFS.Place, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>) {
+  private func forward(
+    _ location: GFS.ChunkLocation, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>
+  ) {
     let chain = location.chain
     let next = (chain.firstIndex(of: id) ?? 0) + 1
     if next < chain.count {
@@ -285,28 +292,29 @@ extension GFS.Server {
   }
 
   /// Queues the transfer of a whole chunk, or updates the transfer that's already queued for it.
-  private mutating func beginCopy(
-    _ location: GFS.Place, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>
+  private mutating func startTransfer(
+    _ location: GFS.ChunkLocation, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>
   ) {
-    guard let index = arriving.firstIndex(where: { $0.place.chunk == location.chunk }) else {
-      arriving.append(Arrival(place: location, records: records, calls: [call]))
-      if arriving.count == 1 { io.setTimer(.copy, after: settings.copying) }
+    guard let index = transfers.firstIndex(where: { $0.location.chunk == location.chunk }) else {
+      transfers.append(Transfer(location: location, records: records, calls: [call]))
+      if transfers.count == 1 { io.setTimer(.copy, after: settings.copyTime) }
       return
     }
-    let existing = arriving[index]
-    if (location.version, records.count) >= (existing.place.version, existing.records.count) {
-      arriving[index].place = location
-      arriving[index].records = records
+    let existing = transfers[index]
+    if (location.version, records.count) >= (existing.location.version, existing.records.count) {
+      transfers[index].location = location
+      transfers[index].records = records
     }
-    if !existing.calls.contains(call) { arriving[index].calls.append(call) }
+    if !existing.calls.contains(call) { transfers[index].calls.append(call) }
   }
 
-  private mutating func endCopy(_ io: inout Effects<Self>) {
-    let transfer = arriving.removeFirst()
-    disk[transfer.place.chunk] = GFS.Copy(version: transfer.place.version, records: transfer.records)
-    for call in transfer.calls { pass(transfer.place, transfer.records, call, &io) }
-    report(&io)
-    if !arriving.isEmpty { io.setTimer(.copy, after: settings.copying) }
+  private mutating func finishTransfer(_ io: inout Effects<Self>) {
+    let transfer = transfers.removeFirst()
+    disk[transfer.location.chunk] = GFS.ChunkReplica(
+      version: transfer.location.version, records: transfer.records)
+    for call in transfer.calls { forward(transfer.location, transfer.records, call, &io) }
+    sendHeartbeat(&io)
+    if !transfers.isEmpty { io.setTimer(.copy, after: settings.copyTime) }
   }
 }
 
@@ -314,96 +322,97 @@ extension GFS.Server {
 
 extension GFS.Server {
   /// Returns the chunk's holders that are alive and haven't reported losing their replica.
-  private func readers(of location: GFS.Place) -> [NodeID] {
+  private func readers(of location: GFS.ChunkLocation) -> [NodeID] {
     location.holders.filter { server in
-      let report = reports[server.index]
-      return alive.contains(server) && (report.isEmpty || report[location.chunk - 1] > 0)
+      let report = reportedVersions[server.index]
+      return liveServers.contains(server) && (report.isEmpty || report[location.chunk - 1] > 0)
     }
   }
 
-  private mutating func change(
+  private mutating func reassign(
     _ chunk: Int, to holders: [NodeID], joining: NodeID?, _ io: inout Effects<Self>
   ) {
-    let version = disk.places[chunk - 1].version + 1  // §4.5
-    let location = GFS.Place(chunk: chunk, version: version, holders: holders, joining: joining)
-    disk.places[chunk - 1] = location
+    let version = disk.locations[chunk - 1].version + 1  // §4.5
+    let location = GFS.ChunkLocation(chunk: chunk, version: version, holders: holders, joining: joining)
+    disk.locations[chunk - 1] = location
     io.send(.lead(location), to: holders[0])
   }
 
   /// Removes dead servers from the chunk's chain, because they would block every append.
-  private mutating func completeChain(of chunk: Int, _ io: inout Effects<Self>) {
-    let location = disk.places[chunk - 1]
+  private mutating func pruneChain(of chunk: Int, _ io: inout Effects<Self>) {
+    let location = disk.locations[chunk - 1]
     let holders = readers(of: location)
-    let joining = location.joining.flatMap { alive.contains($0) ? $0 : nil }
+    let joining = location.joining.flatMap { liveServers.contains($0) ? $0 : nil }
     if holders.isEmpty || holders == location.holders && joining == location.joining { return }
-    change(chunk, to: holders, joining: joining, &io)
+    reassign(chunk, to: holders, joining: joining, &io)
   }
 
-  private mutating func hear(
+  private mutating func handleHeartbeat(
     _ versions: [Int], at time: Instant, from server: NodeID, _ io: inout Effects<Self>
   ) {
     // Don't let a delayed heartbeat overwrite a newer one.
-    guard time >= stamps[server.index] else { return }
-    heard[server.index] = io.monotonic
-    stamps[server.index] = time
-    reports[server.index] = versions
+    guard time >= heartbeatTimestamps[server.index] else { return }
+    lastHeard[server.index] = io.monotonic
+    heartbeatTimestamps[server.index] = time
+    reportedVersions[server.index] = versions
     io.send(.lease(at: time), to: server)
-    for location in disk.places {
+    for location in disk.locations {
       let version = versions[location.chunk - 1]
       if location.joining == server, version >= location.version {
-        disk.places[location.chunk - 1].holders.append(server)
-        disk.places[location.chunk - 1].joining = nil
+        disk.locations[location.chunk - 1].holders.append(server)
+        disk.locations[location.chunk - 1].joining = nil
       } else if version > 0, version < location.version, !location.chain.contains(server) {
         io.send(.discard(chunk: location.chunk, version: version), to: server)
       }
     }
-    repair(&io)
+    reReplicate(&io)
   }
 
   /// Resends the replica set of any chunk whose replicas are behind, then continues re-replication.
-  private mutating func review(_ io: inout Effects<Self>) {
-    for location in disk.places {
+  private mutating func reconcile(_ io: inout Effects<Self>) {
+    for location in disk.locations {
       // The message to the primary, or one further down the chain, may have been lost.
       let isBehind = location.chain.contains { server in
-        let version = reports[server.index].isEmpty ? 0 : reports[server.index][location.chunk - 1]
+        let version =
+          reportedVersions[server.index].isEmpty ? 0 : reportedVersions[server.index][location.chunk - 1]
         return server == location.joining || version > 0 && version < location.version
       }
       if isBehind { io.send(.lead(location), to: location.holders[0]) }
     }
-    repair(&io)
+    reReplicate(&io)
   }
 
   /// Detects dead servers and starts re-replicating one chunk, unless a copy is already in progress. Copying
   /// one chunk at a time limits the impact on clients (§4.3).
-  private mutating func repair(_ io: inout Effects<Self>) {
-    let responsive = GFS.servers.filter { io.monotonic - heard[$0.index] < settings.lease }
-    for server in alive where !responsive.contains(server) {
+  private mutating func reReplicate(_ io: inout Effects<Self>) {
+    let responsive = GFS.servers.filter { io.monotonic - lastHeard[$0.index] < settings.lease }
+    for server in liveServers where !responsive.contains(server) {
       io.note("declares \(server) dead: no heartbeat for \(settings.lease.text)")
     }
-    alive = responsive
+    liveServers = responsive
     var underReplicated: [(chunk: Int, holders: [NodeID])] = []
-    for location in disk.places {
+    for location in disk.locations {
       let holders = readers(of: location)
-      if let joining = location.joining, alive.contains(joining), holders == location.holders { return }
-      if !holders.isEmpty, holders.count < min(GFS.copies, alive.count) {
+      if let joining = location.joining, liveServers.contains(joining), holders == location.holders { return }
+      if !holders.isEmpty, holders.count < min(GFS.replicationFactor, liveServers.count) {
         underReplicated.append((location.chunk, holders))
       }
     }
     let next =
       settings.repair == .number
       ? underReplicated.first : underReplicated.min { $0.holders.count < $1.holders.count }  // §4.3
-    guard let next, let target = target(besides: next.holders) else { return }
+    guard let next, let target = replicationTarget(excluding: next.holders) else { return }
     io.note("re-replicates chunk \(next.chunk) to \(target): it has \(next.holders.count) of 3 replicas")
-    change(next.chunk, to: next.holders, joining: target, &io)
+    reassign(next.chunk, to: next.holders, joining: target, &io)
   }
 
   /// Picks a server for a new replica: the one with the fewest chunks, preferably in another rack (§4.2).
-  private func target(besides holders: [NodeID]) -> NodeID? {
-    let candidates = alive.filter { !holders.contains($0) }
+  private func replicationTarget(excluding holders: [NodeID]) -> NodeID? {
+    let candidates = liveServers.filter { !holders.contains($0) }
     let racks = Set(holders.map(GFS.rack(of:)))
     let inOtherRacks = candidates.filter { !racks.contains(GFS.rack(of: $0)) }
     let shortlist = settings.placement == .any || inOtherRacks.isEmpty ? candidates : inOtherRacks
-    let loads = GFS.servers.map { server in disk.places.count { $0.chain.contains(server) } }
+    let loads = GFS.servers.map { server in disk.locations.count { $0.chain.contains(server) } }
     return shortlist.min { loads[$0.index] < loads[$1.index] }
   }
 }
@@ -411,48 +420,52 @@ extension GFS.Server {
 // MARK: - App
 
 extension GFS.Server {
-  private func ask(_ job: Job, _ io: inout Effects<Self>) {
+  private func locateChunk(_ job: PendingRequest, _ io: inout Effects<Self>) {
     let chunk = GFS.chunk(of: job.request.key ?? "")
     let isAppend = job.request.effect == .write
     io.send(.find(chunk: chunk, call: job.call.number, append: isAppend), to: GFS.master)
   }
 
   /// Retries each pending request on every second heartbeat.
-  private mutating func askAgain(_ io: inout Effects<Self>) {
-    for index in jobs.indices {
-      if jobs[index].isOld {
-        jobs[index].tries += 1
-        ask(jobs[index], &io)
+  private mutating func retryPendingRequests(_ io: inout Effects<Self>) {
+    for index in pendingRequests.indices {
+      if pendingRequests[index].isDueForRetry {
+        pendingRequests[index].retryCount += 1
+        locateChunk(pendingRequests[index], &io)
       }
-      jobs[index].isOld.toggle()
+      pendingRequests[index].isDueForRetry.toggle()
     }
   }
 
   /// Sends a pending request to a chunkserver, now that the master has said where its chunk is.
-  private func goOn(with call: Int, at location: GFS.Place, _ readers: [NodeID], _ io: inout Effects<Self>) {
-    guard !readers.isEmpty, let job = jobs.first(where: { $0.call.number == call }) else { return }
+  private func dispatchRequest(
+    for call: Int, at location: GFS.ChunkLocation, _ readers: [NodeID], _ io: inout Effects<Self>
+  ) {
+    guard !readers.isEmpty, let job = pendingRequests.first(where: { $0.call.number == call }) else { return }
     if case .append(let key, let value) = job.request {
       io.send(.add(GFS.Record(key: key, call: call, value: value), location), to: location.holders[0])
     } else {
-      let server = readers[job.tries % readers.count]
+      let server = readers[job.retryCount % readers.count]
       io.send(.fetch(chunk: location.chunk, version: location.version, call: call), to: server)
     }
   }
 
-  private mutating func read(_ records: [GFS.Record]?, for call: Int, _ io: inout Effects<Self>) {
-    guard let index = jobs.firstIndex(where: { $0.call.number == call }) else { return }
+  private mutating func handleData(_ records: [GFS.Record]?, for call: Int, _ io: inout Effects<Self>) {
+    guard let index = pendingRequests.firstIndex(where: { $0.call.number == call }) else { return }
     if let records {
-      let matches = records.filter { $0.key == jobs[index].request.key }
-      end(call, .list(matches.map { .text($0.value) }), &io)
+      let matches = records.filter { $0.key == pendingRequests[index].request.key }
+      complete(call, .list(matches.map { .text($0.value) }), &io)
       return
     }
     // Another replica may be intact. After trying all of them, wait for the next periodic retry.
-    jobs[index].tries += 1
-    if jobs[index].tries % GFS.copies != 0 { ask(jobs[index], &io) }
+    pendingRequests[index].retryCount += 1
+    if pendingRequests[index].retryCount % GFS.replicationFactor != 0 {
+      locateChunk(pendingRequests[index], &io)
+    }
   }
 
-  private mutating func end(_ call: Int, _ value: Value, _ io: inout Effects<Self>) {
-    for job in jobs where job.call.number == call { io.reply(value, to: job.call) }
-    jobs.removeAll { $0.call.number == call }
+  private mutating func complete(_ call: Int, _ value: Value, _ io: inout Effects<Self>) {
+    for job in pendingRequests where job.call.number == call { io.reply(value, to: job.call) }
+    pendingRequests.removeAll { $0.call.number == call }
   }
 }

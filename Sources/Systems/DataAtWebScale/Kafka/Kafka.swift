@@ -25,25 +25,25 @@ import Engine
 /// epochs) and KIP-966 (eligible leader replicas).
 struct Kafka: System {
   enum Acks: String, CaseIterable, Sendable { case zero, one, all }
-  enum Commit: String, CaseIterable, Sendable { case before, after, together }
+  enum CommitMode: String, CaseIterable, Sendable { case before, after, together }
 
   var acks = Acks.all
   var minInSync = 2
-  var unclean = false
+  var allowsUncleanElection = false
   var timeout = Duration.seconds(1)
-  var commit = Commit.together
-  var idempotency = false
-  var brokerEpochs = true
+  var commit = CommitMode.together
+  var usesIdempotencyKeys = false
+  var usesBrokerEpochs = true
 
-  static let partitions = 2
+  static let partitionCount = 2
   static let brokers = [NodeID(0), NodeID(1), NodeID(2)]
   static let controller = NodeID(3)
   static let consumers = [NodeID(4), NodeID(5)]
   static let bank = NodeID(6)
-  static let nodes = bank.index + 1
+  static let nodeCount = bank.index + 1
 
   /// Records with the same key go to the same partition.
-  static func partition(of key: String) -> Int { key.utf8.reduce(0) { $0 + Int($1) } % partitions }
+  static func partition(of key: String) -> Int { key.utf8.reduce(0) { $0 + Int($1) } % partitionCount }
 
   init() {}
 
@@ -55,10 +55,11 @@ struct Kafka: System {
       "Kreps, Narkhede & Rao, Kafka: a Distributed Messaging System for Log Processing, NetDB 2011",
       "Wang et al., Building a Replicated Logging System with Apache Kafka, VLDB 2015",
     ],
-    leftOut:
+    omissions:
       "controller replication, clients that find the leader themselves, and retention limits",
     shape: .tiers, nodes: ["n1", "n2", "n3", "controller", "consumer1", "consumer2", "bank"],
-    clients: [Client(name: "producer", near: "n1", tries: 3)], examples: ["send ana 20", "send ben 30"],
+    clients: [Client(name: "producer", near: "n1", maxAttempts: 3)],
+    examples: ["send ana 20", "send ben 30"],
     replicaCount: brokers.count)
 
   static let keepsOnlyLastWrite = false
@@ -71,30 +72,31 @@ struct Kafka: System {
       "min_insync", \.minInSync, 1...3,
       "the smallest ISR that accepts writes with acks all (min.insync.replicas)"),
     .flag(
-      "unclean", \.unclean,
+      "unclean", \.allowsUncleanElection,
       "whether an out-of-sync broker can become leader (unclean.leader.election.enable)"),
     .time(
       "timeout", \.timeout, .milliseconds(500)...(.seconds(60)),
       "the timeout for silent nodes and lagging followers (like replica.lag.time.max.ms)"),
     .choice("commit", \.commit, "when the offset is committed: before, after or atomically with the payment"),
-    .flag("idempotency", \.idempotency, "whether the bank uses idempotency keys to reject duplicates"),
-    .flag("broker_epochs", \.brokerEpochs, "whether a broker that restarts leaves the ISR (KIP-903)"),
+    .flag(
+      "idempotency", \.usesIdempotencyKeys, "whether the bank uses idempotency keys to reject duplicates"),
+    .flag("broker_epochs", \.usesBrokerEpochs, "whether a broker that restarts leaves the ISR (KIP-903)"),
   ]
 
   static let invariants = [
     Invariant<Server>("brokers have the same records up to the high watermark") { servers in
       let logs = servers.filter { brokers.contains($0.id) }.map(\.disk.logs)
-      return (0..<partitions).allSatisfy { partition in
+      return (0..<partitionCount).allSatisfy { partition in
         // If two logs have a record from the same epoch at the same offset, they match up to that offset.
         let end = logs.map { $0[partition].watermark }.min() ?? 0
         return end == 0 || Set(logs.map { $0[partition].records[end - 1] }).count == 1
       }
     },
-    Invariant("no payment is posted twice") { servers in !servers.contains(where: \.hasDoubled) },
+    Invariant("no payment is posted twice") { servers in !servers.contains(where: \.hasPostedDuplicate) },
   ]
 
   static let historyGuarantees = [HistoryGuarantee.lostAcked]
-  static let survives = FaultKind.allCases.filter { FaultKind.usual.contains($0) || $0 == .reimage }
+  static let survives = FaultKind.allCases.filter { FaultKind.defaultKinds.contains($0) || $0 == .reimage }
 
   static let eventualInvariants = [
     Invariant<Server>("each partition has a leader, and all replicas are in sync") { servers in
@@ -104,7 +106,9 @@ struct Kafka: System {
     },
     Invariant("every payment below the high watermark is posted") { servers in
       let committedCounts = servers.map { $0.disk.logs.map(\.watermark).reduce(0, +) }
-      return servers.filter { $0.id == bank }.allSatisfy { $0.disk.lines.count >= committedCounts.max() ?? 0 }
+      return servers.filter { $0.id == bank }.allSatisfy {
+        $0.disk.ledger.count >= committedCounts.max() ?? 0
+      }
     },
   ]
 
@@ -112,10 +116,10 @@ struct Kafka: System {
     Server(id: id, settings: self, power)
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
-    .numbers((0..<Self.partitions).flatMap { replicas.records(of: $0) }.map(\.call))
+    .numbers((0..<Self.partitionCount).flatMap { replicas.records(of: $0) }.map(\.call))
   }
 
   /// A producer's operation.
@@ -142,7 +146,7 @@ struct Kafka: System {
 extension [Replica<Kafka.Server>] {
   fileprivate subscript(node: NodeID) -> Kafka.Server.Disk { self[node.index].disk ?? Kafka.Server.Disk() }
 
-  fileprivate func state(of partition: Int) -> Kafka.Leadership {
+  fileprivate func state(of partition: Int) -> Kafka.PartitionState {
     self[Kafka.controller].cluster.partitions[partition]
   }
 
@@ -173,8 +177,8 @@ extension Kafka {
       ]
     ) { run in
       let replicas = run.replicas
-      let ledger = replicas[bank].lines
-      return (0..<partitions).flatMap { partition in
+      let ledger = replicas[bank].ledger
+      return (0..<partitionCount).flatMap { partition in
         replicas.records(of: partition).enumerated().map { offset, record in
           let postings = ledger.indices.filter { ledger[$0].record.call == record.call }
           let isSkipped = postings.isEmpty && offset < ledger.nextOffset(in: partition)
@@ -197,13 +201,13 @@ extension Kafka {
       ]
     ) { run in
       let replicas = run.replicas
-      return (0..<partitions).flatMap { partition -> [[Value]] in
+      return (0..<partitionCount).flatMap { partition -> [[Value]] in
         let state = replicas.state(of: partition)
         let end = replicas.records(of: partition).count
         let watermark = brokers.map { replicas[$0].logs[partition].watermark }.max() ?? 0
         let consumerOffset =
           run.system.commit == .together
-          ? replicas[bank].lines.nextOffset(in: partition) : replicas[controller].cluster.offsets[partition]
+          ? replicas[bank].ledger.nextOffset(in: partition) : replicas[controller].cluster.offsets[partition]
         var markers = [(label: "HW", offset: watermark), (label: "offset", offset: consumerOffset)]
         for broker in brokers where broker != state.leader {
           let count = replicas[broker].logs[partition].records.count

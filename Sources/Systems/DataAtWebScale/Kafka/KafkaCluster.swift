@@ -3,7 +3,7 @@ import Engine
 /// The controller's metadata, and its rules for maintaining the ISR and electing leaders.
 extension Kafka {
   /// A partition's leader, leader epoch and ISR. `version` goes up with every change.
-  struct Leadership: Equatable, Sendable {
+  struct PartitionState: Equatable, Sendable {
     var leader: NodeID?
     private(set) var inSync: [NodeID]
     /// Replicas that left the ISR as it fell below its minimum size. The high watermark hasn't moved since,
@@ -33,7 +33,8 @@ extension Kafka {
       setInSync(inSync.filter(liveNodes.contains), minimum: settings.minInSync)
       if let leader, inSync.contains(leader) { return false }
       let cleanCandidate = inSync.first ?? eligible.first(where: liveNodes.contains)
-      leader = cleanCandidate ?? (settings.unclean ? brokers.first(where: liveNodes.contains) : nil)
+      leader =
+        cleanCandidate ?? (settings.allowsUncleanElection ? brokers.first(where: liveNodes.contains) : nil)
       guard let leader else { return false }
       epoch += 1
       if inSync.isEmpty { setInSync([leader], minimum: settings.minInSync) }
@@ -51,15 +52,15 @@ extension Kafka {
   }
 
   /// The cluster metadata that the controller broadcasts, including the consumer group's committed offsets.
-  struct Cluster: Sendable {
+  struct ClusterMetadata: Sendable {
     /// The metadata's version, which goes up with every broadcast.
     var change = 1
     /// The consumer group's generation, which goes up with every rebalance.
     var generation = 1
-    var partitions = (0..<Kafka.partitions).map { Leadership(leader: brokers[$0], inSync: brokers) }
+    var partitions = (0..<Kafka.partitionCount).map { PartitionState(leader: brokers[$0], inSync: brokers) }
     /// The live members of the consumer group.
     var readers = consumers
-    var offsets = Array(repeating: 0, count: Kafka.partitions)
+    var offsets = Array(repeating: 0, count: Kafka.partitionCount)
     var registrations = brokers.map { _ in Registration() }
 
     /// Returns the partitions assigned to `consumer`. They're distributed round-robin.

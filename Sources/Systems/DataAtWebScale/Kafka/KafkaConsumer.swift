@@ -17,12 +17,13 @@ extension Kafka {
     }
 
     /// Indexed by partition; nil for partitions that aren't assigned to this consumer.
-    private var cursors: [Cursor?] = Array(repeating: nil, count: partitions)
+    private var cursors: [Cursor?] = Array(repeating: nil, count: partitionCount)
 
     var assignedPartitions: [Int] { cursors.indices.filter { cursors[$0] != nil } }
 
     /// Adopts the assignment in `cluster`, starting each new partition at the group's committed offset.
-    mutating func rebalance(in cluster: Cluster, previousGeneration: Int, _ io: inout Effects<Server>) {
+    mutating func rebalance(in cluster: ClusterMetadata, previousGeneration: Int, _ io: inout Effects<Server>)
+    {
       let assignment = cluster.partitions(of: io.id)
       // Another consumer may have owned any of the partitions during a generation that this one missed.
       let hasMissedGeneration = cluster.generation > previousGeneration + 1
@@ -38,7 +39,7 @@ extension Kafka {
 
     /// Starts processing a fetched record, if it's the one that the consumer is waiting for.
     mutating func process(
-      _ record: Record, at offset: Int, of partition: Int, in cluster: Cluster, mode: Commit,
+      _ record: Record, at offset: Int, of partition: Int, in cluster: ClusterMetadata, mode: CommitMode,
       _ io: inout Effects<Server>
     ) {
       guard let cursor = cursors[partition], cursor.step == .fetch, cursor.offset == offset else { return }
@@ -48,7 +49,7 @@ extension Kafka {
 
     /// Moves on to the next step, now that the bank or the controller has confirmed `step`.
     mutating func complete(
-      _ step: Step, of partition: Int, nextOffset: Int, in cluster: Cluster, mode: Commit,
+      _ step: Step, of partition: Int, nextOffset: Int, in cluster: ClusterMetadata, mode: CommitMode,
       _ io: inout Effects<Server>
     ) {
       guard let cursor = cursors[partition], cursor.step == step else { return }
@@ -67,7 +68,7 @@ extension Kafka {
 
     /// Retries the current step if it has had no response since the previous heartbeat.
     mutating func retryIfStalled(
-      _ partition: Int, in cluster: Cluster, mode: Commit, _ io: inout Effects<Server>
+      _ partition: Int, in cluster: ClusterMetadata, mode: CommitMode, _ io: inout Effects<Server>
     ) {
       guard let cursor = cursors[partition] else { return }
       cursors[partition]?.isStalled = true
@@ -81,11 +82,11 @@ extension Kafka {
     }
 
     /// Sends the request for the partition's current step.
-    private func sendRequest(for partition: Int, in cluster: Cluster, _ io: inout Effects<Server>) {
+    private func sendRequest(for partition: Int, in cluster: ClusterMetadata, _ io: inout Effects<Server>) {
       guard let cursor = cursors[partition] else { return }
       switch (cursor.step, cursor.record) {
       case (.post, let record?):
-        io.send(.post(Line(record: record, partition: partition, index: cursor.offset)), to: bank)
+        io.send(.post(LedgerEntry(record: record, partition: partition, index: cursor.offset)), to: bank)
       case (.commit, _): io.send(.commit(partition: partition, offset: cursor.offset + 1), to: controller)
       default:
         guard let leader = cluster.partitions[partition].leader else { return }

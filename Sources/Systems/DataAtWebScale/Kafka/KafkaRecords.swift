@@ -20,14 +20,14 @@ extension Kafka {
   }
 
   /// A payment in the bank's ledger, with the partition and offset that it came from.
-  struct Line: Equatable, Sendable {
+  struct LedgerEntry: Equatable, Sendable {
     let record: Record
     let partition: Int
     let index: Int
   }
 }
 
-extension [Kafka.Line] {
+extension [Kafka.LedgerEntry] {
   /// Returns the offset after the last record posted from `partition`, or 0 if there is none.
   func nextOffset(in partition: Int) -> Int {
     guard let entry = last(where: { $0.partition == partition }) else { return 0 }

@@ -9,7 +9,7 @@ extension Kafka {
     enum Message: NamedKinds {
       /// Reports that a node is alive, and which metadata version it has.
       case heartbeat(change: Int)
-      case metadata(Cluster)
+      case metadata(ClusterMetadata)
       /// A leader's request to change the ISR. It's ignored unless `version` is still current.
       case alterISR(partition: Int, inSync: [NodeID], version: Int)
       case forward(Record, CallID)
@@ -18,7 +18,7 @@ extension Kafka {
       case records([Record], partition: Int, from: Int, watermark: Int, epoch: Int)
       /// Tells a follower that its log diverges from the leader's at offset `to`.
       case truncate(to: Int, partition: Int, from: Int, after: Int, epoch: Int)
-      case post(Line)
+      case post(LedgerEntry)
       case posted(partition: Int, offset: Int)
       case commit(partition: Int, offset: Int)
       case committed(partition: Int, offset: Int)
@@ -27,16 +27,16 @@ extension Kafka {
     }
 
     /// A node's persistent state. Each role uses only some of the properties.
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       /// The latest metadata that this node has seen.
-      var cluster = Cluster()
-      var logs = Array(repeating: Log(), count: partitions)
+      var cluster = ClusterMetadata()
+      var logs = Array(repeating: Log(), count: partitionCount)
       /// On a leader, each partition's proposed ISR. It's empty unless a proposal is outstanding.
-      var proposals: [[NodeID]] = Array(repeating: [], count: partitions)
+      var proposedISRs: [[NodeID]] = Array(repeating: [], count: partitionCount)
       /// On a leader, each partition's log length at the start of the current epoch.
-      var starts = Array(repeating: 0, count: partitions)
+      var epochStartOffsets = Array(repeating: 0, count: partitionCount)
       /// On the bank, the payments posted so far.
-      var lines: [Line] = []
+      var ledger: [LedgerEntry] = []
       /// Whether this disk replaced a lost one, and the controller hasn't been told yet.
       var isWiped = false
 
@@ -45,40 +45,40 @@ extension Kafka {
         let logs = logs.enumerated().map { index, log in
           Field(name: "log \(index)", value: .list(log.records.map { .text("\($0)") }))
         }
-        let payments = Field(name: "posted", value: .list(lines.map { .text("\($0.record)") }))
+        let payments = Field(name: "posted", value: .list(ledger.map { .text("\($0.record)") }))
         return [Field(name: "leaders", value: .list(leaders))] + logs + [payments]
       }
     }
 
     /// What a leader knows about a follower or consumer from its latest fetch.
-    struct Fetch: Sendable {
+    struct FetchState: Sendable {
       /// When the follower last had the leader's whole log.
-      var caughtUp: Instant
+      var lastCaughtUp: Instant
       /// The requested offset, or -1 if the node hasn't fetched yet.
-      var from = -1
+      var offset = -1
       var watermark = 0
       /// Whether the fetch is being held until there's something new to return.
-      var isOpen = false
+      var isWaiting = false
     }
 
     /// A write with `acks all` that's waiting for the high watermark to pass it.
-    struct Pending: Sendable {
+    struct PendingWrite: Sendable {
       let call: CallID
       let partition: Int
-      let index: Int
+      let offset: Int
     }
 
     let id: NodeID
     var settings: Kafka
     private(set) var disk: Disk
     /// On a leader, the latest fetches, indexed by partition and then by node.
-    private var fetches: [[Fetch]] = []
-    private var pending: [Pending] = []
+    private var fetches: [[FetchState]] = []
+    private var pendingWrites: [PendingWrite] = []
     private var consumer = Consumer()
     /// On the controller, when each node was last heard from.
-    private var heard: [Instant] = []
+    private var lastHeard: [Instant] = []
     /// On the bank, whether any payment has been posted twice.
-    private(set) var hasDoubled = false
+    private(set) var hasPostedDuplicate = false
     /// On a broker, a number that distinguishes this process from earlier ones. After a restart, it's nil
     /// until `start` runs.
     private var incarnation: Int?
@@ -93,44 +93,46 @@ extension Kafka {
       case .wiped: disk.isWiped = true
       }
       // A consumer starts without metadata, because the group may have committed newer offsets.
-      if consumers.contains(id) { self.disk.cluster = Cluster(change: 0, generation: 0, readers: []) }
+      if consumers.contains(id) { self.disk.cluster = ClusterMetadata(change: 0, generation: 0, readers: []) }
     }
 
-    private var cluster: Cluster { disk.cluster }
-    var leads: [Int] { disk.logs.indices.filter { cluster.partitions[$0].leader == id && !mustRegister } }
+    private var cluster: ClusterMetadata { disk.cluster }
+    var ledPartitions: [Int] {
+      disk.logs.indices.filter { cluster.partitions[$0].leader == id && !mustRegister }
+    }
 
     private var mustRegister: Bool {
-      settings.brokerEpochs && brokers.contains(id)
+      settings.usesBrokerEpochs && brokers.contains(id)
         && cluster.registrations[id.index].incarnation != incarnation
     }
 
     static let fields: [NodeField<Server>] = [
       NodeField("leads", .list(.int), "on a broker: the partitions it thinks it leads") {
-        .list($0.leads.map(Value.int))
+        .list($0.ledPartitions.map(Value.int))
       },
       NodeField("reads", .list(.int), "on a consumer: its assigned partitions") {
         .list($0.consumer.assignedPartitions.map(Value.int))
       },
       NodeField(
         "posted", .list(.text), "on the bank: the payments it has processed, oldest first"
-      ) { node in .list(node.disk.lines.map { .text($0.record.description) }) },
+      ) { node in .list(node.disk.ledger.map { .text($0.record.description) }) },
     ]
 
-    var badge: Badge { leads.isEmpty ? Badge() : Badge("LEAD", tone: .strong) }
+    var badge: Badge { ledPartitions.isEmpty ? Badge() : Badge("LEAD", tone: .strong) }
 
     // MARK: Handlers
 
     mutating func start(_ io: inout Effects<Self>) {
       if incarnation == nil { incarnation = 1 + Int(io.random.below(1_000_000_000)) }
-      heard = Array(repeating: io.monotonic, count: nodes)
-      fetches = heard.map { now in Array(repeating: Fetch(caughtUp: now), count: nodes) }
+      lastHeard = Array(repeating: io.monotonic, count: nodeCount)
+      fetches = lastHeard.map { now in Array(repeating: FetchState(lastCaughtUp: now), count: nodeCount) }
       wake(.heartbeat, &io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       io.setTimer(.heartbeat, after: .milliseconds(250))
       if id == controller {
-        elect(&io)
+        electLeaders(&io)
         return
       }
       if id == bank { return }
@@ -140,13 +142,13 @@ extension Kafka {
       }
       disk.isWiped = false
       io.send(.heartbeat(change: cluster.change), to: controller)
-      for partition in 0..<partitions {
+      for partition in 0..<partitionCount {
         if consumers.contains(id) {
           consumer.retryIfStalled(partition, in: cluster, mode: settings.commit, &io)
-        } else if leads.contains(partition) {
-          review(partition, &io)
+        } else if ledPartitions.contains(partition) {
+          updateISR(partition, &io)
         } else {
-          fetch(partition, &io)
+          fetchFromLeader(partition, &io)
         }
       }
     }
@@ -154,30 +156,31 @@ extension Kafka {
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .heartbeat(let change):
-        heard[sender.index] = io.monotonic
+        lastHeard[sender.index] = io.monotonic
         if change < cluster.change { io.send(.metadata(cluster), to: sender) }
       case .register(let incarnation, let isWiped): register(sender, incarnation, isWiped: isWiped, &io)
       case .metadata(let metadata):
-        if metadata.change > cluster.change { adopt(metadata, &io) }
+        if metadata.change > cluster.change { applyMetadata(metadata, &io) }
       case .alterISR(let partition, let inSync, let version):
         guard cluster.partitions[partition].version == version else { return }
         let liveReplicas = inSync.filter { $0 == sender || isAlive($0, io) }
         disk.cluster.partitions[partition].setInSync(liveReplicas, minimum: settings.minInSync)
         disk.cluster.partitions[partition].version += 1
-        tellAll(&io)
+        broadcastMetadata(&io)
       case .forward(let record, let call):
         // Never forward twice, or two brokers with stale metadata could bounce the record forever.
-        if leads.contains(Kafka.partition(of: record.key)) { take(record, call, &io) }
+        if ledPartitions.contains(Kafka.partition(of: record.key)) { produce(record, call, &io) }
       case .fetch(let partition, let from, let after, let watermark, let epoch, let brokerEpoch):
-        guard leads.contains(partition) else { return }
-        let fetch = Fetch(caughtUp: io.monotonic, from: from, watermark: watermark, isOpen: true)
+        guard ledPartitions.contains(partition) else { return }
+        let fetch = FetchState(
+          lastCaughtUp: io.monotonic, offset: from, watermark: watermark, isWaiting: true)
         if consumers.contains(sender) {
           fetches[partition][sender.index] = fetch
-          advance(partition, &io)
+          advanceWatermark(partition, &io)
         } else if epoch == cluster.partitions[partition].epoch,
           brokerEpoch == cluster.registrations[sender.index].epoch  // KIP-903
         {
-          follow(fetch, after: after, partition, by: sender, &io)
+          handleFollowerFetch(fetch, after: after, partition, by: sender, &io)
         }
       case .records(let records, let partition, let from, let watermark, let epoch):
         if consumers.contains(id) {
@@ -186,12 +189,13 @@ extension Kafka {
           append(records, partition, from, watermark, epoch, &io)
         }
       case .truncate(let to, let partition, let from, let after, let epoch):
-        guard disk.logs[partition].records.last?.epoch == after, fits(partition, from, epoch) else { return }
+        guard disk.logs[partition].records.last?.epoch == after, isResponseCurrent(partition, from, epoch)
+        else { return }
         io.note("truncates partition \(partition) to offset \(to) to match \(sender)'s log")
         disk.logs[partition].records.removeLast(from - to)
         disk.logs[partition].watermark = min(disk.logs[partition].watermark, to)
-        fetch(partition, &io)
-      case .post(let entry): book(entry, for: sender, &io)
+        fetchFromLeader(partition, &io)
+      case .post(let entry): post(entry, for: sender, &io)
       case .posted(let partition, let offset):
         consumer.complete(.post, of: partition, nextOffset: offset, in: cluster, mode: settings.commit, &io)
       case .commit(let partition, let offset):
@@ -207,7 +211,7 @@ extension Kafka {
       guard case .send(let key, let value) = request else { return }
       if brokers.contains(id) {
         if settings.acks == .zero { io.reply(.none, to: call) }
-        take(Record(key: key, value: value, call: call.number), call, &io)
+        produce(Record(key: key, value: value, call: call.number), call, &io)
       } else if call.attempt == 1 {
         // Refuse only the first attempt, because a broker may already have accepted an earlier one.
         io.reply(.text("ask a broker"), to: call, .refused)
@@ -217,10 +221,10 @@ extension Kafka {
     // MARK: Leader
 
     /// Appends a producer's record, unless it's a retry. Forwards it if another broker leads its partition.
-    private mutating func take(_ record: Record, _ call: CallID, _ io: inout Effects<Self>) {
+    private mutating func produce(_ record: Record, _ call: CallID, _ io: inout Effects<Self>) {
       let partition = Kafka.partition(of: record.key)
       let state = cluster.partitions[partition]
-      guard leads.contains(partition) else {
+      guard ledPartitions.contains(partition) else {
         if let leader = state.leader, leader != id { io.send(.forward(record, call), to: leader) }
         return
       }
@@ -235,17 +239,19 @@ extension Kafka {
         disk.logs[partition].records[offset].epoch = state.epoch
       }
       if settings.acks == .one { io.reply(.none, to: call) }
-      if settings.acks == .all { pending.append(Pending(call: call, partition: partition, index: offset)) }
-      advance(partition, &io)
+      if settings.acks == .all {
+        pendingWrites.append(PendingWrite(call: call, partition: partition, offset: offset))
+      }
+      advanceWatermark(partition, &io)
     }
 
     /// Records a follower's progress, or tells it to truncate if its log has diverged.
-    private mutating func follow(
-      _ fetch: Fetch, after previousEpoch: Int, _ partition: Int, by follower: NodeID,
+    private mutating func handleFollowerFetch(
+      _ fetch: FetchState, after previousEpoch: Int, _ partition: Int, by follower: NodeID,
       _ io: inout Effects<Self>
     ) {
       let records = disk.logs[partition].records
-      let offset = fetch.from
+      let offset = fetch.offset
       if offset > 0, offset > records.count || records[offset - 1].epoch != previousEpoch {
         // Find the end of the latest epoch that both logs may share (KIP-101).
         let epochEnd = records.lastIndex { $0.epoch <= previousEpoch }.map { $0 + 1 } ?? 0
@@ -259,62 +265,65 @@ extension Kafka {
       }
       let previousFetch = fetches[partition][follower.index]
       fetches[partition][follower.index] = fetch
-      if offset < records.count { fetches[partition][follower.index].caughtUp = previousFetch.caughtUp }
-      review(partition, &io)
-      advance(partition, &io)
+      if offset < records.count {
+        fetches[partition][follower.index].lastCaughtUp = previousFetch.lastCaughtUp
+      }
+      updateISR(partition, &io)
+      advanceWatermark(partition, &io)
     }
 
     /// Advances the high watermark to the offset that the whole ISR has reached, then completes any writes
     /// and fetches that were waiting for it.
-    private mutating func advance(_ partition: Int, _ io: inout Effects<Self>) {
+    private mutating func advanceWatermark(_ partition: Int, _ io: inout Effects<Self>) {
       let records = disk.logs[partition].records
       let state = cluster.partitions[partition]
       // Proposed members count too, because the controller may already consider them electable.
-      let logEnds = (state.inSync + disk.proposals[partition]).map {
-        $0 == id ? records.count : fetches[partition][$0.index].from
+      let logEnds = (state.inSync + disk.proposedISRs[partition]).map {
+        $0 == id ? records.count : fetches[partition][$0.index].offset
       }
       let hasMinInSync = state.inSync.count >= settings.minInSync
       // Nothing is committed while the ISR is too small, so the eligible replicas stay complete (KIP-966).
       let watermark = max(disk.logs[partition].watermark, hasMinInSync ? logEnds.min() ?? 0 : 0)
       disk.logs[partition].watermark = watermark
-      let isCommitted = { (write: Pending) in
-        hasMinInSync && write.partition == partition && write.index < watermark
+      let isCommitted = { (write: PendingWrite) in
+        hasMinInSync && write.partition == partition && write.offset < watermark
       }
-      for write in pending where isCommitted(write) { io.reply(.none, to: write.call) }
-      pending.removeAll(where: isCommitted)
-      for (nodeIndex, fetch) in fetches[partition].enumerated() where fetch.isOpen {
+      for write in pendingWrites where isCommitted(write) { io.reply(.none, to: write.call) }
+      pendingWrites.removeAll(where: isCommitted)
+      for (nodeIndex, fetch) in fetches[partition].enumerated() where fetch.isWaiting {
         let isFollower = nodeIndex < brokers.count
         let end = isFollower ? records.count : watermark
-        guard end > fetch.from || isFollower && watermark > fetch.watermark else { continue }
-        fetches[partition][nodeIndex].isOpen = false
+        guard end > fetch.offset || isFollower && watermark > fetch.watermark else { continue }
+        fetches[partition][nodeIndex].isWaiting = false
         io.send(
           .records(
-            Array(records[fetch.from..<end]), partition: partition, from: fetch.from, watermark: watermark,
+            Array(records[fetch.offset..<end]), partition: partition, from: fetch.offset,
+            watermark: watermark,
             epoch: state.epoch), to: NodeID(nodeIndex))
       }
     }
 
     /// Proposes a new ISR to the controller when a follower has fallen behind or caught up.
-    private mutating func review(_ partition: Int, _ io: inout Effects<Self>) {
+    private mutating func updateISR(_ partition: Int, _ io: inout Effects<Self>) {
       let state = cluster.partitions[partition]
-      let minOffset = max(disk.logs[partition].watermark, disk.starts[partition])
+      let minOffset = max(disk.logs[partition].watermark, disk.epochStartOffsets[partition])
       let desiredISR = brokers.filter { broker in
         let fetch = fetches[partition][broker.index]
-        let isKeepingUp = io.monotonic - fetch.caughtUp < settings.timeout
-        return broker == id || isKeepingUp && (state.inSync.contains(broker) || fetch.from >= minOffset)
+        let isKeepingUp = io.monotonic - fetch.lastCaughtUp < settings.timeout
+        return broker == id || isKeepingUp && (state.inSync.contains(broker) || fetch.offset >= minOffset)
       }
       // Keep a proposal until it's answered, because the controller may already have applied it (KIP-497).
-      if disk.proposals[partition].isEmpty, desiredISR != state.inSync {
-        disk.proposals[partition] = desiredISR
+      if disk.proposedISRs[partition].isEmpty, desiredISR != state.inSync {
+        disk.proposedISRs[partition] = desiredISR
       }
-      let inSync = disk.proposals[partition]
+      let inSync = disk.proposedISRs[partition]
       if inSync.isEmpty { return }
       io.send(.alterISR(partition: partition, inSync: inSync, version: state.version), to: controller)
     }
 
     // MARK: Follower
 
-    private func fetch(_ partition: Int, _ io: inout Effects<Self>) {
+    private func fetchFromLeader(_ partition: Int, _ io: inout Effects<Self>) {
       let log = disk.logs[partition]
       let state = cluster.partitions[partition]
       guard let leader = state.leader, leader != id, !mustRegister else { return }
@@ -326,7 +335,7 @@ extension Kafka {
     }
 
     /// Returns whether a leader's response matches this follower's current epoch and log end.
-    private func fits(_ partition: Int, _ offset: Int, _ epoch: Int) -> Bool {
+    private func isResponseCurrent(_ partition: Int, _ offset: Int, _ epoch: Int) -> Bool {
       let state = cluster.partitions[partition]
       return state.leader != id && state.epoch == epoch && disk.logs[partition].records.count == offset
     }
@@ -335,67 +344,67 @@ extension Kafka {
       _ records: [Record], _ partition: Int, _ offset: Int, _ watermark: Int, _ epoch: Int,
       _ io: inout Effects<Self>
     ) {
-      guard fits(partition, offset, epoch) else { return }
+      guard isResponseCurrent(partition, offset, epoch) else { return }
       disk.logs[partition].records += records
       let localWatermark = min(watermark, disk.logs[partition].records.count)
       disk.logs[partition].watermark = max(disk.logs[partition].watermark, localWatermark)
-      fetch(partition, &io)
+      fetchFromLeader(partition, &io)
     }
 
     /// Applies new metadata from the controller.
-    private mutating func adopt(_ metadata: Cluster, _ io: inout Effects<Self>) {
+    private mutating func applyMetadata(_ metadata: ClusterMetadata, _ io: inout Effects<Self>) {
       let previous = cluster
       disk.cluster = metadata
       if consumers.contains(id) {
         consumer.rebalance(in: cluster, previousGeneration: previous.generation, &io)
         return
       }
-      for partition in 0..<partitions
+      for partition in 0..<partitionCount
       where metadata.partitions[partition].version > previous.partitions[partition].version {
-        disk.proposals[partition] = []
-        guard leads.contains(partition) else {
-          pending.removeAll { $0.partition == partition }  // The producers will retry.
-          fetch(partition, &io)
+        disk.proposedISRs[partition] = []
+        guard ledPartitions.contains(partition) else {
+          pendingWrites.removeAll { $0.partition == partition }  // The producers will retry.
+          fetchFromLeader(partition, &io)
           continue
         }
         if metadata.partitions[partition].epoch > previous.partitions[partition].epoch {
-          disk.starts[partition] = disk.logs[partition].records.count
-          fetches[partition] = Array(repeating: Fetch(caughtUp: io.monotonic), count: nodes)
+          disk.epochStartOffsets[partition] = disk.logs[partition].records.count
+          fetches[partition] = Array(repeating: FetchState(lastCaughtUp: io.monotonic), count: nodeCount)
         }
         // A restarted broker may have lost records, so forget its earlier fetches.
         for broker in brokers.indices where metadata.registrations[broker] != previous.registrations[broker] {
-          fetches[partition][broker] = Fetch(caughtUp: io.monotonic)
+          fetches[partition][broker] = FetchState(lastCaughtUp: io.monotonic)
         }
-        advance(partition, &io)
+        advanceWatermark(partition, &io)
       }
     }
 
     // MARK: Controller
 
     private func isAlive(_ node: NodeID, _ io: Effects<Self>) -> Bool {
-      io.monotonic - heard[node.index] < settings.timeout
+      io.monotonic - lastHeard[node.index] < settings.timeout
     }
 
     private mutating func register(
       _ broker: NodeID, _ incarnation: Int, isWiped: Bool, _ io: inout Effects<Self>
     ) {
-      heard[broker.index] = io.monotonic
+      lastHeard[broker.index] = io.monotonic
       guard cluster.registrations[broker.index].incarnation != incarnation else {
         io.send(.metadata(cluster), to: broker)
         return
       }
       io.note("sees that \(broker) has restarted, so it must catch up before it counts as in sync")
       disk.cluster.register(broker, incarnation: incarnation, isWiped: isWiped, minInSync: settings.minInSync)
-      elect(&io, isChanged: true)
+      electLeaders(&io, isChanged: true)
     }
 
     /// Replaces unresponsive leaders and rebalances the partitions among the live consumers.
     ///
     /// - Parameter isChanged: Whether the metadata has already changed, and so must be broadcast regardless.
-    private mutating func elect(_ io: inout Effects<Self>, isChanged: Bool = false) {
+    private mutating func electLeaders(_ io: inout Effects<Self>, isChanged: Bool = false) {
       let liveNodes = (brokers + consumers).filter { isAlive($0, io) }
       var isChanged = isChanged
-      for partition in 0..<partitions {
+      for partition in 0..<partitionCount {
         var state = cluster.partitions[partition]
         let isUnclean = state.elect(among: liveNodes, settings)
         if let leader = state.leader, state.epoch > cluster.partitions[partition].epoch {
@@ -412,10 +421,10 @@ extension Kafka {
         isChanged = true
         disk.cluster.generation += 1
       }
-      if isChanged { tellAll(&io) }
+      if isChanged { broadcastMetadata(&io) }
     }
 
-    private mutating func tellAll(_ io: inout Effects<Self>) {
+    private mutating func broadcastMetadata(_ io: inout Effects<Self>) {
       disk.cluster.change += 1
       io.broadcast(.metadata(cluster), to: brokers + consumers)
     }
@@ -423,16 +432,16 @@ extension Kafka {
     // MARK: Bank
 
     /// Posts a payment, unless its offset or idempotency key shows that it shouldn't be.
-    private mutating func book(_ entry: Line, for sender: NodeID, _ io: inout Effects<Self>) {
+    private mutating func post(_ entry: LedgerEntry, for sender: NodeID, _ io: inout Effects<Self>) {
       let storesOffset = settings.commit == .together
-      let isDuplicate = disk.lines.contains { $0.record.call == entry.record.call }
-      let isNext = entry.index == disk.lines.nextOffset(in: entry.partition)
-      let shouldPost = storesOffset ? isNext : !(settings.idempotency && isDuplicate)
+      let isDuplicate = disk.ledger.contains { $0.record.call == entry.record.call }
+      let isNext = entry.index == disk.ledger.nextOffset(in: entry.partition)
+      let shouldPost = storesOffset ? isNext : !(settings.usesIdempotencyKeys && isDuplicate)
       if shouldPost {
-        disk.lines.append(entry)
-        hasDoubled = hasDoubled || isDuplicate
+        disk.ledger.append(entry)
+        hasPostedDuplicate = hasPostedDuplicate || isDuplicate
       }
-      let offset = storesOffset ? disk.lines.nextOffset(in: entry.partition) : entry.index + 1
+      let offset = storesOffset ? disk.ledger.nextOffset(in: entry.partition) : entry.index + 1
       io.send(.posted(partition: entry.partition, offset: offset), to: sender)
     }
   }

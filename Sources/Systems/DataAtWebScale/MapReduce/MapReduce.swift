@@ -15,14 +15,14 @@ import Engine
 ///
 /// The model follows §3.1, §3.3 and §3.6 of the MapReduce paper. The second bug is SPARK-23207.
 struct MapReduce: System {
-  enum Output: String, CaseIterable, Sendable { case rename, append }
-  enum Spread: String, CaseIterable, Sendable { case hash, clock }
+  enum OutputMode: String, CaseIterable, Sendable { case rename, append }
+  enum Partitioner: String, CaseIterable, Sendable { case hash, clock }
 
-  var backup = true
+  var usesBackupTasks = true
   var taskTime = Duration.seconds(2)
-  var patience = Duration.seconds(2)
-  var output = Output.rename
-  var spread = Spread.hash
+  var timeout = Duration.seconds(2)
+  var output = OutputMode.rename
+  var partitioner = Partitioner.hash
 
   init() {}
 
@@ -30,33 +30,35 @@ struct MapReduce: System {
     name: "mapreduce", version: 2, title: "MapReduce",
     summary: "A master splits the job of indexing this course across six workers.",
     sources: ["Dean and Ghemawat, MapReduce: Simplified Data Processing on Large Clusters, OSDI 2004"],
-    leftOut: "combiners, shuffling while map tasks are still running, and transferring the input",
+    omissions: "combiners, shuffling while map tasks are still running, and transferring the input",
     shape: .tiers, nodes: ["w1", "w2", "w3", "w4", "w5", "w6", "master", "index"])
 
   static let latency = Duration.milliseconds(1)
   /// The service time of one step. Tasks run as a series of steps, so that slowing a worker down by a factor
   /// of ten makes its tasks take ten times as long.
-  static let step = Duration.milliseconds(10)
-  var service: Duration { Self.step }
+  static let stepTime = Duration.milliseconds(10)
+  var timePerEvent: Duration { Self.stepTime }
 
   static let parameters: [Parameter<MapReduce>] = [
-    .flag("backup", \.backup, "whether idle workers run backup copies of straggling tasks"),
+    .flag("backup", \.usesBackupTasks, "whether idle workers run backup copies of straggling tasks"),
     .time("task_time", \.taskTime, .milliseconds(100)...(.seconds(10)), "how long a task takes"),
     .time(
-      "timeout", \.patience, .seconds(1)...(.seconds(20)),
+      "timeout", \.timeout, .seconds(1)...(.seconds(20)),
       "how long a worker can be silent before the master declares it dead"),
     .choice("output", \.output, "whether a task's output replaces earlier output or is added to it"),
-    .choice("partitioner", \.spread, "how words are partitioned among reduce tasks"),
+    .choice("partitioner", \.partitioner, "how words are partitioned among reduce tasks"),
   ]
 
   static let metrics: [Metric<MapReduce>] = [
     Metric("job_time", .time, "how long the job took; nil until it finishes") {
-      $0.index?.completed.map { .time($0 - .zero) } ?? .none
+      $0.index?.completionTime.map { .time($0 - .zero) } ?? .none
     },
-    Metric("counted", .int, "how many words the index has counted so far") { .int($0.index?.counted ?? 0) },
-    Metric("expected", .int, "how many words the pages contain") { _ in .int(Index.expected) },
+    Metric("counted", .int, "how many words the index has counted so far") {
+      .int($0.index?.totalCount ?? 0)
+    },
+    Metric("expected", .int, "how many words the pages contain") { _ in .int(Index.expectedTotal) },
     Metric("right", .bool, "whether the index is complete and every count is correct") {
-      .bool($0.index?.isRight ?? false)
+      .bool($0.index?.isCorrect ?? false)
     },
   ]
 
@@ -76,14 +78,14 @@ struct MapReduce: System {
       ]
     ) { run in
       var firstCompletions: [TaskID: Instant] = [:]
-      let attempts = run.executions
+      let attempts = run.taskAttempts
       for (_, attempt) in attempts where attempt.isFinished {
         firstCompletions[attempt.task] = min(firstCompletions[attempt.task] ?? attempt.end, attempt.end)
       }
       return attempts.map { worker, attempt in
-        let isRerun = if let end = firstCompletions[attempt.task] { end <= attempt.begin } else { false }
+        let isRerun = if let end = firstCompletions[attempt.task] { end <= attempt.start } else { false }
         return [
-          .node(worker), .text(attempt.task.description), .time(attempt.begin - .zero),
+          .node(worker), .text(attempt.task.description), .time(attempt.start - .zero),
           attempt.isOver ? .time(attempt.end - .zero) : .none, .text(attempt.state),
           .text(attempt.task.isMap ? "map" : "reduce"), .bool(isRerun),
         ]
@@ -99,59 +101,59 @@ struct MapReduce: System {
   ]
 
   static let invariants = [
-    Invariant<Computer>("the finished index has the correct counts") { machines in
-      machines.allSatisfy { $0.disk.index.completed == nil || $0.disk.index.isRight }
+    Invariant<Machine>("the finished index has the correct counts") { machines in
+      machines.allSatisfy { $0.disk.index.completionTime == nil || $0.disk.index.isCorrect }
     }
   ]
 
   static let eventualInvariants = [
-    Invariant<Computer>("the index is complete") { machines in
-      machines.contains { $0.disk.index.completed != nil }
+    Invariant<Machine>("the index is complete") { machines in
+      machines.contains { $0.disk.index.completionTime != nil }
     }
   ]
 
   /// In the worst case, every task has to run again, one at a time on each worker.
-  static let settling = Duration.seconds(40)
-  var recovery: Duration { .seconds(10) + patience + taskTime * 14 }
+  static let defaultRecoveryTime = Duration.seconds(40)
+  var recoveryTime: Duration { .seconds(10) + timeout + taskTime * 14 }
 
-  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Computer.Disk>) -> Computer {
-    var disk = Computer.Disk()
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Machine.Disk>) -> Machine {
+    var disk = Machine.Disk()
     if case .restart(let savedDisk) = power { disk = savedDisk }
-    return Computer(id: id, nodes: nodes, settings: self, disk: disk)
+    return Machine(id: id, nodes: nodes, settings: self, disk: disk)
   }
 
-  func adjust(_ node: inout Computer) { node.settings = self }
+  func reconfigure(_ node: inout Machine) { node.settings = self }
 }
 
 extension Simulation<MapReduce> {
   fileprivate var index: MapReduce.Index? {
-    process(lastAt: NodeID(setup.roster.nodes.count - 1))?.disk.index
+    latestProcess(at: NodeID(setup.roster.nodes.count - 1))?.disk.index
   }
 
   /// Every worker's task attempts, ordered by start time.
-  fileprivate var executions: [(worker: NodeID, MapReduce.Execution)] {
+  fileprivate var taskAttempts: [(worker: NodeID, MapReduce.Attempt)] {
     let attempts = setup.roster.nodes.indices.map(NodeID.init).flatMap { id in
-      let log = process(lastAt: id)?.log ?? []
+      let log = latestProcess(at: id)?.attempts ?? []
       return (condition(of: id) == .down ? log.map(\.afterCrash) : log).map { (id, $0) }
     }
-    return attempts.sorted { ($0.1.begin, $0.0) < ($1.1.begin, $1.0) }
+    return attempts.sorted { ($0.1.start, $0.0) < ($1.1.start, $1.0) }
   }
 }
 
 extension MapReduce {
   /// A worker, the master (the second-to-last node) or the file system that stores the index (the last node).
-  struct Computer: Node {
+  struct Machine: Node {
     typealias Request = Never
 
     enum Message: NamedKinds {
       case report(Report)
       /// Assigns a task to a worker. For a reduce task, it includes the locations of the map outputs.
-      case run(Order)
+      case run(Assignment)
       /// Requests one partition of the output of these map tasks.
       case fetch(part: Int, of: [TaskID])
-      case counts(part: Int, Counts)
+      case counts(part: Int, PartitionCounts)
       /// Commits a reduce task's output to the index.
-      case rename(part: Int, Counts)
+      case rename(part: Int, PartitionCounts)
       case renamed(part: Int)
     }
 
@@ -159,17 +161,17 @@ extension MapReduce {
 
     /// The persistent state of the master and the file system. A worker discards its map output when it
     /// restarts, because those tasks are reassigned anyway.
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       fileprivate(set) var index = Index()
       /// On the master, the completed reduce tasks.
-      fileprivate var finished: [TaskID] = []
+      fileprivate var completedReduceTasks: [TaskID] = []
       /// Whether this node has started before, which lets the master recognize a restart.
-      fileprivate var hasRun = false
+      fileprivate var hasStarted = false
 
       var fields: [Field] {
         [
-          Field(name: "words", value: .int(index.counted)),
-          Field(name: "finished", value: .list(finished.map { .text($0.description) })),
+          Field(name: "words", value: .int(index.totalCount)),
+          Field(name: "finished", value: .list(completedReduceTasks.map { .text($0.description) })),
         ]
       }
     }
@@ -183,21 +185,21 @@ extension MapReduce {
     private(set) var disk: Disk
     private var master: Master
     /// When the master may start assigning tasks.
-    private var opening = Instant.zero
+    private var schedulingStart = Instant.zero
 
     // Worker state.
     private var task: TaskID?
     private var stage = Stage.idle
-    private var steps = 0
+    private var completedSteps = 0
     /// The input that the current reduce task has fetched so far, by map task.
-    private var fetched: [TaskID: [WordCount]] = [:]
+    private var reduceInputs: [TaskID: [WordCount]] = [:]
     /// The output of each map task completed here, indexed by partition.
-    private var kept: [TaskID: [[WordCount]]] = [:]
-    private var finished: [TaskID] = []
-    private var time: Duration?
-    private var reported = Instant.zero
+    private var mapOutputs: [TaskID: [[WordCount]]] = [:]
+    private var completedTasks: [TaskID] = []
+    private var lastTaskDuration: Duration?
+    private var lastReportTime = Instant.zero
     /// Every task attempt, for the Gantt chart.
-    private(set) var log: [Execution] = []
+    private(set) var attempts: [Attempt] = []
 
     init(id: NodeID, nodes: [NodeID], settings: MapReduce, disk: Disk) {
       self.id = id
@@ -211,75 +213,79 @@ extension MapReduce {
     private var indexID: NodeID { nodes[nodes.count - 1] }
     private var isWorker: Bool { id.index < nodes.count - 2 }
 
-    static let fields: [NodeField<Computer>] = [
+    static let fields: [NodeField<Machine>] = [
       NodeField("task", .text, "on a worker: its current task") { node in
         node.task.map { .text($0.description) } ?? .none
       },
       NodeField("outputs", .int, "on a worker: how many map outputs are on its disk") {
-        $0.isWorker ? .int($0.kept.count) : .none
+        $0.isWorker ? .int($0.mapOutputs.count) : .none
       },
       NodeField("words", .int, "on the index: how many words it has counted") {
-        $0.id == $0.indexID ? .int($0.disk.index.counted) : .none
+        $0.id == $0.indexID ? .int($0.disk.index.totalCount) : .none
       },
     ]
 
     var badge: Badge {
       let isIndex = id == indexID
-      let text = isIndex && disk.index.completed != nil ? "DONE" : task?.description ?? ""
+      let text = isIndex && disk.index.completionTime != nil ? "DONE" : task?.description ?? ""
       return Badge(text, tone: isIndex ? .strong : .plain)
     }
 
-    mutating func keepMeasures(of previous: Computer) { log = previous.log.map(\.afterCrash) }
+    mutating func inheritStatistics(from previous: Machine) { attempts = previous.attempts.map(\.afterCrash) }
 
     mutating func start(_ io: inout Effects<Self>) {
       if isWorker {
-        report(&io)
+        sendReport(&io)
         return
       }
       // A restarted master collects reports first, so that it doesn't reassign completed tasks.
-      if disk.hasRun { opening = io.monotonic + .seconds(1) }
-      disk.hasRun = true
+      if disk.hasStarted { schedulingStart = io.monotonic + .seconds(1) }
+      disk.hasStarted = true
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .report(let report):
-        disk.finished += report.finished.filter { !$0.isMap && !disk.finished.contains($0) }
-        master.hear(report, from: sender, at: io.monotonic)
-        handOut(&io)
-      case .run(let assignment): take(assignment, &io)
+        disk.completedReduceTasks += report.completedTasks.filter {
+          !$0.isMap && !disk.completedReduceTasks.contains($0)
+        }
+        master.record(report, from: sender, at: io.monotonic)
+        assignTasks(&io)
+      case .run(let assignment): accept(assignment, &io)
       case .fetch(let part, let mapTasks):
-        let counts = mapTasks.compactMap { mapTask in kept[mapTask].map { (mapTask, $0[part]) } }
-        if !counts.isEmpty { io.send(.counts(part: part, Counts(counts)), to: sender) }
+        let counts = mapTasks.compactMap { mapTask in mapOutputs[mapTask].map { (mapTask, $0[part]) } }
+        if !counts.isEmpty { io.send(.counts(part: part, PartitionCounts(counts)), to: sender) }
       case .counts(let part, let counts):
         guard stage == .fetching, task == TaskID.reduces[part] else { return }
-        for (mapTask, output) in counts.lists { fetched[mapTask] = output }
-        workIfComplete(&io)
+        for (mapTask, output) in counts.byTask { reduceInputs[mapTask] = output }
+        startReducingIfReady(&io)
       case .rename(let part, let counts):
-        disk.index.put(counts.lists.flatMap(\.counts), as: part, settings.output, at: io.monotonic)
+        disk.index.commit(counts.byTask.flatMap(\.counts), as: part, settings.output, at: io.monotonic)
         io.send(.renamed(part: part), to: sender)
       case .renamed(let part):
-        if stage == .writing, task == TaskID.reduces[part] { finish(&io) }
+        if stage == .writing, task == TaskID.reduces[part] { finishTask(&io) }
       }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch stage {
-      case .idle, .fetching: report(&io)
-      case .working: work(&io)
-      case .writing: write(&io)
+      case .idle, .fetching: sendReport(&io)
+      case .working: performStep(&io)
+      case .writing: commitOutput(&io)
       }
     }
 
     // MARK: Master
 
-    private mutating func handOut(_ io: inout Effects<Self>) {
+    private mutating func assignTasks(_ io: inout Effects<Self>) {
       let now = io.monotonic
-      for worker in master.losses(at: now, after: settings.patience) {
-        io.note("declares \(worker) dead: no heartbeat for \(settings.patience)")
+      for worker in master.removeDeadWorkers(at: now, after: settings.timeout) {
+        io.note("declares \(worker) dead: no heartbeat for \(settings.timeout)")
       }
-      if now < opening { return }
-      for (worker, assignment) in master.orders(finished: disk.finished, backup: settings.backup, at: now) {
+      if now < schedulingStart { return }
+      for (worker, assignment) in master.assignTasks(
+        finished: disk.completedReduceTasks, backup: settings.usesBackupTasks, at: now)
+      {
         io.send(.run(assignment), to: worker)
       }
     }
@@ -287,93 +293,97 @@ extension MapReduce {
     // MARK: Worker
 
     /// Reports this worker's status to the master. Unless it's working, it schedules another report.
-    private mutating func report(_ io: inout Effects<Self>) {
-      let report = Report(task: task, isWaiting: stage == .fetching, finished: finished, time: time)
+    private mutating func sendReport(_ io: inout Effects<Self>) {
+      let report = Report(
+        task: task, isWaiting: stage == .fetching, completedTasks: completedTasks,
+        lastTaskDuration: lastTaskDuration)
       io.send(.report(report), to: masterID)
-      reported = io.monotonic
+      lastReportTime = io.monotonic
       if stage != .working { io.setTimer(.step, after: .milliseconds(500)) }
     }
 
-    private mutating func take(_ assignment: Order, _ io: inout Effects<Self>) {
+    private mutating func accept(_ assignment: Assignment, _ io: inout Effects<Self>) {
       // An assignment can be delayed or duplicated.
-      if finished.contains(assignment.task) { return }
+      if completedTasks.contains(assignment.task) { return }
       if stage == .idle || stage == .fetching && assignment.task != task {
-        begin(assignment, at: io.monotonic)
+        startTask(assignment, at: io.monotonic)
       }
       guard assignment.task == task else { return }
-      if assignment.task.isMap, steps == 0 {
+      if assignment.task.isMap, completedSteps == 0 {
         stage = .working
         io.setTimer(.step, after: .zero)
       } else if stage == .fetching {
-        fetch(assignment, &io)
+        fetchInputs(assignment, &io)
       }
     }
 
-    private mutating func begin(_ assignment: Order, at now: Instant) {
-      if stage == .fetching { log[log.count - 1].isLost = true }
+    private mutating func startTask(_ assignment: Assignment, at now: Instant) {
+      if stage == .fetching { attempts[attempts.count - 1].isLost = true }
       task = assignment.task
       stage = .fetching
-      steps = 0
-      fetched = [:]
-      log.append(Execution(task: assignment.task, isCopy: assignment.isCopy, begin: now, end: now))
+      completedSteps = 0
+      reduceInputs = [:]
+      attempts.append(Attempt(task: assignment.task, isBackup: assignment.isBackup, start: now, end: now))
     }
 
     /// Fetches the missing input of a reduce task, with one request per worker that has some of it.
-    private mutating func fetch(_ assignment: Order, _ io: inout Effects<Self>) {
-      let partition = assignment.task.part
+    private mutating func fetchInputs(_ assignment: Assignment, _ io: inout Effects<Self>) {
+      let partition = assignment.task.partition
       for node in nodes {
-        let mapTasks = TaskID.maps.filter { fetched[$0] == nil && assignment.places[$0.index] == node }
+        let mapTasks = TaskID.maps.filter {
+          reduceInputs[$0] == nil && assignment.mapOutputLocations[$0.index] == node
+        }
         if node == id {
-          for mapTask in mapTasks { fetched[mapTask] = kept[mapTask]?[partition] }
+          for mapTask in mapTasks { reduceInputs[mapTask] = mapOutputs[mapTask]?[partition] }
         } else if !mapTasks.isEmpty {
           io.send(.fetch(part: partition, of: mapTasks), to: node)
         }
       }
       io.setTimer(.step, after: .seconds(1))
-      workIfComplete(&io)
+      startReducingIfReady(&io)
     }
 
-    private mutating func workIfComplete(_ io: inout Effects<Self>) {
-      guard fetched.count == TaskID.maps.count else { return }
+    private mutating func startReducingIfReady(_ io: inout Effects<Self>) {
+      guard reduceInputs.count == TaskID.maps.count else { return }
       stage = .working
       io.setTimer(.step, after: .zero)
     }
 
     /// Performs one step of the current task, and produces the output after the last step.
-    private mutating func work(_ io: inout Effects<Self>) {
-      steps += 1
-      log[log.count - 1].end = io.monotonic
-      if MapReduce.step * steps < settings.taskTime {
-        if io.monotonic - reported >= .milliseconds(500) { report(&io) }
+    private mutating func performStep(_ io: inout Effects<Self>) {
+      completedSteps += 1
+      attempts[attempts.count - 1].end = io.monotonic
+      if MapReduce.stepTime * completedSteps < settings.taskTime {
+        if io.monotonic - lastReportTime >= .milliseconds(500) { sendReport(&io) }
         io.setTimer(.step, after: .zero)
         return
       }
       guard let task else { return }
       if task.isMap {
-        kept[task] = settings.spread.parts(of: task.counts, at: io.clock)
-        finish(&io)
+        mapOutputs[task] = settings.partitioner.partitions(of: task.counts, at: io.clock)
+        finishTask(&io)
       } else {
         stage = .writing
-        write(&io)
+        commitOutput(&io)
       }
     }
 
     /// Sums the fetched counts and sends them to the index, retrying every second until it confirms.
-    private mutating func write(_ io: inout Effects<Self>) {
+    private mutating func commitOutput(_ io: inout Effects<Self>) {
       guard let task else { return }
-      let sums = WordCount.sum(TaskID.maps.flatMap { fetched[$0] ?? [] })
-      io.send(.rename(part: task.part, Counts([(task, sums)])), to: indexID)
+      let sums = WordCount.sum(TaskID.maps.flatMap { reduceInputs[$0] ?? [] })
+      io.send(.rename(part: task.partition, PartitionCounts([(task, sums)])), to: indexID)
       io.setTimer(.step, after: .seconds(1))
     }
 
-    private mutating func finish(_ io: inout Effects<Self>) {
-      if let task { finished.append(task) }
-      time = io.monotonic - log[log.count - 1].begin
-      log[log.count - 1].end = io.monotonic
-      log[log.count - 1].isFinished = true
+    private mutating func finishTask(_ io: inout Effects<Self>) {
+      if let task { completedTasks.append(task) }
+      lastTaskDuration = io.monotonic - attempts[attempts.count - 1].start
+      attempts[attempts.count - 1].end = io.monotonic
+      attempts[attempts.count - 1].isFinished = true
       task = nil
       stage = .idle
-      report(&io)
+      sendReport(&io)
     }
   }
 }

@@ -10,8 +10,8 @@ extension MapReduce {
     static let reduces = (mapCount..<mapCount + reduceCount).map(TaskID.init)
     var isMap: Bool { index < Self.mapCount }
     /// The zero-based partition that a reduce task produces.
-    var part: Int { index - Self.mapCount }
-    var description: String { isMap ? "m\(index + 1)" : "r\(part + 1)" }
+    var partition: Int { index - Self.mapCount }
+    var description: String { isMap ? "m\(index + 1)" : "r\(partition + 1)" }
 
     /// The word counts for a map task's pages. They never change, so they're computed only once.
     var counts: [WordCount] { Self.countsByMapTask[index] }
@@ -23,47 +23,47 @@ extension MapReduce {
   }
 
   /// A worker's status report, which doubles as its heartbeat.
-  struct Report: Sendable, Readable {
+  struct Report: Sendable, Inspectable {
     /// The current task, or nil if the worker is idle.
     var task: TaskID?
     /// Whether the task is blocked waiting for map output.
     var isWaiting = false
     /// The tasks that the worker has completed. It still has the output of the map tasks among them.
-    var finished: [TaskID] = []
+    var completedTasks: [TaskID] = []
     /// How long the most recently completed task took.
-    var time: Duration?
+    var lastTaskDuration: Duration?
 
     var fields: [Field] {
       [
         Field(name: "at", value: .text(task?.description ?? "nothing")),
-        Field(name: "finished", value: .int(finished.count)),
+        Field(name: "finished", value: .int(completedTasks.count)),
       ]
     }
   }
 
   /// A task that the master assigns to a worker.
-  struct Order: Sendable, Readable {
+  struct Assignment: Sendable, Inspectable {
     let task: TaskID
-    let isCopy: Bool
+    let isBackup: Bool
     /// The worker that has each map task's output, or nil if none does.
-    let places: [NodeID?]
-    var fields: [Field] { [Field(name: isCopy ? "backup" : "task", value: .text("\(task)"))] }
+    let mapOutputLocations: [NodeID?]
+    var fields: [Field] { [Field(name: isBackup ? "backup" : "task", value: .text("\(task)"))] }
   }
 
   /// The word counts that one or more tasks produced for a single partition.
-  struct Counts: Sendable, CustomStringConvertible {
-    let lists: [(task: TaskID, counts: [WordCount])]
+  struct PartitionCounts: Sendable, CustomStringConvertible {
+    let byTask: [(task: TaskID, counts: [WordCount])]
 
-    init(_ lists: [(TaskID, [WordCount])]) { self.lists = lists }
+    init(_ lists: [(TaskID, [WordCount])]) { self.byTask = lists }
 
-    var description: String { "\(lists.reduce(0) { $0 + $1.counts.count }) words" }
+    var description: String { "\(byTask.reduce(0) { $0 + $1.counts.count }) words" }
   }
 
   /// One worker's attempt at a task.
-  struct Execution: Sendable {
+  struct Attempt: Sendable {
     let task: TaskID
-    let isCopy: Bool
-    let begin: Instant
+    let isBackup: Bool
+    let start: Instant
     /// When the worker last made progress.
     var end: Instant
     var isFinished = false
@@ -71,7 +71,7 @@ extension MapReduce {
 
     /// This attempt as it stands after its worker crashes. Only a completed reduce task survives, because its
     /// output is in the index rather than on the worker's disk.
-    var afterCrash: Execution {
+    var afterCrash: Attempt {
       var attempt = self
       attempt.isLost = isLost || !isFinished || task.isMap
       return attempt
@@ -81,7 +81,7 @@ extension MapReduce {
 
     var state: String {
       if isLost { return "lost" }
-      if isCopy { return "copy" }
+      if isBackup { return "copy" }
       return isFinished ? "done" : "runs"
     }
   }
@@ -91,35 +91,37 @@ extension MapReduce {
     private struct Worker: Sendable {
       var report = Report()
       /// When its latest report arrived, or nil if it's considered dead.
-      var heard: Instant?
+      var lastHeard: Instant?
       /// The task that it was most recently assigned.
       var task: TaskID?
-      var isCopy = false
+      var isBackup = false
       /// When it was assigned `task`.
-      var since = Instant.zero
+      var assignmentTime = Instant.zero
     }
 
     private var workers: [Worker]
     /// The shortest task duration so far, or nil if no task has completed.
-    private var fastest: Duration?
+    private var shortestTaskDuration: Duration?
 
     init(workers count: Int) { workers = Array(repeating: Worker(), count: count) }
 
-    mutating func hear(_ report: Report, from worker: NodeID, at now: Instant) {
+    mutating func record(_ report: Report, from worker: NodeID, at now: Instant) {
       let previous = workers[worker.index]
-      if let duration = report.time { fastest = min(fastest ?? duration, duration) }
+      if let duration = report.lastTaskDuration {
+        shortestTaskDuration = min(shortestTaskDuration ?? duration, duration)
+      }
       workers[worker.index].report = report
-      workers[worker.index].heard = now
+      workers[worker.index].lastHeard = now
       if let task = report.task, task != previous.task {
         workers[worker.index].task = task
-        workers[worker.index].since = now
+        workers[worker.index].assignmentTime = now
       }
     }
 
     /// Forgets the workers that haven't reported within `timeout`, and returns them.
-    mutating func losses(at now: Instant, after timeout: Duration) -> [NodeID] {
+    mutating func removeDeadWorkers(at now: Instant, after timeout: Duration) -> [NodeID] {
       let deadWorkers = workers.indices.filter { index in
-        guard let reportTime = workers[index].heard else { return false }
+        guard let reportTime = workers[index].lastHeard else { return false }
         return now - reportTime > timeout
       }
       for index in deadWorkers { workers[index] = Worker() }
@@ -131,28 +133,29 @@ extension MapReduce {
     /// - Parameters:
     ///   - finished: The reduce tasks that have completed.
     ///   - backup: Whether to assign backup copies of stragglers when no other task is left.
-    mutating func orders(
+    mutating func assignTasks(
       finished: [TaskID], backup: Bool, at now: Instant
-    ) -> [(worker: NodeID, assignment: Order)] {
+    ) -> [(worker: NodeID, assignment: Assignment)] {
       let reduces = TaskID.reduces.filter { !finished.contains($0) }
       if reduces.isEmpty { return [] }
       let locations = TaskID.maps.map { task in
-        workers.firstIndex { $0.report.finished.contains(task) }.map(NodeID.init)
+        workers.firstIndex { $0.report.completedTasks.contains(task) }.map(NodeID.init)
       }
       let maps = TaskID.maps.filter { locations[$0.index] == nil }
       let runnable = maps.isEmpty ? reduces : maps
-      var assignments: [(worker: NodeID, assignment: Order)] = []
-      for index in workers.indices where workers[index].heard != nil {
+      var assignments: [(worker: NodeID, assignment: Assignment)] = []
+      for index in workers.indices where workers[index].lastHeard != nil {
         guard workers[index].report.task == nil || workers[index].report.isWaiting,
-          let (task, isBackup) = next(for: index, maps + reduces, runnable)
-            ?? (backup ? copy(of: runnable, at: now) : nil)
+          let (task, isBackup) = nextTask(for: index, maps + reduces, runnable)
+            ?? (backup ? backupTask(of: runnable, at: now) : nil)
         else { continue }
-        if workers[index].task != task { workers[index].since = now }
+        if workers[index].task != task { workers[index].assignmentTime = now }
         workers[index].task = task
-        workers[index].isCopy = isBackup
+        workers[index].isBackup = isBackup
         workers[index].report.task = task
         workers[index].report.isWaiting = false
-        assignments.append((NodeID(index), Order(task: task, isCopy: isBackup, places: locations)))
+        assignments.append(
+          (NodeID(index), Assignment(task: task, isBackup: isBackup, mapOutputLocations: locations)))
       }
       return assignments
     }
@@ -163,7 +166,7 @@ extension MapReduce {
     ///   - index: The worker's index.
     ///   - incomplete: Every task that hasn't completed.
     ///   - runnable: The incomplete tasks that can start. Reduce tasks wait for all map tasks.
-    private func next(
+    private func nextTask(
       for index: Int, _ incomplete: [TaskID], _ runnable: [TaskID]
     ) -> (TaskID, isBackup: Bool)? {
       let worker = workers[index]
@@ -171,58 +174,60 @@ extension MapReduce {
       // Repeat the last assignment in case a message was lost. The exception is a worker that's blocked on
       // lost map output, which should help recompute it.
       if let task = worker.task, incomplete.contains(task), !worker.report.isWaiting || unassigned == nil {
-        return (task, worker.isCopy)
+        return (task, worker.isBackup)
       }
       return unassigned.map { ($0, false) }
     }
 
     /// Picks a straggler to back up: the longest-running task that has no backup yet and has taken over 1.5
     /// times as long as the fastest one. The paper backs up every remaining task instead (§3.6).
-    private func copy(of runnable: [TaskID], at now: Instant) -> (TaskID, isBackup: Bool)? {
-      guard let fastest else { return nil }
+    private func backupTask(of runnable: [TaskID], at now: Instant) -> (TaskID, isBackup: Bool)? {
+      guard let fastest = shortestTaskDuration else { return nil }
       let stragglers = workers.filter { worker in
-        guard let task = worker.task, runnable.contains(task), (now - worker.since) * 2 > fastest * 3 else {
+        guard let task = worker.task, runnable.contains(task), (now - worker.assignmentTime) * 2 > fastest * 3
+        else {
           return false
         }
         return workers.count { $0.task == task } == 1
       }
-      return stragglers.min { $0.since < $1.since }?.task.map { ($0, true) }
+      return stragglers.min { $0.assignmentTime < $1.assignmentTime }?.task.map { ($0, true) }
     }
   }
 
   /// The job's output: the word counts in six partitions, stored in a file system that outlives the workers.
   struct Index: Sendable {
-    private var parts: [[WordCount]?] = TaskID.reduces.map { _ in nil }
+    private var partitions: [[WordCount]?] = TaskID.reduces.map { _ in nil }
     /// When the last missing partition arrived, or nil if the index is incomplete.
-    private(set) var completed: Instant?
+    private(set) var completionTime: Instant?
     /// The sum of all counts so far.
-    private(set) var counted = 0
+    private(set) var totalCount = 0
     /// Whether the index is complete and every count is correct.
-    private(set) var isRight = false
+    private(set) var isCorrect = false
 
     /// The correct result, computed sequentially.
-    private static let right = WordCount.counts(in: CoursePages.all.map(\.text).joined(separator: " "))
-    static let expected = right.reduce(0) { $0 + $1.count }
+    private static let referenceCounts = WordCount.counts(
+      in: CoursePages.all.map(\.text).joined(separator: " "))
+    static let expectedTotal = referenceCounts.reduce(0) { $0 + $1.count }
 
-    var words: [WordCount] { WordCount.sum(parts.flatMap { $0 ?? [] }) }
+    var words: [WordCount] { WordCount.sum(partitions.flatMap { $0 ?? [] }) }
 
-    mutating func put(_ counts: [WordCount], as partition: Int, _ mode: Output, at now: Instant) {
-      parts[partition] = mode == .append ? (parts[partition] ?? []) + counts : counts
+    mutating func commit(_ counts: [WordCount], as partition: Int, _ mode: OutputMode, at now: Instant) {
+      partitions[partition] = mode == .append ? (partitions[partition] ?? []) + counts : counts
       let words = words
-      counted = words.reduce(0) { $0 + $1.count }
-      isRight = words == Self.right
-      if completed == nil, parts.allSatisfy({ $0 != nil }) { completed = now }
+      totalCount = words.reduce(0) { $0 + $1.count }
+      isCorrect = words == Self.referenceCounts
+      if completionTime == nil, partitions.allSatisfy({ $0 != nil }) { completionTime = now }
     }
   }
 }
 
-extension MapReduce.Spread {
+extension MapReduce.Partitioner {
   /// Splits a map task's output into one partition per reduce task.
-  func parts(of counts: [WordCount], at clock: Instant) -> [[WordCount]] {
+  func partitions(of counts: [WordCount], at clock: Instant) -> [[WordCount]] {
     let shift = self == .clock ? clock.microseconds.magnitude / 1_000_000 : 0
     var partitions = MapReduce.TaskID.reduces.map { _ in [WordCount]() }
     for count in counts {
-      let hash = HashRing.place(of: count.word) &+ shift
+      let hash = HashRing.position(of: count.word) &+ shift
       partitions[Int(hash % UInt64(partitions.count))].append(count)
     }
     return partitions

@@ -13,17 +13,17 @@ import Engine
 /// continues without the missing shards. With `dedupe off` (the classic bug), it counts a second response for
 /// the same shard as a new shard, so it stops too early and returns duplicate pages.
 struct ScatterGather: System {
-  var hedge = Duration.milliseconds(15)
+  var hedgeDelay = Duration.milliseconds(15)
   var deadline = Duration.milliseconds(500)
-  var copies = 2
-  var servers = 20
+  var replicationFactor = 2
+  var serverCount = 20
   var slowOnceIn = 20
   var dedupe = true
 
-  static let usualWork = Duration.milliseconds(10)
-  static let slowWork = Duration.milliseconds(200)
+  static let normalServiceTime = Duration.milliseconds(10)
+  static let slowServiceTime = Duration.milliseconds(200)
   /// How long the client and the front end wait for a search.
-  static let patience = Duration.seconds(1)
+  static let searchTimeout = Duration.seconds(1)
 
   init() {}
 
@@ -37,36 +37,36 @@ struct ScatterGather: System {
       "Dean & Barroso, The Tail at Scale, Communications of the ACM 56(2), 2013",
       "Robertson & Zaragoza, The Probabilistic Relevance Framework: BM25 and Beyond, 2009",
     ],
-    leftOut: "caching of frequent searches, and queuing (extra load doesn't slow a server down)",
+    omissions: "caching of frequent searches, and queuing (extra load doesn't slow a server down)",
     shape: .tiers, nodes: (1...20).map { "n\($0)" } + ["lb", "web", "query", "root", "rank"],
-    clients: [Client(name: "user", near: "lb", timeout: patience)],
+    clients: [Client(name: "user", near: "lb", timeout: searchTimeout)],
     examples: ["search slow server", "search lost order"])
 
   static let latency = Duration.milliseconds(4)
 
   static let parameters: [Parameter<ScatterGather>] = [
     .time(
-      "hedge", \.hedge, .zero...(.seconds(1)),
+      "hedge", \.hedgeDelay, .zero...(.seconds(1)),
       "how long root waits before sending a hedged request to another replica"),
     .time(
       "deadline", \.deadline, .milliseconds(10)...(.milliseconds(900)),
       "how long root waits before returning partial results"),
-    .count("replicas", \.copies, 1...3, "how many replicas each shard has"),
-    .count("servers", \.servers, 1...1_000, "how many index servers are in use"),
+    .count("replicas", \.replicationFactor, 1...3, "how many replicas each shard has"),
+    .count("servers", \.serverCount, 1...1_000, "how many index servers are in use"),
     .count("slow_once_in", \.slowOnceIn, 0...1_000, "one in this many responses takes 200 ms; 0 for none"),
     .flag("dedupe", \.dedupe, "whether root drops duplicate responses for a shard"),
   ]
 
   static let metrics: [Metric<ScatterGather>] = [
     Metric("searches", .int, "how many recent searches the metrics cover, up to 200") {
-      .int($0.log.count)
+      .int($0.searchLog.count)
     },
     Metric("slow", .percent, "searches that took over 100 ms or got no response") {
-      $0.log.slow
+      $0.searchLog.slowShare
     },
-    Metric("coverage", .percent, "the average share of shards a search covered") { $0.log.coverage },
+    Metric("coverage", .percent, "the average share of shards a search covered") { $0.searchLog.coverage },
     Metric("extra_load", .percent, "extra requests beyond one per shard") {
-      $0.log.extraLoad
+      $0.searchLog.extraLoad
     },
   ]
 
@@ -77,7 +77,7 @@ struct ScatterGather: System {
         FieldSchema("up_to", .text, "this bucket's upper bound"),
         FieldSchema("searches", .int, "how many searches fell in this bucket"),
       ]
-    ) { $0.log.rows },
+    ) { $0.searchLog.histogram },
     Table(
       "hits", "the top results of the last completed search, best first",
       [
@@ -85,57 +85,61 @@ struct ScatterGather: System {
         FieldSchema("on", .node, "the index server that found it"),
       ]
     ) { run in
-      (run.front?.last?.pages ?? []).map { [.text("\($0)"), .node($0.server)] }
+      (run.frontEnd?.lastResults?.pages ?? []).map { [.text("\($0)"), .node($0.server)] }
     },
   ]
 
   static let invariants = [
-    Invariant<Computer>("no page is shown twice") { machines in
-      machines.allSatisfy { $0.front?.last?.hasDouble != true }
+    Invariant<Machine>("no page is shown twice") { machines in
+      machines.allSatisfy { $0.frontEnd?.lastResults?.hasDuplicate != true }
     },
     Invariant("a search reported as complete covered every shard") { machines in
-      machines.allSatisfy { $0.front?.last?.seemsComplete != true || $0.front?.last?.isComplete == true }
+      machines.allSatisfy {
+        $0.frontEnd?.lastResults?.seemsComplete != true || $0.frontEnd?.lastResults?.isComplete == true
+      }
     },
   ]
 
   static let eventualInvariants = [
-    Invariant<Computer>("every search finishes") { machines in
-      machines.allSatisfy { $0.open == 0 }
+    Invariant<Machine>("every search finishes") { machines in
+      machines.allSatisfy { $0.pendingCount == 0 }
     }
   ]
 
   /// The roles of the last five nodes. Raw values count from the end, and all other nodes are index servers.
   enum Role: Int {
-    case ranker = 1, aggregator, queryProcessor, frontEnd, balancer
+    case ranker = 1, aggregator, queryProcessor, frontEnd, loadBalancer
 
     /// Returns the index of the node with this role, which is negative if there are too few nodes.
     func index(among nodeCount: Int) -> Int { nodeCount - rawValue }
   }
 
   /// Returns the servers that store a shard, in the order they're queried. Shards are numbered from 1.
-  func holders(of shard: Int, in nodes: [NodeID]) -> [NodeID] {
-    let count = parts(in: nodes)
-    return (0..<min(copies, count)).map { nodes[(shard - 1 + $0) % count] }
+  func replicas(of shard: Int, in nodes: [NodeID]) -> [NodeID] {
+    let count = shardCount(in: nodes)
+    return (0..<min(replicationFactor, count)).map { nodes[(shard - 1 + $0) % count] }
   }
 
   /// Returns the number of shards, which is one per index server in use.
-  func parts(in nodes: [NodeID]) -> Int { min(servers, max(0, Role.balancer.index(among: nodes.count))) }
-
-  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Computer {
-    Computer(id, nodes, self)
+  func shardCount(in nodes: [NodeID]) -> Int {
+    min(serverCount, max(0, Role.loadBalancer.index(among: nodes.count)))
   }
 
-  func adjust(_ node: inout Computer) { node.settings = self }
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Machine {
+    Machine(id, nodes, self)
+  }
+
+  func reconfigure(_ node: inout Machine) { node.settings = self }
 }
 
 extension Simulation<ScatterGather> {
   /// The front end's state, as of its crash if it's down.
-  fileprivate var front: ScatterGather.FrontEnd? {
+  fileprivate var frontEnd: ScatterGather.FrontEnd? {
     let index = ScatterGather.Role.frontEnd.index(among: setup.roster.nodes.count)
-    return index < 0 ? nil : process(lastAt: NodeID(index))?.front
+    return index < 0 ? nil : latestProcess(at: NodeID(index))?.frontEnd
   }
 
-  fileprivate var log: ScatterGather.SearchLog { front?.log ?? ScatterGather.SearchLog() }
+  fileprivate var searchLog: ScatterGather.SearchLog { frontEnd?.log ?? ScatterGather.SearchLog() }
 }
 
 extension ScatterGather {
@@ -158,7 +162,7 @@ extension ScatterGather {
   }
 
   /// An index server, or a node with one of the five `Role`s.
-  struct Computer: Node {
+  struct Machine: Node {
     enum Message: NamedKinds {
       /// Passes a search along toward the query processor.
       case forward(Search)
@@ -167,8 +171,8 @@ extension ScatterGather {
       /// Tells the aggregator how many shards to wait for.
       case gather(Search, parts: Int)
       case response(Int, Search, [Hit])
-      case merged(Findings)
-      case ranked(Findings)
+      case merged(SearchResults)
+      case ranked(SearchResults)
     }
 
     /// `done` carries an index server's job number, and the others carry a search number.
@@ -180,56 +184,60 @@ extension ScatterGather {
     private struct Job: Sendable {
       let number: Int
       let search: Search
-      let part: Int
+      let shard: Int
       let isSlow: Bool
     }
 
     private let id: NodeID
     private let nodes: [NodeID]
     private let role: Role?
-    fileprivate(set) var settings: ScatterGather { didSet { readIndex(last: oldValue) } }
+    fileprivate(set) var settings: ScatterGather { didSet { loadShards(after: oldValue) } }
     /// On an index server, the shards that it stores.
-    private var index: [(number: Int, index: InvertedIndex, pageCount: Int)] = []
+    private var shards: [(number: Int, index: InvertedIndex, pageCount: Int)] = []
     private var jobs: [Job] = []
     private var jobCount = 0
     /// On the aggregator, the partial results of each pending search.
-    private var gathered: [Findings] = []
-    private(set) var front: FrontEnd?
+    private var partialResults: [SearchResults] = []
+    private(set) var frontEnd: FrontEnd?
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: ScatterGather) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
       role = Role(rawValue: nodes.count - id.index)
-      if role == .frontEnd { front = FrontEnd() }
-      readIndex(last: nil)
+      if role == .frontEnd { frontEnd = FrontEnd() }
+      loadShards(after: nil)
     }
 
     /// Rebuilds an index server's shards, unless the sharding is the same as in the previous settings.
-    private mutating func readIndex(last previous: ScatterGather?) {
-      guard role == nil, previous?.copies != settings.copies || previous?.servers != settings.servers else {
+    private mutating func loadShards(after previous: ScatterGather?) {
+      guard role == nil,
+        previous?.replicationFactor != settings.replicationFactor
+          || previous?.serverCount != settings.serverCount
+      else {
         return
       }
-      let shardCount = settings.parts(in: nodes)
-      index = (1..<shardCount + 1).filter { settings.holders(of: $0, in: nodes).contains(id) }.map { shard in
+      let shardCount = settings.shardCount(in: nodes)
+      shards = (1..<shardCount + 1).filter { settings.replicas(of: $0, in: nodes).contains(id) }.map {
+        shard in
         let pages = stride(from: shard - 1, to: CoursePages.all.count, by: shardCount)
         return (shard, InvertedIndex(of: pages), Array(pages).count)
       }
     }
 
-    mutating func keepMeasures(of previous: Computer) {
-      if let previousFrontEnd = previous.front { front?.keepMeasures(of: previousFrontEnd) }
+    mutating func inheritStatistics(from previous: Machine) {
+      if let previousFrontEnd = previous.frontEnd { frontEnd?.inheritStatistics(from: previousFrontEnd) }
     }
 
-    var open: Int { jobs.count + gathered.count + (front?.open.count ?? 0) }
+    var pendingCount: Int { jobs.count + partialResults.count + (frontEnd?.pendingSearches.count ?? 0) }
 
-    static let fields: [NodeField<Computer>] = [
+    static let fields: [NodeField<Machine>] = [
       NodeField("pages", .int, "on an index server: how many pages it has") {
         $0.role == nil ? .int($0.pageCount) : .none
       },
-      NodeField("open", .int, "its pending searches") { .int($0.open) },
+      NodeField("open", .int, "its pending searches") { .int($0.pendingCount) },
       NodeField("waits_for", .list(.node), "on root: the servers the oldest search is still waiting for") {
-        $0.role == .aggregator ? .list($0.missing.map(Value.node)) : .none
+        $0.role == .aggregator ? .list($0.awaitedServers.map(Value.node)) : .none
       },
     ]
 
@@ -241,44 +249,46 @@ extension ScatterGather {
     private var activity: (text: String, tone: Tone) {
       if jobs.contains(where: \.isSlow) { return ("SLOW", .bad) }
       if !jobs.isEmpty { return ("BUSY", .waiting) }
-      if !gathered.isEmpty { return ("WAIT", .waiting) }
+      if !partialResults.isEmpty { return ("WAIT", .waiting) }
       return ("", .plain)
     }
 
-    private var isInUse: Bool { role != nil || !index.isEmpty }
-    private var pageCount: Int { index.reduce(0) { $0 + $1.pageCount } }
+    private var isInUse: Bool { role != nil || !shards.isEmpty }
+    private var pageCount: Int { shards.reduce(0) { $0 + $1.pageCount } }
 
-    private var missing: [NodeID] {
-      (gathered.first?.missing ?? []).compactMap { settings.holders(of: $0, in: nodes).first }
+    private var awaitedServers: [NodeID] {
+      (partialResults.first?.missingShards ?? []).compactMap { settings.replicas(of: $0, in: nodes).first }
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       guard case .search(let words) = request else { return }
       let search = Search(call: call, words: words)
-      if role == .frontEnd { begin(search, &io) } else { send(.forward(search), to: .frontEnd, &io) }
+      if role == .frontEnd { startSearch(search, &io) } else { send(.forward(search), to: .frontEnd, &io) }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .forward(let search):
-        if role == .frontEnd { begin(search, &io) } else { scatter(search, &io) }
-      case .request(let shard, let search): work(search, shard, &io)
-      case .gather(let search, let shardCount): gather(Findings(search, parts: shardCount), &io)
+        if role == .frontEnd { startSearch(search, &io) } else { scatter(search, &io) }
+      case .request(let shard, let search): startJob(search, shard, &io)
+      case .gather(let search, let shardCount): gather(SearchResults(search, shards: shardCount), &io)
       case .response(let shard, let search, let hits): add(hits, of: shard, to: search, &io)
       case .merged(let results): send(.ranked(results.ranked), to: .frontEnd, &io)
-      case .ranked(let results): answer(results, &io)
+      case .ranked(let results): respond(results, &io)
       }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .done(let number): finish(job: number, &io)
-      case .hedge(let number): askAgain(number, &io)
+      case .hedge(let number): sendHedgedRequests(number, &io)
       case .deadline(let number):
-        guard let position = gathered.firstIndex(where: { $0.search.number == number }) else { return }
-        io.note("times out on \(gathered[position].missing.count) of \(gathered[position].parts) shards")
-        close(position, &io)
-      case .timeout(let number): front?.giveUp(number, parts: settings.parts(in: nodes))
+        guard let position = partialResults.firstIndex(where: { $0.search.number == number }) else { return }
+        io.note(
+          "times out on \(partialResults[position].missingShards.count) of \(partialResults[position].shardCount) shards"
+        )
+        finishGathering(position, &io)
+      case .timeout(let number): frontEnd?.timeOut(number, shards: settings.shardCount(in: nodes))
       }
     }
 
@@ -289,16 +299,16 @@ extension ScatterGather {
 
     // MARK: Front end and query processor
 
-    private mutating func begin(_ search: Search, _ io: inout Effects<Self>) {
-      guard front?.take(search, at: io.monotonic.microseconds) == true else { return }
-      io.setTimer(.timeout(search.number), after: ScatterGather.patience)
+    private mutating func startSearch(_ search: Search, _ io: inout Effects<Self>) {
+      guard frontEnd?.register(search, at: io.monotonic.microseconds) == true else { return }
+      io.setTimer(.timeout(search.number), after: ScatterGather.searchTimeout)
       send(.forward(search), to: .queryProcessor, &io)
     }
 
-    private mutating func answer(_ results: Findings, _ io: inout Effects<Self>) {
-      guard let call = front?.close(results, at: io.monotonic.microseconds) else { return }
+    private mutating func respond(_ results: SearchResults, _ io: inout Effects<Self>) {
+      guard let call = frontEnd?.complete(results, at: io.monotonic.microseconds) else { return }
       io.cancel(.timeout(results.search.number))
-      if results.answers == 0 {
+      if results.responseCount == 0 {
         io.reply(.text("no index server responded"), to: call, .refused)
         return
       }
@@ -307,70 +317,75 @@ extension ScatterGather {
 
     /// Sends the search to the first replica of every shard.
     private func scatter(_ search: Search, _ io: inout Effects<Self>) {
-      let shardCount = settings.parts(in: nodes)
+      let shardCount = settings.shardCount(in: nodes)
       var search = search
       search.words = InvertedIndex.words(in: search.words.joined(separator: " "))
       send(.gather(search, parts: shardCount), to: .aggregator, &io)
       for shard in 1..<shardCount + 1 {
-        io.send(.request(shard, search), to: settings.holders(of: shard, in: nodes)[0])
+        io.send(.request(shard, search), to: settings.replicas(of: shard, in: nodes)[0])
       }
     }
 
     // MARK: Index servers
 
-    private mutating func work(_ search: Search, _ shard: Int, _ io: inout Effects<Self>) {
+    private mutating func startJob(_ search: Search, _ shard: Int, _ io: inout Effects<Self>) {
       let odds = Int64(settings.slowOnceIn)
       let isSlow = odds > 0 && io.random.below(odds) == 0
       jobCount += 1
-      jobs.append(Job(number: jobCount, search: search, part: shard, isSlow: isSlow))
-      io.setTimer(.done(jobCount), after: isSlow ? ScatterGather.slowWork : ScatterGather.usualWork)
+      jobs.append(Job(number: jobCount, search: search, shard: shard, isSlow: isSlow))
+      io.setTimer(
+        .done(jobCount), after: isSlow ? ScatterGather.slowServiceTime : ScatterGather.normalServiceTime)
     }
 
     private mutating func finish(job number: Int, _ io: inout Effects<Self>) {
       guard let position = jobs.firstIndex(where: { $0.number == number }) else { return }
       let job = jobs.remove(at: position)
       // The settings may have moved the shard to another server in the meantime.
-      guard let shard = index.first(where: { $0.number == job.part }) else { return }
+      guard let shard = shards.first(where: { $0.number == job.shard }) else { return }
       let hits = shard.index.hits(for: job.search.words, by: id)
-      send(.response(job.part, job.search, hits), to: .aggregator, &io)
+      send(.response(job.shard, job.search, hits), to: .aggregator, &io)
     }
 
     // MARK: Aggregator
 
-    private mutating func gather(_ results: Findings, _ io: inout Effects<Self>) {
+    private mutating func gather(_ results: SearchResults, _ io: inout Effects<Self>) {
       let number = results.search.number
-      guard !gathered.contains(where: { $0.search.number == number }) else { return }
-      gathered.append(results)
-      if results.parts == 0 {
-        close(gathered.count - 1, &io)
+      guard !partialResults.contains(where: { $0.search.number == number }) else { return }
+      partialResults.append(results)
+      if results.shardCount == 0 {
+        finishGathering(partialResults.count - 1, &io)
         return
       }
       io.setTimer(.deadline(number), after: settings.deadline)
-      if settings.copies > 1 { io.setTimer(.hedge(number), after: settings.hedge) }
+      if settings.replicationFactor > 1 { io.setTimer(.hedge(number), after: settings.hedgeDelay) }
     }
 
     private mutating func add(_ hits: [Hit], of shard: Int, to search: Search, _ io: inout Effects<Self>) {
-      guard let position = gathered.firstIndex(where: { $0.search.number == search.number }) else { return }
-      gathered[position].add(hits, of: shard, dedupe: settings.dedupe)
-      if gathered[position].seemsComplete { close(position, &io) }
+      guard let position = partialResults.firstIndex(where: { $0.search.number == search.number }) else {
+        return
+      }
+      partialResults[position].add(hits, of: shard, dedupe: settings.dedupe)
+      if partialResults[position].seemsComplete { finishGathering(position, &io) }
     }
 
     /// Sends a hedged request to the next replica of each shard that hasn't responded.
-    private mutating func askAgain(_ number: Int, _ io: inout Effects<Self>) {
-      guard let position = gathered.firstIndex(where: { $0.search.number == number }) else { return }
-      let replicaIndex = gathered[position].copiesAsked
-      for shard in gathered[position].missing {
-        let servers = settings.holders(of: shard, in: nodes)
+    private mutating func sendHedgedRequests(_ number: Int, _ io: inout Effects<Self>) {
+      guard let position = partialResults.firstIndex(where: { $0.search.number == number }) else { return }
+      let replicaIndex = partialResults[position].replicasTried
+      for shard in partialResults[position].missingShards {
+        let servers = settings.replicas(of: shard, in: nodes)
         guard replicaIndex < servers.count else { return }
-        gathered[position].extra += 1
-        io.send(.request(shard, gathered[position].search), to: servers[replicaIndex])
+        partialResults[position].hedgedRequests += 1
+        io.send(.request(shard, partialResults[position].search), to: servers[replicaIndex])
       }
-      gathered[position].copiesAsked += 1
-      if replicaIndex + 1 < settings.copies { io.setTimer(.hedge(number), after: settings.hedge) }
+      partialResults[position].replicasTried += 1
+      if replicaIndex + 1 < settings.replicationFactor {
+        io.setTimer(.hedge(number), after: settings.hedgeDelay)
+      }
     }
 
-    private mutating func close(_ position: Int, _ io: inout Effects<Self>) {
-      let results = gathered.remove(at: position)
+    private mutating func finishGathering(_ position: Int, _ io: inout Effects<Self>) {
+      let results = partialResults.remove(at: position)
       io.cancel(.hedge(results.search.number))
       io.cancel(.deadline(results.search.number))
       send(.merged(results), to: .ranker, &io)

@@ -21,46 +21,46 @@ extension ScatterGather {
 
   /// The results of a search. The aggregator collects them, the ranker sorts them, and the front end returns
   /// them to the user.
-  struct Findings: Sendable, Readable {
+  struct SearchResults: Sendable, Inspectable {
     let search: Search
     private(set) var pages: [Hit] = []
     /// Whether each shard has responded. Shard 1 is at index 0.
-    private var isSeen: [Bool]
-    private(set) var answers = 0
+    private var hasResponded: [Bool]
+    private(set) var responseCount = 0
     /// How many replicas have been tried for the shards that are still missing.
-    var copiesAsked = 1
+    var replicasTried = 1
     /// The number of hedged requests sent.
-    var extra = 0
+    var hedgedRequests = 0
 
-    init(_ search: Search, parts shardCount: Int) {
+    init(_ search: Search, shards shardCount: Int) {
       self.search = search
-      isSeen = Array(repeating: false, count: shardCount)
+      hasResponded = Array(repeating: false, count: shardCount)
     }
 
     var fields: [Field] {
-      [Field(name: "pages", value: .int(pages.count)), Field(name: "shards", value: .int(answers))]
+      [Field(name: "pages", value: .int(pages.count)), Field(name: "shards", value: .int(responseCount))]
     }
 
-    var parts: Int { isSeen.count }
-    var missing: [Int] { isSeen.indices.filter { !isSeen[$0] }.map { $0 + 1 } }
-    var isComplete: Bool { !isSeen.contains(false) }
+    var shardCount: Int { hasResponded.count }
+    var missingShards: [Int] { hasResponded.indices.filter { !hasResponded[$0] }.map { $0 + 1 } }
+    var isComplete: Bool { !hasResponded.contains(false) }
     /// Whether the aggregator considers the search complete. It only counts responses, so duplicates fool it.
-    var seemsComplete: Bool { answers >= parts }
+    var seemsComplete: Bool { responseCount >= shardCount }
 
-    var hasDouble: Bool {
+    var hasDuplicate: Bool {
       pages.indices.contains { index in pages[..<index].contains { $0.page == pages[index].page } }
     }
 
     mutating func add(_ hits: [Hit], of shard: Int, dedupe: Bool) {
       // The number of shards may have changed since the search started.
-      guard (1..<parts + 1).contains(shard), !(dedupe && isSeen[shard - 1]) else { return }
-      isSeen[shard - 1] = true
-      answers += 1
+      guard (1..<shardCount + 1).contains(shard), !(dedupe && hasResponded[shard - 1]) else { return }
+      hasResponded[shard - 1] = true
+      responseCount += 1
       pages += hits
     }
 
     /// These results reduced to the top five pages, best first.
-    var ranked: Findings {
+    var ranked: SearchResults {
       var ranked = self
       for index in pages.indices {
         let hit = pages[index]
@@ -77,43 +77,47 @@ extension ScatterGather {
 
     /// The response to the user: the page titles, plus a warning if the results are partial.
     var lines: [String] {
-      pages.map(\.description) + (seemsComplete ? [] : ["only \(answers) of \(parts) shards were searched"])
+      pages.map(\.description)
+        + (seemsComplete ? [] : ["only \(responseCount) of \(shardCount) shards were searched"])
     }
   }
 
   /// The front end's state: its pending searches, and the outcomes of recent ones.
   struct FrontEnd: Sendable {
-    private(set) var open: [(search: Search, start: Int64)] = []
-    private(set) var last: Findings?
+    private(set) var pendingSearches: [(search: Search, start: Int64)] = []
+    private(set) var lastResults: SearchResults?
     private(set) var log = SearchLog()
 
     /// Registers a new search. Returns false if it's already pending, because the message was duplicated.
-    mutating func take(_ search: Search, at now: Int64) -> Bool {
-      guard !open.contains(where: { $0.search.number == search.number }) else { return false }
-      open.append((search, now))
+    mutating func register(_ search: Search, at now: Int64) -> Bool {
+      guard !pendingSearches.contains(where: { $0.search.number == search.number }) else { return false }
+      pendingSearches.append((search, now))
       return true
     }
 
     /// Records the results of a search, and returns the call to reply to. Returns nil if it isn't pending.
-    mutating func close(_ results: Findings, at now: Int64) -> CallID? {
-      guard let index = open.firstIndex(where: { $0.search.number == results.search.number }) else {
+    mutating func complete(_ results: SearchResults, at now: Int64) -> CallID? {
+      guard let index = pendingSearches.firstIndex(where: { $0.search.number == results.search.number })
+      else {
         return nil
       }
-      let (search, start) = open.remove(at: index)
-      last = results
+      let (search, start) = pendingSearches.remove(at: index)
+      lastResults = results
       log.add(
-        .init(wait: now - start, answers: results.answers, parts: results.parts, extra: results.extra))
+        .init(
+          latency: now - start, responseCount: results.responseCount, shardCount: results.shardCount,
+          hedgedRequests: results.hedgedRequests))
       return search.call
     }
 
-    mutating func giveUp(_ number: Int, parts shardCount: Int) {
-      guard let index = open.firstIndex(where: { $0.search.number == number }) else { return }
-      open.remove(at: index)
-      log.add(.init(wait: nil, answers: 0, parts: shardCount, extra: 0))
+    mutating func timeOut(_ number: Int, shards shardCount: Int) {
+      guard let index = pendingSearches.firstIndex(where: { $0.search.number == number }) else { return }
+      pendingSearches.remove(at: index)
+      log.add(.init(latency: nil, responseCount: 0, shardCount: shardCount, hedgedRequests: 0))
     }
 
-    mutating func keepMeasures(of previous: FrontEnd) {
-      last = previous.last
+    mutating func inheritStatistics(from previous: FrontEnd) {
+      lastResults = previous.lastResults
       log = previous.log
     }
   }
@@ -124,13 +128,13 @@ extension ScatterGather {
     /// The outcome of one search.
     struct Entry: Sendable {
       /// The latency measured at the front end, in microseconds, or nil if the search timed out.
-      let wait: Int64?
-      let answers: Int
-      let parts: Int
-      let extra: Int
+      let latency: Int64?
+      let responseCount: Int
+      let shardCount: Int
+      let hedgedRequests: Int
 
       fileprivate var isSlow: Bool {
-        guard let wait else { return true }
+        guard let wait = latency else { return true }
         return wait > SearchLog.slowThreshold
       }
     }
@@ -141,9 +145,9 @@ extension ScatterGather {
 
     private var entries = Deque<Entry>()
     private var slowCount = 0
-    private var answers = 0
-    private var parts = 0
-    private var extra = 0
+    private var responseCount = 0
+    private var shardCount = 0
+    private var hedgedRequests = 0
 
     mutating func add(_ entry: Entry) {
       entries.append(entry)
@@ -155,15 +159,15 @@ extension ScatterGather {
 
     private mutating func updateTotals(with entry: Entry, sign: Int) {
       slowCount += entry.isSlow ? sign : 0
-      answers += sign * entry.answers
-      parts += sign * entry.parts
-      extra += sign * entry.extra
+      responseCount += sign * entry.responseCount
+      shardCount += sign * entry.shardCount
+      hedgedRequests += sign * entry.hedgedRequests
     }
 
     var count: Int { entries.count }
-    var slow: Value { Self.share(slowCount, of: count) }
-    var coverage: Value { Self.share(answers, of: parts) }
-    var extraLoad: Value { Self.share(extra, of: parts) }
+    var slowShare: Value { Self.share(slowCount, of: count) }
+    var coverage: Value { Self.share(responseCount, of: shardCount) }
+    var extraLoad: Value { Self.share(hedgedRequests, of: shardCount) }
 
     /// Returns a percentage rounded to one decimal, or `.none` if `total` is 0.
     private static func share(_ count: Int, of total: Int) -> Value {
@@ -171,11 +175,11 @@ extension ScatterGather {
     }
 
     /// A latency histogram, with one row per bucket: its label and its number of searches.
-    var rows: [[Value]] {
+    var histogram: [[Value]] {
       let buckets: [(label: String, upperBound: Int64)] = [
         ("to 50ms", 50_000), ("to 100ms", 100_000), ("to 250ms", 250_000), ("to 1s", .max),
       ]
-      let latencies = (0..<entries.count).compactMap { entries[$0].wait }
+      let latencies = (0..<entries.count).compactMap { entries[$0].latency }
       var table: [[Value]] = []
       var lowerBound: Int64 = -1
       for (label, upperBound) in buckets {

@@ -16,12 +16,12 @@ struct HeartbeatFD: System {
   var detector = Detector.fixed
   var timeout = Duration.seconds(1)
   var threshold = 8
-  var window = 1_000
+  var windowSize = 1_000
   var minDeviation = Duration.milliseconds(20)
-  var heartbeat = Duration.milliseconds(200)
-  var late = 0
-  var lateBy = Duration.milliseconds(800)
-  var takeBack = true
+  var heartbeatInterval = Duration.milliseconds(200)
+  var latePercentage = 0
+  var maxLateness = Duration.milliseconds(800)
+  var clearsSuspicions = true
 
   init() {}
 
@@ -32,7 +32,7 @@ struct HeartbeatFD: System {
       "Chandra & Toueg, Unreliable Failure Detectors for Reliable Distributed Systems, JACM 1996",
       "Hayashibara, Défago, Yared & Katayama, The phi Accrual Failure Detector, SRDS 2004",
     ],
-    leftOut: "gossip-based membership, and a second monitor",
+    omissions: "gossip-based membership, and a second monitor",
     shape: .tree, nodes: ["monitor", "n1", "n2", "n3"])
 
   static let parameters: [Parameter<HeartbeatFD>] = [
@@ -43,18 +43,19 @@ struct HeartbeatFD: System {
     .count(
       "threshold", \.threshold, 1...100,
       "with phi: the suspicion threshold; 3 means 1 mistake in 1,000 for normally distributed intervals"),
-    .count("window", \.window, 2...1_000, "with phi: how many recent intervals are sampled"),
+    .count("window", \.windowSize, 2...1_000, "with phi: how many recent intervals are sampled"),
     .time(
       "min_deviation", \.minDeviation, .milliseconds(1)...(.seconds(10)),
       "with phi: the minimum standard deviation of the intervals"),
-    .time("heartbeat", \.heartbeat, .milliseconds(10)...(.seconds(10)), "the heartbeat interval"),
+    .time("heartbeat", \.heartbeatInterval, .milliseconds(10)...(.seconds(10)), "the heartbeat interval"),
     .count(
-      "late", \.late, 0...100, "the percentage of the last node's heartbeats sent late because it's busy"),
+      "late", \.latePercentage, 0...100,
+      "the percentage of the last node's heartbeats sent late because it's busy"),
     .time(
-      "late_by", \.lateBy, .milliseconds(1)...(.seconds(10)),
+      "late_by", \.maxLateness, .milliseconds(1)...(.seconds(10)),
       "the maximum delay of a late heartbeat (uniformly distributed)"
     ),
-    .flag("take_back", \.takeBack, "whether a heartbeat clears the suspicion of its sender"),
+    .flag("take_back", \.clearsSuspicions, "whether a heartbeat clears the suspicion of its sender"),
   ]
 
   static let eventualInvariants = [
@@ -66,7 +67,9 @@ struct HeartbeatFD: System {
   ]
 
   static let metrics = [
-    Metric<HeartbeatFD>("false_suspicions", .int, "suspicions that began while the node was up", god: true) {
+    Metric<HeartbeatFD>(
+      "false_suspicions", .int, "suspicions that began while the node was up", needsGlobalView: true
+    ) {
       .int(verdicts(of: $0).count { $0.downSince == nil })
     }
   ]
@@ -80,18 +83,19 @@ struct HeartbeatFD: System {
         FieldSchema("at", .time, "when the suspicion began"),
         FieldSchema("until", .time, "when it was cleared; nil if still suspected"),
         FieldSchema(
-          "wrong", .bool, "whether the node was actually up at the time (frozen counts as up)", god: true),
+          "wrong", .bool, "whether the node was actually up at the time (frozen counts as up)",
+          needsGlobalView: true),
         FieldSchema(
           "detect_time", .time, "how long the node had been down by then; nil if it was up",
-          god: true),
+          needsGlobalView: true),
       ]
     ) { run in
       verdicts(of: run).map { verdict in
         let suspicion = verdict.suspicion
         return [
-          .node(suspicion.node), .time(suspicion.heard - .zero), .time(suspicion.began - .zero),
-          suspicion.ended.map { .time($0 - .zero) } ?? .none, .bool(verdict.downSince == nil),
-          verdict.downSince.map { .time(suspicion.began - $0) } ?? .none,
+          .node(suspicion.node), .time(suspicion.lastHeartbeat - .zero), .time(suspicion.start - .zero),
+          suspicion.end.map { .time($0 - .zero) } ?? .none, .bool(verdict.downSince == nil),
+          verdict.downSince.map { .time(suspicion.start - $0) } ?? .none,
         ]
       }
     }
@@ -102,14 +106,14 @@ struct HeartbeatFD: System {
       "longest_gap", "the longest heartbeat gap that ended in that second", unit: .milliseconds,
       chart: "Longest gap"
     ) { run in
-      run.replicas.first?.disk?.longest ?? []
+      run.replicas.first?.disk?.longestGaps ?? []
     },
     Series<HeartbeatFD>(
       "suspected", "suspicions that began in that second", unit: .perSecond, chart: "Suspicions"
     ) { run in
       var counts: [Int] = []
       for suspicion in run.replicas.first?.disk?.suspicions ?? [] {
-        count(1, in: suspicion.began, &counts, by: +)
+        accumulate(1, at: suspicion.start, into: &counts, using: +)
       }
       return counts
     },
@@ -120,11 +124,11 @@ struct HeartbeatFD: System {
     let isMonitor = id == nodes.first
     let watchedNodes = isMonitor ? Array(nodes.dropFirst()) : []
     return Peer(
-      id: id, monitor: isMonitor ? nil : nodes.first, watched: watchedNodes, isLast: id == nodes.last,
+      id: id, monitor: isMonitor ? nil : nodes.first, watchedNodes: watchedNodes, isLast: id == nodes.last,
       settings: self, disk: disk)
   }
 
-  func adjust(_ node: inout Peer) { node.settings = self }
+  func reconfigure(_ node: inout Peer) { node.settings = self }
 
   /// A suspicion, checked against what really happened.
   struct Verdict {
@@ -139,7 +143,7 @@ struct HeartbeatFD: System {
     let changes = run.powerChanges
     return suspicions.map { suspicion in
       var downSince: Instant?
-      for change in changes where change.node == suspicion.node && change.at <= suspicion.began {
+      for change in changes where change.node == suspicion.node && change.at <= suspicion.start {
         downSince = change.isUp ? nil : downSince ?? change.at
       }
       return Verdict(suspicion: suspicion, downSince: downSince)
@@ -148,7 +152,9 @@ struct HeartbeatFD: System {
 
   /// Folds `value` into the entry for the second that contains `instant`. `values` has one entry per second,
   /// and grows as needed.
-  static func count(_ value: Int, in instant: Instant, _ values: inout [Int], by combine: (Int, Int) -> Int) {
+  static func accumulate(
+    _ value: Int, at instant: Instant, into values: inout [Int], using combine: (Int, Int) -> Int
+  ) {
     let second = Int((instant - .zero).inMicroseconds / 1_000_000)
     // Don't allocate a huge array when a clock has been set far ahead.
     guard (0..<100_000).contains(second) else { return }
@@ -160,13 +166,13 @@ struct HeartbeatFD: System {
 /// The monitor's record of one suspicion. All times are by the monitor's clock.
 struct Suspicion: Sendable {
   let node: NodeID
-  let heard: Instant
-  let began: Instant
-  var ended: Instant?
+  let lastHeartbeat: Instant
+  let start: Instant
+  var end: Instant?
 
   fileprivate var row: [Value] {
-    var cells: [Value] = [.node(node), .text("from"), .time(began - .zero)]
-    if let endTime = ended { cells += [.text("until"), .time(endTime - .zero)] }
+    var cells: [Value] = [.node(node), .text("from"), .time(start - .zero)]
+    if let endTime = end { cells += [.text("until"), .time(endTime - .zero)] }
     return cells
   }
 }
@@ -175,7 +181,7 @@ extension Simulation<HeartbeatFD> {
   /// Every crash and restart in true time, which the monitor can't see.
   fileprivate var powerChanges: [(node: NodeID, at: Instant, isUp: Bool)] {
     (0..<landmarkCount).compactMap { index in
-      let line = traceLine(landmark(index))
+      let line = traceView(landmark(index))
       switch line.fault {
       case .crash(let node, _): return (node, line.time, false)
       case .restart(let node): return (node, line.time, true)
@@ -200,14 +206,14 @@ extension HeartbeatFD {
     }
 
     /// The monitor's history, which feeds the tables and charts.
-    struct Disk: Sendable, Readable {
+    struct Disk: Sendable, Inspectable {
       var suspicions: [Suspicion] = []
       /// The longest gap that ended in each second, in milliseconds.
-      var longest: [Int] = []
+      var longestGaps: [Int] = []
 
       /// The most recent suspicions and gaps.
       var fields: [Field] {
-        let gaps = longest.suffix(8).map { Value.time(.milliseconds($0)) }
+        let gaps = longestGaps.suffix(8).map { Value.time(.milliseconds($0)) }
         return [
           Field(name: "suspicions", value: .table(suspicions.suffix(8).map(\.row))),
           Field(name: "longest gaps", value: .list(gaps)),
@@ -218,33 +224,33 @@ extension HeartbeatFD {
     /// What the monitor knows about a node.
     struct Watch: Sendable {
       let node: NodeID
-      var heard: Instant
-      var count = 0
-      var gaps: PhiAccrual
+      var lastHeartbeat: Instant
+      var lastSequenceNumber = 0
+      var detector: PhiAccrual
       var isSuspected = false
     }
 
     let id: NodeID
     /// The node to send heartbeats to, or nil on the monitor itself.
     let monitor: NodeID?
-    private let watched: [NodeID]
+    private let watchedNodes: [NodeID]
     /// Whether this is the last node, the only one that sends heartbeats late.
     private let isLast: Bool
     fileprivate(set) var settings: HeartbeatFD
     private(set) var disk: Disk
     fileprivate private(set) var watches: [Watch] = []
-    private var sent = 0
+    private var heartbeatsSent = 0
     private var isBusy = false
     /// The monitor's clock reading at its last event.
-    private var looked = Instant.zero
+    private var lastEventTime = Instant.zero
 
     init(
-      id: NodeID, monitor: NodeID?, watched watchedNodes: [NodeID], isLast: Bool, settings: HeartbeatFD,
+      id: NodeID, monitor: NodeID?, watchedNodes: [NodeID], isLast: Bool, settings: HeartbeatFD,
       disk: Disk
     ) {
       self.id = id
       self.monitor = monitor
-      self.watched = watchedNodes
+      self.watchedNodes = watchedNodes
       self.isLast = isLast
       self.settings = settings
       self.disk = disk
@@ -258,7 +264,7 @@ extension HeartbeatFD {
         node.monitor == nil ? .list(node.watches.filter(\.isSuspected).map { Value.node($0.node) }) : .none
       },
       NodeField("sent", .int, "how many heartbeats it has sent since it started") {
-        $0.monitor == nil ? .none : .int($0.sent)
+        $0.monitor == nil ? .none : .int($0.heartbeatsSent)
       },
       NodeField("busy", .bool, "whether a heartbeat is overdue to be sent") {
         $0.monitor == nil ? .none : .bool($0.isBusy)
@@ -276,8 +282,8 @@ extension HeartbeatFD {
     }
 
     private func row(_ watch: Watch) -> [Value] {
-      let silence = looked - watch.heard
-      let phi = watch.gaps.phi(silence.inMicroseconds, floor: settings.minDeviation.inMicroseconds)
+      let silence = lastEventTime - watch.lastHeartbeat
+      let phi = watch.detector.phi(silence.inMicroseconds, minDeviation: settings.minDeviation.inMicroseconds)
       let tenths = Int(min(phi, 1_000) * 10)
       return [
         .node(watch.node), .text(watch.isSuspected ? "SUSPECT" : "ALIVE"), .time(silence),
@@ -289,19 +295,19 @@ extension HeartbeatFD {
 
     mutating func start(_ io: inout Effects<Self>) {
       if monitor != nil {
-        beat(&io)
+        sendHeartbeat(&io)
         return
       }
       // The monitor forgets its suspicions when it crashes, so close any that were still open.
-      for index in disk.suspicions.indices where disk.suspicions[index].ended == nil {
-        disk.suspicions[index].ended = io.clock
+      for index in disk.suspicions.indices where disk.suspicions[index].end == nil {
+        disk.suspicions[index].end = io.clock
       }
-      looked = io.clock
-      let expectedGap = settings.heartbeat.inMicroseconds
-      for node in watched {
-        let detector = PhiAccrual(capacity: settings.window, expected: expectedGap)
-        watches.append(Watch(node: node, heard: io.clock, gaps: detector))
-        expect(watches.count - 1, &io)
+      lastEventTime = io.clock
+      let expectedGap = settings.heartbeatInterval.inMicroseconds
+      for node in watchedNodes {
+        let detector = PhiAccrual(capacity: settings.windowSize, expectedGap: expectedGap)
+        watches.append(Watch(node: node, lastHeartbeat: io.clock, detector: detector))
+        resetTimeout(watches.count - 1, &io)
       }
     }
 
@@ -309,24 +315,26 @@ extension HeartbeatFD {
       switch timer {
       case .suspect(let node): suspect(node, &io)
       case .beat:
-        let isLate = isLast && settings.late > 0 && !isBusy && io.random.chance(ppm: settings.late * 10_000)
+        let isLate =
+          isLast && settings.latePercentage > 0 && !isBusy
+          && io.random.chance(ppm: settings.latePercentage * 10_000)
         guard isLate else {
-          beat(&io)
+          sendHeartbeat(&io)
           return
         }
         isBusy = true
-        let delay = io.random.duration(.zero...settings.lateBy)
+        let delay = io.random.duration(.zero...settings.maxLateness)
         io.note("is busy, so its heartbeat goes out \(delay) late")
         io.setTimer(.beat, after: delay)
       }
     }
 
-    private mutating func beat(_ io: inout Effects<Self>) {
+    private mutating func sendHeartbeat(_ io: inout Effects<Self>) {
       guard let monitor else { return }
       isBusy = false
-      sent += 1
-      io.send(.heartbeat(sent), to: monitor)
-      io.setTimer(.beat, after: settings.heartbeat)
+      heartbeatsSent += 1
+      io.send(.heartbeat(heartbeatsSent), to: monitor)
+      io.setTimer(.beat, after: settings.heartbeatInterval)
     }
 
     // MARK: The monitor
@@ -335,32 +343,32 @@ extension HeartbeatFD {
       guard case .heartbeat(let sequenceNumber) = message,
         let index = watches.firstIndex(where: { $0.node == sender })
       else { return }
-      looked = io.clock
-      let gap = (io.clock - watches[index].heard).inMicroseconds
+      lastEventTime = io.clock
+      let gap = (io.clock - watches[index].lastHeartbeat).inMicroseconds
       // Don't sample the gap before a heartbeat that's reordered, duplicated or from a restarted node.
-      if sequenceNumber > watches[index].count {
-        watches[index].gaps.resize(settings.window)
-        if watches[index].count > 0 { watches[index].gaps.add(gap) }
+      if sequenceNumber > watches[index].lastSequenceNumber {
+        watches[index].detector.resize(settings.windowSize)
+        if watches[index].lastSequenceNumber > 0 { watches[index].detector.add(gap) }
       }
-      HeartbeatFD.count(Int(gap / 1_000), in: io.clock, &disk.longest, by: max)
-      watches[index].count = sequenceNumber
-      watches[index].heard = io.clock
+      HeartbeatFD.accumulate(Int(gap / 1_000), at: io.clock, into: &disk.longestGaps, using: max)
+      watches[index].lastSequenceNumber = sequenceNumber
+      watches[index].lastHeartbeat = io.clock
       if watches[index].isSuspected {
-        guard settings.takeBack else { return }
-        takeBack(index, &io)
+        guard settings.clearsSuspicions else { return }
+        clearSuspicion(index, &io)
       }
-      expect(index, &io)
+      resetTimeout(index, &io)
     }
 
     /// Restarts the timer that suspects a watched node unless another heartbeat arrives first.
-    private func expect(_ index: Int, _ io: inout Effects<Self>) {
+    private func resetTimeout(_ index: Int, _ io: inout Effects<Self>) {
       let timeout =
         switch settings.detector {
         case .fixed: settings.timeout
         case .phi:
           Duration.microseconds(
-            watches[index].gaps.silence(
-              reaching: settings.threshold, floor: settings.minDeviation.inMicroseconds))
+            watches[index].detector.silence(
+              reaching: settings.threshold, minDeviation: settings.minDeviation.inMicroseconds))
         }
       io.setTimer(.suspect(watches[index].node), after: timeout)
     }
@@ -369,16 +377,17 @@ extension HeartbeatFD {
       guard let index = watches.firstIndex(where: { $0.node == node }), !watches[index].isSuspected else {
         return
       }
-      looked = io.clock
+      lastEventTime = io.clock
       watches[index].isSuspected = true
-      disk.suspicions.append(Suspicion(node: node, heard: watches[index].heard, began: io.clock))
-      io.note("suspects \(node), silent for \(io.clock - watches[index].heard)")
+      disk.suspicions.append(
+        Suspicion(node: node, lastHeartbeat: watches[index].lastHeartbeat, start: io.clock))
+      io.note("suspects \(node), silent for \(io.clock - watches[index].lastHeartbeat)")
     }
 
-    private mutating func takeBack(_ index: Int, _ io: inout Effects<Self>) {
+    private mutating func clearSuspicion(_ index: Int, _ io: inout Effects<Self>) {
       watches[index].isSuspected = false
       if let latestIndex = disk.suspicions.lastIndex(where: { $0.node == watches[index].node }) {
-        disk.suspicions[latestIndex].ended = io.clock
+        disk.suspicions[latestIndex].end = io.clock
       }
       io.note("hears from \(watches[index].node) again and stops suspecting it")
     }

@@ -15,19 +15,19 @@ struct PhiAccrual: Sendable {
   private var capacity: Int
   // The running sums are integers, because floating-point error would build up as gaps come and go.
   private var sum: Int128 = 0
-  private var squares: Int128 = 0
+  private var sumOfSquares: Int128 = 0
   private(set) var mean = 0.0
   private(set) var deviation = 0.0
 
   /// - Parameter expectedGap: The gap to assume until real ones are measured, in microseconds.
-  init(capacity: Int, expected expectedGap: Int64) {
+  init(capacity: Int, expectedGap: Int64) {
     self.capacity = max(2, capacity)
     add(expectedGap - expectedGap / 4)
     add(expectedGap + expectedGap / 4)
   }
 
   mutating func add(_ gap: Int64) {
-    take(gap, times: 1)
+    updateSums(gap, sign: 1)
     gaps.append(gap)
     resize(capacity)
   }
@@ -36,28 +36,28 @@ struct PhiAccrual: Sendable {
   mutating func resize(_ capacity: Int) {
     self.capacity = max(2, capacity)
     let excess = max(0, gaps.count - self.capacity)
-    for gap in gaps.prefix(excess) { take(gap, times: -1) }
+    for gap in gaps.prefix(excess) { updateSums(gap, sign: -1) }
     gaps.removeFirst(excess)
     let count = Int128(gaps.count)
     mean = Double(sum) / Double(count)
-    deviation = Double(count * squares - sum * sum).squareRoot() / Double(count)
+    deviation = Double(count * sumOfSquares - sum * sum).squareRoot() / Double(count)
   }
 
-  private mutating func take(_ gap: Int64, times sign: Int128) {
+  private mutating func updateSums(_ gap: Int64, sign: Int128) {
     sum += sign * Int128(gap)
-    squares += sign * Int128(gap) * Int128(gap)
+    sumOfSquares += sign * Int128(gap) * Int128(gap)
   }
 
   /// Returns phi for a silence, using a standard deviation of at least `minDeviation`. Both arguments are in
   /// microseconds.
-  func phi(_ silence: Int64, floor minDeviation: Int64) -> Double {
+  func phi(_ silence: Int64, minDeviation: Int64) -> Double {
     NormalTail.phi((Double(silence) - mean) / max(deviation, Double(minDeviation)))
   }
 
   /// Returns the shortest silence, in microseconds, whose phi is at least `threshold`.
-  func silence(reaching threshold: Int, floor minDeviation: Int64) -> Int64 {
+  func silence(reaching threshold: Int, minDeviation: Int64) -> Int64 {
     let time = mean + NormalTail.deviations(reaching: threshold) * max(deviation, Double(minDeviation))
-    let roundedDown = Int64(max(0, min(time, Double(Distribution.longest))))
+    let roundedDown = Int64(max(0, min(time, Double(Distribution.maxMicroseconds))))
     return Double(roundedDown) < time ? roundedDown + 1 : roundedDown
   }
 }
@@ -80,11 +80,11 @@ enum NormalTail {
         term *= z * z / divisor
         sum += term
       }
-      return max(0, -Numerics.ln(0.5 - Numerics.exp(-z * z / 2 - lnRoot) * sum) / ln10)
+      return max(0, -Numerics.ln(0.5 - Numerics.exp(-z * z / 2 - lnSqrtTwoPi) * sum) / ln10)
     }
     var fraction = z
     for level in stride(from: 200.0, through: 1, by: -1) { fraction = z + level / fraction }
-    return (z * z / 2 + lnRoot + Numerics.ln(fraction)) / ln10
+    return (z * z / 2 + lnSqrtTwoPi + Numerics.ln(fraction)) / ln10
   }
 
   /// Returns how many standard deviations above the mean phi reaches `threshold`.
@@ -94,5 +94,5 @@ enum NormalTail {
 
   private static let ln10 = 2.302585092994046
   /// ln(√(2π)), from the normal density.
-  private static let lnRoot = 0.9189385332046727
+  private static let lnSqrtTwoPi = 0.9189385332046727
 }

@@ -24,8 +24,8 @@ struct PingStream: System {
       "Eddy (ed.), Transmission Control Protocol, RFC 9293 (2022)",
       "Saltzer, Reed & Clark, End-to-End Arguments in System Design, TOCS 1984",
     ],
-    leftOut: "TCP's windows, congestion control and connection teardown, and corrupted messages",
-    shape: .row, nodes: ["n1", "n2"], strip: "received")
+    omissions: "TCP's windows, congestion control and connection teardown, and corrupted messages",
+    shape: .row, nodes: ["n1", "n2"], stripField: "received")
 
   static let latency = Duration.milliseconds(40)
 
@@ -44,20 +44,20 @@ struct PingStream: System {
 
   static let invariants = [
     Invariant<Peer>("within a connection, n2 receives n1's data in order, with no duplicates") { peers in
-      guard let source = peers.first?.source, let sink = peers.last?.sink,
+      guard let source = peers.first?.sendingEnd, let sink = peers.last?.receivingEnd,
         sink.connection == source.connection, source.state == .open
       else { return true }
-      return source.inConnection.starts(with: sink.inConnection)
+      return source.connectionData.starts(with: sink.delivered)
     }
   ]
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
-    Peer(receiver: id == nodes.first ? nodes.dropFirst().first : nil, stream: self)
+    Peer(receiver: id == nodes.first ? nodes.dropFirst().first : nil, settings: self)
   }
 
-  func adjust(_ node: inout Peer) { node.stream = self }
+  func reconfigure(_ node: inout Peer) { node.settings = self }
 
-  fileprivate var patience: (retransmit: Duration, giveUp: Duration) { (rto, giveUpAfter) }
+  fileprivate var timeouts: (retransmit: Duration, giveUp: Duration) { (rto, giveUpAfter) }
 
   /// Either the sender or the receiver.
   struct Peer: Node {
@@ -72,24 +72,24 @@ struct PingStream: System {
     /// The node to send numbers to, or nil on the receiver itself.
     let receiver: NodeID?
 
-    fileprivate(set) var stream: PingStream {
-      didSet { source?.patience = stream.patience }
+    fileprivate(set) var settings: PingStream {
+      didSet { sendingEnd?.timeouts = settings.timeouts }
     }
 
     private(set) var sent: [Int] = []
     private(set) var received: [Int] = []
     /// The sending end of the stream, or nil on the receiver.
-    fileprivate private(set) var source: StreamSource?
+    fileprivate private(set) var sendingEnd: StreamSender?
     /// The receiving end of the stream, or nil on the sender.
-    fileprivate private(set) var sink: StreamSink?
+    fileprivate private(set) var receivingEnd: StreamReceiver?
 
-    init(receiver: NodeID?, stream settings: PingStream) {
+    init(receiver: NodeID?, settings: PingStream) {
       self.receiver = receiver
-      self.stream = settings
+      self.settings = settings
       if receiver == nil {
-        sink = StreamSink()
+        receivingEnd = StreamReceiver()
       } else {
-        source = StreamSource(patience: settings.patience)
+        sendingEnd = StreamSender(timeouts: settings.timeouts)
       }
     }
 
@@ -104,43 +104,43 @@ struct PingStream: System {
 
     var badge: Badge {
       if receiver == nil { return Badge("RECV") }
-      return source?.state == .opening ? Badge("SYN", tone: .waiting) : Badge("SEND")
+      return sendingEnd?.state == .opening ? Badge("SYN", tone: .waiting) : Badge("SEND")
     }
 
     mutating func start(_ io: inout Effects<Self>) {
-      if receiver != nil { io.setTimer(.next, after: stream.interval) }
+      if receiver != nil { io.setTimer(.next, after: settings.interval) }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .next: sendNext(&io)
-      case .retransmit: carryOut(source?.wake(.retransmit, &io.random), &io)
-      case .giveUp: carryOut(source?.wake(.giveUp, &io.random), &io)
+      case .retransmit: perform(sendingEnd?.wake(.retransmit, &io.random), &io)
+      case .giveUp: perform(sendingEnd?.wake(.giveUp, &io.random), &io)
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       if case .number(let number) = message {
-        read(number, &io)
+        deliver(number, &io)
         return
       }
-      carryOut(source?.take(message, &io.random), &io)
-      guard let (response, numbers) = sink?.take(message) else { return }
-      for number in numbers { read(number, &io) }
+      perform(sendingEnd?.receive(message, &io.random), &io)
+      guard let (response, numbers) = receivingEnd?.receive(message) else { return }
+      for number in numbers { deliver(number, &io) }
       if let response { io.send(response, to: sender) }
     }
 
     private mutating func sendNext(_ io: inout Effects<Self>) {
-      guard let receiver, sent.count < stream.count else { return }
+      guard let receiver, sent.count < settings.count else { return }
       sent.append(sent.count + 1)
-      switch stream.transport {
+      switch settings.transport {
       case .datagram: io.send(.number(sent.count), to: receiver)
-      case .tcp: carryOut(source?.write(sent.count, &io.random), &io)
+      case .tcp: perform(sendingEnd?.write(sent.count, &io.random), &io)
       }
-      if sent.count < stream.count { io.setTimer(.next, after: stream.interval) }
+      if sent.count < settings.count { io.setTimer(.next, after: settings.interval) }
     }
 
-    private mutating func read(_ number: Int, _ io: inout Effects<Self>) {
+    private mutating func deliver(_ number: Int, _ io: inout Effects<Self>) {
       if received.contains(number) {
         io.note("reads \(number) again")
       } else if received.contains(where: { $0 > number }) {
@@ -151,14 +151,14 @@ struct PingStream: System {
       received.append(number)
     }
 
-    private func carryOut(_ actions: [StreamSource.Act]?, _ io: inout Effects<Self>) {
+    private func perform(_ actions: [StreamSender.Action]?, _ io: inout Effects<Self>) {
       guard let actions, let receiver else { return }
       for action in actions {
         switch action {
         case .send(let message): io.send(message, to: receiver)
-        case .set(let timer, let delay):
+        case .setTimer(let timer, let delay):
           io.setTimer(timer == .retransmit ? .retransmit : .giveUp, after: delay)
-        case .cancel(let timer): io.cancel(timer == .retransmit ? .retransmit : .giveUp)
+        case .cancelTimer(let timer): io.cancel(timer == .retransmit ? .retransmit : .giveUp)
         case .note(let text): io.note(text)
         }
       }

@@ -13,21 +13,21 @@ import Engine
 /// On its own, the queue is M/M/1, or M/D/1 with `work fixed`. The retry budget follows chapter 21 of "Site
 /// Reliability Engineering".
 struct QueueServer: System {
-  enum Work: String, CaseIterable, Sendable { case exponential, fixed }
+  enum ServiceTime: String, CaseIterable, Sendable { case exponential, fixed }
   enum Backoff: String, CaseIterable, Sendable { case none, exponential }
   enum Order: String, CaseIterable, Sendable { case fifo, lifo }
 
   var rate = 80
   var population = 0
   var capacity = 100
-  var work = Work.exponential
+  var work = ServiceTime.exponential
   var timeout = Duration.seconds(1)
   var maxRetries = 3
   var backoff = Backoff.none
-  var budget = false
+  var usesRetryBudget = false
   var queueCap = 80
   var order = Order.fifo
-  var dropLate = false
+  var dropsLateRequests = false
 
   init() {}
 
@@ -38,7 +38,7 @@ struct QueueServer: System {
       "Bronson, Aghayev, Charapko & Zhu, Metastable Failures in Distributed Systems, HotOS 2021",
       "Beyer, Jones, Petoff & Murphy (eds.), Site Reliability Engineering, 2016, chapter 21",
     ],
-    leftOut: "multiple servers, and the cost of rejecting a request",
+    omissions: "multiple servers, and the cost of rejecting a request",
     shape: .row, nodes: ["clients", "server"])
 
   static let latency = Duration.milliseconds(1)
@@ -46,12 +46,14 @@ struct QueueServer: System {
   static let parameters: [Parameter<QueueServer>] = [
     .count("max_retries", \.maxRetries, 0...10, "how many times a client retries"),
     .choice("backoff", \.backoff, "the delay before a retry: none, or random up to 1s, 2s, 4s ..."),
-    .flag("budget", \.budget, "whether retries are limited to one per ten requests"),
+    .flag("budget", \.usesRetryBudget, "whether retries are limited to one per ten requests"),
     .count(
       "queue_cap", \.queueCap, 0...100_000, "the queue length at which requests are rejected; 0 for no limit"
     ),
     .choice("order", \.order, "which request is served next: the oldest or the newest"),
-    .flag("drop_late", \.dropLate, "whether the server drops requests that have used 90% of their timeout"),
+    .flag(
+      "drop_late", \.dropsLateRequests,
+      "whether the server drops requests that have used 90% of their timeout"),
     .time(
       "timeout", \.timeout, .milliseconds(10)...(.seconds(86_400)), "how long a client waits for a response"),
     .count("rate", \.rate, 1...1_000, "new requests per second"),
@@ -66,17 +68,17 @@ struct QueueServer: System {
     Metric("goodput", .int, "on-time responses in the last second") { run in
       guard let clients = run.clients else { return .int(0) }
       let clock = run.now + run.clockError(of: NodeID(0))
-      return .int(clients.inTime.count(at: clock.microseconds))
+      return .int(clients.recentOnTimeResponses.count(at: clock.microseconds))
     },
-    Metric("retries", .int, "how many times clients have retried") { .int($0.clients?.retries ?? 0) },
+    Metric("retries", .int, "how many times clients have retried") { .int($0.clients?.retryCount ?? 0) },
     Metric("wasted", .int, "responses that arrived after the client gave up") {
-      .int($0.measuredClients?.late ?? 0)
+      .int($0.measuredClients?.lateResponseCount ?? 0)
     },
     Metric("queue", .int, "requests queued at the server, even while it's frozen") {
-      .int(($0.server?.queue.count ?? 0) + $0.arrivals(waitingAt: $0.serverID).count)
+      .int(($0.server?.queue.count ?? 0) + $0.arrivalTimes(queuedAt: $0.serverID).count)
     },
     Metric("rejected", .int, "requests the server rejected") {
-      .int($0.measuredServer?.refused ?? 0)
+      .int($0.measuredServer?.rejectedCount ?? 0)
     },
   ]
 
@@ -97,7 +99,7 @@ struct QueueServer: System {
 
   static let invariants = [
     Invariant<Participant>("every client has a response, has given up, or is still trying") { nodes in
-      nodes.compactMap(\.clients).allSatisfy { $0.callers == $0.accountedFor }
+      nodes.compactMap(\.clients).allSatisfy { $0.callCount == $0.accountedFor }
     },
     Invariant("the server is idle only when its queue is empty") { nodes in
       nodes.compactMap(\.server).allSatisfy { $0.isBusy || $0.queue.isEmpty }
@@ -112,7 +114,7 @@ struct QueueServer: System {
 
   var unmetAssumption: String? {
     if population == 0, rate > capacity { return "requests arrive faster than the server can handle them" }
-    let isProtected = budget || dropLate || order == .lifo
+    let isProtected = usesRetryBudget || dropsLateRequests || order == .lifo
     guard !isProtected, Duration.seconds(queueCap) >= timeout * capacity else { return nil }
     return "a full queue of \(queueCap) takes longer to drain than the client timeout"
   }
@@ -122,13 +124,13 @@ struct QueueServer: System {
     if case .restart(let savedDisk) = power { disk = savedDisk }
     // The first node runs all the clients, and the second is the server. Any others are idle.
     switch id.index {
-    case 0 where nodes.count > 1: return Participant(disk: disk, clients: Callers(self, server: nodes[1]))
+    case 0 where nodes.count > 1: return Participant(disk: disk, clients: Clients(self, server: nodes[1]))
     case 1: return Participant(disk: disk, server: Server(self))
     default: return Participant(disk: disk)
     }
   }
 
-  func adjust(_ node: inout Participant) {
+  func reconfigure(_ node: inout Participant) {
     node.adjust(self)
   }
 
@@ -154,10 +156,10 @@ struct QueueServer: System {
     }
 
     private(set) var disk: Disk
-    private(set) var clients: Callers?
+    private(set) var clients: Clients?
     private(set) var server: Server?
 
-    init(disk: Disk, clients: Callers? = nil, server: Server? = nil) {
+    init(disk: Disk, clients: Clients? = nil, server: Server? = nil) {
       self.disk = disk
       self.clients = clients
       self.server = server
@@ -172,20 +174,20 @@ struct QueueServer: System {
       NodeField(
         "responses", .int, "responses in the last second: on-time ones on clients, all of them on the server"
       ) {
-        ($0.clients?.answers ?? $0.server?.answers).map(Value.int) ?? .none
+        ($0.clients?.responsesInLastSecond ?? $0.server?.responsesInLastSecond).map(Value.int) ?? .none
       },
       NodeField("waiting", .int, "clients waiting for a response; on the server: queued requests") {
-        ($0.clients?.open ?? $0.server?.queue.count).map(Value.int) ?? .none
+        ($0.clients?.pendingCount ?? $0.server?.queue.count).map(Value.int) ?? .none
       },
       NodeField("retries", .int, "on clients: how many times they have retried") { node in
-        node.clients.map { .int($0.retries) } ?? .none
+        node.clients.map { .int($0.retryCount) } ?? .none
       },
       NodeField("tokens", .int, "on clients: how many retries the budget has left") { node in
-        guard let clients = node.clients, clients.settings.budget else { return .none }
-        return .int(clients.bucket.tokens)
+        guard let clients = node.clients, clients.settings.usesRetryBudget else { return .none }
+        return .int(clients.retryBudget.tokens)
       },
       NodeField("wait", .time, "on the server: how long its latest request spent in the queue") { node in
-        node.server.map { .time(.microseconds($0.lastWait)) } ?? .none
+        node.server.map { .time(.microseconds($0.lastQueueTime)) } ?? .none
       },
     ]
 
@@ -199,9 +201,9 @@ struct QueueServer: System {
       server?.start(io)
     }
 
-    mutating func keepMeasures(of previous: Participant) {
-      if let previousClients = previous.clients { clients?.keepMeasures(of: previousClients) }
-      if let previousServer = previous.server { server?.keepMeasures(of: previousServer) }
+    mutating func inheritStatistics(from previous: Participant) {
+      if let previousClients = previous.clients { clients?.copyMeasurements(of: previousClients) }
+      if let previousServer = previous.server { server?.copyMeasurements(of: previousServer) }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
@@ -217,19 +219,19 @@ struct QueueServer: System {
 }
 
 extension Simulation<QueueServer> {
-  var clients: QueueServer.Callers? { replicas.first?.process?.clients }
+  var clients: QueueServer.Clients? { replicas.first?.process?.clients }
   var server: QueueServer.Server? { replicas.dropFirst().first?.process?.server }
   /// The clients as of their latest measurements, even if their node is down now.
-  fileprivate var measuredClients: QueueServer.Callers? { process(lastAt: NodeID(0))?.clients }
+  fileprivate var measuredClients: QueueServer.Clients? { latestProcess(at: NodeID(0))?.clients }
   /// The server as of its latest measurements, even if it's down now.
-  fileprivate var measuredServer: QueueServer.Server? { process(lastAt: serverID)?.server }
+  fileprivate var measuredServer: QueueServer.Server? { latestProcess(at: serverID)?.server }
   fileprivate var serverID: NodeID { NodeID(1) }
 
   /// The queue length at the end of each second, including requests that arrived while the server was frozen.
   fileprivate var queueLengths: [Int] {
-    var lengths = measuredServer?.lengths.series(until: now, rest: server?.queue.count ?? 0) ?? []
+    var lengths = measuredServer?.queueLengths.series(until: now, padding: server?.queue.count ?? 0) ?? []
     var arrivalsPerSecond = Array(repeating: 0, count: lengths.count)
-    for arrival in arrivals(waitingAt: serverID) {
+    for arrival in arrivalTimes(queuedAt: serverID) {
       let second = Int(arrival.microseconds / 1_000_000)
       if arrivalsPerSecond.indices.contains(second) { arrivalsPerSecond[second] += 1 }
     }

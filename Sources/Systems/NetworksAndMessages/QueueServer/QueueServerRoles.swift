@@ -6,29 +6,29 @@ extension QueueServer {
     /// A request at the server. Times are in microseconds.
     struct Job: Sendable {
       let number: Int
-      let caller: NodeID
-      let arrived: Int64
+      let client: NodeID
+      let arrivalTime: Int64
       let timeout: Int64
     }
 
     var settings: QueueServer
     private(set) var queue = Deque<Job>()
-    private var current: Job?
+    private var currentJob: Job?
     /// How long the most recently started request spent in the queue, in microseconds.
-    private(set) var lastWait: Int64 = 0
-    private(set) var refused = 0
-    private var isRefusing = false
+    private(set) var lastQueueTime: Int64 = 0
+    private(set) var rejectedCount = 0
+    private var isRejecting = false
     /// The number of consecutive rejected requests that arrived while the server was frozen.
-    private var refusedLate = 0
-    private var sent = SlidingWindowCounter()
+    private var rejectedWhileFrozen = 0
+    private var recentResponses = SlidingWindowCounter()
     private var clock: Int64 = 0
     /// The length of the queue over time.
-    private(set) var lengths = EachSecond()
+    private(set) var queueLengths = PerSecondSeries()
 
     init(_ settings: QueueServer) { self.settings = settings }
 
-    var isBusy: Bool { current != nil }
-    var answers: Int { sent.count(at: clock) }
+    var isBusy: Bool { currentJob != nil }
+    var responsesInLastSecond: Int { recentResponses.count(at: clock) }
     private var isFull: Bool { settings.queueCap > 0 && queue.count >= settings.queueCap }
 
     var badge: Badge {
@@ -36,11 +36,13 @@ extension QueueServer {
       return isBusy ? Badge("BUSY", tone: .strong) : Badge("IDLE")
     }
 
-    mutating func start(_ io: Effects<Participant>) { lengths.rest(until: io.clock.microseconds) }
+    mutating func start(_ io: Effects<Participant>) {
+      queueLengths.padWithZeros(until: io.clock.microseconds)
+    }
 
-    mutating func keepMeasures(of previous: Server) {
-      lengths = previous.lengths
-      refused = previous.refused
+    mutating func copyMeasurements(of previous: Server) {
+      queueLengths = previous.queueLengths
+      rejectedCount = previous.rejectedCount
     }
 
     mutating func receive(
@@ -49,42 +51,42 @@ extension QueueServer {
       guard case .request(let number, let timeout) = message else { return }
       clock = io.clock.microseconds
       // A request that arrived while the server was frozen counts as queued since its arrival.
-      let arrival = clock - io.waited.inMicroseconds
-      defer { lengths.note(queue.count + refusedLate, at: arrival) }
-      if arrival == clock { refusedLate = 0 }
+      let arrival = clock - io.timeWaited.inMicroseconds
+      defer { queueLengths.setLevel(queue.count + rejectedWhileFrozen, at: arrival) }
+      if arrival == clock { rejectedWhileFrozen = 0 }
       if isFull {
-        if arrival < clock { refusedLate += 1 }
-        if !isRefusing { io.note("starts rejecting requests: \(queue.count) are already queued") }
-        isRefusing = true
-        refused += 1
+        if arrival < clock { rejectedWhileFrozen += 1 }
+        if !isRejecting { io.note("starts rejecting requests: \(queue.count) are already queued") }
+        isRejecting = true
+        rejectedCount += 1
         io.send(.reject(number), to: sender)
         return
       }
-      isRefusing = false
+      isRejecting = false
       queue.append(
-        Job(number: number, caller: sender, arrived: clock, timeout: timeout.inMicroseconds))
-      if current == nil { takeNext(&io) }
+        Job(number: number, client: sender, arrivalTime: clock, timeout: timeout.inMicroseconds))
+      if currentJob == nil { startNextJob(&io) }
     }
 
     /// Responds to the request that just finished, and starts the next one.
     mutating func wake(_ io: inout Effects<Participant>) {
-      guard let job = current else { return }
+      guard let job = currentJob else { return }
       clock = io.clock.microseconds
       // The server can't tell whether the client is still waiting.
-      io.send(.response(job.number), to: job.caller)
-      sent.note(clock)
-      current = nil
-      takeNext(&io)
-      lengths.note(queue.count, at: clock)
+      io.send(.response(job.number), to: job.client)
+      recentResponses.record(clock)
+      currentJob = nil
+      startNextJob(&io)
+      queueLengths.setLevel(queue.count, at: clock)
     }
 
-    private mutating func takeNext(_ io: inout Effects<Participant>) {
+    private mutating func startNextJob(_ io: inout Effects<Participant>) {
       while let job = settings.order == .fifo ? queue.popFirst() : queue.popLast() {
-        let queueTime = clock - job.arrived
+        let queueTime = clock - job.arrivalTime
         // A request that has used 90% of its timeout would probably finish too late.
-        if settings.dropLate, queueTime >= job.timeout / 10 * 9 { continue }
-        current = job
-        lastWait = max(0, queueTime)
+        if settings.dropsLateRequests, queueTime >= job.timeout / 10 * 9 { continue }
+        currentJob = job
+        lastQueueTime = max(0, queueTime)
         let mean = Duration.microseconds(1_000_000 / Int64(settings.capacity))
         let serviceTime = settings.work == .fixed ? mean : io.random.exponential(mean: mean)
         io.setTimer(.done, after: serviceTime)
@@ -95,9 +97,9 @@ extension QueueServer {
 
   /// All of the server's clients. Unless `population` is set, they form an open loop: new ones arrive without
   /// waiting for earlier ones to finish.
-  struct Callers: Sendable {
+  struct Clients: Sendable {
     /// One attempt at a call.
-    private struct Try: Sendable {
+    private struct Attempt: Sendable {
       /// When it times out, in microseconds by this node's clock.
       let deadline: Int64
       /// Which of its client's attempts this is, starting from 1.
@@ -106,65 +108,65 @@ extension QueueServer {
     }
 
     /// A client that's backing off before its next attempt.
-    private struct Pause: Sendable {
-      let end: Int64
+    private struct ScheduledRetry: Sendable {
+      let dueTime: Int64
       let ordinal: Int
     }
 
     let server: NodeID
     var settings: QueueServer
     // Arrivals and jitter use separate random streams, so retry settings don't affect arrival times.
-    private var arrivals = Random(seed: 0, stream: "")
-    private var jitter = Random(seed: 0, stream: "")
+    private var arrivalRandom = Random(seed: 0, stream: "")
+    private var jitterRandom = Random(seed: 0, stream: "")
     /// Attempts ordered by request number, starting at `firstRequestNumber`. Finished ones are removed only
     /// from the front.
-    private var tries = Deque<Try>()
-    private var firstNumber = 0
+    private var attempts = Deque<Attempt>()
+    private var firstRequestNumber = 0
     /// Ordered by due time.
-    private var pauses: [Pause] = []
-    private(set) var bucket = RetryBudget()
+    private var scheduledRetries: [ScheduledRetry] = []
+    private(set) var retryBudget = RetryBudget()
     private var isOutOfTokens = false
 
-    private(set) var callers = 0
-    private(set) var answered = 0
-    private(set) var givenUp = 0
-    private(set) var open = 0
-    private(set) var retries = 0
-    private(set) var late = 0
-    private var arrived = SlidingWindowCounter()
-    private(set) var inTime = SlidingWindowCounter()
+    private(set) var callCount = 0
+    private(set) var succeededCount = 0
+    private(set) var abandonedCount = 0
+    private(set) var pendingCount = 0
+    private(set) var retryCount = 0
+    private(set) var lateResponseCount = 0
+    private var recentCalls = SlidingWindowCounter()
+    private(set) var recentOnTimeResponses = SlidingWindowCounter()
     private(set) var clock: Int64 = 0
-    private(set) var offered = EachSecond()
-    private(set) var goodput = EachSecond()
-    private(set) var wasted = EachSecond()
+    private(set) var offered = PerSecondSeries()
+    private(set) var goodput = PerSecondSeries()
+    private(set) var wasted = PerSecondSeries()
 
     init(_ settings: QueueServer, server: NodeID) {
       self.settings = settings
       self.server = server
     }
 
-    var answers: Int { inTime.count(at: clock) }
+    var responsesInLastSecond: Int { recentOnTimeResponses.count(at: clock) }
     /// The number of calls that have succeeded, been abandoned or are still in progress.
-    var accountedFor: Int { answered + givenUp + open + pauses.count }
+    var accountedFor: Int { succeededCount + abandonedCount + pendingCount + scheduledRetries.count }
     /// Whether on-time responses in the last second outnumber half of that second's new calls.
-    var isWellServed: Bool { answers * 2 > arrived.count(at: clock) }
+    var isWellServed: Bool { responsesInLastSecond * 2 > recentCalls.count(at: clock) }
 
-    mutating func keepMeasures(of previous: Callers) {
+    mutating func copyMeasurements(of previous: Clients) {
       offered = previous.offered
       goodput = previous.goodput
       wasted = previous.wasted
-      late = previous.late
+      lateResponseCount = previous.lateResponseCount
     }
 
     mutating func start(_ disk: inout Participant.Disk, _ io: inout Effects<Participant>) {
       func makeStream() -> Random {
         Random(state: (io.random.next(), io.random.next(), io.random.next(), io.random.next()))
       }
-      arrivals = makeStream()
-      jitter = makeStream()
-      firstNumber = disk.tries
+      arrivalRandom = makeStream()
+      jitterRandom = makeStream()
+      firstRequestNumber = disk.tries
       clock = io.clock.microseconds
-      awaitNext(&io)
+      scheduleArrival(&io)
     }
 
     mutating func wake(
@@ -173,20 +175,20 @@ extension QueueServer {
       clock = io.clock.microseconds
       switch timer {
       case .arrive:
-        callers += 1
-        arrived.note(clock)
-        bucket.deposit()
+        callCount += 1
+        recentCalls.record(clock)
+        retryBudget.deposit()
         send(1, &disk, &io)
-        awaitNext(&io)
+        scheduleArrival(&io)
       case .timeout:
-        expire(&disk, &io)
-        awaitReturn(&io)
+        expireAttempts(&disk, &io)
+        rescheduleArrivalIfClosedLoop(&io)
       case .retry:
-        while let retry = pauses.first, retry.end <= clock {
-          pauses.removeFirst()
+        while let retry = scheduledRetries.first, retry.dueTime <= clock {
+          scheduledRetries.removeFirst()
           send(retry.ordinal, &disk, &io)
         }
-        awaitRetry(&io)
+        setRetryTimer(&io)
       case .done: break
       }
     }
@@ -199,83 +201,83 @@ extension QueueServer {
       case .request: break
       case .response(let number):
         guard close(number) != nil else {
-          late += 1
-          wasted.count(at: clock)
+          lateResponseCount += 1
+          wasted.increment(at: clock)
           return
         }
-        answered += 1
-        inTime.note(clock)
-        goodput.count(at: clock)
-        awaitReturn(&io)
+        succeededCount += 1
+        recentOnTimeResponses.record(clock)
+        goodput.increment(at: clock)
+        rescheduleArrivalIfClosedLoop(&io)
       case .reject(let number):
-        if let ordinal = close(number) { tryAgain(after: ordinal, &disk, &io) }
-        awaitReturn(&io)
+        if let ordinal = close(number) { retryOrGiveUp(after: ordinal, &disk, &io) }
+        rescheduleArrivalIfClosedLoop(&io)
       }
     }
 
-    private mutating func awaitNext(_ io: inout Effects<Participant>) {
+    private mutating func scheduleArrival(_ io: inout Effects<Participant>) {
       let population = Int64(max(1, settings.population))
-      let idleCount = settings.population == 0 ? 1 : population - Int64(open + pauses.count)
+      let idleCount = settings.population == 0 ? 1 : population - Int64(pendingCount + scheduledRetries.count)
       guard idleCount > 0 else { return }
       // When every client is idle, together they make `rate` calls per second.
       let mean = 1_000_000 * population / (Int64(settings.rate) * idleCount)
-      io.setTimer(.arrive, after: arrivals.exponential(mean: .microseconds(mean)))
+      io.setTimer(.arrive, after: arrivalRandom.exponential(mean: .microseconds(mean)))
     }
 
     /// Reschedules the next arrival, because a client may have become idle. Drawing a new delay is valid
     /// because the exponential distribution is memoryless.
-    private mutating func awaitReturn(_ io: inout Effects<Participant>) {
-      if settings.population > 0 { awaitNext(&io) }
+    private mutating func rescheduleArrivalIfClosedLoop(_ io: inout Effects<Participant>) {
+      if settings.population > 0 { scheduleArrival(&io) }
     }
 
     private mutating func send(
       _ ordinal: Int, _ disk: inout Participant.Disk, _ io: inout Effects<Participant>
     ) {
       // Keep deadlines sorted, because `expireAttempts` checks only the first one.
-      let deadline = max(clock + settings.timeout.inMicroseconds, tries.last?.deadline ?? 0)
-      if tries.isEmpty { io.setTimer(.timeout, after: delay(until: deadline)) }
-      tries.append(Try(deadline: deadline, ordinal: ordinal))
-      open += 1
-      if ordinal > 1 { retries += 1 }
-      offered.count(at: clock)
+      let deadline = max(clock + settings.timeout.inMicroseconds, attempts.last?.deadline ?? 0)
+      if attempts.isEmpty { io.setTimer(.timeout, after: delay(until: deadline)) }
+      attempts.append(Attempt(deadline: deadline, ordinal: ordinal))
+      pendingCount += 1
+      if ordinal > 1 { retryCount += 1 }
+      offered.increment(at: clock)
       io.send(.request(disk.tries, timeout: settings.timeout), to: server)
       disk.tries += 1
     }
 
     /// Closes the attempt with this request number and returns its ordinal, or nil if it has already ended.
     private mutating func close(_ number: Int) -> Int? {
-      let index = number - firstNumber
-      guard index >= 0, index < tries.count, tries[index].isOpen else { return nil }
-      tries[index].isOpen = false
-      open -= 1
-      return tries[index].ordinal
+      let index = number - firstRequestNumber
+      guard index >= 0, index < attempts.count, attempts[index].isOpen else { return nil }
+      attempts[index].isOpen = false
+      pendingCount -= 1
+      return attempts[index].ordinal
     }
 
-    private mutating func expire(_ disk: inout Participant.Disk, _ io: inout Effects<Participant>) {
-      while let first = tries.first, first.deadline <= clock || !first.isOpen {
-        _ = tries.popFirst()
-        firstNumber += 1
+    private mutating func expireAttempts(_ disk: inout Participant.Disk, _ io: inout Effects<Participant>) {
+      while let first = attempts.first, first.deadline <= clock || !first.isOpen {
+        _ = attempts.popFirst()
+        firstRequestNumber += 1
         guard first.isOpen else { continue }
-        open -= 1
-        tryAgain(after: first.ordinal, &disk, &io)
+        pendingCount -= 1
+        retryOrGiveUp(after: first.ordinal, &disk, &io)
       }
-      if let next = tries.first { io.setTimer(.timeout, after: delay(until: next.deadline)) }
+      if let next = attempts.first { io.setTimer(.timeout, after: delay(until: next.deadline)) }
     }
 
     /// Returns the delay until `time`, but at least 1 ms, because a timer can fire early on a drifting clock.
     private func delay(until time: Int64) -> Duration { .microseconds(max(1_000, time - clock)) }
 
-    private mutating func tryAgain(
+    private mutating func retryOrGiveUp(
       after ordinal: Int, _ disk: inout Participant.Disk, _ io: inout Effects<Participant>
     ) {
       guard ordinal <= settings.maxRetries else {
-        givenUp += 1
+        abandonedCount += 1
         return
       }
-      if settings.budget, !bucket.withdraw() {
+      if settings.usesRetryBudget, !retryBudget.withdraw() {
         if !isOutOfTokens { io.note("has used up its retry budget, so clients give up") }
         isOutOfTokens = true
-        givenUp += 1
+        abandonedCount += 1
         return
       }
       isOutOfTokens = false
@@ -283,18 +285,20 @@ extension QueueServer {
         send(ordinal + 1, &disk, &io)
         return
       }
-      let maxDelay = Self.firstPause << Int64(min(ordinal - 1, 9))
-      let retry = Pause(end: clock + jitter.microseconds(0, through: maxDelay), ordinal: ordinal + 1)
-      pauses.insert(retry, at: pauses.firstIndex { $0.end > retry.end } ?? pauses.count)
-      awaitRetry(&io)
+      let maxDelay = Self.initialBackoff << Int64(min(ordinal - 1, 9))
+      let retry = ScheduledRetry(
+        dueTime: clock + jitterRandom.microseconds(0, through: maxDelay), ordinal: ordinal + 1)
+      scheduledRetries.insert(
+        retry, at: scheduledRetries.firstIndex { $0.dueTime > retry.dueTime } ?? scheduledRetries.count)
+      setRetryTimer(&io)
     }
 
-    private func awaitRetry(_ io: inout Effects<Participant>) {
-      if let next = pauses.first { io.setTimer(.retry, after: delay(until: next.end)) }
+    private func setRetryTimer(_ io: inout Effects<Participant>) {
+      if let next = scheduledRetries.first { io.setTimer(.retry, after: delay(until: next.dueTime)) }
     }
 
     /// The maximum backoff before the first retry, in microseconds. It doubles with each retry.
-    private static let firstPause: Int64 = 1_000_000
+    private static let initialBackoff: Int64 = 1_000_000
   }
 }
 
@@ -303,11 +307,11 @@ extension QueueServer {
 struct RetryBudget: Sendable {
   private var tenths = 0
   /// The maximum balance, in tenths of a token.
-  private static let most = 100
+  private static let maxTenths = 100
 
   var tokens: Int { tenths / 10 }
 
-  mutating func deposit() { tenths = min(tenths + 1, Self.most) }
+  mutating func deposit() { tenths = min(tenths + 1, Self.maxTenths) }
 
   /// Spends one token, or returns false if there isn't one.
   mutating func withdraw() -> Bool {

@@ -24,7 +24,7 @@ struct Microservices: System {
   var fallback = true
   var timeout = Duration.milliseconds(100)
   /// The time between visitors at each web server.
-  static let interval = Duration.milliseconds(250)
+  static let visitInterval = Duration.milliseconds(250)
 
   init() {}
 
@@ -35,8 +35,8 @@ struct Microservices: System {
       "Fox & Brewer, Harvest, Yield, and Scalable Tolerant Systems, HotOS 1999",
       "Ford et al., Availability in Globally Distributed Storage Systems, OSDI 2010",
     ],
-    leftOut: "how visitors fail over to another web server, and the extra load from retries",
-    shape: .tiers, nodes: ["db1", "db2", "web1", "web2", "recs1", "recs2"], strip: "pages")
+    omissions: "how visitors fail over to another web server, and the extra load from retries",
+    shape: .tiers, nodes: ["db1", "db2", "web1", "web2", "recs1", "recs2"], stripField: "pages")
 
   static let parameters: [Parameter<Microservices>] = [
     .flag("retry", \.retry, "whether a web server retries on another instance after a timeout"),
@@ -49,7 +49,7 @@ struct Microservices: System {
     .choice("design", \.design, "whether the site is a monolith or services on separate machines"),
   ]
 
-  private static let outcomes = Outcome.allCases.map(\.rawValue)
+  private static let outcomeNames = Outcome.allCases.map(\.rawValue)
 
   static let metrics: [Metric<Microservices>] = [
     Metric("served", .percent, "the share of visitors who got a page, full or degraded") {
@@ -65,14 +65,14 @@ struct Microservices: System {
         FieldSchema("node", .node, "the web server"),
         FieldSchema("index", .int, "its number on that server, starting at 1"),
         FieldSchema("at", .time, "when the visitor arrived"),
-        FieldSchema("got", .symbol(outcomes), "what the visitor got"),
+        FieldSchema("got", .symbol(outcomeNames), "what the visitor got"),
       ]
     ) { run in
       run.visits.flatMap { web, visits in
         visits.outcomes.enumerated().compactMap { index, outcome in
           guard let outcome else { return nil }
           return [
-            .node(web), .int(index + 1), .time(interval * (index + 1)), .text(outcome.rawValue),
+            .node(web), .int(index + 1), .time(visitInterval * (index + 1)), .text(outcome.rawValue),
           ]
         }
       }
@@ -81,13 +81,13 @@ struct Microservices: System {
 
   static let series: [Series<Microservices>] = [
     Series("full", "visitors who got a full page", unit: .perSecond, chart: "Pages") {
-      $0.eachSecond(.full)
+      $0.visitsPerSecond(with: .full)
     },
     Series("degraded", "visitors who got the popular list", unit: .perSecond, chart: "Pages") {
-      $0.eachSecond(.degraded)
+      $0.visitsPerSecond(with: .degraded)
     },
     Series("failed", "visitors who got nothing", unit: .perSecond, chart: "Pages") {
-      $0.eachSecond(.failed)
+      $0.visitsPerSecond(with: .failed)
     },
   ]
 
@@ -95,18 +95,18 @@ struct Microservices: System {
     Invariant(
       "a page fails only if no database responds",
       monitor: PageMonitor { outcome, visit, server in
-        outcome != .failed || !visit.hasAnswer(from: server.dbs)
+        outcome != .failed || !visit.hasResponse(from: server.dbInstances)
       }),
     Invariant(
       "a page degrades or fails only after trying every instance",
       monitor: PageMonitor { _, visit, server in
-        visit.triedEverything(server.dbs) && visit.triedEverything(server.recs)
+        visit.succeededOrTriedAll(server.dbInstances) && visit.succeededOrTriedAll(server.recsInstances)
       }),
   ]
 
   static let eventualInvariants = [
     Invariant<Instance>("visitors get full pages") { instances in
-      instances.allSatisfy { $0.service != .web || $0.visits.last == .full }
+      instances.allSatisfy { $0.service != .web || $0.visits.lastOutcome == .full }
     }
   ]
 
@@ -128,37 +128,37 @@ struct Microservices: System {
     return Instance(service: service, dbs: instances(.db), recs: instances(.recs), settings: self)
   }
 
-  func adjust(_ node: inout Instance) { node.settings = self }
+  func reconfigure(_ node: inout Instance) { node.settings = self }
 
   /// The outcomes of the visits to one web server.
   struct Visits: Sendable {
     /// Visit `n` is at index `n - 1`. Its outcome is nil while the page is still being built.
     private(set) var outcomes: [Outcome?] = []
     private var counts: [Outcome: Int] = [:]
-    private(set) var last: Outcome?
+    private(set) var lastOutcome: Outcome?
 
     func count(of outcome: Outcome) -> Int { counts[outcome, default: 0] }
 
     /// Starts a visit, and records any skipped visits as failed. Returns false if it has already started.
-    mutating func begin(_ number: Int) -> Bool {
+    mutating func start(_ number: Int) -> Bool {
       guard number > outcomes.count else { return false }
-      miss(until: number - 1)
+      recordMissed(through: number - 1)
       outcomes.append(nil)
       return true
     }
 
-    mutating func end(_ number: Int, _ outcome: Outcome) {
+    mutating func complete(_ number: Int, with outcome: Outcome) {
       outcomes[number - 1] = outcome
       counts[outcome, default: 0] += 1
-      last = outcome
+      lastOutcome = outcome
     }
 
     /// Records the visits through `number` that never started as failed, because the server was down or
     /// frozen.
-    mutating func miss(until number: Int) {
+    mutating func recordMissed(through number: Int) {
       while outcomes.count < number {
         outcomes.append(nil)
-        end(outcomes.count, .failed)
+        complete(outcomes.count, with: .failed)
       }
     }
   }
@@ -179,22 +179,22 @@ struct Microservices: System {
     }
 
     /// The state of one part of a page.
-    fileprivate enum Part: Sendable {
+    fileprivate enum PartState: Sendable {
       /// Waiting for a response from the instance with this index.
-      case asked(Int)
-      case here, missing
+      case requested(Int)
+      case received, missing
 
-      var isOpen: Bool { if case .asked = self { true } else { false } }
-      var isHere: Bool { if case .here = self { true } else { false } }
+      var isPending: Bool { if case .requested = self { true } else { false } }
+      var isReceived: Bool { if case .received = self { true } else { false } }
     }
 
     /// A page that a web server is still building.
     fileprivate struct Page: Sendable {
       let number: Int
-      var content = Part.asked(0)
-      var recommendations = Part.asked(0)
+      var content = PartState.requested(0)
+      var recommendations = PartState.requested(0)
 
-      subscript(service: Service) -> Part {
+      subscript(service: Service) -> PartState {
         get { service == .db ? content : recommendations }
         set { if service == .db { content = newValue } else { recommendations = newValue } }
       }
@@ -202,35 +202,35 @@ struct Microservices: System {
 
     /// Nil if the node is idle.
     let service: Service?
-    let dbs: [NodeID]
-    let recs: [NodeID]
+    let dbInstances: [NodeID]
+    let recsInstances: [NodeID]
     fileprivate(set) var settings: Microservices
     private(set) var visits = Visits()
-    private var open: [Page] = []
-    private var answers = 0
+    private var pendingPages: [Page] = []
+    private var handledCount = 0
 
     fileprivate init(service: Service?, dbs: [NodeID], recs: [NodeID], settings: Microservices) {
       self.service = service
-      self.dbs = dbs
-      self.recs = recs
+      self.dbInstances = dbs
+      self.recsInstances = recs
       self.settings = settings
     }
 
     static let fields: [NodeField<Instance>] = [
       NodeField(
         "pages", .list(.percent), "on a web server: how complete its recent pages were, up to 24"
-      ) { $0.service == .web ? $0.lastPages : .none },
-      NodeField("got", .symbol(outcomes), "on a web server: what its last visitor got") { node in
-        node.visits.last.map { .text($0.rawValue) } ?? .none
+      ) { $0.service == .web ? $0.recentPages : .none },
+      NodeField("got", .symbol(outcomeNames), "on a web server: what its last visitor got") { node in
+        node.visits.lastOutcome.map { .text($0.rawValue) } ?? .none
       },
       NodeField("handled", .int, "on other services: requests served since it started") {
-        $0.service == .web || $0.service == nil ? .none : .int($0.answers)
+        $0.service == .web || $0.service == nil ? .none : .int($0.handledCount)
       },
     ]
 
-    var badge: Badge { Badge(tone: service == .web && visits.last == .failed ? .bad : .plain) }
+    var badge: Badge { Badge(tone: service == .web && visits.lastOutcome == .failed ? .bad : .plain) }
 
-    private var lastPages: Value {
+    private var recentPages: Value {
       // Look back a little further than the 24 pages shown, because the newest visits may be unfinished.
       let pages = visits.outcomes.suffix(30).compactMap(\.self).suffix(24)
       return pages.isEmpty ? .none : .list(pages.map { .percent(ppm: $0.completeness) })
@@ -239,110 +239,110 @@ struct Microservices: System {
     /// The outcomes as they would be after a crash, which fails every page in progress.
     fileprivate var visitsAfterCrash: Visits {
       var visits = visits
-      for page in open { visits.end(page.number, .failed) }
+      for page in pendingPages { visits.complete(page.number, with: .failed) }
       return visits
     }
 
-    mutating func keepMeasures(of previous: Instance) {
+    mutating func inheritStatistics(from previous: Instance) {
       visits = previous.visitsAfterCrash
     }
 
     mutating func start(_ io: inout Effects<Self>) {
-      if service == .web { expectVisitor(&io) }
+      if service == .web { scheduleNextVisit(&io) }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .visit:
-        let interval = Microservices.interval.inMicroseconds
+        let interval = Microservices.visitInterval.inMicroseconds
         // A drifting clock can fire the timer a few microseconds early, so allow 1 ms of slack.
-        welcome(Int((io.monotonic.microseconds + 1_000) / interval), &io)
-        expectVisitor(&io)
-      case .timeout(let service, let number): askNext(service, for: number, &io)
+        startVisit(Int((io.monotonic.microseconds + 1_000) / interval), &io)
+        scheduleNextVisit(&io)
+      case .timeout(let service, let number): handleTimeout(service, for: number, &io)
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .request(let number):
-        answers += 1
+        handledCount += 1
         io.send(.response(number), to: sender)
       case .response(let number):
-        let service = dbs.contains(sender) ? Service.db : .recs
+        let service = dbInstances.contains(sender) ? Service.db : .recs
         // A late response is still useful as long as the page hasn't been sent.
-        guard let index = open.firstIndex(where: { $0.number == number }) else { return }
+        guard let index = pendingPages.firstIndex(where: { $0.number == number }) else { return }
         io.cancel(.timeout(service, number))
-        open[index][service] = .here
-        finish(index, &io)
+        pendingPages[index][service] = .received
+        finishPageIfReady(at: index, &io)
       }
     }
 
     // MARK: The web server
 
     /// Schedules the next visit. Visitors arrive at fixed times, whether or not the server is up.
-    private func expectVisitor(_ io: inout Effects<Self>) {
-      let interval = Microservices.interval.inMicroseconds
+    private func scheduleNextVisit(_ io: inout Effects<Self>) {
+      let interval = Microservices.visitInterval.inMicroseconds
       io.setTimer(.visit, after: .microseconds(interval - io.monotonic.microseconds % interval))
     }
 
-    private mutating func welcome(_ number: Int, _ io: inout Effects<Self>) {
-      guard visits.begin(number) else { return }
+    private mutating func startVisit(_ number: Int, _ io: inout Effects<Self>) {
+      guard visits.start(number) else { return }
       if settings.design == .monolith {
-        end(number, .full, &io)
+        completeVisit(number, outcome: .full, &io)
         return
       }
-      open.append(Page(number: number))
-      for service in [Service.db, .recs] { ask(service, 0, for: number, &io) }
+      pendingPages.append(Page(number: number))
+      for service in [Service.db, .recs] { call(service, instanceIndex: 0, for: number, &io) }
     }
 
     /// Requests part of a page from one instance, or gives up on that part if there are no more instances.
-    private mutating func ask(
-      _ service: Service, _ instanceIndex: Int, for number: Int, _ io: inout Effects<Self>
+    private mutating func call(
+      _ service: Service, instanceIndex: Int, for number: Int, _ io: inout Effects<Self>
     ) {
-      guard let index = open.firstIndex(where: { $0.number == number }) else { return }
-      let instances = service == .db ? dbs : recs
+      guard let index = pendingPages.firstIndex(where: { $0.number == number }) else { return }
+      let instances = service == .db ? dbInstances : recsInstances
       guard instances.indices.contains(instanceIndex) else {
-        open[index][service] = .missing
-        finish(index, &io)
+        pendingPages[index][service] = .missing
+        finishPageIfReady(at: index, &io)
         return
       }
-      open[index][service] = .asked(instanceIndex)
+      pendingPages[index][service] = .requested(instanceIndex)
       io.send(.request(number), to: instances[instanceIndex])
       io.setTimer(.timeout(service, number), after: settings.timeout)
     }
 
-    private mutating func askNext(_ service: Service, for number: Int, _ io: inout Effects<Self>) {
-      guard let index = open.firstIndex(where: { $0.number == number }),
-        case .asked(let instanceIndex) = open[index][service]
+    private mutating func handleTimeout(_ service: Service, for number: Int, _ io: inout Effects<Self>) {
+      guard let index = pendingPages.firstIndex(where: { $0.number == number }),
+        case .requested(let instanceIndex) = pendingPages[index][service]
       else { return }
       if settings.retry {
-        ask(service, instanceIndex + 1, for: number, &io)
+        call(service, instanceIndex: instanceIndex + 1, for: number, &io)
         return
       }
-      open[index][service] = .missing
-      finish(index, &io)
+      pendingPages[index][service] = .missing
+      finishPageIfReady(at: index, &io)
     }
 
     /// Completes the visit once each part of its page has either arrived or been given up on.
-    private mutating func finish(_ index: Int, _ io: inout Effects<Self>) {
-      let page = open[index]
-      guard !page.content.isOpen, !page.recommendations.isOpen else { return }
-      open.remove(at: index)
+    private mutating func finishPageIfReady(at index: Int, _ io: inout Effects<Self>) {
+      let page = pendingPages[index]
+      guard !page.content.isPending, !page.recommendations.isPending else { return }
+      pendingPages.remove(at: index)
       let outcome: Outcome =
-        switch (page.content.isHere, page.recommendations.isHere) {
+        switch (page.content.isReceived, page.recommendations.isReceived) {
         case (true, true): .full
         case (true, false) where settings.fallback: .degraded
         default: .failed
         }
-      end(page.number, outcome, without: page.content.isHere ? .recs : .db, &io)
+      completeVisit(page.number, outcome: outcome, missingService: page.content.isReceived ? .recs : .db, &io)
     }
 
     /// Records a visit's outcome, and adds a note to the trace if it differs from the previous one.
-    private mutating func end(
-      _ number: Int, _ outcome: Outcome, without missingService: Service = .recs, _ io: inout Effects<Self>
+    private mutating func completeVisit(
+      _ number: Int, outcome: Outcome, missingService: Service = .recs, _ io: inout Effects<Self>
     ) {
-      let previousOutcome = visits.last
-      visits.end(number, outcome)
+      let previousOutcome = visits.lastOutcome
+      visits.complete(number, with: outcome)
       guard outcome != previousOutcome, previousOutcome != nil || outcome != .full else { return }
       let name = missingService == .db ? "db" : "recs"
       switch outcome {
@@ -369,10 +369,10 @@ extension Simulation<Microservices> {
   /// The visit outcomes of every web server, including those that are down.
   fileprivate var visits: [(web: NodeID, visits: Microservices.Visits)] {
     replicas.compactMap { replica in
-      guard let instance = process(lastAt: replica.id), instance.service == .web else { return nil }
+      guard let instance = latestProcess(at: replica.id), instance.service == .web else { return nil }
       if replica.process != nil { return (replica.id, instance.visits) }
       var visits = instance.visitsAfterCrash
-      visits.miss(until: Int(now.microseconds / Microservices.interval.inMicroseconds))
+      visits.recordMissed(through: Int(now.microseconds / Microservices.visitInterval.inMicroseconds))
       return (replica.id, visits)
     }
   }
@@ -391,11 +391,11 @@ extension Simulation<Microservices> {
     return totalCount == 0 ? .none : .percent(ppm: matchCount * 1_000_000 / totalCount)
   }
 
-  fileprivate func eachSecond(_ outcome: Microservices.Outcome) -> [Int] {
+  fileprivate func visitsPerSecond(with outcome: Microservices.Outcome) -> [Int] {
     var counts = Array(repeating: 0, count: Int(now.microseconds / 1_000_000) + 1)
     for (_, visits) in visits {
       for (index, visitOutcome) in visits.outcomes.enumerated() where visitOutcome == outcome {
-        let second = Int(Microservices.interval.inMicroseconds) * (index + 1) / 1_000_000
+        let second = Int(Microservices.visitInterval.inMicroseconds) * (index + 1) / 1_000_000
         if counts.indices.contains(second) { counts[second] += 1 }
       }
     }

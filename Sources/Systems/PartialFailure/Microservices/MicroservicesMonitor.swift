@@ -5,14 +5,14 @@ extension Microservices {
   struct PageMonitor: Monitor {
     /// The instances that were called for one visit, and those that responded.
     struct Visit: Sendable {
-      var asked: [NodeID] = []
-      var answered: [NodeID] = []
+      var calledInstances: [NodeID] = []
+      var responders: [NodeID] = []
 
-      func hasAnswer(from replicas: [NodeID]) -> Bool { replicas.contains(where: answered.contains) }
+      func hasResponse(from replicas: [NodeID]) -> Bool { replicas.contains(where: responders.contains) }
 
       /// Whether the server got a response from one of the replicas, or else tried all of them.
-      func triedEverything(_ replicas: [NodeID]) -> Bool {
-        hasAnswer(from: replicas) || replicas.allSatisfy(asked.contains)
+      func succeededOrTriedAll(_ replicas: [NodeID]) -> Bool {
+        hasResponse(from: replicas) || replicas.allSatisfy(calledInstances.contains)
       }
     }
 
@@ -20,34 +20,35 @@ extension Microservices {
 
     private let rule: Rule
     /// The visits in progress, by web server and visit number.
-    private var open: [NodeID: [Int: Visit]] = [:]
+    private var activeVisits: [NodeID: [Int: Visit]] = [:]
 
     /// - Parameter rule: Returns whether the visit's traffic justifies its outcome.
     init(_ rule: @escaping Rule) { self.rule = rule }
 
     mutating func accepts(_ step: Step<Instance>) -> Bool {
-      for case (.request(let number), let replica) in step.sent {
-        open[step.node, default: [:]][number, default: Visit()].asked.append(replica)
+      for case (.request(let number), let replica) in step.sentMessages {
+        activeVisits[step.node, default: [:]][number, default: Visit()].calledInstances.append(replica)
       }
       switch step.trigger {
       case .start:
-        open[step.node] = nil
+        activeVisits[step.node] = nil
         return true
       case .message(.response(let number), let replica):
-        open[step.node]?[number]?.answered.append(replica)
-        return judge(number, after: step)
-      case .timer(.timeout(_, let number)): return judge(number, after: step)
+        activeVisits[step.node]?[number]?.responders.append(replica)
+        return check(visit: number, after: step)
+      case .timer(.timeout(_, let number)): return check(visit: number, after: step)
       default: return true
       }
     }
 
     /// Applies the rule if this step completed the visit. Returns true for a visit that's still in progress.
-    private mutating func judge(_ number: Int, after step: Step<Instance>) -> Bool {
-      guard let visit = open[step.node]?[number], let outcome = step.process.visits.outcomes[number - 1]
+    private mutating func check(visit number: Int, after step: Step<Instance>) -> Bool {
+      guard let visit = activeVisits[step.node]?[number],
+        let outcome = step.process.visits.outcomes[number - 1]
       else {
         return true
       }
-      open[step.node]?[number] = nil
+      activeVisits[step.node]?[number] = nil
       return rule(outcome, visit, step.process)
     }
   }

@@ -39,7 +39,7 @@ struct CRDT: System {
       "Shapiro, Preguiça, Baquero & Zawirski, A Comprehensive Study of Convergent and Commutative Replicated "
         + "Data Types, INRIA RR-7506, 2011",
     ],
-    leftOut: "garbage collection of tombstones",
+    omissions: "garbage collection of tombstones",
     shape: .ring, nodes: ["n1", "n2", "n3"],
     clients: [
       Client(name: "ann", near: "n1"), Client(name: "ben", near: "n2"), Client(name: "eve", near: "n3"),
@@ -56,10 +56,11 @@ struct CRDT: System {
   ]
 
   static let metrics: [Metric<CRDT>] = [
-    Metric("likes", .int, "likes minus unlikes", god: true) { run in
+    Metric("likes", .int, "likes minus unlikes", needsGlobalView: true) { run in
       .int(run.replicas.reduce(0) { $0 + ($1.disk?.likes ?? 0) })
     },
-    Metric("converged", .bool, "whether all running replicas hold the same values", god: true) { run in
+    Metric("converged", .bool, "whether all running replicas hold the same values", needsGlobalView: true) {
+      run in
       let values = run.replicas.compactMap { $0.process?.disk.values }
       return .bool(values.allSatisfy { $0 == values.first })
     },
@@ -89,7 +90,7 @@ struct CRDT: System {
     return server
   }
 
-  func adjust(_ node: inout Server) {
+  func reconfigure(_ node: inout Server) {
     if node.disk.type == type {
       node.settings = self
     } else {
@@ -146,24 +147,26 @@ struct CRDT: System {
     }
 
     /// The internal state for display, or `.none` for a plain counter, which has nothing but its value.
-    fileprivate var shown: Value {
+    fileprivate var details: Value {
       switch self {
       case .counter: .none
       case .gCounter(let counter): .list(counter.counts.map(Value.int))
       case .pnCounter(let counter):
         .list(
-          zip(counter.added.counts, counter.removed.counts).map { .text($1 == 0 ? "\($0)" : "\($0)-\($1)") })
+          zip(counter.increments.counts, counter.decrements.counts).map {
+            .text($1 == 0 ? "\($0)" : "\($0)-\($1)")
+          })
       case .lwwSet(let set):
         .list(
           set.changes.map { change in
-            .text("\(change.isThere ? "" : "-")\(change.item)@\((change.time - .zero).text)")
+            .text("\(change.isPresent ? "" : "-")\(change.item)@\((change.time - .zero).text)")
           })
       case .orSet(let set):
         .list(set.additions.map { .text("\($0)") })
       }
     }
 
-    var description: String { "\(shown == .none ? value : shown)" }
+    var description: String { "\(details == .none ? value : details)" }
   }
 }
 
@@ -214,7 +217,7 @@ extension CRDT {
 
       var description: String {
         if case .counter(let count) = counter { return "+\(count)" }
-        return (type.isSet ? set : counter).shown.description
+        return (type.isSet ? set : counter).details.description
       }
     }
 
@@ -242,7 +245,7 @@ extension CRDT {
       }
 
       /// The state that `type` selects for display.
-      fileprivate var state: State { type.isSet ? set : counter }
+      fileprivate var visibleState: State { type.isSet ? set : counter }
       fileprivate var values: [Value] { [counter.value, set.value] }
     }
 
@@ -260,10 +263,10 @@ extension CRDT {
 
     static let fields: [NodeField<Server>] = [
       NodeField("value", .any, "what clients see: the like count or the items") {
-        $0.disk.state.value
+        $0.disk.visibleState.value
       },
       NodeField("state", .any, "what it merges: a count per replica, or the items and their tags") {
-        $0.disk.state.shown
+        $0.disk.visibleState.details
       },
     ]
 
@@ -282,22 +285,24 @@ extension CRDT {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       guard case .update(let update) = message else { return }
-      let oldValue = disk.state.value
+      let oldValue = disk.visibleState.value
       disk.counter.merge(update.counter)
       disk.set.merge(update.set)
-      if disk.state.value != oldValue { io.note("merges: \(oldValue) becomes \(disk.state.value)") }
+      if disk.visibleState.value != oldValue {
+        io.note("merges: \(oldValue) becomes \(disk.visibleState.value)")
+      }
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       if case .read = request {
-        io.reply(disk.state.value, to: call)
+        io.reply(disk.visibleState.value, to: call)
         return
       }
       guard !disk.taken.contains(call.number) else {
         io.reply(.none, to: call)
         return
       }
-      guard carryOut(request, at: io.clock) else {
+      guard apply(request, at: io.clock) else {
         io.reply(.text("a \(settings.type.rawValue) can't be decremented"), to: call, .refused)
         return
       }
@@ -306,7 +311,7 @@ extension CRDT {
     }
 
     /// Applies a request to the likes or the cart. Returns false if the data type doesn't support it.
-    private mutating func carryOut(_ request: Request, at time: Instant) -> Bool {
+    private mutating func apply(_ request: Request, at time: Instant) -> Bool {
       let target =
         switch request {
         case .like, .unlike: disk.counter
@@ -327,7 +332,7 @@ extension CRDT {
         disk.counter = .pnCounter(counter)
       case (.add(let item), .lwwSet(var set)), (.remove(let item), .lwwSet(var set)):
         let isAddition = if case .add = request { true } else { false }
-        set.apply(LWWSet.Change(item: item, time: time, node: id, isThere: isAddition))
+        set.apply(LWWSet.Change(item: item, time: time, node: id, isPresent: isAddition))
         disk.set = .lwwSet(set)
       case (.add(let item), .orSet(var set)):
         set.add(item, at: id)

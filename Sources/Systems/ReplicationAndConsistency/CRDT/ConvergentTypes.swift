@@ -20,21 +20,21 @@ struct GCounter: Convergent {
 
 /// A counter that also supports decrements, built from one `GCounter` for increments and one for decrements.
 struct PNCounter: Convergent {
-  private(set) var added: GCounter
-  private(set) var removed: GCounter
+  private(set) var increments: GCounter
+  private(set) var decrements: GCounter
 
   init(replicas: Int) {
-    added = GCounter(replicas: replicas)
-    removed = GCounter(replicas: replicas)
+    increments = GCounter(replicas: replicas)
+    decrements = GCounter(replicas: replicas)
   }
 
-  var value: Int { added.value - removed.value }
-  mutating func increment(at replica: NodeID) { added.increment(at: replica) }
-  mutating func decrement(at replica: NodeID) { removed.increment(at: replica) }
+  var value: Int { increments.value - decrements.value }
+  mutating func increment(at replica: NodeID) { increments.increment(at: replica) }
+  mutating func decrement(at replica: NodeID) { decrements.increment(at: replica) }
 
   mutating func merge(_ other: PNCounter) {
-    added.merge(other.added)
-    removed.merge(other.removed)
+    increments.merge(other.increments)
+    decrements.merge(other.decrements)
   }
 }
 
@@ -45,18 +45,18 @@ struct LWWSet: Convergent {
     let item: String
     let time: Instant
     let node: NodeID
-    let isThere: Bool
+    let isPresent: Bool
 
     static func < (a: Change, b: Change) -> Bool {
       // Changes with the same timestamp come from the same replica. The addition wins, whichever came last.
-      (a.time.microseconds, a.node, a.isThere ? 1 : 0) < (b.time.microseconds, b.node, b.isThere ? 1 : 0)
+      (a.time.microseconds, a.node, a.isPresent ? 1 : 0) < (b.time.microseconds, b.node, b.isPresent ? 1 : 0)
     }
   }
 
   /// The latest change to each item, sorted by item.
   private(set) var changes: [Change] = []
   init() {}
-  var items: [String] { changes.filter(\.isThere).map(\.item) }
+  var items: [String] { changes.filter(\.isPresent).map(\.item) }
 
   mutating func apply(_ change: Change) {
     let index = changes.firstIndex { $0.item >= change.item } ?? changes.count

@@ -20,10 +20,10 @@ struct Dynamo: System {
   var n = 3
   var r = 2
   var w = 2
-  var handoff = true
-  var context = true
+  var usesHandoff = true
+  var sendsContext = true
   var timeout = Duration.milliseconds(100)
-  var retry = Duration.seconds(1)
+  var retryInterval = Duration.seconds(1)
 
   init() {}
 
@@ -31,7 +31,7 @@ struct Dynamo: System {
     name: "dynamo", version: 2, title: "Dynamo",
     summary: "A ring of five nodes stores shopping carts and always accepts writes.",
     sources: ["DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007"],
-    leftOut: "membership changes, gossip, and anti-entropy with Merkle trees",
+    omissions: "membership changes, gossip, and anti-entropy with Merkle trees",
     shape: .ring, nodes: ["A", "B", "C", "D", "E"],
     clients: [Client(name: "mia", near: "A"), Client(name: "tom", near: "D")],
     examples: ["add cart book", "add cart hat", "remove cart pen", "read cart"])
@@ -45,13 +45,13 @@ struct Dynamo: System {
     .count("n", \.n, 1...5, "N: how many home replicas each cart has"),
     .count("r", \.r, 1...5, "R: how many nodes a read waits for"),
     .count("w", \.w, 1...5, "W: how many nodes must store a write before it's acknowledged"),
-    .flag("handoff", \.handoff, "hinted handoff: whether other nodes cover for unreachable replicas"),
-    .flag("context", \.context, "whether a write includes the versions its client has read"),
+    .flag("handoff", \.usesHandoff, "hinted handoff: whether other nodes cover for unreachable replicas"),
+    .flag("context", \.sendsContext, "whether a write includes the versions its client has read"),
     .time(
       "timeout", \.timeout, .milliseconds(10)...(.seconds(10)),
       "how long a node waits for a home replica before trying another node"),
     .time(
-      "retry", \.retry, .milliseconds(10)...(.seconds(10)),
+      "retry", \.retryInterval, .milliseconds(10)...(.seconds(10)),
       "how long a node waits before retrying a handoff"),
   ]
 
@@ -69,7 +69,7 @@ struct Dynamo: System {
           cart.versions.map { version in
             [
               .node(replica.id), .text(cart.key), .list(version.items.map(Value.text)),
-              .clock(version.clock.known.counts),
+              .clock(version.clock.causalHistory.counts),
             ]
           }
         }
@@ -83,7 +83,7 @@ struct Dynamo: System {
       ]
     ) { run in
       run.replicas.flatMap { replica in
-        (replica.disk?.owed ?? []).filter(\.isHint).map {
+        (replica.disk?.handoffs ?? []).filter(\.isHint).map {
           [.node(replica.id), .text($0.key), .node($0.home)]
         }
       }
@@ -92,16 +92,16 @@ struct Dynamo: System {
 
   static let invariants = [
     Invariant<Server>("the siblings on a node are all concurrent") { servers in
-      servers.allSatisfy { $0.disk.carts.allSatisfy { $0.versions == $0.versions.latest } }
+      servers.allSatisfy { $0.disk.carts.allSatisfy { $0.versions == $0.versions.withoutSuperseded } }
     },
     Invariant<Server>("no two versions share a write number") { servers in
       let versions = Set(servers.flatMap { $0.disk.carts.flatMap(\.versions) })
-      return Set(versions.map { Numbered(key: $0.key, dot: $0.clock.dot) }).count == versions.count
+      return Set(versions.map { WriteID(key: $0.key, dot: $0.clock.dot) }).count == versions.count
     },
   ]
 
   /// Identifies a write across all carts.
-  private struct Numbered: Hashable {
+  private struct WriteID: Hashable {
     let key: String
     let dot: Dot
   }
@@ -117,7 +117,7 @@ struct Dynamo: System {
         }
       }
     },
-    Invariant<Server>("no handoff is pending") { servers in servers.allSatisfy(\.disk.owed.isEmpty) },
+    Invariant<Server>("no handoff is pending") { servers in servers.allSatisfy(\.disk.handoffs.isEmpty) },
   ]
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
@@ -125,15 +125,15 @@ struct Dynamo: System {
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk())
   }
 
-  func adjust(_ node: inout Server) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   /// A write survives as long as some node stores it or a version that descends from it.
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
     let disks = replicas.compactMap(\.disk)
     return .numbers(
-      disks.flatMap(\.written).filter { write in
+      disks.flatMap(\.coordinatedWrites).filter { write in
         disks.contains { $0.versions(of: write.key).contains { write.clock.isKnown(to: $0.clock) } }
-      }.map(\.call))
+      }.map(\.callNumber))
   }
 
   /// The contents of a cart after one write.
@@ -142,10 +142,10 @@ struct Dynamo: System {
     let items: [String]
     let clock: DottedVersionVector
     /// The number of the client operation that wrote it, used by the checkers and to drop duplicate requests.
-    let call: Int
+    let callNumber: Int
     /// The items formatted for display, such as `book+pen`.
-    var content: String { items.isEmpty ? "nothing" : items.joined(separator: "+") }
-    var description: String { "\(content) \(clock)" }
+    var itemsText: String { items.isEmpty ? "nothing" : items.joined(separator: "+") }
+    var description: String { "\(itemsText) \(clock)" }
   }
 }
 
@@ -191,7 +191,7 @@ extension Dynamo {
     }
 
     /// Returns the cart's sorted items after this request, given the union of the versions that were read.
-    func change(_ items: Set<String>) -> [String] {
+    func applied(to items: Set<String>) -> [String] {
       switch self {
       case .read: items.sorted()
       case .add(_, let item): items.union([item]).sorted()

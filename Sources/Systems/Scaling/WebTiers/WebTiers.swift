@@ -35,13 +35,13 @@ struct WebTiers: System {
   var timeout = Duration.seconds(10)
 
   /// The mean service time of a page in microseconds, which is 50 pages per second for each worker.
-  static let pageWork: Int64 = 20_000
+  static let pageServiceTime: Int64 = 20_000
   /// The mean service time of a database query in microseconds, which is 120 queries per second.
-  static let queryWork: Int64 = 8_333
+  static let queryServiceTime: Int64 = 8_333
   /// How many times longer the slow web server takes.
-  static let slowness: Int64 = 10
+  static let slowdownFactor: Int64 = 10
   /// The percentage of pages whose query result is in the cache.
-  static let cacheHits: Int64 = 60
+  static let cacheHitPercent: Int64 = 60
 
   init() {}
 
@@ -53,7 +53,7 @@ struct WebTiers: System {
       "Jackson, Networks of Waiting Lines, Operations Research 5(4), 1957",
       "Mitzenmacher, The Power of Two Choices in Randomized Load Balancing, IEEE TPDS 12(10), 2001",
     ],
-    leftOut: "writes (which every database replica has to apply), and user retries",
+    omissions: "writes (which every database replica has to apply), and user retries",
     shape: .tiers, nodes: ["users"] + (1...8).map { "web\($0)" } + ["db1", "db2"])
 
   static let latency = Duration.milliseconds(1)
@@ -76,20 +76,20 @@ struct WebTiers: System {
 
   static let metrics: [Metric<WebTiers>] = [
     Metric("pages", .int, "pages served per second, averaged over the last 5 s") {
-      .int($0.users?.pages ?? 0)
+      .int($0.users?.averagePagesPerSecond ?? 0)
     },
     Metric("latency_p50", .time, "median latency over the last 5 s") {
-      $0.users?.median.map { .time(.microseconds($0)) } ?? .none
+      $0.users?.medianLatency.map { .time(.microseconds($0)) } ?? .none
     },
     Metric("latency_p99", .time, "p99 latency over the last 5 s") {
-      $0.users?.slowest.map { .time(.microseconds($0)) } ?? .none
+      $0.users?.p99Latency.map { .time(.microseconds($0)) } ?? .none
     },
     Metric("cost", .int, "the price of all servers and the cache, in coins") { .int($0.system.cost) },
   ]
 
   static let series: [Series<WebTiers>] = [
     Series("pages", "users who got a page", unit: .perSecond, chart: "Users") {
-      $0.users?.served.series(until: $0.now) ?? []
+      $0.users?.successes.series(until: $0.now) ?? []
     },
     Series("failed", "users who were rejected or gave up", unit: .perSecond, chart: "Users") {
       $0.users?.failures.series(until: $0.now) ?? []
@@ -100,25 +100,25 @@ struct WebTiers: System {
   ]
 
   static let invariants = [
-    Invariant<Computer>("every request is served, failed or still pending") { machines in
+    Invariant<Machine>("every request is served, failed or still pending") { machines in
       machines.allSatisfy { $0.areUsersAccountedFor }
     },
     Invariant("no server is idle while requests are in its queue") { machines in
-      machines.allSatisfy { $0.station.working > 0 || $0.station.waiting == 0 }
+      machines.allSatisfy { $0.station.busyWorkers > 0 || $0.station.queueLength == 0 }
     },
   ]
 
   static let eventualInvariants = [
-    Invariant<Computer>("p99 latency is under a second") { machines in
+    Invariant<Machine>("p99 latency is under a second") { machines in
       machines.allSatisfy { machine in
         guard let users = machine.users else { return true }
-        guard let p99 = users.slowest else { return false }
+        guard let p99 = users.p99Latency else { return false }
         return p99 < 1_000_000
       }
     }
   ]
 
-  static let settling = Duration.seconds(30)
+  static let defaultRecoveryTime = Duration.seconds(30)
 
   /// The total cost at made-up prices, chosen so that one large web server costs more than two of half the
   /// size.
@@ -144,25 +144,25 @@ struct WebTiers: System {
   }
 
   /// A lost request affects the latency only once its user times out, so recovery has to outlast `timeout`.
-  var recovery: Duration { max(Self.settling, timeout + .seconds(20)) }
+  var recoveryTime: Duration { max(Self.defaultRecoveryTime, timeout + .seconds(20)) }
 
-  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Computer {
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Machine {
     var forwardedCount = 0
     if case .restart(let savedCount) = power { forwardedCount = savedCount }
-    return Computer(id, nodes, self, passed: forwardedCount)
+    return Machine(id: id, nodes: nodes, settings: self, forwardedCount: forwardedCount)
   }
 
-  func adjust(_ node: inout Computer) { node.adjust(self) }
+  func reconfigure(_ node: inout Machine) { node.adjust(self) }
 }
 
 extension Simulation<WebTiers> {
   /// The users and their measurements, even if their node is down.
-  fileprivate var users: WebTiers.Users? { process(lastAt: NodeID(0))?.users }
+  fileprivate var users: WebTiers.Users? { latestProcess(at: NodeID(0))?.users }
 }
 
 extension WebTiers {
   /// One node: the users, a load balancer, a web server or a database.
-  struct Computer: Node {
+  struct Machine: Node {
     typealias Request = Never
 
     enum Message: NamedKinds {
@@ -185,53 +185,53 @@ extension WebTiers {
     /// Nil if the node is not in use.
     private var tier: Tier?
     /// The mean service time of a request, in microseconds.
-    private var work: Int64 = 0
-    private var dealer: Dealer
+    private var meanServiceTime: Int64 = 0
+    private var dispatcher: Dispatcher
     private(set) var station = Station()
     private(set) var users: Users?
 
-    init(_ id: NodeID, _ nodes: [NodeID], _ settings: WebTiers, passed forwardedCount: Int) {
+    init(id: NodeID, nodes: [NodeID], settings: WebTiers, forwardedCount: Int) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
-      dealer = Dealer(passed: forwardedCount, nodes: nodes.count)
+      dispatcher = Dispatcher(forwardedCount: forwardedCount, nodeCount: nodes.count)
       if id.index == 0 { users = Users() }
       adjust(settings)
     }
 
     /// How many requests this node has forwarded. It's persisted so that request numbers are never reused,
     /// and a late response can't match a newer request.
-    var disk: Int { dealer.count }
+    var disk: Int { dispatcher.forwardedCount }
 
-    static let fields: [NodeField<Computer>] = [
+    static let fields: [NodeField<Machine>] = [
       NodeField("busy", .percent, "on a server: worker utilization over the last second") { node in
-        guard node.isServer, let percent = node.station.busy else { return .none }
+        guard node.isServer, let percent = node.station.utilization else { return .none }
         return .percent(ppm: percent * 10_000)
       },
       NodeField("queue", .int, "on a server: how many requests are queued") {
-        $0.isServer ? .int($0.station.waiting) : .none
+        $0.isServer ? .int($0.station.queueLength) : .none
       },
       NodeField(
         "rps", .int, "requests served in the last second; on users: pages received"
       ) { node in
-        if node.isServer { return .int(node.station.answers) }
-        return node.users.map { .int($0.last) } ?? .none
+        if node.isServer { return .int(node.station.throughput) }
+        return node.users.map { .int($0.pagesLastSecond) } ?? .none
       },
     ]
 
     var badge: Badge {
-      let loadLabel = isFull ? "FULL" : ""
-      return Badge(tier == nil ? "OFF" : loadLabel, tone: isFull ? .bad : .plain)
+      let loadLabel = isSaturated ? "FULL" : ""
+      return Badge(tier == nil ? "OFF" : loadLabel, tone: isSaturated ? .bad : .plain)
     }
 
     private var isServer: Bool { tier == .web || tier == .databases }
 
     /// Whether a new request can expect to wait at least half a second.
-    private var isFull: Bool { Int64(station.waiting) * work >= 500_000 * Int64(workers) }
+    private var isSaturated: Bool { Int64(station.queueLength) * meanServiceTime >= 500_000 * Int64(workers) }
 
     var areUsersAccountedFor: Bool {
       guard let users else { return true }
-      return users.all == users.over + dealer.waiting
+      return users.arrivedCount == users.finishedCount + dispatcher.outstandingCount
     }
 
     private var workers: Int { tier == .web ? settings.workers : 1 }
@@ -245,92 +245,92 @@ extension WebTiers {
       let balancers = settings.nodes(of: .balancers, in: nodes)
       let web = settings.nodes(of: .web, in: nodes)
       let isSlow = settings.slowWeb > 0 && web.dropFirst(settings.slowWeb - 1).first == id
-      let pageTime = WebTiers.pageWork * (isSlow ? WebTiers.slowness : 1)
-      work = tier == .databases ? WebTiers.queryWork : pageTime
+      let pageTime = WebTiers.pageServiceTime * (isSlow ? WebTiers.slowdownFactor : 1)
+      meanServiceTime = tier == .databases ? WebTiers.queryServiceTime : pageTime
       switch tier {
-      case .users where !balancers.isEmpty: dealer.serve(by: balancers)
-      case .users, .balancers: dealer.serve(by: web)
-      case .web: dealer.serve(by: settings.nodes(of: .databases, in: nodes))
-      case .databases, nil: dealer.serve(by: [])
+      case .users where !balancers.isEmpty: dispatcher.setServers(balancers)
+      case .users, .balancers: dispatcher.setServers(web)
+      case .web: dispatcher.setServers(settings.nodes(of: .databases, in: nodes))
+      case .databases, nil: dispatcher.setServers([])
       }
     }
 
-    mutating func keepMeasures(of previous: Computer) {
-      if let previousUsers = previous.users { users?.keepMeasures(of: previousUsers) }
+    mutating func inheritStatistics(from previous: Machine) {
+      if let previousUsers = previous.users { users?.inheritMeasurements(from: previousUsers) }
     }
 
     mutating func start(_ io: inout Effects<Self>) {
       users?.start(&io.random)
       io.setTimer(.second, after: .seconds(1))
       io.setTimer(.check, after: .milliseconds(500))
-      awaitUser(&io)
+      scheduleNextArrival(&io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       let now = io.monotonic.microseconds
       switch timer {
       case .arrive:
-        users?.come()
-        pass(0, of: id, &io)
-        awaitUser(&io)
+        users?.recordArrival()
+        forward(0, from: id, &io)
+        scheduleNextArrival(&io)
       case .second:
         io.setTimer(.second, after: .seconds(1))
         station.measure(at: now, workers: workers)
         let timeout = settings.timeout.inMicroseconds
-        let expiredCount = dealer.giveUp(before: now - timeout)
-        users?.giveUp(expiredCount, after: timeout, at: now)
+        let expiredCount = dispatcher.expireRequests(sentBefore: now - timeout)
+        users?.recordTimeouts(expiredCount, after: timeout, at: now)
         users?.measure(at: now)
       case .check:
         io.setTimer(.check, after: .seconds(1))
-        for server in dealer.check() { io.note("marks \(server) unhealthy: no response") }
-        io.broadcast(.check, to: dealer.servers)
+        for server in dispatcher.rotateHealthChecks() { io.note("marks \(server) unhealthy: no response") }
+        io.broadcast(.check, to: dispatcher.servers)
       case .done(let worker):
         if let job = station.finish(worker, at: now) {
-          let isCacheHit = settings.cache && io.random.below(100) < WebTiers.cacheHits
-          if dealer.servers.isEmpty || isCacheHit {
+          let isCacheHit = settings.cache && io.random.below(100) < WebTiers.cacheHitPercent
+          if dispatcher.servers.isEmpty || isCacheHit {
             io.send(.response(job.number), to: job.sender)
           } else {
-            pass(job.number, of: job.sender, &io)
+            forward(job.number, from: job.sender, &io)
           }
         }
-        begin(&io)
+        startQueuedJobs(&io)
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .request(let number) where tier == .balancers: pass(number, of: sender, &io)
+      case .request(let number) where tier == .balancers: forward(number, from: sender, &io)
       case .request(let number):
-        guard station.take(.init(sender: sender, number: number), most: settings.queueCap) else {
+        guard station.enqueue(.init(sender: sender, number: number), capacity: settings.queueCap) else {
           io.send(.reject(number), to: sender)
           return
         }
-        begin(&io)
-      case .response(let number): close(number, isAnswered: true, &io)
-      case .reject(let number): close(number, isAnswered: false, &io)
+        startQueuedJobs(&io)
+      case .response(let number): complete(number, succeeded: true, &io)
+      case .reject(let number): complete(number, succeeded: false, &io)
       case .check: io.send(.healthy, to: sender)
-      case .healthy: dealer.hear(sender)
+      case .healthy: dispatcher.recordHealthResponse(from: sender)
       }
     }
 
-    private mutating func awaitUser(_ io: inout Effects<Self>) {
-      if let delay = users?.next(rate: settings.rate) { io.setTimer(.arrive, after: delay) }
+    private mutating func scheduleNextArrival(_ io: inout Effects<Self>) {
+      if let delay = users?.nextArrivalDelay(rate: settings.rate) { io.setTimer(.arrive, after: delay) }
     }
 
     /// Assigns queued requests to idle workers.
-    private mutating func begin(_ io: inout Effects<Self>) {
-      while let worker = station.begin(workers: workers, at: io.monotonic.microseconds) {
-        io.setTimer(.done(worker), after: io.random.exponential(mean: .microseconds(work)))
+    private mutating func startQueuedJobs(_ io: inout Effects<Self>) {
+      while let worker = station.startNextJob(maxWorkers: workers, at: io.monotonic.microseconds) {
+        io.setTimer(.done(worker), after: io.random.exponential(mean: .microseconds(meanServiceTime)))
       }
     }
 
     /// Forwards a request to a server in the next tier, or rejects it if none is healthy.
-    private mutating func pass(_ number: Int, of sender: NodeID, _ io: inout Effects<Self>) {
+    private mutating func forward(_ number: Int, from sender: NodeID, _ io: inout Effects<Self>) {
       let now = io.monotonic.microseconds
-      if let server = dealer.pass(number, of: sender, settings.policy, at: now, &io.random) {
-        io.send(.request(dealer.count), to: server)
+      if let server = dispatcher.forward(number, from: sender, policy: settings.policy, at: now, &io.random) {
+        io.send(.request(dispatcher.forwardedCount), to: server)
       } else if sender == id {
-        users?.turnAway(at: now)
+        users?.recordRejection(at: now)
       } else {
         io.send(.reject(number), to: sender)
       }
@@ -338,15 +338,15 @@ extension WebTiers {
 
     /// Relays a response or rejection to the original requester, unless the request has already completed or
     /// timed out.
-    private mutating func close(_ number: Int, isAnswered succeeded: Bool, _ io: inout Effects<Self>) {
-      guard let request = dealer.close(number) else { return }
+    private mutating func complete(_ number: Int, succeeded: Bool, _ io: inout Effects<Self>) {
+      guard let request = dispatcher.complete(number) else { return }
       let now = io.monotonic.microseconds
       if request.sender != id {
         io.send(succeeded ? .response(request.number) : .reject(request.number), to: request.sender)
       } else if succeeded {
-        users?.get(after: now - request.since, at: now)
+        users?.recordSuccess(latency: now - request.sentAt, at: now)
       } else {
-        users?.turnAway(at: now)
+        users?.recordRejection(at: now)
       }
     }
   }

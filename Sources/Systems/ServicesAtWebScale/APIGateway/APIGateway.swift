@@ -13,16 +13,16 @@ import Engine
 /// The timeout and the breaker use Hystrix's defaults.
 struct APIGateway: System {
   var timeout = Duration.seconds(1)
-  var bulkhead = true
-  var breaker = true
-  var fallback = true
-  var sleep = Duration.seconds(5)
+  var usesBulkheads = true
+  var usesBreakers = true
+  var usesFallback = true
+  var sleepWindow = Duration.seconds(5)
   var window = Duration.seconds(10)
-  var threshold = 50
-  var volume = 20
+  var errorThreshold = 50
+  var volumeThreshold = 20
   var threads = 10
-  var recsTakes = Duration.milliseconds(50)
-  var recsErrors = 0
+  var recsLatency = Duration.milliseconds(50)
+  var recsErrorPercent = 0
 
   init() {}
 
@@ -30,7 +30,7 @@ struct APIGateway: System {
     name: "api-gateway", version: 3, title: "Circuit breakers and bulkheads",
     summary: "A gateway calls recs and playback, with timeouts, bulkheads, circuit breakers and a fallback.",
     sources: ["Nygard, Release It!, Pragmatic Bookshelf, 2007", "Netflix, Hystrix wiki: How it Works"],
-    leftOut: "retries, adaptive concurrency limits, and services that get slower under load",
+    omissions: "retries, adaptive concurrency limits, and services that get slower under load",
     shape: .row, nodes: ["recs", "gateway", "playback"])
 
   static let latency = Duration.microseconds(500)
@@ -39,18 +39,20 @@ struct APIGateway: System {
     .time(
       "timeout", \.timeout, .zero...(.seconds(10)),
       "how long a thread waits for a response; 0s for no timeout"),
-    .flag("bulkhead", \.bulkhead, "whether each service gets its own half of the thread pool"),
-    .flag("breaker", \.breaker, "whether the gateway stops calling a failing service"),
-    .flag("fallback", \.fallback, "whether popular movies are shown when recs fails"),
+    .flag("bulkhead", \.usesBulkheads, "whether each service gets its own half of the thread pool"),
+    .flag("breaker", \.usesBreakers, "whether the gateway stops calling a failing service"),
+    .flag("fallback", \.usesFallback, "whether popular movies are shown when recs fails"),
     .time(
-      "sleep", \.sleep, .milliseconds(100)...(.seconds(30)),
+      "sleep", \.sleepWindow, .milliseconds(100)...(.seconds(30)),
       "how long a breaker stays open before a trial request"),
     .time("window", \.window, .seconds(1)...(.seconds(30)), "the length of a breaker's rolling window"),
-    .count("threshold", \.threshold, 1...100, "the failure percentage that opens a breaker"),
-    .count("volume", \.volume, 1...1_000, "the minimum requests in the window before a breaker can open"),
+    .count("threshold", \.errorThreshold, 1...100, "the failure percentage that opens a breaker"),
+    .count(
+      "volume", \.volumeThreshold, 1...1_000, "the minimum requests in the window before a breaker can open"),
     .count("threads", \.threads, 2...400, "how many threads the gateway has"),
-    .time("recs_latency", \.recsTakes, .milliseconds(1)...(.seconds(10)), "how long recs takes on average"),
-    .count("recs_errors", \.recsErrors, 0...100, "the percentage of calls to recs that return an error"),
+    .time("recs_latency", \.recsLatency, .milliseconds(1)...(.seconds(10)), "how long recs takes on average"),
+    .count(
+      "recs_errors", \.recsErrorPercent, 0...100, "the percentage of calls to recs that return an error"),
   ]
 
   static let metrics: [Metric<Self>] = [
@@ -63,15 +65,19 @@ struct APIGateway: System {
   ]
 
   static let series: [Series<Self>] = [
-    Series("started", "movies that started", unit: .perSecond, chart: "Playback") { $0.seconds(.started) },
+    Series("started", "movies that started", unit: .perSecond, chart: "Playback") {
+      $0.countsPerSecond(.started)
+    },
     Series("failed", "movies that failed to start", unit: .perSecond, chart: "Playback") {
-      $0.seconds(.failed)
+      $0.countsPerSecond(.failed)
     },
     Series("personal", "personalized pages", unit: .perSecond, chart: "Pages") {
-      $0.seconds(.personal)
+      $0.countsPerSecond(.personal)
     },
-    Series("popular", "pages with the fallback", unit: .perSecond, chart: "Pages") { $0.seconds(.popular) },
-    Series("error", "pages with an error", unit: .perSecond, chart: "Pages") { $0.seconds(.error) },
+    Series("popular", "pages with the fallback", unit: .perSecond, chart: "Pages") {
+      $0.countsPerSecond(.popular)
+    },
+    Series("error", "pages with an error", unit: .perSecond, chart: "Pages") { $0.countsPerSecond(.error) },
   ]
 
   static let invariants: [Invariant<Server>] = [
@@ -79,16 +85,16 @@ struct APIGateway: System {
   ]
 
   static let eventualInvariants: [Invariant<Server>] = [
-    Invariant("no thread waits forever for a response") { $0.allSatisfy { !$0.hasLeaked } },
-    Invariant("a healthy service's breaker is closed") { $0.allSatisfy(\.callsHealthyServices) },
+    Invariant("no thread waits forever for a response") { $0.allSatisfy { !$0.hasLeakedThread } },
+    Invariant("a healthy service's breaker is closed") { $0.allSatisfy(\.areHealthyBreakersClosed) },
   ]
 
-  static let settling = APIGateway().recovery
+  static let defaultRecoveryTime = APIGateway().recoveryTime
 
   /// Includes a full window, because the last failure can trip a breaker until it ages out.
-  var recovery: Duration {
-    let drainTime: Duration = max(timeout, recsTakes) * 3
-    return drainTime + window + sleep + Duration.seconds(2)
+  var recoveryTime: Duration {
+    let drainTime: Duration = max(timeout, recsLatency) * 3
+    return drainTime + window + sleepWindow + Duration.seconds(2)
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Server {
@@ -96,17 +102,17 @@ struct APIGateway: System {
     return Server(id, nodes.count, self, calls: calls)
   }
 
-  func adjust(_ node: inout Server) { node.adopt(self) }
+  func reconfigure(_ node: inout Server) { node.apply(self) }
 }
 
 extension Simulation<APIGateway> {
   fileprivate func tally(_ outcome: APIGateway.Outcome) -> APIGateway.Tally {
-    let gateway = replicas.count > 1 ? process(lastAt: APIGateway.gateway) : nil
+    let gateway = replicas.count > 1 ? latestProcess(at: APIGateway.gateway) : nil
     return gateway?.tallies[outcome.rawValue] ?? APIGateway.Tally()
   }
 
-  fileprivate func seconds(_ outcome: APIGateway.Outcome) -> [Int] {
-    tally(outcome).seconds.series(until: now)
+  fileprivate func countsPerSecond(_ outcome: APIGateway.Outcome) -> [Int] {
+    tally(outcome).perSecond.series(until: now)
   }
 }
 
@@ -117,39 +123,39 @@ extension APIGateway {
   /// How often an outcome has occurred, in total and per second.
   fileprivate struct Tally: Sendable {
     var total = 0
-    var seconds = EachSecond()
+    var perSecond = PerSecondSeries()
   }
 
   static let recs = NodeID(0)
   static let gateway = NodeID(1)
   static let playback = NodeID(2)
   /// The interval between requests for one service, in microseconds. It averages 15 requests per second.
-  private static let gap: ClosedRange<Int64> = 33_333...100_000
+  private static let arrivalInterval: ClosedRange<Int64> = 33_333...100_000
 
   private var breakerSettings: CircuitBreaker.Settings {
     CircuitBreaker.Settings(
-      window: window.inMicroseconds, volumeThreshold: volume, errorThreshold: threshold,
-      sleepWindow: sleep.inMicroseconds)
+      window: window.inMicroseconds, volumeThreshold: volumeThreshold, errorThreshold: errorThreshold,
+      sleepWindow: sleepWindow.inMicroseconds)
   }
 
   /// Returns the range of a service's processing time, in microseconds.
-  private func work(of service: NodeID) -> ClosedRange<Int64> {
-    let mean = service == Self.recs ? recsTakes.inMicroseconds : 50_000
+  private func serviceTime(of service: NodeID) -> ClosedRange<Int64> {
+    let mean = service == Self.recs ? recsLatency.inMicroseconds : 50_000
     let spread = mean / 5
     return (mean - spread)...(mean + spread)
   }
 
   /// Returns an upper bound on a fault-free call's duration, in microseconds.
-  private func longestCall(to service: NodeID) -> Int64 {
-    work(of: service).upperBound + 4 * Self.latency.inMicroseconds
+  private func maxCallDuration(to service: NodeID) -> Int64 {
+    serviceTime(of: service).upperBound + 4 * Self.latency.inMicroseconds
   }
 
   /// Returns whether, with these settings and no faults, every request for the service succeeds.
   private func isHealthy(_ service: NodeID) -> Bool {
-    if service == Self.recs, recsErrors > 0 { return false }
-    if timeout > .zero, timeout.inMicroseconds <= longestCall(to: service) { return false }
-    let maxDuration = max(longestCall(to: service), bulkhead ? 0 : longestCall(to: Self.recs))
-    return Int(maxDuration / Self.gap.lowerBound) < threads / 2
+    if service == Self.recs, recsErrorPercent > 0 { return false }
+    if timeout > .zero, timeout.inMicroseconds <= maxCallDuration(to: service) { return false }
+    let maxDuration = max(maxCallDuration(to: service), usesBulkheads ? 0 : maxCallDuration(to: Self.recs))
+    return Int(maxDuration / Self.arrivalInterval.lowerBound) < threads / 2
   }
 
   /// The gateway or one of its two services. Any additional nodes are idle.
@@ -167,7 +173,7 @@ extension APIGateway {
     /// An outstanding call to a service.
     private struct Call: Sendable {
       let number: Int
-      let since: Int64
+      let start: Int64
       /// Nil if breakers were disabled when the call started.
       let permit: CircuitBreaker.Permit?
     }
@@ -183,10 +189,10 @@ extension APIGateway {
     /// The number of calls made so far. It's persisted so that a late response can't match a newer call.
     private(set) var disk: Int
     private var dependencies: [Dependency] = []
-    private var workers = Workers<Int>()
+    private var workers = WorkerPool<Int>()
     private var now: Int64 = 0
-    private var requested = SlidingWindowCounter()
-    private var started = SlidingWindowCounter()
+    private var playbackRequests = SlidingWindowCounter()
+    private var playbackStarts = SlidingWindowCounter()
     fileprivate private(set) var tallies = Outcome.allCases.map { _ in Tally() }
 
     init(_ id: NodeID, _ nodeCount: Int, _ settings: APIGateway, calls: Int) {
@@ -197,28 +203,28 @@ extension APIGateway {
       dependencies = services.map { Dependency(node: $0) }
     }
 
-    fileprivate mutating func adopt(_ settings: APIGateway) {
+    fileprivate mutating func apply(_ settings: APIGateway) {
       self.settings = settings
-      guard !settings.breaker else { return }
+      guard !settings.usesBreakers else { return }
       for index in dependencies.indices { dependencies[index].breaker = CircuitBreaker() }
     }
 
-    mutating func keepMeasures(of previous: Server) { tallies = previous.tallies }
+    mutating func inheritStatistics(from previous: Server) { tallies = previous.tallies }
 
     private var busyThreads: Int { dependencies.reduce(0) { $0 + $1.calls.count } }
 
-    fileprivate var hasLeaked: Bool {
-      let maxAge = settings.recovery.inMicroseconds - 1_000_000
-      return dependencies.contains { $0.calls.contains { now - $0.since > maxAge } }
+    fileprivate var hasLeakedThread: Bool {
+      let maxAge = settings.recoveryTime.inMicroseconds - 1_000_000
+      return dependencies.contains { $0.calls.contains { now - $0.start > maxAge } }
     }
 
-    fileprivate var callsHealthyServices: Bool {
+    fileprivate var areHealthyBreakersClosed: Bool {
       dependencies.allSatisfy { $0.breaker.state == .closed || !settings.isHealthy($0.node) }
     }
 
     /// The thread pool as text, such as `rrr.....pp`. Calls to recs fill it from the left, and calls to
     /// playback from the right.
-    private var signs: String {
+    private var poolDiagram: String {
       let recsCount = dependencies[0].calls.count
       let busyCount = busyThreads
       let idleThreads = String(repeating: ".", count: max(0, settings.threads - busyCount))
@@ -228,46 +234,48 @@ extension APIGateway {
 
     static let fields: [NodeField<Server>] = [
       NodeField("pool", .text, "the threads: r is waiting on recs, p on playback, and a dot is idle") {
-        $0.dependencies.isEmpty ? .none : .text($0.signs)
+        $0.dependencies.isEmpty ? .none : .text($0.poolDiagram)
       },
       NodeField("plays", .percent, "successful playback requests in the last second") {
-        $0.dependencies.isEmpty ? .none : $0.startedShare
+        $0.dependencies.isEmpty ? .none : $0.playbackSuccessRate
       },
       NodeField("circuit", .text, "the breaker for recs: closed, open or half-open") { node in
         node.dependencies.first.map { .text($0.breaker.state.rawValue) } ?? .none
       },
       NodeField("busy", .int, "on a service: calls in progress, including abandoned ones") {
-        $0.dependencies.isEmpty ? .int($0.workers.working) : .none
+        $0.dependencies.isEmpty ? .int($0.workers.busyCount) : .none
       },
     ]
 
     var badge: Badge {
       guard let state = dependencies.first?.breaker.state else { return Badge() }
-      let isFailing = started.count(at: now) < requested.count(at: now)
+      let isFailing = playbackStarts.count(at: now) < playbackRequests.count(at: now)
       if state == .closed { return Badge("", tone: isFailing ? .bad : .plain) }
       return Badge(state == .open ? "OPEN" : "TRIAL", tone: isFailing ? .bad : .waiting)
     }
 
-    private var startedShare: Value {
-      let total = requested.count(at: now)
-      let successes = started.count(at: now)
+    private var playbackSuccessRate: Value {
+      let total = playbackRequests.count(at: now)
+      let successes = playbackStarts.count(at: now)
       return total == 0 ? .none : .percent(ppm: successes * 100 / total * 10_000)
     }
 
     mutating func start(_ io: inout Effects<Self>) {
-      for dependency in dependencies { set(.arrive(dependency.node), within: APIGateway.gap, &io) }
+      for dependency in dependencies {
+        schedule(.arrive(dependency.node), within: APIGateway.arrivalInterval, &io)
+      }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
       switch timer {
       case .arrive(let service):
-        begin(service == APIGateway.recs ? 0 : 1, &io)
-        set(timer, within: APIGateway.gap, &io)
-      case .timeout(let number): end(number, succeeded: false, &io)
+        startCall(service == APIGateway.recs ? 0 : 1, &io)
+        schedule(timer, within: APIGateway.arrivalInterval, &io)
+      case .timeout(let number): finishCall(number, succeeded: false, &io)
       case .done(let worker):
         guard let number = workers.finish(worker) else { return }
-        let isError = io.id == APIGateway.recs && io.random.chance(ppm: settings.recsErrors * 10_000)
+        let isError = io.id == APIGateway.recs && io.random.chance(ppm: settings.recsErrorPercent * 10_000)
         io.send(.response(number, ok: !isError), to: APIGateway.gateway)
       }
     }
@@ -276,70 +284,70 @@ extension APIGateway {
       now = io.monotonic.microseconds
       switch message {
       case .request(let number):
-        let worker = workers.begin(number)
-        set(.done(worker), within: settings.work(of: io.id), &io)
+        let worker = workers.start(number)
+        schedule(.done(worker), within: settings.serviceTime(of: io.id), &io)
       case .response(let number, let isOK):
         io.cancel(.timeout(number))
-        end(number, succeeded: isOK, &io)
+        finishCall(number, succeeded: isOK, &io)
       }
     }
 
-    private func set(_ timer: Timer, within range: ClosedRange<Int64>, _ io: inout Effects<Self>) {
+    private func schedule(_ timer: Timer, within range: ClosedRange<Int64>, _ io: inout Effects<Self>) {
       let delay = io.random.microseconds(range.lowerBound, through: range.upperBound)
       io.setTimer(timer, after: .microseconds(delay))
     }
 
     /// Calls the dependency at `index` if its breaker and then the pool allow it, the same order as in
     /// Hystrix.
-    private mutating func begin(_ index: Int, _ io: inout Effects<Self>) {
+    private mutating func startCall(_ index: Int, _ io: inout Effects<Self>) {
       var permit: CircuitBreaker.Permit?
-      if settings.breaker {
+      if settings.usesBreakers {
         permit = dependencies[index].breaker.admit(at: now, settings.breakerSettings)
         if permit == nil {
-          respond(index, nil, succeeded: false, &io)
+          recordOutcome(index, nil, succeeded: false, &io)
           return
         }
       }
       let hasFreeThread =
-        settings.bulkhead
+        settings.usesBulkheads
         ? dependencies[index].calls.count < settings.threads / 2 : busyThreads < settings.threads
       guard hasFreeThread else {
-        respond(index, permit, succeeded: false, &io)
+        recordOutcome(index, permit, succeeded: false, &io)
         return
       }
       disk += 1
-      dependencies[index].calls.append(Call(number: disk, since: now, permit: permit))
+      dependencies[index].calls.append(Call(number: disk, start: now, permit: permit))
       io.send(.request(disk), to: dependencies[index].node)
       if settings.timeout > .zero { io.setTimer(.timeout(disk), after: settings.timeout) }
     }
 
-    private mutating func end(_ number: Int, succeeded: Bool, _ io: inout Effects<Self>) {
+    private mutating func finishCall(_ number: Int, succeeded: Bool, _ io: inout Effects<Self>) {
       for index in dependencies.indices {
         guard let position = dependencies[index].calls.firstIndex(where: { $0.number == number }) else {
           continue
         }
         let call = dependencies[index].calls.remove(at: position)
-        respond(index, call.permit, succeeded: succeeded, &io)
+        recordOutcome(index, call.permit, succeeded: succeeded, &io)
       }
     }
 
     /// Records a request's outcome in the tallies and in the dependency's breaker.
-    private mutating func respond(
+    private mutating func recordOutcome(
       _ index: Int, _ permit: CircuitBreaker.Permit?, succeeded: Bool, _ io: inout Effects<Self>
     ) {
       let service = dependencies[index].node
       let outcome: Outcome
       if service == APIGateway.recs {
-        let failure: Outcome = settings.fallback ? .popular : .error
+        let failure: Outcome = settings.usesFallback ? .popular : .error
         outcome = succeeded ? .personal : failure
       } else {
         outcome = succeeded ? .started : .failed
-        requested.note(now)
-        if succeeded { started.note(now) }
+        playbackRequests.record(now)
+        if succeeded { playbackStarts.record(now) }
       }
       tallies[outcome.rawValue].total += 1
-      tallies[outcome.rawValue].seconds.count(at: now)
-      guard let permit, settings.breaker else { return }
+      tallies[outcome.rawValue].perSecond.increment(at: now)
+      guard let permit, settings.usesBreakers else { return }
       let previousState = dependencies[index].breaker.state
       dependencies[index].breaker.record(permit, succeeded: succeeded, at: now, settings.breakerSettings)
       let state = dependencies[index].breaker.state

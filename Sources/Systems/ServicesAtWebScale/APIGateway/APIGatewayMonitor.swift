@@ -8,7 +8,7 @@ extension APIGateway {
 
     mutating func accepts(_ step: Step<Server>) -> Bool {
       guard step.node == gateway else { return true }
-      for case (.request(let number), let service) in step.sent { calls[number] = service }
+      for case (.request(let number), let service) in step.sentMessages { calls[number] = service }
       switch step.trigger {
       case .start: calls = [:]
       case .message(.response(let number, _), _), .timer(.timeout(let number)): calls[number] = nil

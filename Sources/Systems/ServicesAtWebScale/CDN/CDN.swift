@@ -11,13 +11,13 @@ import Engine
 /// The `publish` request replaces episode 1. With `purge`, the origin then sends each edge a single
 /// invalidation. With `expire off` (the classic mistake), the edges rely on that message alone.
 struct CDN: System {
-  var cache = 50
+  var cacheCapacity = 50
   var premiere = Duration.seconds(6)
-  var prefill = Duration.seconds(5)
-  var collapses = true
+  var prefetchLeadTime = Duration.seconds(5)
+  var collapsesRequests = true
   var ttl = Duration.seconds(10)
-  var purges = true
-  var expires = true
+  var sendsPurges = true
+  var honorsTTL = true
   var bandwidth = 50
 
   init() {}
@@ -29,37 +29,43 @@ struct CDN: System {
       "Nygren, Sitaraman & Sun, The Akamai Network, ACM SIGOPS OSR 44(3), 2010",
       "RFC 9111, HTTP Caching, 2022",
     ],
-    leftOut: "rerouting viewers when their edge is down, and videos of different sizes",
+    omissions: "rerouting viewers when their edge is down, and videos of different sizes",
     shape: .tree, nodes: ["origin", "tokyo", "berlin", "rio"], examples: ["publish"])
 
   static let latency = Duration.milliseconds(75)
 
   static let parameters: [Parameter<Self>] = [
-    .count("cache", \.cache, 0...1_000, "how many videos an edge can cache"),
-    .time("prefetch", \.prefill, .zero...(.seconds(60)), "how early the edges start prefetching the series"),
-    .flag("collapse", \.collapses, "whether concurrent misses for a video share one fetch"),
+    .count("cache", \.cacheCapacity, 0...1_000, "how many videos an edge can cache"),
+    .time(
+      "prefetch", \.prefetchLeadTime, .zero...(.seconds(60)),
+      "how early the edges start prefetching the series"),
+    .flag("collapse", \.collapsesRequests, "whether concurrent misses for a video share one fetch"),
     .time("ttl", \.ttl, .milliseconds(100)...(.seconds(86_400)), "how long a cached copy stays fresh"),
-    .flag("purge", \.purges, "whether the origin purges caches when a video changes"),
-    .flag("expire", \.expires, "whether edges honor the TTL"),
+    .flag("purge", \.sendsPurges, "whether the origin purges caches when a video changes"),
+    .flag("expire", \.honorsTTL, "whether edges honor the TTL"),
     .count("bandwidth", \.bandwidth, 5...1_000, "how many videos the origin can send per second"),
     .time("premiere", \.premiere, .zero...(.seconds(60)), "when the series comes out"),
   ]
 
   static let metrics: [Metric<Self>] = [
     Metric("hit_ratio", .percent, "the share of viewers served from a cache") { run in
-      .percent(ppm: run.total(\.hits) * 100 / max(1, run.total(\.count)) * 10_000)
+      .percent(ppm: run.total(\.hits) * 100 / max(1, run.total(\.viewerCount)) * 10_000)
     },
     Metric("worst_wait", .time, "the longest wait for an episode") { run in
       .time(run.audiences.map(\.worstWait).max() ?? .zero)
     },
     Metric("gave_up", .int, "viewers who gave up after waiting 3 s for an episode") {
-      .int($0.total(\.gaveUp))
+      .int($0.total(\.abandonedCount))
     },
   ]
 
   static let series: [Series<Self>] = [
-    Series("hits", "served from a cache", unit: .perSecond, chart: "Viewers") { $0.sums(\.hitsBySecond) },
-    Series("misses", "had to wait", unit: .perSecond, chart: "Viewers") { $0.sums(\.missesBySecond) },
+    Series("hits", "served from a cache", unit: .perSecond, chart: "Viewers") {
+      $0.totalsPerSecond(\.hitsBySecond)
+    },
+    Series("misses", "had to wait", unit: .perSecond, chart: "Viewers") {
+      $0.totalsPerSecond(\.missesBySecond)
+    },
   ]
 
   static let invariants = [
@@ -74,33 +80,33 @@ struct CDN: System {
 
   static let progressProperties = [
     ProgressProperty<Site>("a viewer gets a video", atLeastEvery: .seconds(5)) {
-      $0.reduce(0) { $0 + $1.audience.served }
+      $0.reduce(0) { $0 + $1.audience.servedCount }
     }
   ]
 
   /// Clock faults are excluded, because an edge with a slow clock treats its copies as fresh for too long.
-  static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let survives = FaultKind.defaultKinds.filter { $0 != .clock }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<[Instant]>) -> Site {
     if case .restart(let disk) = power { return Site(id, nodes, self, disk: disk) }
     return Site(id, nodes, self, disk: [])
   }
 
-  func adjust(_ node: inout Site) { node.adjust(to: self) }
+  func reconfigure(_ node: inout Site) { node.adjust(to: self) }
 
   /// The round-trip time between a viewer and the local edge.
   static let lastMile = Duration.milliseconds(10)
   /// How long a viewer waits before giving up.
-  static let patience = Duration.seconds(3)
+  static let viewerTimeout = Duration.seconds(3)
 }
 
 extension Simulation<CDN> {
-  fileprivate var audiences: [CDN.Audience] { replicas.compactMap { process(lastAt: $0.id)?.audience } }
+  fileprivate var audiences: [CDN.Audience] { replicas.compactMap { latestProcess(at: $0.id)?.audience } }
 
   fileprivate func total(_ count: (CDN.Audience) -> Int) -> Int { audiences.map(count).reduce(0, +) }
 
-  fileprivate func sums(_ meter: (CDN.Audience) -> EachSecond) -> [Int] {
-    audiences.reduce(EachSecond().series(until: now)) { sums, audience in
+  fileprivate func totalsPerSecond(_ meter: (CDN.Audience) -> PerSecondSeries) -> [Int] {
+    audiences.reduce(PerSecondSeries().series(until: now)) { sums, audience in
       zip(sums, meter(audience).series(until: now)).map { $0 + $1 }
     }
   }
@@ -136,7 +142,7 @@ extension CDN {
     /// A viewer who's waiting on a cache miss.
     private struct Viewer: Sendable {
       let video: Video
-      let since: Instant
+      let arrivalTime: Instant
       /// Whether the request was collapsed into another viewer's fetch.
       let sharesFetch: Bool
     }
@@ -148,16 +154,16 @@ extension CDN {
     private var settings: CDN
     /// On the origin, when each version of episode 1 was replaced.
     private(set) var disk: [Instant]
-    private var line = Deque<(copy: Copy, edge: NodeID)>()
+    private var sendQueue = Deque<(copy: Copy, edge: NodeID)>()
 
     private var cache = LRUCache()
-    private var waiting: [Viewer] = []
+    private var waitingViewers: [Viewer] = []
     /// Versions of episode 1 below this have been purged, even if they're still in flight.
-    private var leastVersion = 1
-    private var prefilled = 0
-    private var isSeriesOut = false
+    private var minPilotVersion = 1
+    private var prefetchedCount = 0
+    private var isSeriesReleased = false
     /// The version of episode 1 that this edge served last.
-    private var shown: Int?
+    private var lastServedVersion: Int?
     fileprivate private(set) var audience = Audience()
     /// The latest cache hit on episode 1. The TTL guarantees that its version was current one TTL earlier.
     fileprivate private(set) var lastHit: (version: Int, mustBeCurrentAt: Instant)?
@@ -171,68 +177,72 @@ extension CDN {
 
     fileprivate mutating func adjust(to settings: CDN) {
       self.settings = settings
-      cache.trim(to: settings.cache)
+      cache.trim(to: settings.cacheCapacity)
     }
 
-    mutating func keepMeasures(of previous: Site) { audience = previous.audience }
+    mutating func inheritStatistics(from previous: Site) { audience = previous.audience }
 
     static let fields: [NodeField<Site>] = [
       NodeField("wait", .time, "on an edge: the median wait of its last 20 viewers") {
         $0.audience.medianWait
       },
       NodeField("hit_ratio", .percent, "on an edge: the cache hit ratio for its last 20 viewers") {
-        $0.audience.recentHits
+        $0.audience.recentHitRatio
       },
       NodeField("queue", .int, "on the origin: videos waiting to be sent") {
-        $0.isOrigin ? .int($0.line.count) : .none
+        $0.isOrigin ? .int($0.sendQueue.count) : .none
       },
-      NodeField("waiting", .int, "on an edge: the viewers who are waiting") { $0.ofEdge($0.waiting.count) },
-      NodeField("episodes", .int, "on an edge: how many episodes it has") { $0.ofEdge($0.cache.episodes) },
+      NodeField("waiting", .int, "on an edge: the viewers who are waiting") {
+        $0.edgeValue($0.waitingViewers.count)
+      },
+      NodeField("episodes", .int, "on an edge: how many episodes it has") {
+        $0.edgeValue($0.cache.episodeCount)
+      },
       NodeField(
         "version", .int, "the version of episode 1 that the origin has, or that an edge last served"
       ) {
-        ($0.isOrigin ? $0.version(of: .pilot) : $0.shown).map(Value.int) ?? .none
+        ($0.isOrigin ? $0.version(of: .pilot) : $0.lastServedVersion).map(Value.int) ?? .none
       },
     ]
 
-    var badge: Badge { Badge(tone: line.count > 10 || waiting.count > 10 ? .waiting : .plain) }
+    var badge: Badge { Badge(tone: sendQueue.count > 10 || waitingViewers.count > 10 ? .waiting : .plain) }
 
-    private func ofEdge(_ count: Int) -> Value { isOrigin ? .none : .int(count) }
+    private func edgeValue(_ count: Int) -> Value { isOrigin ? .none : .int(count) }
 
     mutating func start(_ io: inout Effects<Self>) {
       guard !isOrigin else { return }
-      awaitViewer(.film, perSecond: 8, &io)
+      scheduleViewer(.film, perSecond: 8, &io)
       io.setTimer(.tick, after: Self.tickInterval)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .film:
-        admit(viewerOf: .film(&io.random), &io)
-        awaitViewer(.film, perSecond: 8, &io)
+        admit(viewerOf: .randomMovie(&io.random), &io)
+        scheduleViewer(.film, perSecond: 8, &io)
       case .episode:
-        admit(viewerOf: .episode(&io.random), &io)
-        let isPeak = untilPremiere(at: io.monotonic) > .seconds(-10)
-        awaitViewer(.episode, perSecond: isPeak ? 60 : 6, &io)
+        admit(viewerOf: .randomEpisode(&io.random), &io)
+        let isPeak = timeUntilPremiere(at: io.monotonic) > .seconds(-10)
+        scheduleViewer(.episode, perSecond: isPeak ? 60 : 6, &io)
       case .tick: tick(&io)
       case .sent:
-        if let next = line.popFirst() { io.send(.video(next.copy), to: next.edge) }
-        if !line.isEmpty { transmit(&io) }
+        if let next = sendQueue.popFirst() { io.send(.video(next.copy), to: next.edge) }
+        if !sendQueue.isEmpty { scheduleSend(&io) }
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .fetch(let copy): answer(copy, of: sender, &io)
-      case .video(let copy): take(copy, at: io.monotonic)
+      case .fetch(let copy): handleFetch(copy, from: sender, &io)
+      case .video(let copy): store(copy, at: io.monotonic)
       case .notModified(let copy):
         if cache[copy.video]?.version == copy.version {
-          take(copy, at: io.monotonic)
+          store(copy, at: io.monotonic)
         } else {
-          fetch(copy.video, asked: copy.asked, &io)
+          fetch(copy.video, requestTime: copy.requestTime, &io)
         }
       case .purge(let version):
-        leastVersion = max(leastVersion, version)
+        minPilotVersion = max(minPilotVersion, version)
         io.note("purges copies of episode 1 older than version \(version)")
       }
     }
@@ -247,94 +257,99 @@ extension CDN {
         return
       }
       disk.append(io.monotonic)
-      if settings.purges { io.broadcast(.purge(below: version(of: .pilot)), to: Array(nodes.dropFirst())) }
+      if settings.sendsPurges {
+        io.broadcast(.purge(below: version(of: .pilot)), to: Array(nodes.dropFirst()))
+      }
       io.reply(.int(version(of: .pilot)), to: call)
     }
 
-    private mutating func answer(_ cachedCopy: Copy, of edge: NodeID, _ io: inout Effects<Self>) {
+    private mutating func handleFetch(_ cachedCopy: Copy, from edge: NodeID, _ io: inout Effects<Self>) {
       let copy = Copy(
-        video: cachedCopy.video, version: version(of: cachedCopy.video), asked: cachedCopy.asked)
+        video: cachedCopy.video, version: version(of: cachedCopy.video), requestTime: cachedCopy.requestTime)
       if copy.version == cachedCopy.version {
         io.send(.notModified(copy), to: edge)
         return
       }
       // Shed load once the queue holds 2.5 s of work, since the viewer would be gone by the time it's sent.
-      guard line.count < settings.bandwidth * 5 / 2 else { return }
-      line.append((copy, edge))
-      if line.count == 1 { transmit(&io) }
+      guard sendQueue.count < settings.bandwidth * 5 / 2 else { return }
+      sendQueue.append((copy, edge))
+      if sendQueue.count == 1 { scheduleSend(&io) }
     }
 
-    private func transmit(_ io: inout Effects<Self>) {
+    private func scheduleSend(_ io: inout Effects<Self>) {
       io.setTimer(.sent, after: .microseconds(1_000_000 / settings.bandwidth))
     }
 
     // MARK: Edge
 
-    private func untilPremiere(at now: Instant) -> Duration { settings.premiere - (now - Instant.zero) }
+    private func timeUntilPremiere(at now: Instant) -> Duration { settings.premiere - (now - Instant.zero) }
 
-    private func awaitViewer(_ timer: Timer, perSecond rate: Int, _ io: inout Effects<Self>) {
+    private func scheduleViewer(_ timer: Timer, perSecond rate: Int, _ io: inout Effects<Self>) {
       let delay = io.random.exponential(mean: .microseconds(1_000_000 / rate))
       io.setTimer(timer, after: delay)
     }
 
     private func isFresh(_ copy: Copy, at now: Instant) -> Bool {
-      if copy.video == .pilot, copy.version < leastVersion { return false }
-      return !settings.expires || now - copy.asked < settings.ttl  // RFC 9111, §4.2
+      if copy.video == .pilot, copy.version < minPilotVersion { return false }
+      return !settings.honorsTTL || now - copy.requestTime < settings.ttl  // RFC 9111, §4.2
     }
 
     private mutating func admit(viewerOf video: Video, _ io: inout Effects<Self>) {
       let now = io.monotonic
       if let copy = cache[video], isFresh(copy, at: now) {
-        cache.use(copy, capacity: settings.cache)
-        audience.arrive(isHit: true, at: now)
+        cache.use(copy, capacity: settings.cacheCapacity)
+        audience.recordArrival(isHit: true, at: now)
         if video == .pilot { lastHit = (copy.version, now - settings.ttl) }
-        show(copy, after: .zero)
+        play(copy, after: .zero)
         return
       }
-      audience.arrive(isHit: false, at: now)
+      audience.recordArrival(isHit: false, at: now)
       // Only join a fetch from the last second, because an older one may have been lost.
       let cutoff: Instant = now - .seconds(1)
       let sharesFetch =
-        settings.collapses && waiting.contains { $0.video == video && !$0.sharesFetch && $0.since > cutoff }
-      waiting.append(Viewer(video: video, since: now, sharesFetch: sharesFetch))
-      if !sharesFetch { fetch(video, asked: now, &io) }
+        settings.collapsesRequests
+        && waitingViewers.contains { $0.video == video && !$0.sharesFetch && $0.arrivalTime > cutoff }
+      waitingViewers.append(Viewer(video: video, arrivalTime: now, sharesFetch: sharesFetch))
+      if !sharesFetch { fetch(video, requestTime: now, &io) }
     }
 
-    private func fetch(_ video: Video, asked time: Instant, _ io: inout Effects<Self>) {
-      io.send(.fetch(Copy(video: video, version: cache[video]?.version ?? 0, asked: time)), to: nodes[0])
+    private func fetch(_ video: Video, requestTime time: Instant, _ io: inout Effects<Self>) {
+      io.send(
+        .fetch(Copy(video: video, version: cache[video]?.version ?? 0, requestTime: time)), to: nodes[0])
     }
 
     /// Caches a copy from the origin, and serves the viewers who were waiting for it.
-    private mutating func take(_ copy: Copy, at now: Instant) {
-      if copy.version >= cache[copy.video]?.version ?? 0 { cache.use(copy, capacity: settings.cache) }
+    private mutating func store(_ copy: Copy, at now: Instant) {
+      if copy.version >= cache[copy.video]?.version ?? 0 { cache.use(copy, capacity: settings.cacheCapacity) }
       func isServed(_ viewer: Viewer) -> Bool {
-        viewer.video == copy.video && (viewer.sharesFetch || viewer.since == copy.asked)
+        viewer.video == copy.video && (viewer.sharesFetch || viewer.arrivalTime == copy.requestTime)
       }
-      for viewer in waiting where isServed(viewer) { show(copy, after: now - viewer.since) }
-      waiting.removeAll(where: isServed)
+      for viewer in waitingViewers where isServed(viewer) { play(copy, after: now - viewer.arrivalTime) }
+      waitingViewers.removeAll(where: isServed)
     }
 
-    private mutating func show(_ copy: Copy, after wait: Duration) {
-      if copy.video == .pilot { shown = copy.version }
-      audience.watch(copy.video, after: wait + CDN.lastMile)
+    private mutating func play(_ copy: Copy, after wait: Duration) {
+      if copy.video == .pilot { lastServedVersion = copy.version }
+      audience.recordPlayback(copy.video, after: wait + CDN.lastMile)
     }
 
     /// Times out waiting viewers, then either releases the series or prefetches its next episode.
     private mutating func tick(_ io: inout Effects<Self>) {
       let now = io.monotonic
-      let timeLeft = untilPremiere(at: now)
+      let timeLeft = timeUntilPremiere(at: now)
       io.setTimer(.tick, after: Self.tickInterval)
-      while let viewer = waiting.first, now - viewer.since >= CDN.patience {
-        waiting.removeFirst()
-        audience.giveUp(viewer.video)
+      while let viewer = waitingViewers.first, now - viewer.arrivalTime >= CDN.viewerTimeout {
+        waitingViewers.removeFirst()
+        audience.recordAbandonment(viewer.video)
       }
-      if timeLeft <= .zero, !isSeriesOut {
-        isSeriesOut = true
+      if timeLeft <= .zero, !isSeriesReleased {
+        isSeriesReleased = true
         wake(.episode, &io)
       }
-      guard timeLeft > .zero, timeLeft <= settings.prefill, prefilled < Video.episodes else { return }
-      fetch(Video(index: prefilled), asked: now, &io)
-      prefilled += 1
+      guard timeLeft > .zero, timeLeft <= settings.prefetchLeadTime, prefetchedCount < Video.episodeCount
+      else { return }
+      fetch(Video(index: prefetchedCount), requestTime: now, &io)
+      prefetchedCount += 1
     }
   }
 }

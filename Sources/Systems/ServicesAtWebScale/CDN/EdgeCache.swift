@@ -6,29 +6,29 @@ extension CDN {
   /// first.
   struct Video: Equatable, Sendable {
     let index: Int
-    static let episodes = 20
-    static let films = 980
+    static let episodeCount = 20
+    static let movieCount = 980
     /// Episode 1.
     static let pilot = Video(index: 0)
-    var isEpisode: Bool { index < Self.episodes }
-    var name: String { isEpisode ? "ep\(index + 1)" : "film\(index - Self.episodes + 1)" }
+    var isEpisode: Bool { index < Self.episodeCount }
+    var name: String { isEpisode ? "ep\(index + 1)" : "film\(index - Self.episodeCount + 1)" }
 
     /// Cumulative weights of a Zipf distribution with exponent 1.5. Real demand is flatter, but this warms up
     /// a cache within a hundred viewers.
-    private static let demand: [Int64] = (1...films).reduce(into: []) { sums, rank in
+    private static let cumulativeDemand: [Int64] = (1...movieCount).reduce(into: []) { sums, rank in
       let weight: Double = 1e9 / (Double(rank) * Double(rank).squareRoot())
       sums.append((sums.last ?? 0) + Int64(weight))
     }
 
     /// Picks a movie according to its popularity.
-    static func film(_ random: inout Random) -> Video {
-      let sample = random.below(demand[films - 1])
-      return Video(index: episodes + (demand.firstIndex { sample < $0 } ?? 0))
+    static func randomMovie(_ random: inout Random) -> Video {
+      let sample = random.below(cumulativeDemand[movieCount - 1])
+      return Video(index: episodeCount + (cumulativeDemand.firstIndex { sample < $0 } ?? 0))
     }
 
     /// Picks episode 1 for a quarter of the viewers, and any episode with equal probability for the rest.
-    static func episode(_ random: inout Random) -> Video {
-      random.below(4) == 0 ? pilot : Video(index: Int(random.below(Int64(episodes))))
+    static func randomEpisode(_ random: inout Random) -> Video {
+      random.below(4) == 0 ? pilot : Video(index: Int(random.below(Int64(episodeCount))))
     }
   }
 
@@ -37,7 +37,7 @@ extension CDN {
     let video: Video
     let version: Int
     /// When the edge requested it. Its age is measured from then, because the response may have been delayed.
-    let asked: Instant
+    let requestTime: Instant
     var description: String { video.name }
   }
 
@@ -45,7 +45,7 @@ extension CDN {
   struct LRUCache: Sendable {
     /// Ordered from least to most recently used.
     private var copies: [Copy] = []
-    private(set) var episodes = 0
+    private(set) var episodeCount = 0
 
     subscript(video: Video) -> Copy? { copies.last { $0.video == video } }
 
@@ -54,7 +54,7 @@ extension CDN {
       if let index = copies.lastIndex(where: { $0.video == copy.video }) {
         copies.remove(at: index)
       } else if copy.video.isEpisode {
-        episodes += 1
+        episodeCount += 1
       }
       copies.append(copy)
       trim(to: capacity)
@@ -63,67 +63,69 @@ extension CDN {
     mutating func trim(to capacity: Int) {
       while copies.count > capacity {
         let evictedCopy = copies.removeFirst()
-        if evictedCopy.video.isEpisode { episodes -= 1 }
+        if evictedCopy.video.isEpisode { episodeCount -= 1 }
       }
     }
   }
 
   /// Statistics about one edge's viewers.
   struct Audience: Sendable {
-    private(set) var count = 0
+    private(set) var viewerCount = 0
     private(set) var hits = 0
-    private(set) var served = 0
-    private(set) var hitsBySecond = EachSecond()
-    private(set) var missesBySecond = EachSecond()
+    private(set) var servedCount = 0
+    private(set) var hitsBySecond = PerSecondSeries()
+    private(set) var missesBySecond = PerSecondSeries()
     /// The number of viewers who gave up waiting for an episode.
-    private(set) var gaveUp = 0
+    private(set) var abandonedCount = 0
     /// The longest wait for an episode.
     private(set) var worstWait = Duration.zero
     /// The last 20 waits in milliseconds, oldest first.
     private var waits: [Int64] = []
     /// The same waits in ascending order, for the median.
-    private var sorted: [Int64] = []
+    private var sortedWaits: [Int64] = []
     /// One bit for each of the last 20 viewers, set for a cache hit.
     private var hitBits = 0
     private static let window = 20
 
-    var medianWait: Value { sorted.isEmpty ? .none : .time(.milliseconds(sorted[sorted.count / 2])) }
-
-    var recentHits: Value {
-      guard count > 0 else { return .none }
-      return .percent(ppm: hitBits.nonzeroBitCount * 100 / min(count, Self.window) * 10_000)
+    var medianWait: Value {
+      sortedWaits.isEmpty ? .none : .time(.milliseconds(sortedWaits[sortedWaits.count / 2]))
     }
 
-    mutating func arrive(isHit: Bool, at now: Instant) {
-      count += 1
+    var recentHitRatio: Value {
+      guard viewerCount > 0 else { return .none }
+      return .percent(ppm: hitBits.nonzeroBitCount * 100 / min(viewerCount, Self.window) * 10_000)
+    }
+
+    mutating func recordArrival(isHit: Bool, at now: Instant) {
+      viewerCount += 1
       hitBits = hitBits * 2 % (1 << Self.window)
       if isHit {
         hits += 1
         hitBits += 1
-        hitsBySecond.count(at: now.microseconds)
+        hitsBySecond.increment(at: now.microseconds)
       } else {
-        missesBySecond.count(at: now.microseconds)
+        missesBySecond.increment(at: now.microseconds)
       }
     }
 
-    mutating func watch(_ video: Video, after wait: Duration) {
-      served += 1
-      note(wait, for: video)
+    mutating func recordPlayback(_ video: Video, after wait: Duration) {
+      servedCount += 1
+      recordWait(wait, for: video)
     }
 
-    mutating func giveUp(_ video: Video) {
-      if video.isEpisode { gaveUp += 1 }
-      note(CDN.patience, for: video)
+    mutating func recordAbandonment(_ video: Video) {
+      if video.isEpisode { abandonedCount += 1 }
+      recordWait(CDN.viewerTimeout, for: video)
     }
 
-    private mutating func note(_ wait: Duration, for video: Video) {
+    private mutating func recordWait(_ wait: Duration, for video: Video) {
       let milliseconds = wait.inMicroseconds / 1_000
       if video.isEpisode { worstWait = max(worstWait, .milliseconds(milliseconds)) }
       waits.append(milliseconds)
-      sorted.insert(milliseconds, at: sorted.firstIndex { $0 >= milliseconds } ?? sorted.count)
+      sortedWaits.insert(milliseconds, at: sortedWaits.firstIndex { $0 >= milliseconds } ?? sortedWaits.count)
       guard waits.count > Self.window else { return }
       let oldest = waits.removeFirst()
-      if let index = sorted.firstIndex(of: oldest) { sorted.remove(at: index) }
+      if let index = sortedWaits.firstIndex(of: oldest) { sortedWaits.remove(at: index) }
     }
   }
 }

@@ -19,14 +19,14 @@ import Engine
 /// instances; with three, losing even one would cross it.
 struct ServiceRegistry: System {
   var retries = 2
-  var heartbeat = Duration.seconds(3)
-  var refresh = Duration.seconds(3)
-  var drain = Duration.seconds(4)
-  var avoid = Duration.zero
+  var heartbeatInterval = Duration.seconds(3)
+  var refreshInterval = Duration.seconds(3)
+  var drainTime = Duration.seconds(4)
+  var avoidanceTime = Duration.zero
   var version = 1
-  var preserve = true
-  var threshold = 60
-  var lease: Duration { heartbeat * 3 }
+  var usesSelfPreservation = true
+  var renewalThreshold = 60
+  var lease: Duration { heartbeatInterval * 3 }
   static let timeout = Duration.milliseconds(80)
   static let bootTime = Duration.seconds(2)
 
@@ -36,43 +36,45 @@ struct ServiceRegistry: System {
     name: "service-registry", version: 3, title: "Service discovery",
     summary: "A gateway finds three service instances through a registry that's always slightly out of date.",
     sources: ["Netflix, Eureka at a Glance, 2012", "Netflix, Eureka: Server Self Preservation Mode"],
-    leftOut: "registry replication, and a separate deployment tool",
-    shape: .tiers, nodes: ["gateway", "recs1", "recs2", "recs3", "registry"], strip: "pages")
+    omissions: "registry replication, and a separate deployment tool",
+    shape: .tiers, nodes: ["gateway", "recs1", "recs2", "recs3", "registry"], stripField: "pages")
 
   static let latency = Duration.milliseconds(20)
 
   static let parameters: [Parameter<ServiceRegistry>] = [
     .time(
-      "heartbeat", \.heartbeat, periods,
+      "heartbeat", \.heartbeatInterval, intervalRange,
       "how often an instance sends a heartbeat; it's evicted after missing three"),
-    .time("refresh", \.refresh, periods, "how often the gateway fetches the list"),
+    .time("refresh", \.refreshInterval, intervalRange, "how often the gateway fetches the list"),
     .count("retries", \.retries, 0...5, "how many other instances the gateway tries after a timeout"),
-    .time("avoid", \.avoid, waits, "how long the gateway avoids an instance that timed out"),
+    .time("avoid", \.avoidanceTime, delayRange, "how long the gateway avoids an instance that timed out"),
     .time(
-      "drain", \.drain, waits, "during a deploy: how long an instance keeps serving after it deregisters"),
+      "drain", \.drainTime, delayRange,
+      "during a deploy: how long an instance keeps serving after it deregisters"),
     .count("version", \.version, 1...9, "the version every instance should run; changing it starts a deploy"),
     .flag(
-      "preserve", \.preserve,
+      "preserve", \.usesSelfPreservation,
       "whether evictions stop when too few instances report (Eureka's self-preservation)"),
-    .count("threshold", \.threshold, 1...100, "with preserve: the percentage of instances that must report"),
+    .count(
+      "threshold", \.renewalThreshold, 1...100, "with preserve: the percentage of instances that must report"),
   ]
 
-  private static let periods = Duration.milliseconds(200)...Duration.seconds(30)
-  private static let waits = Duration.zero...Duration.seconds(40)
+  private static let intervalRange = Duration.milliseconds(200)...Duration.seconds(30)
+  private static let delayRange = Duration.zero...Duration.seconds(40)
 
   static let metrics: [Metric<ServiceRegistry>] = [
     Metric("failed", .int, "how many visitors got an error from the gateway") {
       .int($0.gateway?.outcomes.failed ?? 0)
     },
     Metric("missed", .int, "how many of the gateway's calls to instances went unanswered") {
-      .int($0.gateway?.missed ?? 0)
+      .int($0.gateway?.timeoutCount ?? 0)
     },
-    Metric("stale_entries", .int, "cached instances that are down or booting", god: true) { run in
+    Metric("stale_entries", .int, "cached instances that are down or booting", needsGlobalView: true) { run in
       let replicas = run.replicas
       let list = run.gateway?.list ?? []
       return .int(list.count { replicas[$0.index].process?.instance?.isServing != true })
     },
-    Metric("upgraded", .int, "instances serving a version above 1", god: true) { run in
+    Metric("upgraded", .int, "instances serving a version above 1", needsGlobalView: true) { run in
       let instances = run.replicas.compactMap { $0.process?.instance }
       return .int(instances.count { $0.isServing && $0.version > 1 })
     },
@@ -83,10 +85,10 @@ struct ServiceRegistry: System {
 
   static let series: [Series<ServiceRegistry>] = [
     Series("served", "visitors who got a page", unit: .perSecond, chart: "Visitors") {
-      $0.gateway?.outcomes.servedEachSecond.series(until: $0.now) ?? []
+      $0.gateway?.outcomes.servedPerSecond.series(until: $0.now) ?? []
     },
     Series("errors", "visitors who got an error", unit: .perSecond, chart: "Visitors") {
-      $0.gateway?.outcomes.failedEachSecond.series(until: $0.now) ?? []
+      $0.gateway?.outcomes.failedPerSecond.series(until: $0.now) ?? []
     },
   ]
 
@@ -96,7 +98,7 @@ struct ServiceRegistry: System {
   ]
 
   static let eventualInvariants = [
-    Invariant<Party>("the gateway lists every instance and serves pages") { servers in
+    Invariant<Server>("the gateway lists every instance and serves pages") { servers in
       guard let gateway = servers.first?.gateway else { return true }
       let instances = servers.count { $0.instance != nil }
       return gateway.list.count == instances && gateway.outcomes.recent.last == true
@@ -106,11 +108,11 @@ struct ServiceRegistry: System {
     },
   ]
 
-  static let settling = Duration.seconds(20)
+  static let defaultRecoveryTime = Duration.seconds(20)
 
-  var recovery: Duration {
-    let deployPerInstance: Duration = drain + Self.bootTime + .seconds(1)
-    let discovery: Duration = lease + refresh * 2 + .seconds(5)
+  var recoveryTime: Duration {
+    let deployPerInstance: Duration = drainTime + Self.bootTime + .seconds(1)
+    let discovery: Duration = lease + refreshInterval * 2 + .seconds(5)
     return version == 1 ? discovery : discovery + deployPerInstance * 3
   }
 
@@ -118,8 +120,8 @@ struct ServiceRegistry: System {
     retries > 0 ? nil : "without a retry, every request sent to a dead instance fails"
   }
 
-  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Party {
-    var server = Party(settings: self)
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Server {
+    var server = Server(settings: self)
     let installedVersion = if case .restart(let savedVersion) = power { savedVersion } else { 1 }
     let isFirstBoot = if case .first = power { true } else { false }
     let registry = nodes.last ?? id
@@ -133,13 +135,13 @@ struct ServiceRegistry: System {
     return server
   }
 
-  func adjust(_ node: inout Party) { node.settings = self }
+  func reconfigure(_ node: inout Server) { node.settings = self }
 
   /// The status that an instance reports in its heartbeats. Only instances that are `up` are listed.
   enum Status: String, Sendable { case up, draining, booting }
 
   /// The gateway (the first node), the registry (the last node) or a service instance.
-  struct Party: Node {
+  struct Server: Node {
     typealias Request = Never
 
     enum Message: NamedKinds {
@@ -161,24 +163,24 @@ struct ServiceRegistry: System {
     /// The installed version, which survives a restart.
     var disk: Int { instance?.version ?? 1 }
 
-    static let fields: [NodeField<Party>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("pages", .list(.percent), "on the gateway: whether its last 20 visitors got their pages") {
         $0.gateway?.outcomes.strip ?? .none
       },
       NodeField("cached", .list(.int), "on the gateway: its cached instance list, also shown in its badge") {
-        Self.numbers($0.gateway?.list.map(\.index))
+        Self.listValue($0.gateway?.list.map(\.index))
       },
       NodeField("list", .list(.int), "on the registry: the numbers of the listed instances") {
-        Self.numbers($0.registry?.list.map(\.index))
+        Self.listValue($0.registry?.list.map(\.index))
       },
       NodeField(
         "silent", .list(.int), "on the registry: seconds since each listed instance's last heartbeat"
       ) {
-        Self.numbers($0.registry?.silences)
+        Self.listValue($0.registry?.heartbeatAges)
       },
       NodeField(
         "handled", .int, "on an instance: requests served since it booted"
-      ) { node in node.instance.map { Value.int($0.answers) } ?? .none },
+      ) { node in node.instance.map { Value.int($0.handledCount) } ?? .none },
     ]
 
     var badge: Badge {
@@ -187,46 +189,46 @@ struct ServiceRegistry: System {
       return Badge(text ?? "", tone: instance?.isServing == false ? .waiting : .plain)
     }
 
-    private static func numbers(_ numbers: [Int]?) -> Value {
+    private static func listValue(_ numbers: [Int]?) -> Value {
       numbers.map { Value.list($0.map(Value.int)) } ?? .none
     }
 
-    mutating func keepMeasures(of previous: Party) {
-      if let previousGateway = previous.gateway { gateway?.keepMeasures(of: previousGateway) }
+    mutating func inheritStatistics(from previous: Server) {
+      if let previousGateway = previous.gateway { gateway?.inheritStatistics(from: previousGateway) }
     }
 
     mutating func start(_ io: inout Effects<Self>) {
       gateway?.start(&io)
-      instance?.report(settings, &io)
+      instance?.sendHeartbeat(settings, &io)
       registry?.start(&io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
-      case .visit: gateway?.welcome(&io)
-      case .timeout(let number): gateway?.miss(number, settings, &io)
-      case .refresh: gateway?.fetch(settings, &io)
-      case .heartbeat: instance?.report(settings, &io)
-      case .deploy: instance?.advance(settings, &io)
+      case .visit: gateway?.admitVisitor(&io)
+      case .timeout(let number): gateway?.handleTimeout(number, settings, &io)
+      case .refresh: gateway?.fetchList(settings, &io)
+      case .heartbeat: instance?.sendHeartbeat(settings, &io)
+      case .deploy: instance?.advanceDeploy(settings, &io)
       case .sweep: registry?.sweep(settings, &io)
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .request(let number): instance?.answer(number, to: sender, &io)
-      case .response(let number): gateway?.finish(number, &io)
+      case .request(let number): instance?.respond(number, to: sender, &io)
+      case .response(let number): gateway?.handleResponse(number, &io)
       case .heartbeat(let status, let version): registry?.renew(sender, status, version: version, &io)
       case .ack(let shouldUpgrade):
         if shouldUpgrade { instance?.upgrade(settings, &io) }
       case .fetch:
         if let registry, registry.isWarm { io.send(.list(registry.list), to: sender) }
-      case .list(let list): gateway?.learn(list, &io)
+      case .list(let list): gateway?.updateList(list, &io)
       }
     }
   }
 }
 
 extension Simulation<ServiceRegistry> {
-  fileprivate var gateway: ServiceRegistry.Gateway? { process(lastAt: NodeID(0))?.gateway }
+  fileprivate var gateway: ServiceRegistry.Gateway? { latestProcess(at: NodeID(0))?.gateway }
 }

@@ -7,13 +7,13 @@ extension ServiceRegistry {
     private let registry: NodeID
     private(set) var list: [NodeID] = []
     /// The instances tried so far for each waiting visitor.
-    private var asked: [Int: [NodeID]] = [:]
+    private var attempts: [Int: [NodeID]] = [:]
     private var avoidedUntil: [NodeID: Instant] = [:]
-    private var visitors = 0
-    private(set) var outcomes = Outcomes()
+    private var visitorCount = 0
+    private(set) var outcomes = OutcomeCounter()
     /// The number of requests to instances that timed out.
-    private(set) var missed = 0
-    private static let interval = Duration.milliseconds(100)
+    private(set) var timeoutCount = 0
+    private static let visitorInterval = Duration.milliseconds(100)
 
     init(registry: NodeID) { self.registry = registry }
 
@@ -23,64 +23,67 @@ extension ServiceRegistry {
       return list.allSatisfy { $0.index <= 5 } ? list.map { String($0.index) }.joined() : ""
     }
 
-    mutating func keepMeasures(of previous: Gateway) {
+    mutating func inheritStatistics(from previous: Gateway) {
       outcomes = previous.outcomes
-      missed = previous.missed
+      timeoutCount = previous.timeoutCount
     }
 
     /// Schedules the first fetch after the first heartbeats arrive, but before the first visitor.
-    func start(_ io: inout Effects<Party>) {
-      io.setTimer(.refresh, after: Self.interval / 2)
-      io.setTimer(.visit, after: Self.interval)
+    func start(_ io: inout Effects<Server>) {
+      io.setTimer(.refresh, after: Self.visitorInterval / 2)
+      io.setTimer(.visit, after: Self.visitorInterval)
     }
 
-    func fetch(_ settings: ServiceRegistry, _ io: inout Effects<Party>) {
+    func fetchList(_ settings: ServiceRegistry, _ io: inout Effects<Server>) {
       io.send(.fetch, to: registry)
-      io.setTimer(.refresh, after: settings.refresh)
+      io.setTimer(.refresh, after: settings.refreshInterval)
     }
 
-    mutating func learn(_ newList: [NodeID], _ io: inout Effects<Party>) {
+    mutating func updateList(_ newList: [NodeID], _ io: inout Effects<Server>) {
       for node in list where !newList.contains(node) { io.note("learns that \(node) is no longer listed") }
       list = newList
     }
 
-    mutating func welcome(_ io: inout Effects<Party>) {
-      visitors += 1
-      ask(for: visitors, after: [], &io)
-      io.setTimer(.visit, after: Self.interval)
+    mutating func admitVisitor(_ io: inout Effects<Server>) {
+      visitorCount += 1
+      sendRequest(for: visitorCount, after: [], &io)
+      io.setTimer(.visit, after: Self.visitorInterval)
     }
 
-    mutating func finish(_ visitor: Int, _ io: inout Effects<Party>) {
-      guard asked.removeValue(forKey: visitor) != nil else { return }
+    mutating func handleResponse(_ visitor: Int, _ io: inout Effects<Server>) {
+      guard attempts.removeValue(forKey: visitor) != nil else { return }
       io.cancel(.timeout(visitor))
-      outcomes.count(isServed: true, at: io.monotonic)
+      outcomes.record(succeeded: true, at: io.monotonic)
     }
 
-    mutating func miss(_ visitor: Int, _ settings: ServiceRegistry, _ io: inout Effects<Party>) {
-      guard let triedInstances = asked.removeValue(forKey: visitor), let instance = triedInstances.last else {
+    mutating func handleTimeout(_ visitor: Int, _ settings: ServiceRegistry, _ io: inout Effects<Server>) {
+      guard let triedInstances = attempts.removeValue(forKey: visitor), let instance = triedInstances.last
+      else {
         return
       }
-      missed += 1
-      avoidedUntil[instance] = io.monotonic + settings.avoid
+      timeoutCount += 1
+      avoidedUntil[instance] = io.monotonic + settings.avoidanceTime
       if triedInstances.count <= settings.retries {
-        ask(for: visitor, after: triedInstances, &io)
+        sendRequest(for: visitor, after: triedInstances, &io)
         return
       }
-      outcomes.count(isServed: false, at: io.monotonic)
+      outcomes.record(succeeded: false, at: io.monotonic)
     }
 
-    private mutating func ask(for visitor: Int, after triedInstances: [NodeID], _ io: inout Effects<Party>) {
+    private mutating func sendRequest(
+      for visitor: Int, after triedInstances: [NodeID], _ io: inout Effects<Server>
+    ) {
       let now = io.monotonic
       let untriedInstances = list.filter { !triedInstances.contains($0) }
       let trustedInstances = untriedInstances.filter { avoidedUntil[$0, default: .zero] <= now }
       // An instance that recently timed out is still better than none.
       let candidates = trustedInstances.isEmpty ? untriedInstances : trustedInstances
       guard !candidates.isEmpty else {
-        outcomes.count(isServed: false, at: now)
+        outcomes.record(succeeded: false, at: now)
         return
       }
       let target = candidates[visitor % candidates.count]
-      asked[visitor] = triedInstances + [target]
+      attempts[visitor] = triedInstances + [target]
       io.send(.request(visitor), to: target)
       io.setTimer(.timeout(visitor), after: ServiceRegistry.timeout)
     }
@@ -90,7 +93,7 @@ extension ServiceRegistry {
   struct Instance: Sendable {
     private let registry: NodeID
     private(set) var version: Int
-    private(set) var answers = 0
+    private(set) var handledCount = 0
     private var status = Status.up
 
     init(registry: NodeID, version: Int) {
@@ -108,39 +111,39 @@ extension ServiceRegistry {
       }
     }
 
-    func report(_ settings: ServiceRegistry, _ io: inout Effects<Party>) {
+    func sendHeartbeat(_ settings: ServiceRegistry, _ io: inout Effects<Server>) {
       io.send(.heartbeat(status, version: version), to: registry)
-      io.setTimer(.heartbeat, after: settings.heartbeat)
+      io.setTimer(.heartbeat, after: settings.heartbeatInterval)
     }
 
-    mutating func answer(_ visitor: Int, to gateway: NodeID, _ io: inout Effects<Party>) {
+    mutating func respond(_ visitor: Int, to gateway: NodeID, _ io: inout Effects<Server>) {
       guard isServing else { return }
-      answers += 1
+      handledCount += 1
       io.send(.response(visitor), to: gateway)
     }
 
-    mutating func upgrade(_ settings: ServiceRegistry, _ io: inout Effects<Party>) {
-      if status == .up, version != settings.version { advance(settings, &io) }
+    mutating func upgrade(_ settings: ServiceRegistry, _ io: inout Effects<Server>) {
+      if status == .up, version != settings.version { advanceDeploy(settings, &io) }
     }
 
     /// Moves to the next stage of a deploy, and notifies the registry immediately.
-    mutating func advance(_ settings: ServiceRegistry, _ io: inout Effects<Party>) {
+    mutating func advanceDeploy(_ settings: ServiceRegistry, _ io: inout Effects<Server>) {
       switch status {
       case .up:
         status = .draining
-        io.note("deregisters and drains for \(settings.drain)")
-        io.setTimer(.deploy, after: settings.drain)
+        io.note("deregisters and drains for \(settings.drainTime)")
+        io.setTimer(.deploy, after: settings.drainTime)
       case .draining:
         status = .booting
         version = settings.version
-        answers = 0
+        handledCount = 0
         io.note("stops serving and boots version \(version)")
         io.setTimer(.deploy, after: ServiceRegistry.bootTime)
       case .booting:
         status = .up
         io.note("starts serving version \(version)")
       }
-      report(settings, &io)
+      sendHeartbeat(settings, &io)
     }
   }
 
@@ -151,34 +154,34 @@ extension ServiceRegistry {
       let node: NodeID
       let status: Status
       let version: Int
-      let renewed: Instant
+      let renewalTime: Instant
     }
 
     /// Sorted by node.
     private var leases: [Lease] = []
-    private var started = Instant.zero
+    private var startTime = Instant.zero
     private var now = Instant.zero
     /// Whether the registry serves its list. It holds back after a restart, because an empty list would
     /// overwrite the gateway's valid cache.
     private(set) var isWarm: Bool
     private(set) var isPreserving = false
-    private static let interval = Duration.milliseconds(250)
+    private static let sweepInterval = Duration.milliseconds(250)
 
     init(isWarm: Bool) { self.isWarm = isWarm }
 
-    private var listed: [Lease] { leases.filter { $0.status == .up } }
-    var list: [NodeID] { listed.map(\.node) }
+    private var activeLeases: [Lease] { leases.filter { $0.status == .up } }
+    var list: [NodeID] { activeLeases.map(\.node) }
     /// The whole seconds since each listed instance's last heartbeat.
-    var silences: [Int] { listed.map { Int((now - $0.renewed).inMicroseconds / 1_000_000) } }
+    var heartbeatAges: [Int] { activeLeases.map { Int((now - $0.renewalTime).inMicroseconds / 1_000_000) } }
 
-    mutating func start(_ io: inout Effects<Party>) {
-      started = io.monotonic
-      io.setTimer(.sweep, after: Self.interval)
+    mutating func start(_ io: inout Effects<Server>) {
+      startTime = io.monotonic
+      io.setTimer(.sweep, after: Self.sweepInterval)
     }
 
-    mutating func renew(_ node: NodeID, _ status: Status, version: Int, _ io: inout Effects<Party>) {
+    mutating func renew(_ node: NodeID, _ status: Status, version: Int, _ io: inout Effects<Server>) {
       now = io.monotonic
-      let lease = Lease(node: node, status: status, version: version, renewed: now)
+      let lease = Lease(node: node, status: status, version: version, renewalTime: now)
       if let index = leases.firstIndex(where: { $0.node == node }) {
         leases[index] = lease
       } else {
@@ -189,13 +192,14 @@ extension ServiceRegistry {
     }
 
     /// Updates self-preservation, evicts expired leases, and tells the next outdated instance to upgrade.
-    mutating func sweep(_ settings: ServiceRegistry, _ io: inout Effects<Party>) {
+    mutating func sweep(_ settings: ServiceRegistry, _ io: inout Effects<Server>) {
       now = io.monotonic
-      if now - started >= settings.lease { isWarm = true }
-      let cutoff: Instant = now - settings.heartbeat * 2
-      let renewalCount = leases.count { $0.renewed > cutoff }
+      if now - startTime >= settings.lease { isWarm = true }
+      let cutoff: Instant = now - settings.heartbeatInterval * 2
+      let renewalCount = leases.count { $0.renewalTime > cutoff }
       let wasPreserving = isPreserving
-      isPreserving = settings.preserve && renewalCount * 100 < leases.count * settings.threshold
+      isPreserving =
+        settings.usesSelfPreservation && renewalCount * 100 < leases.count * settings.renewalThreshold
       if isPreserving, !wasPreserving {
         io.note("suspends evictions: \(renewalCount) of \(leases.count) renewed")
       }
@@ -205,12 +209,12 @@ extension ServiceRegistry {
       {
         io.send(.ack(upgrade: true), to: next.node)
       }
-      io.setTimer(.sweep, after: Self.interval)
+      io.setTimer(.sweep, after: Self.sweepInterval)
     }
 
-    private mutating func evict(before limit: Instant, _ io: inout Effects<Party>) {
-      for lease in leases where lease.renewed <= limit {
-        io.note("evicts \(lease.node): no heartbeat for \(now - lease.renewed)")
+    private mutating func evict(before limit: Instant, _ io: inout Effects<Server>) {
+      for lease in leases where lease.renewalTime <= limit {
+        io.note("evicts \(lease.node): no heartbeat for \(now - lease.renewalTime)")
         leases.removeAll { $0.node == lease.node }
       }
     }

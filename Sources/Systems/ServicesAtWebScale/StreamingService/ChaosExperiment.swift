@@ -13,12 +13,12 @@ extension StreamingService {
   }
 
   /// The `api` node, which calls each service in turn on behalf of a viewer.
-  struct Front: Sendable {
+  struct FrontEnd: Sendable {
     /// The video server that `api` is using, and when it last refreshed that address and its configuration.
     private struct Cache: Sendable {
-      var video = StreamingService.east
-      var resolved = Instant.zero
-      var configured = Instant.zero
+      var videoServer = StreamingService.east
+      var addressTime = Instant.zero
+      var configTime = Instant.zero
     }
 
     /// A viewer whose movie hasn't started yet.
@@ -26,40 +26,40 @@ extension StreamingService {
       let number: Int
       /// Nil if the viewer isn't in the experiment.
       let injection: Injection?
-      var awaited = StreamingService.recs
-      var silentVideoServers = 0
-      var group: Int { injection?.victim == nil ? 0 : 1 }
+      var awaitedNode = StreamingService.recs
+      var videoTimeouts = 0
+      var cacheIndex: Int { injection?.victim == nil ? 0 : 1 }
     }
 
-    private let nodes: Int
+    private let nodeCount: Int
     /// Tagged viewers use the second cache, so that an experiment can't affect anyone else.
     private var caches = [Cache(), Cache()]
-    private var waiting: [Int: Viewer] = [:]
+    private var waitingViewers: [Int: Viewer] = [:]
     private var injection = Injection()
-    private var probed = Instant.zero
-    private var viewers = 0
+    private var lastProbeTime = Instant.zero
+    private var viewerCount = 0
     /// The experiment's successful playback requests since the previous report.
     private var started = 0
     /// The experiment's failed playback requests since the previous report.
     private var failed = 0
-    private(set) var outcomes = Outcomes()
-    private static let interval = Duration.milliseconds(50)
+    private(set) var outcomes = OutcomeCounter()
+    private static let viewerInterval = Duration.milliseconds(50)
     private static let timeout = Duration.milliseconds(45)
-    private static let addressLife = Duration.seconds(30)
-    private static let settingsLife = Duration.seconds(6)
+    private static let addressTTL = Duration.seconds(30)
+    private static let configTTL = Duration.seconds(6)
 
-    init(nodes: Int) { self.nodes = nodes }
-    mutating func keepMeasures(of previous: Front) { outcomes = previous.outcomes }
+    init(nodeCount: Int) { self.nodeCount = nodeCount }
+    mutating func inheritStatistics(from previous: FrontEnd) { outcomes = previous.outcomes }
 
-    mutating func start(_ io: inout Effects<Party>) {
-      caches[0] = Cache(resolved: io.monotonic, configured: io.monotonic)
+    mutating func start(_ io: inout Effects<Server>) {
+      caches[0] = Cache(addressTime: io.monotonic, configTime: io.monotonic)
       io.setTimer(.viewer, after: .milliseconds(1))
-      refresh(&io)
+      refreshConfig(&io)
     }
 
-    mutating func refresh(_ io: inout Effects<Party>) {
+    mutating func refreshConfig(_ io: inout Effects<Server>) {
       // Stop injecting the fault if the monkey is no longer supervising it.
-      if injection.number > 0, io.monotonic - probed > .seconds(1) {
+      if injection.number > 0, io.monotonic - lastProbeTime > .seconds(1) {
         injection = Injection()
         started = 0
         failed = 0
@@ -70,91 +70,95 @@ extension StreamingService {
     }
 
     /// Reports to the monkey, and switches to the injection that it asked for.
-    mutating func follow(_ next: Injection, _ io: inout Effects<Party>) {
+    mutating func handleProbe(_ next: Injection, _ io: inout Effects<Server>) {
       send(.report(injection.number, started: started, failed: failed), to: monkey, &io)
       if next.number != injection.number { caches[1] = caches[0] }
       injection = next
-      probed = io.monotonic
+      lastProbeTime = io.monotonic
       started = 0
       failed = 0
     }
 
-    mutating func welcome(_ settings: StreamingService, _ io: inout Effects<Party>) {
-      io.setTimer(.viewer, after: Self.interval)
-      viewers += 1
-      let isInExperiment = viewers * injection.percent % 100 < injection.percent
-      let viewer = Viewer(number: viewers, injection: isInExperiment ? injection : nil)
-      if settings.expiry == .expire, io.monotonic - caches[viewer.group].configured > Self.settingsLife {
+    mutating func admitViewer(_ settings: StreamingService, _ io: inout Effects<Server>) {
+      io.setTimer(.viewer, after: Self.viewerInterval)
+      viewerCount += 1
+      let isInExperiment = viewerCount * injection.percent % 100 < injection.percent
+      let viewer = Viewer(number: viewerCount, injection: isInExperiment ? injection : nil)
+      if settings.staleConfigPolicy == .expire,
+        io.monotonic - caches[viewer.cacheIndex].configTime > Self.configTTL
+      {
         finish(viewer, error: "its cached config has expired", &io)
         return
       }
-      ask(recs, for: viewer, &io)
+      call(recs, for: viewer, &io)
     }
 
-    mutating func hear(_ number: Int, from sender: NodeID, _ io: inout Effects<Party>) {
+    mutating func handleResponse(_ number: Int, from sender: NodeID, _ io: inout Effects<Server>) {
       if sender == config {
-        caches[number].configured = io.monotonic
+        caches[number].configTime = io.monotonic
         return
       }
-      guard let viewer = waiting[number], viewer.awaited == sender else { return }
+      guard let viewer = waitingViewers[number], viewer.awaitedNode == sender else { return }
       if sender == recs || sender == profile {
-        ask(caches[viewer.group].video, for: viewer, &io)
+        call(caches[viewer.cacheIndex].videoServer, for: viewer, &io)
         return
       }
-      if isAddressOld(for: viewer, at: io.monotonic) { caches[viewer.group].resolved = io.monotonic }
+      if isAddressExpired(for: viewer, at: io.monotonic) {
+        caches[viewer.cacheIndex].addressTime = io.monotonic
+      }
       finish(viewer, error: nil, &io)
     }
 
-    mutating func miss(_ number: Int, _ settings: StreamingService, _ io: inout Effects<Party>) {
-      guard var viewer = waiting[number] else { return }
-      if viewer.awaited == recs {
-        ask(settings.fallback == .remote ? profile : caches[viewer.group].video, for: viewer, &io)
+    mutating func handleTimeout(_ number: Int, _ settings: StreamingService, _ io: inout Effects<Server>) {
+      guard var viewer = waitingViewers[number] else { return }
+      if viewer.awaitedNode == recs {
+        call(settings.fallback == .remote ? profile : caches[viewer.cacheIndex].videoServer, for: viewer, &io)
         return
       }
-      if viewer.awaited == profile {
+      if viewer.awaitedNode == profile {
         finish(viewer, error: "the fallback needs \(profile)", &io)
         return
       }
-      viewer.silentVideoServers += 1
-      if viewer.silentVideoServers == 2 {
+      viewer.videoTimeouts += 1
+      if viewer.videoTimeouts == 2 {
         finish(viewer, error: "no video server responds", &io)
         return
       }
-      guard settings.address == .failover || isAddressOld(for: viewer, at: io.monotonic) else {
-        finish(viewer, error: "it's still using \(viewer.awaited)'s address", &io)
+      guard settings.addressPolicy == .failover || isAddressExpired(for: viewer, at: io.monotonic) else {
+        finish(viewer, error: "it's still using \(viewer.awaitedNode)'s address", &io)
         return
       }
-      let other = viewer.awaited == east ? west : east
-      caches[viewer.group].video = other
-      caches[viewer.group].resolved = io.monotonic
-      ask(other, for: viewer, &io)
+      let other = viewer.awaitedNode == east ? west : east
+      caches[viewer.cacheIndex].videoServer = other
+      caches[viewer.cacheIndex].addressTime = io.monotonic
+      call(other, for: viewer, &io)
     }
 
-    private func isAddressOld(for viewer: Viewer, at now: Instant) -> Bool {
-      now - caches[viewer.group].resolved >= Self.addressLife
+    private func isAddressExpired(for viewer: Viewer, at now: Instant) -> Bool {
+      now - caches[viewer.cacheIndex].addressTime >= Self.addressTTL
     }
 
     /// Sends a message, or drops it if the scenario doesn't include the node.
-    private func send(_ message: Party.Message, to node: NodeID, _ io: inout Effects<Party>) {
-      if node.index < nodes { io.send(message, to: node) }
+    private func send(_ message: Server.Message, to node: NodeID, _ io: inout Effects<Server>) {
+      if node.index < nodeCount { io.send(message, to: node) }
     }
 
-    private mutating func ask(_ node: NodeID, for viewer: Viewer, _ io: inout Effects<Party>) {
+    private mutating func call(_ node: NodeID, for viewer: Viewer, _ io: inout Effects<Server>) {
       var viewer = viewer
-      viewer.awaited = node
-      waiting[viewer.number] = viewer
+      viewer.awaitedNode = node
+      waitingViewers[viewer.number] = viewer
       send(.request(viewer.number, without: viewer.injection?.victim), to: node, &io)
       io.setTimer(.timeout(viewer.number), after: Self.timeout)
     }
 
-    private mutating func finish(_ viewer: Viewer, error: Note?, _ io: inout Effects<Party>) {
-      waiting[viewer.number] = nil
+    private mutating func finish(_ viewer: Viewer, error: Note?, _ io: inout Effects<Server>) {
+      waitingViewers[viewer.number] = nil
       io.cancel(.timeout(viewer.number))
       // Log only the first in a series of errors. A note can only mention a node that exists.
-      if let error, viewer.awaited.index < nodes, !outcomes.recent.contains(false) {
+      if let error, viewer.awaitedNode.index < nodeCount, !outcomes.recent.contains(false) {
         io.note("can't start playback because \(error)")
       }
-      outcomes.count(isServed: error == nil, at: io.monotonic)
+      outcomes.record(succeeded: error == nil, at: io.monotonic)
       guard viewer.injection?.number == injection.number else { return }
       if error == nil { started += 1 } else { failed += 1 }
     }
@@ -167,7 +171,7 @@ extension StreamingService {
   struct Experiment: Sendable {
     let victim: NodeID
     let percent: Int
-    let begin: Instant
+    let start: Instant
     let end: Instant
     var viewers = 0
     var errors = 0
@@ -175,12 +179,12 @@ extension StreamingService {
     var isCrash: Bool { percent == 100 }
 
     var row: [Value] {
-      [.node(victim), .time(begin - .zero), .int(viewers), .int(errors), .text(verdict.rawValue)]
+      [.node(victim), .time(start - .zero), .int(viewers), .int(errors), .text(verdict.rawValue)]
     }
   }
 
   /// The monkey's persistent state, which keeps an abort in effect across a crash.
-  struct Orders: Sendable {
+  struct Schedule: Sendable {
     /// The number of experiments started so far, which is also the latest one's number.
     var begun = 0
     /// Whether another experiment should run.
@@ -189,105 +193,107 @@ extension StreamingService {
 
   /// The chaos monkey, which runs one experiment at a time.
   struct Monkey: Sendable {
-    var orders = Orders()
+    var schedule = Schedule()
     private var current: Experiment?
     private var past: [Experiment] = []
     /// The services that `target random` hasn't picked yet in this round.
-    private var undrawn: [NodeID] = []
-    private var restsUntil = Instant.zero
-    private var reported = Instant.zero
-    private static let interval = Duration.milliseconds(250)
-    private static let rest = Duration.seconds(1)
+    private var remainingTargets: [NodeID] = []
+    private var cooldownEnd = Instant.zero
+    private var lastReportTime = Instant.zero
+    private static let probeInterval = Duration.milliseconds(250)
+    private static let cooldown = Duration.seconds(1)
     private static let steadyStatePercent = 95
     private static let maxPastExperiments = 49
 
-    init(_ power: PowerOn<Orders>) {
-      if case .restart(let savedState) = power { orders = savedState }
+    init(_ power: PowerOn<Schedule>) {
+      if case .restart(let savedState) = power { schedule = savedState }
     }
 
     var experiments: [Experiment] { current.map { past + [$0] } ?? past }
 
-    mutating func keepMeasures(of previous: Monkey) {
+    mutating func inheritStatistics(from previous: Monkey) {
       past = previous.past
       current = previous.current
-      close(as: .unclear)
+      endExperiment(as: .unclear)
     }
 
-    mutating func start(_ settings: StreamingService, _ io: inout Effects<Party>) {
+    mutating func start(_ settings: StreamingService, _ io: inout Effects<Server>) {
       // After a restart, the previous experiment's victim may still be down.
-      restsUntil = io.monotonic + (orders.begun == 0 ? Self.rest : Self.rest + settings.outage)
+      cooldownEnd = io.monotonic + (schedule.begun == 0 ? Self.cooldown : Self.cooldown + settings.outage)
       probe(&io)
     }
 
-    mutating func tick(_ io: inout Effects<Party>) {
-      if let current, io.monotonic - reported > .seconds(1) {
+    mutating func tick(_ io: inout Effects<Server>) {
+      if let current, io.monotonic - lastReportTime > .seconds(1) {
         io.note("abandons the experiment on \(current.victim): api stopped reporting")
-        close(as: .unclear)
+        endExperiment(as: .unclear)
       }
       probe(&io)
     }
 
     /// Evaluates a report from `api`, and starts, continues or ends an experiment accordingly.
-    mutating func judge(
-      _ number: Int, started: Int, failed: Int, _ settings: StreamingService, _ io: inout Effects<Party>
+    mutating func evaluateReport(
+      _ number: Int, started: Int, failed: Int, _ settings: StreamingService, _ io: inout Effects<Server>
     ) {
       let now = io.monotonic
       let isSteady = started * 100 >= (started + failed) * Self.steadyStatePercent
       guard var experiment = current else {
-        if number == 0, isSteady, started > 0, orders.isDue, now >= restsUntil { begin(settings, &io) }
+        if number == 0, isSteady, started > 0, schedule.isDue, now >= cooldownEnd {
+          startExperiment(settings, &io)
+        }
         return
       }
-      guard number == orders.begun else { return }
-      reported = now
+      guard number == schedule.begun else { return }
+      lastReportTime = now
       experiment.viewers += started + failed
       experiment.errors += failed
       if !isSteady, experiment.verdict == .running {
         experiment.verdict = .refuted
         io.note("finds a weakness: playback fails without \(experiment.victim)")
-        if settings.abort { orders.isDue = false }
+        if settings.abortsOnFailure { schedule.isDue = false }
       }
       current = experiment
-      let isAborted = settings.abort && !isSteady && !experiment.isCrash
+      let isAborted = settings.abortsOnFailure && !isSteady && !experiment.isCrash
       guard isAborted || now >= experiment.end else { return }
       io.note("\(isAborted ? "aborts" : "ends") the experiment on \(experiment.victim)")
-      close(as: experiment.viewers > 0 ? .passed : .unclear)
-      restsUntil = now + Self.rest
+      endExperiment(as: experiment.viewers > 0 ? .passed : .unclear)
+      cooldownEnd = now + Self.cooldown
       probe(&io)
     }
 
-    private mutating func begin(_ settings: StreamingService, _ io: inout Effects<Party>) {
-      guard let victim = choose(settings.target, &io.random) else { return }
+    private mutating func startExperiment(_ settings: StreamingService, _ io: inout Effects<Server>) {
+      guard let victim = chooseVictim(settings.target, &io.random) else { return }
       let now = io.monotonic
       let experiment = Experiment(
-        victim: victim, percent: settings.blast, begin: now, end: now + settings.outage)
-      orders = Orders(begun: orders.begun + 1, isDue: settings.target == .random)
+        victim: victim, percent: settings.blastRadius, start: now, end: now + settings.outage)
+      schedule = Schedule(begun: schedule.begun + 1, isDue: settings.target == .random)
       current = experiment
-      reported = now
-      restsUntil = experiment.end + Self.rest
-      io.note("takes down \(victim) for \(settings.blast)% of viewers")
+      lastReportTime = now
+      cooldownEnd = experiment.end + Self.cooldown
+      io.note("takes down \(victim) for \(settings.blastRadius)% of viewers")
       if experiment.isCrash { io.crash(victim, for: settings.outage) }
       probe(&io)
     }
 
-    private mutating func choose(_ target: Target, _ random: inout Random) -> NodeID? {
+    private mutating func chooseVictim(_ target: Target, _ random: inout Random) -> NodeID? {
       switch target {
       case .nobody: return nil
       case .random:
-        if undrawn.isEmpty { undrawn = services }
-        return undrawn.remove(at: Int(random.below(Int64(undrawn.count))))
+        if remainingTargets.isEmpty { remainingTargets = services }
+        return remainingTargets.remove(at: Int(random.below(Int64(remainingTargets.count))))
       default: return Target.allCases.firstIndex(of: target).map { NodeID($0) }
       }
     }
 
-    private func probe(_ io: inout Effects<Party>) {
-      let number = current == nil ? 0 : orders.begun
+    private func probe(_ io: inout Effects<Server>) {
+      let number = current == nil ? 0 : schedule.begun
       let taggedVictim = current?.isCrash == true ? nil : current?.victim
       io.send(.probe(number, without: taggedVictim, percent: current?.percent ?? 100), to: api)
-      io.setTimer(.probe, after: Self.interval)
+      io.setTimer(.probe, after: Self.probeInterval)
     }
 
     /// Ends the current experiment with `verdict`, unless it has already been refuted.
-    private mutating func close(as verdict: Verdict) {
+    private mutating func endExperiment(as verdict: Verdict) {
       guard var experiment = current else { return }
       if experiment.verdict == .running { experiment.verdict = verdict }
       past = Array((past + [experiment]).suffix(Self.maxPastExperiments))

@@ -22,16 +22,16 @@ struct StreamingService: System, Equatable {
   }
 
   enum Fallback: String, CaseIterable, Sendable { case remote, local }
-  enum Address: String, CaseIterable, Sendable { case cached, failover }
-  enum Expiry: String, CaseIterable, Sendable { case expire, keep }
+  enum AddressPolicy: String, CaseIterable, Sendable { case cached, failover }
+  enum StaleConfigPolicy: String, CaseIterable, Sendable { case expire, keep }
 
   var target = Target.nobody
-  var blast = 100
+  var blastRadius = 100
   var outage = Duration.seconds(3)
-  var abort = true
+  var abortsOnFailure = true
   var fallback = Fallback.local
-  var address = Address.failover
-  var expiry = Expiry.keep
+  var addressPolicy = AddressPolicy.failover
+  var staleConfigPolicy = StaleConfigPolicy.keep
 
   // A node's index determines its role. Any additional nodes are idle.
   static let api = NodeID(0)
@@ -52,23 +52,24 @@ struct StreamingService: System, Equatable {
       "Basiri et al., Chaos Engineering, IEEE Software 2016",
       "Basiri, Hochstein, Jones & Tucker, Automating Chaos Experiments in Production, ICSE-SEIP 2019",
     ],
-    leftOut: "noisy real traffic, api replicas, and Chaos Monkey's business-hours schedule",
-    shape: .tiers, nodes: ["api", "recs", "profile", "config", "east", "west", "monkey"], strip: "plays")
+    omissions: "noisy real traffic, api replicas, and Chaos Monkey's business-hours schedule",
+    shape: .tiers, nodes: ["api", "recs", "profile", "config", "east", "west", "monkey"], stripField: "plays")
 
   static let latency = Duration.milliseconds(8)
 
   static let parameters: [Parameter<StreamingService>] = [
     .choice("target", \.target, "which service the monkey takes down; random tries each in turn"),
-    .count("blast_radius", \.blast, 5...100, "the percentage of viewers affected; 100 is a real crash"),
+    .count("blast_radius", \.blastRadius, 5...100, "the percentage of viewers affected; 100 is a real crash"),
     .time("outage", \.outage, .seconds(1)...(.seconds(30)), "how long an experiment lasts"),
-    .flag("abort", \.abort, "whether the monkey stops as soon as the hypothesis is refuted"),
+    .flag("abort", \.abortsOnFailure, "whether the monkey stops as soon as the hypothesis is refuted"),
     .choice("fallback", \.fallback, "whether the popular list comes from profile or from api itself"),
     .choice(
-      "address", \.address, "whether api sticks with a video server for 30 s or drops an unresponsive one"),
-    .choice("stale_config", \.expiry, "what api does when it can't refresh its settings"),
+      "address", \.addressPolicy,
+      "whether api sticks with a video server for 30 s or drops an unresponsive one"),
+    .choice("stale_config", \.staleConfigPolicy, "what api does when it can't refresh its settings"),
   ]
 
-  private static let verdicts = ValueType.symbol(Verdict.allCases.map(\.rawValue))
+  private static let verdictType = ValueType.symbol(Verdict.allCases.map(\.rawValue))
 
   static let metrics: [Metric<StreamingService>] = [
     Metric("failed", .int, "how many viewers got an error instead of a movie") {
@@ -88,14 +89,14 @@ struct StreamingService: System, Equatable {
         FieldSchema("begin", .time, "when the experiment began"),
         FieldSchema("viewers", .int, "how many viewers took part"),
         FieldSchema("errors", .int, "how many of them got an error"),
-        FieldSchema("result", verdicts, "whether the hypothesis held"),
+        FieldSchema("result", verdictType, "whether the hypothesis held"),
       ]
     ) { $0.experiments.map(\.row) }
   ]
 
   static let series: [Series<StreamingService>] = [
     Series("starts", "movies that started", unit: .perSecond, chart: "Starts") {
-      $0.outcomes?.servedEachSecond.series(until: $0.now) ?? []
+      $0.outcomes?.servedPerSecond.series(until: $0.now) ?? []
     }
   ]
 
@@ -104,28 +105,30 @@ struct StreamingService: System, Equatable {
   ]
 
   static let progressProperties = [
-    ProgressProperty<Party>("a movie starts", atLeastEvery: .seconds(1)) {
-      $0.first?.front?.outcomes.served ?? 0
+    ProgressProperty<Server>("a movie starts", atLeastEvery: .seconds(1)) {
+      $0.first?.frontEnd?.outcomes.served ?? 0
     }
   ]
 
-  var recovery: Duration { target == .nobody ? Self.settling : Self.settling + outage }
+  var recoveryTime: Duration {
+    target == .nobody ? Self.defaultRecoveryTime : Self.defaultRecoveryTime + outage
+  }
 
-  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Orders>) -> Party {
-    var server = Party(id: id, settings: self)
-    if id == Self.api { server.front = Front(nodes: nodes.count) }
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Schedule>) -> Server {
+    var server = Server(id: id, settings: self)
+    if id == Self.api { server.frontEnd = FrontEnd(nodeCount: nodes.count) }
     if id == Self.monkey { server.monkey = Monkey(power) }
     server.hasProfile = nodes.contains(Self.profile)
     return server
   }
 
-  func adjust(_ node: inout Party) {
-    if node.settings != self { node.monkey?.orders.isDue = true }
+  func reconfigure(_ node: inout Server) {
+    if node.settings != self { node.monkey?.schedule.isDue = true }
     node.settings = self
   }
 
   /// `api`, one of its dependencies, or the monkey.
-  struct Party: Node {
+  struct Server: Node {
     typealias Request = Never
 
     enum Message: NamedKinds {
@@ -145,53 +148,53 @@ struct StreamingService: System, Equatable {
 
     let id: NodeID
     var settings: StreamingService
-    var front: Front?
+    var frontEnd: FrontEnd?
     var monkey: Monkey?
     var hasProfile = true
-    var answers = 0
+    var handledCount = 0
 
-    var disk: Orders { monkey?.orders ?? Orders() }
+    var disk: Schedule { monkey?.schedule ?? Schedule() }
 
-    static let fields: [NodeField<Party>] = [
+    static let fields: [NodeField<Server>] = [
       NodeField("plays", .list(.percent), "on api: whether playback started for its last 20 viewers") {
-        $0.front?.outcomes.strip ?? .none
+        $0.frontEnd?.outcomes.strip ?? .none
       },
       NodeField("errors", .int, "on api: how many viewers got an error instead of a movie") { node in
-        node.front.map { Value.int($0.outcomes.failed) } ?? .none
+        node.frontEnd.map { Value.int($0.outcomes.failed) } ?? .none
       },
       NodeField("handled", .int, "on a service: requests served since it started") {
-        StreamingService.services.contains($0.id) ? .int($0.answers) : .none
+        StreamingService.services.contains($0.id) ? .int($0.handledCount) : .none
       },
       NodeField("tests", .node, "on the monkey: the target of its last experiment") { node in
         node.lastExperiment.map { Value.node($0.victim) } ?? .none
       },
       NodeField(
-        "result", verdicts, "on the monkey: whether the hypothesis held in that experiment"
+        "result", verdictType, "on the monkey: whether the hypothesis held in that experiment"
       ) { node in node.lastExperiment.map { Value.text($0.verdict.rawValue) } ?? .none },
     ]
 
     var badge: Badge {
-      let isBad = front?.outcomes.recent.last == false || lastExperiment?.verdict == .refuted
+      let isBad = frontEnd?.outcomes.recent.last == false || lastExperiment?.verdict == .refuted
       return Badge(tone: isBad ? .bad : .plain)
     }
 
     private var lastExperiment: Experiment? { monkey?.experiments.last }
 
-    mutating func keepMeasures(of previous: Party) {
-      if let previousAPI = previous.front { front?.keepMeasures(of: previousAPI) }
-      if let previousMonkey = previous.monkey { monkey?.keepMeasures(of: previousMonkey) }
+    mutating func inheritStatistics(from previous: Server) {
+      if let previousAPI = previous.frontEnd { frontEnd?.inheritStatistics(from: previousAPI) }
+      if let previousMonkey = previous.monkey { monkey?.inheritStatistics(from: previousMonkey) }
     }
 
     mutating func start(_ io: inout Effects<Self>) {
-      front?.start(&io)
+      frontEnd?.start(&io)
       monkey?.start(settings, &io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
-      case .viewer: front?.welcome(settings, &io)
-      case .timeout(let number): front?.miss(number, settings, &io)
-      case .refresh: front?.refresh(&io)
+      case .viewer: frontEnd?.admitViewer(settings, &io)
+      case .timeout(let number): frontEnd?.handleTimeout(number, settings, &io)
+      case .refresh: frontEnd?.refreshConfig(&io)
       case .probe: monkey?.tick(&io)
       }
     }
@@ -202,25 +205,25 @@ struct StreamingService: System, Equatable {
       case .request where id == StreamingService.recs:
         if hasProfile { io.send(message, to: StreamingService.profile) }
       case .request(let number, _):
-        answers += 1
+        handledCount += 1
         io.send(.response(number), to: sender)
       case .response where id == StreamingService.recs:
-        answers += 1
+        handledCount += 1
         io.send(message, to: StreamingService.api)
-      case .response(let number): front?.hear(number, from: sender, &io)
+      case .response(let number): frontEnd?.handleResponse(number, from: sender, &io)
       case .probe(let number, let victim, let percent):
-        front?.follow(Injection(number: number, victim: victim, percent: percent), &io)
+        frontEnd?.handleProbe(Injection(number: number, victim: victim, percent: percent), &io)
       case .report(let number, let started, let failed):
-        monkey?.judge(number, started: started, failed: failed, settings, &io)
+        monkey?.evaluateReport(number, started: started, failed: failed, settings, &io)
       }
     }
   }
 }
 
 extension Simulation<StreamingService> {
-  fileprivate var outcomes: Outcomes? { process(lastAt: StreamingService.api)?.front?.outcomes }
+  fileprivate var outcomes: OutcomeCounter? { latestProcess(at: StreamingService.api)?.frontEnd?.outcomes }
 
   fileprivate var experiments: [StreamingService.Experiment] {
-    process(lastAt: StreamingService.monkey)?.monkey?.experiments ?? []
+    latestProcess(at: StreamingService.monkey)?.monkey?.experiments ?? []
   }
 }

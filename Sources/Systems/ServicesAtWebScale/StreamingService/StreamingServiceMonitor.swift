@@ -5,23 +5,24 @@ extension StreamingService {
   struct PlaybackMonitor: Monitor {
     private static let videoServers = [east, west]
     /// The video servers tried so far for each waiting viewer, in order.
-    private var asked: [Int: [NodeID]] = [:]
-    private var errors = 0
+    private var attempts: [Int: [NodeID]] = [:]
+    private var errorCount = 0
 
-    mutating func accepts(_ step: Step<Party>) -> Bool {
-      guard let outcomes = step.process.front?.outcomes else { return true }
-      let hasFailed = outcomes.failed > errors
-      errors = outcomes.failed
-      for case (.request(let viewer, _), let server) in step.sent where Self.videoServers.contains(server) {
-        asked[viewer, default: []].append(server)
+    mutating func accepts(_ step: Step<Server>) -> Bool {
+      guard let outcomes = step.process.frontEnd?.outcomes else { return true }
+      let hasFailed = outcomes.failed > errorCount
+      errorCount = outcomes.failed
+      for case (.request(let viewer, _), let server) in step.sentMessages
+      where Self.videoServers.contains(server) {
+        attempts[viewer, default: []].append(server)
       }
       var triedServers: [NodeID] = []
       switch step.trigger {
-      case .start: asked = [:]
-      case .message(.response(let viewer), let server) where asked[viewer]?.last == server:
-        asked[viewer] = nil
+      case .start: attempts = [:]
+      case .message(.response(let viewer), let server) where attempts[viewer]?.last == server:
+        attempts[viewer] = nil
       case .timer(.timeout(let viewer)) where hasFailed:
-        triedServers = asked.removeValue(forKey: viewer) ?? []
+        triedServers = attempts.removeValue(forKey: viewer) ?? []
       default: break
       }
       // A video server that the scenario leaves out can't be tried.

@@ -9,10 +9,10 @@ import Engine
 /// linearizable with `replication quorum`, no cache and no queue; changing any of those three gives that up.
 struct Workshop: System {
   /// How writes reach a shard's replicas.
-  enum Copying: String, CaseIterable, Sendable { case async, quorum }
+  enum Replication: String, CaseIterable, Sendable { case async, quorum }
 
   /// The SLO that the learner expects the design to miss. `unsaid` means there's no prediction yet.
-  enum Bet: String, CaseIterable, Sendable {
+  enum Prediction: String, CaseIterable, Sendable {
     case unsaid, nothing, availability, consistency, latency, security
   }
 
@@ -20,25 +20,25 @@ struct Workshop: System {
   var servers = 1
   var replicas = 1
   var shards = 1
-  var copying = Copying.quorum
-  var balancer = false
-  var cache = false
-  var breaker = false
-  var queue = false
-  var identity = false
-  var bet = Bet.unsaid
-  var crashes = false
+  var replication = Replication.quorum
+  var hasBalancer = false
+  var hasCache = false
+  var hasBreaker = false
+  var hasQueue = false
+  var hasAuth = false
+  var prediction = Prediction.unsaid
+  var injectsCrashes = false
 
   /// When the load quadruples, in microseconds.
-  static let rush: Int64 = 60_000_000
+  static let rushStart: Int64 = 60_000_000
   /// When users stop arriving, in microseconds.
-  static let closing: Int64 = 117_000_000
+  static let arrivalsEnd: Int64 = 117_000_000
   /// When the test ends, in microseconds.
-  static let end: Int64 = 120_000_000
+  static let testEnd: Int64 = 120_000_000
   /// The seconds at which the monkey crashes a machine. The gaps leave time for a scenario's partitions.
-  static let strikes: [Int64] = [4, 12, 20, 44, 52, 64, 72, 80, 104, 110]
+  static let crashSeconds: [Int64] = [4, 12, 20, 44, 52, 64, 72, 80, 104, 110]
   /// The seconds at which a sensor in the east detects a fire.
-  static let fires: [Int64] = [34, 94]
+  static let fireSeconds: [Int64] = [34, 94]
 
   init() {}
 
@@ -50,35 +50,36 @@ struct Workshop: System {
       "Abadi, Consistency Tradeoffs in Modern Distributed Database System Design, IEEE Computer 2012",
       "Nygard, Release It!, 2007",
     ],
-    leftOut: "disk loss, multi-key transactions, and changing the design while it runs",
+    omissions: "disk loss, multi-key transactions, and changing the design while it runs",
     shape: .regions,
     nodes: ["users1", "users2", "web1", "web2", "web3", "web4", "a1", "a2", "a3", "b1", "b2", "b3", "monkey"])
 
   static let latency = Duration.milliseconds(2)
-  static let parameters: [Parameter<Workshop>] = design.map(\.beforeStart)
+  static let parameters: [Parameter<Workshop>] = designParameters.map(\.fixedAfterStart)
 
-  private static let design: [Parameter<Workshop>] = [
+  private static let designParameters: [Parameter<Workshop>] = [
     .choice("brief", \.brief, "what you're building, with its SLOs and budget"),
     .count("servers", \.servers, 1...4, "web servers, alternating between west and east; 2 coins each"),
-    .flag("balancer", \.balancer, "users fail over if a web server is silent for 0.1 s; 1 coin"),
+    .flag("balancer", \.hasBalancer, "users fail over if a web server is silent for 0.1 s; 1 coin"),
     .count("replicas", \.replicas, 1...3, "stores with the same data: west, east, west; 2 coins each"),
-    .choice("replication", \.copying, "async uses one replica and syncs later; quorum waits for a majority"),
+    .choice(
+      "replication", \.replication, "async uses one replica and syncs later; quorum waits for a majority"),
     .count(
       "shards", \.shards, 1...2, "2 splits data and load between stores a and b; twice the stores"),
-    .flag("cache", \.cache, "web servers cache responses for 10 s, or while stores are down; 1 coin"),
-    .flag("breaker", \.breaker, "while stores are down, requests fail fast, not after 1 s; 1 coin"),
-    .flag("queue", \.queue, "web servers log a write, acknowledge it, and forward it later; 1 coin"),
-    .flag("auth", \.identity, "web servers authenticate requests and reject attackers; 1 coin"),
-    .flag("crashes", \.crashes, "whether a monkey crashes a machine ten times in two minutes"),
-    .choice("bet", \.bet, "your prediction: an SLO this design will miss, or nothing"),
+    .flag("cache", \.hasCache, "web servers cache responses for 10 s, or while stores are down; 1 coin"),
+    .flag("breaker", \.hasBreaker, "while stores are down, requests fail fast, not after 1 s; 1 coin"),
+    .flag("queue", \.hasQueue, "web servers log a write, acknowledge it, and forward it later; 1 coin"),
+    .flag("auth", \.hasAuth, "web servers authenticate requests and reject attackers; 1 coin"),
+    .flag("crashes", \.injectsCrashes, "whether a monkey crashes a machine ten times in two minutes"),
+    .choice("bet", \.prediction, "your prediction: an SLO this design will miss, or nothing"),
   ]
 
   static let series: [Series<Workshop>] = [
     Series("answered", "requests served", unit: .perSecond, chart: "Requests") {
-      $0.eachSecond(isAnswered: true)
+      $0.requestsPerSecond(succeeded: true)
     },
     Series("unanswered", "failed requests", unit: .perSecond, chart: "Requests") {
-      $0.eachSecond(isAnswered: false)
+      $0.requestsPerSecond(succeeded: false)
     },
   ]
 
@@ -88,20 +89,20 @@ struct Workshop: System {
       guard machines.count >= 2, machines[0].design.brief == .bank else { return true }
       let west = machines[0].users
       let east = machines[1].users
-      return !west.isLastOutdated(beside: east) && !east.isLastOutdated(beside: west)
+      return !west.isLastResponseStale(comparedWith: east) && !east.isLastResponseStale(comparedWith: west)
     },
     Invariant("with auth on, no attacker is served") { machines in
-      machines.first?.design.identity != true
-        || !machines.prefix(2).contains { $0.users.visits.last?.isTheft == true }
+      machines.first?.design.hasAuth != true
+        || !machines.prefix(2).contains { $0.users.records.last?.isBreach == true }
     },
   ]
 
   /// The audit compares timestamps across regions, so it needs accurate clocks.
-  static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let survives = FaultKind.defaultKinds.filter { $0 != .clock }
 
   /// The total cost of the design, in coins.
   var cost: Int {
-    2 * (servers + replicas * shards) + [balancer, cache, breaker, queue, identity].count { $0 }
+    2 * (servers + replicas * shards) + [hasBalancer, hasCache, hasBreaker, hasQueue, hasAuth].count { $0 }
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Machine.Disk>) -> Machine {
@@ -111,7 +112,7 @@ struct Workshop: System {
     return machine
   }
 
-  func adjust(_ node: inout Machine) { node.design = self }
+  func reconfigure(_ node: inout Machine) { node.design = self }
 }
 
 // MARK: Topology
@@ -157,12 +158,12 @@ extension Workshop {
 
 extension Simulation<Workshop> {
   /// The last known state of every machine, including those that are down.
-  var machines: [Workshop.Machine] { replicas.compactMap { process(lastAt: $0.id) } }
+  var machines: [Workshop.Machine] { replicas.compactMap { latestProcess(at: $0.id) } }
 
-  fileprivate func eachSecond(isAnswered succeeded: Bool) -> [Int] {
-    var counts = EachSecond()
-    for record in Workshop.Audit(machines).visits where record.outcome.isAnswer == succeeded {
-      counts.count(at: record.end)
+  fileprivate func requestsPerSecond(succeeded: Bool) -> [Int] {
+    var counts = PerSecondSeries()
+    for record in Workshop.Audit(machines).records where record.outcome.isSuccess == succeeded {
+      counts.increment(at: record.end)
     }
     return counts.series(until: now)
   }

@@ -19,15 +19,15 @@ extension Workshop {
 
     var objectives: [Objective] {
       switch self {
-      case .bank: [.answered(percent: 87), .linearizable, .noThefts]
-      case .chat: [.answered(percent: 99), .causal, .p99(milliseconds: 900)]
-      case .video: [.answered(percent: 99), .p99(milliseconds: 700), .noThefts]
-      case .sensors: [.stored(percent: 99), .alarm(milliseconds: 200), .noThefts]
+      case .bank: [.succeeded(percent: 87), .linearizable, .noBreaches]
+      case .chat: [.succeeded(percent: 99), .causal, .p99(milliseconds: 900)]
+      case .video: [.succeeded(percent: 99), .p99(milliseconds: 700), .noBreaches]
+      case .sensors: [.stored(percent: 99), .alarm(milliseconds: 200), .noBreaches]
       }
     }
 
     /// The percentage of requests that are writes.
-    var writes: Int64 {
+    var writePercent: Int64 {
       switch self {
       case .bank, .chat: 40
       case .video: 2
@@ -36,7 +36,7 @@ extension Workshop {
     }
 
     /// How long a store takes to look up one key. Video segments are large, and posts are small.
-    var lookup: Duration {
+    var lookupTime: Duration {
       switch self {
       case .bank: .milliseconds(60)
       case .chat: .milliseconds(50)
@@ -59,27 +59,27 @@ extension Workshop {
 
   /// A service level objective (SLO).
   enum Objective: Sendable {
-    case answered(percent: Int), stored(percent: Int), p99(milliseconds: Int64), alarm(milliseconds: Int64)
-    case linearizable, causal, noThefts
+    case succeeded(percent: Int), stored(percent: Int), p99(milliseconds: Int64), alarm(milliseconds: Int64)
+    case linearizable, causal, noBreaches
 
-    var topic: Bet {
+    var topic: Prediction {
       switch self {
-      case .answered: .availability
+      case .succeeded: .availability
       case .stored, .linearizable, .causal: .consistency
       case .p99, .alarm: .latency
-      case .noThefts: .security
+      case .noBreaches: .security
       }
     }
 
-    var words: String {
+    var summary: String {
       switch self {
-      case .answered(let percent): "\(percent)% succeed"
+      case .succeeded(let percent): "\(percent)% succeed"
       case .stored(let percent): "\(percent)% stored"
       case .p99(let limit): "p99 within \(limit) ms"
       case .alarm(let limit): "alarm within \(limit) ms"
       case .linearizable: "no stale or lost balance"
       case .causal: "no reply before its post"
-      case .noThefts: "no attacker served"
+      case .noBreaches: "no attacker served"
       }
     }
   }
@@ -87,18 +87,18 @@ extension Workshop {
   /// The result of evaluating an objective, with the requests that count against it.
   struct Finding {
     let measured: Value
-    let isKept: Bool
-    let against: [Visit]
+    let isMet: Bool
+    let offenders: [RequestRecord]
 
     /// The two most common outcomes among the offending requests. Each must account for at least a fifth of
     /// them.
     var causes: [String] {
-      let groups = Outcome.allCases.map { outcome in against.filter { $0.outcome == outcome } }
-      if against.first?.request.isForged == true { return ["\(against.count)x no authentication"] }
-      let largeGroups = groups.filter { !$0.isEmpty && $0.count * 5 >= against.count }
+      let groups = Outcome.allCases.map { outcome in offenders.filter { $0.outcome == outcome } }
+      if offenders.first?.request.isForged == true { return ["\(offenders.count)x no authentication"] }
+      let largeGroups = groups.filter { !$0.isEmpty && $0.count * 5 >= offenders.count }
       return largeGroups.sorted { $0.count > $1.count }.prefix(2).map { group in
         let isMostlyEast = group.count { $0.request.region == 1 } * 10 > group.count * 9
-        return "\(group.count)x " + (isMostlyEast ? "east: " : "") + group[0].outcome.words
+        return "\(group.count)x " + (isMostlyEast ? "east: " : "") + group[0].outcome.summary
       }
     }
   }
@@ -106,77 +106,78 @@ extension Workshop {
   /// Evaluates the SLOs against the users' records. It compares both regions, which no single node could do.
   struct Audit {
     /// The completed legitimate requests.
-    let visits: [Visit]
+    let records: [RequestRecord]
     /// The forged requests that were served.
-    let thefts: [Visit]
+    let breaches: [RequestRecord]
     private let machines: [Machine]
 
     init(_ machines: [Machine]) {
-      let allRecords = machines.flatMap(\.users.visits)
-      visits = allRecords.filter { !$0.request.isForged }
-      thefts = allRecords.filter(\.isTheft)
+      let allRecords = machines.flatMap(\.users.records)
+      records = allRecords.filter { !$0.request.isForged }
+      breaches = allRecords.filter(\.isBreach)
       self.machines = machines
     }
 
-    func finding(_ objective: Objective) -> Finding {
+    func evaluate(_ objective: Objective) -> Finding {
       switch objective {
-      case .answered(let percent): return share(without: visits.filter { !$0.outcome.isAnswer }, percent)
+      case .succeeded(let percent):
+        return successRateFinding(failures: records.filter { !$0.outcome.isSuccess }, percent: percent)
       case .stored(let percent):
         let stores = machines.map(\.store.entries).filter { !$0.isEmpty }
-        let missing = visits.filter { record in !stores.contains { $0[record.request.key] != nil } }
-        return share(without: missing, percent)
+        let missing = records.filter { record in !stores.contains { $0[record.request.key] != nil } }
+        return successRateFinding(failures: missing, percent: percent)
       case .p99(let limit):
-        let latencies = visits.map(\.latency).sorted()
-        let slow = visits.filter { $0.latency > limit * 1_000 }
+        let latencies = records.map(\.latency).sorted()
+        let slow = records.filter { $0.latency > limit * 1_000 }
         let p99 = latencies.isEmpty ? nil : latencies[(latencies.count * 99 + 99) / 100 - 1]
-        return time(p99, limit, slow)
-      case .alarm(let limit): return alarm(within: limit)
-      case .linearizable: return none(of: misordered, "wrong")
-      case .causal: return none(of: visits.filter(\.missesCause), "early")
-      case .noThefts: return none(of: thefts, "served")
+        return latencyFinding(p99, limit: limit, offenders: slow)
+      case .alarm(let limit): return alarmFinding(within: limit)
+      case .linearizable: return countFinding(of: staleResponses, label: "wrong")
+      case .causal: return countFinding(of: records.filter(\.missesCause), label: "early")
+      case .noBreaches: return countFinding(of: breaches, label: "served")
       }
     }
 
     /// The responses whose version is older than one returned before their request started. Such a read is
     /// stale, and such a write is lost. If there are none, the version order is a linearization.
-    var misordered: [Visit] {
+    var staleResponses: [RequestRecord] {
       let regions = machines.prefix(2).map(\.users)
-      return visits.filter { record in regions.contains { $0.outdates(record) } }
+      return records.filter { record in regions.contains { $0.hasSeenNewerVersion(than: record) } }
     }
 
     /// Measures the time from the first hot reading of each fire until a web server acknowledges one.
-    private func alarm(within limit: Int64) -> Finding {
+    private func alarmFinding(within limit: Int64) -> Finding {
       var worstDelay: Int64?
-      var late: [Visit] = []
-      for fire in Workshop.fires {
-        let hotReadings = visits.filter { $0.request.region == 1 && $0.begin >= fire * 1_000_000 }
-        guard let first = hotReadings.min(by: { $0.begin < $1.begin }), let last = hotReadings.last else {
+      var late: [RequestRecord] = []
+      for fire in Workshop.fireSeconds {
+        let hotReadings = records.filter { $0.request.region == 1 && $0.start >= fire * 1_000_000 }
+        guard let first = hotReadings.min(by: { $0.start < $1.start }), let last = hotReadings.last else {
           continue
         }
-        let firstAcknowledged = hotReadings.first(where: \.outcome.isAnswer)
-        let delay = (firstAcknowledged ?? last).end - first.begin
+        let firstAcknowledged = hotReadings.first(where: \.outcome.isSuccess)
+        let delay = (firstAcknowledged ?? last).end - first.start
         worstDelay = max(worstDelay ?? 0, delay)
         if delay > limit * 1_000 { late.append(first) }
       }
-      return time(worstDelay, limit, late)
+      return latencyFinding(worstDelay, limit: limit, offenders: late)
     }
 
-    private func share(without failures: [Visit], _ percent: Int) -> Finding {
-      guard !visits.isEmpty else { return Finding(measured: .none, isKept: true, against: []) }
-      let permille = (visits.count - failures.count) * 1_000 / visits.count
+    private func successRateFinding(failures: [RequestRecord], percent: Int) -> Finding {
+      guard !records.isEmpty else { return Finding(measured: .none, isMet: true, offenders: []) }
+      let permille = (records.count - failures.count) * 1_000 / records.count
       return Finding(
-        measured: .percent(ppm: permille * 1_000), isKept: permille >= percent * 10, against: failures)
+        measured: .percent(ppm: permille * 1_000), isMet: permille >= percent * 10, offenders: failures)
     }
 
-    private func time(_ microseconds: Int64?, _ limit: Int64, _ offenders: [Visit]) -> Finding {
+    private func latencyFinding(_ microseconds: Int64?, limit: Int64, offenders: [RequestRecord]) -> Finding {
       Finding(
         measured: microseconds.map { .time(.microseconds($0)) } ?? .none,
-        isKept: microseconds ?? 0 <= limit * 1_000, against: offenders)
+        isMet: microseconds ?? 0 <= limit * 1_000, offenders: offenders)
     }
 
-    private func none(of violations: [Visit], _ label: String) -> Finding {
+    private func countFinding(of violations: [RequestRecord], label: String) -> Finding {
       Finding(
-        measured: .text("\(violations.count) \(label)"), isKept: violations.isEmpty, against: violations)
+        measured: .text("\(violations.count) \(label)"), isMet: violations.isEmpty, offenders: violations)
     }
   }
 
@@ -185,32 +186,38 @@ extension Workshop {
     Metric("budget", .int, "how many coins the brief allows") { .int($0.system.brief.budget) },
     Metric("story", .text, "what the brief's users do") { .text($0.system.brief.story) },
     Metric("terms", .text, "the brief's SLOs") { run in
-      .text(run.system.brief.objectives.map { "\($0.topic) (\($0.words))" }.joined(separator: ", "))
+      .text(run.system.brief.objectives.map { "\($0.topic) (\($0.summary))" }.joined(separator: ", "))
     },
-    Metric("broken", .int, "how many SLOs have been missed so far, including the budget", god: true) { run in
-      .int(run.brokenTopics.count + (run.system.cost > run.system.brief.budget ? 1 : 0))
+    Metric(
+      "broken", .int, "how many SLOs have been missed so far, including the budget", needsGlobalView: true
+    ) { run in
+      .int(run.missedTopics.count + (run.system.cost > run.system.brief.budget ? 1 : 0))
     },
     Metric("has_bet", .bool, "whether the prediction is one of the brief's SLOs, or nothing") { run in
-      .bool(run.system.bet == .nothing || run.system.brief.objectives.map(\.topic).contains(run.system.bet))
+      .bool(
+        run.system.prediction == .nothing
+          || run.system.brief.objectives.map(\.topic).contains(run.system.prediction))
     },
     Metric("lag", .int, "the largest backlog of writes in any one log") {
-      .int($0.machines.map(\.disk.outbox.largestLag).max() ?? 0)
+      .int($0.machines.map(\.disk.outbox.maxLag).max() ?? 0)
     },
     Metric(
       "verdict", .symbol(["right", "wrong", "pending"]),
-      "whether the prediction was right", god: true
+      "whether the prediction was right", needsGlobalView: true
     ) { run in
-      guard run.isTested else { return .text("pending") }
-      let missed = run.brokenTopics
-      let prediction = run.system.bet
+      guard run.isTestOver else { return .text("pending") }
+      let missed = run.missedTopics
+      let prediction = run.system.prediction
       let isRight = missed.contains(prediction) || (missed.isEmpty && prediction == .nothing)
       return .text(isRight ? "right" : "wrong")
     },
     Metric("unserved", .int, "how many legitimate requests got no response") { run in
-      .int(Audit(run.machines).visits.count { !$0.outcome.isAnswer })
+      .int(Audit(run.machines).records.count { !$0.outcome.isSuccess })
     },
-    Metric("outdated", .int, "how many responses missed a previously acknowledged write", god: true) {
-      .int(Audit($0.machines).misordered.count)
+    Metric(
+      "outdated", .int, "how many responses missed a previously acknowledged write", needsGlobalView: true
+    ) {
+      .int(Audit($0.machines).staleResponses.count)
     },
   ]
 
@@ -236,23 +243,23 @@ extension Workshop {
 
 extension Simulation<Workshop> {
   /// Whether the test has finished. Until then, no SLO counts as met or missed.
-  fileprivate var isTested: Bool { now.microseconds >= Workshop.end }
+  fileprivate var isTestOver: Bool { now.microseconds >= Workshop.testEnd }
 
-  fileprivate var brokenTopics: [Workshop.Bet] {
+  fileprivate var missedTopics: [Workshop.Prediction] {
     let audit = Workshop.Audit(machines)
-    return system.brief.objectives.filter { !audit.finding($0).isKept }.map(\.topic)
+    return system.brief.objectives.filter { !audit.evaluate($0).isMet }.map(\.topic)
   }
 
   fileprivate func scorecard(withCauses: Bool) -> [[Value]] {
     let audit = Workshop.Audit(machines)
     let blank = Value.text("")
     let rows = system.brief.objectives.flatMap { objective -> [[Value]] in
-      let finding = audit.finding(objective)
-      let causes = withCauses && !finding.isKept ? finding.causes : []
-      let verdict = finding.isKept ? "met" : "missed"
-      let result = isTested ? verdict : "pending"
+      let finding = audit.evaluate(objective)
+      let causes = withCauses && !finding.isMet ? finding.causes : []
+      let verdict = finding.isMet ? "met" : "missed"
+      let result = isTestOver ? verdict : "pending"
       let row: [Value] = [
-        .text(objective.topic.rawValue), .text(objective.words), finding.measured, .text(result),
+        .text(objective.topic.rawValue), .text(objective.summary), finding.measured, .text(result),
       ]
       return [row] + causes.map { [blank, .text("  " + $0), blank, blank] }
     }

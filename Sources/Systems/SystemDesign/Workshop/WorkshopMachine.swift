@@ -39,7 +39,7 @@ extension Workshop {
     let isForged: Bool
     let cause: Cause?
     /// The oldest acceptable version: the newest post under this key that the user has seen a reply to.
-    let expected: Version
+    let minVersion: Version
     var region: Int { id % 2 }
     var description: String { "\(isWrite ? "write" : "read") k\(key)" }
   }
@@ -49,9 +49,9 @@ extension Workshop {
     case quorum, replica, cached, queued
     case noServer, serverFull, serverSilent, noStore, storeFull, denied
 
-    var isAnswer: Bool { self == .quorum || self == .replica || self == .cached || self == .queued }
+    var isSuccess: Bool { self == .quorum || self == .replica || self == .cached || self == .queued }
 
-    var words: String {
+    var summary: String {
       switch self {
       case .quorum: "waited for stores"
       case .replica: "used one replica"
@@ -87,8 +87,8 @@ extension Workshop {
     }
 
     /// The durable state of all components.
-    struct Disk: Sendable, Readable {
-      let asked: Int
+    struct Disk: Sendable, Inspectable {
+      let requestCount: Int
       let entries: [Int: Entry]
       let outbox: Outbox
 
@@ -104,22 +104,22 @@ extension Workshop {
     private var server = WebServer()
     private var outbox = Outbox()
     /// The machines that the monkey hasn't crashed yet in this round.
-    private var spared: [NodeID] = []
+    private var remainingVictims: [NodeID] = []
 
     init(role: Role?, design: Workshop) {
       self.role = role
       self.design = design
     }
 
-    var disk: Disk { Disk(asked: users.asked, entries: store.entries, outbox: outbox) }
+    var disk: Disk { Disk(requestCount: users.requestCount, entries: store.entries, outbox: outbox) }
 
     mutating func restore(_ disk: Disk) {
-      users.asked = disk.asked
+      users.requestCount = disk.requestCount
       store.entries = disk.entries
       outbox = disk.outbox
     }
 
-    mutating func keepMeasures(of previous: Machine) { users.keepMeasures(of: previous.users) }
+    mutating func inheritStatistics(from previous: Machine) { users.inheritStatistics(from: previous.users) }
 
     static let fields: [NodeField<Machine>] = [
       NodeField("served", .int, "requests served") { $0.served },
@@ -133,7 +133,7 @@ extension Workshop {
       let text =
         switch role {
         case .users where users.isFailing: "FAIL"
-        case .store where store.waiting >= Store.capacity - 1: "BUSY"
+        case .store where store.queueLength >= Store.capacity - 1: "BUSY"
         default: ""
         }
       let isUnused = if let role { !design.uses(role) } else { false }
@@ -151,19 +151,19 @@ extension Workshop {
 
     private var load: Value {
       switch role {
-      case .server: .int(server.waiting + outbox.backlog(design))
-      case .store: .int(store.waiting)
+      case .server: .int(server.busyThreadCount + outbox.backlog(design))
+      case .store: .int(store.queueLength)
       case .users, .monkey, nil: .none
       }
     }
 
     mutating func start(_ io: inout Effects<Self>) {
       switch role {
-      case .users: users.expectNext(&io)
-      case .server, .store: outbox.restart(&io)
+      case .users: users.scheduleNextArrival(&io)
+      case .server, .store: outbox.scheduleFlush(&io)
       case .monkey:
-        awaitStrike(&io)
-        io.setTimer(.done, after: .microseconds(Workshop.end - io.monotonic.microseconds))
+        scheduleCrash(&io)
+        io.setTimer(.done, after: .microseconds(Workshop.testEnd - io.monotonic.microseconds))
       case nil: io.note("stays idle: the workshop needs all \(Role.all.count) of its default nodes")
       }
     }
@@ -171,14 +171,14 @@ extension Workshop {
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch (role, timer) {
       case (.users(let region), .arrive): users.arrive(in: region, design, &io)
-      case (.users, .timeout(let id)): users.timeOut(id, &io)
-      case (.server, .timeout(let id)): server.timeOut(id, design, &io)
+      case (.users, .timeout(let id)): users.tryNextServer(id, &io)
+      case (.server, .timeout(let id)): server.tryNextStores(id, design, &io)
       case (.server, .flush): outbox.flush(to: design.allStores, &io)
       case (.store, .done): store.finish(design, &outbox, &io)
       case (.store(let shard, _), .flush):
         let peers = design.stores(of: shard).filter { $0 != io.id }
         outbox.flush(to: peers, &io)
-      case (.monkey, .strike) where design.crashes: strike(&io)
+      case (.monkey, .strike) where design.injectsCrashes: crashRandomMachine(&io)
       case (.monkey, .done): io.note("ends the test")
       default: break
       }
@@ -186,7 +186,7 @@ extension Workshop {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch (role, message) {
-      case (_, .ack(let count)): outbox.confirm(count, by: sender)
+      case (_, .ack(let count)): outbox.recordAck(count, by: sender)
       case (.users, _): users.receive(message, &io)
       case (.server(let index), .request(let request)):
         server.accept(request, from: sender, in: index % 2, design, &outbox, &io)
@@ -197,17 +197,17 @@ extension Workshop {
     }
 
     /// Crashes every machine once before it repeats any, so that no design passes by luck.
-    private mutating func strike(_ io: inout Effects<Self>) {
-      if spared.isEmpty { spared = design.webServers(near: 0) + design.allStores }
-      let victim = spared.remove(at: Int(io.random.below(Int64(spared.count))))
+    private mutating func crashRandomMachine(_ io: inout Effects<Self>) {
+      if remainingVictims.isEmpty { remainingVictims = design.webServers(near: 0) + design.allStores }
+      let victim = remainingVictims.remove(at: Int(io.random.below(Int64(remainingVictims.count))))
       io.crash(victim, for: .seconds(3))
-      awaitStrike(&io)
+      scheduleCrash(&io)
     }
 
-    private func awaitStrike(_ io: inout Effects<Self>) {
+    private func scheduleCrash(_ io: inout Effects<Self>) {
       let now = io.monotonic.microseconds
       // A drifting clock can make a timer fire a few microseconds early.
-      guard let next = Workshop.strikes.first(where: { $0 * 1_000_000 > now + 1_000 }) else { return }
+      guard let next = Workshop.crashSeconds.first(where: { $0 * 1_000_000 > now + 1_000 }) else { return }
       io.setTimer(.strike, after: .microseconds(next * 1_000_000 - now))
     }
   }

@@ -13,16 +13,16 @@ import Engine
 /// after `retry`. A node that restarts abandons its request. Its clock is stored on disk, because the others
 /// would otherwise ignore its messages as stale.
 struct GossipTrio: System {
-  enum Entry: String, CaseIterable, Sendable {
+  enum EntryRule: String, CaseIterable, Sendable {
     case whenHeard = "when_heard"
     case whenFirst = "when_first"
   }
 
-  var senders = 3
-  var every = Duration.seconds(2)
-  var enter = Entry.whenHeard
-  var stay = Duration.milliseconds(300)
-  var retry = Duration.seconds(5)
+  var senderCount = 3
+  var chatInterval = Duration.seconds(2)
+  var entryRule = EntryRule.whenHeard
+  var holdTime = Duration.milliseconds(300)
+  var retryInterval = Duration.seconds(5)
 
   init() {}
 
@@ -30,23 +30,24 @@ struct GossipTrio: System {
     name: "gossip-trio", version: 3, title: "Lamport clocks",
     summary: "p, q and r exchange occasional messages, and use Lamport clocks to share a lock.",
     sources: ["Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 1978"],
-    leftOut: "shared memory, and replacing a node that stays down",
+    omissions: "shared memory, and replacing a node that stays down",
     shape: .ring, nodes: ["p", "q", "r"], examples: ["tell p", "tell q", "tell r", "lock"])
 
   static let latency = Duration.milliseconds(100)
 
   static let parameters: [Parameter<GossipTrio>] = [
     .count(
-      "senders", \.senders, 0...10, "how many nodes send messages on their own, starting from the first"),
+      "senders", \.senderCount, 0...10, "how many nodes send messages on their own, starting from the first"),
     .time(
-      "every", \.every, .milliseconds(50)...(.seconds(3_600)),
+      "every", \.chatInterval, .milliseconds(50)...(.seconds(3_600)),
       "the average time between a node's messages, give or take 50%"),
     .choice(
-      "enter", \.enter,
+      "enter", \.entryRule,
       "when the first node in the queue enters: after hearing from everyone, or immediately"),
-    .time("stay", \.stay, .milliseconds(1)...(.seconds(60)), "how long a node stays in the critical section"),
     .time(
-      "retry", \.retry, .milliseconds(100)...(.seconds(60)),
+      "stay", \.holdTime, .milliseconds(1)...(.seconds(60)), "how long a node stays in the critical section"),
+    .time(
+      "retry", \.retryInterval, .milliseconds(100)...(.seconds(60)),
       "how long a node waits before retrying nodes that haven't replied"),
   ]
 
@@ -55,27 +56,27 @@ struct GossipTrio: System {
       members.count(where: \.mutex.isInside) <= 1
     },
     Invariant<Member>("the lock is granted in timestamp order") { members in
-      let grantedRequests = members.filter(\.mutex.isInside).compactMap(\.mutex.own)
-      let waitingRequests = members.filter { !$0.mutex.isInside }.compactMap(\.mutex.own)
+      let grantedRequests = members.filter(\.mutex.isInside).compactMap(\.mutex.ownRequest)
+      let waitingRequests = members.filter { !$0.mutex.isInside }.compactMap(\.mutex.ownRequest)
       return grantedRequests.allSatisfy { request in waitingRequests.allSatisfy { request < $0 } }
     },
   ]
 
   static let eventualInvariants = [
     Invariant<Member>("the lock is never free while a node waits for it") { members in
-      members.contains(where: \.mutex.isInside) || members.allSatisfy { $0.mutex.own == nil }
+      members.contains(where: \.mutex.isInside) || members.allSatisfy { $0.mutex.ownRequest == nil }
     }
   ]
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Member.Disk>) -> Member {
     switch power {
-    case .first: Member(id: id, nodes: nodes, trio: self, disk: Member.Disk(), isNew: true)
-    case .restart(let disk): Member(id: id, nodes: nodes, trio: self, disk: disk, isNew: false)
-    case .wiped: Member(id: id, nodes: nodes, trio: self, disk: Member.Disk(), isNew: false)
+    case .first: Member(id: id, nodes: nodes, settings: self, disk: Member.Disk(), isFirstBoot: true)
+    case .restart(let disk): Member(id: id, nodes: nodes, settings: self, disk: disk, isFirstBoot: false)
+    case .wiped: Member(id: id, nodes: nodes, settings: self, disk: Member.Disk(), isFirstBoot: false)
     }
   }
 
-  func adjust(_ node: inout Member) { node.trio = self }
+  func reconfigure(_ node: inout Member) { node.settings = self }
 
   enum Request: ClientRequest {
     case tell(peer: String)
@@ -104,23 +105,23 @@ struct GossipTrio: System {
   /// A node that chats with its peers and competes with them for the lock.
   struct Member: Node {
     /// The timestamps that every message carries.
-    struct Said: Readable, Sendable {
+    struct Header: Inspectable, Sendable {
       /// The Lamport time at which the message was sent.
       let time: Int
       /// The timestamp of the sender's outstanding lock request, if any.
-      let asks: Int?
+      let requestTime: Int?
 
       var fields: [Field] {
         var fields = [Field(name: "time", value: .int(time))]
-        if let request = asks { fields.append(Field(name: "req", value: .int(request))) }
+        if let request = requestTime { fields.append(Field(name: "req", value: .int(request))) }
         return fields
       }
     }
 
     enum Message: NamedKinds {
-      case chat(Said), request(Said), ack(Said), release(Said)
+      case chat(Header), request(Header), ack(Header), release(Header)
 
-      fileprivate var said: Said {
+      fileprivate var header: Header {
         switch self {
         case .chat(let header), .request(let header), .ack(let header), .release(let header): header
         }
@@ -131,23 +132,23 @@ struct GossipTrio: System {
     struct Disk: Sendable { var time = 0 }
 
     private let peers: [NodeID]
-    fileprivate(set) var trio: GossipTrio
+    fileprivate(set) var settings: GossipTrio
     private(set) var disk: Disk
     fileprivate private(set) var mutex: LamportMutex
     /// False after a restart, when the node must release any request it made before the crash.
-    private let isNew: Bool
-    private var isTalking = false
+    private let isFirstBoot: Bool
+    private var isChatScheduled = false
     private var call: CallID?
 
-    init(id: NodeID, nodes: [NodeID], trio settings: GossipTrio, disk: Disk, isNew isFirstBoot: Bool) {
-      self.trio = settings
+    init(id: NodeID, nodes: [NodeID], settings: GossipTrio, disk: Disk, isFirstBoot: Bool) {
+      self.settings = settings
       self.disk = disk
-      self.isNew = isFirstBoot
+      self.isFirstBoot = isFirstBoot
       peers = nodes.filter { $0 != id }
       mutex = LamportMutex(id: id, nodes: nodes)
     }
 
-    private var talks: Bool { mutex.id.index < trio.senders && !peers.isEmpty }
+    private var isSender: Bool { mutex.id.index < settings.senderCount && !peers.isEmpty }
 
     static let fields: [NodeField<Member>] = [
       NodeField("counter", .int, "its Lamport clock, which timestamps its messages") {
@@ -157,7 +158,7 @@ struct GossipTrio: System {
         "state", .symbol(["idle", "waiting", "inside"]), "its status with respect to the critical section"
       ) { node in
         if node.mutex.isInside { return .text("inside") }
-        return .text(node.mutex.own != nil ? "waiting" : "idle")
+        return .text(node.mutex.ownRequest != nil ? "waiting" : "idle")
       },
       NodeField(
         "queue", .list(.any), "the lock requests it knows about (timestamp and node), oldest first"
@@ -166,31 +167,31 @@ struct GossipTrio: System {
 
     var badge: Badge {
       if mutex.isInside { return Badge("IN", tone: .strong) }
-      if mutex.own != nil { return Badge("WAIT", tone: .waiting) }
-      return Badge(talks ? "TALK" : "QUIET")
+      if mutex.ownRequest != nil { return Badge("WAIT", tone: .waiting) }
+      return Badge(isSender ? "TALK" : "QUIET")
     }
 
     // MARK: Handlers
 
     mutating func start(_ io: inout Effects<Self>) {
       tick()
-      if !isNew { broadcast(Message.release, &io) }
-      talkOn(&io)
+      if !isFirstBoot { broadcast(Message.release, &io) }
+      scheduleChat(&io)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       tick()
       switch timer {
       case .talk:
-        isTalking = false
-        guard talks else { return }
+        isChatScheduled = false
+        guard isSender else { return }
         send(Message.chat, to: peers[Int(io.random.below(Int64(peers.count)))], &io)
-        talkOn(&io)
+        scheduleChat(&io)
       case .retry:
-        guard mutex.own != nil, !mutex.isInside else { return }
+        guard mutex.ownRequest != nil, !mutex.isInside else { return }
         io.note("resends its request to the nodes it's waiting for")
-        for peer in mutex.obstacles { send(Message.request, to: peer, &io) }
-        io.setTimer(.retry, after: trio.retry)
+        for peer in mutex.blockingPeers { send(Message.request, to: peer, &io) }
+        io.setTimer(.retry, after: settings.retryInterval)
       case .leave: leave(&io)
       }
     }
@@ -205,17 +206,17 @@ struct GossipTrio: System {
         }
         send(Message.chat, to: peer, &io)
         io.reply(.none, to: call)
-      case .lock: ask(call, &io)
+      case .lock: requestLock(call, &io)
       }
-      talkOn(&io)
+      scheduleChat(&io)
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      disk.time = max(disk.time, message.said.time) + 1  // IR2: advance past both clocks
-      mutex.hear(message.said.asks, from: sender, at: message.said.time)
+      disk.time = max(disk.time, message.header.time) + 1  // IR2: advance past both clocks
+      mutex.record(requestTime: message.header.requestTime, from: sender, at: message.header.time)
       if case .request = message { send(Message.ack, to: sender, &io) }
       enterIfPossible(&io)
-      talkOn(&io)
+      scheduleChat(&io)
     }
 
     // MARK: The Lamport clock
@@ -223,46 +224,46 @@ struct GossipTrio: System {
     private mutating func tick() { disk.time += 1 }  // IR1: tick between any two events
 
     private mutating func send(
-      _ makeMessage: (Said) -> Message, to peer: NodeID, _ io: inout Effects<Self>
+      _ makeMessage: (Header) -> Message, to peer: NodeID, _ io: inout Effects<Self>
     ) {
       tick()
-      io.send(makeMessage(Said(time: disk.time, asks: mutex.own?.time)), to: peer)
+      io.send(makeMessage(Header(time: disk.time, requestTime: mutex.ownRequest?.time)), to: peer)
     }
 
-    private mutating func broadcast(_ makeMessage: (Said) -> Message, _ io: inout Effects<Self>) {
+    private mutating func broadcast(_ makeMessage: (Header) -> Message, _ io: inout Effects<Self>) {
       for peer in peers { send(makeMessage, to: peer, &io) }
     }
 
     // MARK: Chat
 
-    private mutating func talkOn(_ io: inout Effects<Self>) {
-      guard talks, !isTalking else { return }
-      isTalking = true
-      io.setTimer(.talk, after: io.random.duration(trio.every / 2...trio.every * 3 / 2))
+    private mutating func scheduleChat(_ io: inout Effects<Self>) {
+      guard isSender, !isChatScheduled else { return }
+      isChatScheduled = true
+      io.setTimer(.talk, after: io.random.duration(settings.chatInterval / 2...settings.chatInterval * 3 / 2))
     }
 
     // MARK: Mutual exclusion
 
-    private mutating func ask(_ call: CallID, _ io: inout Effects<Self>) {
-      guard mutex.own == nil else {
+    private mutating func requestLock(_ call: CallID, _ io: inout Effects<Self>) {
+      guard mutex.ownRequest == nil else {
         io.reply(.text(mutex.isInside ? "already inside" : "already waiting"), to: call, .refused)
         return
       }
-      mutex.ask(at: disk.time)
+      mutex.requestLock(at: disk.time)
       self.call = call
       io.note("requests the lock with timestamp \(disk.time)")
       broadcast(Message.request, &io)
-      io.setTimer(.retry, after: trio.retry)
+      io.setTimer(.retry, after: settings.retryInterval)
       enterIfPossible(&io)
     }
 
     private mutating func enterIfPossible(_ io: inout Effects<Self>) {
-      let mayEnter = trio.enter == .whenHeard ? mutex.mayEnter : mutex.isFirst
-      guard mayEnter, !mutex.isInside, let request = mutex.own, let call else { return }
+      let mayEnter = settings.entryRule == .whenHeard ? mutex.mayEnter : mutex.isFirstInQueue
+      guard mayEnter, !mutex.isInside, let request = mutex.ownRequest, let call else { return }
       mutex.enter()
       self.call = nil
       io.cancel(.retry)
-      io.setTimer(.leave, after: trio.stay)
+      io.setTimer(.leave, after: settings.holdTime)
       io.note("enters the critical section")
       io.reply(.int(request.time), to: call)
     }

@@ -21,64 +21,66 @@ struct LamportStamp: Comparable, Sendable {
 /// 1978).
 struct LamportMutex: Sendable {
   /// What a peer's latest message said: when it was sent, and the timestamp of its outstanding request.
-  private struct Word: Sendable {
+  private struct PeerState: Sendable {
     var time = 0
-    var asks: Int?
+    var requestTime: Int?
   }
 
   let id: NodeID
-  private let others: [NodeID]
-  private var words: [Word]
+  private let peers: [NodeID]
+  private var peerStates: [PeerState]
   /// This node's outstanding request, if any.
-  private(set) var own: LamportStamp?
+  private(set) var ownRequest: LamportStamp?
   private(set) var isInside = false
 
   /// - Parameter nodes: Every node, ordered by ID.
   init(id: NodeID, nodes: [NodeID]) {
     self.id = id
-    others = nodes.filter { $0 != id }
-    words = nodes.map { _ in Word() }
+    peers = nodes.filter { $0 != id }
+    peerStates = nodes.map { _ in PeerState() }
   }
 
-  mutating func ask(at time: Int) { own = LamportStamp(time: time, node: id) }  // rule 1
+  mutating func requestLock(at time: Int) { ownRequest = LamportStamp(time: time, node: id) }  // rule 1
   mutating func enter() { isInside = true }
 
   /// Leaves the critical section and withdraws the request (rule 3).
   mutating func leave() {
-    own = nil
+    ownRequest = nil
     isInside = false
   }
 
   /// Records the sender's outstanding request, unless a later message has already arrived (rules 2 and 4).
-  mutating func hear(_ requestTime: Int?, from sender: NodeID, at time: Int) {
-    if time > words[sender.index].time { words[sender.index] = Word(time: time, asks: requestTime) }
+  mutating func record(requestTime: Int?, from sender: NodeID, at time: Int) {
+    if time > peerStates[sender.index].time {
+      peerStates[sender.index] = PeerState(time: time, requestTime: requestTime)
+    }
   }
 
   /// All known requests, oldest first.
   var queue: [LamportStamp] {
-    var requests = others.compactMap { other in
-      words[other.index].asks.map { LamportStamp(time: $0, node: other) }
+    var requests = peers.compactMap { other in
+      peerStates[other.index].requestTime.map { LamportStamp(time: $0, node: other) }
     }
-    if let request = own { requests.append(request) }
+    if let request = ownRequest { requests.append(request) }
     return requests.sorted()
   }
 
-  var isFirst: Bool { own != nil && queue.first == own }
+  var isFirstInQueue: Bool { ownRequest != nil && queue.first == ownRequest }
 
   /// The peers that haven't yet been heard from with a timestamp later than this node's request.
-  private var unheard: [NodeID] {
-    guard let request = own else { return [] }
-    return others.filter { LamportStamp(time: words[$0.index].time, node: $0) < request }
+  private var peersNotHeardFrom: [NodeID] {
+    guard let request = ownRequest else { return [] }
+    return peers.filter { LamportStamp(time: peerStates[$0.index].time, node: $0) < request }
   }
 
   /// Whether this node's request is the oldest, and every peer has sent a later message (rule 5).
-  var mayEnter: Bool { isFirst && unheard.isEmpty }
+  var mayEnter: Bool { isFirstInQueue && peersNotHeardFrom.isEmpty }
 
   /// The peers that this node is waiting for before it can enter.
-  var obstacles: [NodeID] {
-    guard let request = own else { return [] }
-    let silentPeers = unheard
+  var blockingPeers: [NodeID] {
+    guard let request = ownRequest else { return [] }
+    let silentPeers = peersNotHeardFrom
     let peersAhead = queue.filter { $0 < request }.map(\.node)
-    return others.filter { silentPeers.contains($0) || peersAhead.contains($0) }
+    return peers.filter { silentPeers.contains($0) || peersAhead.contains($0) }
   }
 }

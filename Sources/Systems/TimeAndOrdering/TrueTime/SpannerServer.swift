@@ -2,16 +2,16 @@ import Engine
 
 extension TrueTime {
   /// A transaction that its shard has committed.
-  struct Committed: Equatable, Sendable {
+  struct CommitRecord: Equatable, Sendable {
     let number: Int
     let key: String
     let stamp: Instant
     let epsilon: Duration
-    let wait: Duration
+    let commitWait: Duration
   }
 
   /// Two transactions whose timestamps contradict their real-time order.
-  struct Contradiction: Equatable, Sendable {
+  struct OrderViolation: Equatable, Sendable {
     let first: Int
     let firstStamp: Instant
     let second: Int
@@ -20,44 +20,44 @@ extension TrueTime {
 
   /// The app's record of its transactions, in the order it observed them. That order doesn't depend on any
   /// clock.
-  struct Notebook: Sendable {
+  struct AppHistory: Sendable {
     /// A transaction that hasn't returned yet.
-    struct Open: Sendable {
+    struct PendingTransaction: Sendable {
       let number: Int
       let key: String
       /// The transaction with the highest timestamp among those that had returned when this one started.
-      fileprivate let floor: (number: Int, stamp: Instant)?
-      fileprivate let call: Int
+      fileprivate let predecessor: (number: Int, stamp: Instant)?
+      fileprivate let callIndex: Int
     }
 
     /// A request to the app, which runs one or more transactions.
     fileprivate struct Call: Sendable {
       let id: CallID
-      let began: Instant
+      let startTime: Instant
       let count: Int
       /// The keys of the chained transactions that haven't started. Each starts when the previous one
       /// returns.
-      var rest: [String]
-      var left: Int
+      var remainingKeys: [String]
+      var unfinishedCount: Int
     }
 
-    fileprivate(set) var open: [Open] = []
-    fileprivate(set) var broken: [Contradiction] = []
+    fileprivate(set) var pending: [PendingTransaction] = []
+    fileprivate(set) var violations: [OrderViolation] = []
     fileprivate(set) var returned: [(number: Int, stamp: Instant)] = []
     fileprivate var calls: [Call] = []
-    fileprivate var begun = 0
-    fileprivate var latest: (number: Int, stamp: Instant)?
+    fileprivate var startedCount = 0
+    fileprivate var highestReturned: (number: Int, stamp: Instant)?
 
     fileprivate var fields: [Field] {
       let stamps = returned.suffix(8).map {
         [Value.text("T\($0.number)"), .text("\(milliseconds($0.stamp)) ms")]
       }
-      let violationRows = broken.suffix(8).map {
+      let violationRows = violations.suffix(8).map {
         [Value.text("T\($0.second)"), .text("not after T\($0.first)")]
       }
       return [
-        Field(name: "asked", value: .int(begun)),
-        Field(name: "open", value: .list(open.map { .text("T\($0.number) \($0.key)") })),
+        Field(name: "asked", value: .int(startedCount)),
+        Field(name: "open", value: .list(pending.map { .text("T\($0.number) \($0.key)") })),
         Field(name: "returned", value: .table(stamps)),
         Field(name: "broken", value: .table(violationRows)),
       ]
@@ -75,20 +75,20 @@ extension TrueTime {
 
     enum Timer: String, CaseIterable, NamedKinds { case wait, sync, retry }
 
-    struct Disk: Sendable, Readable {
-      var notebook = Notebook()
-      var log: [Committed] = []
+    struct Disk: Sendable, Inspectable {
+      var history = AppHistory()
+      var log: [CommitRecord] = []
       /// The last timestamp assigned, even if its transaction never committed.
-      var last = Instant.zero
+      var lastStamp = Instant.zero
 
       /// The app's most recent transactions or, on a shard, the end of its log.
-      var fields: [Field] { notebook.begun > 0 ? notebook.fields : logFields }
+      var fields: [Field] { history.startedCount > 0 ? history.fields : logFields }
 
       private var logFields: [Field] {
         let rows = log.suffix(8).map { entry -> [Value] in
           [.text("T\(entry.number)"), .text(entry.key), .text("\(milliseconds(entry.stamp)) ms")]
         }
-        let lastStampValue = last == .zero ? Value.none : .text("\(milliseconds(last)) ms")
+        let lastStampValue = lastStamp == .zero ? Value.none : .text("\(milliseconds(lastStamp)) ms")
         return [
           Field(name: "committed", value: .int(log.count)), Field(name: "log", value: .table(rows)),
           Field(name: "last stamp", value: lastStampValue),
@@ -101,9 +101,9 @@ extension TrueTime {
     struct Job: Sendable {
       let number: Int
       let key: String
-      let user: NodeID
+      let app: NodeID
       var stamp: Instant?
-      var began = Instant.zero
+      var stampedAt = Instant.zero
       var epsilon = Duration.zero
     }
 
@@ -113,93 +113,96 @@ extension TrueTime {
     private(set) var disk: Disk
     private(set) var jobs: [Job] = []
     /// The clock reading at the last sync.
-    private var synced = Instant.zero
+    private var lastSync = Instant.zero
     /// `TT.now()` as of the last timestamp assigned.
     private var interval: (earliest: Instant, latest: Instant)?
-    private var epsilonNow: Duration
+    private var currentEpsilon: Duration
 
     init(id: NodeID, nodes: [NodeID], settings: TrueTime, disk: Disk) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
-      epsilonNow = settings.epsilon
+      currentEpsilon = settings.epsilon
     }
 
-    private var isUser: Bool { id == nodes.first }
+    private var isApp: Bool { id == nodes.first }
 
     static let fields: [NodeField<SpannerServer>] = [
       NodeField("interval", .text, "a shard's TT.now() when it last assigned a timestamp, in ms") { node in
-        node.interval.map { .text("\(tenths($0.earliest))..\(tenths($0.latest))") } ?? .none
+        node.interval.map { .text("\(shortMilliseconds($0.earliest))..\(shortMilliseconds($0.latest))") }
+          ?? .none
       },
       NodeField("epsilon", .time, "half the width of TT.now() at the last event") {
-        $0.isUser ? .none : .time($0.epsilonNow)
+        $0.isApp ? .none : .time($0.currentEpsilon)
       },
       NodeField("waiting", .int, "transactions in commit wait or waiting for a lock") {
-        .int($0.isUser ? $0.disk.notebook.open.count : $0.jobs.count)
+        .int($0.isApp ? $0.disk.history.pending.count : $0.jobs.count)
       },
       NodeField("done", .int, "transactions committed or acknowledged") {
-        .int($0.isUser ? $0.disk.notebook.returned.count : $0.disk.log.count)
+        .int($0.isApp ? $0.disk.history.returned.count : $0.disk.log.count)
       },
       NodeField(
         "stamps", .list(.text),
         "on the app: the timestamps it received, in order; on a shard: its latest (in ms)"
-      ) { node in .list(node.lastStamps.map { .text(tenths($0)) }) },
+      ) { node in .list(node.lastStamps.map { .text(shortMilliseconds($0)) }) },
     ]
 
     var badge: Badge {
-      if isUser { return Badge("USER") }
+      if isApp { return Badge("USER") }
       return jobs.isEmpty ? Badge("SHARD") : Badge("WAIT", tone: .waiting)
     }
 
     private var lastStamps: [Instant] {
-      if isUser { return disk.notebook.returned.suffix(4).map(\.stamp) }
+      if isApp { return disk.history.returned.suffix(4).map(\.stamp) }
       let stamps: [Instant] = disk.log.suffix(4).map(\.stamp) + jobs.compactMap(\.stamp)
       return Array(stamps.suffix(4))
     }
 
     mutating func start(_ io: inout Effects<Self>) {
-      if isUser {
-        ask(again: true, &io)
+      if isApp {
+        scheduleRetry(resending: true, &io)
       } else {
-        synced = io.clock
-        io.setTimer(.sync, after: settings.sync)
+        lastSync = io.clock
+        io.setTimer(.sync, after: settings.syncInterval)
       }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
-      case .retry: ask(again: true, &io)
-      case .wait: settle(&io)
+      case .retry: scheduleRetry(resending: true, &io)
+      case .wait: advanceJobs(&io)
       case .sync:
-        synced = io.clock
-        io.setTimer(.sync, after: settings.sync)
-        settle(&io)
+        lastSync = io.clock
+        io.setTimer(.sync, after: settings.syncInterval)
+        advanceJobs(&io)
       }
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      guard isUser, nodes.count > 1 else {
+      guard isApp, nodes.count > 1 else {
         io.reply(.none, to: call, .refused)
         return
       }
       switch request {
       case .commit(let keys):
-        disk.notebook.calls.append(
-          Notebook.Call(
-            id: call, began: io.clock, count: keys.count, rest: Array(keys.dropFirst()), left: keys.count))
-        begin(keys[0], for: disk.notebook.calls.count - 1, &io)
+        disk.history.calls.append(
+          AppHistory.Call(
+            id: call, startTime: io.clock, count: keys.count, remainingKeys: Array(keys.dropFirst()),
+            unfinishedCount: keys.count))
+        startTransaction(keys[0], for: disk.history.calls.count - 1, &io)
       case .burst(let key, let count):
-        disk.notebook.calls.append(
-          Notebook.Call(id: call, began: io.clock, count: count, rest: [], left: count))
-        for _ in 0..<count { begin(key, for: disk.notebook.calls.count - 1, &io) }
+        disk.history.calls.append(
+          AppHistory.Call(
+            id: call, startTime: io.clock, count: count, remainingKeys: [], unfinishedCount: count))
+        for _ in 0..<count { startTransaction(key, for: disk.history.calls.count - 1, &io) }
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .txn(let number, let key): take(number, key, from: sender, &io)
-      case .done(let number, let stamp): close(number, stamp, &io)
+      case .txn(let number, let key): acceptTransaction(number, key, from: sender, &io)
+      case .done(let number, let stamp): finishTransaction(number, stamp, &io)
       }
     }
   }
@@ -214,47 +217,48 @@ extension TrueTime.SpannerServer {
     return nodes[1 + letter % (nodes.count - 1)]
   }
 
-  private mutating func begin(_ key: String, for callIndex: Int, _ io: inout Effects<Self>) {
-    disk.notebook.begun += 1
-    let transaction = TrueTime.Notebook.Open(
-      number: disk.notebook.begun, key: key, floor: disk.notebook.latest, call: callIndex)
-    disk.notebook.open.append(transaction)
+  private mutating func startTransaction(_ key: String, for callIndex: Int, _ io: inout Effects<Self>) {
+    disk.history.startedCount += 1
+    let transaction = TrueTime.AppHistory.PendingTransaction(
+      number: disk.history.startedCount, key: key, predecessor: disk.history.highestReturned,
+      callIndex: callIndex)
+    disk.history.pending.append(transaction)
     io.send(.txn(number: transaction.number, key: key), to: shard(of: key))
-    ask(again: false, &io)
+    scheduleRetry(resending: false, &io)
   }
 
   /// Sets the retry timer. If `resending` is true, first resends every pending transaction, in case a message
   /// was lost.
-  private func ask(again resending: Bool, _ io: inout Effects<Self>) {
-    guard !disk.notebook.open.isEmpty else { return }
+  private func scheduleRetry(resending: Bool, _ io: inout Effects<Self>) {
+    guard !disk.history.pending.isEmpty else { return }
     if resending {
-      for transaction in disk.notebook.open {
+      for transaction in disk.history.pending {
         io.send(.txn(number: transaction.number, key: transaction.key), to: shard(of: transaction.key))
       }
     }
-    if resending || disk.notebook.open.count == 1 { io.setTimer(.retry, after: .seconds(1)) }
+    if resending || disk.history.pending.count == 1 { io.setTimer(.retry, after: .seconds(1)) }
   }
 
-  private mutating func close(_ number: Int, _ stamp: Instant, _ io: inout Effects<Self>) {
-    guard let index = disk.notebook.open.firstIndex(where: { $0.number == number }) else { return }
-    let transaction = disk.notebook.open.remove(at: index)
-    disk.notebook.returned.append((number, stamp))
-    if let predecessor = transaction.floor, stamp <= predecessor.stamp {
-      disk.notebook.broken.append(
-        TrueTime.Contradiction(
+  private mutating func finishTransaction(_ number: Int, _ stamp: Instant, _ io: inout Effects<Self>) {
+    guard let index = disk.history.pending.firstIndex(where: { $0.number == number }) else { return }
+    let transaction = disk.history.pending.remove(at: index)
+    disk.history.returned.append((number, stamp))
+    if let predecessor = transaction.predecessor, stamp <= predecessor.stamp {
+      disk.history.violations.append(
+        TrueTime.OrderViolation(
           first: predecessor.number, firstStamp: predecessor.stamp, second: number, secondStamp: stamp))
       io.note("T\(number) started after T\(predecessor.number) returned, but its timestamp isn't higher")
     }
-    let isHighest = disk.notebook.latest.map { $0.stamp < stamp } ?? true
-    if isHighest { disk.notebook.latest = (number, stamp) }
-    if disk.notebook.open.isEmpty { io.cancel(.retry) }
-    disk.notebook.calls[transaction.call].left -= 1
-    let call = disk.notebook.calls[transaction.call]
-    if let next = call.rest.first {
-      disk.notebook.calls[transaction.call].rest.removeFirst()
-      begin(next, for: transaction.call, &io)
-    } else if call.left == 0 {
-      let elapsed = max((io.clock - call.began).inMicroseconds, 1)
+    let isHighest = disk.history.highestReturned.map { $0.stamp < stamp } ?? true
+    if isHighest { disk.history.highestReturned = (number, stamp) }
+    if disk.history.pending.isEmpty { io.cancel(.retry) }
+    disk.history.calls[transaction.callIndex].unfinishedCount -= 1
+    let call = disk.history.calls[transaction.callIndex]
+    if let next = call.remainingKeys.first {
+      disk.history.calls[transaction.callIndex].remainingKeys.removeFirst()
+      startTransaction(next, for: transaction.callIndex, &io)
+    } else if call.unfinishedCount == 0 {
+      let elapsed = max((io.clock - call.startTime).inMicroseconds, 1)
       io.reply(.text("\(Int64(call.count) * 1_000_000 / elapsed) a second"), to: call.id)
     }
   }
@@ -264,11 +268,11 @@ extension TrueTime.SpannerServer {
 
 extension TrueTime.SpannerServer {
   private func epsilon(at clock: Instant) -> Duration {
-    let age = max((clock - synced).inMicroseconds, 0)
+    let age = max((clock - lastSync).inMicroseconds, 0)
     return settings.epsilon + .microseconds(age * Int64(settings.drift) / 1_000_000)
   }
 
-  private mutating func take(
+  private mutating func acceptTransaction(
     _ number: Int, _ key: String, from app: NodeID, _ io: inout Effects<Self>
   ) {
     if let entry = disk.log.last(where: { $0.number == number }) {
@@ -276,19 +280,19 @@ extension TrueTime.SpannerServer {
       return
     }
     if jobs.contains(where: { $0.number == number }) { return }
-    jobs.append(Job(number: number, key: key, user: app))
-    settle(&io)
+    jobs.append(Job(number: number, key: key, app: app))
+    advanceJobs(&io)
   }
 
   /// Timestamps every transaction that can lock its key and commits those that are ready, until no more can
   /// proceed.
-  private mutating func settle(_ io: inout Effects<Self>) {
-    epsilonNow = epsilon(at: io.clock)
-    let now = (earliest: io.clock - epsilonNow, latest: io.clock + epsilonNow)
-    stampAll(now, &io)
+  private mutating func advanceJobs(_ io: inout Effects<Self>) {
+    currentEpsilon = epsilon(at: io.clock)
+    let now = (earliest: io.clock - currentEpsilon, latest: io.clock + currentEpsilon)
+    assignTimestamps(now, &io)
     while let index = jobs.indices.filter({ isReady(jobs[$0], now.earliest) }).min(by: isEarlier) {
       commit(jobs.remove(at: index), &io)
-      stampAll(now, &io)
+      assignTimestamps(now, &io)
     }
     if let next = jobs.compactMap(\.stamp).min() {
       // Wait at least 10 µs, because on a fast clock the last few microseconds could round down to zero.
@@ -298,23 +302,25 @@ extension TrueTime.SpannerServer {
 
   private func isReady(_ job: Job, _ earliest: Instant) -> Bool {
     guard let stamp = job.stamp else { return false }
-    return !settings.wait || earliest > stamp  // Spanner, 4.1.2: Commit Wait
+    return !settings.usesCommitWait || earliest > stamp  // Spanner, 4.1.2: Commit Wait
   }
 
   private func isEarlier(_ a: Int, _ b: Int) -> Bool { (jobs[a].stamp ?? .zero) < (jobs[b].stamp ?? .zero) }
 
   /// Timestamps every transaction that can lock its key. Each timestamp is higher than all earlier ones.
-  private mutating func stampAll(_ now: (earliest: Instant, latest: Instant), _ io: inout Effects<Self>) {
+  private mutating func assignTimestamps(
+    _ now: (earliest: Instant, latest: Instant), _ io: inout Effects<Self>
+  ) {
     var lockedKeys: Set<String> = []
     for index in jobs.indices {
       let holdsLock = lockedKeys.insert(jobs[index].key).inserted
       guard holdsLock, jobs[index].stamp == nil else { continue }
-      let stamp = max(now.latest, disk.last + .microseconds(1))  // Spanner, 4.1.2: Start
-      disk.last = stamp
+      let stamp = max(now.latest, disk.lastStamp + .microseconds(1))  // Spanner, 4.1.2: Start
+      disk.lastStamp = stamp
       interval = now
       jobs[index].stamp = stamp
-      jobs[index].began = io.clock
-      jobs[index].epsilon = epsilonNow
+      jobs[index].stampedAt = io.clock
+      jobs[index].epsilon = currentEpsilon
       io.note("gives T\(jobs[index].number) the timestamp \(milliseconds(stamp)) ms, from TT.now().latest")
     }
   }
@@ -322,15 +328,16 @@ extension TrueTime.SpannerServer {
   private mutating func commit(_ job: Job, _ io: inout Effects<Self>) {
     guard let stamp = job.stamp else { return }
     disk.log.append(
-      TrueTime.Committed(
-        number: job.number, key: job.key, stamp: stamp, epsilon: job.epsilon, wait: io.clock - job.began))
-    if settings.wait { io.note("commits T\(job.number): its timestamp is definitely in the past") }
-    io.send(.done(number: job.number, stamp: stamp), to: job.user)
+      TrueTime.CommitRecord(
+        number: job.number, key: job.key, stamp: stamp, epsilon: job.epsilon,
+        commitWait: io.clock - job.stampedAt))
+    if settings.usesCommitWait { io.note("commits T\(job.number): its timestamp is definitely in the past") }
+    io.send(.done(number: job.number, stamp: stamp), to: job.app)
   }
 }
 
 /// Formats a time in milliseconds with at most one decimal, so that it fits on a node's card.
-private func tenths(_ time: Instant) -> String {
+private func shortMilliseconds(_ time: Instant) -> String {
   milliseconds(Instant(microseconds: time.microseconds / 100 * 100))
 }
 

@@ -14,10 +14,10 @@ import Engine
 ///
 /// The model follows §3 and §4.1.2 of the Spanner paper.
 struct TrueTime: System {
-  var wait = true
+  var usesCommitWait = true
   var epsilon = Duration.milliseconds(1)
   var drift = 200
-  var sync = Duration.seconds(30)
+  var syncInterval = Duration.seconds(30)
 
   init() {}
 
@@ -25,21 +25,21 @@ struct TrueTime: System {
     name: "truetime", version: 2, title: "TrueTime and commit wait",
     summary: "An app commits transactions on shards X and Y, which timestamp them with TT.now().latest.",
     sources: ["Corbett et al., Spanner: Google's Globally-Distributed Database, OSDI 2012"],
-    leftOut: "Paxos groups, cross-shard transactions, reads, and time masters",
+    omissions: "Paxos groups, cross-shard transactions, reads, and time masters",
     shape: .row, nodes: ["app", "X", "Y"], examples: ["commit x", "chain x y", "burst x 20"])
 
   static let latency = Duration.milliseconds(1)
 
   static let parameters: [Parameter<TrueTime>] = [
-    .flag("wait", \.wait, "whether a commit waits until its timestamp is definitely in the past"),
+    .flag("wait", \.usesCommitWait, "whether a commit waits until its timestamp is definitely in the past"),
     .time("epsilon", \.epsilon, .zero...(.seconds(1)), "half the width of TT.now() after a sync"),
     .count("drift", \.drift, 0...100_000, "how fast epsilon grows, in microseconds per second"),
-    .time("sync", \.sync, .milliseconds(10)...(.seconds(3_600)), "the time between clock syncs"),
+    .time("sync", \.syncInterval, .milliseconds(10)...(.seconds(3_600)), "the time between clock syncs"),
   ]
 
   static let invariants = [
     Invariant<SpannerServer>("commit timestamps respect real-time order") { servers in
-      servers.allSatisfy { $0.disk.notebook.broken.isEmpty }
+      servers.allSatisfy { $0.disk.history.violations.isEmpty }
     },
     Invariant<SpannerServer>("each shard's timestamps increase") { servers in
       servers.allSatisfy { server in
@@ -51,12 +51,12 @@ struct TrueTime: System {
 
   static let eventualInvariants = [
     Invariant<SpannerServer>("every transaction finishes") { servers in
-      servers.allSatisfy { $0.disk.notebook.open.isEmpty && $0.jobs.isEmpty }
+      servers.allSatisfy { $0.disk.history.pending.isEmpty && $0.jobs.isEmpty }
     }
   ]
 
   /// Excludes clock faults, because the guarantee doesn't hold if a clock is off by more than ε.
-  static let survives = FaultKind.usual.filter { $0 != .clock }
+  static let survives = FaultKind.defaultKinds.filter { $0 != .clock }
 
   static let tables: [Table<TrueTime>] = [
     Table(
@@ -71,14 +71,14 @@ struct TrueTime: System {
         FieldSchema("returned", .bool, "whether the app has received the response"),
       ]
     ) { run in
-      let pendingNumbers = run.replicas.first?.disk?.notebook.open.map(\.number) ?? []
+      let pendingNumbers = run.replicas.first?.disk?.history.pending.map(\.number) ?? []
       let commits = run.replicas.flatMap { replica in
         (replica.disk?.log ?? []).map { (number: $0.number, node: replica.id, entry: $0) }
       }
       return commits.sorted { $0.number < $1.number }.map { row in
         [
           .int(row.number), .text(row.entry.key), .node(row.node), .time(row.entry.stamp - .zero),
-          .time(row.entry.wait), .time(row.entry.epsilon), .bool(!pendingNumbers.contains(row.number)),
+          .time(row.entry.commitWait), .time(row.entry.epsilon), .bool(!pendingNumbers.contains(row.number)),
         ]
       }
     },
@@ -92,7 +92,7 @@ struct TrueTime: System {
         FieldSchema("second_stamp", .time, "its timestamp, which is no higher than the first's"),
       ]
     ) { run in
-      (run.replicas.first?.disk?.notebook.broken ?? []).map {
+      (run.replicas.first?.disk?.history.violations ?? []).map {
         [
           .int($0.first), .time($0.firstStamp - .zero), .int($0.second), .time($0.secondStamp - .zero),
         ]
@@ -107,7 +107,7 @@ struct TrueTime: System {
     return SpannerServer(id: id, nodes: nodes, settings: self, disk: SpannerServer.Disk())
   }
 
-  func adjust(_ node: inout SpannerServer) { node.settings = self }
+  func reconfigure(_ node: inout SpannerServer) { node.settings = self }
 }
 
 extension TrueTime {
@@ -115,7 +115,7 @@ extension TrueTime {
     case commit(keys: [String])
     case burst(key: String, count: Int)
 
-    static let mostAtOnce = 1_000
+    static let maxBurstSize = 1_000
 
     static var usages: [Usage] {
       [
@@ -129,7 +129,7 @@ extension TrueTime {
       switch (words.first?.text, words.count) {
       case ("commit", 2), ("chain", 3): self = .commit(keys: words.dropFirst().map(\.text))
       case ("burst", 3):
-        guard let count = Int(words[2].text), (1...Self.mostAtOnce).contains(count) else { return nil }
+        guard let count = Int(words[2].text), (1...Self.maxBurstSize).contains(count) else { return nil }
         self = .burst(key: words[1].text, count: count)
       default: return nil
       }

@@ -1,0 +1,286 @@
+import Platform
+import Engine
+import Lessons
+import Sessions
+
+/// The user's files on disk: progress, recordings and configuration. It also supplies today's date.
+package struct UserFiles: Sendable {
+  /// The folder for saved state, `$XDG_STATE_HOME/netsplit`.
+  private let stateFolder: String
+  /// A path that can't exist, used if the environment has no home folder. Falling back to a shared folder
+  /// would let other users read the files or plant their own.
+  private static let unusablePath = "/dev/null/netsplit"
+  /// The path of the folder that holds the recordings.
+  package var recordingsPath: String { path(of: .recordings) }
+  /// The path of the progress file.
+  package var progressPath: String { path(of: .progress) }
+  /// The path of the file that captures standard error.
+  package var logPath: String { path(of: .log) }
+
+  /// A file or folder in the state folder. The raw value is its name.
+  package enum StateItem: String, CaseIterable, Sendable {
+    case progress, recordings, log, copied
+
+    /// A description of the contents, for `netsplit help files`.
+    package var summary: String {
+      switch self {
+      case .progress: "a text file: which lessons are done, where you left the others, and your answers"
+      case .recordings: "a folder with one text file for each run you've played"
+      case .log: "anything written to standard error while the interface was open"
+      case .copied: "the text that you copied last, for terminals without a clipboard"
+      }
+    }
+  }
+
+  private func path(of part: StateItem) -> String { "\(stateFolder)/\(part.rawValue)" }
+
+  /// The path of the configuration file, `$XDG_CONFIG_HOME/netsplit/config`.
+  package let configurationPath: String
+  /// The folder that relative paths typed by the user are resolved against.
+  private let workingFolder: String
+
+  package init(environment: [String: String]) {
+    func path(of folder: XDGDirectory) -> String {
+      folder.path(in: environment) ?? UserFiles.unusablePath
+    }
+    stateFolder = path(of: .state)
+    configurationPath = path(of: .configuration) + "/config"
+    workingFolder =
+      [environment["PWD"], environment["HOME"]].lazy.compactMap { $0 }
+      .first { $0.hasPrefix("/") } ?? FileManager.default.currentDirectoryPath
+  }
+
+  /// Whether the environment names a folder for saved state.
+  package var hasStateFolder: Bool { stateFolder != UserFiles.unusablePath }
+
+  /// Why nothing can be saved. Only meaningful after `prepare()` has failed.
+  package var unavailableReason: String {
+    hasStateFolder
+      ? "\(printablePath(recordingsPath)) isn't writable"
+      : "neither HOME nor \(XDGDirectory.state.variable) points to a usable folder"
+  }
+
+  /// Creates the folders, accessible only to the user. Returns false if they aren't writable.
+  package func prepare() -> Bool {
+    let manager = FileManager.default
+    try? manager.createDirectory(
+      atPath: recordingsPath, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
+    return manager.isWritableFile(atPath: recordingsPath)
+  }
+
+  /// Writes text to a new file that the user named. Returns a status message for success or failure.
+  ///
+  /// - Parameter summary: Describes the text in the success message.
+  func createFile(_ name: String, containing text: String, describedAs summary: String) -> String {
+    let path = name.hasPrefix("/") ? name : "\(workingFolder)/\(name)"
+    do {
+      try TextFile.create(path, text)
+      return "Saved to \(printablePath(path)): \(summary)."
+    } catch {
+      let message = error.description
+      return message.prefix(1).uppercased() + message.dropFirst() + "."
+    }
+  }
+
+  // MARK: Recordings
+
+  private static let recordingSuffix = ".netsplit"
+
+  /// A file in the recordings folder.
+  package struct RecordingEntry: Equatable, Sendable {
+    package let path: String
+    /// The file's name without its extension.
+    package let name: String
+    package let modified: Date
+    package let byteCount: Int
+
+    /// The modification time in the local time zone, such as `2026-11-23 21:30`.
+    package var modifiedText: String {
+      let time = LocalTime(modified)
+      return "\(time.day) \(time.hour):\(time.minute)"
+    }
+  }
+
+  /// Returns the recordings, newest first. Anything that isn't a regular file is skipped.
+  package func listRecordings() -> [RecordingEntry] {
+    let manager = FileManager.default
+    let names = (try? manager.contentsOfDirectory(atPath: recordingsPath)) ?? []
+    let entries = names.filter { $0.hasSuffix(Self.recordingSuffix) }.compactMap { name -> RecordingEntry? in
+      let path = recordingsPath + "/" + name
+      guard (try? TextFile.requireRegularFile(path)) != nil else { return nil }
+      let attributes = try? manager.attributesOfItem(atPath: path)
+      return RecordingEntry(
+        path: path, name: String(name.dropLast(Self.recordingSuffix.count)),
+        modified: attributes?[.modificationDate] as? Date ?? .distantPast,
+        byteCount: (attributes?[.size] as? any BinaryInteger).map { Int(truncatingIfNeeded: $0) } ?? 0)
+    }
+    return entries.sorted { ($0.modified, $0.name) > ($1.modified, $1.name) }
+  }
+
+  /// Creates an empty recording, named after a lesson or system and the current time.
+  package func newRecording(of subject: String) throws(StoreError) -> RecordingFile {
+    let time = LocalTime(Date())
+    let timestamp = "\(time.day)-\(time.hour)\(time.minute)\(time.second)"
+    return try createRecording(
+      "\(recordingsPath)/\(subject)-\(timestamp)", containing: [RecordingText.header])
+  }
+
+  /// Creates a recording with the given lines, named like the one at `path` plus a numeric suffix.
+  func newRecording(after path: String, containing lines: [String]) throws(StoreError) -> RecordingFile {
+    try createRecording(String(path.dropLast(Self.recordingSuffix.count)), containing: lines)
+  }
+
+  /// Creates a recording with the given lines, adding a numeric suffix if the name is taken.
+  private func createRecording(_ name: String, containing lines: [String]) throws(StoreError) -> RecordingFile
+  {
+    for number in 1...99 {
+      let suffix = (number == 1 ? "" : "-\(number)") + Self.recordingSuffix
+      if let file = try RecordingFile(creating: "\(name)\(suffix)", lines) { return file }
+    }
+    throw StoreError(message: "cannot write \(printablePath(name)).netsplit: it already exists")
+  }
+
+  /// Reads and parses a recording, and returns it along with its source text.
+  ///
+  /// - Throws: `StoreError` if the file can't be read or parsed.
+  package func readRecording(_ path: String, systems: Catalog) throws -> (
+    recording: Recording, text: TextFile
+  ) {
+    let text = try text(ofRecording: path)
+    return (try Recording(parsing: text, systems: systems), text)
+  }
+
+  func text(ofRecording path: String) throws(StoreError) -> TextFile {
+    do {
+      return try TextFile(reading: path, allowsPartialLastLine: true)
+    } catch { throw StoreError(message: error.description) }
+  }
+
+  // MARK: Clipboard fallback
+
+  /// The path of the file that holds the most recently copied text.
+  package var copiedTextPath: String { path(of: .copied) }
+
+  /// Saves copied text, for terminals without a clipboard. Returns whether it succeeded.
+  func saveCopiedText(_ text: String) -> Bool {
+    (try? FilePath(copiedTextPath).replaceFile(with: text)) != nil
+  }
+
+  // MARK: Settings
+
+  /// Reads the configuration file, or returns the defaults if there is none. Each problem includes its
+  /// location in the file.
+  package func readSettings() -> (settings: Settings, problems: [String]) {
+    guard FileManager.default.fileExists(atPath: configurationPath) else { return (Settings(), []) }
+    do {
+      try TextFile.requireRegularFile(configurationPath)
+      let (settings, problems) = Settings.parse(try TextFile(reading: configurationPath).text)
+      return (settings, problems.map { locatedMessage(configurationPath, $0) })
+    } catch { return (Settings(), ["\(error)"]) }
+  }
+
+  // MARK: Progress
+
+  package var progressFile: ProgressFile { ProgressFile(progressPath) }
+
+  /// Today in the local time zone, as the number of days since January 1, 1970.
+  package var today: Int { LocalTime(Date()).dayNumber }
+}
+
+extension Recording {
+  /// Parses a file's text. The error says where in the file the problem is.
+  init(parsing text: TextFile, systems: Catalog) throws(StoreError) {
+    do {
+      self = try RecordingText.read(text.text, systems: systems).recording
+    } catch { throw StoreError(message: locatedMessage(text.path, error)) }
+  }
+}
+
+/// A failure to read, parse or write a file. The message includes the path and, if known, the line.
+package struct StoreError: Error, CustomStringConvertible {
+  package let message: String
+  package var description: String { message }
+}
+
+/// A recording file that's open for appending.
+///
+/// Writes are unbuffered, so nothing is lost if the process is killed. An advisory lock keeps other netsplit
+/// processes from writing to the same file.
+package struct RecordingFile: Sendable {
+  package let path: String
+  private let descriptor: FileDescriptor
+  /// The file's current size in bytes.
+  private var size = 0
+  /// The size in bytes right after creation, or 0 if an existing file was reopened.
+  private var initialSize = 0
+  /// Whether it's time to roll over to a new file, before this one exceeds the size limit for reading. A file
+  /// that was created large has to grow first, or every command would start another file.
+  var isFull: Bool { size > max(RecordingText.maxBytes / 2, initialSize + RecordingText.maxBytes / 8) }
+
+  /// Creates a recording with the given lines. Returns nil if the path already exists.
+  init?(creating path: String, _ lines: [String]) throws(StoreError) {
+    self.path = path
+    do {
+      descriptor = try .open(
+        path, .writeOnly, options: [.create, .exclusiveCreate, .append, .closeOnExec],
+        permissions: .ownerReadWrite)
+    } catch Errno.fileExists {
+      return nil
+    } catch { throw StoreError(writing: path, error) }
+    try? descriptor.lock()  // Record even on a file system that has no locks.
+    do {
+      try append(lines)
+      initialSize = size
+    } catch {
+      close()
+      FilePath(path).removeFile()  // It isn't a valid recording without its header.
+      throw error
+    }
+  }
+
+  /// Reopens a recording for appending, after removing any partial last line.
+  ///
+  /// Returns nil if another process has it open, or has written to it since `text` was read.
+  package init?(continuing text: TextFile) throws(StoreError) {
+    path = text.path
+    do {
+      descriptor = try .open(path, .writeOnly, options: [.append, .closeOnExec, .nonBlocking])
+    } catch { throw StoreError(writing: path, error) }
+    var isLockedElsewhere = false
+    do {
+      try descriptor.lock()
+    } catch {
+      isLockedElsewhere = error == .wouldBlock
+    }
+    if isLockedElsewhere || (try? TextFile(reading: path, allowsPartialLastLine: true)) != text {
+      close()
+      return nil
+    }
+    let data = FileManager.default.contents(atPath: path) ?? Data()
+    let completeLength = data.lastIndex(of: UInt8(ascii: "\n")).map { $0 + 1 } ?? 0
+    size = completeLength
+    do {
+      if completeLength < data.count { try descriptor.resize(to: Int64(completeLength)) }
+    } catch {
+      close()
+      throw StoreError(writing: path, error)
+    }
+  }
+
+  package mutating func append(_ lines: [String]) throws(StoreError) {
+    guard !lines.isEmpty else { return }
+    let text = lines.joined(separator: "\n") + "\n"
+    size += text.utf8.count
+    do {
+      try descriptor.writeAll(text.utf8)
+    } catch { throw StoreError(writing: path, error) }
+  }
+
+  package func close() { try? descriptor.close() }
+}
+
+extension StoreError {
+  fileprivate init(writing path: String, _ error: any Error) {
+    self.init(message: "cannot write \(printablePath(path)): \(error)")
+  }
+}

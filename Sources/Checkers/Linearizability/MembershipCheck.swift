@@ -1,0 +1,56 @@
+import Engine
+
+/// Finds the set and log violations that need no search: a read that's missing an acknowledged element, or
+/// that contains one that was never added. Finding none doesn't prove linearizability.
+struct MembershipCheck {
+  private let history: History
+
+  /// The acknowledged additions, in response order.
+  private let additions: [Int]
+
+  /// The successful reads, in response order.
+  private let reads: [Int]
+
+  /// The elements that may have been added.
+  private var attemptedElements: Set<Value> = []
+
+  /// For each element that may have been removed, the position where its first removal was invoked.
+  private var firstRemovals: [Value: Int] = [:]
+
+  /// - Parameter calls: The operations on one key that didn't fail, as indices into `History.calls`.
+  init(_ calls: [Int], of history: History) {
+    self.history = history
+    let addFunctions = ["add", "append", "write"]
+    for call in calls.map({ history.calls[$0] }) {
+      if addFunctions.contains(call.function) { attemptedElements.insert(call.input) }
+      if call.function == "remove", firstRemovals[call.input] == nil {
+        firstRemovals[call.input] = call.invoked
+      }
+    }
+    let acknowledgedCalls = calls.filter { history.calls[$0].outcome == .ok }
+      .sorted { history.calls[$0].returned ?? .max < history.calls[$1].returned ?? .max }
+    additions = acknowledgedCalls.filter { addFunctions.contains(history.calls[$0].function) }
+    reads = acknowledgedCalls.filter { history.calls[$0].function == "read" }
+  }
+
+  /// The violation in the earliest offending read, or nil if there is none.
+  var violation: DirectViolation? {
+    for index in reads {
+      let read = history.calls[index]
+      let elements = read.output.elements
+      if let element = elements.first(where: { !attemptedElements.contains($0) }) {
+        return .unexpected(element, read: index)
+      }
+      let observedElements = Set(elements)
+      for write in additions {
+        guard history.calls[write].precedes(read) else { break }
+        let element = history.calls[write].input
+        if observedElements.contains(element) { continue }
+        // A removal invoked before the read returned could explain the absence.
+        if let removal = firstRemovals[element], removal <= read.returned ?? .max { continue }
+        return .missing(element, read: index, write: write)
+      }
+    }
+    return nil
+  }
+}

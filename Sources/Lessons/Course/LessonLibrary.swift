@@ -1,0 +1,285 @@
+import Platform
+import Engine
+import LessonTexts
+import Sessions
+
+/// Where the program looks for lesson files.
+package struct LessonSearchPaths: Sendable {
+  /// The folder given with `--lessons`. If set, it's the only place searched for the course.
+  package var folder: String?
+  package var environment: [String: String]
+  package var workingFolder: String
+  /// The path of the executable, with symlinks resolved.
+  package var executable: String?
+  /// Whether to fall back to the built-in lessons if no folder has any.
+  package var hasBuiltIn: Bool
+
+  package init(
+    folder: String? = nil, environment: [String: String], workingFolder: String, executable: String? = nil,
+    hasBuiltIn: Bool = false
+  ) {
+    self.folder = folder
+    self.environment = environment
+    self.workingFolder = workingFolder
+    self.executable = executable
+    self.hasBuiltIn = hasBuiltIn
+  }
+
+  /// Returns the search paths for the running process.
+  package static func current(folder: String? = nil) -> LessonSearchPaths {
+    LessonSearchPaths(
+      folder: folder, environment: ProcessInfo.processInfo.environment,
+      workingFolder: FileManager.default.currentDirectoryPath,
+      executable: CurrentProcess.executable?.string,
+      hasBuiltIn: true)
+  }
+
+  /// The search order as `netsplit help files` describes it: `candidates`, then the built-in lessons.
+  package static let helpLines = [
+    "the folder given with `--lessons DIR`, which overrides the rest",
+    "the folder in the NETSPLIT_LESSONS environment variable",
+    "`./lessons`",
+    "a `lessons` folder next to the program, or in a folder above it",
+    "`../share/netsplit/lessons`, relative to the program",
+    "the program itself, which contains the lessons of the course",
+  ]
+
+  /// The folders that might hold the course, in search order. Only the first that contains a lesson is used.
+  var candidates: [String] {
+    if let folder { return [folder] }
+    var folders: [String] = []
+    if let override = environment["NETSPLIT_LESSONS"], !override.isEmpty { folders.append(override) }
+    folders.append(LessonSearchPaths.joined(workingFolder, "lessons"))
+    guard let executable else { return folders }
+    let executableFolder = FilePath(executable).removingLastComponent()
+    var ancestor = executableFolder
+    repeat {
+      folders.append(ancestor.appending("lessons").string)
+    } while ancestor.removeLastComponent()
+    return folders + [executableFolder.removingLastComponent().appending("share/netsplit/lessons").string]
+  }
+
+  /// The folder for the user's own lessons.
+  var userFolder: String? { XDGDirectory.data.path(in: environment).map { $0 + "/lessons" } }
+
+  static func joined(_ folder: String, _ name: String) -> String {
+    folder.hasSuffix("/") ? folder + name : "\(folder)/\(name)"
+  }
+}
+
+/// All available lessons: the course in order, followed by the user's own.
+///
+/// The library reads only the front matter of each file. Use `lesson(_:)` to load a whole lesson.
+package struct LessonLibrary: Sendable {
+  /// A translation file and its language.
+  package struct Translation: Equatable, Sendable {
+    package let lang: String
+    package let path: String
+  }
+
+  /// A lesson file and its front matter.
+  package struct Entry: Equatable, Sendable {
+    package let path: String
+    package let translations: [Translation]
+    /// The translation that best matches the user's languages, or nil to use the original.
+    package let translation: Translation?
+    /// Nil if the front matter can't be read.
+    package let header: LessonHeader?
+    /// The first error in the front matter, as `file:line:column: message`.
+    package let problem: String?
+    /// Whether this is one of the user's own lessons rather than part of the course.
+    package let isUserLesson: Bool
+    package var chapterTitle: String? { header.flatMap { Chapter.title($0.chapter) } }
+  }
+
+  package private(set) var entries: [Entry] = []
+  /// Errors that aren't recorded in an entry, such as a duplicate lesson id.
+  package private(set) var problems: [String] = []
+  /// The folder that the course was loaded from, or nil if no folder has any lessons.
+  package private(set) var folder: String?
+  /// The systems that lessons can simulate.
+  package let systems: Catalog
+  /// The names of the panels that lessons can open.
+  package let panels: [String]
+  private let searchPaths: LessonSearchPaths
+  private let languages: Languages?
+  /// Every folder on the search path.
+  package let searchedFolders: [String]
+
+  /// How many levels of subfolders to search.
+  private static let maxDepth = 8
+
+  /// Finds the lessons and reads their front matter.
+  ///
+  /// - Parameter languages: The user's preferred languages, or nil to use each lesson's original language.
+  package init(
+    _ searchPaths: LessonSearchPaths, systems: Catalog, panels: [String], languages: Languages? = nil
+  ) {
+    self.searchPaths = searchPaths
+    self.systems = systems
+    self.panels = panels
+    self.languages = languages
+    let userDirectory = searchPaths.userFolder
+    searchedFolders = searchPaths.candidates + [userDirectory].compactMap(\.self)
+    for candidate in searchPaths.candidates {
+      let files = LessonLibrary.files(in: candidate)
+      if files.lessons.isEmpty, candidate == searchPaths.environment["NETSPLIT_LESSONS"] {
+        problems.append("NETSPLIT_LESSONS: no *.lesson.md under \(printablePath(candidate))")
+      }
+      guard !files.lessons.isEmpty || searchPaths.folder != nil else { continue }
+      folder = candidate
+      add(files, isUserLesson: false)
+      break
+    }
+    if folder == nil, searchPaths.hasBuiltIn { add(LessonLibrary.builtIn, isUserLesson: false) }
+    guard let userDirectory, userDirectory != folder else { return }
+    add(LessonLibrary.files(in: userDirectory), isUserLesson: true)
+  }
+
+  /// Returns the same library with different preferred languages.
+  package func localized(to languages: Languages) -> LessonLibrary {
+    LessonLibrary(searchPaths, systems: systems, panels: panels, languages: languages)
+  }
+
+  /// Maps the former id of each renamed lesson to its current one, omitting ids that have been reused.
+  package var renamedIDs: [String: String] {
+    let headers = entries.compactMap(\.header)
+    var ids: [String: String] = [:]
+    for header in headers {
+      guard let formerID = header.formerID, !headers.contains(where: { $0.id == formerID }) else { continue }
+      ids[formerID] = ids[formerID] ?? header.id
+    }
+    return ids
+  }
+
+  /// Reads and validates the lesson with this current or former id.
+  package func lesson(_ id: String) throws(LessonFileError) -> Lesson {
+    let current = entries.first { $0.header?.id == id }
+    guard let entry = current ?? entries.first(where: { $0.header?.formerID == id }) else {
+      throw .unknownLesson(id, known: entries.compactMap(\.header?.id))
+    }
+    guard let translation = entry.translation else {
+      return try LessonFile.read(entry.path, systems: systems, panels: panels)
+    }
+    return try LessonFile.read(entry.path, translation: translation.path, systems: systems, panels: panels)
+      .lesson
+  }
+
+  private mutating func add(_ files: Files, isUserLesson: Bool) {
+    for path in files.lessons {
+      do {
+        var header = try LessonFile.header(of: path)
+        if let duplicate = entries.first(where: { $0.header?.id == header.id }) {
+          let message = "the lesson \"\(header.id)\" already exists in \(printablePath(duplicate.path))"
+          problems.append(locatedMessage(path, Diagnostic(line: 1, column: 1, message)))
+          continue
+        }
+        let translations = files.translations(of: path)
+        let language = languages?.best(of: translations.map(\.lang), original: header.lang)
+        let translation = translations.first { $0.lang == language }
+        if let translation { translate(&header, translation) }
+        entries.append(
+          Entry(
+            path: path, translations: translations, translation: translation, header: header, problem: nil,
+            isUserLesson: isUserLesson))
+      } catch {
+        entries.append(
+          Entry(
+            path: path, translations: [], translation: nil, header: nil, problem: error.lines.first,
+            isUserLesson: isUserLesson))
+      }
+    }
+  }
+
+  /// Translates the header. On failure, keeps the original and records the error in `problems`.
+  private mutating func translate(_ header: inout LessonHeader, _ translation: Translation) {
+    do {
+      header = try LessonFile.header(translating: header, translation.path)
+    } catch {
+      problems += error.lines.prefix(1)
+    }
+  }
+
+  // MARK: Files
+
+  /// The paths of lessons in course order, along with their translations.
+  private struct Files {
+    private(set) var lessons: [String] = []
+    private var allTranslations: [(original: String, translation: Translation)] = []
+    /// The maximum number of lessons, and separately of translations.
+    private static let maxCount = 5_000
+
+    mutating func add(_ path: String) {
+      if path.hasSuffix(".lesson.md"), lessons.count < Self.maxCount { lessons.append(path) }
+      if let (original, lang) = LessonFile.original(of: path), allTranslations.count < Self.maxCount {
+        allTranslations.append((original, Translation(lang: lang, path: path)))
+      }
+    }
+
+    func translations(of lesson: String) -> [Translation] {
+      allTranslations.filter { $0.original == lesson }.map(\.translation)
+    }
+  }
+
+  /// Returns the paths of all lessons under a folder, each followed by its translations.
+  package static func filePaths(in folder: String) -> [String] {
+    let files = files(in: folder)
+    return files.lessons.flatMap { [$0] + files.translations(of: $0).map(\.path) }
+  }
+
+  /// The built-in lessons and translations.
+  private static var builtIn: Files {
+    let paths = LessonTexts.all.map(\.path).sorted { first, second in
+      let first = first.split(separator: "/")
+      let second = second.split(separator: "/")
+      guard let (a, b) = zip(first, second).first(where: { $0 != $1 }) else {
+        return first.count < second.count
+      }
+      return precedes(String(a), String(b))
+    }
+    var files = Files()
+    for path in paths { files.add(LessonFile.builtInPrefix + path) }
+    return files
+  }
+
+  /// Returns the lessons and translations under a folder.
+  private static func files(in folder: String) -> Files {
+    var files = Files()
+    collect(folder, depth: 0, into: &files)
+    return files
+  }
+
+  private static func collect(_ folder: String, depth: Int, into files: inout Files) {
+    guard depth < maxDepth, let names = try? FileManager.default.contentsOfDirectory(atPath: folder) else {
+      return
+    }
+    for name in names.sorted(by: precedes) where !name.hasPrefix(".") {
+      let path = LessonSearchPaths.joined(folder, name)
+      // Follow symlinks to files, but not to folders, which could form a cycle.
+      if fileType(of: path) == .typeDirectory {
+        collect(path, depth: depth + 1, into: &files)
+      } else if name.hasSuffix(".md"), FilePath(path).metadata?.isRegularFile == true {
+        files.add(path)
+      }
+    }
+  }
+
+  /// Whether the path is a folder or a symlink to one.
+  package static func isFolder(_ path: String) -> Bool {
+    fileType(of: FilePath(path).resolvingSymlinks().string) == .typeDirectory
+  }
+
+  private static func fileType(of path: String) -> FileAttributeType? {
+    (try? FileManager.default.attributesOfItem(atPath: path))?[.type] as? FileAttributeType
+  }
+
+  /// Orders file names by their leading number, so that 2 precedes 10, and then bytewise. Numbered names come
+  /// first.
+  static func precedes(_ a: String, _ b: String) -> Bool {
+    let first = Int(a.prefix { $0.isASCII && $0.isNumber })
+    let second = Int(b.prefix { $0.isASCII && $0.isNumber })
+    if let first, let second, first != second { return first < second }
+    if (first == nil) != (second == nil) { return first != nil }
+    return a.utf8.lexicographicallyPrecedes(b.utf8)
+  }
+}

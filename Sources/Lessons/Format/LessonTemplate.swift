@@ -1,0 +1,237 @@
+import Engine
+import Sessions
+
+/// Generates a starter lesson for a system. The result already passes `netsplit check` and `netsplit prove`,
+/// so an author can replace it piece by piece.
+package struct LessonTemplate {
+  private let id: String
+  private let chapter: Int
+  private let schema: Schema
+  private let scenario: Scenario
+  /// The node that crashes. It's the last one, because the first is often the leader.
+  private let victim: String
+  /// A sample client operation, or nil if the system accepts none.
+  private let operation: String?
+  /// The ids of the two goals, chosen so they don't collide with node or client names.
+  private let goals: [String]
+  /// A command that changes one setting from its default, if there is one.
+  private let settingChange: String?
+
+  /// Whether `text` is a valid lesson id: a letter followed by letters, digits, `_` or `-`, up to 64
+  /// characters in all.
+  package static func isValidID(_ text: String) -> Bool { text.isIdentifier(allowingDashes: true) }
+
+  package init(id: String, system: SystemEntry, chapter: Int = 1) {
+    schema = system.schema
+    self.id = id
+    self.chapter = chapter
+    let description = schema.description
+    let roster = schema.roster()
+    let commandText = CommandText(roster: roster, schema: schema)
+    scenario = Scenario(system: system, seed: 1, roster: roster)
+    victim = description.nodes.last ?? ""
+    let hasCollision = roster.names.contains("g1") || roster.names.contains("g2")
+    goals = hasCollision ? ["goal1", "goal2"] : ["g1", "g2"]
+    let sender = description.clients.first?.name ?? description.nodes.first
+    operation = sender.flatMap { sender in
+      description.examples.lazy.map { "op \(sender) \($0)" }.first { (try? commandText.parse($0)) != nil }
+    }
+    settingChange = Self.settingChanges(of: schema).first { (try? commandText.parse($0)) != nil }
+  }
+
+  /// Returns candidate commands that change a setting: symbols first, then Booleans, then numbers.
+  private static func settingChanges(of schema: Schema) -> [String] {
+    var symbolChanges: [String] = []
+    var booleanChanges: [String] = []
+    var numericChanges: [String] = []
+    for parameter in schema.parameters where !parameter.isNodeCount {
+      let prefix = "set \(parameter.name) "
+      switch (parameter.type, parameter.value) {
+      case (.symbol(let words), .text(let value)):
+        symbolChanges += words.filter { $0 != value }.map { prefix + $0 }
+      case (.bool, .bool(let value)): booleanChanges.append(prefix + (value ? "off" : "on"))
+      case (.int, .int(let value)):
+        numericChanges += [value * 2, value / 2, value + 1].map { "\(prefix)\($0)" }
+      case (.time, .time(let value)): numericChanges += [value * 2, value / 2].map { "\(prefix)\($0.text)" }
+      default: break
+      }
+    }
+    return symbolChanges + booleanChanges + numericChanges
+  }
+
+  /// The text of the lesson file.
+  package var text: String {
+    ([frontMatter, hookStep, predictionStep, observationStep, challengeSteps] + contrastSteps + [
+      stretchStep, recapStep,
+    ]).joined(separator: "\n\n") + "\n"
+  }
+
+  private var frontMatter: String {
+    let title = id.split(separator: "-").joined(separator: " ")
+    return """
+      ---
+      id: \(id)
+      title: \(title.prefix(1).uppercased() + title.dropFirst())
+      subtitle: A few words that make people curious
+      summary: Say in a sentence or two what the learner will do.
+      chapter: \(chapter)
+      needs: []
+      minutes: 5
+      breaks: []
+      concepts: []
+      lang: en
+      ---
+      """
+  }
+
+  private var hookStep: String {
+    let fields = schema.nodeFields.prefix(2).map(\.name)
+    return """
+      ## hook · \(schema.description.title)
+      \(schema.description.summary)
+      Set the scene here: what the system is for, and what is about to go wrong.
+
+      ```scenario
+      \(ScenarioText.print(scenario).joined(separator: "\n"))
+      ```
+      ```show
+      topology: \(fields.isEmpty ? "up" : fields.joined(separator: " "))
+      panel: events
+      ```
+      ```note
+      Only authors see this. netsplit author FILE shows the lesson while you write it;
+      netsplit check FILE validates it, netsplit prove FILE tests its claims,
+      netsplit inspect \(schema.description.name) lists the names you can use in conditions.
+      ```
+      """
+  }
+
+  private var predictionStep: String {
+    """
+    ## predict · Before it runs
+    \(victim) crashes at 2 s and restarts at 5 s.
+
+    ```predict p1
+    What does the cluster look like at 8 s?
+    - [ ] \(victim) is still down.
+          why: It was restarted at 5 s.
+          truth: in_run(first, \(victim).down)
+    - [x] Every node is up.
+          why: A restart boots the node from its disk.
+          truth: in_run(first, no(nodes where not up))
+    - [ ] Another node went down with it.
+          why: Nodes crash independently in this run.
+          truth: in_run(first, ever(count(nodes where down) >= 2))
+    ```
+    """
+  }
+
+  private var observationStep: String {
+    """
+    ## see · What happens
+    ```run first
+    at 2s crash \(victim)
+    \(operation.map { "at 3s \($0)\n" } ?? "")at 5s restart \(victim)
+    until 8s
+    ```
+    ```watch
+    the crash: any(nodes where down) -> pause "\(victim) is down. Do the other nodes know?"
+    ```
+    Explain what happened, and define the **standard term** for it. Braces show a live value: {\(victim).up}.
+
+    ```quiz q1
+    How can another node know that \(victim) is down?
+    - [ ] It is told right away.
+          why: You can see every node at once, but no node can.
+    - [x] Only by its silence.
+          why: A crashed node can't send anything, not even the news of its crash.
+    ```
+    """
+  }
+
+  private var challengeSteps: String {
+    let requestGoal = operation == nil ? "" : "\nSend a request: any(ops)"
+    return """
+      ## break · Your turn
+      Now cause the same failure yourself.
+
+      ```do
+      try: Press a number to select a node, then <kbd>c</kbd> to crash it.
+      allow: crash restart\(operation == nil ? "" : " op") play pause step step_back seek select
+      reset: mine
+      ```
+      ```goal \(goals[0])
+      Crash a node: did(crash)
+      Leave it down: any(nodes where not up)\(requestGoal)
+      ```
+      ```hint
+      when: tries >= 2 or idle >= 90s
+      1. Which key crashes a node? The line below the cluster names it.
+      2. :crash \(victim)\(operation.map { ", then :\($0)" } ?? "")
+      ```
+      ```branch
+      when \(goals[0]) -> rule
+      ```
+
+      ## rescue · One way to do it
+      ```run ghost
+      from solution
+      ```
+      """
+  }
+
+  private var contrastSteps: [String] {
+    guard let change = settingChange else {
+      return ["## rule · Why it matters\nExplain how this applies elsewhere."]
+    }
+    return [
+      """
+      ## rule · Change one setting
+      Here's the same run with one setting changed: `\(change)`. Tell the learner what to look for.
+
+      ```contrast
+      replay first as changed with \(change)
+      ```
+      ```goal \(goals[1])
+      Replay the same crash: in_run(changed, any(faults where verb == crash))
+      ```
+      """
+    ]
+  }
+
+  private var stretchStep: String {
+    """
+    ## check · Going further
+    A stretch goal is optional.
+
+    ```stretch
+    Keep every node down for 5 s: held(no(nodes where up), 5s)
+    ```
+    """
+  }
+
+  private var recapStep: String {
+    """
+    ## recap · Recap
+
+    ### In a minute
+    Give the answer that you would give in an interview.
+
+    ### How it works
+    ```text
+    pseudocode, a formula or a definition
+    ```
+
+    ### In production
+    Say who uses it, and with which settings. This model leaves out \(schema.description.omissions).
+
+    ### Further reading
+    - Name two or three sources, and what to look for in each.
+
+    ```solution \(goals[0])
+    at 2s crash \(victim)
+    \(operation.map { "at 3s \($0)\n" } ?? "")until 4s
+    ```
+    """
+  }
+}

@@ -1,0 +1,364 @@
+import Engine
+
+/// A learner's progress through the course, stored as text with one entry per line.
+///
+/// This type does no I/O and reads no clock. Callers must back up a corrupt file before overwriting it.
+package struct CourseProgress: Hashable, Sendable {
+  /// How far the learner has gotten in a lesson.
+  package enum State: Equatable, Sendable {
+    case notStarted
+    case inProgress(step: String)
+    case done
+  }
+
+  /// One answer to a quiz question or prediction.
+  package struct Answer: Hashable, Sendable {
+    package fileprivate(set) var lesson: String
+    package let question: String
+    /// The option's number in the lesson file, counting from 1.
+    package let option: Int
+    /// The learner's confidence from 1 (a guess) to 3 (certain), or nil if they didn't rate it.
+    package let confidence: Int?
+    package let isCorrect: Bool
+    /// This is nil for answers that were saved in version 1 of the format.
+    package let occasion: Occasion?
+
+    package init(
+      lesson: String, question: String, option: Int, confidence: Int?, isCorrect: Bool,
+      occasion: Occasion? = nil
+    ) {
+      self.lesson = lesson
+      self.question = question
+      self.option = option
+      self.confidence = confidence
+      self.isCorrect = isCorrect
+      self.occasion = occasion
+    }
+  }
+
+  /// Where and when an answer was given.
+  package struct Occasion: Hashable, Sendable {
+    package enum Kind: String, CaseIterable, Sendable { case predict, check, review }
+    package let kind: Kind
+    /// The learner's local date, in days since 1970-01-01.
+    package let day: Int
+    /// How many other lessons the learner had finished by then.
+    package let lessonsFinished: Int
+
+    package init(_ kind: Kind, day: Int, lessonsFinished: Int) {
+      self.kind = kind
+      self.day = day
+      self.lessonsFinished = lessonsFinished
+    }
+  }
+
+  /// The progress within one lesson.
+  private struct LessonRecord: Hashable, Sendable {
+    var lesson: String
+    var step: String?
+    var isDone = false
+    /// Whether the learner tested out of the lesson's chapter.
+    var isTestedOut = false
+    /// The number of hints that the learner asked for.
+    var hintCount = 0
+    /// The goals reached so far. Finishing the lesson clears them.
+    var goals: [String] = []
+  }
+
+  /// One record per lesson, in the order they were first opened.
+  private var records: [LessonRecord] = []
+  /// Every answer ever given, oldest first.
+  package private(set) var answers: [Answer] = []
+
+  package init() {}
+
+  package var isEmpty: Bool { records.isEmpty && answers.isEmpty }
+  /// The ids of all lessons with any progress, in the order they were first opened.
+  package var lessonIDs: [String] { records.map(\.lesson) }
+
+  package func state(of lesson: String) -> State {
+    guard let record = records.first(where: { $0.lesson == lesson }) else { return .notStarted }
+    if record.isDone || record.isTestedOut { return .done }
+    guard let step = record.step else { return .notStarted }
+    return .inProgress(step: step)
+  }
+
+  /// Whether the learner tested out of the lesson without ever finishing it.
+  package func isOnlyTestedOut(_ lesson: String) -> Bool {
+    records.contains { $0.lesson == lesson && $0.isTestedOut && !$0.isDone }
+  }
+
+  /// Returns the step to resume at, or nil to start from the beginning. A finished lesson has one if the
+  /// learner is retaking it.
+  package func currentStep(in lesson: String) -> String? { records.first { $0.lesson == lesson }?.step }
+
+  /// Returns the latest answer to each of a lesson's questions, ignoring answers given in reviews.
+  package func latestAnswers(in lesson: String) -> [LessonRun.Answer] {
+    var latest: [LessonRun.Answer] = []
+    for answer in answers where answer.lesson == lesson && answer.occasion?.kind != .review {
+      latest.removeAll { $0.question == answer.question }
+      latest.append(
+        LessonRun.Answer(
+          question: answer.question, option: answer.option, confidence: answer.confidence,
+          isCorrect: answer.isCorrect))
+    }
+    return latest
+  }
+
+  /// The lessons in which the learner asked for hints, with the number of hints.
+  package var hintCounts: [(lesson: String, count: Int)] {
+    records.filter { $0.hintCount > 0 }.map { ($0.lesson, $0.hintCount) }
+  }
+
+  /// Returns the number of finished lessons other than the given one.
+  package func finishedCount(excluding lesson: String) -> Int {
+    records.count { $0.isDone && $0.lesson != lesson }
+  }
+
+  /// Returns the goals reached in a lesson since it was last finished.
+  package func reachedGoals(in lesson: String) -> [String] {
+    records.first { $0.lesson == lesson }?.goals ?? []
+  }
+
+  // MARK: Changes
+
+  /// A single update, as a value that can be applied both in memory and to the saved file.
+  package enum Change: Hashable, Sendable {
+    case reach(step: String, lesson: String)
+    case finish(String)
+    case testOut(String)
+    case answer(Answer)
+    case hint(String)
+    case goal(String, lesson: String)
+    case forget(String)
+    case merge(CourseProgress)
+    /// Renames lessons. The dictionary maps former ids to current ones.
+    case rename([String: String])
+  }
+
+  package mutating func apply(_ change: Change) {
+    switch change {
+    case .reach(let step, let lesson): reach(step: step, of: lesson)
+    case .finish(let lesson): finish(lesson)
+    case .testOut(let lesson): testOut(of: lesson)
+    case .answer(let answer): record(answer)
+    case .hint(let lesson): records[recordIndex(for: lesson)].hintCount += 1
+    case .goal(let goal, let lesson): reach(goal: goal, of: lesson)
+    case .forget(let lesson): forget(lesson)
+    case .merge(let other): merge(other)
+    case .rename(let ids): rename(ids)
+    }
+  }
+
+  /// Records that the learner has reached a step.
+  package mutating func reach(step: String, of lesson: String) {
+    records[recordIndex(for: lesson)].step = step
+  }
+
+  /// Records that the learner has reached a goal.
+  package mutating func reach(goal: String, of lesson: String) {
+    let index = recordIndex(for: lesson)
+    if !records[index].goals.contains(goal) { records[index].goals.append(goal) }
+  }
+
+  /// Records that the learner has finished a lesson.
+  package mutating func finish(_ lesson: String) {
+    let index = recordIndex(for: lesson)
+    records[index].step = nil
+    records[index].goals = []
+    records[index].isDone = true
+  }
+
+  /// Records that the learner has tested out of the lesson's chapter.
+  package mutating func testOut(of lesson: String) { records[recordIndex(for: lesson)].isTestedOut = true }
+
+  package mutating func record(_ answer: Answer) { answers.append(answer) }
+
+  /// Removes everything recorded for a lesson, so that the learner starts it from scratch.
+  package mutating func forget(_ lesson: String) {
+    records.removeAll { $0.lesson == lesson }
+    answers.removeAll { $0.lesson == lesson }
+  }
+
+  /// Merges in progress from another machine.
+  ///
+  /// A finished lesson stays finished. If both sides have a current step for a lesson, the other side's wins.
+  /// An answer that appears on both sides counts once.
+  package mutating func merge(_ other: CourseProgress) {
+    for record in other.records {
+      let index = recordIndex(for: record.lesson)
+      records[index].isDone = records[index].isDone || record.isDone
+      records[index].isTestedOut = records[index].isTestedOut || record.isTestedOut
+      records[index].hintCount = max(records[index].hintCount, record.hintCount)
+      records[index].step = record.step ?? (record.isDone ? nil : records[index].step)
+      for goal in record.goals { reach(goal: goal, of: record.lesson) }
+    }
+    var unmatchedCounts: [Answer: Int] = [:]
+    for answer in answers { unmatchedCounts[answer, default: 0] += 1 }
+    for answer in other.answers {
+      if let count = unmatchedCounts[answer], count > 0 {
+        unmatchedCounts[answer] = count - 1
+      } else {
+        insert(answer)
+      }
+    }
+  }
+
+  /// Moves entries from former ids to current ones. Where a lesson has both, the current id's step wins.
+  package mutating func rename(_ ids: [String: String]) {
+    var renamed = CourseProgress()
+    for var record in records {
+      guard let id = ids[record.lesson] else { continue }
+      record.lesson = id
+      renamed.records.append(record)
+    }
+    var current = CourseProgress()
+    current.records = records.filter { ids[$0.lesson] == nil }
+    renamed.merge(current)
+    records = renamed.records
+    for index in answers.indices {
+      answers[index].lesson = ids[answers[index].lesson] ?? answers[index].lesson
+    }
+  }
+
+  /// Inserts an answer after all answers from the same day or earlier.
+  private mutating func insert(_ answer: Answer) {
+    let day = answer.occasion?.day ?? 0
+    let predecessor = answers.lastIndex { ($0.occasion?.day ?? 0) <= day }
+    answers.insert(answer, at: predecessor.map { $0 + 1 } ?? 0)
+  }
+
+  /// Returns the index of a lesson's record, creating the record if necessary.
+  private mutating func recordIndex(for lesson: String) -> Int {
+    if let index = records.firstIndex(where: { $0.lesson == lesson }) { return index }
+    records.append(LessonRecord(lesson: lesson))
+    return records.count - 1
+  }
+
+  // MARK: File format
+
+  private static let currentVersion = "5"
+  /// Version 2 added occasions and repeated answers, version 3 added hints, version 4 added goals, and
+  /// version 5 made the confidence optional.
+  private static let supportedVersions = ["1", "2", "3", "4", currentVersion]
+  private static let keywords = ["at", "done", "tested", "answer", "hints", "goal"]
+  private static let maxLines = 100_000
+
+  /// The oldest version that can represent this value. Writing that one keeps the file readable by older
+  /// releases.
+  private var oldestSufficientVersion: String {
+    if answers.contains(where: { $0.confidence == nil }) { return Self.currentVersion }
+    if records.contains(where: { !$0.goals.isEmpty }) { return "4" }
+    return hintCounts.isEmpty ? "2" : "3"
+  }
+
+  /// The contents of the progress file. Parsing them produces an equal value.
+  package var text: String {
+    var lines = ["netsplit progress \(oldestSufficientVersion)"]
+    for record in records {
+      if record.isDone { lines.append("done \(record.lesson)") }
+      if record.isTestedOut { lines.append("tested \(record.lesson)") }
+      if let step = record.step { lines.append("at \(record.lesson) \(step)") }
+      if record.hintCount > 0 { lines.append("hints \(record.lesson) \(record.hintCount)") }
+      lines += record.goals.map { "goal \(record.lesson) \($0)" }
+    }
+    for answer in answers {
+      let verdict = answer.isCorrect ? "right" : "wrong"
+      let confidence = answer.confidence.map { " sure \($0)" } ?? ""
+      let occasion = answer.occasion.map {
+        " \($0.kind.rawValue) day \($0.day) finished \($0.lessonsFinished)"
+      }
+      lines.append(
+        "answer \(answer.lesson) \(answer.question) \(answer.option)\(confidence) \(verdict)"
+          + (occasion ?? ""))
+    }
+    return lines.joined(separator: "\n") + "\n"
+  }
+
+  /// Parses the contents of a progress file.
+  ///
+  /// - Throws: A `Diagnostic` if the text is corrupt or was written in a newer format.
+  package init(parsing text: String) throws(Diagnostic) {
+    let newline = UInt8(ascii: "\n")
+    guard text.isEmpty || text.utf8.last == newline else {
+      let lineCount = text.utf8.count { $0 == newline } + 1
+      throw Diagnostic(line: lineCount, column: 1, "the last line is incomplete: the file was truncated")
+    }
+    for (number, line) in zip(1..., text.utf8.split(separator: newline, omittingEmptySubsequences: false)) {
+      guard number <= Self.maxLines else {
+        throw Diagnostic(line: number, column: 1, "more than \(Self.maxLines) lines; wrong file?")
+      }
+      let bytes = line.last == UInt8(ascii: "\r") ? line.dropLast() : line
+      var reader = try TokenReader(String(decoding: bytes, as: UTF8.self), line: number)
+      if number == 1 {
+        try Self.readHeader(&reader)
+      } else {
+        try readEntry(&reader)
+      }
+    }
+  }
+
+  private static func readHeader(_ reader: inout TokenReader) throws(Diagnostic) {
+    let start = reader
+    guard reader.take(word: "netsplit"), reader.take(word: "progress") else {
+      throw start.unexpected("\"netsplit progress \(currentVersion)\" in the first line")
+    }
+    let token = try reader.unquotedToken("the format version, \(currentVersion)")
+    if let fileVersion = Int(token.text), let newestVersion = Int(currentVersion), fileVersion > newestVersion
+    {
+      throw reader.diagnostic(
+        "a newer netsplit wrote this (format \(fileVersion), this program reads up to \(currentVersion))",
+        at: token)
+    }
+    guard supportedVersions.contains(token.text) else {
+      throw reader.unexpected("version \(currentVersion), the format that this program writes", at: token)
+    }
+    try reader.expectEnd()
+  }
+
+  private mutating func readEntry(_ reader: inout TokenReader) throws(Diagnostic) {
+    guard let firstToken = reader.peek else { return }
+    guard let keyword = reader.take(anyOf: Self.keywords) else {
+      throw reader.unexpected("at, done, tested, answer, hints or goal", at: firstToken, among: Self.keywords)
+    }
+    let lesson = try Self.readID("the id of a lesson", &reader)
+    switch keyword {
+    case "at": reach(step: try Self.readID("the id of a step", &reader), of: lesson)
+    case "done": finish(lesson)
+    case "tested": testOut(of: lesson)
+    case "goal": reach(goal: try Self.readID("the id of a goal", &reader), of: lesson)
+    case "hints":
+      records[recordIndex(for: lesson)].hintCount = try reader.integer("how many hints", in: 1...999_999_999)
+    default:
+      let question = try Self.readID("the id of a question", &reader)
+      let option = try reader.integer("the number of an option", in: 1...9)
+      let confidence = reader.take(word: "sure") ? try reader.integer("how sure you are", in: 1...3) : nil
+      guard let verdict = reader.take(anyOf: ["right", "wrong"]) else {
+        throw reader.unexpected("right or wrong", among: ["right", "wrong"])
+      }
+      record(
+        Answer(
+          lesson: lesson, question: question, option: option, confidence: confidence,
+          isCorrect: verdict == "right",
+          occasion: reader.isAtEnd ? nil : try Self.readOccasion(&reader)))
+    }
+    try reader.expectEnd()
+  }
+
+  private static func readOccasion(_ reader: inout TokenReader) throws(Diagnostic) -> Occasion {
+    let kinds = Occasion.Kind.allCases.map(\.rawValue)
+    guard let kind = reader.take(anyOf: kinds).flatMap(Occasion.Kind.init(rawValue:)) else {
+      throw reader.unexpected("predict, check, review or the end of the line", among: kinds)
+    }
+    try reader.expect(word: "day")
+    let day = try reader.integer("the number of a day", in: 0...9_999_999)
+    try reader.expect(word: "finished")
+    return Occasion(kind, day: day, lessonsFinished: try reader.integer("how many lessons", in: 0...maxLines))
+  }
+
+  private static func readID(_ expected: String, _ reader: inout TokenReader) throws(Diagnostic) -> String {
+    let token = try reader.unquotedToken(expected)
+    guard token.text.isIdentifier(allowingDashes: true) else { throw reader.unexpected(expected, at: token) }
+    return token.text
+  }
+}

@@ -1,0 +1,83 @@
+import Engine
+
+/// Size limits enforced when parsing scenarios, scripts and recordings.
+package enum TextLimits {
+  package static let maxNodes = 200
+  package static let maxClients = 50
+  package static let maxGroups = 100
+  /// The maximum number of commands in one scenario, script or run.
+  package static let maxCommands = 10_000
+}
+
+/// Parses timed lines such as `at 4s CMD`, `4s/2 CMD` and `every 500ms until 9s CMD`.
+struct TimedLineParser {
+  let text: CommandText
+
+  /// Returns true if the line starts with a time, `at` or `every`.
+  static func isTimedLine(_ reader: TokenReader) -> Bool {
+    guard let token = reader.peek, token.kind == .unquoted else { return false }
+    return token.text == "at" || token.text == "every" || startsWithDigit(token.text)
+  }
+
+  static func startsWithDigit(_ text: String) -> Bool {
+    guard let byte = text.utf8.first else { return false }
+    return (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte)
+  }
+
+  /// Parses one line into timed commands.
+  ///
+  /// - Throws: A diagnostic if the line is invalid or expands to more than `maxCommands` commands.
+  func read(_ reader: inout TokenReader, maxCommands: Int) throws(Diagnostic) -> [Timed<Command>] {
+    let start = reader
+    if reader.take(word: "every") { return try readEvery(&reader, start, maxCommands: maxCommands) }
+    let position = try reader.position()
+    let commands = try text.parse(&reader)
+    guard commands.count <= maxCommands else { throw TimedLineParser.tooManyCommands(at: start) }
+    return commands.map { Timed(position, $0) }
+  }
+
+  /// Parses `every TIME [from TIME] until TIME CMD`. The first repetition is at `from`, which defaults to one
+  /// interval, and `until` is inclusive.
+  private func readEvery(
+    _ reader: inout TokenReader, _ start: TokenReader, maxCommands: Int
+  ) throws(Diagnostic) -> [Timed<Command>] {
+    let intervalToken = reader.peek
+    let interval = try reader.time("an interval such as 500ms").inMicroseconds
+    guard interval > 0 else {
+      throw reader.diagnostic("an interval must be longer than 0s", at: intervalToken)
+    }
+    let firstTime = reader.take(word: "from") ? try reader.time().inMicroseconds : interval
+    guard reader.take(word: "until") else {
+      throw reader.unexpected(
+        "until and a time, so that it doesn't repeat forever", among: ["from", "until"])
+    }
+    let endToken = reader.peek
+    let endTime = try reader.time().inMicroseconds
+    guard firstTime <= endTime else {
+      throw reader.diagnostic(
+        "this ends before it begins, at \(Duration.microseconds(firstTime).text)", at: endToken)
+    }
+    let commands = try text.parse(&reader)
+    let repeatCount = (endTime - firstTime) / interval + 1
+    guard repeatCount <= Int64(maxCommands / commands.count) else {
+      throw TimedLineParser.tooManyCommands(at: start)
+    }
+    var timedCommands: [Timed<Command>] = []
+    for index in 0..<repeatCount {
+      let position = Position(Instant(microseconds: firstTime + index * interval))
+      timedCommands += commands.map { Timed(position, $0) }
+    }
+    return timedCommands
+  }
+
+  static func tooManyCommands(at reader: TokenReader) -> Diagnostic {
+    reader.diagnostic(
+      "this line takes the run over its limit of \(TextLimits.maxCommands) commands",
+      at: reader.peek)
+  }
+}
+
+/// Sorts commands by position. The sort is stable, so commands at the same position keep their order.
+package func sortedByPosition<Content>(_ commands: [Timed<Content>]) -> [Timed<Content>] {
+  commands.sorted { $0.position < $1.position }
+}

@@ -1,0 +1,66 @@
+import Engine
+
+/// The commands, violations, epochs and faults that a run's timeline highlights. They extend to the latest
+/// moment, regardless of where the playhead is.
+package struct TimelineMarkers: Sendable {
+  package enum Kind: Hashable, Sendable {
+    /// A fault or a change of setting, with the name of the command.
+    case command(String)
+    /// A client operation, with the first word of the request.
+    case operation(String)
+    case violation
+    /// The system entered a new epoch.
+    case epoch
+  }
+
+  package struct Marker: Equatable, Sendable {
+    package let instant: Instant
+    package let kind: Kind
+  }
+
+  /// A period, starting at `instant`, in which `epoch` is the highest epoch known to any node.
+  package struct EpochSpan: Equatable, Sendable {
+    package let instant: Instant
+    package let epoch: Int
+  }
+
+  /// The markers, in chronological order.
+  package private(set) var all: [Marker] = []
+  package private(set) var epochs: [EpochSpan] = []
+  /// The periods in which faults were active, ordered by start time.
+  package var faultIntervals: [FaultInterval] { faultTracker.intervals }
+  private var faultTracker = FaultIntervalTracker()
+  private var processedLandmarkCount = 0
+
+  package init() {}
+
+  /// Adds markers for everything that has happened since the last call.
+  mutating func update(from world: any World) {
+    guard processedLandmarkCount < world.landmarkCount || epochs.count < world.epochCount else { return }
+    for index in processedLandmarkCount..<world.landmarkCount {
+      let record = world.traceView(world.landmark(index))
+      if let kind = Self.kind(of: record) { insert(Marker(instant: record.time, kind: kind)) }
+      if let fault = record.fault { faultTracker.record(fault, at: record.time, in: world.roster) }
+    }
+    processedLandmarkCount = world.landmarkCount
+    for index in epochs.count..<world.epochCount {
+      let change = world.epochChange(index)
+      if !epochs.isEmpty { insert(Marker(instant: change.instant, kind: .epoch)) }
+      epochs.append(EpochSpan(instant: change.instant, epoch: change.epoch))
+    }
+  }
+
+  private mutating func insert(_ marker: Marker) {
+    let index = all.lastIndex { $0.instant <= marker.instant }.map { $0 + 1 } ?? 0
+    all.insert(marker, at: index)
+  }
+
+  private static func kind(of record: TraceView) -> Kind? {
+    switch record.content {
+    case .command(.call(_, let words)): .operation(words.first?.text ?? "")
+    case .command(let command): .command(command.name)
+    case .violation: .violation
+    default: nil
+    }
+  }
+}

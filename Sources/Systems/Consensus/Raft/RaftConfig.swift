@@ -1,0 +1,28 @@
+/// The timing of a Raft server, and the rules that a lesson can turn off.
+struct RaftConfig: Sendable {
+  /// Which entries a leader may commit by counting replicas (§5.4.2).
+  enum CommitRule: String, CaseIterable, Sendable {
+    case currentTerm = "current_term"
+    case anyTerm = "any_term"
+  }
+
+  /// The minimum election timeout.
+  var electionTimeout = Duration.milliseconds(150)
+  /// The maximum random amount that's added to each election timeout.
+  var electionJitter = Duration.milliseconds(150)
+  var heartbeatInterval = Duration.milliseconds(50)
+  /// How long a leader takes to send one message.
+  var sendTime = Duration.zero
+  /// Whether a server votes only for candidates whose logs are up to date (§5.4.1).
+  var electionRestriction = true
+  /// Whether a follower compares the term of the entry before the new ones (§5.3).
+  var consistencyCheck = true
+  var commitRule = CommitRule.currentTerm
+  /// Whether a new leader starts its term with a no-op entry (§8).
+  var appendsNoOp = true
+  var persistVotes = true
+  /// The maximum number of entries in one AppendEntries message.
+  var maxBatchSize = 1
+  var preVote = false
+  var checkQuorum = false
+}

@@ -1,0 +1,37 @@
+import Engine
+
+/// A time series with one count or level per second, starting at second 0. Times are in microseconds.
+struct PerSecondSeries: Sendable {
+  private(set) var values: [Int] = []
+  /// The maximum number of seconds to append at once. Larger clock jumps are ignored.
+  private static let maxJump = 100_000
+
+  /// Increments the count for the second that contains `time`.
+  mutating func increment(at time: Int64) {
+    extend(to: time, with: 0)
+    if !values.isEmpty { values[index(of: time)] += 1 }
+  }
+
+  /// Sets the level from `time` onward. If it's set several times in one second, the last value wins.
+  mutating func setLevel(_ level: Int, at time: Int64) {
+    extend(to: time, with: values.last ?? 0)
+    guard !values.isEmpty else { return }
+    for second in index(of: time)..<values.count { values[second] = level }
+  }
+
+  /// Appends zeros for the idle seconds up to `time`.
+  mutating func padWithZeros(until time: Int64) { extend(to: time, with: 0) }
+
+  private mutating func extend(to time: Int64, with value: Int) {
+    let missing = Int(time / 1_000_000) + 1 - values.count
+    if (1...Self.maxJump).contains(missing) { values += Array(repeating: value, count: missing) }
+  }
+
+  private func index(of time: Int64) -> Int { min(max(0, Int(time / 1_000_000)), values.count - 1) }
+
+  /// Returns the values, padded so that every second completed by `now` has one.
+  func series(until now: Instant, padding: Int = 0) -> [Int] {
+    let missing = Int(now.microseconds / 1_000_000) - values.count
+    return missing > 0 ? values + Array(repeating: padding, count: missing) : values
+  }
+}

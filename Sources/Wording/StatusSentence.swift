@@ -1,0 +1,103 @@
+import Engine
+
+/// Sentences for the status line that describe a command's effect or a node's state.
+package enum StatusSentence {
+  /// Describes the effect of a command that has just been applied to `world`.
+  package static func describe(_ command: Command, in world: any World) -> String {
+    let roster = world.roster
+    func name(_ id: NodeID) -> String { roster.name(id) }
+    switch command {
+    case .set("scheduling", .text("manual")):
+      return "Manual delivery: press m to select a message, then Enter to deliver it."
+    case .set("scheduling", _): return "Messages are delivered automatically again."
+    case .set(let parameter, let value): return "\(parameter) is now \(value)."
+    case .call(let id, let words):
+      return "\(name(id)) requests: \(words.map(\.text).joined(separator: " "))."
+    case .fault(let fault):
+      switch fault {
+      case .crash(let id, .plain):
+        return "\(name(id)) is down: it lost its memory and timers, but its disk is intact."
+      case .crash(let id, .wipe): return "\(name(id)) is down, and its disk is empty."
+      case .crash(let id, .unsynced):
+        return "\(name(id)) is down, and its last write never reached the disk."
+      case .crash(let id, .torn): return "\(name(id)) is down, and its last write is only partly on disk."
+      case .restart(let id): return "\(name(id)) restarts from its disk."
+      case .freeze(let id, _): return "\(name(id)) is frozen: it's alive, but not responding."
+      case .thaw(let id): return "\(name(id)) resumes, unaware that any time has passed."
+      case .slow(let id, 1): return "\(name(id)) is back to normal speed."
+      case .slow(let id, let times): return "\(name(id)) is now \(times) times slower."
+      case .fire(let id, let timer): return "The \(timer) timer on \(name(id)) fires now."
+      case .partition(let sides): return partition(sides, roster)
+      case .isolate: return partition(world.partitionSides, roster)
+      case .cut(let links, let kind):
+        return "\(kind.map { "No \($0)" } ?? "Nothing") gets through \(text(links, roster)) anymore."
+      case .restore(let links, _) where isPartitioned(links, in: world):
+        return "The partition still blocks \(links == .all ? "some links" : text(links, roster)); P heals it."
+      case .restore(let links, let kind):
+        return "\(kind.map { "Every \($0)" } ?? "Everything") gets through \(text(links, roster)) again."
+      case .clog(let links, let duration):
+        return
+          "Messages on \(text(links, roster)) queue up for \(abbreviated(duration)). Press P to clear the clog."
+      case .heal:
+        return "The network is healed and all links are back to normal. Nodes are unchanged."
+      case .link(let links, let change):
+        return "From now on \(text(links, roster)) \(text(change, plural: links == .all))."
+      case .drop(let message): return "\(messageText(message, roster)) will never arrive."
+      case .duplicate(let message): return "A copy of \(messageText(message, roster)) is on its way too."
+      case .hold(let message): return "\(messageText(message, roster)) is on hold. Press o to release it."
+      case .release(let message): return "\(messageText(message, roster)) is released."
+      case .deliver(let message): return "\(messageText(message, roster)) arrives now."
+      case .corrupt(let message): return corruption(message, in: world)
+      case .clock(let id, _, _):
+        let error = world.node(id).clockError
+        return "The clock of \(name(id)) is now \(abbreviated(error)) off from true time."
+      }
+    }
+  }
+
+  private static func partition(_ sides: [[NodeID]], _ roster: Roster) -> String {
+    "Partition: " + sides.map { $0.map(roster.name).joined(separator: " ") }.joined(separator: " | ") + "."
+  }
+
+  private static func isPartitioned(_ links: LinkSet, in world: any World) -> Bool {
+    switch links {
+    case .one(let a, let b), .both(let a, let b): world.link(from: a, to: b).isPartitioned
+    case .all: !world.partitionSides.isEmpty
+    }
+  }
+
+  private static func corruption(_ name: MessageName, in world: any World) -> String {
+    let subject = messageText(name, world.roster)
+    guard let message = world.inFlightMessages.first(where: { $0.name == name }) else {
+      return "\(subject) will be corrupted in transit."
+    }
+    return "\(subject) is corrupted. It now says \(message.payload.roundedText)."
+  }
+
+  /// Describes a link change as a predicate, such as `takes 1 s, loses 30%`.
+  private static func text(_ change: LinkChange, plural: Bool) -> String {
+    let suffix = plural ? "" : "s"
+    var parts: [String] = []
+    if let delay = change.delay { parts.append("take\(suffix) \(delay.fullText)") }
+    if let ppm = change.lossPPM { parts.append("lose\(suffix) \(percentText(ppm: ppm))") }
+    if let ppm = change.duplicatePPM { parts.append("duplicate\(suffix) \(percentText(ppm: ppm))") }
+    if let ppm = change.reorderPPM { parts.append("reorder\(suffix) \(percentText(ppm: ppm))") }
+    return parts.isEmpty ? "behave\(suffix) differently" : parts.joined(separator: ", ")
+  }
+
+  private static func text(_ links: LinkSet, _ roster: Roster) -> String {
+    links == .all ? "all links" : CommandText(roster: roster).print(links)
+  }
+
+  private static func messageText(_ name: MessageName, _ roster: Roster) -> String {
+    CommandText(roster: roster).print(name)
+  }
+
+  /// Describes a node by its condition and its first four nonempty fields.
+  package static func describe(_ node: NodeView, in world: any World) -> String {
+    let nonemptyFields = node.inspection?.fields.filter { !["", "-"].contains(abbreviated($0.value)) } ?? []
+    let fields = nonemptyFields.prefix(4).map { "\($0.name) \(abbreviated($0.value))" }
+    let condition = node.condition == .up ? "" : " is \(node.condition.rawValue)"
+    return "\(node.name)\(condition)" + (fields.isEmpty ? "." : ": " + fields.joined(separator: ", ") + ".")
+  }
+}

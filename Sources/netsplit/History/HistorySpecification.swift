@@ -1,0 +1,155 @@
+import HistoryAnalysis
+import Checkers
+import Console
+import Engine
+
+/// What a history is checked against: a data model and the consistency that it should provide.
+enum HistorySpecification {
+  /// A linearizable object. If `whole` is true, all keys are checked together instead of one by one.
+  case object(ModelName, whole: Bool)
+  /// Registers with a consistency model that's weaker than linearizability.
+  case registers(Consistency)
+  case transactions(Transactions.Kind, IsolationLevel)
+  case setFull(SetFull)
+  case bank(Bank)
+
+  /// The values that `--model` accepts, each with a description for the help.
+  static var models: [(name: String, summary: String)] {
+    ModelName.allCases.map { ($0.rawValue, $0.summary) } + [
+      (Transactions.Kind.listAppend.rawValue, "transactions that append to lists and read them"),
+      (Transactions.Kind.register.rawValue, "transactions that write and read registers"),
+      ("set-full", "Jepsen's test of a set that only grows: no acknowledged element may be lost"),
+      ("bank", "Jepsen's test of transfers between accounts: every read adds up to --total"),
+    ]
+  }
+
+  static var registerConsistencies: [String] { Consistency.allCases.map(\.rawValue) }
+  static var isolationLevels: [String] { IsolationLevel.allCases.map(\.rawValue) }
+
+  /// Creates a specification from the options of `history check`.
+  ///
+  /// - Throws: A usage error if a name is unknown or an option doesn't apply to the model.
+  init(model: String, consistency: String?, whole: Bool, bank: BankOptions) throws {
+    func invalidChoice(_ option: String, _ value: String, among choices: [String]) -> any Error {
+      ExitStatus.usage.error(
+        "\(option) \(quotedForMessage(value)): expected one of \(choices.joined(separator: ", "))"
+          + didYouMean(value, among: choices))
+    }
+    func requireConsistency(among choices: [String]) throws {
+      guard let consistency, !choices.contains(consistency) else { return }
+      throw invalidChoice("--model \(model) --consistency", consistency, among: choices)
+    }
+    if let kind = Transactions.Kind(rawValue: model) {
+      try requireConsistency(among: Self.isolationLevels)
+      guard !whole else {
+        throw ExitStatus.usage.error("--whole: transactions are always checked as a whole")
+      }
+      self = .transactions(kind, consistency.flatMap(IsolationLevel.init) ?? .strictSerializable)
+    } else if let name = ModelName(rawValue: model) {
+      try requireConsistency(among: ["linearizable"] + (name == .register ? Self.registerConsistencies : []))
+      self = consistency.flatMap(Consistency.init).map(Self.registers) ?? .object(name, whole: whole)
+    } else if model == "set-full" {
+      try requireConsistency(among: ["eventual", "linearizable"])
+      self = .setFull(SetFull(isLinearizable: consistency == "linearizable"))
+    } else if model == "bank" {
+      try requireConsistency(among: [Self.bankConsistency])
+      self = .bank(try bank.makeChecker())
+    } else {
+      throw invalidChoice("--model", model, among: Self.models.map(\.name))
+    }
+    guard bank.isEmpty || model == "bank" else {
+      throw ExitStatus.usage.error("--total, --accounts and --negative-balances need --model bank")
+    }
+    if case .object = self { return }
+    guard !whole else {
+      throw ExitStatus.usage.error("--whole applies only to the search for a linearizable order")
+    }
+  }
+
+  /// The name of the invariant that `bank` checks. It's weaker than any isolation level that guarantees it.
+  private static let bankConsistency = "constant-total"
+
+  var isTransactional: Bool {
+    if case .transactions = self { true } else { false }
+  }
+
+  var model: String {
+    switch self {
+    case .object(let name, _): name.rawValue
+    case .registers: ModelName.register.rawValue
+    case .transactions(let kind, _): kind.rawValue
+    case .setFull: "set-full"
+    case .bank: "bank"
+    }
+  }
+
+  var consistency: String {
+    switch self {
+    case .object: "linearizable"
+    case .registers(let consistency): consistency.rawValue
+    case .transactions(_, let level): level.rawValue
+    case .setFull(let checker): checker.isLinearizable ? "linearizable" : "eventual"
+    case .bank: Self.bankConsistency
+    }
+  }
+
+  /// Whether a key can have this value before the first write.
+  func allowsInitialValue(_ value: Value) -> Bool {
+    switch self {
+    case .object(let name, _): name.canStart(with: value)
+    case .registers: true
+    case .transactions(let kind, _): kind == .register
+    case .setFull, .bank: false
+    }
+  }
+
+  /// Checks a history against this specification. The linearizability search checks keys in parallel.
+  ///
+  /// - Parameters:
+  ///   - initial: Each key's value before the first write, or nil for the model's default.
+  ///   - explaining: Pass false if only the verdict matters, which can be much faster.
+  /// - Throws: A `Diagnostic` with the line of the first operation that the model doesn't support.
+  func report(
+    on history: History, initial: Value?, explaining: Bool = true, within bounds: Bounds
+  ) throws(Diagnostic) -> Report {
+    let initial: Value = initial ?? .none
+    func diagnostic(_ line: Int?, _ message: String) -> Diagnostic {
+      Diagnostic(line: line ?? 1, column: 1, message)
+    }
+    switch self {
+    case .object(let name, let whole):
+      do {
+        return try Linearizability.check(
+          history, model: name, partitioned: !whole, explaining: explaining, within: bounds,
+          initial: { _ in initial }, runBatch: concurrentMap)
+      } catch { throw diagnostic(error.call.line, error.description) }
+    case .setFull(let checker):
+      do {
+        return try checker.check(history, within: bounds)
+      } catch {
+        throw diagnostic(error.call.line, error.description)
+      }
+    case .bank(let checker):
+      do {
+        return try checker.check(history)
+      } catch { throw diagnostic(error.call.line, error.description) }
+    case .registers(let consistency):
+      do {
+        return try consistency.check(history, initial: { _ in initial }, within: bounds)
+      } catch {
+        switch error {
+        case .notARegister(_, let call): throw diagnostic(history.calls[call].line, error.description)
+        }
+      }
+    case .transactions(let kind, let level):
+      do {
+        return try Transactions.check(history, as: kind, isolation: level, initial: initial, within: bounds)
+      } catch {
+        // The diagnostic already shows the line, so leave it out of the message.
+        var errorWithoutLine = error
+        errorWithoutLine.line = nil
+        throw diagnostic(error.line, errorWithoutLine.description)
+      }
+    }
+  }
+}

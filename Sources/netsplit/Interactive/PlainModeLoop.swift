@@ -1,0 +1,62 @@
+import Platform
+import App
+import Console
+import Views
+
+/// Runs a lesson or a review in plain mode, line by line on standard input and output.
+struct PlainModeLoop {
+  private var dialogue: any PlainDialogue
+  /// Whether the input comes from a terminal, which echoes each line for us.
+  private let isInteractive = FileDescriptor.standardInput.isTerminal
+  /// Why we fell back to plain mode, if that's worth telling the user.
+  private let reason: String?
+
+  init(_ app: App, reason: String? = nil) {
+    dialogue = PlainLesson(app, width: Self.width)
+    self.reason = reason
+  }
+
+  init(reviewOf app: App) {
+    dialogue = PlainReview(app, width: Self.width)
+    reason = nil
+  }
+
+  /// Responds to input until the learner quits, the input ends, or a signal arrives. Progress is saved in
+  /// all three cases.
+  ///
+  /// - Throws: An exit code if something couldn't be saved.
+  func run() throws {
+    var dialogue = self.dialogue
+    let stopSignal = StopSignal()
+    var input = StandardInputReader()
+    printLines(dialogue.start(notice: reason.map { "(No screen: \($0).)" }))
+    var isAtPrompt = true
+    while !dialogue.isOver, stopSignal.received == nil {
+      printLine("\n> ", terminator: "")
+      guard let line = input.next() else { break }
+      if !isInteractive { printLine(dialogue.echo(line)) }
+      printLines(dialogue.respond(to: line))
+      isAtPrompt = !dialogue.isOver
+    }
+    // Discard any unread pasted text, or the shell would run it.
+    if isInteractive { FileDescriptor.standardInput.discardPendingInput() }
+    if isAtPrompt { printLine() }
+    let saveProblem = dialogue.close()
+    printLines(dialogue.farewell)
+    let saveError = saveProblem.map { ExitStatus.cannotOpen.error($0) }
+    // At a terminal, Ctrl-C is a normal way to quit, as it is in full-screen mode.
+    if let signal = stopSignal.received, !(isInteractive && signal == .interrupt) {
+      stopSignal.exitIfReceived()
+    }
+    if let saveError { throw saveError }
+  }
+
+  private func printLines(_ lines: [String]) {
+    if !lines.isEmpty { printLine(sanitizedForTerminal(lines.joined(separator: "\n"))) }
+  }
+
+  /// The terminal's width, capped at a comfortable line length.
+  private static var width: Int {
+    min(PlainText.comfortableWidth, FileDescriptor.standardOutput.terminalWidth ?? .max)
+  }
+}

@@ -1,0 +1,32 @@
+import Platform
+
+/// Reads standard input line by line. Unlike `readLine()`, it stops waiting when a signal is caught.
+struct StandardInputReader {
+  /// The maximum length of a line in bytes. Longer lines are split.
+  private static let maxLineBytes = 4096
+  private var buffer: ArraySlice<UInt8> = []
+  private var isAtEnd = false
+
+  /// Returns the next line without its newline, or nil at the end of the input or when a signal arrives.
+  mutating func next() -> String? {
+    while true {
+      if let end = buffer.firstIndex(of: UInt8(ascii: "\n")) {
+        return takeLine(upTo: end, separatorLength: 1)
+      }
+      if buffer.count >= Self.maxLineBytes {
+        return takeLine(upTo: buffer.startIndex + Self.maxLineBytes, separatorLength: 0)
+      }
+      if isAtEnd { return buffer.isEmpty ? nil : takeLine(upTo: buffer.endIndex, separatorLength: 0) }
+      let input = FileDescriptor.standardInput
+      guard let chunk = try? input.read(upTo: Self.maxLineBytes, retryOnInterrupt: false) else { return nil }
+      isAtEnd = chunk.isEmpty
+      buffer += chunk
+    }
+  }
+
+  /// Removes and returns the buffered text before `end`, and discards the separator that follows it.
+  private mutating func takeLine(upTo end: Int, separatorLength: Int) -> String {
+    defer { buffer = buffer[(end + separatorLength)...] }
+    return String(decoding: buffer[..<end], as: UTF8.self)
+  }
+}

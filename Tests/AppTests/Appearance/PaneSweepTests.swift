@@ -1,0 +1,127 @@
+import Engine
+import Sampling
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Views
+
+/// Invariants of the cluster's panes across many sizes, themes and systems.
+@Suite struct PaneSweepTests {
+  /// Returns each pane in several states, for each hand-built screen.
+  private static func panes(_ theme: Theme) -> [any Pane] {
+    let screens = [ScreenFixture.all["election"], ScreenFixture.all["failover"], ScreenFixture.all["lane"]]
+      .compactMap { $0 }
+    return screens.flatMap { screen -> [any Pane] in
+      [
+        DiagramPane(screen.scene, theme: theme, selection: screen.selection, isFocused: true),
+        DiagramPane(screen.scene, theme: theme, partitionSides: [NodeID(0): 0, NodeID(1): 1]),
+        DiagramPane(screen.scene, theme: theme, viewpoint: NodeID(1)),
+        DiagramPane(screen.scene, theme: theme, selection: .link(Direction(NodeID(1), NodeID(0)))),
+        EventsPane(screen.trace, count: 61, roster: screen.scene.roster, theme: theme, selected: 60),
+        TimelinePane(
+          bands: screen.bands, markers: screen.markers, now: screen.scene.now, latest: Scenes.at(screen.end),
+          theme: theme),
+        InspectorPane(screen.scene, selection: screen.selection, theme: theme),
+        InspectorPane(screen.scene, selection: .link(Direction(NodeID(0), NodeID(1))), theme: theme),
+        HistoryPane(screen.scene.history, roster: screen.scene.roster, now: screen.scene.now, theme: theme),
+      ]
+    }
+  }
+
+  @Test(.long) func `no pane crashes or draws out of bounds at any size`() {
+    for pane in Self.panes(Theme()) {
+      for width in [0, 1, 2, 3, 5, 8, 13, 20, 31, 45, 60, 78] {
+        for height in [0, 1, 2, 3, 4, 5, 7, 9, 13, 22] {
+          var canvas = Canvas(Size(82, 26))
+          let rect = Rect(x: 2, y: 2, width: width, height: height)
+          pane.draw(on: &canvas, in: rect)
+          for y in 0..<canvas.size.height {
+            for x in 0..<canvas.size.width where !rect.contains(Point(x, y)) {
+              #expect(
+                canvas[Point(x, y)] == .blank, "\(type(of: pane)) at \(width)x\(height) wrote \(x),\(y)")
+            }
+          }
+          if let cursor = canvas.cursor { #expect(Rect(canvas.size).contains(cursor)) }
+        }
+      }
+    }
+  }
+
+  @Test(.long) func `the ASCII monochrome theme uses only ASCII and no colors`() {
+    for pane in Self.panes(Theme(.mono, glyphs: .ascii)) {
+      for size in [Size(30, 8), Size(63, 19), Size(120, 40)] {
+        var canvas = Canvas(size)
+        pane.draw(on: &canvas, in: Rect(size))
+        for cell in canvas.cells {
+          #expect(cell.scalar.isASCII)
+          #expect(cell.style.foreground == -1 && cell.style.background == -1)
+        }
+      }
+    }
+  }
+
+  @Test(.long) func `cards never overlap with up to nine nodes and six clients in any shape`() {
+    let rects = [(38, 10), (61, 17), (78, 11), (78, 16), (98, 30), (130, 44), (20, 4)].map {
+      Rect(x: 1, y: 1, width: $0.0, height: $0.1)
+    }
+    for shape in [Shape.ring, .row, .tiers, .regions, .tree] {
+      for count in 1...9 {
+        for clients in 0...6 {
+          let near = (0..<clients).map { $0 % count }
+          let half = (count + 1) / 2
+          let groups = [
+            (name: "eu", members: Array(0..<half)), (name: "us", members: Array(half..<count)),
+          ].filter { !$0.members.isEmpty }
+          for grouping in [[], groups] {
+            for rect in rects {
+              let members = Topology(shape: shape, nodeCount: count, nearestNodes: near, groups: grouping)
+              let arrangement = Arrangement(members, in: rect)
+              let cards = Array(arrangement.cards.values)
+              #expect(
+                cards.allSatisfy { $0.intersection(rect) == $0 }, "\(shape) \(count) \(clients) \(rect)")
+              for (index, card) in cards.enumerated() {
+                for other in cards[(index + 1)...] {
+                  #expect(card.intersection(other).isEmpty, "\(shape) \(count) \(clients) \(rect)")
+                }
+              }
+            }
+          }
+        }
+      }
+    }
+  }
+
+  @Test func `up to nine nodes and two clients all get a card at 80x24`() {
+    let area = Rect(x: 2, y: 2, width: 76, height: 11)
+    for shape in [Shape.ring, .row, .tiers, .regions, .tree] {
+      for count in 1...9 {
+        let arrangement = Arrangement(
+          Topology(shape: shape, nodeCount: count, nearestNodes: [0, count - 1]), in: area)
+        #expect(arrangement.cards.count == count + 2, "\(shape) \(count)")
+      }
+    }
+  }
+
+  @Test(.long) func `every system in the catalog can be drawn while it runs`() {
+    for entry in Catalog.netsplit.all {
+      let description = entry.schema.description
+      var world = entry.makeWorld(
+        Setup(seed: 7, roster: Roster(nodes: description.nodes, clients: description.clients)))
+      for milliseconds in stride(from: Int64(0), through: 2000, by: isSweep ? 250 : 1000) {
+        world.run(until: Scenes.at(milliseconds))
+        for size in ScreenTests.sizes {
+          var canvas = Canvas(size)
+          DiagramPane(Scene(world), theme: Theme()).draw(on: &canvas, in: Rect(size))
+          let picture = canvas.rows.joined(separator: "\n")
+          let missingNodes = world.nodes.filter {
+            $0.inspection?.isSpare == false && !picture.contains($0.name)
+          }
+          #expect(missingNodes.map(\.name) == [], "\(description.name) at \(milliseconds) ms:\n\(picture)")
+          EventsPane(world, theme: Theme()).draw(on: &canvas, in: Rect(size))
+        }
+      }
+    }
+  }
+}

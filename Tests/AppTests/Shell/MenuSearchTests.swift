@@ -1,0 +1,87 @@
+import Lessons
+import Sampling
+import TUI
+import Testing
+
+@testable import App
+
+/// Finding lessons in the menu, by browsing or by searching for standard terms.
+@Suite struct MenuSearchTests {
+  private static func menu(finding text: String = "") -> Menu {
+    var menu = AppFlowTests.Home().app().menu
+    _ = menu.update(.character("/"))
+    for scalar in text.unicodeScalars { _ = menu.update(.character(scalar)) }
+    return menu
+  }
+
+  @Test(
+    .long,
+    arguments: [
+      ("Lamport", "lamport-clocks"), ("idempotency", "idempotency"), ("quorum", "quorums"),
+      ("two generals", "two-generals"),
+    ])
+  func `a lesson is found by what it teaches`(_ text: String, _ id: String) {
+    var menu = Self.menu(finding: text)
+    #expect(menu.rows.first?.item == .lesson(id: id), "\(menu.rows.map(\.view.title))")
+    #expect(menu.update(.enter) == [.openLesson(id, step: nil)])
+  }
+
+  @Test func `searching for CAP lists the CAP theorem first`() {
+    let menu = Self.menu(finding: "CAP")
+    #expect(menu.rows.first?.item == .lesson(id: "cap-theorem"), "\(menu.rows.map(\.view.title))")
+    #expect(menu.selectedIndex == 0)
+  }
+
+  @Test func `searching for an on-screen label finds its definition and its lesson`() throws {
+    let menu = Self.menu(finding: "PRIM")
+    let entry = try #require(Glossary.entry(of: "primary"))
+    let row = try #require(menu.rows.first { $0.item == .glossaryTerm("primary", lesson: "primary-backup") })
+    #expect(row.view.title == "primary" && row.view.details.first == entry.definition)
+  }
+
+  @Test func `Esc restores the full list and keeps the search result selected`() {
+    var menu = Self.menu(finding: "TrueTime")
+    let searchResult = menu.rows[menu.selectedIndex].item
+    _ = menu.update(.escape)
+    #expect(menu.query == nil && menu.rows.count > 20 && menu.rows[menu.selectedIndex].item == searchResult)
+    menu = Self.menu(finding: "zebra")
+    #expect(menu.rows.isEmpty && menu.status.contains("Nothing matches"))
+  }
+
+  @Test func `chapters other than the selected one collapse to fit a small screen`() {
+    var app = AppFlowTests.Home().app()
+    let first = app.menu.sections[0]
+    let second = app.menu.sections[1]
+    let lesson = second.rows[1].view.title
+    let rowsBeforeTab = app.frame(Size(80, 24)).rows
+    #expect(
+      rowsBeforeTab.contains { $0.contains(second.title) && $0.contains("0 of \(second.rows.count) done") })
+    #expect(!rowsBeforeTab.contains { $0.contains(lesson) })
+    _ = app.update(.tab)
+    let rowsAfterTab = app.frame(Size(80, 24)).rows
+    #expect(rowsAfterTab.contains { $0.contains(lesson) })
+    #expect(
+      rowsAfterTab.contains { $0.contains(first.title) && $0.contains("0 of \(first.rows.count) done") })
+  }
+
+  @Test func `no row of the menu is truncated at 80x24`() throws {
+    var app = AppFlowTests.Home().app()
+    var drawnLines: [String] = []
+    _ = app.update(.home)
+    for row in app.menu.rows {
+      let screen = app.frame(Size(80, 24)).rows
+      let line = try #require(screen.first { $0.hasPrefix("│►") })
+      #expect(line.contains(row.view.title) && !line.contains("…"), "\(line)")
+      #expect(row.view.note.isEmpty || line.contains(row.view.note), "\(line)")
+      drawnLines += screen
+      _ = app.update(.down)
+    }
+    // Every chapter is collapsed on at least one of these screens.
+    for section in app.menu.sections where !section.topics.isEmpty {
+      let heading = "\(section.title)  \(section.topics)"
+      let tally = "0 of \(section.rows.count) done"
+      let isShownInFull = drawnLines.contains { $0.contains(heading) && $0.contains(tally) }
+      #expect(isShownInFull, "\(heading)")
+    }
+  }
+}

@@ -1,0 +1,194 @@
+import Engine
+import Foundation
+import Lessons
+import Sampling
+import Sessions
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Views
+
+/// A full-screen example of every view, each reached with the commands and keys that a user would enter.
+enum ViewExamples {
+  /// A run, including any overlay, or the course menu.
+  enum Content {
+    case play(Play)
+    case menu(MenuView)
+
+    func draw(on canvas: inout Canvas, theme: Theme) {
+      switch self {
+      case .play(var play):
+        play.size = canvas.size
+        PlayScreen(play, theme: theme).draw(on: &canvas)
+      case .menu(let menu): MenuPane(menu, theme: theme).draw(on: &canvas, in: Rect(canvas.size))
+      }
+    }
+    func canvas(_ size: Size, _ theme: Theme = Theme()) -> Canvas {
+      var canvas = Canvas(size)
+      draw(on: &canvas, theme: theme)
+      return canvas
+    }
+  }
+
+  /// The input that leads to a view.
+  struct Recipe: Sendable {
+    var system = "heartbeat-failover"
+    /// The lesson and step to open; nil for free play.
+    var lesson: (path: String, step: String)?
+    /// Each step is a command, such as `:seek 2s`, or a space-separated list of keys.
+    var steps: [String]
+    /// Whether another suite already has golden files for this view.
+    var isCoveredElsewhere = false
+
+    func play(_ size: Size) throws -> Play {
+      var play = try makePlay()
+      play.size = size
+      for step in steps {
+        if step.hasPrefix(":"), !step.hasPrefix(": ") {
+          _ = play.run(line: String(step.dropFirst()))
+          continue
+        }
+        for word in step.split(separator: " ") { _ = play.update(try #require(Key(String(word)), "\(word)")) }
+      }
+      return play
+    }
+    private func makePlay() throws -> Play {
+      if let lesson {
+        let source = try TextScenes.lesson(lesson.path)
+        return Play(LessonRun(source), LessonRun.session(for: source), step: lesson.step)
+      }
+      let description = try Catalog.netsplit.entry(named: system).schema.description
+      let roster = Roster(nodes: description.nodes, clients: description.clients)
+      return Play(
+        Session(Scenario(system: try Catalog.netsplit.entry(named: system), seed: 1, roster: roster)))
+    }
+  }
+
+  private static let partitionSteps = [
+    ":seek 2s", ":partition n1 west | n2 n3 east", ":seek 4s", ":op west write cart book",
+    ":op east write cart lamp", ":seek 5s",
+  ]
+
+  private static let staleReadSteps = [
+    ":seek 1s", ":partition n1 west | n2 n3 east", ":seek 3s", ":op west write cart book", ":seek 3500ms",
+    ":op east write cart lamp", ":seek 4s", ":op east read cart", ":seek 5s", ":op west read cart",
+    ":seek 6s",
+  ]
+
+  private static func lesson(_ step: String, _ steps: String...) -> Recipe {
+    Recipe(lesson: ("05-consensus/25-split-brain", step), steps: steps)
+  }
+
+  static let recipes: [String: Recipe] = [
+    "ring": Recipe(steps: partitionSteps),
+    "ring-kv": Recipe(
+      system: "replicated-kv", steps: [":seek 1s", ":op user write greeting bye", ":seek 1012ms"]),
+    "row": Recipe(system: "ping-stream", steps: [":seek 310ms", "m o", ":seek 510ms", "m u"]),
+    "inspect-node": Recipe(steps: partitionSteps + [":focus inspector", "down down down"]),
+    "inspect-link": Recipe(
+      steps: partitionSteps + ["K", ":link n1-n2 200ms loss 5%", ":focus inspector", "down"]),
+    "inspect-message": Recipe(steps: [":seek 1005ms", "m", ":focus inspector", "down"]),
+    "filtered": Recipe(steps: partitionSteps + [":filter node n2 kind receive", "e up up"]),
+    "found": Recipe(steps: partitionSteps + ["e", ":find promote"]),
+    "verdict": Recipe(steps: staleReadSteps + [":focus history"]),
+    "branches": Recipe(
+      steps: partitionSteps + [":seek 3s", ":crash n3", ":seek 5s", ":seek 2500ms", ":freeze n2", ":seek 4s"]),
+    "fog": Recipe(steps: partitionSteps + ["3 V"]),
+    "why": Recipe(steps: [":seek 1s", ":crash n1", ":seek 3s", "2 y"]),
+    "faults": Recipe(
+      steps: [
+        ":cut n1>n2", ":clog n2>n3 for 9s", ":link n1-n3 200ms loss 5%", ":freeze n3", ":clock n2 +400ms",
+        ":seek 1005ms", "m o d", ":slow n1 10",
+      ]),
+    "painting": Recipe(steps: partitionSteps + ["P p 2 right"]),
+    "prompt": Recipe(steps: partitionSteps + [": c r a"]),
+    "completion": Recipe(steps: partitionSteps + [": c r a s h space"]),
+    "mistake": Recipe(steps: partitionSteps + [": c r a s h space n 9 enter"]),
+    "choice": Recipe(steps: partitionSteps + ["i down"]),
+    "dial": Recipe(steps: partitionSteps + ["a down"]),
+    "keys": Recipe(steps: partitionSteps + ["? down"]),
+    "machine": Recipe(steps: partitionSteps + ["? m"]),
+    "palette": Recipe(steps: partitionSteps + ["ctrl-p p a r"]),
+    "work": Recipe(steps: [":seek 2s", ":chaos 200"]),
+    "chaos": Recipe(steps: [":seek 2s", ":chaos 3"]),
+    "lesson-page": lesson("hook"),
+    "lesson-question": lesson("predict", "2 right right right"),
+    "lesson-goal": lesson("break", "H", ":partition n1 west | n2 n3 east", ":seek 2s"),
+    "lesson-contrast": lesson("rule", "2 right right right enter enter"),
+    "space-time": Recipe(steps: partitionSteps + ["t left left enter"], isCoveredElsewhere: true),
+    "space-time-turned": Recipe(steps: partitionSteps + ["t v"], isCoveredElsewhere: true),
+    "runs": Recipe(
+      steps: partitionSteps + [
+        ":bookmark alone", ":replay alone as majority with set rule majority", ":view runs", "up",
+      ]),
+    "tape": Recipe(
+      system: "raft",
+      steps: [
+        ":seek 1s", ":op west write cart book", ":seek 2s", ":partition n1 n2 west | n3 n4 n5 east",
+        ":op west write cart lamp", ":op east write cart pen", ":seek 4s", ":op east write cart cup",
+        ":seek 5s",
+        ":view tape",
+      ]),
+    "bars": Recipe(
+      system: "two-phase-commit", steps: [":seek 1s", ":op ana transfer 100", ":seek 2s", ":view bars"]),
+    "curve": Recipe(
+      system: "web-tiers",
+      steps: [
+        ":set rate 160", ":set web 1", ":set databases 1", ":seek 6s", ":bookmark one",
+        ":replay one as two with set web 2", ":replay one as four with set web 4",
+        ":replay one as eight with set web 8", ":view curve web pages",
+      ]),
+    "charts": Recipe(system: "replicated-kv", steps: [":seek 2s", ":view charts"], isCoveredElsewhere: true),
+    "compare": Recipe(
+      steps: partitionSteps + [
+        ":bookmark alone", ":replay alone as majority with set rule majority", ":compare alone majority",
+      ], isCoveredElsewhere: true),
+  ]
+
+  /// The name of every example, including the two states of the course menu.
+  static let names = recipes.keys.sorted() + ["menu", "menu-first"]
+
+  static func content(_ name: String, _ size: Size) throws -> Content {
+    switch name {
+    case "menu": return .menu(TextScenes.menu())
+    case "menu-first": return .menu(TextScenes.firstLaunchMenu)
+    default:
+      var play = try #require(recipes[name]).play(size)
+      // Stop partway, so that the progress bar is visible.
+      if name == "work" {
+        for _ in 0..<20 { play.work() }
+      }
+      if name == "chaos" { play.finishWork() }
+      return .play(play)
+    }
+  }
+}
+
+/// Compares every view and cluster shape with its golden file.
+@Suite struct ViewTests {
+  /// The views whose golden files no other suite checks.
+  static let goldenNames = ViewExamples.recipes.filter { !$0.value.isCoveredElsewhere }.keys.sorted()
+
+  @Test(.long, arguments: goldenNames) func `every view matches its golden file`(_ name: String) throws {
+    try Golden.checkScene(named: "view-\(name)", sizes: [Size(80, 24)]) {
+      try ViewExamples.content(name, $0).canvas($0, $1)
+    }
+  }
+
+  @Test(.long, arguments: ["tree", "tiers", "regions"])
+  func `every cluster shape matches its golden file`(_ shape: String) throws {
+    let screen = Self.screen(shape)
+    try Golden.checkScene(named: "shape-\(shape)") { screen.draw($0, $1) }
+  }
+
+  /// Returns a screen with five nodes in two regions, arranged in the given shape.
+  static func screen(_ shape: String) -> ScreenFixture {
+    var scene = DiagramTests.regions
+    if let shape = Shape(rawValue: shape) { scene.shape = shape }
+    return ScreenFixture(
+      scene: scene, trace: Scenes.electionTrace, bands: [.init(.zero, "T4", colorIndex: 4)], markers: [],
+      end: 7310, selection: .node(NodeID(0)), openPanels: [.history, .inspector])
+  }
+}

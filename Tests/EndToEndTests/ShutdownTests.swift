@@ -1,0 +1,141 @@
+import Foundation
+import Sampling
+import Systems
+import Sessions
+import TUI
+import TestSupport
+import Testing
+
+/// However netsplit exits, it restores the terminal and saves the learner's work.
+@Suite(.timeLimit(.minutes(10))) struct ShutdownTests {
+  @Test func `pressing q twice exits with 0 and restores the terminal`() throws {
+    let home = try Home()
+    let (shell, modes) = try home.launchFromShell("play heartbeat-failover")
+    try shell.type(">", until: "At 00:01.000.")
+    #expect(shell.screen.isOnAlternateScreen && shell.modes != modes)
+    try shell.type("q", until: "lessons done")
+    try shell.type("q", until: "ended 0")
+    shell.expectRestored(modes)
+    #expect(
+      try RecordingText.read(try home.recording(), systems: .netsplit).recording.runs.last?.digest != nil)
+  }
+
+  @Test func `ctrl-c quits from anywhere`() throws {
+    let (shell, modes) = try Home().launchFromShell("play heartbeat-failover")
+    try shell.type(":", until: "Tab completes")
+    try shell.type("\u{3}", until: "ended 0")
+    shell.expectRestored(modes)
+  }
+
+  @Test(.long) func `ctrl-z restores the terminal, and no time passes while suspended`() throws {
+    let (shell, modes) = try Home().launchFromShell(
+      "play heartbeat-failover", then: "; echo stopped; read go; fg")
+    try shell.type(":speed 1\r", until: "Speed x1:")
+    try shell.type(" ", until: "PLAYING")
+    shell.send("\u{1A}")
+    try shell.wait(forText: "stopped")
+    shell.expectRestored(modes)
+    let timeBefore = try #require(shell.received.lastDisplayedMilliseconds)
+    try shell.settle(seconds: 1.2)
+    shell.send("\n")
+    try shell.wait(for: "the run to reappear") { $0.isOnAlternateScreen && $0.displayedMilliseconds != nil }
+    let timeAfter = try #require(shell.displayedMilliseconds)
+    #expect(
+      timeAfter >= timeBefore && timeAfter < timeBefore + 1000,
+      "\(timeBefore) ms, then \(timeAfter) ms\n\(shell.screenshot)")
+    try shell.type(" ", until: "Paused.")
+    try shell.type("qq", until: "ended 0")
+    shell.expectRestored(modes)
+  }
+
+  @Test(.long, arguments: [SIGTERM, SIGHUP])
+  func `a termination signal is re-raised after the recording is finished`(_ signal: Int32) throws {
+    let home = try Home()
+    let (shell, modes) = try home.launchFromShell("play heartbeat-failover")
+    try shell.type(">", until: "At 00:01.000.")
+    try shell.type("2c", until: "DOWN")
+    kill(try shell.child(), signal)
+    try shell.wait(forText: "ended \(128 + signal)")
+    shell.expectRestored(modes)
+    let recording = try RecordingText.read(try home.recording(), systems: .netsplit)
+    #expect(recording.warnings == [] && recording.recording.runs.last?.digest != nil)
+    #expect(try home.run(["replay", "--headless"] + home.recordings).status == .exited(0))
+  }
+
+  @Test(.long, arguments: [SIGTRAP, SIGILL, SIGABRT, SIGSEGV])
+  func `a crash restores the terminal`(_ signal: Int32) throws {
+    let home = try Home()
+    let (shell, modes) = try home.launchFromShell("play heartbeat-failover")
+    try shell.type("2c", until: "DOWN")
+    kill(try shell.child(), signal)
+    try shell.wait(forText: "ended \(128 + signal)")
+    shell.expectRestored(modes)
+    #expect(try home.recording().contains(" crash n2\n"))
+  }
+
+  @Test(.long)
+  func `SIGKILL loses at most a second, and the next launch resumes the run`() throws {
+    let home = try Home()
+    let pty = try home.launch(["learn", "split-brain", "--step", "see"])
+    try pty.type(":speed 1\r", until: "Speed x1:")
+    try pty.type(" ", until: "PLAYING")
+    try pty.wait(for: "2.5 s of the run") { ($0.displayedMilliseconds ?? 0) >= 2500 }
+    let displayedTime = try #require(pty.displayedMilliseconds)
+    pty.signal(SIGKILL)
+    #expect(try pty.exitStatus() == .killed(by: SIGKILL))
+    let result = try RecordingText.read(try home.recording(), systems: .netsplit)
+    let savedTime = try #require(result.recording.runs.last).end.instant
+    #expect(result.recording.lesson?.step == "see")
+    #expect(
+      savedTime.microseconds >= Int64(displayedTime - 1100) * 1000,
+      "saved \(savedTime), displayed \(displayedTime) ms")
+    #expect(try home.run(["replay", "--headless"] + home.recordings).status == .exited(0))
+    let relaunch = try home.launch()
+    let lesson = try LessonWording(LessonWording.splitBrain)
+    try relaunch.wait(forText: "Resume \(lesson.title)?")
+    try relaunch.type("\r", until: lesson.title(ofStep: "see"))
+    #expect(relaunch.displayedMilliseconds == Int(savedTime.microseconds / 1000), "\(relaunch.screenshot)")
+    try relaunch.type(" ", until: "PLAYING")
+  }
+
+  @Test func `a position reached by stepping survives SIGKILL`() throws {
+    let home = try Home()
+    let pty = try home.launch(["play", "heartbeat-failover"])
+    for second in 1...2 { try pty.type(">", until: "At 00:0\(second).000.") }
+    pty.signal(SIGKILL)
+    #expect(try pty.exitStatus() == .killed(by: SIGKILL))
+    let relaunch = try home.launch()
+    try relaunch.wait(forText: "Resume heartbeat-failover?")
+    try relaunch.type("\r", until: "00:02.000")
+    try relaunch.type("2c", until: "DOWN")
+    try relaunch.type("qq", until: "")
+    #expect(try relaunch.exitStatus() == .exited(0))
+    #expect(try home.recording().contains("crash n2"))
+    #expect(try home.run(["replay", "--headless"] + home.recordings).status == .exited(0))
+  }
+
+  @Test(.long) func `a paused run writes nothing and uses no CPU`() throws {
+    let pty = try Home().launch(["play", "heartbeat-failover"])
+    try pty.type(">", until: "At 00:01.000.")
+    try pty.settle(seconds: 0.3)
+    let byteCount = pty.received.count
+    let ticks = try pty.cpuTicks()
+    try pty.settle(seconds: 1)
+    #expect(pty.received.count == byteCount)
+    #expect(try pty.cpuTicks() == ticks)
+    try pty.press("2")
+    #expect(pty.received.count > byteCount)
+  }
+}
+
+extension [UInt8] {
+  /// The last time that the title bar showed in this terminal output, in milliseconds.
+  var lastDisplayedMilliseconds: Int? {
+    let text = String(decoding: self, as: UTF8.self)
+    guard let match = text.matches(of: #/(\d\d):(\d\d)\.(\d\d\d)/#).last?.output else { return nil }
+    guard let minutes = Int(match.1), let seconds = Int(match.2), let milliseconds = Int(match.3) else {
+      return nil
+    }
+    return (minutes * 60 + seconds) * 1000 + milliseconds
+  }
+}
