@@ -47,6 +47,7 @@ extension History {
   /// One process in the history: a sequence of non-overlapping operations by the same client.
   private struct Lane {
     let client: NodeID
+    /// The position at which the lane's latest operation returned, or `.max` if it's still pending.
     var busyUntil = -1
 
     func isFree(at position: Int) -> Bool { busyUntil < position }
@@ -124,7 +125,7 @@ package struct OnlineChecker: Equatable, Sendable {
     guard verdict == .ok else { return }
     var events: [(position: Int, isResponse: Bool, number: Int)] = []
     var stillPending: [Int] = []
-    func addResponse(_ operation: Operation) {
+    func collectResponse(_ operation: Operation) {
       let finishesLater = if let endIndex = operation.endTraceIndex { endIndex >= end } else { false }
       if operation.status == .pending || finishesLater {
         stillPending.append(operation.number)
@@ -133,13 +134,13 @@ package struct OnlineChecker: Equatable, Sendable {
       }
     }
     let start = operations.startIndex
-    for number in pending { addResponse(operations[operations.index(start, offsetBy: number)]) }
+    for number in pending { collectResponse(operations[operations.index(start, offsetBy: number)]) }
     for operation in operations.dropFirst(processedCount) {
       guard operation.startTraceIndex < end else { break }
       processedCount += 1
       guard operation.key == key, operation.effect != .none else { continue }
       events.append((operation.startTraceIndex, false, operation.number))
-      addResponse(operation)
+      collectResponse(operation)
     }
     pending = stillPending
     events.sort { a, b in

@@ -17,7 +17,8 @@ package struct History: Equatable, Sendable {
   }
 }
 
-/// A single client operation, from invocation to result.
+/// A single client operation, from invocation to result. The checkers use "call" and "operation"
+/// interchangeably; the type is named `Call` because the engine already has an `Operation`.
 package struct Call: Equatable, Sendable {
   /// How an operation ended.
   package enum Outcome: String, Hashable, Sendable {
@@ -39,7 +40,8 @@ package struct Call: Equatable, Sendable {
   /// The object being operated on, or nil if the history has only one.
   package var key: Value?
 
-  /// The argument, such as the value of a write or `[old new]` for a cas. It's `.none` for a read.
+  /// The argument, such as the value of a write or `[old new]` for a compare-and-set (`cas`). It's `.none`
+  /// for a read.
   package var input: Value
 
   /// The return value, or `.none` if the operation returned nil or nothing at all.
@@ -63,7 +65,8 @@ package struct Call: Equatable, Sendable {
   /// The invocation's line number, if the history came from a file.
   package var line: Int?
 
-  /// Whether the file reports success but omits the value read or written. If so, `outcome` is `unknown`.
+  /// Whether the history file reports success but omits the value read or written. If so, `outcome` is
+  /// `unknown`.
   package var lacksValue = false
 
   package init(

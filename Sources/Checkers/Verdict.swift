@@ -14,8 +14,8 @@ package enum Verdict: String, Hashable, Sendable {
 package struct Report: Equatable, Sendable {
   package var verdict: Verdict
 
-  /// The violations, followed by any anomalies that the checked level allows. Only violations make the
-  /// verdict `notOk`.
+  /// The violations, followed by any anomalies that are allowed, say by a weak isolation level. Only
+  /// violations make the verdict `notOk`.
   package var findings: [Finding]
 
   /// A sentence explaining why the verdict is `unknown`, or nil for any other verdict.
@@ -46,7 +46,8 @@ package struct Report: Equatable, Sendable {
   }
 }
 
-/// A violation, or an anomaly that's worth reporting even though the checked level allows it.
+/// A violation, or an anomaly that's worth reporting even though the model or isolation level being checked
+/// allows it.
 package struct Finding: Equatable, Sendable {
   /// The standard name of the anomaly, such as `not linearizable`, `G1c` or `monotonic reads`.
   package var name: String
@@ -65,7 +66,7 @@ package struct Finding: Equatable, Sendable {
   /// The dependency cycle, or empty if there is none. Each edge starts where the previous one ends.
   package var cycle: [Dependency]
 
-  /// Whether the checked level allows this anomaly, in which case it doesn't affect the verdict.
+  /// Whether the model or isolation level allows this anomaly, in which case it doesn't affect the verdict.
   package var isAllowed = false
 
   package init(
@@ -109,7 +110,8 @@ package struct StuckLinearization: Equatable, Sendable {
 
 /// An edge in a dependency graph: operation `from` must precede operation `to` in every valid order.
 package struct Dependency: Equatable, Sendable {
-  /// Why one operation must precede another.
+  /// Why one operation must precede another. `ww`, `wr` and `rw` stand for write-write, write-read and
+  /// read-write.
   package enum Kind: String, Hashable, Sendable {
     /// `to` overwrote a value that `from` wrote.
     case ww

@@ -20,14 +20,16 @@ package enum TerminalOpenError: Error, Hashable, Sendable, CustomStringConvertib
     case .unknownTerminal(let name, let suggestion):
       let problem =
         name.isEmpty
-        ? "TERM is not set, so the terminal's commands are unknown"
+        ? "TERM is not set, so the terminal type is unknown"
         : "the terminal type '\(name)' (TERM) is unknown on this machine"
-      guard let suggestion else { return problem + ", which knows no terminals: install ncurses-base" }
-      return problem + "; TERM=\(suggestion) will do"
+      guard let suggestion else {
+        return problem + "; no terminfo entries were found, so install ncurses-base"
+      }
+      return problem + "; try TERM=\(suggestion) instead"
     case .dumbTerminal(let name):
       return "the terminal type '\(name)' (TERM) cannot move its cursor"
     case .outOfResources:
-      return "the system has no file descriptors or memory left for a screen"
+      return "the system is out of file descriptors or memory"
     }
   }
 }
@@ -52,25 +54,26 @@ package struct CursesTerminal: Terminal {
   /// Opens the screen.
   ///
   /// - Parameters:
-  ///   - log: The path of a file that receives standard error while the screen is open. `close` prints
-  ///     whatever was added to it.
+  ///   - logPath: The file that receives standard error while the screen is open. `close` prints
+  ///     whatever was added to that file.
   ///   - environment: The process's environment variables.
   ///   - overrides: Capabilities to use instead of the detected ones.
   package init(
-    log: String? = nil, environment: [String: String], overrides: Capabilities.Overrides = .init()
+    log logPath: String? = nil, environment: [String: String], overrides: Capabilities.Overrides = .init()
   ) throws(TerminalOpenError) {
     // Detect the capabilities twice: optimistically to decide how to open the terminal, and then again once
     // we know what it really supports.
-    let assumed = Capabilities(environment: environment, terminfoColorCount: 256, overrides: overrides)
+    let assumedCapabilities = Capabilities(
+      environment: environment, terminfoColorCount: 256, overrides: overrides)
     var options = ct_options()
-    options.monochrome = assumed.colors == .none
-    options.unicode = assumed.glyphs != .ascii
+    options.monochrome = assumedCapabilities.colors == .none
+    options.unicode = assumedCapabilities.glyphs != .ascii
     kind = TerminalKind(environment: environment)
     options.is_xterm_like = kind.isXtermLike
     options.query_modes = kind.supportsModeQueries
     let result =
-      if let log {
-        log.withCString { path in
+      if let logPath {
+        logPath.withCString { path in
           options.log_path = path
           return ct_open(options)
         }
@@ -86,17 +89,17 @@ package struct CursesTerminal: Terminal {
     case CT_DUMB_TERMINAL: throw .dumbTerminal(name)
     default: throw .outOfResources
     }
-    var detected = Capabilities(
+    var detectedCapabilities = Capabilities(
       environment: environment, terminfoColorCount: Int(ct_color_count()), overrides: overrides)
     // Double-width box-drawing characters would break the layout.
     if !ct_supports_unicode() || (ct_has_wide_box_characters() && overrides.glyphs == nil) {
-      detected.glyphs = .ascii
+      detectedCapabilities.glyphs = .ascii
     }
-    capabilities = detected
+    capabilities = detectedCapabilities
     let rgb = ct_background_color()
     backgroundColor = rgb >= 0 ? Int(rgb) : nil
     notice = ct_fallback_term().map { fallback in
-      "The terminal type '\(name)' is unknown here; it was used as '\(String(cString: fallback))'."
+      "The terminal type '\(name)' is unknown, so '\(String(cString: fallback))' was used instead."
     }
   }
 

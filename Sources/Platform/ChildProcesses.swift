@@ -9,14 +9,15 @@ import CPlatform
 /// A program running on its own pseudo-terminal, for tests and benchmarks.
 package struct TerminalProcess: Sendable {
   package let id: Int32
-  /// Our end of the terminal. Writing types keys, and reading returns the program's output. The caller
-  /// closes it.
+  /// The parent's end of the pseudo-terminal. Write to it to send key presses, and read from it to get the
+  /// program's output. The caller must close it.
   package let terminal: FileDescriptor
 
   /// Starts a program with default signal handling and no other open files.
   ///
   /// - Parameters:
-  ///   - arguments: The path of the executable, then its arguments. A bad path exits with status 127.
+  ///   - arguments: The path of the executable, then its arguments. If the path is invalid, the child exits
+  ///     with status 127.
   ///   - environment: The program's entire environment.
   package init(_ arguments: [String], environment: [String: String], columns: Int, rows: Int) throws {
     var child: pid_t = 0

@@ -23,15 +23,16 @@ package enum CurrentProcess {
 
   /// Tells the allocator to keep freed memory instead of returning it to the system. Only affects glibc.
   ///
-  /// A rewind frees one run and simulates another. By default, that memory would come back one page fault
-  /// at a time, which takes longer than executing the events.
+  /// Rewinding a simulation frees all of its memory and immediately allocates about as much again. If the
+  /// memory had gone back to the system, the page faults would take longer than the simulation itself.
   package static func keepFreedMemory() { platform_keep_freed_memory() }
 
   /// Tunes the allocator for low peak memory. Call it before starting any thread. Only affects glibc.
   ///
-  /// Every key press works on a copy of the run, on a new thread. With a heap per thread, and large blocks
-  /// kept for reuse, copies of a growing queue leave holes that nothing fits into. One shared heap that
-  /// returns blocks over 8 MB halves the peak (from 603 MB to 316 MB for an overloaded shared-pool).
+  /// Each key press is handled on a new thread, with its own copy of the simulation. By default, glibc gives
+  /// each thread its own heap and keeps large blocks for reuse, so copying a growing queue leaves behind
+  /// blocks that are too small for the next copy. Using one shared heap and returning blocks over 8 MB to the
+  /// system halves the peak: from 603 MB to 316 MB when the `shared-pool` system is overloaded.
   package static func limitHeapGrowth() { platform_limit_heap_growth() }
 
   /// Writes out whatever `print` has buffered.

@@ -36,13 +36,14 @@ extension FileDescriptor {
     }
   }
 
-  /// Like `writeAll`, but waits for room if the descriptor is nonblocking. Use it for the standard streams,
-  /// because any program that shares the terminal or pipe can make them nonblocking.
+  /// Like `writeAll`, but waits for buffer space instead of failing if the descriptor is nonblocking. Use it
+  /// for the standard streams, because any program that shares the terminal or pipe can make them
+  /// nonblocking.
   package func writeAllBlocking(_ text: String) throws {
-    var remaining = Array(text.utf8)[...]
-    while !remaining.isEmpty {
+    var remainingBytes = Array(text.utf8)[...]
+    while !remainingBytes.isEmpty {
       do {
-        remaining.removeFirst(try remaining.withUnsafeBytes { try write($0) })
+        remainingBytes.removeFirst(try remainingBytes.withUnsafeBytes { try write($0) })
       } catch Errno.wouldBlock {
         _ = isWritable(within: nil)
       }

@@ -45,7 +45,8 @@ extension FilePath {
   /// - Throws: `Errno`.
   package func replaceFile(with text: String) throws {
     let temporary = FilePath(string + ".new")
-    // Anything already there was left by a killed process, or is a link planted to redirect the write.
+    // An existing temporary file was either left by a killed process or is a link planted to redirect the
+    // write.
     temporary.removeFile()
     let file = try FileDescriptor.open(
       temporary, .writeOnly, options: [.create, .exclusiveCreate, .closeOnExec],
@@ -59,7 +60,8 @@ extension FilePath {
       throw error
     }
     try check(rename(temporary.string, string))
-    // Syncing the directory makes the rename durable. Not every file system can, so this is best effort.
+    // Syncing the directory makes the rename durable. Not every file system supports that, so this is best
+    // effort.
     let directory = try? FileDescriptor.open(
       removingLastComponent(), .readOnly, options: [.directory, .closeOnExec])
     try? directory?.synchronize()

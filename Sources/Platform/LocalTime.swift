@@ -20,7 +20,7 @@ package struct LocalTime {
     dayNumber = max(0, (seconds + fields.tm_gmtoff) / 86_400)
   }
 
-  /// Midnight at the start of a day.
+  /// Creates the time at midnight on the day with this `dayNumber`.
   package init(dayNumber: Int) {
     var seconds = time_t(dayNumber * 86_400)
     var fields = tm()
@@ -34,9 +34,11 @@ package struct LocalTime {
     "\(fields.tm_year + 1900)-\(Self.twoDigits(fields.tm_mon + 1))-\(Self.twoDigits(fields.tm_mday))"
   }
 
-  /// The hour, from `00` to `23`. The minute and second also have two digits.
+  /// The hour, from `00` to `23`.
   package var hour: String { Self.twoDigits(fields.tm_hour) }
+  /// The minute, as two digits.
   package var minute: String { Self.twoDigits(fields.tm_min) }
+  /// The second, as two digits.
   package var second: String { Self.twoDigits(fields.tm_sec) }
 
   private static func twoDigits(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }

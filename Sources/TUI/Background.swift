@@ -14,9 +14,9 @@ package enum Background: Hashable, Sendable {
 
   /// Uses the 0xRRGGBB color that the terminal reported, if any, and otherwise `COLORFGBG` (where `0;15`
   /// means black on white). Defaults to dark.
-  package init(reportedColor rgb: Int?, environment: [String: String]) {
-    if let rgb {
-      self.init(rgb: rgb)
+  package init(reportedColor: Int?, environment: [String: String]) {
+    if let reportedColor {
+      self.init(rgb: reportedColor)
       return
     }
     let paletteIndex = environment["COLORFGBG"]?.split(separator: ";").last.flatMap { Int($0) }

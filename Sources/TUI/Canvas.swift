@@ -87,7 +87,7 @@ package struct Canvas: Equatable, Sendable {
     effectiveClip = clip
   }
 
-  /// Ignores `dirtyRows`.
+  /// Compares everything except `dirtyRows`.
   package static func == (lhs: Canvas, rhs: Canvas) -> Bool {
     lhs.size == rhs.size && lhs.clip == rhs.clip && lhs.cursor == rhs.cursor && lhs.cells == rhs.cells
   }

@@ -29,16 +29,16 @@ package struct Capabilities: Hashable, Sendable {
   ///
   /// - Parameter terminfoColorCount: The number of colors that terminfo reports, or 0 for none.
   package init(
-    environment: [String: String], terminfoColorCount colorCount: Int, overrides: Overrides = Overrides()
+    environment: [String: String], terminfoColorCount: Int, overrides: Overrides = Overrides()
   ) {
-    let supported: ColorDepth =
-      switch colorCount {
+    let supportedDepth: ColorDepth =
+      switch terminfoColorCount {
       case ..<8: .none
       case 256, 0x1000000: .palette256  // 24-bit color can display the whole palette
       default: .eight
       }
     let prefersNoColor = !environment["NO_COLOR", default: ""].isEmpty
-    colors = min(supported, overrides.colors ?? (prefersNoColor ? .none : supported))
+    colors = min(supportedDepth, overrides.colors ?? (prefersNoColor ? .none : supportedDepth))
     let needsASCII =
       TerminalKind(environment: environment).isLegacy || !Capabilities.localeAllowsUnicode(environment)
     glyphs = overrides.glyphs ?? (needsASCII ? .ascii : .braille)

@@ -1,5 +1,5 @@
-/// Draws lines at a finer resolution than the cell grid, using the eight dots of a braille character. Without
-/// braille, it falls back to a dot in every other cell.
+/// Draws lines at a finer resolution than the cell grid, using the eight dots of a braille character. If
+/// braille isn't available, a line is drawn as a dot in every other cell.
 ///
 /// Coordinates are measured in dots. A cell is two dots wide and four high, and (0, 0) is the top left corner
 /// of the canvas. Use `center(of:)` to convert from cell coordinates.

@@ -19,13 +19,23 @@ package enum Glyph: Hashable, CaseIterable, Sendable {
   case partition
   /// A link that drops only some kinds of messages.
   case partialCut
-  /// A link that is holding back all messages, or a message stuck on one.
+  /// A clogged link, which holds back all messages, or a message stuck on such a link.
   case clog
   /// A lesson step that has been completed.
   case done
   /// A lesson step that hasn't been completed yet.
   case pending
-  case ellipsis, playhead, selection, held, cursor, separator
+  case ellipsis
+  /// The current moment on a timeline.
+  case playhead
+  /// The marker in front of the selected item.
+  case selection
+  /// A message that is being held, or is waiting to be delivered.
+  case held
+  /// A lesson that has been started but not finished.
+  case cursor
+  /// The dot between items on a line.
+  case separator
 
   /// The character that represents this glyph at `level`.
   package func scalar(for level: GlyphLevel) -> Unicode.Scalar {
@@ -33,7 +43,7 @@ package enum Glyph: Hashable, CaseIterable, Sendable {
   }
 
   /// DejaVu, Hack, JetBrains Mono, Fira and Noto have all of these characters. There's no check mark, because
-  /// they don't have one in common.
+  /// no check mark is available in all of those fonts.
   private var variants: (unicode: Unicode.Scalar, ascii: Unicode.Scalar) {
     switch self {
     case .arrowLeft: ("◄", "<")

@@ -14,7 +14,7 @@ package enum Key: Hashable, Sendable {
   case paste(String)
   case resize(Size)
   /// The process received this termination signal. Save any state, restore the terminal, and then re-raise
-  /// it.
+  /// the signal.
   case terminated(Int32)
 }
 

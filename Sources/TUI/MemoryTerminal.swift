@@ -25,16 +25,16 @@ package struct MemoryTerminal: Terminal, Sendable {
   /// Appends to the scripted input.
   package mutating func feed(_ keys: Key?...) { input.insert(contentsOf: keys.reversed(), at: 0) }
 
-  /// Returns the next scripted key. Once the script runs out, this times out, or reports a hangup if there's
-  /// no timeout, so that a test can't wait forever.
+  /// Returns the next scripted key. Once the script runs out, returns nil as if the wait had timed out. If
+  /// there's no timeout, reports a hangup instead, so that a test can't wait forever.
   package mutating func nextKey(within timeout: Duration?) -> Key? {
     timeouts.append(timeout)
     if let next = input.popLast() {
       if case .resize(let size) = next { self.size = size }
       if next != nil || timeout != nil { return next }
     }
-    let hangUp: Int32 = 1
-    return timeout == nil ? .terminated(hangUp) : nil
+    let hangUpSignal: Int32 = 1  // SIGHUP
+    return timeout == nil ? .terminated(hangUpSignal) : nil
   }
 
   package mutating func show(_ canvas: Canvas) -> Bool {

@@ -14,8 +14,8 @@ package struct TerminalKind: Hashable, Sendable {
     return ["linux", "ansi", "sun"].contains { name.hasPrefix($0) }
   }
 
-  /// Whether it follows xterm's conventions: it accepts private modes, responds to queries or ignores them,
-  /// and lets programs set the clipboard (OSC 52) if the user allows it.
+  /// Whether the terminal follows xterm's conventions: it accepts private modes, responds to queries or
+  /// ignores them, and lets programs set the clipboard (OSC 52) if the user allows it.
   package var isXtermLike: Bool {
     !isLegacy && !["dumb", "cons", "wsvt", "pcansi", "mach", "hurd"].contains { name.hasPrefix($0) }
   }
@@ -26,7 +26,7 @@ package struct TerminalKind: Hashable, Sendable {
   /// schedule.
   package var isMultiplexer: Bool { name.hasPrefix("tmux") || name.hasPrefix("screen") }
 
-  /// Whether it supports mouse reporting.
+  /// Whether the terminal supports mouse reporting.
   ///
   /// - Parameter inTerminfo: Whether the terminfo entry defines the mouse report prefix, `kmous`.
   package func supportsMouse(inTerminfo isInTerminfo: Bool) -> Bool {

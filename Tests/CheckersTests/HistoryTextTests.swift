@@ -167,7 +167,7 @@ func expectParseError(_ text: String, independent: Bool = false, _ message: Stri
   private static let invalidInputs: [(String, String)] = [
     (
       "{:process 3 :type :ok :f :read}",
-      "1:1: process 3 completes \"read\", but it never invoked anything; every completion needs an earlier "
+      "1:1: process 3 completes \"read\", but has no pending invocation; every completion needs an earlier "
         + ":invoke from the same process"
     ),
     (

@@ -169,7 +169,7 @@ import Testing
   @Test(arguments: [
     ("dumb", "the terminal type 'dumb' (TERM) cannot move its cursor"),
     ("no-such-terminal", "the terminal type 'no-such-terminal' (TERM) is unknown on this machine"),
-    ("", "TERM is not set, so the terminal's commands are unknown"),
+    ("", "TERM is not set, so the terminal type is unknown"),
   ])
   func `an unusable terminal type is reported`(_ terminal: String, _ reason: String) throws {
     let probe = try Pty(
@@ -183,6 +183,6 @@ import Testing
     let probe = try startProbe(["TERM": "xterm-ghostty"], size: Size(120, 24))
     probe.send("q")
     #expect(try probe.exitStatus() == .exited(0))
-    #expect(probe.screen.text.contains("it was used as 'xterm-256color'"))
+    #expect(probe.screen.text.contains("'xterm-256color' was used instead"))
   }
 }

@@ -182,7 +182,7 @@ import Testing
     let pty = try Home(["TERM": name]).launch(size: Size(200, 24))
     #expect(try pty.exitStatus() == .exited(69))
     let text = pty.screen.text
-    let match = try #require(text.firstMatch(of: #/TERM=(\S+) will do/#), "\(pty.screenshot)")
+    let match = try #require(text.firstMatch(of: #/try TERM=(\S+) instead/#), "\(pty.screenshot)")
     #expect(match.1.hasPrefix(expectedPrefix))
     let retry = try Home(["TERM": String(match.1)]).launch()
     try retry.wait(forText: "lessons done")

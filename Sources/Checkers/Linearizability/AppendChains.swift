@@ -31,7 +31,7 @@ struct AppendChains {
   /// The distinct lengths of the written strings, in UTF-8 bytes.
   private var writeLengths: [Int] = []
 
-  /// Maps each value that the key is known to have held to the read that revealed it.
+  /// For each value that the key is known to have held, the read that revealed that value.
   private var readers: [String: Int] = [:]
 
   /// Maps each value to the append that followed it and the read that revealed that append.
@@ -86,7 +86,8 @@ struct AppendChains {
     return match
   }
 
-  /// Traces a value that was read back through its appends, until it reaches one that's already been traced.
+  /// Reconstructs how a read's result was built, by removing one append at a time from its end. Stops at a
+  /// put, at the initial value, or at a value that has already been traced.
   private mutating func trace(_ value: String, seenBy read: Int) {
     var text = value
     while text != initial, readers[text] == nil {

@@ -11,11 +11,14 @@ protocol Automaton: Sendable {
 
 /// A cache of an automaton's transitions.
 ///
-/// Transitions are pure, so each is computed only once. The earliest states get rows in a dense table, and
-/// the rest overflow into a hash table.
+/// A transition depends only on its state and action, so each is computed only once. The earliest states get
+/// rows in a dense table, and the rest overflow into a hash table.
 struct TransitionCache {
   private var automaton: any Automaton
+
+  /// The number of entries in each row of `denseTable`, or 0 if caching is disabled.
   private let actionCount: Int
+
   private var stateCount = 1
   private var denseTable: [Int32]
   private var overflow = TransitionTable()
@@ -58,8 +61,9 @@ struct TransitionCache {
     if actionCount == 0 { return newState }
     if index < denseTable.count { denseTable[index] = newState } else { overflow[state, action] = newState }
     if Int(newState) == stateCount {
-      if denseTable.count + actionCount <= Self.maxDenseEntries, denseTable.count == stateCount * actionCount
-      {
+      // The automaton has discovered a new state. Give it a row if the dense table still has capacity.
+      let hasRowForEveryState = denseTable.count == stateCount * actionCount
+      if hasRowForEveryState, denseTable.count + actionCount <= Self.maxDenseEntries {
         denseTable.append(contentsOf: repeatElement(Self.notComputed, count: actionCount))
       }
       stateCount += 1
@@ -82,17 +86,17 @@ private struct TransitionTable {
   subscript(state: Int32, action: Int32) -> Int32? {
     get {
       if keys.isEmpty { return nil }
-      let index = findSlot(of: Self.key(state, action))
-      return keys[index] == Self.emptyKey ? nil : values[index]
+      let slot = findSlot(of: Self.key(state, action))
+      return keys[slot] == Self.emptyKey ? nil : values[slot]
     }
     set {
       guard let newValue else { return }
       if 2 * (count + 1) > keys.count { grow() }
       let key = Self.key(state, action)
-      let index = findSlot(of: key)
-      if keys[index] == Self.emptyKey { count += 1 }
-      keys[index] = key
-      values[index] = newValue
+      let slot = findSlot(of: key)
+      if keys[slot] == Self.emptyKey { count += 1 }
+      keys[slot] = key
+      values[slot] = newValue
     }
   }
 
@@ -113,14 +117,14 @@ private struct TransitionTable {
     keys = Array(repeating: Self.emptyKey, count: size)
     values = Array(repeating: 0, count: size)
     for (key, value) in oldEntries where key != Self.emptyKey {
-      let index = findSlot(of: key)
-      keys[index] = key
-      values[index] = value
+      let slot = findSlot(of: key)
+      keys[slot] = key
+      values[slot] = value
     }
   }
 }
 
-/// Combines several objects into one automaton. Each action affects exactly one of them.
+/// Combines several automata, called components, into one. Each action affects exactly one component.
 struct ProductAutomaton: Automaton {
   private var components: [TransitionCache]
 
@@ -139,8 +143,8 @@ struct ProductAutomaton: Automaton {
   init(_ components: [TransitionCache], actions: [(component: Int32, action: Int32)]) {
     self.components = components
     self.actions = actions
-    rows = Array(repeating: 0, count: self.components.count)
-    hashes = [self.components.indices.reduce(0) { $0 ^ Self.hash($1, 0) }]
+    rows = Array(repeating: 0, count: components.count)
+    hashes = [components.indices.reduce(0) { $0 ^ Self.hash($1, 0) }]
     slots = Array(repeating: -1, count: 1_024)
     insertRow(0)
   }

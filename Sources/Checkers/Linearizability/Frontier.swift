@@ -2,9 +2,10 @@ import Engine
 
 /// Checks linearizability incrementally by tracking every configuration the object could currently be in.
 ///
-/// Operations are linearized as late as possible, only when a response requires it. For a read-only
-/// operation, it's enough to remember the states seen since its invocation. The history is linearizable as
-/// long as at least one configuration remains.
+/// A configuration is a possible state of the object, plus the pending operations that took effect to produce
+/// that state. Operations are linearized as late as possible, only when a response requires it. For a
+/// read-only operation, it's enough to remember the states seen since its invocation. The history is
+/// linearizable as long as at least one configuration remains.
 ///
 /// Source: just-in-time linearization, in Lowe, Testing for Linearizability, CCPE 2017, section 4.
 struct Frontier<M: Model>: Sendable {
@@ -42,7 +43,8 @@ struct Frontier<M: Model>: Sendable {
   private struct LinearizedCall: Hashable {
     var call: Int
 
-    /// The state just before the operation, or nil if its response doesn't depend on that state.
+    /// The state just before the update, which its response is later checked against. Nil if the result was
+    /// known in advance.
     var priorState: Value?
   }
 
@@ -96,8 +98,8 @@ struct Frontier<M: Model>: Sendable {
     }
   }
 
-  /// Records a response, which means that the operation took effect as `action`. Pass nil if the response
-  /// doesn't constrain the order.
+  /// Records an operation's response. `action` is the operation together with its result, or nil if the
+  /// response doesn't constrain the order.
   mutating func recordResponse(_ call: Int, _ action: M.Action?) {
     guard verdict == .ok else { return }
     pendingUpdates.removeAll { $0.call == call }
@@ -133,10 +135,10 @@ struct Frontier<M: Model>: Sendable {
   mutating func recordFailure(_ call: Int) {
     guard verdict == .ok else { return }
     pendingUpdates.removeAll { $0.call == call }
-    advance(
-      to: configurations.filter { !$0.linearizedCalls.contains { $0.call == call } }.map {
-        removing(call, from: $0)
-      })
+    let survivors = configurations.filter { configuration in
+      !configuration.linearizedCalls.contains { $0.call == call }
+    }
+    advance(to: survivors.map { removing(call, from: $0) })
   }
 
   /// Records that an operation will never get a response. It may take effect at any later time or not at all.

@@ -9,8 +9,8 @@ import Engine
 package enum Linearizability {
   /// Checks a history against a model.
   ///
-  /// The check stops soon after any key turns out not to be linearizable, without finishing the expensive
-  /// ones. The report covers the violations found up to that point.
+  /// The check stops soon after any key turns out not to be linearizable, without finishing the keys that are
+  /// expensive to check. The report covers the violations found up to that point.
   ///
   /// - Parameters:
   ///   - partitioned: Whether to check each key separately. Treating all keys as one object gives the same
@@ -67,14 +67,19 @@ extension ModelName {
 
 /// Splits a history by key and checks the resulting subhistories with a given set of options.
 struct CheckDriver {
+  /// Whether to check each key separately.
   let partitioned: Bool
+
+  /// Whether to explain a `notOk` verdict.
   let explaining: Bool
+
   var bounds: Bounds
 
-  /// Whether to try the proofs that need no search. Only the first round does.
+  /// Whether to try the proofs that need no search. True only in the first round of iterative deepening.
   var triesDirectProof = true
 
-  /// The maximum number of steps to spend on illustrating a violation that's already proven.
+  /// The maximum number of steps to spend searching for a valid prefix to display, once a direct proof has
+  /// already established a violation.
   var maxIllustrationSteps = Int.max
 
   func check(
@@ -84,9 +89,9 @@ struct CheckDriver {
     var keys = Interner<Value?>()
     // Set aside operations with unknown effects. One that has no key could have affected any key.
     let unknownEffectCalls = history.calls.indices.filter { history.calls[$0].hasUnknownEffect }
-    let isUnobserved = (makeModel(nil) as? Register)?.unobservedAppends(in: history)
+    let isUnobservedAppend = (makeModel(nil) as? Register)?.unobservedAppends(in: history)
     for (index, call) in history.calls.enumerated()
-    where !call.hasUnknownEffect && isUnobserved?[index] != true {
+    where !call.hasUnknownEffect && isUnobservedAppend?[index] != true {
       let number = keys.number(of: call.key)
       if number == subhistories.count {
         subhistories.append(Subhistory(key: call.key, model: makeModel(call.key)))
@@ -156,7 +161,7 @@ struct CheckDriver {
 }
 
 extension Call {
-  /// Whether the operation's effect is unknown, because its argument or the number of elements it drained
-  /// would have been recorded with a response that never came.
+  /// Whether we can't tell what the operation would do if it took effect. That's the case if its argument is
+  /// missing, or if it's a drain with no response, which could have removed any number of elements.
   fileprivate var hasUnknownEffect: Bool { hasUnknownArgument || outcome == .unknown && function == "drain" }
 }

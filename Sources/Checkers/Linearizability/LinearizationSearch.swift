@@ -25,7 +25,8 @@ struct LinearizationSearch {
   /// The number of steps between bounds checks.
   private static var boundsCheckSteps: Int { 8_192 }
 
-  /// The number of cache misses between bounds checks. A miss takes time proportional to the state's size.
+  /// The number of transition cache misses between bounds checks. Misses are counted separately from steps,
+  /// because each one takes time proportional to the state's size.
   private static var boundsCheckMisses: Int { 64 }
 
   /// The number of state transitions that the search has tried.
@@ -34,12 +35,14 @@ struct LinearizationSearch {
   /// The linearization or, if there is none, the longest order that reached the response of `stuckCall`.
   private(set) var order: [Int32] = []
 
-  /// The first operation whose response no order can get past, or nil if there is a linearization.
+  /// The operation whose response rules out every order, as an index into `actions`. Nil if there is a
+  /// linearization.
   private(set) var stuckCall: Int?
 
   private let actions: [TimedAction]
 
-  /// The links of the list. Entry 0 is the head, and entries 1 through 2n are the events in real-time order.
+  /// The forward links of the circular list, with `previous` holding the backward links. Entry 0 is the head,
+  /// and entries 1 through 2n are the events in real-time order.
   private var next: [Int32]
 
   private var previous: [Int32]
@@ -50,7 +53,8 @@ struct LinearizationSearch {
   /// The matching response for each invocation entry, and 0 for each response entry.
   private let responseForEntry: [Int32]
 
-  /// For each incomplete operation, the previous incomplete operation with the same action. Otherwise -1.
+  /// For each operation that never completed, the previous such operation with the same action. The entry is
+  /// -1 if there is none, or if the operation did complete.
   private let previousDuplicates: [Int32]
 
   private var visited: VisitedConfigurations
@@ -84,8 +88,9 @@ struct LinearizationSearch {
     return duplicates
   }
 
-  /// Returns all invocations and responses by position. Invocations win ties, because operations that meet at
-  /// a position overlap. An operation that never completed gets a response at the very end.
+  /// Returns all invocations and responses, sorted by position. In a tie the invocation comes first, because
+  /// operations that meet at a position overlap. An operation that never completed gets a response at the
+  /// very end.
   private static func sortedEvents(of actions: [TimedAction]) -> [CallEvent] {
     var events: [CallEvent] = []
     for (index, action) in actions.enumerated() {
@@ -101,20 +106,20 @@ struct LinearizationSearch {
   mutating func run(on transitions: inout TransitionCache, within bounds: Bounds) -> Result {
     var state: Int32 = 0
     var entry = next[0]
-    var furthest: Int32 = 0
-    var nextCheck = transitions.missCount + Self.boundsCheckMisses
+    var furthestEntry: Int32 = 0
+    var missLimit = transitions.missCount + Self.boundsCheckMisses
     while entry != 0 {
       let response = responseForEntry[Int(entry)]
       if response != 0 {
         steps += 1
-        if steps % Self.boundsCheckSteps == 0 || steps >= bounds.steps || transitions.missCount >= nextCheck {
+        if steps % Self.boundsCheckSteps == 0 || steps >= bounds.steps || transitions.missCount >= missLimit {
           if let message = exceededBound(bounds, cacheBytes: transitions.bytes) { return .unknown(message) }
-          nextCheck = transitions.missCount + Self.boundsCheckMisses
+          missLimit = transitions.missCount + Self.boundsCheckMisses
         }
-        let number = callForEntry[Int(entry)]
-        let newState = transitions.next(state, actions[Int(number)].id)
-        if newState >= 0, !isRedundant(Int(number), from: state, to: newState, on: &transitions),
-          visited.visit(adding: Int(number), state: newState)
+        let call = callForEntry[Int(entry)]
+        let newState = transitions.next(state, actions[Int(call)].id)
+        if newState >= 0, !isRedundant(Int(call), from: state, to: newState, on: &transitions),
+          visited.visit(adding: Int(call), state: newState)
         {
           stack.append((entry, state))
           state = newState
@@ -124,12 +129,12 @@ struct LinearizationSearch {
           entry = next[Int(entry)]
         }
       } else {
-        let number = Int(callForEntry[Int(entry)])
+        let call = Int(callForEntry[Int(entry)])
         // Every completed operation has been linearized, and the rest don't have to take effect.
-        if actions[number].returned == nil { break }
-        if entry > furthest || (entry == furthest && stack.count > order.count) {
-          furthest = entry
-          stuckCall = number
+        if actions[call].returned == nil { break }
+        if entry > furthestEntry || (entry == furthestEntry && stack.count > order.count) {
+          furthestEntry = entry
+          stuckCall = call
           order = stack.map { callForEntry[Int($0.entry)] }
         }
         guard let last = stack.popLast() else { return .notLinearizable }
@@ -150,20 +155,19 @@ struct LinearizationSearch {
   /// good: the unused ones stay available. Without this pruning, k timeouts slow the search by up to 2^k.
   @inline(__always)
   private func isRedundant(
-    _ number: Int, from state: Int32, to newState: Int32, on transitions: inout TransitionCache
-  )
-    -> Bool
-  {
-    let action = actions[number]
+    _ call: Int, from state: Int32, to newState: Int32, on transitions: inout TransitionCache
+  ) -> Bool {
+    let action = actions[call]
     if action.returned == nil {
       if newState == state { return true }
       // Identical optional operations are interchangeable, so use them oldest first.
-      if previousDuplicates[number] >= 0, !visited.contains(Int(previousDuplicates[number])) { return true }
+      if previousDuplicates[call] >= 0, !visited.contains(Int(previousDuplicates[call])) { return true }
     }
     guard let last = stack.last, actions[Int(callForEntry[Int(last.entry)])].returned == nil else {
       return false
     }
-    // The previous operation was optional. It's wasted if this one has the same result without it.
+    // The previously lifted operation was optional. If the current operation reaches the same state without
+    // it, lifting it was unnecessary, and another branch of the search covers this path.
     return transitions.next(last.state, action.id) == newState
   }
 

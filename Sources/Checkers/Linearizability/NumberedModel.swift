@@ -15,8 +15,9 @@ protocol NumberedModel: Automaton {
 extension Model {
   /// The model with its states and actions numbered.
   ///
-  /// Use this only on `any Model`, so the generic code isn't specialized for each model. The overhead is
-  /// small because the search computes each transition only once.
+  /// Call this only on `any Model`, which keeps the compiler from specializing the generic code for each
+  /// model. Unspecialized code is slower, but that hardly matters, because the search computes each
+  /// transition only once.
   var numbered: any NumberedModel { InterningModel(self) }
 }
 

@@ -1,6 +1,7 @@
 import Engine
 
-/// A learner's claim about a run's reads and writes.
+/// A learner's answer to an ordering exercise: either a valid order for a run's reads and writes, or the
+/// operation that makes a valid order impossible.
 ///
 /// In text, operations are identified by letters, assigned in invocation order. The cases hold indices into
 /// `OrderChecker.operations`.
@@ -93,13 +94,13 @@ package struct OrderChecker {
     /// No operation has this index.
     case noSuchOperation(Int)
 
-    /// The order includes an operation that was refused and never took effect.
+    /// The order includes an operation that the system refused, so it never took effect.
     case refused(Int)
 
     /// The order omits an operation that succeeded.
     case missing(Int)
 
-    /// `first` completed before `second` was invoked, but the order puts it later.
+    /// `first` completed before `second` was invoked, but the order has `second` before `first`.
     case reversed(first: Int, second: Int)
 
     /// At this point in the order the read would have seen `value`, but it returned something else.
@@ -120,11 +121,18 @@ package struct OrderChecker {
     /// The value of each operation's key after that operation.
     package fileprivate(set) var values: [Value] = []
 
-    /// The first flaw, or nil if there is none.
+    /// The first flaw, or nil if the order is valid so far.
     package fileprivate(set) var flaw: Flaw?
 
-    /// The position in the order where `flaw` occurs.
+    /// The index of the step in the proposed order where `flaw` occurs.
     package fileprivate(set) var flawedStep: Int?
+
+    /// Records a flaw, unless an earlier step already has one.
+    fileprivate mutating func record(_ flaw: Flaw, at step: Int) {
+      guard self.flaw == nil else { return }
+      self.flaw = flaw
+      flawedStep = step
+    }
   }
 
   /// Executes an order step by step. The order may be incomplete.
@@ -134,7 +142,8 @@ package struct OrderChecker {
     var result = Replay()
     for (step, index) in order.enumerated() {
       guard let key = calls.indices.contains(index) ? operations[index].key : nil else {
-        return marking(result, with: .noSuchOperation(index), at: step)
+        result.record(.noSuchOperation(index), at: step)
+        return result
       }
       let initial = Register(model.name, initial: world.initialValue(of: key)).initial
       let state = states[key] ?? initial
@@ -145,21 +154,13 @@ package struct OrderChecker {
       guard result.flaw == nil else { continue }
       let laterCalls = order[(step + 1)...].filter(calls.indices.contains) + missingOperations(in: order)
       if calls[index].outcome == .fail {
-        result = marking(result, with: .refused(index), at: step)
+        result.record(.refused(index), at: step)
       } else if let first = laterCalls.first(where: { calls[$0].precedes(calls[index]) }) {
-        result = marking(result, with: .reversed(first: first, second: index), at: step)
+        result.record(.reversed(first: first, second: index), at: step)
       } else if newState == nil {
-        result = marking(result, with: .mismatchedRead(index, value: state), at: step)
+        result.record(.mismatchedRead(index, value: state), at: step)
       }
     }
-    return result
-  }
-
-  /// Returns `result` with the flaw recorded, unless it already has an earlier one.
-  private func marking(_ result: Replay, with flaw: Flaw, at step: Int) -> Replay {
-    var result = result
-    result.flaw = result.flaw ?? flaw
-    result.flawedStep = result.flawedStep ?? step
     return result
   }
 

@@ -3,6 +3,8 @@ import Engine
 /// The operations on a single object, prepared for checking.
 struct Subhistory: Sendable {
   let key: Value?
+
+  /// The model, with its states and actions numbered for the search.
   private(set) var model: any NumberedModel
 
   /// The call that each element of `actions` belongs to, as an index into `History.calls`.
@@ -14,6 +16,7 @@ struct Subhistory: Sendable {
   /// The calls with unknown effects that may have touched this object, as indices into `History.calls`.
   var unknownEffectCalls: [Int] = []
 
+  /// The original model that `model` wraps. Its type determines which direct proof applies.
   private let specification: any Model
 
   init(key: Value?, model: any Model) {
@@ -23,13 +26,13 @@ struct Subhistory: Sendable {
   }
 
   mutating func append(_ call: Call, index: Int) throws(ModelError) {
-    for action in try model.actions(of: call) {
+    for actionNumber in try model.actions(of: call) {
       calls.append(index)
-      actions.append(TimedAction(id: action, invoked: call.invoked, returned: call.returned))
+      actions.append(TimedAction(id: actionNumber, invoked: call.invoked, returned: call.returned))
     }
   }
 
-  /// Tries to reach a verdict without searching. Returns nil if that isn't possible.
+  /// Looks for a direct proof: a verdict that needs no search. Returns nil if that isn't possible.
   private func directProof(_ history: History) -> ValueClusters.Proof? {
     guard unknownEffectCalls.isEmpty else { return nil }
     if specification is SetModel || (specification as? Register)?.name == .log {
@@ -73,23 +76,23 @@ struct Subhistory: Sendable {
       if let reason = inconclusiveReason(search.stuckCall, history) {
         return Report(.unknown, unknownReason: reason, steps: search.steps)
       }
-      guard let stuck = search.stuckCall, driver.explaining else {
+      guard let stuckAction = search.stuckCall, driver.explaining else {
         return Report(.notOk, steps: search.steps)
       }
-      let linearization = StuckLinearization(order: replay(search.order), stuckCall: calls[stuck])
+      let linearization = StuckLinearization(order: replay(search.order), stuckCall: calls[stuckAction])
       // The direct proof may blame a later operation than the one where the search got stuck.
       var provenFinding = violation?.finding(in: history, key: key)
-      if provenFinding?.calls.last != calls[stuck] { provenFinding = nil }
+      if provenFinding?.calls.last != calls[stuckAction] { provenFinding = nil }
       var finding = provenFinding ?? Finding("not linearizable", key: key, calls: [], "")
       finding.linearization = linearization
       if provenFinding == nil || violation?.isSelfExplanatory(among: actions.count) == false {
         let explainer = ViolationExplainer(
-          self, transitions, stuckCall: stuck, after: search.steps, within: driver.bounds)
+          self, transitions, stuckCall: stuckAction, after: search.steps, within: driver.bounds)
         if provenFinding == nil || explainer.isMinimal {
           let otherCalls = Interner(explainer.culprits.map { calls[$0] }).elements.filter {
-            $0 != calls[stuck]
+            $0 != calls[stuckAction]
           }
-          finding.calls = otherCalls + [calls[stuck]]
+          finding.calls = otherCalls + [calls[stuckAction]]
           finding.explanation = explainer.explanation(in: history, lastState: linearization.order.last?.state)
         }
       }
@@ -99,8 +102,8 @@ struct Subhistory: Sendable {
 
   /// Explains why a failed search is inconclusive, if an operation with an unknown effect might have made a
   /// valid order possible. Returns nil if the failure is conclusive.
-  private func inconclusiveReason(_ stuck: Int?, _ history: History) -> String? {
-    let stuckPosition = stuck.flatMap { actions[$0].returned } ?? .max
+  private func inconclusiveReason(_ stuckAction: Int?, _ history: History) -> String? {
+    let stuckPosition = stuckAction.flatMap { actions[$0].returned } ?? .max
     guard let index = unknownEffectCalls.first(where: { history.calls[$0].invoked < stuckPosition }) else {
       return nil
     }
@@ -110,12 +113,13 @@ struct Subhistory: Sendable {
       + "unknown effect, and no valid order exists without it"
   }
 
+  /// Executes the actions at these indices, and describes the state after each one.
   private func replay(_ order: [Int32]) -> [StuckLinearization.Step] {
     var model = model
     var state: Int32 = 0
-    return order.map { number in
-      state = model.next(state, actions[Int(number)].id)
-      return StuckLinearization.Step(call: calls[Int(number)], state: model.describe(state))
+    return order.map { index in
+      state = model.next(state, actions[Int(index)].id)
+      return StuckLinearization.Step(call: calls[Int(index)], state: model.describe(state))
     }
   }
 }
@@ -127,28 +131,28 @@ struct CombinedHistory {
   init(_ subhistories: [Subhistory]) { self.subhistories = subhistories }
 
   func report(on history: History, _ driver: CheckDriver) -> Report {
-    var actions: [(component: Int32, action: Int32)] = []
-    var calls: [(index: Int, item: TimedAction)] = []
+    var componentActions: [(component: Int32, action: Int32)] = []
+    var calls: [(index: Int, action: TimedAction)] = []
     for (number, subhistory) in subhistories.enumerated() {
-      let actionOffset = Int32(actions.count)
-      actions += (0..<subhistory.model.actionCount).map { (Int32(number), Int32($0)) }
-      for (index, item) in zip(subhistory.calls, subhistory.actions) {
-        var item = item
-        item.id += actionOffset
-        calls.append((index, item))
+      let actionOffset = Int32(componentActions.count)
+      componentActions += (0..<subhistory.model.actionCount).map { (Int32(number), Int32($0)) }
+      for (index, action) in zip(subhistory.calls, subhistory.actions) {
+        var action = action
+        action.id += actionOffset
+        calls.append((index, action))
       }
     }
     calls.sort { $0.index < $1.index }
     var transitions = TransitionCache(
-      ProductAutomaton(subhistories.map { TransitionCache($0.model) }, actions: actions))
-    var search = LinearizationSearch(calls.map(\.item))
+      ProductAutomaton(subhistories.map { TransitionCache($0.model) }, actions: componentActions))
+    var search = LinearizationSearch(calls.map(\.action))
     switch search.run(on: &transitions, within: driver.bounds) {
     case .linearizable: return Report(.ok, steps: search.steps)
     case .unknown(let reason): return Report(.unknown, unknownReason: reason, steps: search.steps)
     case .notLinearizable:
-      let stuck = search.stuckCall.map { calls[$0].index }
+      let stuckCall = search.stuckCall.map { calls[$0].index }
       // The stuck operation's own object has no valid order up to this point, so let it explain why.
-      let key = stuck.flatMap { history.calls[$0].key }
+      let key = stuckCall.flatMap { history.calls[$0].key }
       let subhistory = subhistories.first { $0.key == key } ?? subhistories[0]
       var report = subhistory.report(on: history, driver)
       if report.verdict == .unknown, !subhistory.unknownEffectCalls.isEmpty { return report }

@@ -7,9 +7,10 @@ import Engine
 /// completed before an operation in another was invoked, the first cluster's block must come first. Two
 /// clusters that must each precede the other therefore prove a violation.
 ///
-/// Conversely, if all written values are unique, the history is linearizable unless it has such a pair, a
-/// read of a value that was never written, or a read that precedes its write. Compare-and-set allows other
-/// kinds of violations, so with cas this can only disprove linearizability.
+/// If all written values are unique, only two other violations are possible: a read of a value that was never
+/// written, and a read that precedes its write. A history with none of the three is linearizable.
+/// Compare-and-set allows more kinds of violations, so for a history that uses it, this check can find a
+/// violation but can't prove that there is none.
 ///
 /// Source: Gibbons & Korach, Testing Shared Memories, SIAM Journal on Computing 1997, section 4.
 struct ValueClusters: Sendable {
@@ -39,14 +40,18 @@ struct ValueClusters: Sendable {
     /// The access that was invoked last.
     var lastInvoked: Int?
 
+    /// The position at which `firstCompleted` returned.
     var earliestResponse = Int.max
+
+    /// The position at which `lastInvoked` was invoked.
     var latestInvocation = Int.min
+
     var wasRead = false
 
     mutating func include(_ access: Access, _ index: Int) {
-      if let end = access.returned, end < earliestResponse {
+      if let response = access.returned, response < earliestResponse {
         firstCompleted = index
-        earliestResponse = end
+        earliestResponse = response
       }
       if access.invoked > latestInvocation {
         lastInvoked = index
@@ -102,6 +107,7 @@ struct ValueClusters: Sendable {
 
   /// Returns the verdict, or nil if it takes a search to decide.
   func proof() -> Proof? {
+    // Values are numbered in order of their first write, and number 0 is the initial value.
     var values = Interner([initial])
     var clusters = [Cluster()]
     var writeCounts = [0]
@@ -120,8 +126,8 @@ struct ValueClusters: Sendable {
       guard let value = access.readValue else { continue }
       guard let number = values.find(value) else { return .violation(.thinAir(read: access.call)) }
       if writeCounts[number] == 1, number > 0, let writer = clusters[number].writer,
-        let end = access.returned,
-        end < accesses[writer].invoked
+        let response = access.returned,
+        response < accesses[writer].invoked
       {
         return .violation(.future(read: access.call, write: accesses[writer].call))
       }
@@ -181,18 +187,21 @@ struct ValueClusters: Sendable {
 
   /// Describes a pair of contradictory clusters as a stale read.
   private func staleReadViolation(_ first: Cluster, _ second: Cluster) -> DirectViolation {
-    // The initial value is always the older of the two.
+    // The initial value, whose cluster has no `firstCompleted` access, is always the older one. Otherwise,
+    // treat the cluster with the latest invocation as the older value, so that its last access is the stale
+    // one.
     let isFirstOlder =
       second.firstCompleted != nil
       && (first.firstCompleted == nil || first.latestInvocation > second.latestInvocation)
     let (oldCluster, newCluster) = isFirstOlder ? (first, second) : (second, first)
-    // Both clusters have a `lastInvoked` access, because each has one that follows a response in the other.
+    // The fallbacks to 0 are never used, because the contradiction implies that these accesses exist.
     let staleRead = accesses[oldCluster.lastInvoked ?? 0]
     var predecessor = accesses[newCluster.firstCompleted ?? 0]
     var newerAccess = accesses[newCluster.lastInvoked ?? 0]
     // Prefer a client that misses its own write, since that's the easiest case to understand.
     let ownWrite = accesses.first { write in
-      guard write.process == staleRead.process, let end = write.returned, end < staleRead.invoked else {
+      guard write.process == staleRead.process, let response = write.returned, response < staleRead.invoked
+      else {
         return false
       }
       return write.writtenValue != nil && write.writtenValue != staleRead.readValue
@@ -223,10 +232,10 @@ enum DirectViolation {
   /// completed before `newer`, an access to the fresh one, was invoked. `older` is nil for the initial value.
   case stale(read: Int, predecessor: Int, newer: Int, older: Int?, isSameProcess: Bool)
 
-  /// Two reads returned strings that no single order of writes can explain.
+  /// Two reads of a `kv-append` key returned strings that no single order of writes can explain.
   case incompatible(read: Int, other: Int)
 
-  /// A string is missing a write that completed before the read was invoked.
+  /// A read of a `kv-append` key is missing a write that completed before the read was invoked.
   case lost(read: Int, write: Int)
 
   /// A set or log is missing an element that `write` added before the read was invoked.
@@ -290,8 +299,8 @@ enum DirectViolation {
   }
 
   private func finding(_ name: String, _ key: Value?, _ calls: [Int], _ explanation: String) -> Finding {
-    let stuck = StuckLinearization(order: [], stuckCall: calls[calls.count - 1])
-    return Finding(name, key: key, calls: calls, explanation, linearization: stuck)
+    let linearization = StuckLinearization(order: [], stuckCall: calls[calls.count - 1])
+    return Finding(name, key: key, calls: calls, explanation, linearization: linearization)
   }
 }
 
@@ -304,8 +313,8 @@ extension History {
     let key = calls[read].key
     let value = calls[read].observedValue
     let writes = calls.indices.filter { calls[$0].key == key && calls[$0].writtenValue != nil }
-    if let failedWrite = writes.first(where: { calls[$0].outcome == .fail && calls[$0].writtenValue == value }
-    ) {
+    let failedWrite = writes.first { calls[$0].outcome == .fail && calls[$0].writtenValue == value }
+    if let failedWrite {
       return ("only \(summary(of: failedWrite)) would have written", [failedWrite])
     }
     let hasTypeMismatch = writes.contains { calls[$0].writtenValue?.description == value.description }

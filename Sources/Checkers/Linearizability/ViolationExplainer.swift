@@ -1,6 +1,7 @@
 import Engine
 
-/// Explains a violation by narrowing it down to a small set of operations that has no valid order.
+/// Explains a violation by narrowing it down to a small set of operations that has no valid order. It starts
+/// from the stuck operation, the one whose response the original search couldn't get past.
 ///
 /// Operations are relaxed one by one, for as long as the history remains non-linearizable. Relaxing removes a
 /// read-only operation, and lets any other take effect at any time or not at all. The ones that can't be
@@ -18,7 +19,7 @@ struct ViolationExplainer {
   /// The other operations shown to contribute to the violation, in invocation order.
   private(set) var culprits: [Int] = []
 
-  /// Whether `culprits` is complete. It isn't if the searches hit their bounds.
+  /// Whether minimization finished, so that `culprits` is complete. False if the searches hit their bounds.
   private(set) var isMinimal = false
 
   /// Whether the violation depends on when the stuck operation was invoked.
@@ -49,18 +50,18 @@ struct ViolationExplainer {
 
   /// - Parameter searchSteps: The number of steps that the original search took.
   init(
-    _ subhistory: Subhistory, _ transitions: TransitionCache, stuckCall stuck: Int, after searchSteps: Int,
+    _ subhistory: Subhistory, _ transitions: TransitionCache, stuckCall: Int, after searchSteps: Int,
     within bounds: Bounds
   ) {
     self.subhistory = subhistory
     self.transitions = transitions
-    self.stuckCall = stuck
+    self.stuckCall = stuckCall
     self.bounds = bounds
     self.bounds.steps = 4 * searchSteps + 10_000
     remainingSteps = 20 * self.bounds.steps
-    let stuckPosition = subhistory.actions[stuck].returned ?? .max
+    let stuckPosition = subhistory.actions[stuckCall].returned ?? .max
     self.stuckPosition = stuckPosition
-    // Operations invoked after that point can't have contributed.
+    // Operations invoked after the stuck one returned can't have contributed.
     roles = subhistory.actions.map { $0.invoked <= stuckPosition ? .constrained : .removed }
     minimize()
   }
@@ -111,7 +112,8 @@ struct ViolationExplainer {
     var search = LinearizationSearch(actions)
     let result = search.run(on: &transitions, within: bounds)
     remainingSteps -= search.steps + actions.count
-    // Further relaxation only widens the search, so give up after a few searches hit their bounds.
+    // Relaxing more operations only makes later searches harder. Charge extra for a search that hits its
+    // bounds, so that we give up after a few of them.
     if case .unknown = result { remainingSteps -= 4 * bounds.steps }
     return result
   }
@@ -128,11 +130,11 @@ struct ViolationExplainer {
   func explanation(in history: History, lastState: String?) -> String {
     let calls = subhistory.calls
     let call = history.calls[calls[stuckCall]]
-    let name = history.summary(of: calls[stuckCall])
+    let summary = history.summary(of: calls[stuckCall])
     let conclusion = "no order of the operations lets it \(call.effectPhrase)"
     guard isMinimal else {
       let state = lastState.map { "; after the longest valid order, the state is \(Value.truncated($0))" }
-      return "\(name): \(conclusion)\(state ?? "")"
+      return "\(summary): \(conclusion)\(state ?? "")"
     }
     func precedes(_ a: Int, _ b: Int) -> Bool { history.calls[calls[a]].precedes(history.calls[calls[b]]) }
     let predecessors = culprits.filter { precedes($0, stuckCall) }
@@ -143,14 +145,14 @@ struct ViolationExplainer {
       let clauses = latestPredecessors.suffix(2).map {
         history.summary(of: calls[$0]) + " " + history.calls[calls[$0]].completionPhrase
       }
-      return "\(name) started after \(clauses.joined(separator: " and ")); \(conclusion)"
+      return "\(summary) started after \(clauses.joined(separator: " and ")); \(conclusion)"
     }
     if let concurrentCall = culprits.last {
-      return "\(name) ended while \(history.summary(of: calls[concurrentCall])) was open; \(conclusion)"
+      return "\(summary) ended while \(history.summary(of: calls[concurrentCall])) was open; \(conclusion)"
     }
     return dependsOnInvocationTime
-      ? "\(name): \(conclusion) at the time it was invoked"
-      : "\(name): no operation invoked before it returned lets it \(call.effectPhrase)"
+      ? "\(summary): \(conclusion) at the time it was invoked"
+      : "\(summary): no operation invoked before it returned lets it \(call.effectPhrase)"
   }
 }
 

@@ -24,10 +24,11 @@ struct Queue: Model {
   enum Action: Hashable, Sendable {
     case enqueue(Value)
 
-    /// The result is `Value.none` if the queue was empty, and nil if it's unknown.
+    /// Carries the dequeued value, `Value.none` if the queue was empty, or nil if the result is unknown.
     case dequeue(Value?)
 
-    /// One step of a drain. Steps count from 0, and a drain is identified by the position of its invocation.
+    /// One step of a drain, which removes this value. `step` counts from 0, and `of` identifies the drain by
+    /// the position of its invocation.
     case drain(Value, step: Int, of: Int)
 
     /// The final step of a drain, which finds the queue empty.

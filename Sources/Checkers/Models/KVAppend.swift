@@ -3,8 +3,8 @@ import Engine
 /// A model of a string that supports `get`, `put` and `append`.
 struct KVAppend: Model {
   enum Action: Hashable, Sendable {
-    /// A read, with nil for an unknown result.
-    case get(String?)
+    /// A read that returned this string.
+    case get(String)
 
     case put(String), append(String)
   }
@@ -35,7 +35,7 @@ struct KVAppend: Model {
   func step(_ state: Value, _ action: Action) -> Value? {
     guard case .text(let contents) = state else { return nil }
     switch action {
-    case .get(let result): return result == nil || result == contents ? state : nil
+    case .get(let result): return result == contents ? state : nil
     case .put(let text): return .text(text)
     case .append(let text): return .text(contents + text)
     }

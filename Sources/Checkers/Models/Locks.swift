@@ -63,7 +63,7 @@ struct FencedLock: Model {
     }
   }
 
-  private func components(of state: Value) -> (holder: Value, token: Int) {
+  private func components(of state: Value) -> (holder: Value, lastToken: Int) {
     guard case .list(let parts) = state, case .int(let token)? = parts.last else { return (.none, .min) }
     return (parts[0], token)
   }

@@ -19,7 +19,7 @@ extension Register {
   /// read observed. Returns nil unless this register is a log.
   ///
   /// Reads return the entire list, so such an append took effect after every read or not at all, and the
-  /// search can ignore it. Otherwise, n of them would make the search try n! lists.
+  /// search can ignore it. Keeping n such appends would make the search try n! orderings.
   func unobservedAppends(in history: History) -> [Bool]? {
     guard name == .log else { return nil }
     let actions = history.calls.map { try? logAction(of: $0) }

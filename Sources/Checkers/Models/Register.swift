@@ -1,7 +1,7 @@
 import Engine
 
-/// A model of a register that supports `read`, `write` and `cas`. It also models a log, which is a register
-/// whose writes append.
+/// A model of a register that supports `read`, `write` and `cas` (compare-and-set). It also models a log,
+/// which is a register whose writes append.
 struct Register: Model, Equatable {
   enum Action: Hashable, Sendable {
     case read(Value)

@@ -33,7 +33,7 @@ extension Consistency {
     private(set) var initialValues: [Value] = []
     /// All accesses, in invocation order.
     private(set) var all: [Access] = []
-    /// The accesses of each process.
+    /// Each process's session: its accesses, in the order it issued them.
     private(set) var sessions: [[Int]]
     /// The writes to each key.
     private(set) var writes: [[Int]] = []
@@ -50,7 +50,7 @@ extension Consistency {
         }
         let key = keyIndices.number(of: call.key)
         if key == writes.count {
-          self.initialValues.append(initial(call.key))
+          initialValues.append(initial(call.key))
           writes.append([])
         }
         guard call.outcome == .ok || call.outcome == .unknown && isWrite else { continue }
@@ -67,7 +67,7 @@ extension Consistency {
       }
       candidateSources = all.map { read in
         guard !read.isWrite else { return [] }
-        return (self.initialValues[read.key] == read.value ? [.initial] : [])
+        return (initialValues[read.key] == read.value ? [.initial] : [])
           + (writesByValue[read.key][read.value] ?? [])
       }
     }
@@ -121,17 +121,17 @@ extension Consistency.Accesses {
     _ check: ([Consistency.Source?], inout Consistency.Budget) throws(Consistency.LimitExceeded) -> [Finding]
   ) throws(Consistency.LimitExceeded) -> Report {
     var assignmentCount = 1
-    for options in candidateSources where options.count > 1 {
-      assignmentCount *= options.count
+    for candidates in candidateSources where candidates.count > 1 {
+      assignmentCount *= candidates.count
       guard assignmentCount <= Self.maxAssignments else { return ambiguityReport(steps: budget.steps) }
     }
     var fewestFindings: [Finding] = []
     for assignment in 0..<assignmentCount {
       var remainder = assignment
       var sources: [Consistency.Source?] = []
-      for options in candidateSources {
-        sources.append(options.isEmpty ? nil : options[remainder % options.count])
-        remainder /= max(options.count, 1)
+      for candidates in candidateSources {
+        sources.append(candidates.isEmpty ? nil : candidates[remainder % candidates.count])
+        remainder /= max(candidates.count, 1)
       }
       let findings = try check(sources, &budget)
       if findings.isEmpty { return Report(.ok, steps: budget.steps) }
@@ -157,12 +157,13 @@ extension Consistency.Accesses {
 
   private func ambiguityReport(steps: Int) -> Report {
     let read = candidateSources.firstIndex { $0.count > 1 } ?? 0
-    let key = keys[all[read].key].map { " to \($0)" } ?? ""
+    let keySuffix = keys[all[read].key].map { " to \($0)" } ?? ""
     return Report(
       .unknown,
       unknownReason:
-        "values were written more than once, such as \(describeValue(all[read].value))\(key), so it's unclear "
-        + "which write each read saw, and there are more than \(Self.maxAssignments) choices",
+        "values were written more than once, such as \(describeValue(all[read].value))\(keySuffix), "
+        + "so it's unclear which write each read saw, "
+        + "and there are more than \(Self.maxAssignments) choices",
       steps: steps)
   }
 

@@ -1,11 +1,29 @@
 import Checkers
 
+/// The ways to violate causal memory. The raw values are the names in Bouajjani et al., On Verifying Causal
+/// Consistency, POPL 2017, where CO is the causal order and HB is one process's happens-before order.
+private enum BadPattern: String {
+  /// The causal order has a cycle.
+  case cyclicCausalOrder = "CyclicCO"
+  /// A read returned the initial value, although a write to its key causally precedes it.
+  case initialReadAfterCausalWrite = "WriteCOInitRead"
+  /// A read returned a value that had already been overwritten in its causal past.
+  case overwrittenRead = "WriteCORead"
+  /// One process's reads require contradictory orders of the writes.
+  case cyclicHappensBefore = "CyclicHB"
+  /// A read returned the initial value, although its process's other reads put a write before it.
+  case initialReadAfterOrderedWrite = "WriteHBInitRead"
+
+  /// Whether a single read is at fault, so the finding can name that read's key.
+  var blamesOneRead: Bool { self != .cyclicCausalOrder && self != .cyclicHappensBefore }
+}
+
 /// Checks causal consistency, in the form known as causal memory.
 extension Consistency.Accesses {
   /// Finds violations of causal memory. Checks the causal order on its own first, then whether a single order
   /// explains all of each process's reads.
   ///
-  /// - Parameter sources: The source of each read, indexed by access. Nil for writes.
+  /// - Parameter sources: The write or initial value that each read saw, indexed by access. Nil for writes.
   func causalFindings(
     _ sources: [Consistency.Source?], _ budget: inout Consistency.Budget
   ) throws(Consistency.LimitExceeded) -> [Finding] {
@@ -15,7 +33,7 @@ extension Consistency.Accesses {
       guard case .write(let write)? = source else { continue }
       if let cycle = try causalOrder.insert(.init(write, read, .readsFrom), &budget) {
         let explanation = "these operations form a cycle: \(explain(cycle))"
-        return [makeFinding("CyclicCO", cycle: cycle, explanation: explanation)]
+        return [makeFinding(.cyclicCausalOrder, cycle: cycle, explanation: explanation)]
       }
     }
     var findings: [Finding] = []
@@ -31,16 +49,16 @@ extension Consistency.Accesses {
       var order = causalOrder
       let reads = session.filter { !all[$0].isWrite }
       guard let cycle = try saturate(&order, reads: reads, sources: sources, &budget) else { continue }
-      let initialRead = cycle.firstIndex { edge in
+      let initialReadIndex = cycle.firstIndex { edge in
         guard case .readsBefore = edge.reason else { return false }
         return sources[edge.from] == .initial
       }
       // If the cycle includes a read of the initial value, start the explanation there.
-      let start = initialRead ?? 0
+      let start = initialReadIndex ?? 0
       let rotatedCycle = Array(cycle[start...] + cycle[..<start])
       findings.append(
         makeFinding(
-          initialRead == nil ? "CyclicHB" : "WriteHBInitRead", cycle: rotatedCycle,
+          initialReadIndex == nil ? .cyclicHappensBefore : .initialReadAfterOrderedWrite, cycle: rotatedCycle,
           explanation: "no order of the writes explains everything \(history.processes[process]) read: "
             + "\(explain(rotatedCycle))"))
     }
@@ -60,13 +78,13 @@ extension Consistency.Accesses {
       switch source {
       case .initial:
         return makeFinding(
-          "WriteCOInitRead", cycle: cycle,
+          .initialReadAfterCausalWrite, cycle: cycle,
           explanation: "\(describe(read)) saw the initial value, although \(describe(otherWrite)) "
             + "causally precedes it: \(explain(path))"
         )
       case .write(let write) where write != otherWrite && causalOrder.orders(write, before: otherWrite):
         return makeFinding(
-          "WriteCORead", cycle: cycle,
+          .overwrittenRead, cycle: cycle,
           explanation:
             "\(describe(read)) saw \(describe(write)), although \(describe(otherWrite)) overwrote it "
             + "and causally precedes the read: "
@@ -112,11 +130,12 @@ extension Consistency.Accesses {
     return nil
   }
 
-  private func makeFinding(_ name: String, cycle: [Consistency.Edge], explanation: String) -> Finding {
+  private func makeFinding(_ pattern: BadPattern, cycle: [Consistency.Edge], explanation: String) -> Finding {
     let key = all[cycle[0].from].key
-    let involvesOneKey = name.hasSuffix("Read") || cycle.allSatisfy { all[$0.from].key == key }
+    let involvesOneKey = pattern.blamesOneRead || cycle.allSatisfy { all[$0.from].key == key }
     return Finding(
-      name, key: involvesOneKey ? keys[key] : nil, calls: callIndices(of: cycle.map(\.from)), explanation,
+      pattern.rawValue, key: involvesOneKey ? keys[key] : nil, calls: callIndices(of: cycle.map(\.from)),
+      explanation,
       cycle: dependencies(cycle))
   }
 }

@@ -75,8 +75,8 @@ extension Consistency {
   ///
   /// - Parameters:
   ///   - initial: Returns a key's value before its first write.
-  ///   - settled: Reads invoked before this position (see `Call.invoked`) are ignored. Applies only to
-  ///     `eventual`.
+  ///   - settledAt: The position (see `Call.invoked`) by which the replicas should have converged. Reads
+  ///     invoked earlier are ignored. Applies only to `eventual`.
   ///   - versions: How to order the versions of a key. Applies only to the session guarantees.
   /// - Throws: `ConsistencyError` if an operation is neither a read nor a write.
   package func check(
@@ -86,13 +86,13 @@ extension Consistency {
     // A write of an unknown value could explain any read. Check the history without such writes, and treat a
     // violation as inconclusive.
     if let unknownWrite = history.calls.firstIndex(where: \.hasUnknownArgument) {
-      var knownHistory = history
+      var reducedHistory = history
       // Mark them as failed instead of removing them, so that call indices stay valid.
-      for index in knownHistory.calls.indices where knownHistory.calls[index].hasUnknownArgument {
-        knownHistory.calls[index].outcome = .fail
+      for index in reducedHistory.calls.indices where reducedHistory.calls[index].hasUnknownArgument {
+        reducedHistory.calls[index].outcome = .fail
       }
       let report = try check(
-        knownHistory, initial: initial, settledAt: settledAt, versions: versions, within: bounds)
+        reducedHistory, initial: initial, settledAt: settledAt, versions: versions, within: bounds)
       if report.verdict != .notOk { return report }
       return Report(
         .unknown,

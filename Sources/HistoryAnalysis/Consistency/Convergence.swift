@@ -4,8 +4,9 @@ import Engine
 /// Checks eventual consistency, to the extent that a finite history can demonstrate it.
 ///
 /// For each key that was written, the check compares every process's final read. A read counts only if it was
-/// invoked after all acknowledged writes to the key completed, and no earlier than the settling position.
-/// These reads must agree, and can't return the initial value if any write was acknowledged.
+/// invoked after all acknowledged writes to the key completed, and no earlier than `settlingPosition`, the
+/// point by which the replicas should have converged. These reads must agree, and can't return the initial
+/// value if any write was acknowledged.
 ///
 /// The verdict is `unknown` if no read is late enough, or if the reads disagree only because an indeterminate
 /// write may have taken effect between them.
@@ -16,9 +17,9 @@ extension Consistency.Accesses {
     }
     let findings = reports.flatMap(\.findings)
     if !findings.isEmpty { return Report(.notOk, findings) }
-    let obstacles = reports.compactMap(\.unknownReason)
-    return obstacles.isEmpty
-      ? Report(.ok) : Report(.unknown, unknownReason: obstacles.joined(separator: "; "))
+    let unknownReasons = reports.compactMap(\.unknownReason)
+    return unknownReasons.isEmpty
+      ? Report(.ok) : Report(.unknown, unknownReason: unknownReasons.joined(separator: "; "))
   }
 
   private func checkConvergence(of key: Int, after settlingPosition: Int) -> Report {

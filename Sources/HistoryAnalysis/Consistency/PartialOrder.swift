@@ -15,7 +15,8 @@ extension Consistency {
     case readsBefore
     /// Both writes precede this read, which returned the second one's value, so the first must be older.
     case supersededInRead(by: Int)
-    /// The second write's process had already seen the first write, in this read.
+    /// Before issuing the second write, its process performed this read, which returned the first write's
+    /// value.
     case readBeforeWrite(Int)
     /// This read returned the second write, and a session guarantee forbids it from returning anything older
     /// than the first. The string explains why the guarantee applies.
@@ -38,7 +39,7 @@ extension Consistency {
   /// A partial order on accesses, stored as an acyclic graph along with its transitive closure.
   struct PartialOrder {
     let accesses: Accesses
-    /// Whether the order includes each process's session order.
+    /// Whether the order includes session order, the order in which each process issued its accesses.
     let includesSessionOrder: Bool
     /// The number of 64-bit words in each row of `closure`.
     private let wordsPerRow: Int
@@ -81,7 +82,8 @@ extension Consistency {
       return nil
     }
 
-    /// Adds each process's session order. The graph must be empty, so that this can't create a cycle.
+    /// Adds each process's session order. Call this while the graph is still empty, because it ignores
+    /// cycles.
     mutating func insertSessionOrder(_ budget: inout Budget) throws(LimitExceeded) {
       for session in accesses.sessions {
         var previous: Int?

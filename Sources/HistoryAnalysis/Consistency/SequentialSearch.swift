@@ -44,20 +44,20 @@ extension Consistency.Accesses {
     var involvedAccesses: [Int] = []
     var linearization: StuckLinearization?
     if let deadEnd {
-      let order = replay(deadEnd.order)
-      linearization = StuckLinearization(order: order.steps, stuckCall: all[deadEnd.blockedAccess].call)
+      let replayResult = replay(deadEnd.order)
+      linearization = StuckLinearization(
+        order: replayResult.steps, stuckCall: all[deadEnd.blockedAccess].call)
       involvedAccesses.append(deadEnd.blockedAccess)
       let access = all[deadEnd.blockedAccess]
       let subject = keys[access.key].map { "\($0) is" } ?? "the register holds"
       clauses.append(
         "\(describe(deadEnd.blockedAccess)) can't be placed: no total order that preserves each "
           + "process's order lets it see \(describeValue(access.value)); after the longest valid order, "
-          + "\(subject) \(describeValue(order.values[access.key]))"
+          + "\(subject) \(describeValue(replayResult.values[access.key]))"
       )
     }
     if !cycle.isEmpty {
-      clauses.append(
-        "the required order has a cycle: \(explain(cycle))")
+      clauses.append("the required order has a cycle: \(explain(cycle))")
       involvedAccesses += cycle.map(\.from).filter { !involvedAccesses.contains($0) }
     }
     return Finding(
@@ -84,8 +84,9 @@ extension Consistency {
   /// A depth-first search for a valid total order of all operations on all keys.
   ///
   /// A search state consists of each process's progress, each key's value, and the set of indeterminate
-  /// writes that have taken effect. No state is visited twice. A read that matches the current value is
-  /// scheduled immediately, because it can't affect any other operation.
+  /// writes that have taken effect. (A write is indeterminate if its outcome is unknown. All other accesses
+  /// are definite.) No state is visited twice. A read that matches the current value is scheduled
+  /// immediately, because it can't affect any other operation.
   struct SequentialSearch {
     /// The furthest that a failed search got.
     struct DeadEnd {
@@ -212,7 +213,6 @@ extension Consistency {
           return accesses.candidateSources[read].contains(.write(write))
         }
         if unblocksRead {
-
           preferredChoices.append(choice)
         } else {
           otherChoices.append(choice)

@@ -1,11 +1,13 @@
 import Checkers
 import Engine
 
-/// Checks the session guarantees, to the extent that clients can observe them.
+/// Checks the session guarantees (read your writes, monotonic reads, monotonic writes and writes follow
+/// reads), to the extent that clients can observe them.
 ///
-/// Each process may have its own version order for each key, as long as it's consistent with what
-/// `VersionOrder` implies. Every read adds the edges that the guarantee requires. If they form a cycle, no
-/// version order explains the reads, and the guarantee is violated.
+/// Each write creates a version of its key. Processes may disagree about the order of those versions, as long
+/// as they all respect the constraints that `VersionOrder` imposes. Every read adds the edges that the
+/// guarantee requires. If they form a cycle, no version order explains the reads, and the guarantee is
+/// violated.
 ///
 /// A history doesn't record which server handled a request, so anything a process has seen constrains all of
 /// its later reads.
@@ -38,10 +40,10 @@ extension Consistency.Accesses {
 
   /// Finds violations of one of the four session guarantees.
   func sessionFindings(
-    of guarantee: Consistency, _ sources: [Consistency.Source?], _ versions: VersionOrder,
+    of guarantee: Consistency, _ sources: [Consistency.Source?], _ versionRule: VersionOrder,
     _ budget: inout Consistency.Budget
   ) throws(Consistency.LimitExceeded) -> [Finding] {
-    let (versionOrder, contradictions) = try inferVersionOrder(sources, versions, &budget)
+    let (versionOrder, contradictions) = try inferVersionOrder(sources, versionRule, &budget)
     var findings = guarantee == .writesFollowReads ? contradictions : []
     for session in sessions {
       var state = SessionState(versionOrder, keyCount: keys.count)
@@ -113,15 +115,15 @@ extension Consistency.Accesses {
     return finding
   }
 
-  private func outOfOrderFinding(_ read: Int, saw first: Int, after second: Int) -> Finding {
+  private func outOfOrderFinding(_ read: Int, saw earlierWrite: Int, after laterWrite: Int) -> Finding {
+    let reason = "\(processName(of: read)) had seen \(describe(laterWrite))"
     let cycle = [
-      Consistency.Edge(
-        second, first, .sessionGuarantee(read: read, "\(processName(of: read)) had seen \(describe(second))")),
-      Consistency.Edge(first, second, .process),
+      Consistency.Edge(laterWrite, earlierWrite, .sessionGuarantee(read: read, reason)),
+      Consistency.Edge(earlierWrite, laterWrite, .process),
     ]
     return Finding(
-      "monotonic writes", key: keys[all[read].key], calls: callIndices(of: [second, read, first]),
-      "\(processName(of: read)) saw the writes of \(processName(of: first)) in the wrong order: "
+      "monotonic writes", key: keys[all[read].key], calls: callIndices(of: [laterWrite, read, earlierWrite]),
+      "\(processName(of: read)) saw the writes of \(processName(of: earlierWrite)) in the wrong order: "
         + explain(cycle),
       cycle: dependencies(cycle))
   }
@@ -178,9 +180,9 @@ extension Consistency.Accesses {
   /// Infers the version order and reports any contradictions in it.
   ///
   /// Only one rule can cause a contradiction: that a write is newer than whatever its process had already
-  /// read. If it does, that rule is dropped for the affected key.
+  /// read. When that happens, the rule is dropped for the affected key.
   private func inferVersionOrder(
-    _ sources: [Consistency.Source?], _ versions: VersionOrder, _ budget: inout Consistency.Budget
+    _ sources: [Consistency.Source?], _ versionRule: VersionOrder, _ budget: inout Consistency.Budget
   ) throws(Consistency.LimitExceeded) -> (order: Consistency.PartialOrder, contradictions: [Finding]) {
     var order = try Consistency.PartialOrder(self, includesSessionOrder: false, budget)
     for keyWrites in writes {
@@ -189,7 +191,7 @@ extension Consistency.Accesses {
           try budget.countStep()
           if precedesInSession(earlierWrite, write) {
             _ = try order.insert(.init(earlierWrite, write, .process), &budget)
-          } else if versions == .realtime, all[earlierWrite].isDefinite,
+          } else if versionRule == .realtime, all[earlierWrite].isDefinite,
             history.calls[all[earlierWrite].call].precedes(history.calls[all[write].call])
           {
             _ = try order.insert(.init(earlierWrite, write, .realtime), &budget)

@@ -10,15 +10,17 @@ package struct Bank: Sendable {
   package static let defaultTotal = 100
 
   private let total: Int
-  private let accounts: Int?
+  private let accountCount: Int?
   private let allowsNegativeBalances: Bool
 
   /// Creates a checker that expects the balances to add up to `total`.
   ///
-  /// - Parameter accounts: The number of accounts, which are numbered from 0. Pass nil to allow any account.
-  package init(total: Int = defaultTotal, accounts: Int? = nil, allowsNegativeBalances: Bool = false) {
+  /// - Parameter accountCount: The number of accounts, numbered from 0. Pass nil to allow any account.
+  package init(
+    total: Int = defaultTotal, accounts accountCount: Int? = nil, allowsNegativeBalances: Bool = false
+  ) {
     self.total = total
-    self.accounts = accounts
+    self.accountCount = accountCount
     self.allowsNegativeBalances = allowsNegativeBalances
   }
 
@@ -105,7 +107,7 @@ package struct Bank: Sendable {
   }
 
   private func exists(_ account: Value) -> Bool {
-    guard let accountCount = accounts else { return true }
+    guard let accountCount else { return true }
     // JSON object keys are always strings, so parse the number from the description.
     guard let number = Int(account.description) else { return false }
     return number >= 0 && number < accountCount

@@ -29,9 +29,9 @@ struct ElementTimelines {
     var lastAbsent: Moment?
 
     var status: Status {
-      let absentPosition = lastAbsent?.position ?? -1
-      let wasMissed = (knownSince?.position ?? .max) < absentPosition
-      if let lastPresent, lastPresent.position > absentPosition { return wasMissed ? .stale : .stable }
+      let lastAbsentPosition = lastAbsent?.position ?? -1
+      let wasMissed = (knownSince?.position ?? .max) < lastAbsentPosition
+      if let lastPresent, lastPresent.position > lastAbsentPosition { return wasMissed ? .stale : .stable }
       return wasMissed ? .lost : .neverRead
     }
 
@@ -82,11 +82,11 @@ struct ElementTimelines {
   }
 
   /// Updates every element's timeline from the recorded reads. Returns false if time runs out.
-  mutating func processReads(until isTimeOver: () -> Bool) -> Bool {
+  mutating func processReads(until hasTimedOut: () -> Bool) -> Bool {
     var reportedDuplicates = Interner<Value>()
     var reportedUnexpected = Interner<Value>()
     for (index, values) in reads {
-      if isTimeOver() { return false }
+      if hasTimedOut() { return false }
       var isPresent = Array(repeating: false, count: elements.count)
       for value in values {
         guard let elementIndex = elementIndices.find(value) else {

@@ -3,11 +3,11 @@ import Engine
 
 /// Jepsen's `set-full` checker, which tracks each element of a grow-only set across all reads.
 ///
-/// An element becomes *known* when its `add` is acknowledged or a read returns it. In the end, it is one of:
+/// An element becomes *known* when its `add` is acknowledged or a read returns it. At the end of the history,
+/// each element is classified as:
 /// - *stable*: some read includes it, and so does every read invoked later. A stable element is also *stale*
 ///   if a read invoked after it became known omits it.
-/// - *lost*: it's missing from a read that was invoked after it became known, and after the last read to
-///   include it.
+/// - *lost*: a read invoked after the element became known omits it, and no later read includes it.
 /// - *never read*: neither of the above.
 ///
 /// Source: `jepsen.checker/set-full`, with two differences: an element that's added twice keeps its first

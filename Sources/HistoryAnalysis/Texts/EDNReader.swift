@@ -1,7 +1,7 @@
 import Checkers
 import Engine
 
-/// A linear-time parser that reads EDN one top-level element at a time.
+/// A linear-time parser that reads EDN, Clojure's data notation, one top-level element at a time.
 ///
 /// Duplicate map keys and set elements are errors. `#_` discards the next element, `;` starts a comment, and
 /// commas count as whitespace.
@@ -193,7 +193,8 @@ package struct EDNReader {
 
   private func quote(_ element: EDN) -> String { quotedForMessage(element.description) }
 
-  /// Parses an element that starts with `#`: a set, an infinity or a tagged element.
+  /// Parses an element that starts with `#`, which Clojure calls the dispatch character: a set, an infinity
+  /// or a tagged element.
   private mutating func parseDispatch(depth: Int) throws(Diagnostic) -> EDN.Form {
     let start = cursor
     if cursor + 1 < end, source.bytes[cursor + 1] == UInt8(ascii: "{") {

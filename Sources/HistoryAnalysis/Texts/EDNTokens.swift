@@ -196,13 +196,11 @@ extension SourceText {
 
   /// Parses a string literal whose opening quote is at `start`.
   ///
-  /// - Returns: The unescaped text, the offset just past the closing quote, and the number of lines it
-  ///   advances.
-  func parseString(from start: Int, to end: Int) throws(Diagnostic) -> (
-    text: String, end: Int, newlineCount: Int
-  )
-
-  {
+  /// - Returns: The unescaped text, the offset just past the closing quote, and the number of newlines inside
+  ///   the literal.
+  func parseString(
+    from start: Int, to end: Int
+  ) throws(Diagnostic) -> (text: String, end: Int, newlineCount: Int) {
     var contents: [UInt8] = []
     var offset = start + 1
     var newlineCount = 0
@@ -247,9 +245,9 @@ extension SourceText {
   }
 
   /// Parses an escape such as `\u0041`, or a surrogate pair of them for a character beyond U+FFFF.
-  private func parseUnicodeEscape(at offset: Int, to end: Int) throws(Diagnostic) -> (
-    Unicode.Scalar, next: Int
-  ) {
+  private func parseUnicodeEscape(
+    at offset: Int, to end: Int
+  ) throws(Diagnostic) -> (Unicode.Scalar, next: Int) {
     guard let codeUnit = parseCodeUnit(at: offset + 2, to: end) else {
       let found = text(offset..<min(end, offset + 6))
       throw diagnostic(

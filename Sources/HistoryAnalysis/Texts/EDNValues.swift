@@ -5,8 +5,8 @@ import Engine
 extension EDN {
   /// The element as a `Value`.
   ///
-  /// Keywords, symbols, strings and characters become text, lists, vectors and sets become lists, and maps
-  /// become two-column tables. Maps and sets are sorted, since they have no inherent order.
+  /// Keywords, symbols, strings and characters become text. Lists, vectors and sets become lists. Maps become
+  /// two-column tables. Maps and sets are sorted, since they have no inherent order.
   package var value: Value {
     switch form {
     case .null: .none

@@ -111,7 +111,7 @@ struct HistoryBuilder {
     guard let process = processes.find(name), let index = pendingCalls[process] else {
       throw diagnostic(
         at: event,
-        "\(name) completes \(event.function.map(quote) ?? "an operation"), but it never invoked anything; "
+        "\(name) completes \(event.function.map(quote) ?? "an operation"), but has no pending invocation; "
           + "every completion needs an earlier :invoke from the same process")
     }
     var call = history.calls[index]
@@ -175,9 +175,9 @@ enum CallValues {
 
   /// Derives a call's input and output from its invocation and completion values.
   ///
-  /// Most updates simply echo their argument on completion, which doesn't count as output. A transaction
-  /// completes with its micro-operations, with the read values filled in. Some clients choose the argument
-  /// after invoking, so it appears only in the completion.
+  /// Most updates simply echo their argument on completion, and that echo doesn't count as output. A
+  /// transaction's completion repeats its micro-operations, with the read values filled in. Some clients
+  /// choose an argument only after invoking the operation, so the argument appears only in the completion.
   static func inputAndOutput(
     of function: String, invocation: Value, completion: Value
   ) -> (input: Value, output: Value) {

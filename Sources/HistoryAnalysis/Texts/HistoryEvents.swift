@@ -6,7 +6,8 @@ struct HistoryEvent {
   /// The event's `:type`. `info` is Jepsen's name for a completion with an unknown outcome.
   enum Kind: String, CaseIterable { case invoke, ok, fail, info }
 
-  /// Nil for a standalone transaction, which records what it did but has no process or invocation.
+  /// The name of the process. Nil for a standalone transaction, which records what it did but has no process
+  /// or invocation.
   var process: String?
   var kind: Kind
   /// The operation's name. A completion may omit it.
@@ -16,6 +17,7 @@ struct HistoryEvent {
   var value: Value?
   /// The event's `:time`, in nanoseconds.
   var time: Int64?
+  /// The event's `:index`, its sequence number in the history.
   var index: Int?
   /// For an `info` event, whether the operation is known to have finished despite its unknown outcome.
   var hasEnded = false
@@ -29,11 +31,6 @@ struct HistoryEventReader {
   let source: SourceText
   /// Whether every value is a `[key value]` pair, as in Jepsen's independent tests.
   let hasIndependentKeys: Bool
-
-  init(_ source: SourceText, independent: Bool) {
-    self.source = source
-    self.hasIndependentKeys = independent
-  }
 
   private static let example = "{:process 0, :type :invoke, :f :write, :value 5}"
 
@@ -53,14 +50,14 @@ struct HistoryEventReader {
     if let process, isNemesis(process) { return nil }
     let value = field("value")
     let isTransaction = value.map(isMicroOperationList) ?? false
-    guard let kind = field("type"), process != nil || (isTransaction && kind.stringValue != "invoke") else {
+    guard let type = field("type"), process != nil || (isTransaction && type.stringValue != "invoke") else {
       let missingFields = ["process", "type"].filter { field($0) == nil }.map { "no :\($0)" }
       throw source.diagnostic(
         at: element.offset,
         "the operation has \(missingFields.joined(separator: " and ")); for example: "
           + "\(Self.example)")
     }
-    var event = try parseEvent(process, kind, field("f"), value: value, at: element)
+    var event = try parseEvent(process, type, field("f"), value: value, at: element)
     if let key = field("key")?.value, key != .none {
       guard event.key == nil else {
         throw source.diagnostic(
@@ -70,8 +67,8 @@ struct HistoryEventReader {
       }
       event.key = key
     }
-    event.time = try parseInteger(field("time"), "expected nanoseconds as :time, such as 12000000").map(
-      Int64.init)
+    let time = try parseInteger(field("time"), "expected nanoseconds as :time, such as 12000000")
+    event.time = time.map(Int64.init)
     event.index = try parseInteger(field("index"), "expected an integer as :index")
     if event.kind == .info, field("ended")?.form == .bool(true) { event.hasEnded = true }
     return event
@@ -99,12 +96,12 @@ struct HistoryEventReader {
 
   /// Builds an event from the fields that all formats share. `element` supplies its location.
   func parseEvent(
-    _ process: EDN?, _ kind: EDN, _ function: EDN?, value: EDN?, at element: EDN
+    _ process: EDN?, _ type: EDN, _ function: EDN?, value: EDN?, at element: EDN
   ) throws(Diagnostic) -> HistoryEvent {
-    let kind = try self.parseKind(kind)
+    let kind = try parseKind(type)
     var event = HistoryEvent(
       process: try process.map(parseProcessName), kind: kind,
-      function: try function.flatMap(self.parseFunctionName),
+      function: try function.flatMap(parseFunctionName),
       offset: element.offset, line: element.line)
     if event.function == nil, let value, isMicroOperationList(value) { event.function = "txn" }
     if event.function == nil, kind == .invoke {

@@ -62,30 +62,30 @@ struct HistoryLineParser {
   private mutating func parseOperation(_ operation: Range<Int>, lineNumber: Int) throws(Diagnostic)
     -> HistoryEvent?
   {
-    var elements = EDNReader(source, in: operation, line: lineNumber)
-    guard let process = try elements.next() else { return nil }
-    // Nemesis lines are free-form, so stop parsing here.
+    var ednReader = EDNReader(source, in: operation, line: lineNumber)
+    guard let process = try ednReader.next() else { return nil }
+    // Lines from the nemesis, Jepsen's fault injector, are free-form, so stop parsing here.
     if reader.isNemesis(process) { return nil }
-    let kind = try elements.next()
-    let function = try elements.next()
-    let requiresValue = kind?.form == .keyword("invoke") || kind?.form == .keyword("ok")
+    let type = try ednReader.next()
+    let function = try ednReader.next()
+    let requiresValue = type?.form == .keyword("invoke") || type?.form == .keyword("ok")
     var value: EDN?
     // In `fail` and `info` events, the value may be an error message that isn't valid EDN.
     do {
-      value = try elements.next()
+      value = try ednReader.next()
     } catch {
       if requiresValue { throw error }
     }
-    guard let kind, let function, value != nil || !requiresValue else {
+    guard let type, let function, value != nil || !requiresValue else {
       throw source.diagnostic(
         at: operation.lowerBound,
         "expected a process, a type, an operation and its value, such as \(Self.example), found "
           + quotedForMessage(source.text(operation)))
     }
     var event = try reader.parseEvent(
-      process, kind, function, value: value, at: EDN(.null, offset: process.offset, line: lineNumber))
-    try rejectOperation(in: elements.remainingRange)
-    let errorMessage = source.text(elements.remainingRange)
+      process, type, function, value: value, at: EDN(.null, offset: process.offset, line: lineNumber))
+    try rejectOperation(in: ednReader.remainingRange)
+    let errorMessage = source.text(ednReader.remainingRange)
     isInErrorMessage = errorMessage.contains { !$0.isWhitespace }
     let isTimeout = value?.form == .keyword("timed-out") || errorMessage.contains(":timed-out")
     if event.kind == .fail, event.function == "read", isTimeout {
@@ -126,9 +126,9 @@ extension HistoryLineParser {
 
   /// Returns the offset of anything that resembles a client operation, or nil if nothing does.
   ///
-  /// That means an event type between a process and a keyword, as in `c1 :ok :read`, but not the `:type :ok`
-  /// that Jepsen's own analysis prints. In a `jepsen.util` message that starts with a number or a map, any
-  /// mention of an event type is enough.
+  /// An operation has an event type between a process and a keyword, as in `c1 :ok :read`.
+  /// The `:type :ok` that Jepsen's own analysis prints doesn't count. In a `jepsen.util` message that
+  /// starts with a number or a map, any mention of an event type is enough.
   private static func findOperationLookalike(in text: Range<Int>, _ source: SourceText) -> Int? {
     func isType(_ name: some StringProtocol) -> Bool { HistoryEvent.Kind(rawValue: String(name)) != nil }
     func isKeyword(_ word: Range<Int>) -> Bool { source.bytes[word].first == UInt8(ascii: ":") }

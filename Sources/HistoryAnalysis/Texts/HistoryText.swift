@@ -18,13 +18,14 @@ package enum HistoryText {
   /// least one client operation.
   ///
   /// - Parameters:
-  ///   - independent: Whether every operation's value is a `[key value]` pair, as in Jepsen's independent
-  ///     tests. `History.withIndependentKeys` can detect this.
-  ///   - transactions: Whether to treat any operation with a value like `[[:r 1 nil]]` as a `txn`, regardless
-  ///     of its `:f`.
+  ///   - hasIndependentKeys: Whether every operation's value is a `[key value]` pair, as in Jepsen's
+  ///     independent tests. `History.withIndependentKeys` can detect this.
+  ///   - detectsTransactions: Whether to treat any operation with a value like `[[:r 1 nil]]` as a `txn`,
+  ///     regardless of its `:f`.
   /// - Throws: A `Diagnostic` with the line and column of the first error.
   package static func read(
-    _ text: String, independent: Bool = false, transactions: Bool = false
+    _ text: String, independent hasIndependentKeys: Bool = false,
+    transactions detectsTransactions: Bool = false
   ) throws(Diagnostic) -> History {
     // Some editors start a file with a byte order mark.
     let hasByteOrderMark = text.unicodeScalars.first == "\u{FEFF}"
@@ -35,8 +36,8 @@ package enum HistoryText {
       source.eraseLineNumbers()
       start = source.skipSpaces(from: start, to: line.upperBound)
     }
-    var builder = HistoryBuilder(source, detectsTransactions: transactions)
-    let reader = HistoryEventReader(source, independent: independent)
+    var builder = HistoryBuilder(source, detectsTransactions: detectsTransactions)
+    let reader = HistoryEventReader(source: source, hasIndependentKeys: hasIndependentKeys)
     if startsElement(source, at: start) {
       let eventCount = try readElements(with: reader, isJSON: isJSON(source, at: start), into: &builder)
       if eventCount == 0 { return History() }
@@ -45,8 +46,8 @@ package enum HistoryText {
     } else if HistoryLineParser.isJepsenLog(source) {
       throw source.diagnostic(
         at: start,
-        "this Jepsen log has no lines such as jepsen.util: \(HistoryLineParser.example); check the history.edn "
-          + "of the same test instead")
+        "this Jepsen log has no lines such as jepsen.util: \(HistoryLineParser.example); "
+          + "check the history.edn of the same test instead")
     } else {
       throw source.diagnostic(
         at: start,

@@ -1,12 +1,14 @@
 import Checkers
 import Engine
 
-/// Detects the `[key value]` pairs that Jepsen's independent tests use as values.
+/// Detects histories from `jepsen.independent`, which tests many keys at once by recording each operation's
+/// value as a `[key value]` pair.
 extension History {
   /// The history with each pair split into a key and a value, or nil if there's no evidence of such pairs.
   ///
-  /// `witness` is the index of a call that provides the evidence. For example, a read of a single object
-  /// takes no argument, so a read of `[7 nil]` means that 7 is a key. Every other call must have a pair too.
+  /// Every call must have a pair, and at least one must make no sense otherwise. For example, a read of a
+  /// single object takes no argument, so a read of `[7 nil]` means that 7 is a key. `witness` is the index of
+  /// the first such call.
   package var withIndependentKeys: (history: History, witness: Int)? {
     var history = self
     var witness: Int?

@@ -16,7 +16,8 @@ extension TransactionHistory {
 
   /// Formats a read's key and result, such as `x as [1 2]`.
   func describeRead(_ step: Step) -> String {
-    "\(keys[step.key]) as \(kind == .register ? describeRegister(step.elements) : describeList(step.elements))"
+    let result = kind == .register ? describeRegister(step.elements) : describeList(step.elements)
+    return "\(keys[step.key]) as \(result)"
   }
 }
 

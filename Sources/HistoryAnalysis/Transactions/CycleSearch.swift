@@ -1,6 +1,7 @@
 import Checkers
 
-/// Describes a class of cycles by the edges that they may and must contain.
+/// Describes a class of dependency cycles by the edges that they may and must contain. See
+/// `DependencyGraph.Kind` for the meaning of ww, wr and rw.
 struct CyclePattern {
   /// The combination of data dependencies in the cycle.
   enum Shape {
@@ -17,8 +18,8 @@ struct CyclePattern {
   }
 
   var shape: Shape
-  /// For a process or real-time variant, the kinds of edge of which the cycle needs at least one. Empty for
-  /// the base anomaly.
+  /// The extra kinds of edge that define an anomaly's process or real-time variant. A matching cycle must
+  /// contain at least one such edge. Empty for the base anomaly.
   var variant: DependencyGraph.Kind
 
   var allowedKinds: DependencyGraph.Kind {
@@ -154,7 +155,7 @@ struct CycleSearch {
   ) -> [Hop]? {
     round += 1
     let sourceComponent = components.component(of: source, isAfterRW: false)
-    var length = 1
+    var pathLength = 1
     var frontier: [Int] = []
     var nextFrontier: [Int] = []
     for index in graph.edgeOffsets[source]..<graph.edgeOffsets[source + 1] {
@@ -165,7 +166,7 @@ struct CycleSearch {
       }
       visit(edge.to, state, from: -1, by: index, sourceComponent, components, &frontier)
     }
-    while !frontier.isEmpty, length < limit {
+    while !frontier.isEmpty, pathLength < limit {
       var head = 0
       while head < frontier.count {
         let vertex = frontier[head]
@@ -180,16 +181,17 @@ struct CycleSearch {
           let edge = graph.edges[index]
           guard edge.kind.isSubset(of: pattern.allowedKinds) else { continue }
           if edge.kind.isEmpty {
-            // Edges out of range nodes don't add to the cycle's length.
+            // An edge that leaves a range node (see `DependencyGraph`) continues the previous dependency, so
+            // it doesn't add to the cycle's length.
             visit(edge.to, state, from: vertex, by: index, sourceComponent, components, &frontier)
-          } else if length + 1 < limit, let state = pattern.advance(state, by: edge.kind) {
+          } else if pathLength + 1 < limit, let state = pattern.advance(state, by: edge.kind) {
             visit(edge.to, state, from: vertex, by: index, sourceComponent, components, &nextFrontier)
           }
         }
       }
       frontier = nextFrontier
       nextFrontier = []
-      length += 1
+      pathLength += 1
     }
     return nil
   }

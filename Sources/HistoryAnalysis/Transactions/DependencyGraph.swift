@@ -6,7 +6,7 @@ import Checkers
 /// range of transactions, so that linking to a whole range takes only a few edges. A path from one
 /// transaction to another through range nodes counts as a single dependency.
 struct DependencyGraph {
-  /// The kind of dependency that an edge represents. Empty for edges out of range nodes.
+  /// The kind of dependency that an edge represents. Empty for an edge that leaves a range node.
   struct Kind: OptionSet {
     let rawValue: UInt8
     /// Write-write: the target overwrote a version that the source wrote.

@@ -5,6 +5,8 @@ import Checkers
 /// Reading a list reveals all of its earlier versions, so the longest read determines the order. An element
 /// that was never read must have been appended after every element that was. If reads disagree, only their
 /// common prefix is used.
+///
+/// For the meaning of ww, wr and rw edges, see `DependencyGraph.Kind`.
 struct ListVersions {
   private let history: TransactionHistory
   /// For each key, the elements whose order is known, oldest first.
@@ -162,7 +164,7 @@ extension ListVersions {
   /// and therefore follow all the others.
   private func addDependencies(for key: Int, unreadWriters: SegmentTree, to graph: inout DependencyGraph) {
     let order = orders[key]
-    let unreadIndices = indicesByMember(unreadWriters.members)
+    let treeIndexByWriter = indicesByMember(unreadWriters.members)
     // For each position, the writer of the first committed append at or after it.
     var nextWriters = [Int?](repeating: nil, count: order.count + 1)
     var nextWriter: Int?
@@ -180,7 +182,7 @@ extension ListVersions {
     }
     if let previous {
       unreadWriters.link(
-        previous.writer, except: unreadIndices[previous.writer], .ww,
+        previous.writer, except: treeIndexByWriter[previous.writer], .ww,
         .init(key: key, element: previous.element), in: &graph)
     }
     for read in reads[key] {
@@ -200,7 +202,7 @@ extension ListVersions {
       if let writer = nextWriters[readElements.count] {
         if writer != reader { graph.link(reader, writer, .rw, label) }
       } else {
-        unreadWriters.link(reader, except: unreadIndices[reader], .rw, label, in: &graph)
+        unreadWriters.link(reader, except: treeIndexByWriter[reader], .rw, label, in: &graph)
       }
     }
   }

@@ -1,6 +1,7 @@
 import Checkers
 
-/// Finds the anomalies that can be detected from reads alone, without knowing the version order.
+/// Finds the anomalies that can be detected from reads alone, without knowing the order of each key's writes.
+/// See `Anomaly` for the definitions.
 struct ReadChecker {
   private let history: TransactionHistory
   private(set) var anomalies = FoundAnomalies()
@@ -22,34 +23,36 @@ struct ReadChecker {
     for element in step.elements {
       guard let writer = history.elements[element].writer else {
         if history.hasUnknownWrites { continue }
-        let name = history.describeElement(element)
-        let explanation = "T1 read \(history.describeRead(step)), but no transaction wrote \(name)."
+        let elementText = history.describeElement(element)
+        let explanation = "T1 read \(history.describeRead(step)), but no transaction wrote \(elementText)."
         anomalies.add(
           FoundAnomaly(anomaly: .garbageRead, key: step.key, transactions: [reader], explanation: explanation)
         )
         continue
       }
       guard history.isAborted(element) else { continue }
-      let name = history.describeElement(element)
+      let elementText = history.describeElement(element)
       anomalies.add(
         FoundAnomaly(
           anomaly: .g1a, key: step.key, transactions: [reader, writer],
           explanation: "T1 read \(history.describeRead(step)), "
             + (isList
-              ? "with T2's append of \(name), though T2 failed." : "which T2 wrote, though T2 failed.")))
+              ? "with T2's append of \(elementText), though T2 failed." : "which T2 wrote, though T2 failed.")
+        ))
     }
     guard let lastElement = step.elements.last, let writer = history.elements[lastElement].writer,
       writer != reader,
       let successor = history.elements[lastElement].successor, !step.elements.contains(successor)
     else { return }
-    let name = history.describeElement(lastElement)
-    let successorName = history.describeElement(successor)
+    let elementText = history.describeElement(lastElement)
+    let successorText = history.describeElement(successor)
     anomalies.add(
       FoundAnomaly(
         anomaly: .g1b, key: step.key, transactions: [reader, writer],
         explanation: "T1 read \(history.describeRead(step)), an intermediate state of T2, which "
           + (isList
-            ? "appended \(name) and then \(successorName)." : "wrote \(name) and then \(successorName).")))
+            ? "appended \(elementText) and then \(successorText)."
+            : "wrote \(elementText) and then \(successorText).")))
   }
 
   /// Finds reads that contradict the transaction's own earlier operations, or that see its later writes.
@@ -77,7 +80,7 @@ struct ReadChecker {
         )
       }
       if let (suffix, isExact) = expectations[step.key],
-        isExact ? step.elements != suffix : !Array(step.elements.suffix(suffix.count)).elementsEqual(suffix)
+        isExact ? step.elements != suffix : !step.elements.suffix(suffix.count).elementsEqual(suffix)
       {
         let expectedText =
           history.kind == .register ? history.describeRegister(suffix) : history.describeList(suffix)
@@ -93,8 +96,9 @@ struct ReadChecker {
     }
   }
 
-  /// Whether the reader saw two values of a register, written by two other transactions. Whichever write came
-  /// second, the reader both saw it and missed it, which implies G-single.
+  /// Whether the reader saw two values of a register, written by two other transactions. Whichever of the
+  /// writes came second, one read saw it and the other missed it. That makes a cycle with a single
+  /// anti-dependency (G-single).
   private func isFuzzyRead(_ firstRead: [Int], _ secondRead: [Int], by reader: Int) -> Bool {
     guard history.kind == .register, let firstWriter = firstRead.first.flatMap(history.committedWriter),
       let secondWriter = secondRead.first.flatMap(history.committedWriter)
@@ -105,6 +109,7 @@ struct ReadChecker {
   /// Finds two transactions that read the same version of a key and then both wrote to the key.
   private mutating func findLostUpdates() {
     var versions = Interner<Version>()
+    // For each version, the first transaction that read it and then wrote to its key, and that read's step.
     var firstUpdaters: [(transaction: Int, step: Int)] = []
     for transaction in history.acknowledgedTransactions {
       var firstReadByKey: [Int: Int] = [:]

@@ -5,8 +5,11 @@ import Engine
 /// implies.
 ///
 /// The initial value is the oldest. If a transaction reads one value and then writes another, the second is
-/// newer, unless information flowed in a cycle (G1c). Under real-time order, a value is also older than
-/// another if some transaction that used the first completed before one that used the second was invoked.
+/// newer, unless information flowed in a cycle (G1c). Under real-time order, value A is also older than value
+/// B if a transaction that read or wrote A completed before one that read or wrote B was invoked.
+///
+/// An element is a value of a particular key; see `TransactionHistory.Element`. For ww, wr and rw, see
+/// `DependencyGraph.Kind`.
 struct RegisterVersions {
   private let history: TransactionHistory
   /// The reads of each element, excluding those by its own writer.

@@ -2,8 +2,9 @@ import Checkers
 
 /// The strongly connected components of a dependency graph. Every cycle lies within a single component.
 ///
-/// The search runs over vertices, which are normally just the graph's nodes. To rule out adjacent rw edges,
-/// node n is split into two vertices: 2n + 1 when it's reached by an rw edge, and 2n otherwise.
+/// The search runs over vertices, which are normally just the graph's nodes. To rule out cycles with adjacent
+/// read-write (rw) edges, node n is split into two vertices: 2n + 1 when it's reached by an rw edge, and 2n
+/// otherwise.
 ///
 /// Source: Tarjan, Depth-First Search and Linear Graph Algorithms, SIAM Journal on Computing 1972, adapted to
 /// use an explicit stack instead of recursion.
@@ -75,7 +76,8 @@ struct StronglyConnectedComponents {
   private func successor(of vertex: Int, by edge: DependencyGraph.Edge) -> Int? {
     guard edge.kind.isSubset(of: allowedKinds) else { return nil }
     guard forbidsAdjacentRW else { return edge.to }
-    // Edges out of range nodes continue the previous dependency, so they preserve the parity.
+    // An edge that leaves a range node (see `DependencyGraph`) continues the previous dependency, so it
+    // preserves whether that dependency was rw.
     if edge.kind.isEmpty { return 2 * edge.to + vertex % 2 }
     guard edge.kind.contains(.rw) else { return 2 * edge.to }
     return vertex % 2 == 1 ? nil : 2 * edge.to + 1

@@ -61,7 +61,7 @@ struct TransactionHistory {
   init(_ history: History, as kind: Transactions.Kind, initial: Value = .none) throws(TransactionError) {
     self.kind = kind
     base = history
-    self.initialValue = initial
+    initialValue = initial
     // Collect all the writes first, so that reads can find their writers anywhere in the history.
     for call in base.calls.indices {
       let steps = try parseSteps(of: call)
@@ -182,17 +182,19 @@ extension TransactionHistory {
   private mutating func addReads(of call: Int) throws(TransactionError) {
     let input = base.calls[call].input
     let output = base.calls[call].output
-    let requests = try parseOperations(input, of: call)
-    let responses = try parseOperations(output, of: call)
-    guard requests.count == responses.count else { throw error(call, .mismatchedResponse(output, to: input)) }
-    for (index, (request, response)) in zip(requests, responses).enumerated() {
-      guard request.isWrite == response.isWrite, request.key == response.key,
-        !request.isWrite || request.value == response.value
+    let invokedOperations = try parseOperations(input, of: call)
+    let completedOperations = try parseOperations(output, of: call)
+    guard invokedOperations.count == completedOperations.count else {
+      throw error(call, .mismatchedResponse(output, to: input))
+    }
+    for (index, (invocation, completion)) in zip(invokedOperations, completedOperations).enumerated() {
+      guard invocation.isWrite == completion.isWrite, invocation.key == completion.key,
+        !invocation.isWrite || invocation.value == completion.value
       else { throw error(call, .mismatchedResponse(output, to: input)) }
-      if response.isWrite { continue }
+      if completion.isWrite { continue }
       let key = transactions[call].steps[index].key
       let values: [Value] =
-        switch (kind, response.value) {
+        switch (kind, completion.value) {
         case (_, .none): []
         case (.register, initialValue): []
         case (.listAppend, .list(let values)): values

@@ -24,12 +24,12 @@ package enum Transactions {
   /// - Parameter initial: A register's value before its first write. Lists always start out empty.
   /// - Throws: `TransactionError` if a call isn't a valid transaction of this kind.
   package static func check(
-    _ history: History, as kind: Kind, isolation level: IsolationLevel = .strictSerializable,
+    _ history: History, as kind: Kind, isolation: IsolationLevel = .strictSerializable,
     initial: Value = .none, within bounds: Bounds = Bounds()
   ) throws(TransactionError) -> Report {
     let indexedHistory = try TransactionHistory(history, as: kind, initial: initial)
     var graph = DependencyGraph(transactionCount: indexedHistory.transactions.count)
-    var lists: ListVersions?
+    var listVersions: ListVersions?
     var anomalies = FoundAnomalies()
     for instance in ReadChecker(indexedHistory).anomalies.all { anomalies.add(instance) }
     switch kind {
@@ -37,7 +37,7 @@ package enum Transactions {
       let versions = ListVersions(indexedHistory)
       versions.addDependencies(to: &graph)
       for instance in versions.anomalies.all { anomalies.add(instance) }
-      lists = versions
+      listVersions = versions
     case .register:
       let versions = RegisterVersions(indexedHistory, within: bounds)
       versions.addDependencies(to: &graph)
@@ -47,8 +47,8 @@ package enum Transactions {
     let lacksDependencies = !graph.hasDataEdges && !history.calls.isEmpty
     graph.addOrderingEdges(from: indexedHistory)
     graph.seal()
-    let didTimeOut = addCycles(&anomalies, graph, kind, level, bounds)
-    let obstacle: Obstacle? =
+    let didTimeOut = addCycles(&anomalies, graph, kind, isolation, bounds)
+    let unknownReason: UnknownReason? =
       if didTimeOut {
         .timedOut
       } else if lacksDependencies {
@@ -57,26 +57,27 @@ package enum Transactions {
         nil
       }
     return report(
-      anomalies.all, level, AnomalyExplainer(history: indexedHistory, lists: lists), obstacle: obstacle)
+      anomalies.all, isolation, AnomalyExplainer(history: indexedHistory, lists: listVersions),
+      unknownReason: unknownReason)
   }
 
   /// Why a check that found no violations is inconclusive.
-  private enum Obstacle: String {
+  private enum UnknownReason: String {
     case timedOut = "The search for cycles timed out."
     case noDependencies = "No transaction depends on another, so there's nothing to check."
   }
 
   /// Builds a report that lists violations before allowed anomalies, each in order of severity.
   private static func report(
-    _ instances: [FoundAnomaly], _ level: IsolationLevel, _ explainer: AnomalyExplainer,
-    obstacle: Obstacle?
+    _ instances: [FoundAnomaly], _ isolation: IsolationLevel, _ explainer: AnomalyExplainer,
+    unknownReason: UnknownReason?
   ) -> Report {
     var violations: [Finding] = []
     var allowedFindings: [Finding] = []
     for anomaly in Anomaly.allCases {
       for instance in instances where instance.anomaly == anomaly {
-        let impliesViolation = instance.impliedAnomaly.map(level.forbids) ?? false
-        if level.forbids(anomaly) || impliesViolation {
+        let impliesViolation = instance.impliedAnomaly.map(isolation.forbids) ?? false
+        if isolation.forbids(anomaly) || impliesViolation {
           violations.append(explainer.finding(for: instance, isAllowed: false))
         } else {
           allowedFindings.append(explainer.finding(for: instance, isAllowed: true))
@@ -84,20 +85,21 @@ package enum Transactions {
       }
     }
     if !violations.isEmpty { return Report(.notOk, violations + allowedFindings) }
-    return Report(obstacle == nil ? .ok : .unknown, allowedFindings, unknownReason: obstacle?.rawValue)
+    return Report(
+      unknownReason == nil ? .ok : .unknown, allowedFindings, unknownReason: unknownReason?.rawValue)
   }
 
   /// Searches for every anomaly that takes the form of a cycle.
   ///
   /// - Returns: Whether time ran out before all the forbidden anomalies had been checked.
   private static func addCycles(
-    _ anomalies: inout FoundAnomalies, _ graph: DependencyGraph, _ kind: Kind, _ level: IsolationLevel,
+    _ anomalies: inout FoundAnomalies, _ graph: DependencyGraph, _ kind: Kind, _ isolation: IsolationLevel,
     _ bounds: Bounds
   ) -> Bool {
     var search = CycleSearch(graph)
     // Look for forbidden anomalies first, in case time runs out.
     for isForbidden in [true, false] {
-      for anomaly in Anomaly.allCases where level.forbids(anomaly) == isForbidden {
+      for anomaly in Anomaly.allCases where isolation.forbids(anomaly) == isForbidden {
         guard let (pattern, subsumingAnomalies) = anomaly.cyclePattern(for: kind),
           !subsumingAnomalies.contains(where: anomalies.contains)
         else {
