@@ -5,13 +5,14 @@ import Engine
 /// The primary handles all requests and sends heartbeats, and a backup takes over when the heartbeats stop.
 /// With `rule alone`, a backup promotes itself unilaterally and the primary acknowledges writes immediately,
 /// which is the classic split-brain bug. With `rule majority`, a backup needs a majority of votes to take
-/// over, and the primary responds only once a majority has its log. Then no acknowledged write is lost and no
-/// read is stale.
+/// over, and the primary responds only once a majority has its log. As a result, no acknowledged write is
+/// lost and no read is stale.
 ///
-/// A node never replaces its log with one from an earlier epoch, and it votes only for a candidate whose log
-/// is at least as up to date as its own. Logs are compared by the epoch of the primary they came from, then
-/// by length. The primary also uses the log to recognize requests it has already executed. With `dedupe off`
-/// it skips that check, so a request that the network duplicates is written twice.
+/// Each failover starts a new epoch, which is like a Raft term. A node never replaces its log with one from
+/// an earlier epoch, and it votes only for a candidate whose log is at least as up to date as its own. Logs
+/// are compared by the epoch of the primary they came from, then by length. The primary also uses the log to
+/// recognize requests it has already executed. With `dedupe off` it skips that check, so a request that the
+/// network duplicates is written twice.
 ///
 /// `majority` follows Viewstamped Replication, with one exception: VR picks the newest log among a majority,
 /// whereas we use Raft's rule of refusing to vote for an older log (Ongaro & Ousterhout, 2014, §5.4.1).
@@ -89,7 +90,8 @@ struct HeartbeatFailover: System {
   func epoch(of node: Server) -> Int? { node.disk.epoch }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
-    // A running primary serves its own log. After a failover, a log from the latest epoch takes its place.
+    // A write survives if it's in a running primary's log, or in a log from the latest epoch, which is what
+    // the next primary will have after a failover.
     let latestEpoch = replicas.compactMap { $0.disk?.logEpoch }.max() ?? 0
     var numbers: [Int] = []
     for replica in replicas {
@@ -261,6 +263,8 @@ struct HeartbeatFailover: System {
         guard role == .primary, epoch == disk.epoch else { return }
         ackedCounts[sender.index] = max(ackedCounts[sender.index], count)
         ackedRounds[sender.index] = max(ackedRounds[sender.index], round)
+        // Resend the whole log if the backup lacks this epoch's log, or is still behind when it acknowledges
+        // a heartbeat. Only heartbeat acks have a nonzero round.
         if count < disk.log.count, round > 0 || count == Self.missingLog {
           io.send(.syncLog(epoch: epoch, entries: disk.log), to: sender)
         }
@@ -367,9 +371,9 @@ struct HeartbeatFailover: System {
       io.send(.vote(epoch: epoch), to: candidate)
     }
 
-    /// Follows `sender` as the primary, or returns false if its claim is outdated.
+    /// Follows `sender` as the primary and returns true. Returns false if `sender` has been superseded.
     ///
-    /// A primary from an older epoch is sent the current epoch, so that it steps down.
+    /// If `sender` is from an older epoch, this also tells it the current epoch, so that it steps down.
     private mutating func follow(_ sender: NodeID, epoch: Int, _ io: inout Effects<Self>) -> Bool {
       if epoch < disk.epoch {
         io.send(.ack(epoch: disk.epoch, count: Self.missingLog, round: 0), to: sender)
@@ -389,7 +393,11 @@ struct HeartbeatFailover: System {
 
     private mutating func stepDown(epoch: Int, _ io: inout Effects<Self>) {
       let wasPrimary = role == .primary
-      if wasPrimary { io.note("steps down: epoch \(epoch) is newer than \(disk.epoch)") }
+      if wasPrimary, epoch > disk.epoch {
+        io.note("steps down: epoch \(epoch) is newer than \(disk.epoch)")
+      } else if wasPrimary {
+        io.note("steps down: epoch \(epoch) has another primary")
+      }
       if epoch > disk.epoch { disk.votedFor = nil }
       disk.epoch = epoch
       role = .backup
@@ -397,7 +405,8 @@ struct HeartbeatFailover: System {
       votes = []
       pendingReplies = []
       io.cancel(.heartbeat)
-      // A backup keeps its running timer, or a candidate that can't win could postpone failover forever.
+      // Don't reset a backup's timer. Otherwise, a candidate that can't win could postpone failover forever
+      // by requesting votes in ever higher epochs.
       if wasPrimary { resetFailoverTimer(&io) }
     }
 

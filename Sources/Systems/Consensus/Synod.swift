@@ -56,8 +56,10 @@ struct Synod: System {
       "decisions", "every ballot whose value a majority of acceptors accepted",
       [FieldSchema("ballot", .int, "the ballot"), FieldSchema("value", .text, "its value")]
     ) { run in
-      let records = run.replicas.dropFirst(proposerCount).map { $0.disk?.acceptedHistory ?? [] }
-      return decisions(records, majority: records.count / 2 + 1).map { [.int($0.ballot), .text($0.value)] }
+      let histories = run.replicas.dropFirst(proposerCount).map { $0.disk?.acceptedHistory ?? [] }
+      return decisions(histories, majority: histories.count / 2 + 1).map {
+        [.int($0.ballot), .text($0.value)]
+      }
     }
   ]
 
@@ -85,12 +87,12 @@ struct Synod: System {
 
   /// Returns the proposals that a majority has accepted, in ballot order.
   ///
-  /// - Parameter records: For each acceptor, every proposal it has ever accepted.
-  private static func decisions(_ records: [[Proposal]], majority: Int) -> [Proposal] {
+  /// - Parameter histories: For each acceptor, every proposal it has ever accepted.
+  private static func decisions(_ histories: [[Proposal]], majority: Int) -> [Proposal] {
     var chosenProposals: [Proposal] = []
-    for record in records {
-      for proposal in record where !chosenProposals.contains(proposal) {
-        if records.count(where: { $0.contains(proposal) }) >= majority { chosenProposals.append(proposal) }
+    for history in histories {
+      for proposal in history where !chosenProposals.contains(proposal) {
+        if histories.count(where: { $0.contains(proposal) }) >= majority { chosenProposals.append(proposal) }
       }
     }
     return chosenProposals.sorted { $0.ballot < $1.ballot }
@@ -156,7 +158,8 @@ struct Synod: System {
       /// On a proposer, its latest ballot, so that it never reuses one. On an acceptor, the promised ballot.
       fileprivate(set) var ballot = 0
       fileprivate(set) var accepted: Proposal?
-      /// Every proposal that an acceptor has ever accepted. Only the checks read this, not the protocol.
+      /// Every proposal that an acceptor has ever accepted. Only invariants and tables read this; the
+      /// protocol doesn't.
       fileprivate var acceptedHistory: [Proposal] = []
 
       var fields: [Field] {
@@ -188,6 +191,7 @@ struct Synod: System {
     private var rejecters: [NodeID] = []
     /// The highest ballot reported in any rejection.
     private var highestRejection = 0
+    /// The chosen value, once this proposer has learned it.
     fileprivate private(set) var decision: String?
 
     init(id: NodeID, proposers: [NodeID], acceptors: [NodeID], settings: Synod, disk: Disk) {
@@ -228,7 +232,8 @@ struct Synod: System {
     /// The proposal that this node is asking acceptors to accept, or nil outside phase 2.
     private var proposal: Proposal? { if case .accept(let proposal) = phase { proposal } else { nil } }
 
-    /// `=red` if red is known to be chosen, `1:red` if it was accepted in ballot 1, `red?` if it's proposed.
+    /// For the value red: `=red` if this proposer knows it was chosen, `1:red` if this acceptor accepted it
+    /// in ballot 1, or `red?` if this proposer is proposing it.
     private var badgeText: String {
       if let decision { return "=\(decision)" }
       if let accepted = disk.accepted { return "\(accepted)" }
@@ -305,7 +310,8 @@ struct Synod: System {
       switch timer {
       case .backoff: startBallot(&io)
       case .retry:
-        // The silent acceptors may be down, and then only a higher ballot can win over those that rejected.
+        // After a rejection, resending may never reach a majority, because the silent acceptors may be down.
+        // Only a higher ballot can win over the acceptors that rejected this one.
         if rejecters.isEmpty { sendRequests(&io) } else { abandonBallot(&io) }
       }
     }
@@ -319,8 +325,8 @@ struct Synod: System {
       if latestBallot < firstBallot {
         disk.ballot = firstBallot
       } else {
-        let attempts = (latestBallot - firstBallot) / proposers.count + 1
-        disk.ballot = firstBallot + attempts * proposers.count
+        let roundCount = (latestBallot - firstBallot) / proposers.count + 1
+        disk.ballot = firstBallot + roundCount * proposers.count
       }
       phase = .prepare
       supporters = []

@@ -104,7 +104,7 @@ struct RPC: System {
     .numbers(replicas.flatMap { $0.disk?.ledger.map(\.key) ?? [] })
   }
 
-  /// `check` returns the amounts paid for an order, which start out as an empty list.
+  /// The `check` request returns the amounts paid for an order, so an unpaid order reads as an empty list.
   static func initialValue(of key: String) -> Value { .list([]) }
 
   fileprivate static func name(ofKey number: Int) -> String { "k\(number + 1)" }
@@ -232,10 +232,10 @@ struct RPC: System {
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {}
 
     private mutating func pay(_ order: String, _ amount: Int, _ call: CallID, _ io: inout Effects<Self>) {
-      let name = RPC.name(ofKey: call.number)
+      let keyName = RPC.name(ofKey: call.number)
       expireKeys(at: io.clock)
       if settings.dedupe != .off, let result = storedResult(forKey: call.number) {
-        io.note("recognizes \(name) as a duplicate and returns the stored result")
+        io.note("recognizes \(keyName) as a duplicate and returns the stored result")
         io.reply(.int(result.balance), to: call)
         return
       }
@@ -243,7 +243,7 @@ struct RPC: System {
       disk.ledger.append(LedgerEntry(order: order, amount: amount, time: io.clock, key: call.number))
       let result = StoredResult(key: call.number, time: io.clock, balance: disk.balance)
       if settings.dedupe == .atomic { disk.keys.append(result) }
-      io.note("pays \(amount) for \(order) (\(name)): \(disk.balance) left")
+      io.note("pays \(amount) for \(order) (\(keyName)): \(disk.balance) left")
       unacknowledged.append((call, result))
       io.setTimer(.respond(call), after: .zero)
     }
@@ -283,12 +283,12 @@ extension RPC {
     init?(in run: Simulation<RPC>) {
       guard run.operationCount > 0 else { return nil }
       let operation = run.operation(run.operationCount - 1)
-      guard operation.status == .timeout,
-        let request = (operation.startTraceIndex..<run.traceCount).reversed().lazy.map(run.traceEvent).first(
-          where: {
-            $0.kind == .send && $0.node == operation.client && $0.message?.kind == operation.kind
-          })
-      else { return nil }
+      guard operation.status == .timeout else { return nil }
+      let eventsNewestFirst = (operation.startTraceIndex..<run.traceCount).reversed().lazy.map(run.traceEvent)
+      let lastRequest = eventsNewestFirst.first {
+        $0.kind == .send && $0.node == operation.client && $0.message?.kind == operation.kind
+      }
+      guard let request = lastRequest else { return nil }
       let eventsSinceRequest = (request.index..<run.traceCount).map(run.traceEvent)
       let server = operation.node
       guard
@@ -310,7 +310,8 @@ extension RPC {
       self = isReplyLost ? .replyLost : .slow
     }
 
-    /// Diagnoses a request that the server never handled. If it wasn't lost, it's still in flight.
+    /// Diagnoses a request that the server never handled. `loss` is the event in which the request was lost,
+    /// or nil if it's still in flight.
     private init(loss: TraceEvent?, in run: Simulation<RPC>) {
       guard let loss else {
         self = .slow
@@ -325,7 +326,7 @@ extension RPC {
   private static func clientView(of run: Simulation<RPC>) -> String {
     (0..<run.operationCount).map(run.operation).filter { $0.client.index == run.roster.nodes.count }
       .map { operation in
-        let label = (operation.kind == "pay" ? "" : "\(operation.kind) ") + (operation.key ?? "")
+        let label = (operation.effect == .write ? "" : "\(operation.kind) ") + (operation.key ?? "")
         let elapsed = operation.returned.map { ($0 - operation.invoked).text } ?? ""
         return switch operation.status {
         case .pending: "\(label): waiting"

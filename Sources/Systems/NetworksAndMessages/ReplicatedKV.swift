@@ -58,7 +58,7 @@ struct ReplicatedKV: System {
     },
     Invariant("acknowledged writes are on disk on a majority of replicas") { servers in
       guard let leader = servers.first(where: \.isLeader), leader.acknowledgedCount > 0 else { return true }
-      // Crashed replicas aren't listed, but their disks may hold the write too.
+      // `servers` omits crashed replicas, but their disks may hold the write too.
       let crashedCount = leader.nodes.count - servers.count
       return servers.count { $0.disk.log.count >= leader.acknowledgedCount } + crashedCount >= leader.majority
     },
@@ -140,8 +140,9 @@ struct ReplicatedKV: System {
 
   /// A torn write keeps only the first half of the last entry's value.
   static let tornWrite: TornWrite<Server>? = { disk, previousDisk in
-    guard let previousDisk, let last = disk.log.last, disk.log != previousDisk.log else { return disk }
-    let tornEntry = Entry(key: last.key, value: String(last.value.prefix(last.value.count / 2)))
+    guard let previousDisk, let lastEntry = disk.log.last, disk.log != previousDisk.log else { return disk }
+    let tornEntry = Entry(
+      key: lastEntry.key, value: String(lastEntry.value.prefix(lastEntry.value.count / 2)))
     return Server.Disk(log: disk.log.dropLast() + [tornEntry], isTorn: true)
   }
 
@@ -188,21 +189,21 @@ struct ReplicatedKV: System {
     /// On the leader: how many entries each replica has confirmed.
     private var confirmedCounts: [Int]
     /// On the leader: unacknowledged writes, each with the log length that a majority must reach.
-    private var pendingWrites: [(call: CallID, count: Int)] = []
-    /// On the leader: the log length as of the last write acknowledged since it started.
+    private var pendingWrites: [(call: CallID, logLength: Int)] = []
+    /// On the leader: the log length as of the last write that it acknowledged. A restart resets this to 0.
     fileprivate private(set) var acknowledgedCount = 0
     /// Whether this replica must report its log length to the leader on startup.
     private let needsCatchUp: Bool
     /// The torn entry that was discarded on restart, if any.
     fileprivate(set) var discardedEntry: Entry?
 
-    /// - Parameter initialCount: How many entries the leader assumes each replica already has.
+    /// - Parameter initialCount: How many entries every replica is known to have; 0 after a restart.
     init(id: NodeID, nodes: [NodeID], settings: ReplicatedKV, disk: Disk, initialCount: Int = 0) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
-      self.confirmedCounts = nodes.map { _ in initialCount }
+      confirmedCounts = nodes.map { _ in initialCount }
       needsCatchUp = initialCount == 0
     }
 
@@ -312,12 +313,12 @@ struct ReplicatedKV: System {
     }
 
     private mutating func acknowledgeCommittedWrites(_ io: inout Effects<Self>) {
-      let committed = committedCount
-      for (call, count) in pendingWrites where count <= committed {
+      let committedCount = committedCount
+      for (call, logLength) in pendingWrites where logLength <= committedCount {
         io.reply(.none, to: call)
-        acknowledgedCount = max(acknowledgedCount, count)
+        acknowledgedCount = max(acknowledgedCount, logLength)
       }
-      pendingWrites.removeAll { $0.count <= committed }
+      pendingWrites.removeAll { $0.logLength <= committedCount }
     }
 
     private func replicateNext(to peer: NodeID, _ io: inout Effects<Self>) {

@@ -5,8 +5,9 @@ import Engine
 ///
 /// The generals win if both attack at dawn, and lose if only one does. g1 sends the plan, and each message is
 /// acknowledged in turn, up to `k` acknowledgments. At dawn, a general attacks if it has sent or received the
-/// message that its rule requires. `knows` is its depth of knowledge: 1 is "I know", 2 is "I know that he
-/// knows", and each delivered message adds a level. A messenger takes 1 s, which represents an hour.
+/// message that its `Rule` requires. The `knows` field shows a general's depth of knowledge: 1 is "I know", 2
+/// is "I know that he knows", and each delivered message adds a level. A messenger takes 1 s, which
+/// represents an hour.
 struct TwoGenerals: System {
   /// The message that a general must have sent or received to attack.
   enum Rule: String, CaseIterable, Sendable {
@@ -25,6 +26,7 @@ struct TwoGenerals: System {
     }
   }
 
+  /// How many acknowledgments go back and forth after the plan.
   var k = 1
   var g1Rule = Rule.last
   var g2Rule = Rule.last
@@ -58,7 +60,7 @@ struct TwoGenerals: System {
 
   static let metrics: [Metric<TwoGenerals>] = [
     Metric("dawns", .int, "dawns when both generals decided") { .int($0.dawns.count) },
-    Metric("alone", .int, "dawns when one general attacked alone") { .int($0.dawns.alone) },
+    Metric("alone", .int, "dawns when one general attacked alone") { .int($0.dawns.loneAttacks) },
     Metric("victories", .int, "dawns when both attacked") { .int($0.dawns.victories) },
   ]
 
@@ -74,7 +76,7 @@ struct TwoGenerals: System {
 
   static let eventualInvariants = [
     Invariant<General>("both generals decide") { generals in
-      // Any decision counts, because after the first night the next dawn is still undecided.
+      // Check the history, because `decision` resets to nil at each dusk.
       generals.allSatisfy { $0.disk.decisions.count > 0 }
     }
   ]
@@ -93,14 +95,16 @@ struct TwoGenerals: System {
 }
 
 extension Simulation<TwoGenerals> {
-  /// The outcomes of the dawns at which both generals decided.
-  fileprivate var dawns: (count: Int, alone: Int, victories: Int) {
+  /// The number of dawns at which both generals decided, and how many of those ended in a lone attack or a
+  /// joint one.
+  fileprivate var dawns: (count: Int, loneAttacks: Int, victories: Int) {
     let decisions = replicas.prefix(2).compactMap(\.disk?.decisions)
     guard decisions.count == 2 else { return (0, 0, 0) }
     let g1 = decisions[0]
     let g2 = decisions[1]
     return (
-      count: min(g1.count, g2.count), alone: g1.disagreements(with: g2), victories: g1.jointAttacks(with: g2)
+      count: min(g1.count, g2.count), loneAttacks: g1.disagreements(with: g2),
+      victories: g1.jointAttacks(with: g2)
     )
   }
 }
@@ -175,6 +179,7 @@ extension TwoGenerals {
       var lastSentOrReceived = 0
       /// Whether the general attacks, or nil until dawn.
       var decision: Bool?
+      /// The decisions at every dawn so far, including tonight's once it's made.
       var decisions = Decisions()
 
       var fields: [Field] {
@@ -188,6 +193,7 @@ extension TwoGenerals {
       }
     }
 
+    /// Whether this is g1, who sends the plan.
     let isFirst: Bool
     let other: NodeID?
     fileprivate(set) var settings: TwoGenerals
@@ -287,14 +293,19 @@ extension TwoGenerals {
 
     private mutating func decide(_ io: inout Effects<Self>) {
       let rule = isFirst ? settings.g1Rule : settings.g2Rule
-      if let message = rule.messageNumber(acknowledgments: settings.k) {
-        let attacks = disk.lastSentOrReceived >= message
-        let isSender = isFirst == (message % 2 == 1)
+      if let requiredNumber = rule.messageNumber(acknowledgments: settings.k) {
+        let willAttack = disk.lastSentOrReceived >= requiredNumber
+        // g1 sends the odd-numbered messages, and g2 the even-numbered ones.
+        let isSender = isFirst == (requiredNumber % 2 == 1)
         let verb = isSender ? "sent" : "received"
-        io.note("\(attacks ? "attacks: it has" : "waits: it has not") \(verb) message \(message)")
-        disk.decision = attacks
+        io.note("\(willAttack ? "attacks: it has" : "waits: it has not") \(verb) message \(requiredNumber)")
+        disk.decision = willAttack
       } else {
-        io.note("waits: there is no \(rule.rawValue) message to wait for")
+        if rule == .never {
+          io.note("waits: its rule is never to attack")
+        } else {
+          io.note("waits: there is no \(rule.rawValue) message to wait for")
+        }
         disk.decision = false
       }
       disk.decisions.append(disk.decision == true)

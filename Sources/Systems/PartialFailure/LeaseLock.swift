@@ -3,8 +3,8 @@ import Engine
 /// Workers append to a shared file, protected by a leased lock and fencing tokens.
 ///
 /// A worker acquires the lock, reads the file, appends a line to its copy, checks that its lease is still
-/// valid and writes the whole copy back. If it's paused between the check and the write, its lease can expire
-/// and another worker can acquire the lock, so that both believe they hold it.
+/// valid and writes the whole copy back. If the worker is paused between the check and the write, its lease
+/// can expire and another worker can acquire the lock. Both workers then believe that they hold the lock.
 ///
 /// To guard against that, each lease comes with a fencing token, a number that increases with every grant.
 /// With `fencing all`, storage rejects any read or write whose token is lower than the highest it has seen.
@@ -213,7 +213,8 @@ extension LeaseLock {
     private var step = Step.idle
     /// The token of the lease that the worker is using.
     fileprivate private(set) var token = 0
-    /// The highest token that the worker has been granted. It exceeds `token` if a retry was granted too.
+    /// The highest token that the worker has been granted. This exceeds `token` if the worker retried its
+    /// request and the lock service granted both attempts.
     private var latestGrant = 0
     /// When the worker's lease expires, according to its own clock.
     private var leaseExpiry = Instant.zero
@@ -299,7 +300,7 @@ extension LeaseLock {
         disk.holder = nil
         io.cancel(.lease)
       case .fetch(let token):
-        if shouldReject(token: token, isWrite: false) {
+        guard admit(token: token, isWrite: false) else {
           io.send(.stale(token: token), to: sender)
           return
         }
@@ -418,22 +419,22 @@ extension LeaseLock.Participant {
 // MARK: - The storage server
 
 extension LeaseLock.Participant {
-  /// Returns whether fencing rejects a request with this token, and updates the highest token seen.
-  private mutating func shouldReject(token: Int, isWrite: Bool) -> Bool {
-    let isOld = token < disk.token
+  /// Updates the highest token seen, and returns whether a request with this token passes the fencing check.
+  private mutating func admit(token: Int, isWrite: Bool) -> Bool {
+    let isStale = token < disk.token
     if isWrite || settings.fencing != .writes { disk.token = max(disk.token, token) }
     let isFenced = settings.fencing == .all || (settings.fencing == .writes && isWrite)
-    return isOld && isFenced  // Chubby, §2.4
+    return !(isStale && isFenced)  // Chubby, §2.4
   }
 
   private mutating func handleWrite(
     _ lines: [LeaseLock.Line], token: Int, from worker: NodeID, _ io: inout Effects<Self>
   ) {
     let highestToken = disk.token
-    let isRejected = shouldReject(token: token, isWrite: true)
+    let isAccepted = admit(token: token, isWrite: true)
     disk.writes.append(
-      Write(worker: worker, token: token, highestToken: highestToken, isApplied: !isRejected))
-    if isRejected {
+      Write(worker: worker, token: token, highestToken: highestToken, isApplied: isAccepted))
+    guard isAccepted else {
       io.note("rejects the write with token \(token): it has already seen token \(highestToken)")
       io.send(.stale(token: token), to: worker)
       return

@@ -9,9 +9,9 @@ import Engine
 /// acks. Each rumor carries an incarnation number that only its subject can increase, so a refutation always
 /// overrides the suspicion.
 ///
-/// With `refute off`, a member that was once silent for too long is considered dead forever, which is the
-/// classic bug. With `detector all_to_all`, every member sends heartbeats to every other, and there are no
-/// rumors.
+/// With `refute off`, a member that goes silent for too long just once is considered dead forever, which is
+/// the classic bug. With `detector all_to_all`, every member sends heartbeats to every other, and there are
+/// no rumors.
 ///
 /// In the SWIM paper, see §3.1 for pings, §4.1 for rumors, §4.2 for suspicion and §4.3 for the ping order.
 /// Death is permanent in the paper. Here, as in HashiCorp's memberlist and Serf, a member can refute its own
@@ -37,7 +37,10 @@ struct SWIM: System {
   /// Returns how many times a member retransmits a rumor: 3 × ⌈log₁₀(members + 1)⌉.
   ///
   /// This is `retransmitLimit` in HashiCorp's memberlist. The paper (§4.1) uses λ log n.
-  static func retransmitLimit(members: Int) -> Int { members < 1 ? 0 : 3 * String(members).utf8.count }
+  static func retransmitLimit(members: Int) -> Int {
+    // The number of decimal digits in `members` equals ⌈log₁₀(members + 1)⌉.
+    members < 1 ? 0 : 3 * String(members).utf8.count
+  }
 
   init() {}
 
@@ -192,17 +195,21 @@ struct SWIM: System {
   /// One process in the group.
   struct Member: Node {
     enum Message: NamedKinds {
-      /// A probe on behalf of `by`, which is either the sender or the member that sent it a `pingReq`.
+      /// A probe. `by` is the member that started it: either the sender, or the member whose `pingReq` the
+      /// sender is carrying out.
       case ping(by: NodeID, round: Int, Gossip)
       /// Asks the receiver to ping `about` on the sender's behalf.
       case pingReq(about: NodeID, round: Int, Gossip)
-      /// The response of member `of` to a probe by member `to`, possibly relayed by a third.
+      /// The response to a ping. `of` is the member that was pinged, and `to` is the member that started the
+      /// probe. A third member may relay the ack between them.
       case ack(of: NodeID, to: NodeID, round: Int, Gossip)
       case heartbeat
     }
 
     enum Timer: Hashable, NamedKinds {
-      case period, ackTimeout, verdict(NodeID)
+      case period, ackTimeout
+      /// The time for this member to refute a suspicion has run out.
+      case verdict(NodeID)
     }
 
     let id: NodeID
@@ -228,7 +235,7 @@ struct SWIM: System {
     private var probeTarget: NodeID?
     /// The number of the current protocol period.
     private var round = 0
-    /// The members that there's a recent rumor about, and how many more times to send each rumor.
+    /// The subjects of recent rumors, and how many more times to send each rumor.
     private var gossipQueue: [(member: NodeID, sendsLeft: Int)] = []
     /// With `all_to_all`: when each member's last heartbeat arrived, by node index.
     private var lastHeartbeats: [Instant] = []
@@ -351,16 +358,17 @@ struct SWIM: System {
 
     private mutating func suspect(_ member: NodeID, _ io: inout Effects<Self>) {
       let state: State = settings.suspicion == .zero ? .dead : .suspected
-      let verdict: Note = state == .dead ? "declares \(member) dead" : "suspects \(member)"
+      let action: Note = state == .dead ? "declares \(member) dead" : "suspects \(member)"
       let detail = settings.indirect == 0 ? "" : ", directly or indirectly"
-      io.note("\(verdict): got no ack\(detail)")
+      io.note("\(action): got no ack\(detail)")
       merge(Rumor(member: member, state: state, incarnation: membership[member.index].incarnation), &io)
     }
 
     // MARK: Rumors (§4.1 and §4.2)
 
-    /// Returns the data to piggyback on a message: any rumor against `receiver`, so that it can refute it,
-    /// and the rumors that have been sent least often.
+    /// Returns the data to piggyback on a message, which contains the rumors that have been sent least often.
+    /// If `receiver` is considered suspected or dead, that rumor is included too, so that `receiver` can
+    /// refute it.
     private mutating func makeGossip(for receiver: NodeID) -> Gossip {
       var rumors: [Rumor] = []
       if membership[receiver.index].state != .alive { rumors.append(rumor(about: receiver)) }

@@ -9,8 +9,8 @@ import Engine
 ///
 /// Any server can accept a membership change from a client and broadcast the new list. Each server then sends
 /// the keys it no longer owns to their new owners, `batch` keys per message, and keeps them until the new
-/// owner confirms that they're on disk. With `confirm off` it deletes them immediately, so a lost message
-/// loses keys.
+/// owner confirms that they're on disk. With `confirm off`, the sender deletes them immediately, so a lost
+/// message loses keys.
 ///
 /// Virtual nodes, and giving more of them to more powerful servers, follow §4.2 of the Dynamo paper.
 struct HashPlacement: System {
@@ -177,9 +177,9 @@ private struct KeyMap: Sendable {
   /// The keys that each server owns, by node index.
   private var keys: [KeySet]
 
-  init(list: MembershipList, settings: HashPlacement) {
-    servers = list.servers
-    let tokens = servers.flatMap { HashRing.tokens(of: $0, count: settings.virtualNodes * list[$0]) }
+  init(membership: MembershipList, settings: HashPlacement) {
+    servers = membership.servers
+    let tokens = servers.flatMap { HashRing.tokens(of: $0, count: settings.virtualNodes * membership[$0]) }
     ring = settings.placement == .ring ? HashRing(tokens: tokens) : nil
     keys = Array(repeating: KeySet(), count: (servers.last?.index ?? 0) + 1)
     for (key, position) in HashPlacement.keyPositions.enumerated() {
@@ -247,7 +247,7 @@ extension HashPlacement {
       /// The operation numbers of the membership changes handled here, for ignoring duplicate requests.
       fileprivate var handledCalls: [Int] = []
 
-      fileprivate init(list: MembershipList) { self.membership = list }
+      fileprivate init(membership: MembershipList) { self.membership = membership }
 
       var fields: [Field] { [Field(name: "keys", value: .int(keys.count))] + membership.fields }
     }
@@ -267,7 +267,8 @@ extension HashPlacement {
     private var keyMap: KeyMap
     /// The batch that's waiting for an ack, if any.
     private var unackedKeys: KeySet?
-    /// The recipient of the last batch. Every other server gets a turn before it's sent another.
+    /// The recipient of the last batch. Recipients take turns, so the next batch goes to a later server if
+    /// any keys belong to one.
     private var lastRecipient: NodeID
     /// The peers that may not have this server's membership list yet.
     private var outdatedPeers: [NodeID] = []
@@ -281,9 +282,9 @@ extension HashPlacement {
       self.settings = settings
       lastRecipient = id
       receivedKeys = nodes.map { _ in KeySet() }
-      disk = Disk(list: MembershipList(nodes: nodes, memberCount: HashPlacement.initialMemberCount))
+      disk = Disk(membership: MembershipList(nodes: nodes, memberCount: HashPlacement.initialMemberCount))
       if case .restart(let savedDisk) = power { disk = savedDisk }
-      keyMap = KeyMap(list: disk.membership, settings: settings)
+      keyMap = KeyMap(membership: disk.membership, settings: settings)
       if case .first = power {
         disk.keys = keyMap.keys(of: id)
       } else {
@@ -319,8 +320,8 @@ extension HashPlacement {
 
     private var misplacedCount: Int { disk.keys.count - correctlyPlacedKeys.count }
 
-    /// This server's share of each eighth of the ring, in whole percent. It's 0 only if it owns no keys
-    /// there.
+    /// This server's share of each eighth of the ring, in whole percent. A share is 0 only if the server owns
+    /// no keys in that eighth.
     private var ringShares: [Value] {
       let ownedKeys = keyMap.keys(of: id)
       return HashPlacement.keysByEighth.map { eighth in
@@ -356,7 +357,7 @@ extension HashPlacement {
         mergeMembership(list)
         if list == disk.membership { outdatedPeers.removeAll { $0 == sender } }
       case .keys(let keys, let batch, let list):
-        // Merge the sender's list first, or an outdated list could make this server send the keys right back.
+        // Merge the sender's list first. With an outdated list, this server could send the keys right back.
         mergeMembership(list)
         store(keys, from: sender, at: io.monotonic)
         io.send(.ack(batch: batch), to: sender)
@@ -410,9 +411,10 @@ extension HashPlacement {
     }
 
     private mutating func rebuildKeyMap() {
-      keyMap = KeyMap(list: disk.membership, settings: settings)
+      keyMap = KeyMap(membership: disk.membership, settings: settings)
       receivedKeys = nodes.map { _ in KeySet() }
-      // The recipient may now send the batch back, and then its late ack must not delete the keys here.
+      // Forget the batch in flight. Under the new map, its keys may be sent back here, and a late ack for the
+      // batch must not delete them.
       unackedKeys = nil
     }
 

@@ -14,7 +14,7 @@ import Engine
 ///
 /// `fanout hybrid` pushes ordinary posts to every follower's timeline, but not the celebrity's. Each server
 /// caches one copy of a celebrity post instead, and merges it in when a timeline is read. Without that cache,
-/// every read would go to the celebrity's server, which would be a hot spot again.
+/// every read would go to the celebrity's server and make it a hot spot.
 struct SocialGraph: System {
   enum Placement: String, CaseIterable, Sendable { case hash, town }
   enum Fanout: String, CaseIterable, Sendable { case read, write, hybrid }
@@ -90,9 +90,9 @@ struct SocialGraph: System {
     Invariant<Server>("every user's latest post reaches all followers") { servers in
       servers.allSatisfy { server in
         server.fanoutTargets.allSatisfy { target, author in
-          let reader = servers.first { $0.id == target }
+          let targetServer = servers.first { $0.id == target }
           return server.hasRecentPost(by: author)
-            || server.disk.written[author] <= reader?.disk.copied[author] ?? .max
+            || server.disk.written[author] <= targetServer?.disk.copied[author] ?? .max
         }
       }
     }
@@ -245,7 +245,7 @@ extension SocialGraph {
     private(set) var loadedCount = 0
     /// The most recently loaded timelines, oldest first.
     private(set) var recentTimelines: [LoadedTimeline] = []
-    /// The number of operations in the last second.
+    /// The number of timeline reads and post writes that this server handled in the last second.
     private(set) var load = 0
     private var recentOperations = SlidingWindowCounter()
     /// When the `check` timer last fired, in microseconds.
@@ -343,9 +343,9 @@ extension SocialGraph {
     private mutating func finishLoading(_ timeline: PendingTimeline, _ io: inout Effects<Self>) {
       loadedCount += 1
       if recentTimelines.count == Self.maxRecentTimelines { recentTimelines.removeFirst() }
-      let wait = io.monotonic.microseconds - timeline.openedAt
+      let latency = io.monotonic.microseconds - timeline.openedAt
       recentTimelines.append(
-        LoadedTimeline(user: timeline.user, serverCount: timeline.serverCount, latency: wait))
+        LoadedTimeline(user: timeline.user, serverCount: timeline.serverCount, latency: latency))
     }
 
     // MARK: Writing
@@ -380,8 +380,8 @@ extension SocialGraph {
         if target == id {
           store(author: author, post: post, &io)
         } else {
-          let copy = Copy(target: target, author: author, post: post, since: io.monotonic.microseconds)
-          if settings.retry { disk.unconfirmed.append(copy) }
+          let push = Copy(target: target, author: author, post: post, since: io.monotonic.microseconds)
+          if settings.retry { disk.unconfirmed.append(push) }
           io.send(.push(author: author, post: post), to: target)
         }
       }
@@ -404,15 +404,15 @@ extension SocialGraph {
     /// Updates `load` every 100 ms, and resends unanswered requests and pushes twice a second.
     private mutating func updateLoadAndRetry(_ io: inout Effects<Self>) {
       let now = io.monotonic.microseconds
-      let isOverdue = { (since: Int64) in now - since >= 500_000 }
+      let isOverdue = { (sentAt: Int64) in now - sentAt >= 500_000 }
       load = recentOperations.count(at: now)
       lastCheck = now
       guard now / 100_000 % 5 == 0 else { return }
       for timeline in pendingTimelines where isOverdue(timeline.openedAt) {
         io.broadcast(.request(timeline: timeline.number, user: timeline.user), to: timeline.pendingServers)
       }
-      for copy in disk.unconfirmed where settings.retry && isOverdue(copy.since) {
-        io.send(.push(author: copy.author, post: copy.post), to: copy.target)
+      for push in disk.unconfirmed where settings.retry && isOverdue(push.since) {
+        io.send(.push(author: push.author, post: push.post), to: push.target)
       }
     }
   }
@@ -428,7 +428,7 @@ extension Simulation<SocialGraph> {
 
   /// Returns a percentile (from 0 to 99) of the latency of recent timelines, or `.none` if there are none.
   fileprivate func latency(percentile: Int) -> Value {
-    let waits = recentTimelines.map(\.latency).sorted()
-    return waits.isEmpty ? .none : .time(.microseconds(waits[waits.count * percentile / 100]))
+    let latencies = recentTimelines.map(\.latency).sorted()
+    return latencies.isEmpty ? .none : .time(.microseconds(latencies[latencies.count * percentile / 100]))
   }
 }

@@ -5,8 +5,8 @@ import Engine
 /// Each server applies the committed entries of its log to its own copy of the store. The leader acknowledges
 /// a write after applying it, and serves a read after a majority has confirmed that it's still the leader.
 /// Each rule that's on by default can be turned off, which breaks one of the guarantees. PreVote and
-/// CheckQuorum are off by default, as in the paper. They keep the cluster available when links fail in only
-/// one direction.
+/// CheckQuorum are off by default, as in the paper. Those two keep the cluster available when links fail in
+/// only one direction.
 ///
 /// Client sessions and reads follow §6.3 and §6.4 of Ongaro's dissertation.
 struct Raft: System {
@@ -163,12 +163,12 @@ struct Raft: System {
         FieldSchema("votes", .int, "how many servers could vote for it, including itself"),
       ]
     ) { run in
-      let ends = run.replicas.map {
+      let logEnds = run.replicas.map {
         (node: $0.id, end: $0.disk?.log.lastPosition ?? LogPosition(term: 0, index: 0))
       }
-      return ends.compactMap { node, end in
-        let votes = run.system.config.electionRestriction ? ends.count { $0.end <= end } : ends.count
-        return votes > ends.count / 2 ? [.node(node), .int(votes)] : nil
+      return logEnds.compactMap { node, end in
+        let votes = run.system.config.electionRestriction ? logEnds.count { $0.end <= end } : logEnds.count
+        return votes > logEnds.count / 2 ? [.node(node), .int(votes)] : nil
       }
     },
   ]
@@ -186,7 +186,8 @@ struct Raft: System {
 
   static let invariants =
     Store.safetyInvariants + [
-      Invariant<Store>("no write takes effect twice") { stores in stores.allSatisfy { $0.maxApplyCount <= 1 }
+      Invariant<Store>("no write takes effect twice") { stores in
+        stores.allSatisfy { $0.maxApplyCount <= 1 }
       }
     ]
 
@@ -311,7 +312,8 @@ struct Raft: System {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       if case .forward(let request, let call) = message {
-        // A former leader drops the request, or two servers could forward it to each other forever.
+        // Never forward twice. Otherwise, two servers that each think the other is the leader would bounce
+        // the request back and forth forever.
         if raft.role == .leader { handle(request, call: call, &io) }
       } else {
         raft.receive(message, from: sender, &io)
@@ -324,7 +326,7 @@ struct Raft: System {
       processPendingWork(&io)
     }
 
-    mutating func inheritStatistics(from last: Self) { raft.inheritObservations(from: last.raft) }
+    mutating func inheritStatistics(from previous: Self) { raft.inheritObservations(from: previous.raft) }
 
     /// Routes queued requests to the leader, applies committed entries and responds to waiting clients.
     private mutating func processPendingWork(_ io: inout Effects<Self>) {

@@ -54,9 +54,9 @@ extension RaftHost {
       },
       Invariant("no two servers apply different entries at the same index") { nodes in
         nodes.allSatisfy { node in
-          let applied = node.raft.observations.appliedPrefix
+          let appliedPrefix = node.raft.observations.appliedPrefix
           return nodes.allSatisfy {
-            $0.raft.lastApplied < applied.index || $0.raft.disk.log.starts(with: applied)
+            $0.raft.lastApplied < appliedPrefix.index || $0.raft.disk.log.starts(with: appliedPrefix)
           }
         }
       },

@@ -29,6 +29,7 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
 
   var count: Int { entries.count }
   var lastPosition: LogPosition { position(at: count) }
+  /// The entries, formatted for display.
   var value: Value { .list(entries.map { .text("\($0)") }) }
 
   func position(at index: Int) -> LogPosition {
@@ -36,8 +37,8 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
   }
 
   mutating func append(_ entry: RaftEntry<Command>) {
-    var digest = Random(seed: digests.last ?? 0, stream: "\(entry)")
-    digests.append(digest.next())
+    var generator = Random(seed: digests.last ?? 0, stream: "\(entry)")
+    digests.append(generator.next())
     entries.append(entry)
   }
 
@@ -57,7 +58,8 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
     prefix.index <= count && self.prefix(through: prefix.index) == prefix
   }
 
-  /// Whether the logs are identical up to the last index where their terms agree (the Log Matching property).
+  /// Checks the Log Matching property: finds the last index at which both logs have the same term, and
+  /// returns whether they're identical up to that index.
   func matches(_ other: Self) -> Bool {
     var index = min(count, other.count)
     while index > 0, entries[index - 1].term != other.entries[index - 1].term { index -= 1 }

@@ -2,7 +2,7 @@ import Engine
 
 /// The Raft consensus module of one server. Once an entry is committed, it stays at its log index forever.
 ///
-/// The host node passes in messages and timers, and applies the entries that `nextCommitted()` returns.
+/// The host node passes in messages and timers, and applies the entries that `takeNextCommitted()` returns.
 ///
 /// This implements Figure 2 of Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm",
 /// USENIX ATC 2014. Names and section numbers refer to the extended version. PreVote and CheckQuorum follow
@@ -91,7 +91,8 @@ struct RaftServer<Host: RaftHost>: Sendable {
 
   mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Host>) {
     if case .requestVote(let term, _) = message, config.checkQuorum, hasLiveLeader(at: io.monotonic) {
-      // A leader that lost its majority steps down on its own, so nobody needs to depose it.
+      // With CheckQuorum, a leader that loses its majority steps down on its own, so nobody needs to depose
+      // it.
       io.note("ignores \(sender)'s request for a vote in term \(term): the leader is still alive")
       return
     }
@@ -181,16 +182,15 @@ struct RaftServer<Host: RaftHost>: Sendable {
     from candidate: NodeID, term: Int, lastLog: LogPosition, _ io: inout Effects<Host>
   ) {
     let canVote = term == disk.currentTerm && (disk.votedFor ?? candidate) == candidate  // one vote per term
-    let isLogCurrent = isUpToDate(lastLog)
-    if canVote, isLogCurrent {
+    let isLogUpToDate = isUpToDate(lastLog)
+    if canVote, isLogUpToDate {
       disk.votedFor = candidate
       resetElectionTimer(&io)
     } else if canVote {
-      io.note(
-        "denies \(candidate) its vote: that log ends at \(lastLog), behind its own at \(disk.log.lastPosition)"
-      )
+      let ownLastLog = disk.log.lastPosition
+      io.note("denies \(candidate) its vote: that log ends at \(lastLog), behind its own at \(ownLastLog)")
     }
-    send(.voteReply(term: disk.currentTerm, granted: canVote && isLogCurrent), to: candidate, &io)
+    send(.voteReply(term: disk.currentTerm, granted: canVote && isLogUpToDate), to: candidate, &io)
   }
 
   private mutating func becomeLeader(_ io: inout Effects<Host>) {
@@ -289,12 +289,12 @@ struct RaftServer<Host: RaftHost>: Sendable {
   /// Sends `peer` up to `config.maxBatchSize` entries, or a heartbeat if there are none left to send.
   private mutating func sendEntries(to peer: NodeID, _ io: inout Effects<Host>) {
     let next = nextIndex[peer, default: 1]
-    let last = min(next + config.maxBatchSize - 1, disk.log.count)
+    let lastIndex = min(next + config.maxBatchSize - 1, disk.log.count)
     let batch = AppendEntries(
       term: disk.currentTerm, prevLog: disk.log.position(at: next - 1),
-      entries: Array(disk.log.entries[(next - 1)..<last]), leaderCommit: commitIndex, round: round)
+      entries: Array(disk.log.entries[(next - 1)..<lastIndex]), leaderCommit: commitIndex, round: round)
     send(.appendEntries(batch), to: peer, &io)
-    nextIndex[peer] = last + 1  // if this message is lost, the next one fails the consistency check
+    nextIndex[peer] = lastIndex + 1  // if this message is lost, the next one fails the consistency check
   }
 
   /// Updates `nextIndex` and `matchIndex` from a follower's reply, and sends it any entries it still needs.
@@ -330,11 +330,13 @@ struct RaftServer<Host: RaftHost>: Sendable {
       send(.appendReply(term: disk.currentTerm, ok: isMatch, index: index, round: round), to: sender, &io)
     }
     if batch.term < disk.currentTerm {  // §5.1
-      // The sender may have been reelected since. Reply with round 0, so that this can't confirm new reads.
+      // The sender may have won a later term since sending this. Reply with round 0, so that it can't take
+      // this stale reply as confirmation of a read in that term.
       reply(ok: false, index: disk.log.count, round: 0, &io)
       return
     }
-    // A term can have two leaders only if some server voted twice. They ignore each other.
+    // A term can have two leaders only if some server voted twice. In that case, the two leaders ignore each
+    // other.
     if role == .leader { return }
     role = .follower
     leader = sender
@@ -342,11 +344,11 @@ struct RaftServer<Host: RaftHost>: Sendable {
     lastHeartbeat = io.monotonic
     resetElectionTimer(&io)
     let prevLog = batch.prevLog
-    let count = disk.log.count
-    guard prevLog.index <= count, !config.consistencyCheck || disk.log.position(at: prevLog.index) == prevLog
+    guard prevLog.index <= disk.log.count,
+      !config.consistencyCheck || disk.log.position(at: prevLog.index) == prevLog
     else {
       // The consistency check failed.
-      reply(ok: false, index: min(prevLog.index - 1, count), &io)
+      reply(ok: false, index: min(prevLog.index - 1, disk.log.count), &io)
       return
     }
     for (index, entry) in zip((prevLog.index + 1)..., batch.entries) {
@@ -363,7 +365,8 @@ struct RaftServer<Host: RaftHost>: Sendable {
     reply(ok: true, index: lastNewIndex, &io)
   }
 
-  /// Returns the next entry to apply to the state machine, or nil if every committed entry has been applied.
+  /// Advances `lastApplied` and returns the entry for the host to apply to its state machine. Returns nil if
+  /// every committed entry has been applied.
   mutating func nextCommitted() -> (index: Int, entry: RaftEntry<Host.Command>)? {
     guard lastApplied < commitIndex else { return nil }
     lastApplied += 1
@@ -374,7 +377,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
     return (lastApplied, disk.log.entries[lastApplied - 1])
   }
 
-  /// Carries the observations over from the process that ran here before a crash.
+  /// Copies `observations` from the process that ran here before a crash.
   mutating func inheritObservations(from previous: Self) { observations = previous.observations }
 
   private func send(_ message: Message, to peer: NodeID, _ io: inout Effects<Host>) {

@@ -1,12 +1,13 @@
 import Engine
 
-/// `mode replicated`: the coordinator and both branches use Paxos to decide whether a transfer commits.
+/// `mode replicated`: the coordinator and both branches are the members of a Paxos group that decides whether
+/// a transfer commits.
 ///
 /// A decision is final once a majority has accepted it in the same ballot. Ballot 0 belongs to the
-/// coordinator, which proposes `commit` in it when both branches have voted yes. An in-doubt branch starts a
-/// higher ballot: it asks the members what they've accepted and proposes the decision with the highest
-/// ballot, or `abort` if a majority has accepted nothing. With `majority off`, each member decides alone,
-/// which is the classic bug.
+/// coordinator, which proposes `commit` in it when both branches have voted yes. A branch that times out
+/// waiting for the decision starts a higher ballot, and asks the members what they've accepted. It then
+/// proposes the decision that was accepted in the highest ballot, or `abort` if a majority has accepted
+/// nothing. With `majority off`, each member decides alone, which is the classic bug.
 ///
 /// Source: Gray & Lamport, "Consensus on Transaction Commit", TODS 31(1), 2006, §4. Ballots work as in
 /// Lamport, "Paxos Made Simple", 2001.
@@ -122,6 +123,7 @@ extension TwoPhaseCommit.Server {
   /// Starts a ballot higher than any this member has seen.
   mutating func startBallot(for transfer: Transfer, _ io: inout Effects<Self>) {
     var promise = promise(for: transfer)
+    // Each ballot number belongs to one member: the one whose index is the number modulo the group size.
     promise.ballot = (promise.ballot / members.count + 1) * members.count + id.index
     persist(promise)
     track(Ballot(transfer: transfer, number: promise.ballot))

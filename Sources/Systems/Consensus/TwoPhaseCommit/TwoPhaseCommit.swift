@@ -13,8 +13,9 @@ import Engine
 /// can reach a decision without the coordinator. With `majority off`, each node decides alone.
 ///
 /// With `mode saga`, there are no votes or locks, and both branches apply their part immediately. If one
-/// refuses or doesn't respond, the coordinator has the other compensate, and until then clients see
-/// inconsistent balances. With `resend off`, the compensation request is sent only once and can get lost.
+/// refuses or doesn't respond, the coordinator tells both to compensate (undo their part). Until they have,
+/// clients see inconsistent balances. With `resend off`, the compensation request is sent only once and can
+/// get lost.
 ///
 /// With `mode naive`, one branch debits the money and then the other credits it. The coordinator tracks its
 /// progress only in memory, so a crash between the two steps loses the money.
@@ -105,15 +106,15 @@ struct TwoPhaseCommit: System {
   /// Whether the balances add up to the initial total.
   private static func isMoneyConserved(in servers: [Server]) -> Bool {
     // The total can't be checked while a node is down.
-    guard let count = servers.first?.nodes.count, servers.count == count else { return true }
+    guard let nodeCount = servers.first?.nodes.count, servers.count == nodeCount else { return true }
     let money = servers.reduce(0) { $0 + ($1.disk.balance ?? 0) }
-    return money == openingBalances.prefix(count - 1).reduce(0, +)
+    return money == openingBalances.prefix(nodeCount - 1).reduce(0, +)
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     if case .restart(let disk) = power { return Server(id: id, nodes: nodes, settings: self, disk: disk) }
-    let branch = id.index - 1
-    let balance = Self.openingBalances.indices.contains(branch) ? Self.openingBalances[branch] : nil
+    let branchIndex = id.index - 1
+    let balance = Self.openingBalances.indices.contains(branchIndex) ? Self.openingBalances[branchIndex] : nil
     return Server(id: id, nodes: nodes, settings: self, disk: Server.Disk(balance: balance))
   }
 

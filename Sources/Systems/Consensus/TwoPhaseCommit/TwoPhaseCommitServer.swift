@@ -11,7 +11,8 @@ extension TwoPhaseCommit {
       case getDecision(Transfer)
       /// Saga and naive modes: apply the transfer immediately, without a vote.
       case apply(Transfer)
-      /// Saga mode: `undo` compensates for the transfer or prevents it, and `undone` confirms that.
+      /// Saga mode: `undo` tells a branch to reverse its part, or to refuse it if it hasn't been applied yet.
+      /// `undone` is the branch's confirmation.
       case undo(Transfer), undone(Transfer)
       /// Replicated mode: starts Paxos phase 1 for this ballot.
       case nextBallot(Transfer, ballot: Int)
@@ -46,7 +47,7 @@ extension TwoPhaseCommit {
     private struct ActiveTransfer: Sendable {
       let call: CallID
       let transfer: Transfer
-      /// The branches that have voted yes.
+      /// The branches that have voted yes or, in naive and saga modes, have applied their part.
       var yesVoters: [NodeID] = []
     }
 
@@ -153,7 +154,7 @@ extension TwoPhaseCommit {
         io.send(.getDecision(transfer), to: coordinator)
         io.setTimer(timer, after: settings.timeout)
       case .undoing: if settings.resend { requestCompensation(for: transfer, &io) }
-      case nil: applyNext(transfer, &io)
+      case nil: applyNext(transfer, &io)  // in naive mode, the coordinator logs nothing
       case .committed, .aborted: break
       }
     }
@@ -203,6 +204,7 @@ extension TwoPhaseCommit {
       else { return }
       activeTransfers[index].yesVoters.append(branch)
       if activeTransfers[index].yesVoters.count < branches.count {
+        // Only a transfer in naive mode is missing from the coordinator's log.
         if state(of: transfer) == nil { applyNext(transfer, &io) }
       } else if transfer.mode == .replicated {
         proposeCommit(transfer, &io)
@@ -249,8 +251,8 @@ extension TwoPhaseCommit {
           requestCompensation(for: transfer, &io)
         }
       }
-      for finishedTransfer in activeTransfers where finishedTransfer.transfer == transfer {
-        io.reply(.none, to: finishedTransfer.call, decision == .committed ? .ok : .refused)
+      for activeTransfer in activeTransfers where activeTransfer.transfer == transfer {
+        io.reply(.none, to: activeTransfer.call, decision == .committed ? .ok : .refused)
       }
       activeTransfers.removeAll { $0.transfer == transfer }
     }

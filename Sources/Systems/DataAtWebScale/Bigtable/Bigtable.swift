@@ -78,7 +78,7 @@ struct Bigtable: System {
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
     switch power {
-    case .first: Server(id: id, settings: self, disk: Server.Disk(), isFirst: true)
+    case .first: Server(id: id, settings: self, disk: Server.Disk(), isFirstBoot: true)
     case .restart(let disk): Server(id: id, settings: self, disk: disk)
     case .wiped: Server(id: id, settings: self, disk: Server.Disk())
     }
@@ -128,8 +128,8 @@ extension Bigtable {
         let tablet = process?.serving.first { $0.index == tabletIndex && $0.token == owner.token }
         let state = if tablet != nil { "served" } else if process == nil { "offline" } else { "loading" }
         let staleOwner = servers.first { server in
-          let tablets = replicas[server.index].process?.serving ?? []
-          return server != owner.server && tablets.contains { $0.index == tabletIndex }
+          let servedTablets = replicas[server.index].process?.serving ?? []
+          return server != owner.server && servedTablets.contains { $0.index == tabletIndex }
         }
         return [
           .text(tablets[tabletIndex]), .node(owner.server), .text(state),

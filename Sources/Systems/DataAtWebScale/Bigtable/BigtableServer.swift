@@ -13,7 +13,7 @@ extension Bigtable {
     var entries: [Entry] = []
   }
 
-  /// A tablet server's Chubby lock. Its number goes up each time the server reacquires it.
+  /// A tablet server's Chubby lock. The number goes up each time the server reacquires the lock.
   struct Lock: Sendable {
     var number = 1
     var isHeld = true
@@ -49,12 +49,15 @@ extension Bigtable {
       case locks([Int], at: Instant)
       /// Assigns a tablet to a server, provided that it still holds this lock.
       case serve(RowRange, token: Int, lock: Int)
+      /// Asks GFS for a tablet's log, and fences off writes that carry an older token.
       case open(RowRange, token: Int)
       case opened(RowRange, token: Int, [Entry])
+      /// Asks GFS to append a write to a tablet's log.
       case log(Entry, RowRange, token: Int)
       case logged(RowRange, token: Int, call: Int)
       /// Rejects a write because the log has been reopened with a newer token.
       case closed(RowRange, token: Int)
+      /// Asks the master which server owns the request's row.
       case find(KeyValueRequest, CallID)
       case found(NodeID, KeyValueRequest, CallID)
       case forward(KeyValueRequest, CallID)
@@ -100,11 +103,11 @@ extension Bigtable {
     private var reportedLocks: [Int] = []
     private var lockReportTimestamp = Instant.zero
 
-    init(id: NodeID, settings: Bigtable, disk: Disk, isFirst: Bool = false) {
+    init(id: NodeID, settings: Bigtable, disk: Disk, isFirstBoot: Bool = false) {
       self.id = id
       self.settings = settings
       self.disk = disk
-      guard isFirst, servers.contains(id) else { return }
+      guard isFirstBoot, servers.contains(id) else { return }
       lockNumber = 1
       leaseEnd = .zero + settings.lease
       serving = tablets.indices.filter { disk.owners[$0].server == id }.map { Tablet(index: $0, token: 1) }
@@ -165,14 +168,14 @@ extension Bigtable {
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       checkLock(&io)
       switch message {
-      case .renew(let number, let time): renewLock(number, of: sender, time, &io)
-      case .renewed(let number, let time): acceptLease(lock: number, time, &io)
+      case .renew(let lock, let time): renewLock(lock, of: sender, time, &io)
+      case .renewed(let lock, let time): acceptLease(lock: lock, time, &io)
       case .locks(let numbers, let time):
         guard time >= lockReportTimestamp else { return }
         reportedLocks = numbers
         lockReportTimestamp = time
         reassignTablets(&io)
-      case .serve(let rows, let token, let number): openTablet(rows.tabletIndex, token, number, &io)
+      case .serve(let rows, let token, let lock): openTablet(rows.tabletIndex, token, lock, &io)
       case .open(let rows, let token):
         guard token >= disk.logs[rows.tabletIndex].token else { return }
         disk.logs[rows.tabletIndex].token = token
@@ -208,6 +211,7 @@ extension Bigtable.Server {
 
   private mutating func acceptLease(lock number: Int, _ time: Instant, _ io: inout Effects<Self>) {
     guard number >= lockNumber else { return }
+    // A higher number means that the old lock expired, so its tablets may have been reassigned.
     if number > lockNumber, settings.checksLock {
       serving = []
       opening = []
@@ -217,7 +221,7 @@ extension Bigtable.Server {
     leaseEnd = max(leaseEnd, time + settings.lease)
   }
 
-  /// Handles the request if this server has the row's tablet, and returns whether it does.
+  /// Handles the request and returns true if this server has the row's tablet. Otherwise, returns false.
   private mutating func handleLocally(
     _ request: KeyValueRequest, _ call: CallID, _ io: inout Effects<Self>
   ) -> Bool {
@@ -240,9 +244,9 @@ extension Bigtable.Server {
 
   /// Sends the oldest pending write to GFS. Writes go one at a time, to keep the memtable in log order.
   private func logNextWrite(of tablet: Bigtable.Tablet, _ io: inout Effects<Self>) {
-    guard let next = tablet.pendingWrites.first else { return }
+    guard let write = tablet.pendingWrites.first else { return }
     io.send(
-      .log(next.entry, Bigtable.RowRange(tabletIndex: tablet.index), token: tablet.token), to: Bigtable.gfs)
+      .log(write.entry, Bigtable.RowRange(tabletIndex: tablet.index), token: tablet.token), to: Bigtable.gfs)
   }
 
   /// Applies a logged write to the memtable and acknowledges it to the client (§5.3).
@@ -252,9 +256,9 @@ extension Bigtable.Server {
     guard let index = serving.firstIndex(where: { $0.index == tabletIndex && $0.token == token }),
       serving[index].pendingWrites.first?.call.number == call
     else { return }
-    let next = serving[index].pendingWrites.removeFirst()
-    serving[index].memtable.append(next.entry)
-    io.reply(.none, to: next.call)
+    let write = serving[index].pendingWrites.removeFirst()
+    serving[index].memtable.append(write.entry)
+    io.reply(.none, to: write.call)
     logNextWrite(of: serving[index], &io)
   }
 

@@ -13,8 +13,8 @@ import Engine
 /// `datacenters 1` the classic mistake, because one fire destroys every copy. Users read all photos once a
 /// week. A network partition blocks their reads but destroys nothing.
 ///
-/// One second of a run represents one month of model time. `repair` is the only duration that's given in
-/// model time.
+/// Time is compressed: one second of run time (the simulator's clock) represents one month of model time (the
+/// calendar that the disks age by). The `repair` setting is given in model time.
 ///
 /// The `nines` metric uses the Markov chain from Ford et al., in which copies fail and are rebuilt one at a
 /// time, and some failures are correlated.
@@ -63,7 +63,8 @@ struct Durability: System {
       "afr", \.annualFailureRate, 1...1_000,
       "the percentage of disks that fail each year (annualized failure rate)"),
     .count(
-      "fire", \.yearsBetweenFires, 0...1_000_000, "average years between fires in a data center; 0 for never"),
+      "fire", \.yearsBetweenFires, 0...1_000_000,
+      "average years between fires in a data center; 0 for never"),
   ]
 
   static let metrics: [Metric<Durability>] = [
@@ -102,9 +103,9 @@ struct Durability: System {
         FieldSchema("copies", .text, "the symbols for twenty photos"),
       ]
     ) { run in
-      let store = run.storedCopies
+      let storedCopies = run.storedCopies
       return stride(from: 0, to: photos.count, by: 20).map { first in
-        [.int(first + 1), .text((first..<first + 20).map(store.symbol).joined())]
+        [.int(first + 1), .text((first..<first + 20).map(storedCopies.symbol).joined())]
       }
     },
   ]
@@ -125,7 +126,8 @@ struct Durability: System {
     Invariant<Site>("users can read all photos") { sites in
       sites.compactMap(\.readablePhotoCount).allSatisfy { $0 == photos.count }
     },
-    Invariant<Site>("every lost copy is rebuilt in time") { sites in sites.allSatisfy { !$0.isRepairStalled }
+    Invariant<Site>("every lost copy is rebuilt in time") { sites in
+      sites.allSatisfy { !$0.isRepairStalled }
     },
   ]
 
@@ -133,7 +135,8 @@ struct Durability: System {
   /// The duration of a repair, in microseconds of run time.
   fileprivate var scaledRepairTime: Int64 { repairDuration.inMicroseconds / Self.timeScale }
 
-  /// Requires seven nines, because a thousand runs add up to about a million photo-years.
+  /// Fewer than seven nines would make some runs lose a photo, because a thousand runs add up to about a
+  /// million photo-years.
   var unmetAssumption: String? {
     let nines = Estimate(of: self, dataCenters: dataCenterCount).nines
     return nines < 7 ? "a photo has only \(nines) nines, so some runs lose one" : nil
@@ -151,8 +154,8 @@ extension Simulation<Durability> {
   fileprivate var storedCopies: Durability.CopySet {
     var settings = system
     settings.dataCenterCount = min(settings.dataCenterCount, replicas.count - 1)
-    return replicas.reduce(into: Durability.CopySet(settings)) { store, replica in
-      if let disk = replica.process?.disk ?? replica.disk { store.formUnion(disk) }
+    return replicas.reduce(into: Durability.CopySet(settings)) { copies, replica in
+      if let disk = replica.process?.disk ?? replica.disk { copies.formUnion(disk) }
     }
   }
 
@@ -179,14 +182,13 @@ extension Durability {
     ///   - settings: The layout to use.
     ///   - dataCenter: The data center's number, starting at 1, or nil for an empty set.
     init(_ settings: Durability, of dataCenter: Int? = nil) {
-      let copies = settings.copies
-      let dataCenters = settings.dataCenterCount
-      self.copies = copies
+      copies = settings.copies
       minFragments = settings.minFragments
-      dataCenterCount = dataCenters
-      photos = (0..<copies).map { copy in
+      dataCenterCount = settings.dataCenterCount
+      photos = (0..<settings.copies).map { copy in
         guard let dataCenter else { return KeySet() }
-        return KeySet((0..<Durability.photos.count).filter { ($0 + copy) % dataCenters == dataCenter - 1 })
+        let allPhotos = 0..<Durability.photos.count
+        return KeySet(allPhotos.filter { ($0 + copy) % settings.dataCenterCount == dataCenter - 1 })
       }
     }
 
@@ -258,11 +260,13 @@ extension Durability {
     private var losses: [Loss] = []
     /// Copies whose repair time has elapsed, but that haven't been rebuilt yet.
     private var overdueCopies: CopySet
-    /// When `overdue` was last empty or last shrank, in microseconds.
+    /// When `overdueCopies` was last empty or last shrank, in microseconds.
     private var lastRepairProgress: Int64 = 0
     /// On the users' node, how many photos were readable last week.
     fileprivate private(set) var readablePhotoCount: Int?
+    /// The time of this node's latest event, in microseconds.
     private var now: Int64 = 0
+    /// When the next week starts, in microseconds.
     private var nextWeek: Int64 = 0
 
     init(id: NodeID, nodes: [NodeID], _ settings: Durability, _ power: PowerOn<CopySet>) {
@@ -296,9 +300,11 @@ extension Durability {
     fileprivate var isInUse: Bool { !isUserNode && id.index <= settings.dataCenterCount }
     /// The copies that belong in this data center.
     private var assignedCopies: CopySet { CopySet(settings, of: isInUse ? id.index : nil) }
+
     private var otherDataCenters: [NodeID] {
       nodes.dropFirst().prefix(settings.dataCenterCount).filter { $0 != id }
     }
+
     /// Whether overdue repairs have made no progress for more than a second of run time.
     fileprivate var isRepairStalled: Bool { !overdueCopies.isEmpty && lastRepairProgress + 1_000_000 < now }
 
@@ -330,9 +336,9 @@ extension Durability {
 
     mutating func start(_ io: inout Effects<Self>) {
       now = io.monotonic.microseconds
-      var missing = assignedCopies
-      missing.subtract(disk)
-      lose(missing, &io)
+      var lostCopies = assignedCopies
+      lostCopies.subtract(disk)
+      lose(lostCopies, &io)
       startWeek(&io)
     }
 
@@ -340,7 +346,7 @@ extension Durability {
       now = io.monotonic.microseconds
       switch timer {
       case .week:
-        if isUserNode, let fetched = fetchedCopies { readablePhotoCount = fetched.recoverablePhotos.count }
+        if isUserNode, let fetchedCopies { readablePhotoCount = fetchedCopies.recoverablePhotos.count }
         startWeek(&io)
       case .damage:
         injectFailure(&io)
@@ -377,16 +383,17 @@ extension Durability {
 
     // MARK: Failures
 
-    /// The expected failures per million years: of disks in all data centers, and of this one by fire.
+    /// The expected number of failures per million years. `disks` counts disk failures across all data
+    /// centers, and `fire` counts fires in this one.
     private var failureRates: (disks: Int64, fire: Int64) {
       guard isInUse else { return (0, 0) }
       let disks = Int64(settings.copies * Durability.photos.count * settings.annualFailureRate) * 10_000
       return (disks, settings.yearsBetweenFires == 0 ? 0 : 1_000_000 / Int64(settings.yearsBetweenFires))
     }
 
-    /// Samples the time of the next failure, and sets a timer if it falls within this week. Otherwise it's
-    /// resampled next week, with the settings in effect then. That doesn't bias the result, because the
-    /// exponential distribution is memoryless.
+    /// Samples the time of the next failure, and sets a timer if it falls within this week. Otherwise, the
+    /// time is sampled again next week, with the settings in effect then. That doesn't bias the result,
+    /// because the exponential distribution is memoryless.
     private mutating func scheduleFailure(_ io: inout Effects<Self>) {
       let rate = failureRates.disks + failureRates.fire
       guard rate > 0 else { return }
@@ -445,7 +452,7 @@ extension Durability {
         return
       }
       var sources = disk
-      if let fetched = fetchedCopies { sources.formUnion(fetched) }
+      if let fetchedCopies { sources.formUnion(fetchedCopies) }
       let rebuiltCopies = overdueCopies.intersection(sources.recoverablePhotos)
       disk.formUnion(rebuiltCopies)
       overdueCopies.subtract(rebuiltCopies)

@@ -13,7 +13,8 @@ extension Durability {
     /// The probability that a photo is lost within a year.
     private(set) var annualLossProbability = 1.0
 
-    /// Annual durability in nines, rounded to one decimal. A 1 in 1,000 chance of loss is 99.9%, or 3 nines.
+    /// Annual durability in nines, rounded to one decimal. A 1 in 1,000 chance of loss is 99.9% durability,
+    /// or 3 nines.
     var nines: Double { max(0, (-10 * Numerics.ln(annualLossProbability) / Numerics.ln(10)).rounded() / 10) }
 
     /// The mean number of years until one of ten million photos is lost, to two significant digits.

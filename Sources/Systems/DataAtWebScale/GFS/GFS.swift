@@ -5,8 +5,8 @@ import Engine
 ///
 /// The master tracks which servers hold each chunk, but data never passes through it. The `app` node acts as
 /// the client library. It asks the master where a chunk is, then either reads from any replica or sends an
-/// append to the first one, the primary. The primary orders the records and forwards them along the chain of
-/// replicas. An append is acknowledged once every replica has it.
+/// append to the first replica, which is the primary. The primary orders the records and forwards them along
+/// the chain of replicas. An append is acknowledged once every replica has it.
 ///
 /// Chunkservers list their chunks in heartbeats, and the master responds with a lease. A server whose lease
 /// expires can't act as primary and is declared dead. Its chunks are then re-replicated one at a time.
@@ -139,7 +139,8 @@ struct GFS: System {
   enum Request: ClientRequest {
     case read(key: String)
     case append(key: String, value: String)
-    /// Corrupts the receiving server's replica. It's a request because the engine has no such fault.
+    /// Corrupts the receiving server's replica. This is a request because the engine has no fault that flips
+    /// a bit on disk.
     case flip(chunk: Int)
 
     static var usages: [Usage] {
@@ -194,37 +195,49 @@ extension [Replica<GFS.Server>] {
 }
 
 extension GFS {
+  /// The state of one server's replica of a chunk. The raw value is its symbol in the `disks` table.
+  fileprivate enum ReplicaState: Character {
+    case readable = "■"
+    case serverDown = "×"
+    case corrupt = "?"
+    case copying = "+"
+    case absent = "·"
+  }
+
   /// The condition of a chunk's replicas, as shown in tables and metrics.
   fileprivate struct ChunkHealth {
-    let chunk: Int
-    /// One per server: ■ readable, × on a server that's down, ? corrupt, + being copied, · no replica.
-    let symbols: [Character]
-    var readableCount: Int { symbols.count { $0 == "■" } }
+    enum Status: String { case healthy, degraded, offline, lost }
 
-    var status: String {
+    let chunk: Int
+    /// Indexed by server.
+    let replicaStates: [ReplicaState]
+    var readableCount: Int { replicaStates.count { $0 == .readable } }
+
+    var status: Status {
       switch readableCount {
-      case GFS.replicationFactor...: "healthy"
-      case 1...: "degraded"
-      default: symbols.contains("×") ? "offline" : "lost"
+      case GFS.replicationFactor...: .healthy
+      case 1...: .degraded
+      default: replicaStates.contains(.serverDown) ? .offline : .lost
       }
     }
   }
 
   /// Returns the health of every chunk, in chunk order.
   fileprivate static func chunkHealth(in replicas: [Replica<Server>]) -> [ChunkHealth] {
-    // Conditions read this after every event, so each disk is copied only once.
+    // Metrics may be read after every event, so look up each disk only once.
     let disks = servers.map { replicas.disk(of: $0) }
     let isDown = servers.map { replicas[$0.index].process == nil }
     return replicas.locations.map { location in
-      var symbols = Array(repeating: Character("·"), count: servers.count)
+      var states = Array(repeating: ReplicaState.absent, count: servers.count)
       for server in location.holders {
         guard let replica = disks[server.index]?[location.chunk] else { continue }
-        symbols[server.index] = if replica.isCorrupt { "?" } else if isDown[server.index] { "×" } else { "■" }
+        states[server.index] =
+          if replica.isCorrupt { .corrupt } else if isDown[server.index] { .serverDown } else { .readable }
       }
       if let joining = location.joining {
-        symbols[joining.index] = disks[joining.index]?[location.chunk] == nil ? "+" : "■"
+        states[joining.index] = disks[joining.index]?[location.chunk] == nil ? .copying : .readable
       }
-      return ChunkHealth(chunk: location.chunk, symbols: symbols)
+      return ChunkHealth(chunk: location.chunk, replicaStates: states)
     }
   }
 
@@ -233,7 +246,7 @@ extension GFS {
       .int(chunkHealth(in: run.replicas).count { $0.readableCount < replicationFactor })
     },
     Metric("lost", .int, "chunks that are no longer on any disk") { run in
-      .int(chunkHealth(in: run.replicas).count { $0.status == "lost" })
+      .int(chunkHealth(in: run.replicas).count { $0.status == .lost })
     },
   ]
 
@@ -248,7 +261,9 @@ extension GFS {
           "healthy: three replicas; offline: only on servers that are down; lost: not on any disk"),
       ]
     ) { run in
-      chunkHealth(in: run.replicas).map { [.int($0.chunk), .int($0.readableCount), .text($0.status)] }
+      chunkHealth(in: run.replicas).map {
+        [.int($0.chunk), .int($0.readableCount), .text($0.status.rawValue)]
+      }
     },
     Table(
       "disks", "which chunks are on which disk",
@@ -263,19 +278,19 @@ extension GFS {
       ]
     ) { run in
       let replicas = run.replicas
-      let states = chunkHealth(in: replicas)
+      let health = chunkHealth(in: replicas)
       let rows = servers.map { server -> [Value] in
         let process = replicas[server.index].process
         let incomingChunk = process?.transfers.first?.location.chunk
         let note = process == nil ? "down" : incomingChunk.map { "copying chunk \($0)" } ?? ""
         return [
           .node(server), .text("\(rack(of: server))"),
-          .text(grouped(states.map { $0.symbols[server.index] })),
+          .text(grouped(health.map { $0.replicaStates[server.index].rawValue })),
           .text(note),
         ]
       }
-      let replicaCounts = grouped(states.map { Character("\($0.readableCount)") })
-      return rows + [[.text("all"), .text(""), .text(replicaCounts), .text(healthSummary(states))]]
+      let replicaCounts = grouped(health.map { Character("\($0.readableCount)") })
+      return rows + [[.text("all"), .text(""), .text(replicaCounts), .text(healthSummary(health))]]
     },
   ]
 
@@ -285,10 +300,10 @@ extension GFS {
       .joined(separator: " ")
   }
 
-  private static func healthSummary(_ states: [ChunkHealth]) -> String {
-    let lost = states.count { $0.status == "lost" }
-    if lost > 0 { return "\(lost) lost" }
-    let degraded = states.count { $0.readableCount < replicationFactor }
-    return degraded > 0 ? "\(degraded) degraded" : "all have 3"
+  private static func healthSummary(_ health: [ChunkHealth]) -> String {
+    let lostCount = health.count { $0.status == .lost }
+    if lostCount > 0 { return "\(lostCount) lost" }
+    let degradedCount = health.count { $0.readableCount < replicationFactor }
+    return degradedCount > 0 ? "\(degradedCount) degraded" : "all have 3"
   }
 }

@@ -38,7 +38,8 @@ extension GFS {
     }
   }
 
-  /// A chunkserver, the master or the app, depending on its ID.
+  /// A chunkserver, the master or the app (the client library), depending on its ID. In messages, `call` is
+  /// the number of a client's operation.
   struct Server: Node {
     typealias Request = GFS.Request
     enum Timer: String, CaseIterable, NamedKinds { case heartbeat, copy }
@@ -46,17 +47,21 @@ extension GFS {
     enum Message: NamedKinds {
       /// The server's version of each chunk (0 if it has no replica), timestamped with its own clock.
       case heartbeat([Int], at: Instant)
+      /// Renews a server's lease, which runs from the heartbeat timestamp that this message echoes.
       case lease(at: Instant)
       /// Tells a chunk's primary about its current replica set.
       case lead(ChunkLocation)
       /// Tells a server to delete a stale replica.
       case discard(chunk: Int, version: Int)
+      /// Asks the master where a chunk is.
       case find(chunk: Int, call: Int, append: Bool)
       /// The response to `find`, including the replicas that can serve reads.
       case found(ChunkLocation, readers: [NodeID], call: Int)
+      /// Asks a server for a chunk's records, if its replica has at least this version.
       case fetch(chunk: Int, version: Int, call: Int)
       /// The response to `fetch`: the chunk's records, or nil if the server has no valid replica.
       case data([Record]?, call: Int)
+      /// Asks a chunk's primary to append a record.
       case add(Record, ChunkLocation)
       /// Forwards all of a chunk's records to the next server in the chain.
       case store(ChunkLocation, [Record], call: Int?)
@@ -95,7 +100,8 @@ extension GFS {
     struct Transfer: Sendable {
       var location: ChunkLocation
       var records: [Record]
-      /// The appends waiting for the copy to finish. A nil entry stands for the re-replication itself.
+      /// The operation numbers of the appends that are waiting for the copy to finish. A nil entry stands for
+      /// the re-replication itself.
       var calls: [Int?]
     }
 
@@ -104,7 +110,8 @@ extension GFS {
       let request: Request
       let call: CallID
       var retryCount = 0
-      /// Whether the next heartbeat retries the request. It's toggled on every heartbeat.
+      /// Whether to retry the request when the `heartbeat` timer next fires. The flag is toggled each time
+      /// the timer fires.
       var isDueForRetry = false
     }
 
@@ -244,9 +251,9 @@ extension GFS.Server {
 
   /// Adopts the chunk's new version as its primary and returns its records. Returns nil if this server has no
   /// valid replica, or if `location` is out of date.
-  private mutating func becomePrimary(_ location: GFS.ChunkLocation, _ io: inout Effects<Self>) -> [GFS
-    .Record]?
-  {
+  private mutating func becomePrimary(
+    _ location: GFS.ChunkLocation, _ io: inout Effects<Self>
+  ) -> [GFS.Record]? {
     guard let replica = verifiedReplica(location.chunk, &io), replica.version <= location.version else {
       return nil
     }
@@ -283,11 +290,12 @@ extension GFS.Server {
     _ location: GFS.ChunkLocation, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>
   ) {
     let chain = location.chain
-    let next = (chain.firstIndex(of: id) ?? 0) + 1
-    if next < chain.count {
-      io.send(.store(location, records, call: call), to: chain[next])
+    let nextIndex = (chain.firstIndex(of: id) ?? 0) + 1
+    if nextIndex < chain.count {
+      io.send(.store(location, records, call: call), to: chain[nextIndex])
     } else if let call {
-      io.send(.stored(call: call), to: next == 1 ? GFS.app : chain[0])
+      // The confirmation goes back through the primary, unless this server is the primary.
+      io.send(.stored(call: call), to: nextIndex == 1 ? GFS.app : chain[0])
     }
   }
 
@@ -329,6 +337,7 @@ extension GFS.Server {
     }
   }
 
+  /// Gives a chunk a new replica set and version, and notifies its primary.
   private mutating func reassign(
     _ chunk: Int, to holders: [NodeID], joining: NodeID?, _ io: inout Effects<Self>
   ) {
@@ -373,8 +382,8 @@ extension GFS.Server {
     for location in disk.locations {
       // The message to the primary, or one further down the chain, may have been lost.
       let isBehind = location.chain.contains { server in
-        let version =
-          reportedVersions[server.index].isEmpty ? 0 : reportedVersions[server.index][location.chunk - 1]
+        let report = reportedVersions[server.index]
+        let version = report.isEmpty ? 0 : report[location.chunk - 1]
         return server == location.joining || version > 0 && version < location.version
       }
       if isBehind { io.send(.lead(location), to: location.holders[0]) }
@@ -385,14 +394,15 @@ extension GFS.Server {
   /// Detects dead servers and starts re-replicating one chunk, unless a copy is already in progress. Copying
   /// one chunk at a time limits the impact on clients (§4.3).
   private mutating func reReplicate(_ io: inout Effects<Self>) {
-    let responsive = GFS.servers.filter { io.monotonic - lastHeard[$0.index] < settings.lease }
-    for server in liveServers where !responsive.contains(server) {
+    let responsiveServers = GFS.servers.filter { io.monotonic - lastHeard[$0.index] < settings.lease }
+    for server in liveServers where !responsiveServers.contains(server) {
       io.note("declares \(server) dead: no heartbeat for \(settings.lease.text)")
     }
-    liveServers = responsive
+    liveServers = responsiveServers
     var underReplicated: [(chunk: Int, holders: [NodeID])] = []
     for location in disk.locations {
       let holders = readers(of: location)
+      // Stop if this chunk is still being copied.
       if let joining = location.joining, liveServers.contains(joining), holders == location.holders { return }
       if !holders.isEmpty, holders.count < min(GFS.replicationFactor, liveServers.count) {
         underReplicated.append((location.chunk, holders))
@@ -420,13 +430,13 @@ extension GFS.Server {
 // MARK: - App
 
 extension GFS.Server {
-  private func locateChunk(_ job: PendingRequest, _ io: inout Effects<Self>) {
-    let chunk = GFS.chunk(of: job.request.key ?? "")
-    let isAppend = job.request.effect == .write
-    io.send(.find(chunk: chunk, call: job.call.number, append: isAppend), to: GFS.master)
+  private func locateChunk(_ pending: PendingRequest, _ io: inout Effects<Self>) {
+    let chunk = GFS.chunk(of: pending.request.key ?? "")
+    let isAppend = pending.request.effect == .write
+    io.send(.find(chunk: chunk, call: pending.call.number, append: isAppend), to: GFS.master)
   }
 
-  /// Retries each pending request on every second heartbeat.
+  /// Retries each pending request every other time that the `heartbeat` timer fires.
   private mutating func retryPendingRequests(_ io: inout Effects<Self>) {
     for index in pendingRequests.indices {
       if pendingRequests[index].isDueForRetry {
@@ -441,11 +451,13 @@ extension GFS.Server {
   private func dispatchRequest(
     for call: Int, at location: GFS.ChunkLocation, _ readers: [NodeID], _ io: inout Effects<Self>
   ) {
-    guard !readers.isEmpty, let job = pendingRequests.first(where: { $0.call.number == call }) else { return }
-    if case .append(let key, let value) = job.request {
+    guard !readers.isEmpty, let pending = pendingRequests.first(where: { $0.call.number == call }) else {
+      return
+    }
+    if case .append(let key, let value) = pending.request {
       io.send(.add(GFS.Record(key: key, call: call, value: value), location), to: location.holders[0])
     } else {
-      let server = readers[job.retryCount % readers.count]
+      let server = readers[pending.retryCount % readers.count]
       io.send(.fetch(chunk: location.chunk, version: location.version, call: call), to: server)
     }
   }
@@ -465,7 +477,7 @@ extension GFS.Server {
   }
 
   private mutating func complete(_ call: Int, _ value: Value, _ io: inout Effects<Self>) {
-    for job in pendingRequests where job.call.number == call { io.reply(value, to: job.call) }
+    for pending in pendingRequests where pending.call.number == call { io.reply(value, to: pending.call) }
     pendingRequests.removeAll { $0.call.number == call }
   }
 }

@@ -8,8 +8,8 @@ import Engine
 /// watermark is the offset that the whole ISR has reached, and consumers see only the records below it. With
 /// `acks all`, a write is acknowledged once it's below the high watermark and the ISR has at least
 /// `min_insync` members. When a leader stops sending heartbeats, the controller elects another ISR member in
-/// a new epoch. With `unclean on` (the classic bug), it elects any broker if no in-sync one is alive, even
-/// though that broker may be missing records.
+/// a new epoch. With `unclean on` (the classic bug), the controller elects any broker if no in-sync one is
+/// alive, even though that broker may be missing records.
 ///
 /// A broker that restarts registers with the controller again and leaves the ISR until it has caught up. With
 /// `broker_epochs off`, a quick restart goes unnoticed, and a broker with an empty disk can remain leader.

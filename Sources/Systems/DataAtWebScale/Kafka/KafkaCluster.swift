@@ -1,6 +1,7 @@
 import Engine
 
-/// The controller's metadata, and its rules for maintaining the ISR and electing leaders.
+/// The controller's metadata, and its rules for maintaining the in-sync replica set (ISR) and electing
+/// leaders.
 extension Kafka {
   /// A partition's leader, leader epoch and ISR. `version` goes up with every change.
   struct PartitionState: Equatable, Sendable {
@@ -22,7 +23,8 @@ extension Kafka {
     fileprivate mutating func remove(_ broker: NodeID, isWiped: Bool, minimum: Int) {
       setInSync(inSync.filter { $0 != broker }, minimum: minimum)
       if leader == broker { leader = nil }
-      // If it had the last complete log, there is no better leader to wait for.
+      // A broker with a wiped disk is no longer eligible. The exception is when it's the only candidate left,
+      // because then there's no better leader to wait for.
       if isWiped, inSync + eligible != [broker] { eligible.removeAll { $0 == broker } }
     }
 
@@ -43,7 +45,7 @@ extension Kafka {
     }
   }
 
-  /// The broker process that the controller knows about.
+  /// The controller's record of which process is currently running on a broker.
   struct Registration: Equatable, Sendable {
     /// The random number that the process picked when it started; 0 for the original process.
     var incarnation = 0
@@ -63,7 +65,7 @@ extension Kafka {
     var offsets = Array(repeating: 0, count: Kafka.partitionCount)
     var registrations = brokers.map { _ in Registration() }
 
-    /// Returns the partitions assigned to `consumer`. They're distributed round-robin.
+    /// Returns the partitions assigned to `consumer`. Partitions are distributed round-robin.
     func partitions(of consumer: NodeID) -> [Int] {
       guard let position = readers.firstIndex(of: consumer) else { return [] }
       return partitions.indices.filter { $0 % readers.count == position }

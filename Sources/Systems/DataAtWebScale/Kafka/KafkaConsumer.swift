@@ -12,7 +12,7 @@ extension Kafka {
       var offset: Int
       var step = Step.fetch
       var record: Record?
-      /// Whether a heartbeat has passed since the step started.
+      /// Whether the `heartbeat` timer has fired since the step started.
       var isStalled = false
     }
 
@@ -53,7 +53,8 @@ extension Kafka {
       _ io: inout Effects<Server>
     ) {
       guard let cursor = cursors[partition], cursor.step == step else { return }
-      // When the bank stores the offset, it's the authority on where to resume.
+      // Ignore confirmations of other records, except with `commit together`. In that mode the bank stores
+      // the offset, so the consumer resumes wherever the bank says.
       guard nextOffset == cursor.offset + 1 || mode == .together else { return }
       let nextStep: Step =
         switch (mode, step) {

@@ -23,6 +23,7 @@ extension Kafka {
   struct LedgerEntry: Equatable, Sendable {
     let record: Record
     let partition: Int
+    /// The record's offset in its partition.
     let index: Int
   }
 }

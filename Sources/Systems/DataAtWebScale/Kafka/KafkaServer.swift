@@ -16,13 +16,15 @@ extension Kafka {
       /// Requests the records starting at offset `from`. `after` is the epoch of the preceding record.
       case fetch(partition: Int, from: Int, after: Int, watermark: Int, epoch: Int, brokerEpoch: Int)
       case records([Record], partition: Int, from: Int, watermark: Int, epoch: Int)
-      /// Tells a follower that its log diverges from the leader's at offset `to`.
+      /// Tells a follower that its log diverges from the leader's at offset `to`. `from` and `after` echo the
+      /// follower's fetch.
       case truncate(to: Int, partition: Int, from: Int, after: Int, epoch: Int)
       case post(LedgerEntry)
       case posted(partition: Int, offset: Int)
       case commit(partition: Int, offset: Int)
       case committed(partition: Int, offset: Int)
-      /// A broker has restarted, and won't lead or fetch until the controller knows.
+      /// Tells the controller that a broker has restarted. The broker won't lead or fetch until it's
+      /// registered.
       case register(incarnation: Int, isWiped: Bool)
     }
 
@@ -31,7 +33,8 @@ extension Kafka {
       /// The latest metadata that this node has seen.
       var cluster = ClusterMetadata()
       var logs = Array(repeating: Log(), count: partitionCount)
-      /// On a leader, each partition's proposed ISR. It's empty unless a proposal is outstanding.
+      /// On a leader, the in-sync replica set (ISR) that it has proposed for each partition. An entry is
+      /// empty unless a proposal is outstanding.
       var proposedISRs: [[NodeID]] = Array(repeating: [], count: partitionCount)
       /// On a leader, each partition's log length at the start of the current epoch.
       var epochStartOffsets = Array(repeating: 0, count: partitionCount)
@@ -93,14 +96,17 @@ extension Kafka {
       case .wiped: disk.isWiped = true
       }
       // A consumer starts without metadata, because the group may have committed newer offsets.
-      if consumers.contains(id) { self.disk.cluster = ClusterMetadata(change: 0, generation: 0, readers: []) }
+      if consumers.contains(id) { disk.cluster = ClusterMetadata(change: 0, generation: 0, readers: []) }
     }
 
     private var cluster: ClusterMetadata { disk.cluster }
+
+    /// The partitions that this broker believes it leads.
     var ledPartitions: [Int] {
       disk.logs.indices.filter { cluster.partitions[$0].leader == id && !mustRegister }
     }
 
+    /// Whether this is a restarted broker whose new process the controller hasn't registered yet.
     private var mustRegister: Bool {
       settings.usesBrokerEpochs && brokers.contains(id)
         && cluster.registrations[id.index].incarnation != incarnation
@@ -125,7 +131,8 @@ extension Kafka {
     mutating func start(_ io: inout Effects<Self>) {
       if incarnation == nil { incarnation = 1 + Int(io.random.below(1_000_000_000)) }
       lastHeard = Array(repeating: io.monotonic, count: nodeCount)
-      fetches = lastHeard.map { now in Array(repeating: FetchState(lastCaughtUp: now), count: nodeCount) }
+      let initialFetches = Array(repeating: FetchState(lastCaughtUp: io.monotonic), count: nodeCount)
+      fetches = Array(repeating: initialFetches, count: partitionCount)
       wake(.heartbeat, &io)
     }
 
@@ -170,30 +177,31 @@ extension Kafka {
       case .forward(let record, let call):
         // Never forward twice, or two brokers with stale metadata could bounce the record forever.
         if ledPartitions.contains(Kafka.partition(of: record.key)) { produce(record, call, &io) }
-      case .fetch(let partition, let from, let after, let watermark, let epoch, let brokerEpoch):
+      case .fetch(let partition, let offset, let previousEpoch, let watermark, let epoch, let brokerEpoch):
         guard ledPartitions.contains(partition) else { return }
         let fetch = FetchState(
-          lastCaughtUp: io.monotonic, offset: from, watermark: watermark, isWaiting: true)
+          lastCaughtUp: io.monotonic, offset: offset, watermark: watermark, isWaiting: true)
         if consumers.contains(sender) {
           fetches[partition][sender.index] = fetch
           advanceWatermark(partition, &io)
         } else if epoch == cluster.partitions[partition].epoch,
           brokerEpoch == cluster.registrations[sender.index].epoch  // KIP-903
         {
-          handleFollowerFetch(fetch, after: after, partition, by: sender, &io)
+          handleFollowerFetch(fetch, after: previousEpoch, partition, by: sender, &io)
         }
-      case .records(let records, let partition, let from, let watermark, let epoch):
+      case .records(let records, let partition, let offset, let watermark, let epoch):
         if consumers.contains(id) {
-          consumer.process(records[0], at: from, of: partition, in: cluster, mode: settings.commit, &io)
+          consumer.process(records[0], at: offset, of: partition, in: cluster, mode: settings.commit, &io)
         } else {
-          append(records, partition, from, watermark, epoch, &io)
+          append(records, partition, offset, watermark, epoch, &io)
         }
-      case .truncate(let to, let partition, let from, let after, let epoch):
-        guard disk.logs[partition].records.last?.epoch == after, isResponseCurrent(partition, from, epoch)
+      case .truncate(let newEnd, let partition, let oldEnd, let previousEpoch, let epoch):
+        guard disk.logs[partition].records.last?.epoch == previousEpoch,
+          isResponseCurrent(partition, oldEnd, epoch)
         else { return }
-        io.note("truncates partition \(partition) to offset \(to) to match \(sender)'s log")
-        disk.logs[partition].records.removeLast(from - to)
-        disk.logs[partition].watermark = min(disk.logs[partition].watermark, to)
+        io.note("truncates partition \(partition) to offset \(newEnd) to match \(sender)'s log")
+        disk.logs[partition].records.removeLast(oldEnd - newEnd)
+        disk.logs[partition].watermark = min(disk.logs[partition].watermark, newEnd)
         fetchFromLeader(partition, &io)
       case .post(let entry): post(entry, for: sender, &io)
       case .posted(let partition, let offset):
@@ -220,7 +228,8 @@ extension Kafka {
 
     // MARK: Leader
 
-    /// Appends a producer's record, unless it's a retry. Forwards it if another broker leads its partition.
+    /// Appends a producer's record unless it's a retry, or forwards the record if another broker leads its
+    /// partition.
     private mutating func produce(_ record: Record, _ call: CallID, _ io: inout Effects<Self>) {
       let partition = Kafka.partition(of: record.key)
       let state = cluster.partitions[partition]
@@ -316,9 +325,9 @@ extension Kafka {
       if disk.proposedISRs[partition].isEmpty, desiredISR != state.inSync {
         disk.proposedISRs[partition] = desiredISR
       }
-      let inSync = disk.proposedISRs[partition]
-      if inSync.isEmpty { return }
-      io.send(.alterISR(partition: partition, inSync: inSync, version: state.version), to: controller)
+      let proposedISR = disk.proposedISRs[partition]
+      if proposedISR.isEmpty { return }
+      io.send(.alterISR(partition: partition, inSync: proposedISR, version: state.version), to: controller)
     }
 
     // MARK: Follower
@@ -351,7 +360,7 @@ extension Kafka {
       fetchFromLeader(partition, &io)
     }
 
-    /// Applies new metadata from the controller.
+    /// Applies new metadata from the controller, on a broker or a consumer.
     private mutating func applyMetadata(_ metadata: ClusterMetadata, _ io: inout Effects<Self>) {
       let previous = cluster
       disk.cluster = metadata
@@ -395,15 +404,15 @@ extension Kafka {
       }
       io.note("sees that \(broker) has restarted, so it must catch up before it counts as in sync")
       disk.cluster.register(broker, incarnation: incarnation, isWiped: isWiped, minInSync: settings.minInSync)
-      electLeaders(&io, isChanged: true)
+      electLeaders(forceBroadcast: true, &io)
     }
 
     /// Replaces unresponsive leaders and rebalances the partitions among the live consumers.
     ///
-    /// - Parameter isChanged: Whether the metadata has already changed, and so must be broadcast regardless.
-    private mutating func electLeaders(_ io: inout Effects<Self>, isChanged: Bool = false) {
+    /// - Parameter forceBroadcast: Whether to broadcast the metadata even if this call doesn't change it.
+    private mutating func electLeaders(forceBroadcast: Bool = false, _ io: inout Effects<Self>) {
       let liveNodes = (brokers + consumers).filter { isAlive($0, io) }
-      var isChanged = isChanged
+      var needsBroadcast = forceBroadcast
       for partition in 0..<partitionCount {
         var state = cluster.partitions[partition]
         let isUnclean = state.elect(among: liveNodes, settings)
@@ -413,15 +422,15 @@ extension Kafka {
         if state == cluster.partitions[partition] { continue }
         state.version += 1
         disk.cluster.partitions[partition] = state
-        isChanged = true
+        needsBroadcast = true
       }
       let liveConsumers = consumers.filter(liveNodes.contains)
       if liveConsumers != cluster.readers {
         disk.cluster.readers = liveConsumers
-        isChanged = true
+        needsBroadcast = true
         disk.cluster.generation += 1
       }
-      if isChanged { broadcastMetadata(&io) }
+      if needsBroadcast { broadcastMetadata(&io) }
     }
 
     private mutating func broadcastMetadata(_ io: inout Effects<Self>) {
@@ -431,7 +440,8 @@ extension Kafka {
 
     // MARK: Bank
 
-    /// Posts a payment, unless its offset or idempotency key shows that it shouldn't be.
+    /// Posts a payment and confirms it. With `commit together`, the bank skips a payment that isn't at the
+    /// next offset. Otherwise it skips duplicates, but only with `idempotency on`.
     private mutating func post(_ entry: LedgerEntry, for sender: NodeID, _ io: inout Effects<Self>) {
       let storesOffset = settings.commit == .together
       let isDuplicate = disk.ledger.contains { $0.record.call == entry.record.call }

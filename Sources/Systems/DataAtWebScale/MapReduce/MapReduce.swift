@@ -3,9 +3,9 @@ import Engine
 /// A MapReduce job that counts the words in this course, and gets the right answer even when workers fail.
 ///
 /// The master assigns 24 map tasks, each of which counts the words on a few pages, and then 6 reduce tasks,
-/// each of which sums the counts for one partition of the words. Map output is stored on the worker's local
-/// disk, so when a worker fails, its map tasks have to run again elsewhere. With `backup on`, idle workers
-/// run backup copies of straggling tasks.
+/// each of which sums the counts for one partition of the words. Together, the partitions form the job's
+/// output, called the index. Map output is stored on the worker's local disk, so when a worker fails, its map
+/// tasks have to run again elsewhere. With `backup on`, idle workers run backup copies of straggling tasks.
 ///
 /// It's safe to run a task twice because tasks are deterministic, and because a reduce task's output
 /// atomically replaces any earlier version. Two classic bugs break these assumptions. With `output append`,
@@ -112,8 +112,9 @@ struct MapReduce: System {
     }
   ]
 
-  /// In the worst case, every task has to run again, one at a time on each worker.
   static let defaultRecoveryTime = Duration.seconds(40)
+
+  /// In the worst case, every task has to run again, one at a time on each worker.
   var recoveryTime: Duration { .seconds(10) + timeout + taskTime * 14 }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Machine.Disk>) -> Machine {
@@ -131,12 +132,13 @@ extension Simulation<MapReduce> {
   }
 
   /// Every worker's task attempts, ordered by start time.
-  fileprivate var taskAttempts: [(worker: NodeID, MapReduce.Attempt)] {
-    let attempts = setup.roster.nodes.indices.map(NodeID.init).flatMap { id in
-      let log = latestProcess(at: id)?.attempts ?? []
-      return (condition(of: id) == .down ? log.map(\.afterCrash) : log).map { (id, $0) }
+  fileprivate var taskAttempts: [(worker: NodeID, attempt: MapReduce.Attempt)] {
+    let allAttempts = setup.roster.nodes.indices.map(NodeID.init).flatMap { id in
+      var attempts = latestProcess(at: id)?.attempts ?? []
+      if condition(of: id) == .down { attempts = attempts.map(\.afterCrash) }
+      return attempts.map { (worker: id, attempt: $0) }
     }
-    return attempts.sorted { ($0.1.start, $0.0) < ($1.1.start, $1.0) }
+    return allAttempts.sorted { ($0.attempt.start, $0.worker) < ($1.attempt.start, $1.worker) }
   }
 }
 
@@ -252,18 +254,18 @@ extension MapReduce {
         master.record(report, from: sender, at: io.monotonic)
         assignTasks(&io)
       case .run(let assignment): accept(assignment, &io)
-      case .fetch(let part, let mapTasks):
-        let counts = mapTasks.compactMap { mapTask in mapOutputs[mapTask].map { (mapTask, $0[part]) } }
-        if !counts.isEmpty { io.send(.counts(part: part, PartitionCounts(counts)), to: sender) }
-      case .counts(let part, let counts):
-        guard stage == .fetching, task == TaskID.reduces[part] else { return }
+      case .fetch(let partition, let mapTasks):
+        let counts = mapTasks.compactMap { mapTask in mapOutputs[mapTask].map { (mapTask, $0[partition]) } }
+        if !counts.isEmpty { io.send(.counts(part: partition, PartitionCounts(counts)), to: sender) }
+      case .counts(let partition, let counts):
+        guard stage == .fetching, task == TaskID.reduces[partition] else { return }
         for (mapTask, output) in counts.byTask { reduceInputs[mapTask] = output }
         startReducingIfReady(&io)
-      case .rename(let part, let counts):
-        disk.index.commit(counts.byTask.flatMap(\.counts), as: part, settings.output, at: io.monotonic)
-        io.send(.renamed(part: part), to: sender)
-      case .renamed(let part):
-        if stage == .writing, task == TaskID.reduces[part] { finishTask(&io) }
+      case .rename(let partition, let counts):
+        disk.index.commit(counts.byTask.flatMap(\.counts), as: partition, settings.output, at: io.monotonic)
+        io.send(.renamed(part: partition), to: sender)
+      case .renamed(let partition):
+        if stage == .writing, task == TaskID.reduces[partition] { finishTask(&io) }
       }
     }
 
@@ -283,16 +285,15 @@ extension MapReduce {
         io.note("declares \(worker) dead: no heartbeat for \(settings.timeout)")
       }
       if now < schedulingStart { return }
-      for (worker, assignment) in master.assignTasks(
+      let assignments = master.assignTasks(
         finished: disk.completedReduceTasks, backup: settings.usesBackupTasks, at: now)
-      {
-        io.send(.run(assignment), to: worker)
-      }
+      for (worker, assignment) in assignments { io.send(.run(assignment), to: worker) }
     }
 
     // MARK: Worker
 
-    /// Reports this worker's status to the master. Unless it's working, it schedules another report.
+    /// Reports this worker's status to the master and schedules the next report. In the `working` stage,
+    /// `performStep` sends the reports instead, so none is scheduled.
     private mutating func sendReport(_ io: inout Effects<Self>) {
       let report = Report(
         task: task, isWaiting: stage == .fetching, completedTasks: completedTasks,
@@ -368,7 +369,8 @@ extension MapReduce {
       }
     }
 
-    /// Sums the fetched counts and sends them to the index, retrying every second until it confirms.
+    /// Sums the fetched counts and sends them to the index, and retries every second until the index
+    /// confirms.
     private mutating func commitOutput(_ io: inout Effects<Self>) {
       guard let task else { return }
       let sums = WordCount.sum(TaskID.maps.flatMap { reduceInputs[$0] ?? [] })

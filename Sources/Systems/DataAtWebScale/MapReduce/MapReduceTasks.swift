@@ -28,7 +28,8 @@ extension MapReduce {
     var task: TaskID?
     /// Whether the task is blocked waiting for map output.
     var isWaiting = false
-    /// The tasks that the worker has completed. It still has the output of the map tasks among them.
+    /// The tasks that the worker has completed. The worker still has the output of each map task in this
+    /// list.
     var completedTasks: [TaskID] = []
     /// How long the most recently completed task took.
     var lastTaskDuration: Duration?
@@ -54,7 +55,7 @@ extension MapReduce {
   struct PartitionCounts: Sendable, CustomStringConvertible {
     let byTask: [(task: TaskID, counts: [WordCount])]
 
-    init(_ lists: [(TaskID, [WordCount])]) { self.byTask = lists }
+    init(_ byTask: [(TaskID, [WordCount])]) { self.byTask = byTask }
 
     var description: String { "\(byTask.reduce(0) { $0 + $1.counts.count }) words" }
   }
@@ -64,9 +65,10 @@ extension MapReduce {
     let task: TaskID
     let isBackup: Bool
     let start: Instant
-    /// When the worker last made progress.
+    /// When the attempt ended or, if it's still running, when the worker last made progress.
     var end: Instant
     var isFinished = false
+    /// Whether the attempt was abandoned, or its output was lost in a crash.
     var isLost = false
 
     /// This attempt as it stands after its worker crashes. Only a completed reduce task survives, because its
@@ -79,6 +81,7 @@ extension MapReduce {
 
     var isOver: Bool { isFinished || isLost }
 
+    /// The value of the `state` column in the `tasks` table.
     var state: String {
       if isLost { return "lost" }
       if isBackup { return "copy" }
@@ -121,8 +124,8 @@ extension MapReduce {
     /// Forgets the workers that haven't reported within `timeout`, and returns them.
     mutating func removeDeadWorkers(at now: Instant, after timeout: Duration) -> [NodeID] {
       let deadWorkers = workers.indices.filter { index in
-        guard let reportTime = workers[index].lastHeard else { return false }
-        return now - reportTime > timeout
+        guard let lastHeard = workers[index].lastHeard else { return false }
+        return now - lastHeard > timeout
       }
       for index in deadWorkers { workers[index] = Worker() }
       return deadWorkers.map(NodeID.init)
@@ -136,17 +139,17 @@ extension MapReduce {
     mutating func assignTasks(
       finished: [TaskID], backup: Bool, at now: Instant
     ) -> [(worker: NodeID, assignment: Assignment)] {
-      let reduces = TaskID.reduces.filter { !finished.contains($0) }
-      if reduces.isEmpty { return [] }
+      let remainingReduces = TaskID.reduces.filter { !finished.contains($0) }
+      if remainingReduces.isEmpty { return [] }
       let locations = TaskID.maps.map { task in
         workers.firstIndex { $0.report.completedTasks.contains(task) }.map(NodeID.init)
       }
-      let maps = TaskID.maps.filter { locations[$0.index] == nil }
-      let runnable = maps.isEmpty ? reduces : maps
+      let remainingMaps = TaskID.maps.filter { locations[$0.index] == nil }
+      let runnable = remainingMaps.isEmpty ? remainingReduces : remainingMaps
       var assignments: [(worker: NodeID, assignment: Assignment)] = []
       for index in workers.indices where workers[index].lastHeard != nil {
         guard workers[index].report.task == nil || workers[index].report.isWaiting,
-          let (task, isBackup) = nextTask(for: index, maps + reduces, runnable)
+          let (task, isBackup) = nextTask(for: index, remainingMaps + remainingReduces, runnable)
             ?? (backup ? backupTask(of: runnable, at: now) : nil)
         else { continue }
         if workers[index].task != task { workers[index].assignmentTime = now }
@@ -170,25 +173,24 @@ extension MapReduce {
       for index: Int, _ incomplete: [TaskID], _ runnable: [TaskID]
     ) -> (TaskID, isBackup: Bool)? {
       let worker = workers[index]
-      let unassigned = runnable.first { task in !workers.contains { $0.task == task } }
+      let unassignedTask = runnable.first { task in !workers.contains { $0.task == task } }
       // Repeat the last assignment in case a message was lost. The exception is a worker that's blocked on
       // lost map output, which should help recompute it.
-      if let task = worker.task, incomplete.contains(task), !worker.report.isWaiting || unassigned == nil {
+      if let task = worker.task, incomplete.contains(task), !worker.report.isWaiting || unassignedTask == nil
+      {
         return (task, worker.isBackup)
       }
-      return unassigned.map { ($0, false) }
+      return unassignedTask.map { ($0, false) }
     }
 
     /// Picks a straggler to back up: the longest-running task that has no backup yet and has taken over 1.5
     /// times as long as the fastest one. The paper backs up every remaining task instead (§3.6).
     private func backupTask(of runnable: [TaskID], at now: Instant) -> (TaskID, isBackup: Bool)? {
-      guard let fastest = shortestTaskDuration else { return nil }
+      guard let shortestTaskDuration else { return nil }
       let stragglers = workers.filter { worker in
-        guard let task = worker.task, runnable.contains(task), (now - worker.assignmentTime) * 2 > fastest * 3
-        else {
-          return false
-        }
-        return workers.count { $0.task == task } == 1
+        guard let task = worker.task, runnable.contains(task) else { return false }
+        let isSlow = (now - worker.assignmentTime) * 2 > shortestTaskDuration * 3
+        return isSlow && workers.count { $0.task == task } == 1
       }
       return stragglers.min { $0.assignmentTime < $1.assignmentTime }?.task.map { ($0, true) }
     }
@@ -226,9 +228,9 @@ extension MapReduce.Partitioner {
   func partitions(of counts: [WordCount], at clock: Instant) -> [[WordCount]] {
     let shift = self == .clock ? clock.microseconds.magnitude / 1_000_000 : 0
     var partitions = MapReduce.TaskID.reduces.map { _ in [WordCount]() }
-    for count in counts {
-      let hash = HashRing.position(of: count.word) &+ shift
-      partitions[Int(hash % UInt64(partitions.count))].append(count)
+    for wordCount in counts {
+      let hash = HashRing.position(of: wordCount.word) &+ shift
+      partitions[Int(hash % UInt64(partitions.count))].append(wordCount)
     }
     return partitions
   }

@@ -10,8 +10,8 @@ import Engine
 ///
 /// `replicas` puts each shard on several servers. If a shard hasn't responded after `hedge`, `root` sends a
 /// hedged request to its next replica and uses whichever response arrives first. After `deadline`, it
-/// continues without the missing shards. With `dedupe off` (the classic bug), it counts a second response for
-/// the same shard as a new shard, so it stops too early and returns duplicate pages.
+/// continues without the missing shards. With `dedupe off` (the classic bug), `root` counts a second response
+/// for the same shard as a new shard, so it stops too early and returns duplicate pages.
 struct ScatterGather: System {
   var hedgeDelay = Duration.milliseconds(15)
   var deadline = Duration.milliseconds(500)
@@ -190,6 +190,7 @@ extension ScatterGather {
 
     private let id: NodeID
     private let nodes: [NodeID]
+    /// Nil on an index server.
     private let role: Role?
     fileprivate(set) var settings: ScatterGather { didSet { loadShards(after: oldValue) } }
     /// On an index server, the shards that it stores.
@@ -211,15 +212,13 @@ extension ScatterGather {
 
     /// Rebuilds an index server's shards, unless the sharding is the same as in the previous settings.
     private mutating func loadShards(after previous: ScatterGather?) {
-      guard role == nil,
+      let hasShardingChanged =
         previous?.replicationFactor != settings.replicationFactor
-          || previous?.serverCount != settings.serverCount
-      else {
-        return
-      }
+        || previous?.serverCount != settings.serverCount
+      guard role == nil, hasShardingChanged else { return }
       let shardCount = settings.shardCount(in: nodes)
-      shards = (1..<shardCount + 1).filter { settings.replicas(of: $0, in: nodes).contains(id) }.map {
-        shard in
+      let localShards = (1..<shardCount + 1).filter { settings.replicas(of: $0, in: nodes).contains(id) }
+      shards = localShards.map { shard in
         let pages = stride(from: shard - 1, to: CoursePages.all.count, by: shardCount)
         return (shard, InvertedIndex(of: pages), Array(pages).count)
       }
@@ -283,11 +282,10 @@ extension ScatterGather {
       case .done(let number): finish(job: number, &io)
       case .hedge(let number): sendHedgedRequests(number, &io)
       case .deadline(let number):
-        guard let position = partialResults.firstIndex(where: { $0.search.number == number }) else { return }
-        io.note(
-          "times out on \(partialResults[position].missingShards.count) of \(partialResults[position].shardCount) shards"
-        )
-        finishGathering(position, &io)
+        guard let index = partialResults.firstIndex(where: { $0.search.number == number }) else { return }
+        let results = partialResults[index]
+        io.note("times out on \(results.missingShards.count) of \(results.shardCount) shards")
+        finishGathering(index, &io)
       case .timeout(let number): frontEnd?.timeOut(number, shards: settings.shardCount(in: nodes))
       }
     }
@@ -329,8 +327,7 @@ extension ScatterGather {
     // MARK: Index servers
 
     private mutating func startJob(_ search: Search, _ shard: Int, _ io: inout Effects<Self>) {
-      let odds = Int64(settings.slowOnceIn)
-      let isSlow = odds > 0 && io.random.below(odds) == 0
+      let isSlow = settings.slowOnceIn > 0 && io.random.below(Int64(settings.slowOnceIn)) == 0
       jobCount += 1
       jobs.append(Job(number: jobCount, search: search, shard: shard, isSlow: isSlow))
       io.setTimer(
@@ -338,8 +335,8 @@ extension ScatterGather {
     }
 
     private mutating func finish(job number: Int, _ io: inout Effects<Self>) {
-      guard let position = jobs.firstIndex(where: { $0.number == number }) else { return }
-      let job = jobs.remove(at: position)
+      guard let index = jobs.firstIndex(where: { $0.number == number }) else { return }
+      let job = jobs.remove(at: index)
       // The settings may have moved the shard to another server in the meantime.
       guard let shard = shards.first(where: { $0.number == job.shard }) else { return }
       let hits = shard.index.hits(for: job.search.words, by: id)
@@ -361,31 +358,31 @@ extension ScatterGather {
     }
 
     private mutating func add(_ hits: [Hit], of shard: Int, to search: Search, _ io: inout Effects<Self>) {
-      guard let position = partialResults.firstIndex(where: { $0.search.number == search.number }) else {
+      guard let index = partialResults.firstIndex(where: { $0.search.number == search.number }) else {
         return
       }
-      partialResults[position].add(hits, of: shard, dedupe: settings.dedupe)
-      if partialResults[position].seemsComplete { finishGathering(position, &io) }
+      partialResults[index].add(hits, of: shard, dedupe: settings.dedupe)
+      if partialResults[index].seemsComplete { finishGathering(index, &io) }
     }
 
     /// Sends a hedged request to the next replica of each shard that hasn't responded.
     private mutating func sendHedgedRequests(_ number: Int, _ io: inout Effects<Self>) {
-      guard let position = partialResults.firstIndex(where: { $0.search.number == number }) else { return }
-      let replicaIndex = partialResults[position].replicasTried
-      for shard in partialResults[position].missingShards {
+      guard let index = partialResults.firstIndex(where: { $0.search.number == number }) else { return }
+      let replicaIndex = partialResults[index].replicasTried
+      for shard in partialResults[index].missingShards {
         let servers = settings.replicas(of: shard, in: nodes)
         guard replicaIndex < servers.count else { return }
-        partialResults[position].hedgedRequests += 1
-        io.send(.request(shard, partialResults[position].search), to: servers[replicaIndex])
+        partialResults[index].hedgedRequests += 1
+        io.send(.request(shard, partialResults[index].search), to: servers[replicaIndex])
       }
-      partialResults[position].replicasTried += 1
+      partialResults[index].replicasTried += 1
       if replicaIndex + 1 < settings.replicationFactor {
         io.setTimer(.hedge(number), after: settings.hedgeDelay)
       }
     }
 
-    private mutating func finishGathering(_ position: Int, _ io: inout Effects<Self>) {
-      let results = partialResults.remove(at: position)
+    private mutating func finishGathering(_ index: Int, _ io: inout Effects<Self>) {
+      let results = partialResults.remove(at: index)
       io.cancel(.hedge(results.search.number))
       io.cancel(.deadline(results.search.number))
       send(.merged(results), to: .ranker, &io)

@@ -29,7 +29,7 @@ extension ScatterGather {
     private(set) var responseCount = 0
     /// How many replicas have been tried for the shards that are still missing.
     var replicasTried = 1
-    /// The number of hedged requests sent.
+    /// The number of hedged requests sent for this search.
     var hedgedRequests = 0
 
     init(_ search: Search, shards shardCount: Int) {
@@ -52,7 +52,7 @@ extension ScatterGather {
     }
 
     mutating func add(_ hits: [Hit], of shard: Int, dedupe: Bool) {
-      // The number of shards may have changed since the search started.
+      // A shard can be out of range if the number of shards has changed since the search started.
       guard (1..<shardCount + 1).contains(shard), !(dedupe && hasResponded[shard - 1]) else { return }
       hasResponded[shard - 1] = true
       responseCount += 1
@@ -61,18 +61,19 @@ extension ScatterGather {
 
     /// These results reduced to the top five pages, best first.
     var ranked: SearchResults {
-      var ranked = self
+      var results = self
       for index in pages.indices {
         let hit = pages[index]
         let score = zip(search.words, hit.counts).reduce(0) { total, term in
           let (word, count) = term
           return total + InvertedIndex.score(of: word, count: count, on: hit.page)
         }
-        ranked.pages[index].score = (score * 100).rounded() / 100
+        results.pages[index].score = (score * 100).rounded() / 100
       }
-      ranked.pages.sort { ($1.score, $0.page) < ($0.score, $1.page) }
-      ranked.pages = Array(ranked.pages.prefix(5))
-      return ranked
+      // Highest score first, with ties going to the lower page number.
+      results.pages.sort { ($1.score, $0.page) < ($0.score, $1.page) }
+      results.pages = Array(results.pages.prefix(5))
+      return results
     }
 
     /// The response to the user: the page titles, plus a warning if the results are partial.
@@ -122,8 +123,8 @@ extension ScatterGather {
     }
   }
 
-  /// The outcomes of the last 200 searches. It keeps running totals, since conditions query it after every
-  /// event.
+  /// The outcomes of the last 200 searches. The log keeps running totals, because the metrics may be read
+  /// after every event.
   struct SearchLog: Sendable {
     /// The outcome of one search.
     struct Entry: Sendable {
@@ -134,13 +135,13 @@ extension ScatterGather {
       let hedgedRequests: Int
 
       fileprivate var isSlow: Bool {
-        guard let wait = latency else { return true }
-        return wait > SearchLog.slowThreshold
+        guard let latency else { return true }
+        return latency > SearchLog.slowThreshold
       }
     }
 
     private static let capacity = 200
-    /// In microseconds.
+    /// The latency above which a search counts as slow, in microseconds.
     private static let slowThreshold: Int64 = 100_000
 
     private var entries = Deque<Entry>()

@@ -8,8 +8,9 @@ import Engine
 /// `detector phi`, it's the time that phi takes to reach `threshold`. With `take_back off`, a suspicion is
 /// never cleared (the classic bug).
 ///
-/// Chandra & Toueg call these two properties completeness and eventual accuracy. Their timeout grows after
-/// each false suspicion; a fixed timeout is accurate only if it exceeds the longest gap between heartbeats.
+/// Chandra & Toueg call suspecting every crashed node completeness, and eventually suspecting no live one
+/// eventual accuracy. Their timeout grows after each false suspicion; a fixed timeout is accurate only if it
+/// exceeds the longest gap between heartbeats.
 struct HeartbeatFD: System {
   enum Detector: String, CaseIterable, Sendable { case fixed, phi }
 
@@ -172,7 +173,7 @@ struct Suspicion: Sendable {
 
   fileprivate var row: [Value] {
     var cells: [Value] = [.node(node), .text("from"), .time(start - .zero)]
-    if let endTime = end { cells += [.text("until"), .time(endTime - .zero)] }
+    if let end { cells += [.text("until"), .time(end - .zero)] }
     return cells
   }
 }
@@ -181,10 +182,10 @@ extension Simulation<HeartbeatFD> {
   /// Every crash and restart in true time, which the monitor can't see.
   fileprivate var powerChanges: [(node: NodeID, at: Instant, isUp: Bool)] {
     (0..<landmarkCount).compactMap { index in
-      let line = traceView(landmark(index))
-      switch line.fault {
-      case .crash(let node, _): return (node, line.time, false)
-      case .restart(let node): return (node, line.time, true)
+      let event = traceView(landmark(index))
+      switch event.fault {
+      case .crash(let node, _): return (node, event.time, false)
+      case .restart(let node): return (node, event.time, true)
       default: return nil
       }
     }
@@ -208,7 +209,7 @@ extension HeartbeatFD {
     /// The monitor's history, which feeds the tables and charts.
     struct Disk: Sendable, Inspectable {
       var suspicions: [Suspicion] = []
-      /// The longest gap that ended in each second, in milliseconds.
+      /// The longest gap between heartbeats that ended in each second, in milliseconds.
       var longestGaps: [Int] = []
 
       /// The most recent suspicions and gaps.
@@ -240,6 +241,7 @@ extension HeartbeatFD {
     private(set) var disk: Disk
     fileprivate private(set) var watches: [Watch] = []
     private var heartbeatsSent = 0
+    /// Whether a heartbeat is due but is being held back, to simulate a busy node.
     private var isBusy = false
     /// The monitor's clock reading at its last event.
     private var lastEventTime = Instant.zero

@@ -68,7 +68,7 @@ enum NormalTail {
   /// finite even when the probability would underflow a `Double`.
   ///
   /// Below 3 this uses the series `z + z^3/3 + z^5/15 + ...`, and otherwise Laplace's continued fraction
-  /// `1/(z + 1/(z + 2/(z + 3/...)))`. Either is multiplied by the density.
+  /// `1/(z + 1/(z + 2/(z + 3/...)))`. Both are then multiplied by the normal density at `z`.
   static func phi(_ z: Double) -> Double {
     if z < 3 {
       guard z > -8 else { return 0 }
@@ -87,7 +87,7 @@ enum NormalTail {
     return (z * z / 2 + lnSqrtTwoPi + Numerics.ln(fraction)) / ln10
   }
 
-  /// Returns how many standard deviations above the mean phi reaches `threshold`.
+  /// Returns the `z` at which phi reaches `threshold`, in standard deviations above the mean.
   static func deviations(reaching threshold: Int) -> Double {
     -Numerics.normalQuantile(Numerics.exp(-Double(threshold) * ln10))
   }

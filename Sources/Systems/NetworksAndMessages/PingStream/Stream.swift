@@ -9,7 +9,7 @@ enum StreamMessage: NamedKinds {
   case number(Int)
   case syn(connection: Int)
   case synack(connection: Int)
-  /// One number of the stream. `sequence` is its position in the connection, starting from 1.
+  /// One number of the stream. `sequence` counts the connection's segments, starting from 1.
   case segment(number: Int, sequence: Int, connection: Int)
   /// Acknowledges every sequence number below `next`.
   case ack(next: Int, connection: Int)
@@ -68,9 +68,9 @@ struct StreamSender: Sendable {
     case .ack(let next, connection) where state == .open: return acknowledge(base + next - 1)
     case .reset(connection) where state != .closed:
       return [.note("gets a connection reset and reconnects")] + open(&random)
-    // The receiver still has a connection that the sender abandoned, so reset it (3.5.1).
-    case .synack(let other), .ack(_, let other):
-      return other == connection ? [] : [.send(.reset(connection: other))]
+    // If the receiver still has a connection that the sender abandoned, reset that connection (3.5.1).
+    case .synack(let peerConnection), .ack(_, let peerConnection):
+      return peerConnection == connection ? [] : [.send(.reset(connection: peerConnection))]
     default: return []
     }
   }
@@ -102,6 +102,7 @@ struct StreamSender: Sendable {
     return [.send(.syn(connection: connection))] + startTimers()
   }
 
+  /// Starts both timers if something is unacknowledged and they aren't already running.
   private mutating func startTimers() -> [Action] {
     guard !isAwaitingAck, state == .opening || acknowledgedCount < written.count else { return [] }
     isAwaitingAck = true
@@ -109,6 +110,7 @@ struct StreamSender: Sendable {
     return [.setTimer(.retransmit, retransmitDelay), .setTimer(.giveUp, timeouts.giveUp)]
   }
 
+  /// Records that the first `count` written numbers have arrived, and restarts or cancels the timers.
   private mutating func acknowledge(_ count: Int) -> [Action] {
     guard count > acknowledgedCount, count <= written.count else { return [] }
     acknowledgedCount = count

@@ -7,8 +7,8 @@ import Engine
 /// and retries up to `max_retries` times. The server can't tell that a client has given up, so it processes
 /// abandoned requests too. Retries can therefore keep the queue full long after a brief stall: the classic
 /// bug, with `queue_cap 0` and no retry budget. Bounding the load breaks the cycle, either with a retry
-/// budget (`budget on`) or by rejecting requests when the queue is full (`queue_cap 80`). So does favoring
-/// clients that are still waiting (`order lifo`, `drop_late on`).
+/// budget (`budget on`) or by rejecting requests when the queue is full (`queue_cap 80`). Another fix is to
+/// favor the clients that are still waiting (`order lifo`, `drop_late on`).
 ///
 /// On its own, the queue is M/M/1, or M/D/1 with `work fixed`. The retry budget follows chapter 21 of "Site
 /// Reliability Engineering".
@@ -221,9 +221,9 @@ struct QueueServer: System {
 extension Simulation<QueueServer> {
   var clients: QueueServer.Clients? { replicas.first?.process?.clients }
   var server: QueueServer.Server? { replicas.dropFirst().first?.process?.server }
-  /// The clients as of their latest measurements, even if their node is down now.
+  /// The clients' current state or, if their node is down, their state when it crashed.
   fileprivate var measuredClients: QueueServer.Clients? { latestProcess(at: NodeID(0))?.clients }
-  /// The server as of its latest measurements, even if it's down now.
+  /// The server's current state or, if it's down, its state when it crashed.
   fileprivate var measuredServer: QueueServer.Server? { latestProcess(at: serverID)?.server }
   fileprivate var serverID: NodeID { NodeID(1) }
 

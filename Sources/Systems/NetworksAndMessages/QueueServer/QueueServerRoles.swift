@@ -21,6 +21,7 @@ extension QueueServer {
     /// The number of consecutive rejected requests that arrived while the server was frozen.
     private var rejectedWhileFrozen = 0
     private var recentResponses = SlidingWindowCounter()
+    /// This node's clock reading at its latest event, in microseconds.
     private var clock: Int64 = 0
     /// The length of the queue over time.
     private(set) var queueLengths = PerSecondSeries()
@@ -87,23 +88,25 @@ extension QueueServer {
         if settings.dropsLateRequests, queueTime >= job.timeout / 10 * 9 { continue }
         currentJob = job
         lastQueueTime = max(0, queueTime)
-        let mean = Duration.microseconds(1_000_000 / Int64(settings.capacity))
-        let serviceTime = settings.work == .fixed ? mean : io.random.exponential(mean: mean)
+        let meanTime = Duration.microseconds(1_000_000 / Int64(settings.capacity))
+        let serviceTime = settings.work == .fixed ? meanTime : io.random.exponential(mean: meanTime)
         io.setTimer(.done, after: serviceTime)
         return
       }
     }
   }
 
-  /// All of the server's clients. Unless `population` is set, they form an open loop: new ones arrive without
+  /// All of the server's clients. Each makes one call, which consists of one or more attempts, and each
+  /// attempt sends one request. Unless `population` is set, they form an open loop: new ones arrive without
   /// waiting for earlier ones to finish.
   struct Clients: Sendable {
     /// One attempt at a call.
     private struct Attempt: Sendable {
-      /// When it times out, in microseconds by this node's clock.
+      /// When the attempt times out, in microseconds by this node's clock.
       let deadline: Int64
-      /// Which of its client's attempts this is, starting from 1.
+      /// The attempt's position within its call: 1 for the first attempt, 2 for the first retry, and so on.
       let ordinal: Int
+      /// Whether the attempt is still waiting for a response.
       var isOpen = true
     }
 
@@ -130,14 +133,19 @@ extension QueueServer {
     private(set) var callCount = 0
     private(set) var succeededCount = 0
     private(set) var abandonedCount = 0
+    /// The number of attempts that are waiting for a response.
     private(set) var pendingCount = 0
     private(set) var retryCount = 0
     private(set) var lateResponseCount = 0
     private var recentCalls = SlidingWindowCounter()
     private(set) var recentOnTimeResponses = SlidingWindowCounter()
+    /// This node's clock reading at its latest event, in microseconds.
     private(set) var clock: Int64 = 0
+    /// Requests sent per second, including retries.
     private(set) var offered = PerSecondSeries()
+    /// On-time responses per second.
     private(set) var goodput = PerSecondSeries()
+    /// Responses per second that arrived after their attempt had timed out.
     private(set) var wasted = PerSecondSeries()
 
     init(_ settings: QueueServer, server: NodeID) {
@@ -148,7 +156,8 @@ extension QueueServer {
     var responsesInLastSecond: Int { recentOnTimeResponses.count(at: clock) }
     /// The number of calls that have succeeded, been abandoned or are still in progress.
     var accountedFor: Int { succeededCount + abandonedCount + pendingCount + scheduledRetries.count }
-    /// Whether on-time responses in the last second outnumber half of that second's new calls.
+    /// Whether the clients got more than half as many on-time responses as they made new calls in the last
+    /// second.
     var isWellServed: Bool { responsesInLastSecond * 2 > recentCalls.count(at: clock) }
 
     mutating func copyMeasurements(of previous: Clients) {
@@ -217,11 +226,12 @@ extension QueueServer {
 
     private mutating func scheduleArrival(_ io: inout Effects<Participant>) {
       let population = Int64(max(1, settings.population))
+      // An open loop acts like a single client that's always idle.
       let idleCount = settings.population == 0 ? 1 : population - Int64(pendingCount + scheduledRetries.count)
       guard idleCount > 0 else { return }
       // When every client is idle, together they make `rate` calls per second.
-      let mean = 1_000_000 * population / (Int64(settings.rate) * idleCount)
-      io.setTimer(.arrive, after: arrivalRandom.exponential(mean: .microseconds(mean)))
+      let meanDelay = 1_000_000 * population / (Int64(settings.rate) * idleCount)
+      io.setTimer(.arrive, after: arrivalRandom.exponential(mean: .microseconds(meanDelay)))
     }
 
     /// Reschedules the next arrival, because a client may have become idle. Drawing a new delay is valid
@@ -230,6 +240,7 @@ extension QueueServer {
       if settings.population > 0 { scheduleArrival(&io) }
     }
 
+    /// Sends a call's attempt number `ordinal`.
     private mutating func send(
       _ ordinal: Int, _ disk: inout Participant.Disk, _ io: inout Effects<Participant>
     ) {

@@ -4,8 +4,8 @@ import Engine
 ///
 /// Each web server gets four visitors per second. For each page, it requests the content from the first `db`
 /// instance and recommendations from the first `recs` instance. If an instance doesn't respond within
-/// `timeout`, the server tries the next one. With `retry off` it doesn't, which makes the second instance
-/// useless.
+/// `timeout`, the server tries the next one. With `retry off`, the server gives up instead, which makes the
+/// second instance useless.
 ///
 /// If no `recs` instance responds, the page degrades to a list of popular items. With `fallback off` the page
 /// fails instead. That's the classic mistake, because every added dependency then lowers the site's
@@ -125,7 +125,8 @@ struct Microservices: System {
     }
     // Any leftover nodes stay idle.
     let service = Service.allCases.first { instances($0).contains(id) }
-    return Instance(service: service, dbs: instances(.db), recs: instances(.recs), settings: self)
+    return Instance(
+      service: service, dbInstances: instances(.db), recsInstances: instances(.recs), settings: self)
   }
 
   func reconfigure(_ node: inout Instance) { node.settings = self }
@@ -139,7 +140,8 @@ struct Microservices: System {
 
     func count(of outcome: Outcome) -> Int { counts[outcome, default: 0] }
 
-    /// Starts a visit, and records any skipped visits as failed. Returns false if it has already started.
+    /// Starts visit `number`, and records any earlier visits that never started as failed. Returns false if
+    /// this visit has already started.
     mutating func start(_ number: Int) -> Bool {
       guard number > outcomes.count else { return false }
       recordMissed(through: number - 1)
@@ -153,7 +155,7 @@ struct Microservices: System {
       lastOutcome = outcome
     }
 
-    /// Records the visits through `number` that never started as failed, because the server was down or
+    /// Records a failure for each visit through `number` that never started because the server was down or
     /// frozen.
     mutating func recordMissed(through number: Int) {
       while outcomes.count < number {
@@ -209,10 +211,12 @@ struct Microservices: System {
     private var pendingPages: [Page] = []
     private var handledCount = 0
 
-    fileprivate init(service: Service?, dbs: [NodeID], recs: [NodeID], settings: Microservices) {
+    fileprivate init(
+      service: Service?, dbInstances: [NodeID], recsInstances: [NodeID], settings: Microservices
+    ) {
       self.service = service
-      self.dbInstances = dbs
-      self.recsInstances = recs
+      self.dbInstances = dbInstances
+      self.recsInstances = recsInstances
       self.settings = settings
     }
 
@@ -337,18 +341,19 @@ struct Microservices: System {
       completeVisit(page.number, outcome: outcome, missingService: page.content.isReceived ? .recs : .db, &io)
     }
 
-    /// Records a visit's outcome, and adds a note to the trace if it differs from the previous one.
+    /// Records a visit's outcome, and adds a note to the trace if the outcome differs from the previous
+    /// visit's.
     private mutating func completeVisit(
       _ number: Int, outcome: Outcome, missingService: Service = .recs, _ io: inout Effects<Self>
     ) {
       let previousOutcome = visits.lastOutcome
       visits.complete(number, with: outcome)
       guard outcome != previousOutcome, previousOutcome != nil || outcome != .full else { return }
-      let name = missingService == .db ? "db" : "recs"
+      let serviceName = missingService == .db ? "db" : "recs"
       switch outcome {
       case .full: io.note("serves full pages again")
       case .degraded: io.note("falls back to the popular list: no recs instance responded")
-      case .failed: io.note("fails to serve pages: no \(name) instance responded")
+      case .failed: io.note("fails to serve pages: no \(serviceName) instance responded")
       }
     }
   }

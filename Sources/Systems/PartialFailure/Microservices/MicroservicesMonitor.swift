@@ -8,11 +8,11 @@ extension Microservices {
       var calledInstances: [NodeID] = []
       var responders: [NodeID] = []
 
-      func hasResponse(from replicas: [NodeID]) -> Bool { replicas.contains(where: responders.contains) }
+      func hasResponse(from instances: [NodeID]) -> Bool { instances.contains(where: responders.contains) }
 
-      /// Whether the server got a response from one of the replicas, or else tried all of them.
-      func succeededOrTriedAll(_ replicas: [NodeID]) -> Bool {
-        hasResponse(from: replicas) || replicas.allSatisfy(calledInstances.contains)
+      /// Whether the server got a response from one of the instances, or else tried all of them.
+      func succeededOrTriedAll(_ instances: [NodeID]) -> Bool {
+        hasResponse(from: instances) || instances.allSatisfy(calledInstances.contains)
       }
     }
 
@@ -26,15 +26,15 @@ extension Microservices {
     init(_ rule: @escaping Rule) { self.rule = rule }
 
     mutating func accepts(_ step: Step<Instance>) -> Bool {
-      for case (.request(let number), let replica) in step.sentMessages {
-        activeVisits[step.node, default: [:]][number, default: Visit()].calledInstances.append(replica)
+      for case (.request(let number), let instance) in step.sentMessages {
+        activeVisits[step.node, default: [:]][number, default: Visit()].calledInstances.append(instance)
       }
       switch step.trigger {
       case .start:
         activeVisits[step.node] = nil
         return true
-      case .message(.response(let number), let replica):
-        activeVisits[step.node]?[number]?.responders.append(replica)
+      case .message(.response(let number), let instance):
+        activeVisits[step.node]?[number]?.responders.append(instance)
         return check(visit: number, after: step)
       case .timer(.timeout(_, let number)): return check(visit: number, after: step)
       default: return true

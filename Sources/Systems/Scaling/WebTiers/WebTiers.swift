@@ -7,10 +7,10 @@ import Engine
 /// request per worker at a time. It rejects new requests once `queue_cap` are waiting.
 ///
 /// Requests are distributed across the web servers according to `policy`, either by the users themselves or,
-/// with `balancers`, by load balancers. In that case the web servers use no database. Whoever distributes
-/// requests runs a health check on each server every second, but a slow server (`slow_web`) still passes it.
-/// That makes `policy round_robin` the classic mistake: it sends the slow server as many requests as the
-/// others.
+/// with `balancers`, by load balancers. Web servers behind load balancers use no database. Whoever
+/// distributes requests runs a health check on each server every second, but a slow server (`slow_web`) still
+/// passes it. That makes `policy round_robin` the classic mistake: it sends the slow server as many requests
+/// as the others.
 ///
 /// Each server is an M/M/c queue, and together the tiers form a Jackson network.
 struct WebTiers: System {
@@ -130,16 +130,16 @@ struct WebTiers: System {
 
   /// Returns the nodes that are in use in a tier.
   ///
-  /// The first node represents the users. With load balancers, the next two nodes are reserved for them.
-  /// Without, the last two are reserved for databases. The rest are web servers.
+  /// The first node represents the users. If there are load balancers, the next two nodes are reserved for
+  /// them. Otherwise, the last two nodes are reserved for databases. The rest are web servers.
   func nodes(of tier: Tier, in nodes: [NodeID]) -> [NodeID] {
-    let isBalanced = balancers > 0
+    let hasBalancers = balancers > 0
     let servers = nodes.dropFirst()
     switch tier {
     case .users: return Array(nodes.prefix(1))
-    case .balancers: return Array(servers.prefix(isBalanced ? min(2, balancers) : 0))
-    case .web: return Array((isBalanced ? servers.dropFirst(2) : servers.dropLast(2)).prefix(web))
-    case .databases: return Array(servers.suffix(2).prefix(isBalanced ? 0 : databases))
+    case .balancers: return Array(servers.prefix(hasBalancers ? min(2, balancers) : 0))
+    case .web: return Array((hasBalancers ? servers.dropFirst(2) : servers.dropLast(2)).prefix(web))
+    case .databases: return Array(servers.suffix(2).prefix(hasBalancers ? 0 : databases))
     }
   }
 
@@ -229,6 +229,7 @@ extension WebTiers {
     /// Whether a new request can expect to wait at least half a second.
     private var isSaturated: Bool { Int64(station.queueLength) * meanServiceTime >= 500_000 * Int64(workers) }
 
+    /// Whether every user who has arrived has either finished or is still waiting. True on other nodes.
     var areUsersAccountedFor: Bool {
       guard let users else { return true }
       return users.arrivedCount == users.finishedCount + dispatcher.outstandingCount
@@ -243,13 +244,13 @@ extension WebTiers {
         settings.nodes(of: $0, in: nodes).contains(id)
       }
       let balancers = settings.nodes(of: .balancers, in: nodes)
-      let web = settings.nodes(of: .web, in: nodes)
-      let isSlow = settings.slowWeb > 0 && web.dropFirst(settings.slowWeb - 1).first == id
+      let webServers = settings.nodes(of: .web, in: nodes)
+      let isSlow = settings.slowWeb > 0 && webServers.dropFirst(settings.slowWeb - 1).first == id
       let pageTime = WebTiers.pageServiceTime * (isSlow ? WebTiers.slowdownFactor : 1)
       meanServiceTime = tier == .databases ? WebTiers.queryServiceTime : pageTime
       switch tier {
       case .users where !balancers.isEmpty: dispatcher.setServers(balancers)
-      case .users, .balancers: dispatcher.setServers(web)
+      case .users, .balancers: dispatcher.setServers(webServers)
       case .web: dispatcher.setServers(settings.nodes(of: .databases, in: nodes))
       case .databases, nil: dispatcher.setServers([])
       }
@@ -271,6 +272,7 @@ extension WebTiers {
       switch timer {
       case .arrive:
         users?.recordArrival()
+        // The request starts here, so it has no sender's number to echo.
         forward(0, from: id, &io)
         scheduleNextArrival(&io)
       case .second:

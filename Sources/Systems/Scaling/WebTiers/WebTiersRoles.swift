@@ -129,14 +129,16 @@ extension WebTiers {
       case .random: return healthyServers[first]
       case .twoChoices:
         let second = (first + 1 + Int(random.below(Int64(healthyServers.count - 1)))) % healthyServers.count
-        return outstandingByServer[healthyServers[second].index]
-          < outstandingByServer[healthyServers[first].index] ? healthyServers[second] : healthyServers[first]
+        return leastLoaded(of: [healthyServers[first], healthyServers[second]])
       case .leastConnections:
         // Start the search at a random server, so that ties are broken at random.
-        return (healthyServers[first...] + healthyServers[..<first]).min {
-          outstandingByServer[$0.index] < outstandingByServer[$1.index]
-        }
+        return leastLoaded(of: healthyServers[first...] + healthyServers[..<first])
       }
+    }
+
+    /// Returns the candidate with the fewest outstanding requests. A tie goes to the earlier candidate.
+    private func leastLoaded(of candidates: ArraySlice<NodeID>) -> NodeID? {
+      candidates.min { outstandingByServer[$0.index] < outstandingByServer[$1.index] }
     }
 
     /// Marks a request as complete and returns it, or returns nil if it has already completed or expired.
@@ -185,9 +187,9 @@ extension WebTiers {
     private(set) var arrivedCount = 0
     /// How many users have been served, been rejected or timed out.
     private(set) var finishedCount = 0
-    /// For each of the last five seconds: the waits of users who were served or timed out, and how many were
-    /// served.
-    private var recentSeconds = [(waits: [Int64](), pages: 0)]
+    /// For each of the last five seconds: the latencies of users who were served or timed out, and how many
+    /// were served.
+    private var recentSeconds = [(latencies: [Int64](), pageCount: 0)]
     /// The pages served in the last second.
     private(set) var pagesLastSecond = 0
     /// The pages served per second, averaged over the last five seconds.
@@ -222,8 +224,8 @@ extension WebTiers {
 
     mutating func recordSuccess(latency: Int64, at now: Int64) {
       finishedCount += 1
-      recentSeconds[recentSeconds.count - 1].waits.append(latency)
-      recentSeconds[recentSeconds.count - 1].pages += 1
+      recentSeconds[recentSeconds.count - 1].latencies.append(latency)
+      recentSeconds[recentSeconds.count - 1].pageCount += 1
       successes.increment(at: now)
     }
 
@@ -234,25 +236,25 @@ extension WebTiers {
 
     mutating func recordTimeouts(_ count: Int, after timeout: Int64, at now: Int64) {
       finishedCount += count
-      recentSeconds[recentSeconds.count - 1].waits += Array(repeating: timeout, count: count)
+      recentSeconds[recentSeconds.count - 1].latencies += Array(repeating: timeout, count: count)
       for _ in 0..<count { failures.increment(at: now) }
     }
 
     /// Updates the statistics at the end of a second, and starts the next one.
     mutating func measure(at now: Int64) {
-      func quantile(_ percent: Int, of sortedWaits: [Int64]) -> Int64? {
-        sortedWaits.isEmpty ? nil : sortedWaits[(sortedWaits.count * percent + 99) / 100 - 1]
+      func percentile(_ percent: Int, of sortedLatencies: [Int64]) -> Int64? {
+        sortedLatencies.isEmpty ? nil : sortedLatencies[(sortedLatencies.count * percent + 99) / 100 - 1]
       }
-      let sortedWaits = recentSeconds.map(\.waits).joined().sorted()
+      let sortedLatencies = recentSeconds.map(\.latencies).joined().sorted()
       let lastSecond = recentSeconds[recentSeconds.count - 1]
-      medianLatency = quantile(50, of: sortedWaits)
-      p99Latency = quantile(99, of: sortedWaits)
-      pagesLastSecond = lastSecond.pages
+      medianLatency = percentile(50, of: sortedLatencies)
+      p99Latency = percentile(99, of: sortedLatencies)
+      pagesLastSecond = lastSecond.pageCount
       averagePagesPerSecond =
-        (recentSeconds.reduce(0) { $0 + $1.pages } + recentSeconds.count / 2) / recentSeconds.count
-      latencies.setLevel(Int((quantile(99, of: lastSecond.waits.sorted()) ?? 0) / 1_000), at: now - 1)
+        (recentSeconds.reduce(0) { $0 + $1.pageCount } + recentSeconds.count / 2) / recentSeconds.count
+      latencies.setLevel(Int((percentile(99, of: lastSecond.latencies.sorted()) ?? 0) / 1_000), at: now - 1)
       if recentSeconds.count == 5 { recentSeconds.removeFirst() }
-      recentSeconds.append((waits: [], pages: 0))
+      recentSeconds.append((latencies: [], pageCount: 0))
     }
   }
 }
