@@ -18,6 +18,7 @@ struct BarsPanel: Panel {
   private var offset = 0
   private(set) var preferredSize: PreferredSize? = PreferredSize(size: Size(36, 8), minimumWidth: 28)
 
+  /// The table column that the bars show.
   private typealias Quantity = (table: TableSchema, field: FieldSchema)
 
   private static func numericFields(of table: TableSchema) -> [FieldSchema] {
@@ -46,7 +47,7 @@ struct BarsPanel: Panel {
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
     guard !rect.isEmpty, let (table, field) = quantity(in: context) else { return }
     let theme = frame.theme
-    let isFocused = self.isFocused(in: context)
+    let isFocused = isFocused(in: context)
     let inside = rect.inset(by: 1)
     let column = table.fields.firstIndex(of: field) ?? 0
     let rows = context.world.rows(of: table.name) ?? []

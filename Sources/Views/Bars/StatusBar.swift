@@ -13,8 +13,8 @@ package struct StatusBar: Pane {
     self.theme = theme
   }
 
-  /// Strips code spans, which a lesson's pause message can contain, because the status bar has only one
-  /// style.
+  /// Removes the backticks around code spans, because the status bar draws everything in one style. A
+  /// lesson's pause message can contain them.
   private static func withoutCodeMarkers(_ text: String) -> String {
     guard text.contains("`") else { return text }
     return wrapped(text, width: text.columns).joined(separator: " ")

@@ -44,13 +44,13 @@ package struct TitleBar: Pane {
       let maxDetailsWidth = availableWidth - minBreadcrumbsWidth - clockText.columns - 4
       let detailsText = joinedToFit(details, by: "   ", width: maxDetailsWidth)
       let trailingWidth = clockText.columns + (detailsText.isEmpty ? 0 : detailsText.columns + 2)
-      let defaultStart = rect.x + rect.width * 38 / 100
-      let maxStart = rect.maxX - 1 - trailingWidth
+      let preferredClockX = rect.x + rect.width * 38 / 100
+      let maxClockX = rect.maxX - 1 - trailingWidth
       let breadcrumbsEnd = rect.x + 1 + breadcrumbsWidth + 3
-      let start = max(rect.x + 1, min(max(defaultStart, breadcrumbsEnd), maxStart))
-      drawBreadcrumbs(on: &canvas, from: rect.x + 1, to: start - 2, y: rect.y)
+      let clockX = max(rect.x + 1, min(max(preferredClockX, breadcrumbsEnd), maxClockX))
+      drawBreadcrumbs(on: &canvas, from: rect.x + 1, to: clockX - 2, y: rect.y)
       let stateStyle = theme.style(isPlaying ? .good : .accent).adding(.bold)
-      var x = canvas.write(state, at: Point(start, rect.y), style: stateStyle)
+      var x = canvas.write(state, at: Point(clockX, rect.y), style: stateStyle)
       x = canvas.write("  \(stopwatchText(now))", at: Point(x, rect.y))
       x = canvas.write("  x\(speed)".padded(to: 8), at: Point(x, rect.y), style: theme.style(.muted))
       canvas.write("  \(detailsText)", at: Point(x, rect.y), style: theme.style(.muted))

@@ -8,13 +8,18 @@ struct Chart {
   /// What the values measure. Latencies are in microseconds, and fractions in thousandths.
   enum Unit { case perSecond, latency, fraction, count }
 
+  /// A count that can be read at any instant, unlike a rate, which needs an interval.
+  enum Gauge { case messagesInFlight, pendingOperations }
+
   var title: String
   var unit: Unit
   /// A title of about six characters, for single-row charts.
   var shortTitle: String
   /// One value per column, or nil for a column without data.
   var values: [Int?]
-  /// For a gauge, its value right now, which the columns don't show until their interval ends.
+  /// The gauge that the chart plots, or nil if it plots something else.
+  var gauge: Gauge?
+  /// The gauge's value right now. `values` doesn't include it until the current column's interval ends.
   var currentValue: Int?
   /// A second series, drawn as a line above the filled one, along with the names of both.
   var line: (values: [Int?], name: String, fillName: String)?
@@ -23,6 +28,7 @@ struct Chart {
   /// The series of a stacked chart, from the bottom up. `values` holds their sums.
   var layers: [Layer] = []
 
+  /// One series of a stacked chart.
   struct Layer {
     var name: String
     var values: [Int?]
@@ -61,14 +67,15 @@ struct Chart {
 
   /// Formats the values in one column.
   func text(at column: Int) -> String {
-    let first = text(values.indices.contains(column) ? values[column] : nil)
-    guard let line else { return first }
-    let second = text(line.values.indices.contains(column) ? line.values[column] : nil)
-    return "\(line.fillName) \(first) \(line.name) \(second)"
+    let fillText = text(values.indices.contains(column) ? values[column] : nil)
+    guard let line else { return fillText }
+    let lineText = text(line.values.indices.contains(column) ? line.values[column] : nil)
+    return "\(line.fillName) \(fillText) \(line.name) \(lineText)"
   }
 
-  /// Returns the character for one row of a bar that's up to `rows` high. Row 0 is at the bottom.
-  static func barSymbol(_ value: Int?, of top: Int, row: Int, rows: Int, _ glyphs: GlyphLevel)
+  /// Returns the character for one row of a bar. A value of `axisMax` fills all `rows`, and row 0 is at the
+  /// bottom.
+  static func barSymbol(_ value: Int?, of axisMax: Int, row: Int, rows: Int, _ glyphs: GlyphLevel)
     -> Unicode.Scalar
   {
     let levels: [Unicode.Scalar] =
@@ -79,7 +86,7 @@ struct Chart {
       }
     guard let value, value > 0 else { return " " }
     let steps = levels.count - 1
-    let height = max(1, min(value, top) * steps * rows / max(1, top))
+    let height = max(1, min(value, axisMax) * steps * rows / max(1, axisMax))
     return levels[min(steps, max(0, height - row * steps))]
   }
 }
@@ -124,15 +131,18 @@ package struct ChartColumns {
           title: "Availability: share that succeeded", unit: .fraction, shortTitle: "up",
           values: buckets.map(\.availability)),
         Chart(
-          title: "Pending operations", unit: .count, shortTitle: "waits", values: buckets.map(\.maxPending)),
+          title: "Pending operations", unit: .count, shortTitle: "waits", values: buckets.map(\.maxPending),
+          gauge: .pendingOperations),
       ]
     }
     charts.append(
       Chart(
-        title: "Messages in flight", unit: .count, shortTitle: "flying", values: buckets.map(\.maxInFlight)))
+        title: "Messages in flight", unit: .count, shortTitle: "flying", values: buckets.map(\.maxInFlight),
+        gauge: .messagesInFlight))
     return charts
   }
 
+  /// Returns the chart of how many events a node handled per second.
   func load(of node: NodeID) -> Chart {
     Chart(
       title: "Load", unit: .perSecond, shortTitle: "load",

@@ -112,7 +112,7 @@ package struct ChartsPane: Pane {
     let systemCharts = columns.charts(of: systemSeries)
     var charts = columns.charts(hasClients: hasRequests)
     for index in charts.indices where cursor == nil {
-      charts[index].currentValue = gaugeValue(charts[index].shortTitle)
+      charts[index].currentValue = charts[index].gauge.map(currentValue(of:))
     }
     let areas = Self.areas(content)
     if areas.count == 1 {
@@ -127,11 +127,11 @@ package struct ChartsPane: Pane {
       let builtInHeight =
         systemCharts.isEmpty
         ? chartArea.height - loadHeight : min(charts.count * 2, max(0, remaining - loadHeight))
-      let (top, lower) = chartArea.split(bottom: builtInHeight + loadHeight)
-      let (above, below) = lower.split(bottom: loadHeight)
-      draw(systemCharts, columns, on: &canvas, in: top)
-      draw(charts, columns, on: &canvas, in: above)
-      drawLoad(columns, on: &canvas, in: below)
+      let (systemArea, lower) = chartArea.split(bottom: builtInHeight + loadHeight)
+      let (builtInArea, loadArea) = lower.split(bottom: loadHeight)
+      draw(systemCharts, columns, on: &canvas, in: systemArea)
+      draw(charts, columns, on: &canvas, in: builtInArea)
+      drawLoad(columns, on: &canvas, in: loadArea)
       drawTimeAxis(columns, on: &canvas, in: axis)
       return
     }
@@ -153,7 +153,6 @@ package struct ChartsPane: Pane {
       }
       draw(group, columns, on: &canvas, in: upper)
       drawTimeAxis(columns, on: &canvas, in: axis)
-
     }
   }
 
@@ -161,12 +160,10 @@ package struct ChartsPane: Pane {
     cursor.map { max(0, min(columns.buckets.count - 1, columns.column(of: $0))) } ?? columns.lastComplete
   }
 
-  /// Returns the current value of a gauge, given its chart's short title.
-  private func gaugeValue(_ name: String) -> Int? {
-    switch name {
-    case "flying": inFlightCount
-    case "waits": pendingCount
-    default: nil
+  private func currentValue(of gauge: Chart.Gauge) -> Int {
+    switch gauge {
+    case .messagesInFlight: inFlightCount
+    case .pendingOperations: pendingCount
     }
   }
 
@@ -176,8 +173,8 @@ package struct ChartsPane: Pane {
     return cursor == nil ? chart.lastColumnWithData(column) : column
   }
 
-  /// Returns each chart's height. Space is split evenly, unless it's short and only some charts are stacked.
-  /// In that case the stacked ones get priority.
+  /// Returns each chart's height. The charts share the height evenly, unless it's too small for all of them
+  /// to be legible. In that case, stacked charts get priority over the others.
   private func heights(_ charts: [Chart], in height: Int) -> [Int] {
     let stackedCount = charts.count { !$0.layers.isEmpty }
     let plainCount = charts.count - stackedCount
@@ -245,10 +242,10 @@ package struct ChartsPane: Pane {
   }
 
   /// Draws a y axis, with a label such as `100/s┤` at the top and `0┤` at the bottom.
-  private func drawYAxis(beside plot: Rect, topLabel top: String, on canvas: inout Canvas) {
+  private func drawYAxis(beside plot: Rect, topLabel: String, on canvas: inout Canvas) {
     let muted = theme.style(.muted)
     for y in plot.y..<plot.maxY {
-      let label = if y == plot.y { top } else if y == plot.maxY - 1 { "0" } else { "" }
+      let label = if y == plot.y { topLabel } else if y == plot.maxY - 1 { "0" } else { "" }
       canvas[Point(plot.x - 1, y)] = Cell(label.isEmpty ? "│" : "┤", theme.style(.frame))
       canvas.write(label, at: Point(plot.x - 1 - label.columns, y), style: muted)
     }
@@ -393,25 +390,26 @@ package struct ChartsPane: Pane {
     let x = plot.x
     let width = plot.width
     guard !plot.isEmpty else { return }
-    var symbols: [Int: TimelinePane.MarkerKind] = [:]
+    var markerKinds: [Int: TimelinePane.MarkerKind] = [:]
     for marker in markers where marker.time <= now && !marker.kind.isOperation {
       let column = columns.column(of: marker.time)
-      symbols[column] = max(symbols[column] ?? marker.kind, marker.kind)
+      markerKinds[column] = max(markerKinds[column] ?? marker.kind, marker.kind)
     }
     let playhead = columns.column(of: now)
-    let occupied = Set(symbols.keys).union([playhead]).union(cursor.map { [columns.column(of: $0)] } ?? [])
+    let occupiedColumns = Set(markerKinds.keys).union([playhead]).union(
+      cursor.map { [columns.column(of: $0)] } ?? [])
     let steps: [Int64] = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map { $0 * 1_000_000 }
     let step = steps.first { $0 / columns.width >= 10 } ?? 3_600_000_000
     for time in stride(from: Int64(0), to: Int64(width) * columns.width, by: Int64.Stride(step)) {
       let label = "\(time / 1_000_000)s"
       let column = Int(time / columns.width)
       guard column + label.columns <= width,
-        !(column - 1...column + label.columns).contains(where: occupied.contains)
+        !(column - 1...column + label.columns).contains(where: occupiedColumns.contains)
       else { continue }
       canvas.write(label, at: Point(x + column, rect.y), style: theme.style(.muted))
     }
-    for (column, symbol) in symbols where column < width {
-      canvas[Point(x + column, rect.y)] = Cell(symbol.symbol, symbol.style(theme))
+    for (column, kind) in markerKinds where column < width {
+      canvas[Point(x + column, rect.y)] = Cell(kind.symbol, kind.style(theme))
     }
     let accent = theme.style(.accent).adding(.bold)
     if playhead < width { canvas[Point(x + playhead, rect.y)] = Cell("▲", accent) }

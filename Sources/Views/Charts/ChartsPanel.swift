@@ -84,14 +84,14 @@ struct ChartsPanel: Panel {
   }
 
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> [Intent] {
-    let columns = ChartsPane.timeColumns(in: context.rect ?? Rect(context.size))
+    let maxColumns = ChartsPane.timeColumns(in: context.rect ?? Rect(context.size))
     let now = context.world.now
-    let width = ChartColumns(series, maxColumns: columns).width
-    let current = min(cursor ?? now, now).microseconds / width
-    let time = Instant(microseconds: max(0, current + Int64(step)) * width)
+    let columnDuration = ChartColumns(series, maxColumns: maxColumns).width
+    let column = min(cursor ?? now, now).microseconds / columnDuration
+    let time = Instant(microseconds: max(0, column + Int64(step)) * columnDuration)
     cursor = time <= now ? time : nil
     guard cursor != nil else { return [.showMessage("Showing the latest values.")] }
-    let end = time + .microseconds(width)
+    let end = time + .microseconds(columnDuration)
     return [
       .showMessage(
         "Values from \(secondsText(time - .zero)) to \(secondsText(end - .zero)). Enter jumps there.")

@@ -85,18 +85,18 @@ package struct ComparePane: Pane {
 
     /// - Parameter hasFaultRows: Whether the timelines could use a third row for faults. They get it only on
     ///   a tall screen.
-    init(_ rect: Rect, summaryLines lineCount: Int, hasFaultRows: Bool = false) {
+    init(_ rect: Rect, summaryLines: Int, hasFaultRows: Bool = false) {
       showsOneRun = rect.width < 80
-      let (top, rest) = rect.split(top: min(max(1, lineCount), rect.height))
+      let (top, rest) = rect.split(top: min(max(1, summaryLines), rect.height))
       let rowsPerTimeline = hasFaultRows && rect.height >= 34 ? 3 : 2
       let timelineRows = showsOneRun ? rowsPerTimeline : 2 * rowsPerTimeline
       let (upper, bottom) = rest.split(bottom: rest.height >= timelineRows + 8 ? timelineRows : 0)
       summary = top
-      self.timelines = bottom
+      timelines = bottom
       let listRows = upper.height < 12 ? 0 : min(14, max(5, upper.height * 3 / 10))
       let (diagrams, list) = upper.split(bottom: listRows)
       self.diagrams = diagrams
-      self.differences = list
+      differences = list
     }
 
     /// Returns each visible run's index and the area for its cluster. The clusters go side by side unless the

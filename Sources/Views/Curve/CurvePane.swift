@@ -7,8 +7,8 @@ struct CurvePane: Pane {
     var name: String
     var x: Double
     var y: Double
-    /// The formatted x and y values, in that order.
-    var labels: [String]
+    var xLabel: String
+    var yLabel: String
     /// Whether the run is still going, so the point may yet move.
     var isInProgress: Bool
   }
@@ -42,7 +42,7 @@ struct CurvePane: Pane {
   }
 
   private func drawCurve(on canvas: inout Canvas, in area: Rect) {
-    let maxYLabel = points.max { $0.y < $1.y }?.labels[1] ?? ""
+    let maxYLabel = points.max { $0.y < $1.y }?.yLabel ?? ""
     let gutter = min(maxYLabel.columns, area.width / 4) + 1
     let plot = Rect(
       x: area.x + gutter, y: area.y, width: area.width - gutter, height: area.height - 2)
@@ -78,7 +78,7 @@ struct CurvePane: Pane {
     }
   }
 
-  private func label(_ point: Sample) -> String { "\(point.name) \(point.labels[1])" }
+  private func label(_ point: Sample) -> String { "\(point.name) \(point.yLabel)" }
 
   /// Draws a point's label wherever it covers the least, preferably above and to the right. Skips the label
   /// if it would cover text or another point.
@@ -119,7 +119,7 @@ struct CurvePane: Pane {
     for x in plot.x..<plot.maxX { canvas[Point(x, axisY)] = Cell("─", axisStyle) }
     var nextFreeX = plot.x - 1
     for (point, position) in zip(points, positions(in: plot)).sorted(by: { $0.1.x < $1.1.x }) {
-      let text = point.labels[0]
+      let text = point.xLabel
       let start = max(plot.x - 1, position.x - text.columns / 2)
       guard start >= nextFreeX else { continue }
       canvas[Point(position.x, axisY)] = Cell("┬", axisStyle)

@@ -60,7 +60,8 @@ struct CurvePanel: Panel {
       let amounts = values.compactMap(\.amount)
       guard amounts.count == 2, !row.isCurrent || context.session.now > .zero else { return nil }
       return CurvePane.Sample(
-        name: row.name, x: amounts[0], y: amounts[1], labels: values.map(RunGrid.cell),
+        name: row.name, x: amounts[0], y: amounts[1], xLabel: RunGrid.cell(values[0]),
+        yLabel: RunGrid.cell(values[1]),
         isInProgress: row.isCurrent && (context.isPlaying || context.isRunUndecided))
     }
   }
@@ -74,7 +75,7 @@ struct CurvePanel: Panel {
 
   func describe(in context: ViewContext) -> [String] {
     guard isOpen(in: context), !pane.points.isEmpty else { return [] }
-    let points = pane.points.sorted { $0.x < $1.x }.map { "\($0.labels[1]) at \($0.labels[0]) (\($0.name))" }
+    let points = pane.points.sorted { $0.x < $1.x }.map { "\($0.yLabel) at \($0.xLabel) (\($0.name))" }
     return ["\(pane.yName) vs. \(pane.xName): \(points.joined(separator: ", "))."]
   }
 

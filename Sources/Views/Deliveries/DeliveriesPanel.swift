@@ -16,6 +16,7 @@ struct DeliveriesPanel: Panel {
         example: "deliver n1>n2 replicate#1")
     ])
 
+  /// The index of the line under the cursor.
   private var selected = 0
   private var lines: [DeliveryLine] = []
   let preferredSize: PreferredSize? = PreferredSize(size: Size(34, 9), minimumWidth: 30)
@@ -100,7 +101,7 @@ package struct DeliveryLine: Sendable {
   private(set) var messages: [MessageName]
   /// The payload, without its empty fields.
   private let payloadText: String
-  /// How many other messages were delivered by hand since the first of them was sent.
+  /// The number of messages that have been delivered by hand since the group's first message was sent.
   package let age: Int
 
   /// Groups messages into lines, in the order in which they were sent.

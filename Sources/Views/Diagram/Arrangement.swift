@@ -3,7 +3,9 @@ import TUI
 
 /// The position of every card in the cluster diagram.
 ///
-/// It depends only on the topology and the available space, so cards never move during a run.
+/// A card is the box that shows one node or client. As space shrinks, cards become one-line chips, and a
+/// large cluster becomes a crowd of tiny cells. The arrangement depends only on the topology and the
+/// available space, so cards never move during a run.
 package struct Arrangement {
   package let size: CardSize
 
@@ -25,6 +27,7 @@ package struct Arrangement {
   /// Finds the arrangement with the largest cards that still leaves space between them.
   package init(_ topology: Topology, in rect: Rect) {
     self.init(largest: topology, in: rect)
+    // Keep the cards near their positions at the reference height, so they don't jump between lesson pages.
     if Self.isResizedByLesson(rect), !isCrowd {
       let referenceRect = Rect(x: rect.x, y: rect.y, width: rect.width, height: Self.referenceHeight)
       let reference = Self(largest: topology, in: referenceRect)
@@ -45,6 +48,7 @@ package struct Arrangement {
           }.first ?? self
       }
     }
+    // Convert from the topology's numbering, which skips spare nodes, to endpoint indices.
     cards = Dictionary(uniqueKeysWithValues: cards.map { (topology.endpoint(of: $0.key), $0.value) })
     regions = regions.map { ($0.name, $0.members.map(topology.endpoint), $0.rect) }
   }
@@ -99,11 +103,12 @@ package struct Arrangement {
     selectedCard = layout.card
   }
 
-  /// On a small screen, the cluster's height changes with every page of a lesson. The cards grow and shrink
-  /// with it, but they stay roughly where they would be at this height.
+  /// The height that cards are positioned for on a small screen. There, each lesson page leaves a different
+  /// height for the cluster. The cards resize to fit, but stay roughly where they would be at this height.
   static let referenceHeight = 10
 
-  /// Returns whether the area looks like a small screen's, with a lesson page that changed its height.
+  /// Returns whether the area's size suggests a small screen on which a lesson page has made the cluster
+  /// taller or shorter than `referenceHeight`.
   private static func isResizedByLesson(_ rect: Rect) -> Bool {
     (74...96).contains(rect.width) && (6...11).contains(rect.height) && rect.height != referenceHeight
   }
@@ -165,9 +170,11 @@ package struct Arrangement {
 
   /// Returns the plans to try, best first.
   private static func plans(_ topology: Topology, _ rect: Rect) -> [Plan] {
-    func plans(_ size: CardSize, _ margins: (left: Int, right: Int), _ lane: Int) -> [Plan] {
+    func plans(_ size: CardSize, _ margins: (left: Int, right: Int), _ minLaneWidth: Int) -> [Plan] {
       widths(of: size, for: topology).map { width in
-        Plan(size: size, nodeSize: Size(width, size.nodeSize.height), margins: margins, minLaneWidth: lane)
+        Plan(
+          size: size, nodeSize: Size(width, size.nodeSize.height), margins: margins,
+          minLaneWidth: minLaneWidth)
       }
     }
     // First try to reserve side margins for the clients, and then let them go wherever they fit.
@@ -175,12 +182,13 @@ package struct Arrangement {
     let noMargins = (left: 0, right: 0)
     var result = fullSizes.flatMap { plans($0, margins(topology, $0), laneWidth(in: rect)) }
     result += CardSize.allCases.filter { $0 < .narrow }.flatMap { plans($0, noMargins, laneWidth(in: rect)) }
-    // Cards with a short lane between them are more informative than chips with a long one.
+    // Prefer cards with little space between them to chips with a lot, because cards show more.
     result += [.medium, .small, .narrow].flatMap { plans($0, noMargins, shortLaneWidth) }
     return result + plans(.chip, noMargins, 0)
   }
 
-  /// Returns the card widths to try, widest first. One of them fits the longest name next to a badge.
+  /// Returns the card widths to try, widest first. They include the width that the longest node name and a
+  /// badge need.
   private static func widths(of size: CardSize, for topology: Topology) -> [Int] {
     let defaultWidth = size.nodeSize.width
     let widthForName = min(40, topology.maxNameWidth + (size == .chip ? 11 : 14))
@@ -196,7 +204,7 @@ package struct Arrangement {
   /// Returns the width of the lane, the space for messages between the cards of a two-node cluster.
   private static func laneWidth(in rect: Rect) -> Int { rect.width * 9 / 20 }
 
-  /// Just enough for one message and its label.
+  /// The narrowest lane that fits one message and its label.
   private static let shortLaneWidth = 14
 
   /// Returns the columns to reserve for clients to the left and right of the nodes.
@@ -259,14 +267,15 @@ package struct Arrangement {
     }
   }
 
-  /// Returns whether all cards are inside `rect` and at least `gap` apart.
+  /// Returns whether all cards are inside `rect` and at least `gap` apart. Wide cards must also leave space
+  /// for a labeled message between them.
   private func hasEnoughSpace(in rect: Rect, gap: Size, isWide: Bool) -> Bool {
     let rects = cards.keys.sorted().compactMap { cards[$0] }
     for (index, card) in rects.enumerated() {
       guard card.intersection(rect) == card else { return false }
       for other in rects[(index + 1)...] {
         guard areApart(card, other, gap) else { return false }
-        if isWide, card.gap(to: other) < 14 { return false }
+        if isWide, card.gap(to: other) < Self.shortLaneWidth { return false }
       }
     }
     return true

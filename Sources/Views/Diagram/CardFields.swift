@@ -55,12 +55,12 @@ struct CardFields {
     guard width > 0 else { return [] }
     var lines: [[Span]] = []
     var freeWidth = 0
-    var spare = spareRows
+    var spareRows = spareRows
     for field in fields {
-      var (label, value) = labelAndValue(of: field, width: width)
-      if !isFullLabel(label, of: field), spare > 0, field.name.columns <= width {
+      var (label, value, hasFullName) = labelAndValue(of: field, width: width)
+      if !hasFullName, spareRows > 0, field.name.columns <= width {
         lines.append([Span(field.name, labelStyle)])
-        spare -= 1
+        spareRows -= 1
         freeWidth = 0
         label = ""
         value = Self.value(of: field, width: width)
@@ -78,18 +78,18 @@ struct CardFields {
     return lines
   }
 
-  private static func isFullLabel(_ label: String, of field: Field) -> Bool { label == field.name + " " }
-
   /// Returns a field's label and value. If both don't fit, text loses its label, while a number keeps an
   /// abbreviated one because it would be meaningless alone.
-  private static func labelAndValue(of field: Field, width: Int) -> (label: String, value: String) {
+  private static func labelAndValue(of field: Field, width: Int) -> (
+    label: String, value: String, hasFullName: Bool
+  ) {
     let name = field.name
     let fullValue = abbreviated(field.value)
-    if name.columns + 1 + fullValue.columns <= width { return (name + " ", fullValue) }
+    if name.columns + 1 + fullValue.columns <= width { return (name + " ", fullValue, true) }
     let value = Self.value(of: field, width: width)
     let nameWidth = width - value.columns - 2
-    guard nameWidth >= 2, value.first?.isLetter == false else { return ("", value) }
-    return (name.prefix(nameWidth) + "… ", value)
+    guard nameWidth >= 2, value.first?.isLetter == false else { return ("", value, false) }
+    return (name.prefix(nameWidth) + "… ", value, false)
   }
 
   /// Returns a field's value as text. A `key=value` pair that's too wide is reduced to its value.

@@ -7,7 +7,8 @@ struct CardRows {
   /// The fields that the lesson asks for, including any that a card shows outside of its rows.
   let requestedNames: [String]
 
-  /// Chooses the fields, skipping those that a card already shows as its epoch, strip or badge.
+  /// Chooses the fields. It skips any that a card already shows elsewhere: as the epoch label, the one-line
+  /// list summary or the role badge.
   ///
   /// - Parameters:
   ///   - scene: The cluster.

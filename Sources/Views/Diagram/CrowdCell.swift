@@ -2,10 +2,12 @@ import Engine
 import TUI
 import Wording
 
-/// A node in a crowd, drawn as its name and a one-character status symbol.
+/// A node drawn as just its name and a one-character status symbol. This is used in a crowd, which is a
+/// cluster with too many nodes for full cards.
 ///
-/// A running node's symbol is the first letter of its badge. From another node's viewpoint, it's the first
-/// letter of the field in which that node lists it, such as `S` for `suspects`.
+/// A running node's symbol is the first letter of its badge. In another node's view, the symbol shows what
+/// that observer thinks of this node: it's the first letter of the observer's field that lists this node,
+/// such as `S` for `suspects`.
 struct CrowdCell {
   /// A status symbol and its meaning, for the legend.
   struct State: Equatable {
@@ -76,7 +78,6 @@ extension DiagramPane {
   /// Draws every node as a cell, and the selected node's full card next to them.
   func drawCrowd(_ linkLayer: LinkLayer, on canvas: inout Canvas) {
     let arrangement = linkLayer.geometry.arrangement
-    let featuredID = featuredNode
     for node in scene.nodes {
       guard let rect = arrangement.cards[node.id.index] else { continue }
       let isSelected = selection == .node(node.id)
@@ -84,7 +85,7 @@ extension DiagramPane {
         .draw(on: &canvas, in: rect, selectionStyle: isSelected ? theme.style(.selection) : nil)
       if isSelected { canvas.cursor = Point(rect.x, rect.y) }
     }
-    guard let rect = arrangement.selectedCard, let node = featuredID.flatMap(scene.node) else { return }
+    guard let rect = arrangement.selectedCard, let node = featuredNode.flatMap(scene.node) else { return }
     // Choose the fields for this node alone, since there are no other cards to line up with.
     var singleNodeScene = scene
     singleNodeScene.nodes = [node]

@@ -1,7 +1,8 @@
 import TUI
 
-/// Positions the cells of a crowd, either in a ring that leaves the middle free for messages or in rows. It
-/// also reserves space for the selected node's card.
+/// Positions the nodes of a crowd, which is a cluster with too many nodes for full cards. Each node gets a
+/// small cell, either in a ring that leaves the middle free for messages or in rows. The layout also reserves
+/// space for the selected node's card.
 struct CrowdLayout {
   /// The header row's cells, followed by the crowd's.
   private(set) var cells: [Rect] = []
@@ -17,10 +18,11 @@ struct CrowdLayout {
   ///   - nameWidth: The width of the longest name, in columns.
   ///   - prefersRing: Whether to use a ring if one fits.
   ///   - rect: The available area.
-  init(_ count: Int, headerCount: Int = 0, nameWidth name: Int, prefersRing: Bool, in rect: Rect) {
+  init(_ count: Int, headerCount: Int = 0, nameWidth: Int, prefersRing: Bool, in rect: Rect) {
     guard rect.width > 0, rect.height > 0 else { return }
-    // Allow three columns after the name for a space, the symbol and the side's letter, or else two.
-    for width in [name + 3, name + 2] {
+    // Prefer three columns after the name, for a space, the status symbol and the letter of the node's side
+    // of a partition. Fall back to two, without the space.
+    for width in [nameWidth + 3, nameWidth + 2] {
       for usesRing in prefersRing ? [true, false] : [false] {
         // Rows need more of the width, so they leave less for the card.
         let cardWidths = usesRing ? [30, 26, 22, 19] : [22, 19]
@@ -39,12 +41,12 @@ struct CrowdLayout {
       }
     }
     // Give up on the card, and use the full width for the cells.
-    let cellWidths = [name + 3, name + 2, name + 1]
+    let cellWidths = [nameWidth + 3, nameWidth + 2, nameWidth + 1]
     if let placement = cellWidths.lazy.compactMap({ Self.rows(count, headerCount, $0, rect) }).first {
       cells = placement
     } else {
       // Leave out the cells that don't fit.
-      let width = max(1, name + 1)
+      let width = max(1, nameWidth + 1)
       let perRow = max(1, (rect.width + 1) / (width + 1))
       cells = (0..<min(count + headerCount, perRow * rect.height)).map { index in
         Rect(

@@ -30,7 +30,8 @@ package final class DiagramCache {
   /// The session generation that `labels` belongs to, or -1 before the first frame.
   private var generation = -1
 
-  /// The static part of the last frame, which is everything but the traffic.
+  /// The static part of the last frame, which is everything except the traffic: the in-flight and lost
+  /// messages, and the markers on links.
   struct Backdrop {
     var pane: DiagramPane
     let geometry: DiagramGeometry
@@ -51,8 +52,8 @@ package final class DiagramCache {
     _ canvas: Canvas, in rect: Rect, of pane: DiagramPane, _ linkLayer: LinkLayer, _ colors: [Style]
   ) {
     var pane = pane
-    // Messages are fetched again on every redraw, and holding on to them would force a copy of the trace when
-    // it grows.
+    // Don't store the messages, because holding on to them would force a copy of the trace when it grows.
+    // `redraw` fetches them again.
     pane.scene.inFlightMessages = []
     backdrop = Backdrop(
       pane: pane, geometry: linkLayer.geometry, rect: rect, cells: canvas.cropped(to: rect), colors: colors)
@@ -89,9 +90,9 @@ package final class DiagramCache {
   }
 
   /// Returns a message's candidate labels, best first. Nothing is cached before the first `startFrame`.
-  func labels(of message: MessageView, preferringValue prefersValue: Bool) -> [String] {
-    guard generation >= 0 else { return message.labels.candidates(preferringValue: prefersValue) }
-    if let cached = labels[message.index] { return prefersValue ? cached.valueFirst : cached.kindFirst }
+  func labels(of message: MessageView, preferringValue: Bool) -> [String] {
+    guard generation >= 0 else { return message.labels.candidates(preferringValue: preferringValue) }
+    if let cached = labels[message.index] { return preferringValue ? cached.valueFirst : cached.kindFirst }
     // Bound the cache. Most of these messages have arrived by now.
     if labels.count >= 2_000 { labels = [:] }
     let messageLabels = message.labels
@@ -99,7 +100,7 @@ package final class DiagramCache {
       kindFirst: messageLabels.candidates(preferringValue: false),
       valueFirst: messageLabels.candidates(preferringValue: true))
     labels[message.index] = entry
-    return prefersValue ? entry.valueFirst : entry.kindFirst
+    return preferringValue ? entry.valueFirst : entry.kindFirst
   }
 
   /// Returns the cells for the links, calling `draw` only if the links or the theme have changed.
@@ -123,11 +124,11 @@ package final class DiagramCache {
       topology: Topology(shape: pane.scene.shape, pane.scene.roster, pane.scene.nodes), bounds: inside,
       sides: pane.scene.sides,
       allowsWall: allowsWall)
-    if let lines = geometry, key == self.geometryKey { return lines }
+    if let geometry, key == geometryKey { return geometry }
     let arrangement = Arrangement(key.topology, in: Self.cardArea(inside: inside))
     let newGeometry = DiagramGeometry(
       arrangement, wall: pane.wall(arrangement, in: inside), sides: pane.sideSizes, bounds: inside)
-    self.geometryKey = key
+    geometryKey = key
     geometry = newGeometry
     drawnLinks = nil
     return newGeometry

@@ -1,7 +1,8 @@
 import Engine
 import TUI
 
-/// The geometry of the cluster diagram: its cards, the paths between them, and the partition wall.
+/// The geometry of the cluster diagram: its cards, the paths between them, and the wall, which is the line
+/// drawn between the sides of a partition.
 ///
 /// Paths, and the points where the wall blocks them, are computed on demand and cached.
 package final class DiagramGeometry {
@@ -52,8 +53,8 @@ package final class DiagramGeometry {
     wallCells.first { $0.y == bounds.y && wall?.contains(Point($0.x + 1, $0.y)) == false }?.x
   }
 
-  /// Where to put the label on a horizontal stretch of a wall that doesn't reach the top edge, or nil if it
-  /// doesn't fit.
+  /// The position of `wallLabel` on a horizontal section of the wall. It's nil if the label doesn't fit, or
+  /// if the wall reaches the top border, which then carries the label.
   var wallLabelPosition: Point? {
     guard let wall, wallTopColumn == nil else { return nil }
     func isVisible(_ cell: Point) -> Bool { wall.contains(cell) && !cardCells.contains(cell) }
@@ -126,7 +127,7 @@ package final class DiagramGeometry {
     return FractionalPoint(Double(x == card.x ? x - 1 : x + 1) + 0.5, Double(card.maxY - 2) + 0.5)
   }
 
-  /// Returns the braille dots of a path, keeping only one in `every`.
+  /// Returns the braille dots of a path. `every` thins them out: 2 keeps every second dot.
   func dots(_ pair: Direction, every: Int) -> [Point] {
     let key = DotsKey(pair: pair, every: every)
     if let cached = dots[key] { return cached }

@@ -3,8 +3,8 @@ import TUI
 
 /// Draws the cluster: a card for each node, the links between them, and the messages in flight.
 ///
-/// Drawing has two passes, a static backdrop and the traffic on top, so that animation frames can reuse the
-/// backdrop.
+/// Drawing has two passes: a static backdrop, and then the moving messages on top. Animation frames reuse the
+/// backdrop. A partition is drawn as a line between its sides, called the wall.
 package struct DiagramPane: Pane {
   package var scene: Scene
   package var theme: Theme
@@ -75,8 +75,8 @@ package struct DiagramPane: Pane {
   {
     canvas.clipped(to: rect) { canvas in
       canvas.clipped(to: linkLayer.geometry.bounds) { canvas in
-        var traffic = MessageLayer(self, linkLayer, colors: colors)
-        traffic.draw(on: &canvas)
+        var messageLayer = MessageLayer(self, linkLayer, colors: colors)
+        messageLayer.draw(on: &canvas)
       }
       theme.applyASCIIFallback(&canvas, in: rect)
     }
@@ -120,7 +120,7 @@ package struct DiagramPane: Pane {
     }
     guard partitionSides == nil else { return note(NodeCard.Side.numeral) }
     // Without a wall, the cards identify their sides by numeral, so include the numerals here too.
-    let sizes = self.sideSizes
+    let sizes = sideSizes
     let numerals = sizes.indices.map { hasWall ? "" : NodeCard.Side.numeral($0) + " " }
     let candidates = [
       note { "\(numerals[$0])\(sizes[$0].text):" }, note { "\(numerals[$0])\(sizes[$0].shortText):" },
@@ -155,7 +155,7 @@ package struct DiagramPane: Pane {
 
   /// Returns the side to show on a node's card, or nil if the wall already shows it or it doesn't apply.
   func side(of id: NodeID, hasWall: Bool) -> NodeCard.Side? {
-    if let painting = partitionSides { return NodeCard.Side(number: painting[id], size: nil) }
+    if let partitionSides { return NodeCard.Side(number: partitionSides[id], size: nil) }
     guard viewpoint == nil, !hasWall else { return nil }
     let sides = scene.sides.indices.filter { scene.sides[$0].contains(id) }
     guard sides.count == 1, let side = sides.first else { return nil }
@@ -211,8 +211,8 @@ package struct DiagramPane: Pane {
     }
     guard arrangement.isCrowd else {
       let links = scene.sides.map { self.links(within: $0, arrangement) }
-      // `clearest` may hide the wall behind a card's border. That doesn't work for region boxes, which are
-      // drawn beneath the wall.
+      // `Wall.clearest` may run the wall behind a card's border. Region boxes are drawn beneath the wall and
+      // can't hide it, so use the plain initializer if there are any.
       return arrangement.regions.isEmpty
         ? Wall.clearest(between: cards, links: links, in: bounds)
         : Wall(between: cards, links: links, in: bounds)

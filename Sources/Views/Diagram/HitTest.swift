@@ -4,22 +4,22 @@ import TUI
 extension DiagramCache {
   /// Returns the lost message whose marker is at or next to a point.
   package func loss(at point: Point) -> Loss? {
-    guard let ground = backdrop, ground.rect.inset(by: 1).contains(point), ground.pane.viewpoint == nil else {
+    guard let backdrop, backdrop.rect.inset(by: 1).contains(point), backdrop.pane.viewpoint == nil else {
       return nil
     }
-    return ground.pane.scene.losses.first { loss in
-      let path = ground.geometry.path(Direction(loss.message.from, loss.message.to))
-      guard let cell = path?.point(at: ground.geometry.fraction(of: loss)).cell else { return false }
+    return backdrop.pane.scene.losses.first { loss in
+      let path = backdrop.geometry.path(Direction(loss.message.from, loss.message.to))
+      guard let cell = path?.point(at: backdrop.geometry.fraction(of: loss)).cell else { return false }
       return cell.y == point.y && abs(cell.x - point.x) <= 1
     }
   }
 
   /// Returns what a click at a point selects: a card, or else the nearest message, or else the nearest link.
   package func target(at point: Point, in world: any World) -> Selection? {
-    guard let ground = backdrop, ground.rect.inset(by: 1).contains(point), ground.pane.viewpoint == nil else {
+    guard let backdrop, backdrop.rect.inset(by: 1).contains(point), backdrop.pane.viewpoint == nil else {
       return nil
     }
-    let geometry = ground.geometry
+    let geometry = backdrop.geometry
     if let card = geometry.arrangement.cards.filter({ $0.value.contains(point) }).keys.min() {
       return .node(NodeID(card))
     }
@@ -27,14 +27,14 @@ extension DiagramCache {
     var nearestMessage: (distance: Double, name: MessageName)?
     for message in world.inFlightMessages {
       guard let path = geometry.path(Direction(message.name.from, message.name.to)) else { continue }
-      let fraction = ground.pane.theme.motion.fraction(at: message.progress)
+      let fraction = backdrop.pane.theme.motion.fraction(at: message.progress)
       let distance = path.point(at: fraction).distance(to: clickPoint)
       if distance <= 4, distance < nearestMessage?.distance ?? .infinity {
         nearestMessage = (distance, message.name)
       }
     }
     if let nearestMessage { return .message(nearestMessage.name) }
-    let pairs = LinkLayer(pane: ground.pane, geometry: geometry).pairs
+    let pairs = LinkLayer(pane: backdrop.pane, geometry: geometry).pairs
     let nearbyLinks = pairs.compactMap { pair -> (distance: Double, pair: Direction)? in
       guard let path = geometry.path(pair) else { return nil }
       let steps = max(2, Int(path.length))

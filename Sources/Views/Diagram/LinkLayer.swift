@@ -22,10 +22,10 @@ package struct LinkLayer {
   }
 
   private var links: [Link] {
-    let activePairs = busyPairs
-    return pairs(activePairs).all.map { pair in
+    let busyPairs = busyPairs
+    return pairs(busyPairs).all.map { pair in
       if isSelected(pair) { return Link(pair: pair, state: .selected) }
-      return Link(pair: pair, state: activePairs.contains(pair) ? .active : .idle)
+      return Link(pair: pair, state: busyPairs.contains(pair) ? .active : .idle)
     }
   }
 
@@ -128,15 +128,16 @@ package struct LinkLayer {
   /// The links to draw: those implied by the shape, plus any that are busy, faulty or selected.
   var pairs: [Direction] { pairs(busyPairs).all }
 
-  private func pairs(_ activePairs: PairSet) -> PairSet {
-    var pairs = activePairs
+  private func pairs(_ busyPairs: PairSet) -> PairSet {
+    var pairs = busyPairs
     // A crowd has no space for idle links.
     let isCrowd = geometry.arrangement.isCrowd
     for pair in isCrowd ? [] : Self.defaultLinks(for: Topology(shape: scene.shape, scene.roster, scene.nodes))
     {
       pairs.insert(pair.from, pair.to)
     }
-    // Don't draw every link just because one command changed them all.
+    // Include faulty links, unless there are so many that they'd clutter the diagram, as when one command
+    // changes every link.
     if pane.viewpoint == nil, scene.links.count <= 2 * scene.roster.nodes.count {
       for (direction, link) in scene.links where link.hasOwnFault {
         pairs.insert(direction.from, direction.to)

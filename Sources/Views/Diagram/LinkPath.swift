@@ -152,6 +152,7 @@ struct LinkPath {
     }
   }
 
+  /// Trims both ends of the path, so that it runs between the cards' edges instead of their centers.
   private mutating func clip(_ source: Rect, _ target: Rect) {
     points[0] = Self.exit(points[0], points[1], source)
     let last = points.count - 1
@@ -159,6 +160,7 @@ struct LinkPath {
     measure()
   }
 
+  /// Recomputes `length` and `straightArrow` after the points have changed.
   private mutating func measure() {
     length = zip(points, points.dropFirst()).reduce(0) { $0 + $1.0.distance(to: $1.1) }
     if points.count == 2 { straightArrow = Self.arrow(from: points[0], to: points[1]) }
@@ -217,8 +219,8 @@ struct LinkPath {
     return copy
   }
 
-  /// Returns the braille dots (2 by 4 per cell) between two fractions of the path, keeping only one in
-  /// `every`.
+  /// Returns the braille dots (2 by 4 per cell) between two fractions of the path. `every` thins them out: 2
+  /// keeps every second dot.
   func dots(from start: Double = 0, to end: Double = 1, every: Int = 1) -> [Point] {
     let count = max(1, Int(length * 2.2))
     var dots: [Point] = []

@@ -72,7 +72,8 @@ struct MessageLayer {
     var markers = messageMarkers()
     if !scene.losses.isEmpty { markers += lossMarkers() }
     markers += linkMarkers()
-    // Drop markers that would land on a card or the wall, which happens when the two are adjacent.
+    // Drop markers that would land on a card or on the partition wall. That happens when a card is right next
+    // to the wall.
     markers.removeAll {
       !bounds.contains($0.position) || occupiedCells.contains($0.position)
         || geometry.wall?.contains($0.position) == true
@@ -187,15 +188,15 @@ struct MessageLayer {
         lastGroupByLink[linkIndex] = groups.count - 1
       }
     }
-    // When several messages travel in the same direction, only their payloads tell them apart.
     var markers: [Marker] = []
     markers.reserveCapacity(groups.count)
     for index in groups.indices {
       let direction = groups[index].direction
       guard let path = geometry.path(direction) else { continue }
-      let isCrowded = countByLink[direction.from.index * endpointCount + direction.to.index] > 2
+      // When several messages travel in the same direction, only their payloads tell them apart.
+      let isLinkBusy = countByLink[direction.from.index * endpointCount + direction.to.index] > 2
       markers.append(
-        groupMarker(groups[index], messages[groups[index].firstIndex], on: path, isCrowded: isCrowded))
+        groupMarker(groups[index], messages[groups[index].firstIndex], on: path, isLinkBusy: isLinkBusy))
     }
     return markers
   }
@@ -229,7 +230,7 @@ struct MessageLayer {
     return theme.motion.fraction(at: progress, before: stop)
   }
 
-  private func groupMarker(_ group: Group, _ message: MessageView, on path: LinkPath, isCrowded: Bool)
+  private func groupMarker(_ group: Group, _ message: MessageView, on path: LinkPath, isLinkBusy: Bool)
     -> Marker
   {
     let direction = group.direction
@@ -243,7 +244,7 @@ struct MessageLayer {
     var labels: [String] = []
     var symbol = theme.glyph(.message)
     if count == 1 {
-      labels = pane.cache.labels(of: message, preferringValue: isCrowded)
+      labels = pane.cache.labels(of: message, preferringValue: isLinkBusy)
       symbol = theme.glyph(group.isStopped ? .lost : path.arrow(at: group.fraction))
     }
     if message.isHeld {
@@ -326,7 +327,8 @@ struct MessageLayer {
     return markers
   }
 
-  /// Returns a link's state, omitting a clog that the messages stuck in it already show.
+  /// Returns a link's state. If messages are stuck in a clogged link, their markers already show the clog, so
+  /// it's left out here.
   private func link(_ direction: Direction) -> LinkView? {
     let hasCloggedMessages = scene.inFlightMessages.contains {
       $0.isClogged && Direction($0.name.from, $0.name.to) == direction
@@ -342,7 +344,11 @@ struct MessageLayer {
     let crossesWall = geometry.wall.flatMap(path.crossing) != nil
     // A partition needs no label if the wall or the cards already show it.
     let isPartitionShown = crossesWall || (geometry.wall == nil && pane.hasDisjointSides)
-    let description = isPartitionShown && link?.hasOwnFault != true ? "" : self.faultText(for: link)
+    let blockingSymbol = blockingSymbol(of: link)
+    // A link that's only slow or lossy in both directions is marked with a tilde, so its label omits one.
+    let usesTildeSymbol = blockingSymbol == nil && isBidirectional && !isSelected
+    let description =
+      isPartitionShown && link?.hasOwnFault != true ? "" : faultText(for: link, omitsTilde: usesTildeSymbol)
     guard !description.isEmpty || isSelected else { return nil }
     let isCut = link?.isCut == true || link?.isPartitioned == true
     let directedPath = pane.selection == .link(direction.reversed) ? path.reversed : path
@@ -362,14 +368,12 @@ struct MessageLayer {
       ? [description]
       : ["\(name) \(description)", "\(arrow)\(description)", "\(arrow)\(firstWord)", "\(arrow)"]
     if isSelected { labels = ["\(selectedLinkName) \(description)", selectedLinkName] }
-    let symbol = self.blockingSymbol(of: link) ?? (isSelected || !isBidirectional ? arrow : "~")
-    if symbol == arrow, !isSelected, !isBidirectional {
+    if blockingSymbol == nil, !isSelected, !isBidirectional {
+      // The marker's symbol is already an arrow, so the labels don't need one.
       labels = ["\(name) \(description)", description, firstWord]
     }
-    let trimmedLabels =
-      symbol == "~" ? labels.map { $0.hasPrefix("~") ? String($0.dropFirst()) : $0 } : labels
-    return Marker(
-      position: position, symbol: symbol, style: style, labels: trimmedLabels, isSelected: isSelected)
+    let symbol = blockingSymbol ?? (usesTildeSymbol ? "~" : arrow)
+    return Marker(position: position, symbol: symbol, style: style, labels: labels, isSelected: isSelected)
   }
 
   /// Returns the symbol for a link that blocks some or all messages, or nil if it blocks none.
@@ -387,7 +391,7 @@ struct MessageLayer {
   }
 
   /// Describes a link's faults, such as `cut`, `no vote`, `clogged 2.1s` or `~200ms 1% lost`.
-  private func faultText(for link: LinkView?) -> String {
+  private func faultText(for link: LinkView?, omitsTilde: Bool = false) -> String {
     guard let link else { return "" }
     if link.isCut { return "cut" }
     if link.isPartitioned { return "PARTITION" }
@@ -395,7 +399,7 @@ struct MessageLayer {
     if let end = link.cloggedUntil { parts.append("clogged \(secondsText(end - scene.now))") }
     if !link.cutKinds.isEmpty { parts.append("no \(link.cutKinds.joined(separator: ", "))") }
     guard link.isChanged else { return parts.joined(separator: " ") }
-    parts.append("~" + link.delay.abbreviated)
+    parts.append((omitsTilde ? "" : "~") + link.delay.abbreviated)
     if link.lossPPM > 0 { parts.append("\(percentText(ppm: link.lossPPM)) lost") }
     if link.duplicatePPM > 0 { parts.append("\(percentText(ppm: link.duplicatePPM)) twice") }
     if link.reorderPPM > 0 { parts.append("\(percentText(ppm: link.reorderPPM)) late") }

@@ -3,6 +3,10 @@ import TUI
 import Wording
 
 /// Draws one node or client in the cluster diagram, at any size.
+///
+/// A full card has the node's name and role badge on its border. Inside are a header with the epoch and the
+/// next timer, a strip that summarizes a list such as the log, and the node's fields. A one-line card without
+/// a border is called a chip.
 struct NodeCard {
   let node: NodeView
   let scene: Scene
@@ -20,8 +24,8 @@ struct NodeCard {
   /// Whether the card is seen from another node's viewpoint, which hides its state.
   var isHidden = false
 
-  /// Whether a viewpoint is active. That hides what only the engine knows, such as logical clocks and clock
-  /// error.
+  /// Whether the diagram shows a node's view. If so, the card hides what only the engine knows, such as
+  /// logical clocks and clock error.
   var hasViewpoint = false
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -127,9 +131,9 @@ struct NodeCard {
     if node.isClient { return ([[Span(lastOperationText(width: width), operationStyle)]], 0) }
     if count == 1 { return singleLine(width: width) }
     var lines: [[Span]] = []
-    let header = self.header(width: width)
+    let header = header(width: width)
     let strip = strip(width: width)
-    let allFields = self.nodeFields
+    let allFields = nodeFields
     let nonEmptyFields = allFields.filter { !$0.isEmpty }
     // Fields that the lesson asks for take priority over the header and the strip.
     let requestedRows = hasRequestedFields ? packed(nonEmptyFields, width: width).count : 0
@@ -191,8 +195,8 @@ struct NodeCard {
     if node.condition == .down {
       spans.append(Span((spans.isEmpty ? "" : " ") + String(repeating: "·", count: freeWidth), mutedStyle))
     } else if let timer = nextTimer, !hasRequestedFields || isRequested(scene.epochField) {
-      // A lesson that chooses its fields gets the bar only along with the epoch. Other lessons wouldn't
-      // explain it.
+      // If the lesson chooses the fields, show the timer bar only when the epoch is one of them. Other
+      // lessons don't explain what the bar means.
       let showsName = spans.isEmpty && timer.name.columns + 5 <= freeWidth
       if showsName { spans.append(Span(timer.name, mutedStyle)) }
       let length = showsName ? freeWidth - timer.name.columns - 1 : freeWidth
@@ -219,7 +223,7 @@ struct NodeCard {
   /// right. Requested fields take priority over the timer bar.
   private func singleLine(width: Int) -> (lines: [[Span]], hiddenCount: Int) {
     var header = self.header(width: max(6, width / 2))
-    let nonEmptyFields = self.nodeFields.filter { !$0.isEmpty }
+    let nonEmptyFields = nodeFields.filter { !$0.isEmpty }
     var freeWidth: Int { width - header.reduce(0) { $0 + $1.text.columns } - (header.isEmpty ? 0 : 1) }
     func isTruncated(_ lines: [[Span]]) -> Bool {
       lines.count > 1 || lines.joined().contains { $0.text.hasSuffix("…") || $0.text.hasSuffix("… ") }

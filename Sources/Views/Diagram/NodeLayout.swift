@@ -61,10 +61,11 @@ struct NodeLayout {
     return (0..<count).map { index in
       let row = index / perRow
       let column = index % perRow
-      let inRow = min(perRow, count - row * perRow)
+      let countInRow = min(perRow, count - row * perRow)
       return Point(
         spread(
-          column, of: inRow, size: cardSize.width, from: rect.x, length: rect.width, isEdgeToEdge: count > 1),
+          column, of: countInRow, size: cardSize.width, from: rect.x, length: rect.width,
+          isEdgeToEdge: count > 1),
         spread(row, of: rows, size: cardSize.height, from: rect.y, length: rect.height, isEdgeToEdge: false))
     }
   }
@@ -177,11 +178,11 @@ struct NodeLayout {
   private var twoColumnWidth: Int { 2 * cardSize.width + (cardSize.height == 1 ? 2 : 5) }
 
   /// Places the cards of one region in a stack, a triangle or two columns.
-  private func placeInRegion(_ box: Rect, _ count: Int, _ column: Int) -> [Point] {
+  private func placeInRegion(_ box: Rect, _ count: Int, _ regionIndex: Int) -> [Point] {
     let isWide = box.width >= twoColumnWidth
     if count == 3, isWide {
-      let innerX = column == 0 ? box.maxX - cardSize.width : box.x
-      let outerX = column == 0 ? box.x : box.maxX - cardSize.width
+      let innerX = regionIndex == 0 ? box.maxX - cardSize.width : box.x
+      let outerX = regionIndex == 0 ? box.x : box.maxX - cardSize.width
       return [
         Point(innerX, box.y + (box.height - cardSize.height) / 2), Point(outerX, box.y),
         Point(outerX, box.maxY - cardSize.height),

@@ -72,7 +72,7 @@ package struct Scene: Sendable {
   /// The field that determines a node's color, such as its term.
   package let epochField: String?
 
-  /// The field that's drawn as a `Strip`, such as a log.
+  /// The list field, such as a log, that each card summarizes in one line. See `Strip`.
   package let stripField: String?
 
   /// The prefix of epoch labels, such as `T` for "term".
@@ -97,13 +97,13 @@ package struct Scene: Sendable {
 
   package var history: [Operation] = []
 
-  /// The crashed nodes whose strip field is stored on disk, and so survives.
+  /// The crashed nodes that store `stripField` on disk, so that its value survives the crash.
   package var nodesWithDurableStrip: Set<NodeID> = []
 
-  /// With a viewpoint, the last message that it received from each peer.
+  /// In a node's view, the last message that the node received from each peer.
   package var lastHeard: [NodeID: HeardMessage] = [:]
 
-  /// With a viewpoint, the field in which it lists each peer, such as `suspects`.
+  /// In a node's view, the name of the node's field that lists each peer, such as `suspects`.
   package var mentioningFields: [NodeID: String] = [:]
 
   package init(
@@ -180,7 +180,7 @@ package struct Scene: Sendable {
   }
 
   private func epochNumber(_ inspection: Inspection?) -> Int? {
-    guard let epoch = epochField, case .int(let number)? = inspection?[epoch] else { return nil }
+    guard let epochField, case .int(let number)? = inspection?[epochField] else { return nil }
     return number
   }
 

@@ -4,7 +4,9 @@ import TUI
 /// The size of one side of a partition. If the system votes, only voting nodes count.
 struct SideSize {
   let nodeCount: Int
+  /// The number of nodes in the whole cluster.
   let total: Int
+  /// Whether the system votes, so that majorities matter.
   let isVoting: Bool
 
   /// Measures the side that consists of the given endpoints.
@@ -27,6 +29,7 @@ struct SideSize {
   /// `3 of 5 nodes`.
   var text: String { isVoting ? "\(quorumStatus) \(shortText)" : "\(shortText) nodes" }
 
+  /// The word `majority`, `minority` or `half`.
   var quorumStatus: String {
     if 2 * nodeCount == total { return "half" }
     return 2 * nodeCount > total ? "majority" : "minority"

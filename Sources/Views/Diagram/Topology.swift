@@ -21,7 +21,8 @@ package struct Topology: Hashable {
   /// The width of the longest node name, in columns.
   var maxNameWidth = 2
 
-  /// The endpoint index of each member if spare nodes were skipped, or empty if the numberings are the same.
+  /// Maps each member's number to its endpoint index. It's empty if there are no spare nodes, because then
+  /// the two are equal.
   var endpoints: [Int] = []
 
   init(

@@ -67,7 +67,7 @@ struct Wall {
         isUnassigned[offset] = false
       }
     }
-    self.areaByCell = areaIndices
+    areaByCell = areaIndices
     cells = areaIndices.indices.filter { areaIndices[$0] == Self.onWall }.map { offset in
       Point(bounds.x + offset % bounds.width, bounds.y + offset / bounds.width)
     }
@@ -78,8 +78,8 @@ struct Wall {
 
   /// Returns a wall that keeps each side in one piece, if possible.
   ///
-  /// In a short diagram there's no free row between cards. Going around a card would then separate nodes on
-  /// the same side, so the wall runs behind the card's bottom border instead.
+  /// A short diagram has no free row between cards, and routing the wall around a card could separate nodes
+  /// that are on the same side. In that case, the wall runs behind the card's bottom border instead.
   static func clearest(between sides: [[Rect]], links: [[LineSegment]], in bounds: Rect) -> Wall? {
     let wall = Wall(between: sides, links: links, in: bounds)
     guard wall?.splitsASide == true else { return wall }
@@ -89,10 +89,11 @@ struct Wall {
     return alternative
   }
 
+  /// Whether the wall divides any one side of the partition into several areas.
   var splitsASide: Bool { Set(sideByArea).count < sideByArea.count }
 
-  /// Returns whether a card lies entirely on the given side. This fails if cards touch, leaving no space for
-  /// a wall.
+  /// Returns whether a card lies entirely on the given side. It won't if it touches a card on another side,
+  /// because the wall then runs through one of them.
   private func isCard(_ card: Rect, entirelyOn side: Int) -> Bool {
     (card.y..<card.maxY).allSatisfy { y in
       (card.x..<card.maxX).allSatisfy { x in
@@ -152,8 +153,8 @@ struct Wall {
   /// The highest cost that's accepted without looking for alternatives, about that of three corners.
   private static let acceptableCost = 10
 
-  /// Finds the best one or two cards to wall off on their own, for when one side straddles another. The cost
-  /// includes that of the next enclosure.
+  /// Finds the best one or two cards to wall off from the rest of their side, for when another side lies
+  /// between that side's cards. The returned cost includes the cheapest enclosure that could follow.
   private static func bestPartialEnclosure(
     _ sides: [[Rect]], _ remainingCards: [[Int]], _ links: [[LineSegment]], _ bounds: Rect
   ) -> Enclosure? {

@@ -65,12 +65,12 @@ package struct EventScan: Sendable {
 
   package init() {}
 
-  /// Scans any new events, then continues backward until there are `minMatches` matches or `limit` older
-  /// events have been scanned.
+  /// Scans any new events, and then continues backward through older ones. It stops when it has `minMatches`
+  /// matches or has scanned `limit` older events.
   package mutating func update(_ world: any World, _ query: Query, minMatches: Int = .max, limit: Int) {
     let count = world.traceCount
-    if query != self.currentQuery || count > scannedEnd + limit {
-      self.currentQuery = query
+    if query != currentQuery || count > scannedEnd + limit {
+      currentQuery = query
       matches = []
       scannedStart = count
       scannedEnd = count
@@ -112,9 +112,9 @@ package struct EventScan: Sendable {
   }
 
   /// Returns the lowercase text that searches are matched against.
-  package static func searchableText(_ line: TraceView, _ roster: Roster) -> String {
-    let endpoints = [line.node, line.peer].compactMap { $0.map(roster.name) }.joined(separator: " ")
-    return "\(endpoints) \(line.roundedText)".lowercased()
+  package static func searchableText(_ record: TraceView, _ roster: Roster) -> String {
+    let endpoints = [record.node, record.peer].compactMap { $0.map(roster.name) }.joined(separator: " ")
+    return "\(endpoints) \(record.roundedText)".lowercased()
   }
 }
 

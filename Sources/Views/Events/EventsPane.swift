@@ -14,9 +14,10 @@ package struct EventsPane: Pane {
   package var selected: Int?
   package var viewpoint: NodeID?
   package var isFocused: Bool
-  /// Whether the last line is the current event.
+  /// Whether the last of `records` is the event at the playhead, which is marked with `now`.
   package var showsNow = true
-  /// Whether each event gets exactly one row instead of wrapping, as it does while the cursor is in use.
+  /// Whether long descriptions are truncated to one row instead of wrapping. This is set while the cursor is
+  /// in use.
   package var usesSingleRows = false
   /// The number of matches as text, such as `12 of 340`. Empty if there's no filter.
   package var matchCountText = ""
@@ -26,11 +27,11 @@ package struct EventsPane: Pane {
   package var localClock: ClockHistory?
 
   package init(
-    _ lines: [TraceView], count: Int, roster: Roster, theme: Theme, selected: Int? = nil,
+    _ records: [TraceView], count: Int, roster: Roster, theme: Theme, selected: Int? = nil,
     viewpoint: NodeID? = nil,
     isFocused: Bool = false
   ) {
-    self.lines = lines
+    self.lines = records
     self.count = count
     self.roster = roster
     self.theme = theme
@@ -44,14 +45,14 @@ package struct EventsPane: Pane {
     _ world: any World, theme: Theme, limit: Int = 120, viewpoint: NodeID? = nil, isFocused: Bool = false
   ) {
     let count = world.traceCount
-    let lines = (max(0, count - limit)..<count).map(world.traceView)
+    let records = (max(0, count - limit)..<count).map(world.traceView)
     self.init(
-      lines, count: count, roster: world.roster, theme: theme, viewpoint: viewpoint, isFocused: isFocused)
+      records, count: count, roster: world.roster, theme: theme, viewpoint: viewpoint, isFocused: isFocused)
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
-      let visibleLines = viewpoint.map { id in lines.filter { $0.event.isKnown(to: id) } } ?? lines
+      let visibleRecords = viewpoint.map { id in lines.filter { $0.event.isKnown(to: id) } } ?? lines
       let title = viewpoint.map { "What \(roster.name($0)) saw" } ?? "What happened"
       let right = matchCountText.isEmpty && viewpoint == nil ? "e all \(count) events" : matchCountText
       let inside: Rect
@@ -61,12 +62,12 @@ package struct EventsPane: Pane {
       } else {
         inside = rect
       }
-      if visibleLines.isEmpty {
+      if visibleRecords.isEmpty {
         let message = emptyMessage.truncated(to: inside.width - 2)
         canvas.write(message, at: Point(inside.x + 1, inside.y), style: theme.style(.muted))
       }
       drawLines(
-        visibleLines, on: &canvas,
+        visibleRecords, on: &canvas,
         in: Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height))
       theme.applyASCIIFallback(&canvas, in: rect)
     }
@@ -80,94 +81,97 @@ package struct EventsPane: Pane {
   }
 
   /// Draws as many of the newest events as fit. Long descriptions wrap if the pane is tall enough.
-  private func drawLines(_ lines: [TraceView], on canvas: inout Canvas, in rect: Rect) {
-    let endpointsWidth = self.endpointsWidth(lines.suffix(rect.height), in: rect.width)
+  private func drawLines(_ records: [TraceView], on canvas: inout Canvas, in rect: Rect) {
+    let endpointsWidth = self.endpointsWidth(records.suffix(rect.height), in: rect.width)
     let indent = 10 + endpointsWidth + 2
     let width = max(8, rect.width - indent)
-    var blocks: [(line: TraceView, rows: [String])] = []
+    var blocks: [(record: TraceView, rows: [String])] = []
     var rowCount = 0
-    for line in lines.reversed() {
-      let text = summary(line, width: width)
+    for record in records.reversed() {
+      let text = summary(record, width: width)
       let wrapped =
         rect.height >= 10 && !usesSingleRows
         ? TextFlow(text, width: width).lines.map(\.text) : [text.truncated(to: width)]
       guard rowCount + wrapped.count <= rect.height else { break }
       rowCount += wrapped.count
-      blocks.append((line, wrapped))
+      blocks.append((record, wrapped))
     }
     var y = rect.y
     for (index, block) in blocks.reversed().enumerated() {
       let isNow = showsNow && index == blocks.count - 1
       drawPrefix(
-        block.line, isNow: isNow, endpointsWidth: endpointsWidth, on: &canvas,
+        block.record, isNow: isNow, endpointsWidth: endpointsWidth, on: &canvas,
         in: Rect(x: rect.x, y: y, width: rect.width, height: 1))
       for row in block.rows {
         canvas.write(
-          row.truncated(to: width), at: Point(rect.x + indent, y), style: bodyStyle(block.line, isNow: isNow))
+          row.truncated(to: width), at: Point(rect.x + indent, y),
+          style: bodyStyle(block.record, isNow: isNow))
         y += 1
       }
       // Mark the current event after its text, or in the left margin if the text fills the row.
       let hasSpace = (block.rows.last?.columns ?? 0) + 6 <= width
       if isNow, hasSpace, rect.width > 40 {
         canvas.write("◄ now", at: Point(rect.maxX - 5, y - 1), style: theme.style(.accent))
-      } else if isNow, selected != block.line.index {
+      } else if isNow, selected != block.record.index {
         canvas[Point(rect.x - 1, y - block.rows.count)] = Cell("◄", theme.style(.accent))
       }
     }
   }
 
-  private func endpointsWidth(_ lines: ArraySlice<TraceView>, in width: Int) -> Int {
-    min(max(14, width / 3), lines.map { endpoints($0).columns }.max() ?? 0)
+  private func endpointsWidth(_ records: ArraySlice<TraceView>, in width: Int) -> Int {
+    min(max(14, width / 3), records.map { endpointNames($0).joined(separator: "→").columns }.max() ?? 0)
   }
 
-  /// Returns the endpoints truncated to `width`. The longer name is shortened first, so both stay visible.
-  private func endpoints(_ line: TraceView, width: Int) -> String {
-    let full = endpoints(line)
-    guard full.columns > width, let arrow = full.firstIndex(of: "→") else { return full.truncated(to: width) }
-    let names = [String(full[..<arrow]), String(full[full.index(after: arrow)...])]
+  /// Formats the event's endpoints, such as `n2` or `n3→n2`, in at most `width` columns. The longer name is
+  /// shortened first, so that both stay visible.
+  private func endpoints(_ record: TraceView, width: Int) -> String {
+    let names = endpointNames(record)
+    let fullText = names.joined(separator: "→")
+    guard fullText.columns > width, names.count == 2 else { return fullText.truncated(to: width) }
     let half = (width - 1) / 2
     let senderWidth = min(names[0].columns, max(half, width - 1 - names[1].columns))
     return names[0].truncated(to: senderWidth) + "→" + names[1].truncated(to: width - 1 - senderWidth)
   }
 
-  /// Returns the event's node, such as `n2`, or a message's sender and receiver, such as `n3→n2`.
-  private func endpoints(_ line: TraceView) -> String {
-    guard let node = line.node, line.kind != .command else { return "" }
-    guard let other = line.peer else { return roster.name(node) }
-    let isIncoming = line.kind == .receive || line.kind == .serve || line.kind == .outcome
-    return isIncoming
-      ? "\(roster.name(other))→\(roster.name(node))" : "\(roster.name(node))→\(roster.name(other))"
+  /// Returns the name of the event's node, or of a message's sender and receiver. A command has no names.
+  private func endpointNames(_ record: TraceView) -> [String] {
+    guard let node = record.node, record.kind != .command else { return [] }
+    guard let peer = record.peer else { return [roster.name(node)] }
+    let isIncoming = record.kind == .receive || record.kind == .serve || record.kind == .outcome
+    return (isIncoming ? [peer, node] : [node, peer]).map(roster.name)
   }
 
   /// Draws the columns before the description: the time, a symbol for the kind, and the endpoints.
   private func drawPrefix(
-    _ line: TraceView, isNow: Bool, endpointsWidth: Int, on canvas: inout Canvas, in rect: Rect
+    _ record: TraceView, isNow: Bool, endpointsWidth: Int, on canvas: inout Canvas, in rect: Rect
   ) {
     let timeStyle = isNow ? theme.style(.accent) : theme.style(.muted)
-    let timestamp = timestampText(localClock?.reading(at: line.time) ?? line.time)
-    let isFailure = line.kind == .lost || line.kind == .violation
+    let timestamp = timestampText(localClock?.reading(at: record.time) ?? record.time)
+    let isFailure = record.kind == .lost || record.kind == .violation
     let spans = [
       Span(String(repeating: " ", count: max(0, 7 - timestamp.columns)) + timestamp, timeStyle),
-      Span(" " + symbol(line.kind) + " ", isFailure ? theme.style(.bad) : timeStyle),
-      Span(endpoints(line, width: endpointsWidth), isNow ? timeStyle : .plain),
+      Span(" " + symbol(record.kind) + " ", isFailure ? theme.style(.bad) : timeStyle),
+      Span(endpoints(record, width: endpointsWidth), isNow ? timeStyle : .plain),
     ]
     canvas.write(spans, at: Point(rect.x, rect.y), width: rect.width)
-    if selected == line.index {
+    if selected == record.index {
       canvas.moveCursor(to: Point(rect.x, rect.y))
       canvas[Point(rect.x - 1, rect.y)] = Cell(theme.glyph(.selection), theme.style(.selection))
     }
   }
 
-  private func bodyStyle(_ line: TraceView, isNow: Bool) -> Style {
-    if selected == line.index { return theme.style(.selection) }
-    return isNow ? theme.style(.accent) : style(line.kind)
+  private func bodyStyle(_ record: TraceView, isNow: Bool) -> Style {
+    if selected == record.index { return theme.style(.selection) }
+    return isNow ? theme.style(.accent) : style(record.kind)
   }
 
-  private func summary(_ line: TraceView, width: Int) -> String {
-    if line.kind == .command { return ":" + line.text }
-    let text = line.roundedText
+  private func summary(_ record: TraceView, width: Int) -> String {
+    if record.kind == .command { return ":" + record.text }
+    let text = record.roundedText
     // The endpoints have their own column, so a long description can omit them.
-    guard text.columns > width, line.lossReason == .partition, let payload = line.payload else { return text }
+    guard text.columns > width, record.lossReason == .partition, let payload = record.payload else {
+      return text
+    }
     return "\(payload.roundedText) is lost: partitioned"
   }
 

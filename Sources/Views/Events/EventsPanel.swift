@@ -51,7 +51,8 @@ struct EventsPanel: Panel {
       && scan.matches.count < neededCount(rows: context.size.height, in: context)
   }
 
-  /// Scans for enough matches to fill `rows` above the cursor, or for all of them if the filter is cheap.
+  /// Scans the trace for matching events. A text filter is slow, so it stops once there are enough matches to
+  /// fill `rows` rows above the cursor.
   private mutating func load(rows: Int, limit: Int = scanLimit, in context: ViewContext) {
     guard isFiltered(in: context) else { return }
     let query = EventScan.Query(
@@ -60,7 +61,8 @@ struct EventsPanel: Panel {
     scan.update(context.world, query, minMatches: minMatches, limit: limit)
   }
 
-  /// Returns the number of matches from the newest one back to `rows` above the cursor.
+  /// Returns how many matches are needed to list everything from `rows` rows above the cursor down to the
+  /// newest event.
   private func neededCount(rows: Int, in context: ViewContext) -> Int {
     guard let cursor else { return rows }
     let list = list(in: context)
@@ -93,9 +95,9 @@ struct EventsPanel: Panel {
     let world = context.world
     let selected = cursor.flatMap { _ in eventUnderCursor(in: context) }
     let lastRow = selected.map { min(count - 1, max(list.row(of: $0) + rows / 2, rows - 1)) } ?? count - 1
-    let lines = lastRow < 0 ? [] : (max(0, lastRow - rows + 1)...lastRow).map { world.traceView(list[$0]) }
+    let records = lastRow < 0 ? [] : (max(0, lastRow - rows + 1)...lastRow).map { world.traceView(list[$0]) }
     var pane = EventsPane(
-      lines, count: world.traceCount, roster: context.roster, theme: theme,
+      records, count: world.traceCount, roster: context.roster, theme: theme,
       selected: isFocused ? selected : nil,
       viewpoint: context.viewpoint, isFocused: isFocused)
     pane.showsNow = filter == .all && (selected == nil || lastRow == count - 1)
@@ -163,13 +165,13 @@ struct EventsPanel: Panel {
   private mutating func select(at point: Point, in context: ViewContext) -> [Intent] {
     guard let rect = context.rect else { return [] }
     let pane = pane(in: context, Theme(), in: rect, isFocused: true)
-    if pane.usesSingleRows, let line = pane.lines[ifPresent: point.y - rect.y - 1] { cursor = line.index }
+    if pane.usesSingleRows, let record = pane.lines[ifPresent: point.y - rect.y - 1] { cursor = record.index }
     return moveCursor(by: 0, in: context)
   }
 
   private func summary(ofEvent index: Int, in context: ViewContext) -> String {
-    let line = context.world.traceView(index)
-    return "\(timestampText(context.localTime(line.time))) s, \(line.sentence)"
+    let record = context.world.traceView(index)
+    return "\(timestampText(context.localTime(record.time))) s, \(record.sentence)"
   }
 
   private mutating func apply(_ filter: EventFilter, in context: ViewContext) -> [Intent] {

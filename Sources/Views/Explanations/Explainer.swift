@@ -19,7 +19,7 @@ package struct Explanation: Equatable, Sendable {
 
 /// Finds the event that caused a node's state, a link's state, a message, a marker or another event.
 ///
-/// It reveals nothing that the context's viewpoint couldn't know.
+/// In a node's view, it reveals only what that node could know.
 package struct Explainer {
   /// The maximum number of events to scan when looking for a send or a handler.
   private static let scanLimit = 200_000
@@ -74,18 +74,18 @@ package struct Explainer {
     guard let change = lastChange(of: observed, in: session) else {
       return Explanation(text: "Nothing has changed \(subject(of: observed)) since the start.")
     }
-    if viewpoint != nil, let record = change.record, world.traceKind(record) == .command {
+    if viewpoint != nil, let index = change.record, world.traceKind(index) == .command {
       return Explanation(text: "\(roster.name(id)) can't know that: the cause was external.")
     }
     let time = timestampText(context.localTime(change.instant))
     // For a whole node, the cause comes first, because the list of changes can be long.
-    let sentence =
+    let text =
       if case .node(let condition, let old) = change.old, case .node(condition, let new) = change.new {
         "\(roster.name(id)) last changed at \(time) s, \(cause(change)): \(Self.changedFields(old, new))."
       } else {
         "\(subject(of: observed)) \(Self.describeChange(change)) at \(time) s, \(cause(change))."
       }
-    return Explanation(text: sentence, origin: .init(event: change.record, at: change.instant))
+    return Explanation(text: text, origin: .init(event: change.record, at: change.instant))
   }
 
   private func subject(of observed: ObservedValue) -> String {
@@ -141,9 +141,9 @@ package struct Explainer {
     guard let index else {
       return Explanation(text: "Nothing has changed \(name)'s clock, so it shows the true time.")
     }
-    let line = world.traceView(index)
+    let record = world.traceView(index)
     return Explanation(
-      text: "\(name)'s clock was set at \(timestampText(line.time)) s, by the command \(line.text).",
+      text: "\(name)'s clock was set at \(timestampText(record.time)) s, by the command \(record.text).",
       origin: .event(index))
   }
 
@@ -166,10 +166,9 @@ package struct Explainer {
       return Explanation(text: "\(name) hasn't changed since the start of the run.")
     }
     let isNormal = !world.link(from: link.from, to: link.to).isFaulty
+    let verb = isNormal ? "went back to normal" : "last changed"
     return Explanation(
-      text:
-        "\(name) \(isNormal ? "went back to normal at" : "last changed at") \(timestampText(change.instant)) s, "
-        + "\(cause(change)).",
+      text: "\(name) \(verb) at \(timestampText(change.instant)) s, \(cause(change)).",
       origin: .init(event: change.record, at: change.instant))
   }
 
@@ -204,10 +203,9 @@ package struct Explainer {
       return Explanation(
         text: "\(label) was sent at \(timestampText(message.sentAt)) s.", origin: .instant(message.sentAt))
     }
-    let sender = roster.name(name.from)
+    let reason = handlerCause(of: send) ?? "by \(roster.name(name.from))"
     return Explanation(
-      text:
-        "\(label) was sent at \(timestampText(message.sentAt)) s, \(handlerCause(of: send) ?? "by \(sender)").",
+      text: "\(label) was sent at \(timestampText(message.sentAt)) s, \(reason).",
       origin: .event(send))
   }
 
@@ -288,12 +286,12 @@ package struct Explainer {
 
   // MARK: Markers
 
-  /// Explains the last marker at or before the playhead: a command, a violation or a new epoch.
+  /// Explains the last timeline marker at or before the playhead: a command, a violation or a new epoch.
   func explainLastMarker() -> Explanation {
     if let viewpoint {
       return Explanation(text: "\(roster.name(viewpoint)) can't see markers. Press V to exit.")
     }
-    // The trace ends at the playhead.
+    // The trace ends at the playhead, so its last landmark is the most recent command or violation.
     let landmark = world.landmarkCount > 0 ? world.landmark(world.landmarkCount - 1) : nil
     if world.epochCount > 1 {
       let epoch = world.epochChange(world.epochCount - 1)
@@ -302,20 +300,21 @@ package struct Explainer {
     guard let landmark else {
       return Explanation(text: "No markers so far. Press ] to jump to the next one.")
     }
-    let line = world.traceView(landmark)
-    let summary = line.kind == .command ? "the command \(line.text), issued from outside" : line.roundedText
+    let record = world.traceView(landmark)
+    let summary =
+      record.kind == .command ? "the command \(record.text), issued from outside" : record.roundedText
     return Explanation(
-      text: "The marker at \(timestampText(line.time)) s is \(summary).", origin: .event(landmark))
+      text: "The marker at \(timestampText(record.time)) s is \(summary).", origin: .event(landmark))
   }
 
   private func explain(_ epoch: EpochChange) -> Explanation {
     let name = (world.schema.description.epochField ?? "epoch").capitalizedFirst
     let prefix = "\(name) \(epoch.epoch) began at \(timestampText(epoch.instant)) s"
-    guard let record = startingEvent(of: epoch) else {
+    guard let index = startingEvent(of: epoch) else {
       return Explanation(text: "\(prefix).", origin: .instant(epoch.instant))
     }
-    let location = world.traceEvent(record).node.map { " on \(roster.name($0))" } ?? ""
-    return Explanation(text: "\(prefix)\(location), \(cause(at: record)).", origin: .event(record))
+    let location = world.traceEvent(index).node.map { " on \(roster.name($0))" } ?? ""
+    return Explanation(text: "\(prefix)\(location), \(cause(at: index)).", origin: .event(index))
   }
 
   /// Returns the trace index of the event that started an epoch, which may be one of several at that time.
@@ -336,20 +335,21 @@ package struct Explainer {
 
   /// Describes the event at a trace index as a cause, such as `when the timer promote fired`.
   func cause(at index: Int) -> String {
-    let line = world.traceView(index)
-    let other = line.peer.map(roster.name) ?? ""
-    let node = line.node.map(roster.name) ?? ""
-    return switch line.kind {
-    case .command: "by the command \(line.text)"
-    case .timer: "when the \(line.text) fired"
-    case .receive: "when \(line.roundedText) arrived from \(other)"
-    case .serve: "when \(node) requested \(line.roundedText)"
+    let record = world.traceView(index)
+    let peer = record.peer.map(roster.name) ?? ""
+    let node = record.node.map(roster.name) ?? ""
+    return switch record.kind {
+    case .command: "by the command \(record.text)"
+    case .timer: "when the \(record.text) fired"
+    case .receive: "when \(record.roundedText) arrived from \(peer)"
+    case .serve: "when \(node) requested \(record.roundedText)"
     case .boot: "when \(node) started"
-    case .send: "when it sent \(line.roundedText) to \(other)"
-    default: "when \(line.roundedText)"
+    case .send: "when it sent \(record.roundedText) to \(peer)"
+    default: "when \(record.roundedText)"
     }
   }
 
+  /// Describes the event that made a node send a message, given the trace index of the send.
   private func handlerCause(of send: Int) -> String? { handler(of: send).map(cause(at:)) }
 
   /// Returns the trace index of the event that a node was handling when it sent a message.

@@ -50,11 +50,11 @@ struct LastStep {
 
   /// Describes the event, followed by the node's notes, its state changes and the messages it sent.
   ///
-  /// - Parameter old: the node's state before the event, or nil to leave out the changes.
+  /// - Parameter old: The node's state before the event, or nil to leave out the changes.
   func summary(after old: Inspection?, in world: any World) -> String {
     let event = lines[0]
     let notes = lines.dropFirst().filter { $0.kind == .note }.map(\.roundedText)
-    let others = lines.dropFirst().filter { $0.kind == .outcome || $0.kind == .violation }
+    let results = lines.dropFirst().filter { $0.kind == .outcome || $0.kind == .violation }
     var sentences = [event.sentence]
     if let node = event.node, !notes.isEmpty, event.kind != .note {
       sentences.append("\(roster.name(node)) \(notes.prefix(3).joined(separator: "; ")).")
@@ -64,7 +64,7 @@ struct LastStep {
     if let changes = describeChanges(since: old, in: world) { sentences.append(changes) }
     if let sends = describeSends(by: event) { sentences.append(sends) }
     if let losses = describeLosses() { sentences.append(losses) }
-    sentences += others.prefix(2).map(\.sentence)
+    sentences += results.prefix(2).map(\.sentence)
     return sentences.joined(separator: " ")
   }
 
@@ -119,8 +119,12 @@ struct ValueDifference {
   let text: String
   /// Whether the value is a list that was appended to.
   let isAppend: Bool
+  /// Whether the new value is missing, or is an empty string, list or table.
+  let isEmpty: Bool
 
   init(of new: Value?, after old: Value?) {
+    let emptyValues: [Value] = [.none, .text(""), .list([]), .table([])]
+    isEmpty = emptyValues.contains(new ?? Value.none)
     if case .list(let before)? = old, case .list(let after)? = new, after.count > before.count,
       Array(after.prefix(before.count)) == before
     {
@@ -143,6 +147,4 @@ struct ValueDifference {
 
   /// The maximum width of a value, in columns.
   private static let maxWidth = 40
-
-  var isEmpty: Bool { text.isEmpty || text == "-" }
 }

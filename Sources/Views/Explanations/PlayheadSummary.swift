@@ -9,13 +9,13 @@ package struct PlayheadSummary {
 
   private var world: any World { context.world }
 
-  /// - Parameter isBrief: leaves out an event's effects, for when every event is already being narrated.
+  /// - Parameter isBrief: Whether to leave out an event's effects, as when every event is being reported.
   package init(_ context: ViewContext, isBrief: Bool) {
     self.context = context
     self.isBrief = isBrief
   }
 
-  /// The last event and its effects.
+  /// A description of the last event and its effects.
   package var lastEvent: String {
     if let viewpoint = context.viewpoint { return lastEvent(knownTo: viewpoint) }
     guard let step = LastStep(in: world) else { return "Nothing has happened yet." }
@@ -28,7 +28,7 @@ package struct PlayheadSummary {
     world.stopReason.map { $0.message(in: world.roster).capitalizedFirst + "." }
   }
 
-  /// Where a seek ended up, and what last happened there.
+  /// The message to show after a seek: the new time, and the last event at or before it.
   package var arrival: String {
     if let stopReason { return stopReason }
     let time = "At \(stopwatchText(context.now))."
@@ -50,7 +50,7 @@ package struct PlayheadSummary {
   private func state(before step: LastStep) -> Inspection? {
     guard let node = step.lines[0].node, !world.roster.isClient(node) else { return nil }
     var past = context.session
-    // Evaluating the lesson's goals would cost more than replaying the events.
+    // Detach the lesson's observer, because evaluating its goals would cost more than replaying the events.
     past.setObserver(nil)
     guard past.stepBack() else { return nil }
     return past.world.node(node).inspection

@@ -20,6 +20,7 @@ struct GanttChart {
   /// A sequence of one worker's tasks that don't overlap. A worker with concurrent tasks has several rows.
   struct Row {
     let name: String
+    /// Whether this is the worker's first row, which shows its name.
     let isFirst: Bool
     var bars: [Bar]
   }
@@ -33,23 +34,23 @@ struct GanttChart {
   init(_ table: TableSchema, _ world: any World) {
     title = table.name
     now = world.now.microseconds
-    let state = table.index(of: "state")
-    if let state, case .symbol(let names) = table.fields[state].type {
+    let stateColumn = table.index(of: "state")
+    if let stateColumn, case .symbol(let names) = table.fields[stateColumn].type {
       states = names
     } else {
       states = []
     }
-    guard let begin = table.index(of: "begin"), let end = table.index(of: "end") else { return }
+    guard let beginColumn = table.index(of: "begin"), let endColumn = table.index(of: "end") else { return }
     func time(_ value: Value) -> Int64? {
       if case .time(let time) = value { time.inMicroseconds } else { nil }
     }
     var bars: [(worker: String, bar: Bar)] = []
     for row in world.rows(of: table.name) ?? [] {
-      guard let begin = time(row[begin]) else { continue }
-      let stateName = state.map { RunGrid.cell(row[$0]) } ?? ""
-      let endTime = time(row[end])
+      guard let startTime = time(row[beginColumn]) else { continue }
+      let stateName = stateColumn.map { RunGrid.cell(row[$0]) } ?? ""
+      let endTime = time(row[endColumn])
       let stateIndex = states.firstIndex(of: stateName) ?? (endTime == nil ? 1 : 0)
-      let bar = Bar(name: RunGrid.cell(row[1]), start: begin, end: endTime, state: stateIndex)
+      let bar = Bar(name: RunGrid.cell(row[1]), start: startTime, end: endTime, state: stateIndex)
       bars.append((RunGrid.cell(row[0]), bar))
     }
     bars.sort { $0.bar.start < $1.bar.start }
@@ -61,6 +62,8 @@ struct GanttChart {
     for name in names { add(bars.filter { $0.worker == name }.map(\.bar), of: name) }
   }
 
+  /// Adds a worker's tasks, putting each one in the first of the worker's rows where it doesn't overlap
+  /// another.
   private mutating func add(_ bars: [Bar], of name: String) {
     let first = rows.count
     for bar in bars {

@@ -72,6 +72,8 @@ package struct HistoryChecks: Sendable {
     }
   }
 
+  /// Adds a checker for each new key, and feeds the checkers every invocation and response before the trace
+  /// index `end`.
   private mutating func process(_ operations: OperationList, upTo end: Int, in world: any World) {
     while state.operationCount < operations.count, operations[state.operationCount].startTraceIndex < end {
       let operation = operations[state.operationCount]
@@ -96,7 +98,8 @@ package struct HistoryChecks: Sendable {
   /// Longer histories aren't checked, because they'd be unreadable on screen.
   private static var maxOperations: Int { 2_000 }
 
-  /// The verdict for a system that doesn't order its reads, so linearizability doesn't apply.
+  /// The verdict for a system that makes no guarantee about the order of reads, so linearizability doesn't
+  /// apply.
   private static var unorderedReadsVerdict: String { "no order guarantee" }
 
   /// Keys beyond this number aren't checked, because they wouldn't fit on screen.

@@ -3,6 +3,8 @@ import TUI
 import Wording
 
 /// Draws the client history, with a bar for each operation from its invocation to its response.
+///
+/// If the history isn't linearizable, the operation that fits no valid order is called the culprit.
 package struct HistoryPane: Pane {
   /// The operations, in invocation order.
   package var operations: [Operation]
@@ -25,7 +27,7 @@ package struct HistoryPane: Pane {
     didSet { if let order { operations.removeAll { order.steps[$0.number] == nil } } }
   }
 
-  /// Whether Enter currently numbers the operations.
+  /// Whether the ordering exercise is active, so that Enter gives the selected operation the next position.
   package var isOrdering = false
   package var theme: Theme
   package var isFocused: Bool
@@ -209,6 +211,7 @@ package struct HistoryPane: Pane {
   // MARK: Bars
 
   private var nameWidth: Int { min(10, (clients.map { roster.name($0).columns }.max() ?? 0)) + 2 }
+  /// The time of the earliest invocation, in microseconds.
   private var start: Int64 { operations.map(\.invoked.microseconds).min() ?? 0 }
 
   private func column(_ time: Instant, in rect: Rect) -> Int {
@@ -219,9 +222,9 @@ package struct HistoryPane: Pane {
 
   private func statusStyle(_ operation: Operation) -> Style {
     if operation.number == counterexample?.culprit { return theme.style(.bad) }
-    if let step = order?.steps[operation.number] {
-      if step.isMistake { return theme.style(.bad) }
-      return theme.style(step.position == nil ? .accent : .good)
+    if let annotation = order?.steps[operation.number] {
+      if annotation.isMistake { return theme.style(.bad) }
+      return theme.style(annotation.position == nil ? .accent : .good)
     }
     return switch operation.status {
     case .ok: theme.style(.good)
@@ -249,17 +252,20 @@ package struct HistoryPane: Pane {
     canvas[Point(first, rect.y)] = Cell("├", style)
     canvas[Point(last, rect.y)] = Cell(returned == nil ? "?" : "┤", style)
     let labelWidth = last - first - 1
-    let step = order?.steps[operation.number]
+    let annotation = order?.steps[operation.number]
     // Positions in the order appear only in the list. On a bar, they'd look like points in time.
     let status = order == nil && operation.status != .pending ? operation.status.text : ""
     let initial = String(operation.kind.prefix(1))
-    let letter = step?.letter ?? initial
+    let letter = annotation?.letter ?? initial
     let value = operation.effect == .read ? operation.output : operation.input
-    let short = (step == nil ? "" : "\(letter) ") + initial + " " + (value.map { abbreviated($0) } ?? "")
-    let medium = step == nil ? short : "\(letter) \(operation.kind) \(value.map { abbreviated($0) } ?? "")"
-    let full = step == nil ? operation.requestSummary : "\(letter) \(operation.requestSummary)"
+    let shortLabel =
+      (annotation == nil ? "" : "\(letter) ") + initial + " " + (value.map { abbreviated($0) } ?? "")
+    let mediumLabel =
+      annotation == nil ? shortLabel : "\(letter) \(operation.kind) \(value.map { abbreviated($0) } ?? "")"
+    let fullLabel = annotation == nil ? operation.requestSummary : "\(letter) \(operation.requestSummary)"
     let candidates: [(text: String, status: String)] = [
-      (full, status), (medium, status), (short, status), (short, ""), (letter, status), (letter, ""),
+      (fullLabel, status), (mediumLabel, status), (shortLabel, status), (shortLabel, ""), (letter, status),
+      (letter, ""),
     ]
     let label = candidates.first { $0.text.columns + $0.status.columns + 1 <= labelWidth }
     if let label {
@@ -305,9 +311,9 @@ package struct HistoryPane: Pane {
     let status = operation.status == .pending ? "WAITS" : operation.status.text
     var outcome = "\(status) \(abbreviated(time - operation.invoked))"
     var request = "\(operation.requestSummary) → \(roster.name(operation.node))"
-    if let step = order?.steps[operation.number] {
+    if let annotation = order?.steps[operation.number] {
       // The exercise is about what clients observed, so it doesn't show which node responded.
-      outcome = step.effect ?? (operation.status == .ok ? "" : "no answer")
+      outcome = annotation.effect ?? (operation.status == .ok ? "" : "no answer")
       if operation.status == .refused { outcome = "refused" }
       request = operation.requestSummary
     }
@@ -335,17 +341,16 @@ package struct HistoryPane: Pane {
   /// Returns the prefix of a line: the operation's position in the learner's order or in the longest valid
   /// order, or `!!` if it's the one that can't be linearized.
   private func orderPrefix(_ operation: Operation) -> String {
-    if let step = order?.steps[operation.number] {
+    if let annotation = order?.steps[operation.number] {
       let position =
-        step.position.map { "\($0)." } ?? (operation.number == counterexample?.culprit ? "!!" : "·")
-      return " \(position)".padded(to: 5) + "\(step.letter) "
+        annotation.position.map { "\($0)." } ?? (operation.number == counterexample?.culprit ? "!!" : "·")
+      return " \(position)".padded(to: 5) + "\(annotation.letter) "
     }
-    guard let counterexample = self.counterexample else { return "" }
+    guard let counterexample else { return "" }
     if operation.number == counterexample.culprit { return " !! " }
     let position = counterexample.order.firstIndex(of: operation.number).map { "\($0 + 1)." } ?? ""
     return String(repeating: " ", count: max(0, 3 - position.columns)) + position + " "
   }
-
 }
 
 extension Operation {

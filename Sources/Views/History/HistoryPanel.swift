@@ -75,6 +75,7 @@ struct HistoryPanel: Panel {
     return lost == 0 ? checks.verdict : "\(lost) acknowledged and lost"
   }
 
+  /// Returns the number of writes that were acknowledged and then lost.
   private func lostCount(in context: ViewContext) -> Int { context.world.rows(of: "lost_acked")?.count ?? 0 }
 
   private func counterexample(in context: ViewContext) -> HistoryChecks.Counterexample? {
@@ -85,7 +86,7 @@ struct HistoryPanel: Panel {
     var lines = operationLines(in: context)
     let verdict = verdict(in: context)
     if !verdict.isEmpty { lines.append("Client history: \(verdict).") }
-    if let counterexample = self.counterexample(in: context) { lines.append(counterexample.explanation) }
+    if let counterexample = counterexample(in: context) { lines.append(counterexample.explanation) }
     return lines
   }
 
@@ -166,7 +167,8 @@ struct HistoryPanel: Panel {
     return context.canSee(operation.client) ? operation : nil
   }
 
-  /// Returns the cursor's index in `OrderChecker.operations` while the learner is ordering them.
+  /// Returns the index in `OrderChecker.operations` of the operation under the cursor, or nil unless the
+  /// ordering exercise is active.
   private func orderingIndex(in context: ViewContext) -> Int? {
     guard exercise.isActive(in: context), let number = operationUnderCursor(in: context)?.number else {
       return nil
@@ -174,7 +176,8 @@ struct HistoryPanel: Panel {
     return OrderChecker(context.world).operations.firstIndex { $0.number == number }
   }
 
-  /// Moves through the operations as they're listed: the one that breaks consistency first, then by age.
+  /// Moves the cursor through the operations in list order: first the one that can't be linearized, if any,
+  /// and then the rest from oldest to newest.
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> Intent {
     let isOrdering = exercise.isActive(in: context)
     let culprit = counterexample(in: context)?.culprit
@@ -205,8 +208,8 @@ struct HistoryPanel: Panel {
   private func summary(_ operation: Operation, in context: ViewContext) -> String {
     let client = context.roster.name(operation.client)
     let node = context.roster.name(operation.node)
-    let prefix =
-      "\(client): \(operation.requestSummary), sent at \(timestampText(context.localTime(operation.invoked))) s"
+    let sendTime = timestampText(context.localTime(operation.invoked))
+    let prefix = "\(client): \(operation.requestSummary), sent at \(sendTime) s"
     guard let returned = operation.returned else { return prefix + "; no answer yet." }
     let time = timestampText(context.localTime(returned))
     switch operation.status {
@@ -218,7 +221,7 @@ struct HistoryPanel: Panel {
 
   /// Returns why an operation fits no valid order, or nil if it does fit one.
   private func violation(of operation: Operation, in context: ViewContext) -> String? {
-    guard let counterexample = self.counterexample(in: context), counterexample.culprit == operation.number
+    guard let counterexample = counterexample(in: context), counterexample.culprit == operation.number
     else {
       return nil
     }

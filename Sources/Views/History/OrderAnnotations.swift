@@ -9,7 +9,7 @@ package struct OrderAnnotations: Sendable {
     package var letter: String
     /// The operation's 1-based position in the order, or nil if it hasn't been placed.
     var position: Int?
-    /// The key's value after this step, such as `then 2`, or nil if the operation hasn't been placed.
+    /// The key's value after this operation, such as `then 2`, or nil if the operation hasn't been placed.
     var effect: String?
     /// Whether the learner has been told that the order goes wrong at this operation.
     var isMistake = false
@@ -19,20 +19,20 @@ package struct OrderAnnotations: Sendable {
   package private(set) var steps: [Int: Step] = [:]
 
   /// - Parameters:
-  ///   - order: indices into `checker.operations`, in the order that the learner gave.
-  ///   - mistake: the index of the operation at which the order was found to be wrong.
+  ///   - order: Indices into `checker.operations`, in the order that the learner gave.
+  ///   - mistake: The index of the operation at which the order was found to be wrong.
   package init(_ order: [Int], by checker: OrderChecker, mistake: Int?) {
     let values = checker.replay(order).values
     for (index, operation) in checker.operations.enumerated() {
-      var step = Step(letter: OrderClaim.letter(index), isMistake: index == mistake)
+      var annotation = Step(letter: OrderClaim.letter(index), isMistake: index == mistake)
       if let position = order.firstIndex(of: index), values.indices.contains(position) {
         let value = values[position] == .none ? "nothing" : abbreviated(values[position])
         let isMismatch =
           operation.effect == .read && operation.output != nil && operation.output != values[position]
-        step.position = position + 1
-        step.effect = "\(isMismatch ? "would read" : "then") \(value)"
+        annotation.position = position + 1
+        annotation.effect = "\(isMismatch ? "would read" : "then") \(value)"
       }
-      steps[operation.number] = step
+      steps[operation.number] = annotation
     }
   }
 }

@@ -9,7 +9,7 @@ import Wording
 struct OrderingExercise: Sendable {
   /// The order so far, or nil if the learner hasn't started.
   private(set) var order: [Int]?
-  /// The operation at which the last claim went wrong.
+  /// The operation at which the learner's last answer was wrong.
   private var mistake: Int?
   private var isSolved = false
 
@@ -20,7 +20,7 @@ struct OrderingExercise: Sendable {
   /// Returns whether the checker's verdict would give away the answer.
   func hidesVerdict(in context: ViewContext) -> Bool { !isSolved && isRequested(in: context) }
 
-  /// Returns whether Enter numbers the operations.
+  /// Returns whether the learner is ordering the operations, so that Enter assigns the next position.
   func isActive(in context: ViewContext) -> Bool {
     guard context.viewpoint == nil, !context.isReplay else { return false }
     guard let lesson = context.lesson, lesson.layout.judge == .learner else { return order != nil }
@@ -32,7 +32,8 @@ struct OrderingExercise: Sendable {
     return OrderAnnotations(order ?? [], by: OrderChecker(context.world), mistake: mistake)
   }
 
-  /// Submits a partial order, a complete order, or the claim that none exists. Only the last two are checked.
+  /// Submits a partial order, a complete order, or the claim that no valid order exists. A partial order
+  /// isn't checked yet.
   mutating func submit(_ claim: OrderClaim, in context: ViewContext) -> [Intent] {
     guard context.viewpoint == nil else {
       return [.showMessage("One node can't judge this. Press V to leave its view.")]
@@ -45,8 +46,8 @@ struct OrderingExercise: Sendable {
     }
     mistake = nil
     isSolved = false
-    let reveal: [Intent] = context.rect == nil ? [.pause, .focus(.history)] : [.pause]
-    return reveal + evaluate(claim, checker)
+    let showHistory: [Intent] = context.rect == nil ? [.pause, .focus(.history)] : [.pause]
+    return showHistory + evaluate(claim, checker)
   }
 
   private mutating func evaluate(_ claim: OrderClaim, _ checker: OrderChecker) -> [Intent] {

@@ -71,9 +71,9 @@ package struct InspectorPane: Pane {
         String(repeating: " ", count: max(0, width)), at: Point(point.x + 1, point.y),
         style: theme.style(.selection))
     }
-    for piece in line.segments {
-      let style = isSelected ? theme.style(.selection) : piece.style
-      canvas.write(piece.text, at: Point(point.x + 1 + piece.column, point.y), style: style)
+    for segment in line.segments {
+      let style = isSelected ? theme.style(.selection) : segment.style
+      canvas.write(segment.text, at: Point(point.x + 1 + segment.column, point.y), style: style)
     }
     guard isSelected else { return }
     canvas[point] = Cell(theme.glyph(.selection), theme.style(.selection))
@@ -90,9 +90,9 @@ package struct InspectorPane: Pane {
   }
 
   /// Returns the first visible line, scrolled to show the selected row and, if possible, the line after it.
-  private func scrollOffset(_ lines: [Line], selectedRow chosen: Int?, height: Int) -> Int {
-    guard let chosen, let first = lines.firstIndex(where: { $0.row == chosen }),
-      let last = lines.lastIndex(where: { $0.row == chosen })
+  private func scrollOffset(_ lines: [Line], selectedRow: Int?, height: Int) -> Int {
+    guard let selectedRow, let first = lines.firstIndex(where: { $0.row == selectedRow }),
+      let last = lines.lastIndex(where: { $0.row == selectedRow })
     else { return 0 }
     let maxOffset = max(0, lines.count - height)
     return min(maxOffset, max(0, min(first, max(0, last + 2 - height))))
@@ -119,8 +119,8 @@ package struct InspectorPane: Pane {
     switch row.body {
     case .blank: return [Line(row: index, segments: [])]
     case .heading(let text):
-      let piece = Segment(column: 0, text: text.truncated(to: width), style: theme.style(.accent))
-      return [Line(row: index, segments: [piece])]
+      let segment = Segment(column: 0, text: text.truncated(to: width), style: theme.style(.accent))
+      return [Line(row: index, segments: [segment])]
     case .item(let text):
       // Wrapping collapses the padding between columns, so only wrap if the text doesn't fit.
       guard text.columns + 2 > width else {
@@ -207,7 +207,7 @@ package struct InspectorPane: Pane {
 
   private var content: Content { content(maxRows: .max) }
 
-  /// - Parameter maxRows: the number of rows that the caller needs. The result may have more.
+  /// - Parameter maxRows: The number of rows that the caller needs. The result may have more.
   private func content(maxRows: Int) -> Content {
     switch selection {
     case .node(let id):

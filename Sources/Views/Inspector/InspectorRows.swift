@@ -59,7 +59,7 @@ struct InspectorDetails: Sendable {
 
   init() {}
 
-  /// - Parameter scene: the scene that was built from `world`.
+  /// - Parameter scene: The scene that was built from `world`.
   init(_ world: any World, _ scene: Scene, _ selection: Selection?, viewpoint: NodeID?) {
     guard case .node(let id) = selection, viewpoint == nil || viewpoint == id else { return }
     disk = { world.disk(of: id) }
@@ -74,8 +74,9 @@ struct BeliefCheck: Equatable, Sendable {
   let summary: String
   let isTrue: Bool
 
+  /// Checks each of a node's fields that the schema marks as a belief. A crashed node has no beliefs.
   static func all(of id: NodeID, in scene: Scene, _ fields: [FieldSchema]) -> [BeliefCheck] {
-    guard let view = scene.node(id), view.condition != .down, let inspection = view.inspection else {
+    guard let node = scene.node(id), node.condition != .down, let inspection = node.inspection else {
       return []
     }
     return fields.compactMap { field in
@@ -87,34 +88,35 @@ struct BeliefCheck: Equatable, Sendable {
     }
   }
 
+  /// Checks the belief that the node named by `value` has the given role.
   private static func check(_ field: String, _ role: String, _ value: Value, _ scene: Scene) -> BeliefCheck? {
     guard case .text(let name) = value, let other = scene.roster.id(named: name),
-      let view = scene.node(other)
+      let node = scene.node(other)
     else { return nil }
-    let correction: String
-    switch (view.condition, view.inspection?["role"]) {
-    case (.up, .text(role)?): correction = ""
+    let correction: String?
+    switch (node.condition, node.inspection?["role"]) {
+    case (.up, .text(role)?): correction = nil
     case (.up, let actualRole?): correction = "\(name) is \(actualRole)"
     case (let condition, _): correction = "\(name) is \(condition.rawValue)"
     }
-    let claim = "believes \(name) is \(role)"
-    return BeliefCheck(
-      field: field, summary: correction.isEmpty ? "\(claim): true" : "\(claim); actually, \(correction)",
-      isTrue: correction.isEmpty)
+    let belief = "believes \(name) is \(role)"
+    guard let correction else { return BeliefCheck(field: field, summary: "\(belief): true", isTrue: true) }
+    return BeliefCheck(field: field, summary: "\(belief); actually, \(correction)", isTrue: false)
   }
 
+  /// Checks the belief that no node has a higher value in the field.
   private static func check(_ field: String, latest value: Value, _ scene: Scene) -> BeliefCheck? {
-    guard case .int(let believed) = value else { return nil }
+    guard case .int(let believedValue) = value else { return nil }
     let values = scene.nodes.compactMap { node -> (name: String, number: Int)? in
       guard case .int(let number)? = node.inspection?[field] else { return nil }
       return (node.name, number)
     }
-    let claim = "believes \(believed) is the latest \(field)"
-    guard let highest = values.max(by: { $0.number < $1.number }), highest.number > believed else {
-      return BeliefCheck(field: field, summary: "\(claim): true", isTrue: true)
+    let belief = "believes \(believedValue) is the latest \(field)"
+    guard let highest = values.max(by: { $0.number < $1.number }), highest.number > believedValue else {
+      return BeliefCheck(field: field, summary: "\(belief): true", isTrue: true)
     }
     return BeliefCheck(
-      field: field, summary: "\(claim); actually, \(highest.name) knows \(highest.number)", isTrue: false)
+      field: field, summary: "\(belief); actually, \(highest.name) knows \(highest.number)", isTrue: false)
   }
 }
 
@@ -125,7 +127,7 @@ extension InspectorPane {
 
   // MARK: Nodes
 
-  /// - Parameter maxRows: the number of rows that the caller needs. The disk is skipped if the other rows
+  /// - Parameter maxRows: The number of rows that the caller needs. The disk is skipped if the other rows
   ///   already exceed it.
   func rows(_ node: NodeView, maxRows: Int = .max) -> [InspectorRow] {
     var rows: [InspectorRow] = []
@@ -157,7 +159,7 @@ extension InspectorPane {
       rows.append(.init(.bar(name, fraction, "in \(abbreviated(remaining))"), .timer(timer.name)))
     }
     rows += clockRows(node)
-    if let log = fields.first(where: { $0.name == scene.stripField }) { rows += self.logRows(log) }
+    if let log = fields.first(where: { $0.name == scene.stripField }) { rows += logRows(log) }
     if rows.count > maxRows { return rows }
     let disk = details.disk()
     if !disk.isEmpty { rows += InspectorRow.heading("Disk") }

@@ -2,8 +2,8 @@ import TUI
 
 /// Draws a lesson page: its heading, prose and task, with key hints on the border.
 ///
-/// It uses the loosest spacing that fits. In a very short pane, feedback on the learner's last action comes
-/// first. Anything that still doesn't fit scrolls.
+/// The page gets the loosest spacing that fits. In a very short pane, feedback on the learner's last action
+/// goes above the prose. Anything that still doesn't fit scrolls.
 package struct LessonPane: Pane {
   package var view: LessonView
   /// The number of rows scrolled off the top. It's clamped when drawing.
@@ -124,10 +124,7 @@ package struct LessonPane: Pane {
     let endNote = isScrolled ? "▲ end" : ""
     let scrollNote = rowsBelow > 0 ? "▼ \(rowsBelow) more\(key)" : endNote
     let scrollNoteWidth = scrollNote.isEmpty ? 0 : scrollNote.columns + 3
-    var keys = keys ?? PageText.keys(of: view)
-    if self.keys == nil, view.isDone, rowsBelow > 0, keys.first == PageText.nextKeyHint {
-      keys[0] = "Enter scrolls"
-    }
+    var keys = keys ?? PageText.keys(of: view, hasRowsBelow: rowsBelow > 0)
     if isShort, rowsBelow > 0, isFocused { keys.insert("Z zoom", at: max(0, keys.count - 1)) }
     var frame = theme.frame(
       title.truncated(to: max(3, width - right.columns - 5)), right: right,
@@ -136,7 +133,7 @@ package struct LessonPane: Pane {
     return frame
   }
 
-  /// The key that leads to the rows below, or nil if the key hints already cover that.
+  /// The key that reveals the rows below the visible ones, or nil if the key hints already mention it.
   private var scrollKey: String? {
     if keys != nil || view.isDone { return nil }
     if view.quiz != nil { return isFocused ? nil : "Tab" }

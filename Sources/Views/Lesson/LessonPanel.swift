@@ -33,7 +33,8 @@ struct LessonPanel: Panel {
       scroll(by: context.pageHeight, in: context)
     case .hintRevealed where isFocused(in: context):
       offset = context.rect.flatMap { LessonPane(in: context)?.offset(showingHintsIn: $0) } ?? 0
-    // A hint that fills in the prompt moves focus there. In that case, scroll back up to show the goal.
+    // A hint that prefills the command prompt takes focus away from this panel. Scroll back to the top in
+    // that case, so that the goal is visible.
     case .hintRevealed, .pageChanged:
       offset = 0
       matchRow = nil

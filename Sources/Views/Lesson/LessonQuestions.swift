@@ -131,16 +131,17 @@ extension PageText {
 
   // MARK: Keys
 
-  static let nextKeyHint = "Enter next"
+  private static let nextKeyHint = "Enter next"
 
-  /// Returns the key hints for a page, most important first.
-  static func keys(of view: LessonView) -> [String] {
+  /// Returns the key hints for a page, most important first. On a finished page, Enter scrolls instead of
+  /// advancing while `hasRowsBelow` is true.
+  static func keys(of view: LessonView, hasRowsBelow: Bool) -> [String] {
     if view.isFinished {
       return (view.nextLessonTitle == nil ? [] : ["Enter next lesson"]) + ["L lessons", "Backspace back"]
     }
     var keys: [String] = []
     if view.isDone {
-      keys = [nextKeyHint]
+      keys = [hasRowsBelow ? "Enter scrolls" : nextKeyHint]
     } else if let quiz = view.quiz {
       keys =
         quiz.picked == nil

@@ -5,8 +5,8 @@ import Sessions
 import TUI
 import Wording
 
-/// The current page of a lesson, reduced to what's displayed. Its strings may contain `**bold**` and ``
-/// `code` `` markup.
+/// The current page of a lesson, reduced to what's displayed. Its strings may contain Markdown for bold text
+/// and code spans.
 package struct LessonView: Equatable, Sendable {
   /// A multiple-choice question and the learner's progress in answering it.
   package struct Quiz: Equatable, Sendable {
@@ -103,7 +103,7 @@ package struct LessonView: Equatable, Sendable {
   package var prose: [String] = []
   /// The keys to press on this page.
   package var instruction: String?
-  /// The content of the recap, which takes the place of the prose in that step.
+  /// The content of the lesson's closing recap. On that page, it's shown instead of `prose`.
   package var recap: [ReferenceCard.Line] = []
   package var task: Page.Task = .read
   /// The task's question, if it has one.
@@ -112,10 +112,12 @@ package struct LessonView: Equatable, Sendable {
   package var goalParts: [GoalPart] = []
   package var run: Run?
   package var replay: Replay?
-  /// The commands that the task is about. Empty means any command.
+  /// The commands that the learner is invited to try. If it's empty, any command is allowed.
   package var commands: [String] = []
+  /// Whether the learner has completed this page's task.
   package var isDone = false
-  /// Whether the learner had read the page before finishing its task, so that only the outcome is new.
+  /// Whether the task was completed while the page was open, so the learner has seen the prose and only the
+  /// outcome is new.
   package var isRead = false
   /// The predictions that are waiting to be scored.
   package var pendingPredictions: [Quiz] = []
@@ -127,10 +129,11 @@ package struct LessonView: Equatable, Sendable {
   package var offersHint = false
   /// Whether the goal has its own run, which the learner can restart.
   package var canRestart = false
+  /// Whether the whole lesson is over, so that the page shows the results.
   package var isFinished = false
   /// Whether the learner has finished the lesson without passing its scorecard.
   package var isFailed = false
-  /// Whether the learner has just skipped a task, and its outcome was left out.
+  /// Whether the learner skipped the previous task, so the text about its outcome has been left out.
   package var followsSkip = false
   /// The results of the finished lesson: its scorecard if it has one, or else its answers and goals.
   package var results: [String] = []
@@ -146,12 +149,12 @@ package struct LessonView: Equatable, Sendable {
 }
 
 extension LessonView {
-  /// - Parameter next: the title of the next lesson in the course.
+  /// - Parameter next: The title of the next lesson in the course.
   package init(_ run: LessonRun, session: Session, next: String? = nil) {
     self.init(
       lesson: run.lesson.header.title, title: run.step.title, step: run.stepIndex + 1,
       of: run.lesson.steps.count)
-    self.nextLessonTitle = next
+    nextLessonTitle = next
     isDone = run.stage == .done
     isRead = isDone && !run.wasDoneOnOpen && run.page.activity?.freezesClock != true
     canRestart = run.hasOwnRun && !run.isFinished
@@ -239,6 +242,7 @@ extension LessonView {
     return quiz
   }
 
+  /// Summarizes the learner's answers and goals, for a lesson without a scorecard.
   private static func tally(of run: LessonRun) -> [String] {
     var lines: [String] = []
     let scoredAnswers = run.answers.filter { run.hasVerdict(on: $0.question) }

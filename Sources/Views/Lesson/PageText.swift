@@ -119,7 +119,7 @@ struct PageText {
     for quiz in view.pendingPredictions { addLabeled("YOU SAID", quiz.pickedText, &rows) }
     if let quiz = view.quiz { addQuestion(quiz, &rows) }
     if let run = view.run {
-      self.addRun(run, &rows)
+      addRun(run, &rows)
       return
     }
     if let replay = view.replay { addContrast(replay, &rows) }
@@ -149,7 +149,7 @@ struct PageText {
     }
     if let message = run.pauseMessage {
       addLabeled("PAUSED", message, &rows)
-      // A message that wraps replaces the progress bar, so that the page keeps its height.
+      // If the message wraps onto a second row, omit the progress bar so that the page keeps its height.
       if message.columns + 8 > width { return }
     } else {
       let keys =
@@ -215,8 +215,8 @@ struct PageText {
   private func addResults(_ rows: inout TextRows) {
     addOptionalGap(&rows)
     let style = theme.style(view.isFailed ? .bad : .good).adding(.bold)
-    let sign = theme.glyph(view.isFailed ? .pending : .done)
-    rows.add(view.finalHeadline, prefix: [Span("\(sign) ", style)], style: style)
+    let symbol = theme.glyph(view.isFailed ? .pending : .done)
+    rows.add(view.finalHeadline, prefix: [Span("\(symbol) ", style)], style: style)
     addOptionalGap(&rows)
     for line in view.results { rows.add(line, prefix: [Span("  ")]) }
     addOptionalGap(&rows)

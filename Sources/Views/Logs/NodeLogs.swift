@@ -9,9 +9,10 @@ import TUI
 /// - `committed` is whether the node knows that the entry is committed.
 /// - The first remaining column is the entry's content.
 ///
-/// A second table with the same first column, `mark` and `index` adds markers after entries. If there's no
-/// table of entries, each node's log is the list that its card shows as a strip.
+/// A second table can add markers between entries. It has the same first column, along with `mark` and
+/// `index` columns. If the system has no table of entries, each node's log is the list in its `stripField`.
 struct NodeLogs {
+  /// One entry in a log.
   struct Entry {
     let term: Int?
     let content: String
@@ -52,7 +53,9 @@ struct NodeLogs {
 
   /// Returns whether any two logs have different entries at an index.
   func hasConflict(at index: Int) -> Bool {
-    Set(entries.values.compactMap { $0[index]?.text(width: .max) }).count > 1
+    let candidates = entries.values.compactMap { $0[index] }
+    guard let first = candidates.first else { return false }
+    return candidates.contains { $0.term != first.term || $0.content != first.content }
   }
 
   /// Returns the tables whose rows are log entries.
@@ -61,8 +64,8 @@ struct NodeLogs {
   }
 
   /// - Parameters:
-  ///   - viewpoint: the only node whose log is included, or nil for all logs.
-  ///   - table: the table of entries, or nil for the first one that's keyed by node.
+  ///   - viewpoint: The only node whose log is included, or nil for all logs.
+  ///   - table: The table of entries, or nil for the first one that's keyed by node.
   init(_ world: any World, seenBy viewpoint: NodeID?, table: TableSchema? = nil) {
     let schema = world.schema
     let tables = Self.tables(of: schema)
@@ -81,9 +84,9 @@ struct NodeLogs {
   }
 
   private mutating func read(_ table: TableSchema, _ world: any World, _ viewpoint: NodeID?) {
-    let epoch = world.schema.description.epochField ?? "term"
-    let owner = table.fields[0]
-    let reservedNames = [owner.name, "index", epoch, "committed"]
+    let epochField = world.schema.description.epochField ?? "term"
+    let nameColumn = table.fields[0]
+    let reservedNames = [nameColumn.name, "index", epochField, "committed"]
     let contentField = table.fields.first { !reservedNames.contains($0.name) }?.name
     /// Returns each row's log name and a function that looks up its columns. A numeric name gets a prefix, as
     /// in `partition 2`.
@@ -95,7 +98,7 @@ struct NodeLogs {
             row[$0]
           }
         }
-        return (owner.type == .int ? "\(owner.name) \(name)" : name, value)
+        return (nameColumn.type == .int ? "\(nameColumn.name) \(name)" : name, value)
       }
     }
     for row in rows(table) {
@@ -104,12 +107,12 @@ struct NodeLogs {
       guard case .int(let index)? = value("index") else { continue }
       let content = value(contentField).map(RunGrid.cell) ?? ""
       let isCommitted = value("committed") == .bool(true)
-      let term: Int? = if case .int(let number)? = value(epoch) { number } else { nil }
+      let term: Int? = if case .int(let number)? = value(epochField) { number } else { nil }
       if entries[name] == nil, !names.contains(name) { names.append(name) }
       entries[name, default: [:]][index] = Entry(term: term, content: content, isCommitted: isCommitted)
     }
     let markerTable = world.schema.tables.first {
-      $0.fields.first?.name == owner.name && $0.index(of: "mark") != nil && $0.index(of: "index") != nil
+      $0.fields.first?.name == nameColumn.name && $0.index(of: "mark") != nil && $0.index(of: "index") != nil
     }
     for row in markerTable.map({ rows($0) }) ?? [] {
       guard case .int(let index)? = row.value("index"), let marker = row.value("mark") else { continue }
@@ -118,10 +121,10 @@ struct NodeLogs {
   }
 
   private mutating func readStrips(of world: any World) {
-    let strip = world.schema.description.stripField ?? "log"
+    let stripField = world.schema.description.stripField ?? "log"
     for node in world.nodes {
-      guard case .list(let items)? = node.inspection?[strip] else { continue }
-      let isDurable = node.diskDamageText == nil && world.disk(of: node.id).contains { $0.name == strip }
+      guard case .list(let items)? = node.inspection?[stripField] else { continue }
+      let isDurable = node.diskDamageText == nil && world.disk(of: node.id).contains { $0.name == stripField }
       for (offset, item) in items.enumerated() where isDurable || node.condition != .down {
         let entry = Entry(term: nil, content: RunGrid.cell(item), isCommitted: false)
         entries[node.name, default: [:]][offset + 1] = entry

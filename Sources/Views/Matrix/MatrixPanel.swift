@@ -41,13 +41,13 @@ struct MatrixPanel: Panel {
 
   private mutating func read(_ table: TableSchema, in context: ViewContext) {
     let session = context.session
-    let events = session.world.eventCount
+    let eventCount = session.world.eventCount
     if let cache, cache.table == table.name, cache.generation == session.generation {
-      if cache.eventCount == events, cache.now == session.now { return }
+      if cache.eventCount == eventCount, cache.now == session.now { return }
       if context.isPlaying, cache.rows.count > Self.liveRowLimit { return }
     }
     cache = Cache(
-      table: table.name, generation: session.generation, eventCount: events, now: session.now,
+      table: table.name, generation: session.generation, eventCount: eventCount, now: session.now,
       rows: session.world.rows(of: table.name) ?? [])
   }
 
@@ -59,15 +59,15 @@ struct MatrixPanel: Panel {
   /// Returns a screenful of rows from the scroll position on, and the total number of rows.
   private func grid(_ table: TableSchema, in context: ViewContext, width: Int) -> (grid: RunGrid, count: Int)
   {
-    let all = rows(of: table, in: context)
-    let rows = all.dropFirst(offset).prefix(max(200, context.size.height)).map { values in
+    let allRows = rows(of: table, in: context)
+    let rows = allRows.dropFirst(offset).prefix(max(200, context.size.height)).map { values in
       RunTable.Row(
         name: values.first.map(RunGrid.cell) ?? "", values: values.dropFirst().map(Self.collapsingList),
         isCurrent: false)
     }
     let names = table.fields.map(\.name)
     let grid = RunGrid(names.first ?? "", columns: Array(names.dropFirst()), rows: rows, width: width)
-    return (grid, all.count)
+    return (grid, allRows.count)
   }
 
   /// Replaces a list with its length.
@@ -111,14 +111,16 @@ struct MatrixPanel: Panel {
 
   func describe(in context: ViewContext) -> [String] {
     guard isOpen(in: context), let table = table(in: context) else { return [] }
-    let all = context.world.rows(of: table.name) ?? []
-    let rows = all.suffix(20).map { row in
+    let allRows = context.world.rows(of: table.name) ?? []
+    let rows = allRows.suffix(20).map { row in
       // A row without a name continues the one above it.
       if row.first == .text("") { return row.map(RunGrid.cell).joined() }
       let cells = zip(table.fields, row).filter { $1 != .text("") }.map { "\($0.name) \(RunGrid.cell($1))" }
       return "- " + cells.joined(separator: ", ")
     }
-    return ["Table \(table.name)" + (all.count > rows.count ? ", the last of \(all.count) rows:" : ":")]
+    return [
+      "Table \(table.name)" + (allRows.count > rows.count ? ", the last of \(allRows.count) rows:" : ":")
+    ]
       + rows
   }
 

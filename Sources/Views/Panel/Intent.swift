@@ -6,19 +6,20 @@ package enum Intent: Sendable {
   // The screen
   case status(StatusLine)
   case focus(PanelID)
-  /// Puts the cluster back on the stage.
+  /// Closes the current view, so that the main area shows the cluster diagram again.
   case closeView
   /// Opens the command prompt, prefilled with the given text.
   case prompt(String)
-  /// Runs a command as if the learner had typed it, so that the lesson notices.
+  /// Runs a command as if the learner had typed it, so that it counts toward the lesson's task.
   case run(PanelCommand)
   /// Selects something and describes it in the status line.
   case select(Selection)
   /// Selects something and leaves the status line alone.
   case highlight(Selection)
-  /// Shows an answer to "why?", so that Enter jumps to the cause.
+  /// Shows an answer to "why?" in the status line. Pressing Enter then jumps to the cause.
   case explain(Explanation)
-  /// Makes the event at a trace index the subject of the next Enter or "why?".
+  /// Remembers the event at a trace index, so that the next Enter jumps to it and the next "why?" explains
+  /// it.
   case setInquiry(event: Int)
 
   // Time
@@ -38,7 +39,7 @@ package enum Intent: Sendable {
   case switchSide(NodeID)
 
   // The lesson
-  /// Records something that the learner claims about the run.
+  /// Records the learner's answer to an exercise, such as the order of two events, for the lesson to check.
   case record(Claim)
   /// Picks an option of the open question, counting from 1.
   case pick(option: Int)

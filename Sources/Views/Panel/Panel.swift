@@ -10,7 +10,8 @@ protocol Panel: Sendable {
 
   init()
 
-  /// Returns whether the panel can be shown or focused. By default it can once `view` or a lesson opens it.
+  /// Returns whether the panel can be shown or focused. By default, it's available once the `view` command or
+  /// a lesson opens it.
   static func availability(in context: ViewContext) -> Availability
 
   /// The space that the panel wants next to the cluster, or nil to leave that to the layout.
@@ -71,7 +72,7 @@ struct PreferredSize: Equatable, Sendable {
 
 /// The state that all panels share while one frame is drawn.
 package struct PanelFrame {
-  /// The cluster, limited to what the viewpoint knows.
+  /// The state of the cluster. In a node's view, it includes only what that node knows.
   package let scene: Scene
 
   package let theme: Theme
@@ -95,12 +96,13 @@ package struct PanelStatus {
   /// Whether Enter acts on something in the panel. Otherwise it advances the lesson.
   package var handlesEnter = false
 
-  /// If set, the panel takes focus when it's the learner's turn, and the status line shows this text.
+  /// The status message that invites the learner to use this panel. If it's set, the panel takes focus when
+  /// the lesson is waiting for the learner to act.
   package var actionPrompt: String?
 
   /// The argument of the `view` command that reproduces what the panel shows, for the `v` cycle.
   var viewArgument = ""
 
-  /// Whether Esc leaves the panel on the stage.
+  /// Whether the panel stays open in the main area when the learner presses Esc.
   package var isPinned = false
 }

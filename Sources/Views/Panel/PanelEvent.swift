@@ -13,7 +13,7 @@ package enum PanelEvent: Sendable {
   case digit(Int)
   /// The undo key. By default, it undoes the last action in the run.
   case undo
-  /// Esc. By default, it puts the cluster back on the stage.
+  /// Esc. By default, it closes the current view and shows the cluster diagram again.
   case close
   case click(Click)
   /// The mouse wheel: 1 for down, -1 for up.
@@ -24,13 +24,16 @@ package enum PanelEvent: Sendable {
   case why
   /// One of `PanelInfo.commands`.
   case command(PanelCommand)
-  /// The panel was put on the stage. By default, the status line shows its title.
+  /// The `view` command opened the panel in the main area. By default, the status line shows the panel's
+  /// title.
   case show(argument: String)
   /// The lesson turned to another page.
   case pageChanged
   /// The learner wants to continue. The lesson advances unless the panel has more of the page to show.
   case advance
+  /// The learner asked for another hint.
   case hintRevealed
+  /// The learner chose a different kind of timestamp for the space-time diagram.
   case stampsChanged(TimestampKind)
 
   /// Whether the event acts on the panel's content, so that the content has to be visible.
@@ -55,7 +58,9 @@ package enum Move: Hashable, Sendable {
 /// A mouse click, along with whatever the cluster diagram shows at that point.
 package struct Click: Sendable {
   let point: Point
+  /// The node, message or link at the point.
   let target: Selection?
+  /// The lost message whose marker is at the point.
   let loss: Loss?
 
   package init(at point: Point, target: Selection? = nil, loss: Loss? = nil) {
@@ -71,13 +76,15 @@ package enum PanelCommand: Hashable, Sendable {
   package enum Scale: String, CaseIterable, Sendable { case finer, coarser, usual }
 
   case scale(Scale)
-  /// Claims how the two picked events are ordered.
+  /// Submits the learner's answer for the causal order of the two picked events.
   case label(CausalOrder)
-  /// Claims how two named events are ordered.
+  /// Submits the learner's answer for the causal order of two events that are given by name.
   case labelEvents(EventLabel)
-  /// Claims the order in which client operations took effect. An empty order starts the ordering exercise.
+  /// Submits the order in which the learner thinks the client operations took effect. An empty order starts
+  /// the ordering exercise.
   case order(OrderClaim)
-  /// Draws a snapshot's cut. Nil moves the current cut to the selected event.
+  /// Draws a snapshot as a line across the space-time diagram. Nil moves the existing line to the selected
+  /// event.
   case snapshot(GlobalSnapshot?)
   case filter(EventFilter)
 

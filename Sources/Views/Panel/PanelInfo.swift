@@ -22,7 +22,7 @@ package struct PanelID: Hashable, Sendable {
     self = panel
   }
 
-  /// The panel's description, or nil for a bar.
+  /// The panel's static information, or nil for a bar.
   package var info: PanelInfo? { index.map { PanelInfo.all[$0] } }
 
   /// The panel's position in `panelTypes`, or nil for a bar.
@@ -48,7 +48,7 @@ package struct PanelInfo: Sendable {
 
   package var traits: Traits = []
 
-  /// How to put the panel on the stage, or nil if it never goes there.
+  /// How the `view` command opens the panel, or nil if it can't.
   package var view: ViewInfo?
 
   /// The keys that arrive as `PanelEvent.key` while the panel has focus.
@@ -69,8 +69,8 @@ package struct PanelInfo: Sendable {
     package let rawValue: Int
     package init(rawValue: Int) { self.rawValue = rawValue }
 
-    /// The panel stays visible in a node's view, because it shows only what that node could know, or nothing
-    /// about the run. Any other panel is replaced by a placeholder.
+    /// The panel stays visible in a node's view, where the screen is limited to what one node knows. A panel
+    /// without this trait is replaced by a placeholder.
     static let supportsViewpoint = Traits(rawValue: 1 << 0)
 
     /// Tab reaches the panel before the ones that the lesson opens.

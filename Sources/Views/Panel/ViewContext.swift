@@ -8,15 +8,19 @@ import TUI
 /// A context is cheap to create because it shares storage with the session. For the same reason, don't hold
 /// on to one while the session changes, or copy-on-write duplicates the whole trace.
 ///
-/// `world` and `session` give a global view. A panel that supports a viewpoint reads `scene`, `now`,
-/// `history`, `localTime` and `canSee` instead, which are limited to what that node knows.
+/// The learner can switch to a node's view, which shows only what that node knows. The node is called the
+/// viewpoint. `world` and `session` ignore it, so a panel that supports a viewpoint reads `scene`, `now`,
+/// `history`, `localTime` and `canSee` instead.
 package struct ViewContext {
   let session: Session
   let lesson: LessonRun?
   let size: Size
   let progress: any ProgressReporting
   package var focus: PanelID
+
+  /// The panel in the main area, which normally shows the cluster.
   let stage: PanelID
+
   private let isSpaceTimeDismissed: Bool
 
   /// The panels that the lesson opens besides the cluster, most important first.
@@ -75,7 +79,8 @@ package struct ViewContext {
 
   // MARK: The viewpoint
 
-  /// The cluster as the viewpoint knows it. This is built on every access, so draw with `PanelFrame.scene`.
+  /// The cluster as the viewpoint knows it. Every access builds a new scene, so use `PanelFrame.scene` when
+  /// drawing.
   package var scene: Scene { viewpoint.map { Scene(world, seenBy: $0) } ?? Scene(world) }
 
   /// The current time on the viewpoint's clock.

@@ -5,6 +5,13 @@ import Wording
 
 /// Draws a table with one row per run, and highlights the current run.
 struct RunsPane: Pane {
+  /// One line in the details of the selected run.
+  struct Detail {
+    var text: String
+    /// Whether the line is a command that only one of the selected and current runs has.
+    var isDifference = false
+  }
+
   var columns: [String]
   var rows: [RunTable.Row]
   /// The row under the cursor.
@@ -12,7 +19,7 @@ struct RunsPane: Pane {
   var theme: Theme
   var isFocused: Bool
   /// Details of the selected run, shown below the table if there's space.
-  var details: [String] = []
+  var details: [Detail] = []
 
   /// The size that shows the whole table, including the border.
   var preferredSize: Size {
@@ -28,7 +35,7 @@ struct RunsPane: Pane {
     guard !rect.isEmpty else { return }
     canvas.clipped(to: rect) { canvas in
       let inside = rect.inset(by: 1)
-      // The first column is reserved for the current run's marker.
+      // The leftmost screen column is reserved for the current run's marker.
       let content = Rect(x: inside.x + 1, y: inside.y, width: max(0, inside.width - 2), height: inside.height)
       let grid = RunGrid(columns: columns, rows: rows, width: content.width)
       frame(grid, rect).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
@@ -91,10 +98,10 @@ struct RunsPane: Pane {
   private func drawDetails(on canvas: inout Canvas, in area: Rect) {
     guard area.height >= 3, area.width >= 36, !details.isEmpty else { return }
     let isTruncated = details.count > area.height
-    for (index, line) in details.prefix(isTruncated ? area.height - 1 : area.height).enumerated() {
-      let commandStyle = line.hasPrefix("≠") ? theme.style(.waiting) : .plain
+    for (index, detail) in details.prefix(isTruncated ? area.height - 1 : area.height).enumerated() {
+      let commandStyle = detail.isDifference ? theme.style(.waiting) : .plain
       let style = index == 0 ? theme.style(.accent) : commandStyle
-      canvas.write([Span(line, style)], at: Point(area.x, area.y + index), width: area.width)
+      canvas.write([Span(detail.text, style)], at: Point(area.x, area.y + index), width: area.width)
     }
     if isTruncated {
       let message = "and \(details.count - area.height + 1) more"
@@ -118,7 +125,7 @@ struct RunGrid {
   /// The number of columns that fit, not counting the row names.
   private(set) var visibleCount: Int
 
-  /// - Parameter heading: the heading above the row names.
+  /// - Parameter heading: The heading above the row names.
   init(_ heading: String = "run", columns: [String], rows: [RunTable.Row], width maxWidth: Int) {
     let names = Column(
       heading: heading, cells: rows.map(\.name),

@@ -91,26 +91,28 @@ struct RunsPanel: Panel {
 
   /// Lists a run's commands under a heading such as `alone: 5.000 s, 3 commands`, and marks the ones that
   /// differ from the current run.
-  private func details(_ row: RunTable.Row, in context: ViewContext) -> [String] {
+  private func details(_ row: RunTable.Row, in context: ViewContext) -> [RunsPane.Detail] {
     let session = context.session
     guard let run = row.isCurrent ? session.run : session.bookmark(named: row.name) else { return [] }
     let currentCommands = session.run.scenario.script + session.run.commands
     let commands = run.scenario.script + run.commands
     let count = commands.count == 1 ? "1 command" : "\(commands.count) commands"
     let end = row.isCurrent ? session.end : run.end.instant
-    func line(_ command: Timed<Command>, _ marker: String) -> String {
+    func detail(_ command: Timed<Command>, isDifference: Bool) -> RunsPane.Detail {
       let time = timestampText(command.position.instant)
-      return marker + String(repeating: " ", count: max(0, 8 - time.columns)) + time + "  "
-        + context.commandText.print(command.content)
+      let margin = (isDifference ? "≠" : " ") + String(repeating: " ", count: max(0, 8 - time.columns))
+      return RunsPane.Detail(
+        text: "\(margin)\(time)  \(context.commandText.print(command.content))", isDifference: isDifference)
     }
-    let lines = commands.suffix(Self.commandLimit).map { command in
-      line(command, row.isCurrent || currentCommands.contains(command) ? " " : "≠")
+    var details = [RunsPane.Detail(text: "\(row.name): \(timestampText(end)) s, \(count)")]
+    details += commands.suffix(Self.commandLimit).map { command in
+      detail(command, isDifference: !row.isCurrent && !currentCommands.contains(command))
     }
     let onlyInCurrent =
       row.isCurrent ? [] : currentCommands.suffix(Self.commandLimit).filter { !commands.contains($0) }
-    let heading = onlyInCurrent.isEmpty ? [] : ["Only in \(session.name), the current run:"]
-    return ["\(row.name): \(timestampText(end)) s, \(count)"] + lines + heading
-      + onlyInCurrent.map { line($0, "≠") }
+    guard !onlyInCurrent.isEmpty else { return details }
+    details.append(RunsPane.Detail(text: "Only in \(session.name), the current run:"))
+    return details + onlyInCurrent.map { detail($0, isDifference: true) }
   }
 
   func describe(in context: ViewContext) -> [String] {

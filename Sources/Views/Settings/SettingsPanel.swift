@@ -146,7 +146,8 @@ struct SettingsPanel: Panel {
 }
 
 extension ParameterSchema {
-  /// Returns the next value up or down, or nil at the end of the range. Numbers step by their leading digit.
+  /// Returns the next value up or down, or nil at the end of the range. A number changes by one in its
+  /// leading digit, so 200 steps up to 300.
   fileprivate func stepped(by step: Int) -> Value? {
     func next(_ number: Int) -> Int {
       var unit = 1

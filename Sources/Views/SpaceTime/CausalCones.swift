@@ -21,20 +21,22 @@ package struct CausalCones: Sendable {
   struct Cone: Sendable {
     /// The trace indices of the events in the cone.
     private(set) var events: Set<Int> = []
-    /// The time at which the cone first reaches each node, going away from the event.
+    /// For each node, the time of its last event in a past cone, or of its first event in a future cone.
     private(set) var entryTimes: [NodeID: Instant] = [:]
+    /// The messages that carry the cone to other nodes.
     private var messages: Set<MessageName> = []
     /// The kind of event through which a message brings the cone to another node: the send for the past, and
     /// the receive for the future.
     private let entryKind: TraceView.Kind
 
-    init(_ entrance: TraceView.Kind) { self.entryKind = entrance }
+    init(_ entryKind: TraceView.Kind) { self.entryKind = entryKind }
     func contains(_ index: Int) -> Bool { events.contains(index) }
 
+    /// Extends the cone to the event's node, and along the message that the event sends or receives.
     fileprivate mutating func spread(from event: TraceEvent) {
       if let node = event.node, entryTimes[node] == nil { entryTimes[node] = event.time }
-      let exit: TraceView.Kind = entryKind == .send ? .receive : .send
-      if event.kind == exit, let message = event.message { messages.insert(message.original) }
+      let exitKind: TraceView.Kind = entryKind == .send ? .receive : .send
+      if event.kind == exitKind, let message = event.message { messages.insert(message.original) }
     }
 
     fileprivate mutating func add(_ event: TraceEvent) {

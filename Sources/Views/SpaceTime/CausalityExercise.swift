@@ -51,7 +51,7 @@ struct CausalityExercise: Sendable {
 
   /// Checks how the learner has ordered the picks, and explains the true order.
   ///
-  /// - Parameter lessonEvents: the events that the page asks about.
+  /// - Parameter lessonEvents: The events that the page asks about.
   mutating func answer(
     _ order: CausalOrder, stamps: TimestampKind, lessonEvents: EventFinder, in context: ViewContext
   ) -> [Intent] {
@@ -69,8 +69,8 @@ struct CausalityExercise: Sendable {
     }
     let reason = reason(for: actualOrder, picks, causality, stamps: stamps, in: context)
     guard isSolved else { return intents + [.showMessage("No: \(reason)", hint: StatusHint.labelAgain)] }
-    let aside = matchesLesson(picks, lessonEvents, in: context) ? "" : " The page asks about other events."
-    return intents + [.showMessage("Right: \(reason)\(aside)")]
+    let remark = matchesLesson(picks, lessonEvents, in: context) ? "" : " The page asks about other events."
+    return intents + [.showMessage("Right: \(reason)\(remark)")]
   }
 
   /// Returns whether each pick has the same node and time as an event that the page asks about. Returns true

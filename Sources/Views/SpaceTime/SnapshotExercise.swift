@@ -18,7 +18,7 @@ struct SnapshotExercise: Sendable {
     isOnPage(in: context) && context.lesson?.stage == .open
   }
 
-  /// Returns the line, unless its events have been undone or rewound.
+  /// Returns the snapshot that's been drawn, unless its events have been undone or rewound.
   func line(in world: any World) -> DrawnSnapshot? { drawnSnapshot?.ifValid(in: world) }
 
   /// Draws a snapshot, and reports whether it's consistent.
@@ -56,7 +56,8 @@ struct SnapshotExercise: Sendable {
     return "\(futureEvent.node) has no event \(futureEvent.number) yet."
   }
 
-  /// Describes whether a snapshot is consistent, and totals the system's conserved quantity in it.
+  /// Describes whether a snapshot is consistent. If the system conserves a quantity, such as money, the
+  /// message also gives the total that the snapshot contains.
   private static func feedback(_ content: GlobalSnapshot.Content, in context: ViewContext) -> String {
     var verdict =
       content.span == .zero
@@ -64,8 +65,8 @@ struct SnapshotExercise: Sendable {
     if let message = content.orphanMessage {
       let from = context.roster.name(message.from)
       let to = context.roster.name(message.to)
-      verdict =
-        "Inconsistent: \(to) has received \(context.commandText.print(message)), but \(from) hasn't sent it yet."
+      let label = context.commandText.print(message)
+      verdict = "Inconsistent: \(to) has received \(label), but \(from) hasn't sent it yet."
     }
     guard let name = context.world.schema.description.conservedQuantity else { return verdict }
     let parts = "\(content.amountOnNodes) on the nodes + \(content.amountInFlight) in flight"

@@ -78,7 +78,6 @@ struct SpaceTimeEvents {
     var sends: [MessageName: TraceEvent] = [:]
     var sentNames: [MessageName] = []
     var accountedFor: Set<MessageName> = []
-    let flights = world.inFlightMessages
     for event in records {
       guard let name = event.message else { continue }
       let send = sends[name.original]
@@ -106,10 +105,12 @@ struct SpaceTimeEvents {
       default: break
       }
     }
-    for flight in flights {
-      accountedFor.insert(flight.name)
-      arrows.append(arrow(flight, sends[flight.name.original], world))
+    for message in world.inFlightMessages {
+      accountedFor.insert(message.name)
+      arrows.append(arrow(message, sends[message.name.original], world))
     }
+    // A message that was sent, and isn't received, lost or in flight, is waiting at a busy receiver. That
+    // only follows if `records` reaches the end of the trace.
     guard !isTruncated else { return }
     for name in sentNames where !accountedFor.contains(name) {
       guard let send = sends[name] else { continue }
@@ -121,21 +122,21 @@ struct SpaceTimeEvents {
     }
   }
 
-  private func arrow(_ flight: MessageView, _ send: TraceEvent?, _ world: any World) -> Arrow {
+  private func arrow(_ message: MessageView, _ send: TraceEvent?, _ world: any World) -> Arrow {
     var arrow = Arrow(
-      name: flight.name, startTime: send?.time ?? flight.sentAt, sendIndex: send?.index, endTime: world.now,
+      name: message.name, startTime: send?.time ?? message.sentAt, sendIndex: send?.index, endTime: world.now,
       end: .held,
-      progress: flight.progress)
-    if flight.isClogged {
+      progress: message.progress)
+    if message.isClogged {
       arrow.end = .clogged
       arrow.progress = 0.15
       arrow.holds = [(arrow.startTime, world.now, 0.15)]
-    } else if flight.isAwaitingDelivery {
-      let arrival = arrow.startTime + .microseconds(Self.typicalDelay(flight.name, world))
+    } else if message.isAwaitingDelivery {
+      let arrival = arrow.startTime + .microseconds(Self.typicalDelay(message.name, world))
       arrow.end = .waiting
       arrow.endTime = min(arrival, world.now)
-    } else if let due = flight.due {
-      arrow.end = flight.willBeBlocked ? .blocked(due: due) : .inFlight(due: due)
+    } else if let due = message.due {
+      arrow.end = message.willBeBlocked ? .blocked(due: due) : .inFlight(due: due)
     }
     return arrow
   }
@@ -171,15 +172,15 @@ struct SpaceTimeEvents {
     let count = world.landmarkCount
     for landmark in max(0, count - Self.commandLimit)..<count {
       let index = world.landmark(landmark)
-      let line = world.traceView(index)
-      guard let fault = line.fault else { continue }
+      let record = world.traceView(index)
+      guard let fault = record.fault else { continue }
       switch fault {
-      case .hold(let name): holds.append((name, line.time, nil))
+      case .hold(let name): holds.append((name, record.time, nil))
       case .release(let name), .deliver(let name), .drop(let name):
         if let openHold = holds.lastIndex(where: { $0.name == name && $0.to == nil }) {
-          holds[openHold].to = line.time
+          holds[openHold].to = record.time
         }
-      default: recordOutage(fault, at: line.time, now: world.now)
+      default: recordOutage(fault, at: record.time, now: world.now)
       }
     }
     outages.removeAll { ($0.to ?? start) < start }

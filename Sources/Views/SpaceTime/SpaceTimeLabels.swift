@@ -16,8 +16,8 @@ extension SpaceTimePicture {
   /// Draws the message labels wherever there's free space.
   func drawLabels(on canvas: inout Canvas) {
     // Messages in flight or in an unusual state get the first pick of the free space.
-    let notable = markers.filter { $0.symbol != nil || $0.labels.count > 1 }
-    let ordinary = markers.filter { $0.symbol == nil && $0.labels.count == 1 }
+    let notable = markers.filter { $0.symbol != nil }
+    let ordinary = markers.filter { $0.symbol == nil }
     for marker in notable + outageMarkers() + ordinary.suffix(60) {
       if let (label, start) = fittingLabel(for: marker, canvas) {
         canvas.write(label, at: start, style: marker.style)
@@ -35,8 +35,7 @@ extension SpaceTimePicture {
       }
     }
     // A label that reports an unusual state is important enough to cover part of another message's line.
-    let isUnusual = marker.symbol.map { $0 != "●" } ?? (marker.labels.count > 1)
-    guard let label = marker.labels.last, isUnusual else { return nil }
+    guard let label = marker.labels.last, marker.isUnusual else { return nil }
     let starts = ([marker.point] + marker.alternativePoints).map {
       Point($0.x + 2 + marker.countText.columns, $0.y)
     }
@@ -69,21 +68,22 @@ extension SpaceTimePicture {
     }
   }
 
-  /// Draws each event's timestamp next to its lane, covering message lines if nothing else is free. Selected
-  /// and picked events always get theirs.
+  /// Draws each event's timestamp next to its lane, covering message arrows if nothing else is free. Selected
+  /// and picked events get a timestamp even if there's no space.
   func drawStamps(on canvas: inout Canvas) {
     guard pane.stamps != .none, pane.viewpoint == nil else { return }
     // Highlighted events go first, then the rest from newest to oldest. Recent events matter most, and when
     // several share a cell, the last one has the timestamp that outgoing messages carry.
-    let highlighted = window.events.filter { priority($0.index) > 2 }
-    let others = scale.laneSpacing >= 2 ? window.events.reversed().filter { priority($0.index) <= 2 } : []
+    let highlighted = window.events.filter { priority($0.index) >= .selected }
+    let others =
+      scale.laneSpacing >= 2 ? window.events.reversed().filter { priority($0.index) < .selected } : []
     var stampedCells: Set<Point> = []
     for event in highlighted + others {
       guard let node = event.node, let lane = scale.lane(of: node), scale.contains(event.time),
         let text = pane.stamp(event)
       else { continue }
       let point = scale.cell(event.time, lane)
-      let isHighlighted = priority(event.index) > 2
+      let isHighlighted = priority(event.index) >= .selected
       guard stampedCells.insert(point).inserted || isHighlighted else { continue }
       let candidates = stampStarts(width: text.columns, at: point, lane, isHighlighted: isHighlighted)
       if let start = candidates.first(where: { isFree($0, text.columns, canvas) })
@@ -115,8 +115,8 @@ extension SpaceTimePicture {
     return [Point(point.x + 1, point.y), Point(point.x - width, point.y)]
   }
 
-  /// Returns whether text would touch no other text, and cover nothing but the now line and at most two cells
-  /// of message lines.
+  /// Returns whether text can be drawn at `start` without touching other text. It may cover the line that
+  /// marks the current time, and up to two cells of message arrows.
   private func canOverwrite(_ start: Point, _ width: Int, _ canvas: Canvas) -> Bool {
     guard isInside(start, width) else { return false }
     let cells = (start.x..<start.x + width).map { canvas[Point($0, start.y)].scalar }

@@ -149,7 +149,8 @@ package struct SpaceTimePane: Pane {
     }
   }
 
-  /// Returns the timestamp beside an event. A node's view has none, since they reveal events elsewhere.
+  /// Returns the timestamp to show next to an event. A node's view shows none, because timestamps would
+  /// reveal events on other nodes.
   func stamp(_ event: TraceEvent) -> String? {
     guard viewpoint == nil else { return nil }
     return switch stamps {

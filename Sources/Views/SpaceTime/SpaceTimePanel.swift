@@ -30,7 +30,8 @@ struct SpaceTimePanel: Panel {
   /// How many steps the time scale is zoomed out. Negative values zoom in.
   private var zoomOut = 0
   var selected: TraceEvent?
-  /// Where the playhead was at the last selection. The diagram stays on that event until the playhead moves.
+  /// Where the playhead was when an event was last selected. The diagram stays scrolled to that event until
+  /// the playhead moves.
   private var playheadAtSelection: Playhead?
   private(set) var causality = CausalityExercise()
   private var snapshot = SnapshotExercise()
@@ -133,8 +134,8 @@ struct SpaceTimePanel: Panel {
     case .command(let command): return perform(command, in: context)
     case .why: return selectedEvent(in: context).map { [.explain(Explainer(context).explain($0))] }
     case .close: return [close(in: context)]
-    case .stampsChanged(let new):
-      stamps = new
+    case .stampsChanged(let kind):
+      stamps = kind
       return []
     case .pageChanged:
       causality = CausalityExercise()
@@ -212,7 +213,7 @@ struct SpaceTimePanel: Panel {
     ]
   }
 
-  /// Selects the latest event of the selected node, or of any node if it has none.
+  /// Selects the selected node's latest event, or the latest event overall if that node has no events.
   private mutating func selectLatest(in context: ViewContext) -> [Intent] {
     let node = context.selectedNode
     let end = context.world.traceCount
@@ -228,6 +229,7 @@ struct SpaceTimePanel: Panel {
     ]
   }
 
+  /// Returns the first matching event after a trace index, or before it if `step` is -1.
   private func next(
     from index: Int, _ step: Int, in context: ViewContext, where matches: (TraceEvent) -> Bool
   ) -> TraceEvent? {

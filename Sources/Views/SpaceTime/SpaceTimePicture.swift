@@ -27,6 +27,8 @@ struct SpaceTimePicture {
     var style: Style
     /// Other points on the arrow that the label can go next to.
     var alternativePoints: [Point] = []
+    /// Whether the marker reports something other than normal delivery, such as a loss or a hold.
+    var isUnusual = false
 
     var countText: String { count > 1 ? "\(count)" : "" }
   }
@@ -44,6 +46,9 @@ struct SpaceTimePicture {
     }
   }
 
+  /// Decides which event is drawn when several share a cell. Later cases win.
+  enum Priority: Comparable { case normal, inCausalCone, selected, picked }
+
   var theme: Theme { pane.theme }
   var world: any World { pane.world }
   var now: Instant { pane.world.now }
@@ -60,7 +65,8 @@ struct SpaceTimePicture {
     laneColors = Self.colours(pane, scale)
   }
 
-  /// Returns the lanes' colors. They match the cluster diagram, which colors by epoch if the system has them.
+  /// Returns the lanes' colors. They match the cluster diagram, which colors nodes by epoch if the system has
+  /// epochs.
   private static func colours(_ pane: SpaceTimePane, _ scale: TimeScale) -> [Style] {
     let description = pane.world.schema.description
     let nodes = pane.viewpoint.map { [pane.world.node($0)] } ?? pane.world.nodes
@@ -201,16 +207,16 @@ struct SpaceTimePicture {
       scale.dot(time, from: from, to: to, fraction: fraction)
     }
     var points = [dot(arrow.startTime, 0)]
-    for stop in arrow.holds {
-      let fraction = avoidingLanes(stop.progress, arrow)
-      points += [dot(stop.from, fraction), dot(stop.to, fraction)]
+    for hold in arrow.holds {
+      let fraction = avoidingLanes(hold.progress, arrow)
+      points += [dot(hold.from, fraction), dot(hold.to, fraction)]
     }
-    var finish = arrow.endTime
+    var endTime = arrow.endTime
     // Give a message that's lost immediately some length, so that its direction is visible.
     if case .lost = arrow.end {
-      finish = max(finish, arrow.startTime + .microseconds(scale.microsecondsPerCell * 2))
+      endTime = max(endTime, arrow.startTime + .microseconds(scale.microsecondsPerCell * 2))
     }
-    points.append(dot(finish, visibleFraction(arrow)))
+    points.append(dot(endTime, visibleFraction(arrow)))
     return points
   }
 
@@ -224,7 +230,8 @@ struct SpaceTimePicture {
     }
   }
 
-  /// Reduces a fraction until its point is off all lanes, where a symbol would look like that node's event.
+  /// Moves a point back along an arrow until it's off every lane, and returns its new fraction. On a lane, a
+  /// message's symbol would look like one of that node's events.
   private func avoidingLanes(_ fraction: Double, _ arrow: SpaceTimeEvents.Arrow) -> Double {
     var fraction = fraction
     while fraction > 0 {
@@ -243,8 +250,8 @@ struct SpaceTimePicture {
   }
 
   private func style(_ arrow: SpaceTimeEvents.Arrow) -> Style {
-    if let inconsistent = pane.snapshot?.content.orphanMessage,
-      inconsistent.original == arrow.name.original
+    if let orphan = pane.snapshot?.content.orphanMessage,
+      orphan.original == arrow.name.original
     {
       return theme.style(.bad)
     }
@@ -299,9 +306,9 @@ struct SpaceTimePicture {
         point(quarters: 2), isDuplicate ? "=" : nil, isDuplicate ? names : [names[0]], style,
         alternatives: [point(quarters: 3), point(quarters: 1)])
       addArrowhead(arrow.name, end, style)
-      if let stop = arrow.holds.first {
-        let fraction = avoidingLanes(stop.progress, arrow)
-        let dot = scale.dot(stop.to, from: arrow.name.from, to: arrow.name.to, fraction: fraction)
+      if let hold = arrow.holds.first {
+        let fraction = avoidingLanes(hold.progress, arrow)
+        let dot = scale.dot(hold.to, from: arrow.name.from, to: arrow.name.to, fraction: fraction)
         addMarker(cell(dot), "▪", labels("held"), theme.style(.waiting))
       }
     case .lost(let reason): addLoss(arrow, at: end, reason.label, style)
@@ -309,15 +316,18 @@ struct SpaceTimePicture {
     case .held: addMarker(end, "▪", labels("held"), style)
     case .clogged: addMarker(end, "▒", labels("clogged"), style)
     case .waiting: addMarker(end, "▪", labels("waits"), style)
-    case .inFlight: addMarker(end, "●", [names[0]], style)
+    case .inFlight: markers.append(Marker(point: end, symbol: "●", labels: [names[0]], style: style))
     }
   }
 
+  /// Adds a marker. One that has a symbol counts as unusual.
   private mutating func addMarker(
     _ point: Point, _ symbol: Unicode.Scalar?, _ labels: [String], _ style: Style, alternatives: [Point] = []
   ) {
     markers.append(
-      Marker(point: point, symbol: symbol, labels: labels, style: style, alternativePoints: alternatives))
+      Marker(
+        point: point, symbol: symbol, labels: labels, style: style, alternativePoints: alternatives,
+        isUnusual: symbol != nil))
   }
 
   /// Adds an arrowhead at the receiving end, if the lanes are far enough apart.
@@ -412,7 +422,7 @@ struct SpaceTimePicture {
   }
 
   private func drawEvents(on canvas: inout Canvas) {
-    var topPriorities: [Point: Int] = [:]
+    var topPriorities: [Point: Priority] = [:]
     var letters: [(point: Point, event: TraceEvent)] = []
     for event in window.events {
       guard let node = event.node, let lane = scale.lane(of: node), scale.contains(event.time) else {
@@ -422,17 +432,17 @@ struct SpaceTimePicture {
       let priority = self.priority(event.index)
       if event.index == pane.selectedEvent?.index { canvas.cursor = point }
       if letter(event.index) != nil { letters.append((point, event)) }
-      guard priority >= topPriorities[point] ?? 0 else { continue }
+      guard priority >= topPriorities[point] ?? .normal else { continue }
       topPriorities[point] = priority
       canvas[point] = eventCell(event, priority, lane)
     }
     // If several lettered events share a cell, shift the later ones right so that all are visible.
-    var occupied: Set<Point> = []
+    var occupiedCells: Set<Point> = []
     for (point, event) in letters {
       guard let letter = letter(event.index) else { continue }
       var point = point
-      while occupied.contains(point) { point.x += 1 }
-      occupied.insert(point)
+      while occupiedCells.contains(point) { point.x += 1 }
+      occupiedCells.insert(point)
       canvas[point] = letter
     }
   }
@@ -450,16 +460,14 @@ struct SpaceTimePicture {
       letter, isSelected ? theme.style(.selection) : theme.style(.accent).adding([.bold, .underline]))
   }
 
-  /// Returns an event's drawing priority when several share a cell: 4 if it's picked, 3 if it's selected, 2
-  /// if it's in a causal cone, and 1 otherwise.
-  func priority(_ index: Int) -> Int {
-    if pane.picks.contains(index) { return 4 }
-    if index == pane.selectedEvent?.index { return 3 }
-    return cones.past.contains(index) || cones.future.contains(index) ? 2 : 1
+  func priority(_ index: Int) -> Priority {
+    if pane.picks.contains(index) { return .picked }
+    if index == pane.selectedEvent?.index { return .selected }
+    return cones.past.contains(index) || cones.future.contains(index) ? .inCausalCone : .normal
   }
 
-  private func eventCell(_ event: TraceEvent, _ priority: Int, _ lane: Int) -> Cell {
-    if priority == 3 { return Cell("◆", pane.selectedStyle) }
+  private func eventCell(_ event: TraceEvent, _ priority: Priority, _ lane: Int) -> Cell {
+    if priority == .selected { return Cell("◆", pane.selectedStyle) }
     if cones.past.contains(event.index) { return Cell("■", pane.pastStyle) }
     if cones.future.contains(event.index) { return Cell("►", pane.futureStyle) }
     if pane.selectedEvent != nil, !pane.isSnapshotMode { return Cell("○", theme.style(.muted)) }

@@ -32,8 +32,8 @@ package struct TimeScale {
   }
 
   /// - Parameters:
-  ///   - inside: the panel's interior, including the space for names and the time axis.
-  ///   - focus: the node to center on if not all lanes fit.
+  ///   - inside: The panel's interior, including the space for names and the time axis.
+  ///   - focus: The node to center on if not all lanes fit.
   init(_ world: any World, in inside: Rect, focus: NodeID?, _ options: Options = Options()) {
     let ids = world.roster.ids
     let count = max(1, ids.count)
@@ -105,7 +105,7 @@ package struct TimeScale {
     return weights.map { min(maxGap, max(isVertical ? 12 : 2, available * $0 / total)) }
   }
 
-  /// Returns the shortest default delay and the longest current delay between nodes, in microseconds.
+  /// Returns the shortest default link delay and the longest current link delay, in microseconds.
   private static func delays(_ world: any World, hasViewpoint: Bool) -> (shortest: Int64, longest: Int64) {
     let nodes = world.roster.nodes.indices.map { NodeID($0) }
     var shortest = Int64.max

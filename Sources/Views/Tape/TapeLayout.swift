@@ -68,45 +68,45 @@ struct TapeLayout {
         let node = frame.scene.nodes.first { $0.name == name }
         let isDown = node?.condition == .down
         let style = theme.style(isDown ? .bad : .text)
-        let point = Point(rect.x, rect.y + 2 + row * logHeight)
+        let origin = Point(rect.x, rect.y + 2 + row * logHeight)
         canvas.write(
-          isDown && logHeight == 1 ? name + "×" : name, at: Point(point.x + 2, point.y), style: style)
+          isDown && logHeight == 1 ? name + "×" : name, at: Point(origin.x + 2, origin.y), style: style)
         let badge = (node?.badge ?? "").truncated(to: gutterWidth - 3)
-        if logHeight > 1 { canvas.write(badge, at: Point(point.x + 2, point.y + 1), style: style) }
-        draw(name, on: &canvas, at: point, theme)
-        drawMarkers(of: name, on: &canvas, at: point, end: rect.maxX - 1, theme)
+        if logHeight > 1 { canvas.write(badge, at: Point(origin.x + 2, origin.y + 1), style: style) }
+        draw(name, on: &canvas, at: origin, theme)
+        drawMarkers(of: name, on: &canvas, at: origin, end: rect.maxX - 1, theme)
       }
     }
     theme.applyASCIIFallback(&canvas, in: rect)
   }
 
-  private func draw(_ name: String, on canvas: inout Canvas, at point: Point, _ theme: Theme) {
+  private func draw(_ name: String, on canvas: inout Canvas, at origin: Point, _ theme: Theme) {
     let count = logs.count(of: name)
     let separatorStyle = theme.style(.muted)
     canvas.write(
-      visibleRange.lowerBound > 0 && count > 0 ? "◄" : "│", at: Point(point.x + gutterWidth, point.y),
+      visibleRange.lowerBound > 0 && count > 0 ? "◄" : "│", at: Point(origin.x + gutterWidth, origin.y),
       style: separatorStyle)
     for index in visibleRange where index < count {
-      let x = point.x + separatorX(after: index) + 1
+      let x = origin.x + separatorX(after: index) + 1
       let entry = logs[name, index + 1]
       let style = entry?.term.map(theme.palette.identityColor) ?? .plain
-      canvas.write(entry?.text(width: entryWidth) ?? "", at: Point(x, point.y), style: style)
+      canvas.write(entry?.text(width: entryWidth) ?? "", at: Point(x, origin.y), style: style)
       let continuesRight = index + 1 == visibleRange.upperBound && index + 1 < count
-      canvas.write(continuesRight ? "►" : "│", at: Point(x + entryWidth, point.y), style: separatorStyle)
+      canvas.write(continuesRight ? "►" : "│", at: Point(x + entryWidth, origin.y), style: separatorStyle)
     }
   }
 
   /// Draws a log's markers below the separators, or on them if each log has only one row.
   private func drawMarkers(
-    of name: String, on canvas: inout Canvas, at point: Point, end: Int, _ theme: Theme
+    of name: String, on canvas: inout Canvas, at origin: Point, end: Int, _ theme: Theme
   ) {
     let style = theme.style(.accent)
     let markers = (logs.markers[name] ?? []).sorted { $0.index < $1.index }
-    var nextFreeX = point.x + gutterWidth
+    var nextFreeX = origin.x + gutterWidth
     for (offset, marker) in markers.enumerated() {
       // Markers in the same column share a symbol, which the last of them draws.
-      let nextX = markers.dropFirst(offset + 1).first.map { point.x + separatorX(after: $0.index) } ?? end
-      let x = point.x + separatorX(after: marker.index)
+      let nextX = markers.dropFirst(offset + 1).first.map { origin.x + separatorX(after: $0.index) } ?? end
+      let x = origin.x + separatorX(after: marker.index)
       if nextX == x { continue }
       let symbol =
         if marker.index < visibleRange.lowerBound {
@@ -117,7 +117,7 @@ struct TapeLayout {
           "▲"
         }
       if logHeight == 1 {
-        canvas.write(symbol, at: Point(x, point.y), style: style)
+        canvas.write(symbol, at: Point(x, origin.y), style: style)
         continue
       }
       let sharedNames = markers.filter { separatorX(after: $0.index) == separatorX(after: marker.index) }.map(
@@ -130,10 +130,10 @@ struct TapeLayout {
         names = sharedNames.prefix(half).joined(separator: ", ")
         let secondRow = sharedNames.dropFirst(half).joined(separator: ", ").truncated(
           to: max(1, nextX - x - 1))
-        canvas.write(secondRow, at: Point(x + 1, point.y + 2), style: style)
+        canvas.write(secondRow, at: Point(x + 1, origin.y + 2), style: style)
       }
       let text = goesLeft ? names + symbol : (symbol + names).truncated(to: max(1, nextX - x))
-      nextFreeX = canvas.write(text, at: Point(goesLeft ? x - names.columns : x, point.y + 1), style: style)
+      nextFreeX = canvas.write(text, at: Point(goesLeft ? x - names.columns : x, origin.y + 1), style: style)
     }
   }
 }

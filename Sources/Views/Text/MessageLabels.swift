@@ -11,8 +11,8 @@ extension MessageView {
   }
 }
 
-/// The possible labels for a message, built from its kind and its first payload field: `heartbeat epoch=2`,
-/// `heartbeat` and `epoch=2`.
+/// The possible labels for a message, such as `heartbeat epoch=2`, `heartbeat` and `epoch=2`. They're built
+/// from the message's kind and its first payload field.
 struct MessageLabels {
   let kind: String
 
@@ -27,9 +27,9 @@ struct MessageLabels {
   /// - Parameter preferringValue: Puts the bare value first. On a busy link that's enough to tell messages
   ///   apart, and longer labels would hide the link.
   func candidates(preferringValue: Bool) -> [String] {
-    guard let first = firstField else { return [kind + copySuffix] }
-    let value = first.roundedText
-    let namedValue = first.label.map { "\($0)=\(value)" } ?? value
+    guard let firstField else { return [kind + copySuffix] }
+    let value = firstField.roundedText
+    let namedValue = firstField.label.map { "\($0)=\(value)" } ?? value
     let fullLabel = "\(kind) \(namedValue)\(copySuffix)"
     return preferringValue
       ? [value + copySuffix, fullLabel, kind + copySuffix]

@@ -4,8 +4,8 @@ import Wording
 
 /// A one-line summary of a list, such as a node's log.
 ///
-/// It spells out the items if they fit. Otherwise it shows a block for each item, followed by the newest one
-/// if there's space.
+/// The strip shows the items' text if it fits. Otherwise it shows a block for each item, and the text of only
+/// the newest one if there's space.
 struct Strip {
   let items: [Value]
   init(_ items: [Value]) { self.items = items }

@@ -80,8 +80,8 @@ package struct TextRows {
 }
 
 extension Theme {
-  /// Returns the style for emphasized text within text of the style `base`. Code keeps the base style in a
-  /// selected row, so that the highlight is unbroken.
+  /// Returns the style for emphasized text whose surroundings have the style `base`. In a selected row, code
+  /// spans keep the base style so that they don't interrupt the highlight.
   func style(_ emphasis: TextFlow.Emphasis, on base: Style) -> Style {
     switch emphasis {
     case .none: base

@@ -40,7 +40,7 @@ package struct Palette: Equatable, Sendable {
   package func identityColor(_ index: Int) -> Style {
     let colors: [Int16] =
       switch variant {
-      // The color closest to the accent comes last, because few runs get that far.
+      // The color closest to the accent comes last, because few runs have enough epochs or nodes to use it.
       case .dark: [84, 87, 105, 36, 202, 226]
       // No reds, because red means `bad`.
       case .light: [29, 21, 54, 22, 60, 63]

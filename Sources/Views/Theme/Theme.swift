@@ -104,7 +104,6 @@ extension Canvas {
   /// Writes spans starting at `point`, truncated to `width` columns. Returns the column after the last one
   /// written.
   @discardableResult
-
   package mutating func write(_ spans: [Span], at point: Point, width: Int) -> Int {
     var x = point.x
     for span in spans where x < point.x + width {

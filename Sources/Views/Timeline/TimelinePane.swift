@@ -64,8 +64,8 @@ package struct TimelinePane: Pane {
     ("┬", "this branch forked from its parent here"),
     ("d u o a J", "the action for that key happened here"),
     ("~ ▒ ·", "a node or link was slowed; a link was clogged; any other action"),
-
   ]
+
   private static func symbolText(for kind: MarkerKind) -> String { String(Character(kind.symbol)) }
 
   /// An event to mark on the timeline.
@@ -134,8 +134,8 @@ package struct TimelinePane: Pane {
 
   package var branch: String
 
-  /// A name to show on the left, and the columns reserved for it, when several timelines are stacked. It
-  /// replaces the border and the branch details.
+  /// The name to show on the left when several timelines are stacked, and the width to reserve for it.
+  /// Setting a heading hides the border and the branch details.
   package var heading: (name: String, columns: Int)?
 
   /// Whether the status bar covers the bottom border, which then lies just outside the pane's rectangle.
@@ -243,11 +243,11 @@ package struct TimelinePane: Pane {
 
   private var isAtLatest: Bool { now >= latest }
 
-  /// The time at the right end of the track. The run so far fills the track, which spans at least 10 ms, or 1
-  /// s before the run starts.
+  /// The time at the right end of the track, which is the end of the run so far but at least 10 ms. Before
+  /// the run starts, it's one second.
   private var endMicroseconds: Int64 {
-    let reached = max(latest, now, minEnd).microseconds
-    return reached == 0 ? 1_000_000 : max(10_000, reached)
+    let runEnd = max(latest, now, minEnd).microseconds
+    return runEnd == 0 ? 1_000_000 : max(10_000, runEnd)
   }
 
   private func column(at time: Instant, in rect: Rect) -> Int {
@@ -265,18 +265,19 @@ package struct TimelinePane: Pane {
 
   private func drawBaseline(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
     let playhead = column(at: now, in: rect)
-    let limit = column(at: max(latest, now), in: rect)
-    for x in rect.x..<rect.maxX where x <= limit {
+    let latestColumn = column(at: max(latest, now), in: rect)
+    for x in rect.x..<rect.maxX where x <= latestColumn {
       canvas[Point(x, rect.y + row)] = Cell(x <= playhead ? "─" : "░", theme.style(.wire))
     }
   }
 
   private func drawBands(on canvas: inout Canvas, in rect: Rect) {
     let playhead = column(at: now, in: rect)
-    let limit = column(at: max(latest, now), in: rect)
+    let latestColumn = column(at: max(latest, now), in: rect)
     for (index, band) in bands.enumerated() {
       let start = column(at: band.start, in: rect)
-      let nextStart = index + 1 < bands.count ? column(at: bands[index + 1].start, in: rect) : limit + 1
+      let nextStart =
+        index + 1 < bands.count ? column(at: bands[index + 1].start, in: rect) : latestColumn + 1
       guard start < nextStart else { continue }
       let color = theme.palette.identityColor(band.colorIndex)
       let block = Cell(index % 2 == 0 ? "█" : "▓", color)
@@ -312,24 +313,24 @@ package struct TimelinePane: Pane {
   private func drawFaultSpans(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
     let playhead = column(at: now, in: rect)
     let y = rect.y + row
-    let limit = column(at: max(latest, now), in: rect)
+    let latestColumn = column(at: max(latest, now), in: rect)
     let faultsBySeverity = faultSpans.sorted { ($0.kind, $0.start) < ($1.kind, $1.start) }
     var faultIndexByColumn: [Int: Int] = [:]
     for (index, fault) in faultsBySeverity.enumerated() {
       let first = column(at: fault.start, in: rect)
-      let last = min(limit, fault.end.map { max(first, column(at: $0, in: rect) - 1) } ?? limit)
+      let last = min(latestColumn, fault.end.map { max(first, column(at: $0, in: rect) - 1) } ?? latestColumn)
       for x in first...max(first, last) { faultIndexByColumn[x] = index }
     }
-    for x in rect.x...max(rect.x, limit) {
+    for x in rect.x...max(rect.x, latestColumn) {
       guard let fault = faultIndexByColumn[x].map({ faultsBySeverity[$0] }) else { continue }
       let style = theme.style(fault.kind == .down || fault.kind == .partition ? .bad : .waiting)
       let block = Cell(fault.kind == .down ? "█" : "▓", style)
       canvas[Point(x, y)] = x > playhead ? Cell("░", theme.style(.muted)) : block
     }
     var start = rect.x
-    while start <= limit {
+    while start <= latestColumn {
       var next = start + 1
-      while next <= limit, faultIndexByColumn[next] == faultIndexByColumn[start] { next += 1 }
+      while next <= latestColumn, faultIndexByColumn[next] == faultIndexByColumn[start] { next += 1 }
       if let fault = faultIndexByColumn[start].map({ faultsBySeverity[$0] }) {
         let style = theme.style(fault.kind == .down || fault.kind == .partition ? .bad : .waiting).adding(
           .bold)

@@ -2,7 +2,8 @@ import TUI
 
 /// The position of every visible panel and bar.
 ///
-/// There's one fixed arrangement for each class of screen size, so panels don't jump around during a run.
+/// There's one fixed arrangement for each class of screen size, so panels don't jump around during a run. The
+/// stage is the large area that normally shows the cluster.
 package struct ScreenLayout: Equatable, Sendable {
   package let size: Size
 
@@ -108,7 +109,8 @@ package struct ScreenLayout: Equatable, Sendable {
 
   // MARK: The arrangement for each size
 
-  /// From 80x24: the lesson goes below the cluster, in at least five rows, and the timeline has no border.
+  /// Arranges a screen of at least 80x24. The lesson gets five or more rows below the cluster, and the
+  /// timeline has no border.
   private mutating func arrangeSmall(
     _ content: Rect, _ open: Set<PanelID>, _ lessonRows: Int, _ lessonMayFill: Bool
   ) {
@@ -129,7 +131,7 @@ package struct ScreenLayout: Equatable, Sendable {
     }
   }
 
-  /// From 100x24: the lesson or the inspector gets a column next to the cluster.
+  /// Arranges a screen of at least 100x24. The lesson or the inspector gets a column next to the cluster.
   private mutating func arrangeShort(_ content: Rect, _ open: Set<PanelID>, _ rowsNeeded: ((Int) -> Int)?) {
     let (upper, timeline) = content.split(bottom: 2)
     panels[.timeline] = timeline
@@ -139,7 +141,8 @@ package struct ScreenLayout: Equatable, Sendable {
     assign(upper.split(right: width), to: .diagram, and: open.contains(.lesson) ? .lesson : .inspector)
   }
 
-  /// From 100x30: adds the events below the cluster, and a border around the timeline.
+  /// Arranges a screen of at least 100x30, which adds the events below the cluster and a border around the
+  /// timeline.
   private mutating func arrangeStandard(
     _ content: Rect, _ open: Set<PanelID>, _ sidePanels: [PanelID],
     _ preferredSizes: [PanelID: PreferredSize], _ cardSize: (Rect) -> CardSize, _ rowsNeeded: ((Int) -> Int)?
@@ -162,7 +165,8 @@ package struct ScreenLayout: Equatable, Sendable {
     panels[.diagram] = left
     if open.contains(.lesson) {
       panels[.lesson] = right
-      // The space-time diagram needs the height, so the history joins it only if the lesson asks.
+      // The space-time diagram needs the full height, so while it's open, the history is shown only if the
+      // lesson asks for it.
       let defaultPanels = open.contains(.history) && !open.contains(.spaceTime) ? [PanelID.history] : []
       let candidates = (sidePanels + defaultPanels).filter { preferredSizes[$0] != nil || $0 == .history }
       if let first = candidates.first, top.height >= 19 {
@@ -183,7 +187,7 @@ package struct ScreenLayout: Equatable, Sendable {
     }
   }
 
-  /// From 140x30: adds a third column for the inspector.
+  /// Arranges a screen of at least 140x30, which adds a third column for the inspector.
   private mutating func arrangeWide(
     _ content: Rect, _ open: Set<PanelID>, _ sidePanels: [PanelID],
     _ preferredSizes: [PanelID: PreferredSize], _ rowsNeeded: ((Int) -> Int)?
@@ -211,7 +215,8 @@ package struct ScreenLayout: Equatable, Sendable {
     }
   }
 
-  /// From 200x50: the inspector and the events share a column, and the extra panels go below the cluster.
+  /// Arranges a screen of at least 200x50. The inspector and the events share a column, and the extra panels
+  /// go below the cluster.
   private mutating func arrangeHuge(
     _ content: Rect, _ open: Set<PanelID>, _ sidePanels: [PanelID],
     _ preferredSizes: [PanelID: PreferredSize], _ timelineRows: Int
@@ -324,7 +329,8 @@ package struct ScreenLayout: Equatable, Sendable {
     }
   }
 
-  /// Makes sure that a panel is visible. If it has no slot, it takes over the cluster's or the next best one.
+  /// Makes sure that a panel is visible. If it has no slot, it replaces the first of the cluster, the
+  /// space-time diagram, the charts and the lesson that has one.
   private mutating func ensureVisible(_ panel: PanelID) {
     let candidates: [PanelID] = [.diagram, .spaceTime, .chart, .lesson]
     guard panels[panel] == nil, let donor = candidates.first(where: { panels[$0] != nil }) else { return }

@@ -55,7 +55,7 @@ package struct Workspace: Sendable {
     for index in panels.indices { _ = panels[index].handle(.pageChanged, in: context) }
   }
 
-  /// Returns a panel's status. A concealed panel contributes no keys.
+  /// Returns a panel's status. A panel that's replaced by a placeholder in a node's view contributes no keys.
   package func status(of id: PanelID, in context: ViewContext) -> PanelStatus {
     guard let index = id.index else { return PanelStatus() }
     var status = panels[index].status(in: context)
@@ -66,7 +66,7 @@ package struct Workspace: Sendable {
     return status
   }
 
-  /// Returns a panel's name as the start of a sentence.
+  /// Returns a panel's name, capitalized for the start of a sentence.
   package func title(of id: PanelID, in context: ViewContext) -> String {
     status(of: id, in: context).title ?? id.info?.title ?? ""
   }
@@ -78,7 +78,8 @@ package struct Workspace: Sendable {
     }
   }
 
-  /// Draws a panel, or a placeholder if it shows more than the viewpoint knows.
+  /// Draws a panel. In a node's view, a panel that would reveal more than the node knows is drawn as a
+  /// placeholder.
   package func draw(
     _ id: PanelID, on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame
   ) {
@@ -205,8 +206,9 @@ package struct Workspace: Sendable {
     }
   }
 
-  /// Returns the names of the next Tab stops, up to and including a panel that the lesson opened but that
-  /// doesn't fit on the screen. Returns nil if there's no such panel within two stops.
+  /// Describes how to reach a panel that the lesson opened but that doesn't fit on the screen. The result
+  /// lists the panels that Tab visits on the way, ending with that one. Returns nil if no such panel is
+  /// within two presses of Tab.
   package func pathToOffscreenPanel(in context: ViewContext) -> String? {
     guard let lesson = context.lesson, !context.lessonPanels.isEmpty else { return nil }
     let order = tabOrder(in: context)
