@@ -30,6 +30,7 @@ struct Gossip: System {
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       value += 1
       for _ in 0..<3 {
+        // Pick uniformly among the other nodes by skipping over this node's index.
         let other = Int(io.random.below(Int64(nodeCount - 1)))
         io.send(.rumor(value), to: NodeID(other >= io.id.index ? other + 1 : other))
       }

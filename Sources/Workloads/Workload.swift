@@ -24,8 +24,8 @@ package enum Workload: String, CaseIterable, Sendable {
     }
   }
 
-  /// The number of events in a benchmark run: startup, then two million deliveries (for W3, two million
-  /// events).
+  /// The number of events in a benchmark run: one startup event per node, plus enough events to deliver two
+  /// million messages. W3 mostly tests timers, so it runs for two million events of any kind after startup.
   package var eventCount: Int {
     switch self {
     case .pingPong: 2_000_200

@@ -5,15 +5,17 @@ import Engine
 ///
 /// The primary accepts all writes and replicates them to the backup. With `mode sync`, a write is
 /// acknowledged once both nodes have it. With `mode async`, it's acknowledged as soon as the primary has it,
-/// and replicated later in a batch. This is the classic mistake, because a failover loses the most recent
-/// writes.
+/// and replicated later in a batch. Asynchronous replication is the classic mistake, because a failover loses
+/// the most recent writes.
 ///
 /// An operator triggers a failover with the `promote` request. The new primary starts a new epoch and serves
-/// requests alone until the other node is back and has caught up. The two are then paired again: the primary
-/// resumes waiting for the backup, and tells it so. A backup that hasn't been told refuses promotion, because
-/// it may be missing writes.
+/// requests alone until the other node is back and has caught up. The two are then paired again, which means
+/// that the primary waits for the backup on synchronous writes. The primary announces the pairing in a
+/// `check` message. Until that message arrives, the backup refuses promotion, because it may be missing
+/// writes.
 ///
-/// As in Alsberg & Day, a response means that two hosts know about the request.
+/// Synchronous mode follows Alsberg & Day, where a client only gets a response once two hosts know about its
+/// request.
 struct PrimaryBackup: System {
   /// Whether the primary acknowledges a write before or after replicating it.
   enum Mode: String, CaseIterable, Sendable { case async, sync }
@@ -125,7 +127,7 @@ struct PrimaryBackup: System {
     var input: Value? { if case .add(let value) = self { .text(value) } else { nil } }
   }
 
-  /// A log entry. The operation number distinguishes writes of the same value.
+  /// A log entry. The call number distinguishes writes of the same value.
   struct Entry: Equatable, Sendable, CustomStringConvertible {
     let value: String
     let callNumber: Int
@@ -164,8 +166,8 @@ extension PrimaryBackup {
     struct Disk: Sendable {
       var epoch = 0
       var role = Role.backup
-      /// On the primary, whether synchronous writes wait for the backup. On the backup, whether it has been
-      /// told that they do.
+      /// On the primary, whether synchronous writes wait for the backup. On the backup, whether it knows that
+      /// the two are paired, which makes it eligible for promotion.
       var isPaired = false
       var log: [Entry] = []
     }
@@ -192,8 +194,8 @@ extension PrimaryBackup {
     private var isPairingAcked = false
     /// The number of entries sent to the backup in this epoch.
     private var sentCount = 0
-    /// Numbers the `check` messages, so that a read can wait for an acknowledgment that's newer than the
-    /// read.
+    /// The sequence number of the latest `check` message. A synchronous read sends a new `check` and waits
+    /// for its acknowledgment, which proves that the backup hadn't been promoted when the read arrived.
     private var round = 0
     private var isRetryScheduled = false
     private var isBatchScheduled = false
@@ -288,8 +290,8 @@ extension PrimaryBackup {
         sendAck(round, &io)
         return
       }
-      // Messages from a newer epoch are meaningless without its log. A stale ack prompts the primary to send
-      // it.
+      // This node can't act on a message from a newer epoch until it has that epoch's log. Acknowledging with
+      // the old epoch prompts the primary to send the log.
       if message.epoch > disk.epoch {
         sendAck(0, &io)
         return

@@ -8,12 +8,14 @@ import Engine
 /// request. It timestamps writes with its own clock, and the highest timestamp wins.
 ///
 /// With `reads quorum`, a read queries the replicas and waits for R of them. If R + W > N, every read quorum
-/// includes a replica that has the last acknowledged write. Otherwise a read can miss it, and the classic
-/// mistake is to expect strong consistency anyway. With `reads leader`, a read queries only the leader, which
-/// is the first replica (DynamoDB's `ConsistentRead`). With `reads any`, the coordinator responds from its
-/// own disk. In those two modes, a write also needs the leader's acknowledgment.
+/// includes a replica that has the last acknowledged write. Otherwise a read can miss that write, and the
+/// classic mistake is to expect strong consistency anyway. With `reads leader`, a read queries only the
+/// leader, which is the first replica (DynamoDB's `ConsistentRead`). With `reads any`, the coordinator
+/// responds from its own disk. With `reads leader` or `reads any`, a write also needs the leader's
+/// acknowledgment.
 ///
-/// Reads don't write back, so while a write is in progress, one read may see it and a later one may not.
+/// Reads don't write back, so while a write is in progress, one read may return the new value and a later
+/// read the old one.
 ///
 /// This is Gifford's weighted voting with one vote per replica. The names N, R and W are Dynamo's (§4.5).
 struct QuorumKV: System {
@@ -80,7 +82,7 @@ struct QuorumKV: System {
     Invariant<Server>("no request is left waiting") { servers in servers.allSatisfy(\.pending.isEmpty) },
   ]
 
-  /// A slow clock can give a later write a lower timestamp.
+  /// Excludes clock faults, because a slow clock can give a later write a lower timestamp.
   static let survives = FaultKind.defaultKinds.filter { $0 != .clock }
 
   var unmetAssumption: String? {
@@ -109,7 +111,7 @@ struct QuorumKV: System {
     typealias Message = ReplicaMessage
     enum Timer: String, CaseIterable, NamedKinds { case retry }
 
-    /// A client operation that is waiting for its quorum.
+    /// A client request that is waiting for its quorum.
     fileprivate struct PendingRequest: Sendable {
       let call: CallID
       let effect: Operation.Effect
@@ -179,13 +181,13 @@ struct QuorumKV: System {
       case .write(let key, let value):
         guard disk.registerRequest(call.number) else { return }
         let number = max(Int(io.clock.microseconds), disk.value(of: key).stamp.number + 1)
-        let version = StampedValue(
+        let stampedValue = StampedValue(
           key: key, value: value, stamp: Stamp(number: number, node: id), callNumber: call.number)
-        pending.append(PendingRequest(call: call, effect: .write, value: version, responders: [id]))
-        storeLocally(version, &io)
+        pending.append(PendingRequest(call: call, effect: .write, value: stampedValue, responders: [id]))
+        storeLocally(stampedValue, &io)
         for peer in peers {
-          unreplicated[peer.index].merge(version)
-          io.send(.store(version), to: peer)
+          unreplicated[peer.index].merge(stampedValue)
+          io.send(.store(stampedValue), to: peer)
         }
       case .read(let key):
         guard !pending.contains(where: { $0.call.number == call.number }) else { return }
@@ -201,8 +203,9 @@ struct QuorumKV: System {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .query(let key, let number): io.send(.response(disk.value(of: key), op: number), to: sender)
-      case .response(let value, let number): recordRead(value, for: number, from: sender)
+      case .query(let key, let callNumber):
+        io.send(.response(disk.value(of: key), op: callNumber), to: sender)
+      case .response(let value, let callNumber): recordRead(value, for: callNumber, from: sender)
       case .store(let value):
         storeLocally(value, &io)
         io.send(.stored(value), to: sender)
@@ -251,9 +254,9 @@ struct QuorumKV: System {
       }
     }
 
-    private mutating func recordRead(_ value: StampedValue, for number: Int, from node: NodeID) {
+    private mutating func recordRead(_ value: StampedValue, for callNumber: Int, from node: NodeID) {
       for index in pending.indices
-      where pending[index].call.number == number && pending[index].effect == .read {
+      where pending[index].call.number == callNumber && pending[index].effect == .read {
         if pending[index].value.stamp < value.stamp { pending[index].value = value }
         pending[index].addResponder(node)
       }
@@ -270,8 +273,8 @@ struct QuorumKV: System {
     /// Resends every unacknowledged message, in case the network lost it or its response.
     private mutating func retransmit(_ io: inout Effects<Self>) {
       for request in pending where request.effect == .read {
-        let unresponsive = readTargets.filter { $0 != id && !request.responders.contains($0) }
-        io.broadcast(.query(key: request.value.key, op: request.call.number), to: unresponsive)
+        let unresponsiveNodes = readTargets.filter { $0 != id && !request.responders.contains($0) }
+        io.broadcast(.query(key: request.value.key, op: request.call.number), to: unresponsiveNodes)
       }
       for peer in peers {
         for value in unreplicated[peer.index] { io.send(.store(value), to: peer) }

@@ -1,13 +1,13 @@
 import Engine
 
-/// A register with three replicas, which is either linearizable (`mode majority`) or always available (`mode
-/// local`).
+/// A register with three replicas, which is either linearizable (`mode majority`) or always available
+/// (`mode local`).
 ///
 /// With `mode majority`, a request has two phases. The replica first queries a majority for the value with
-/// the highest timestamp, and a write picks the next higher timestamp. It then stores the value on a
-/// majority, even for a read, and responds. A replica that can't reach a majority never responds. With
-/// `write_back off`, reads skip the second phase. This is the classic bug: a later read can return an older
-/// value.
+/// the highest timestamp, and a write picks the next higher timestamp. The replica then stores the value on a
+/// majority and responds. A read does this too, which is called the write-back. A replica that can't reach a
+/// majority never responds. With `write_back off`, reads skip the second phase. This is the classic bug: a
+/// later read can return an older value.
 ///
 /// With `mode local`, a replica responds from its own disk and replicates its writes afterward. The highest
 /// timestamp wins, so an acknowledged write can be lost.
@@ -68,7 +68,7 @@ struct Register3: System {
     Invariant<Server>("no two values share a timestamp") { servers in
       StampedDisk.haveUniqueStamps(servers.map(\.disk))
     },
-    // This holds even without `write_back`, a bug that only shows in what reads return.
+    // This invariant holds even with `write_back off`, because that bug only affects what reads return.
     Invariant<Server>("a write that a majority acknowledged is on the disks of a majority") { servers in
       servers.allSatisfy { server in
         // A crashed replica may have the write on its disk too.
@@ -171,6 +171,7 @@ struct Register3: System {
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+      // Drop a duplicate write.
       if request.effect == .write, !disk.registerRequest(call.number) { return }
       if settings.mode == .local {
         serveLocally(request, call, &io)
@@ -186,9 +187,11 @@ struct Register3: System {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .query(let key, let number): io.send(.response(disk.value(of: key), op: number), to: sender)
-      case .response(let version, let number):
-        for index in pending.indices where pending[index].call.number == number && !pending[index].isStoring {
+      case .query(let key, let callNumber):
+        io.send(.response(disk.value(of: key), op: callNumber), to: sender)
+      case .response(let version, let callNumber):
+        for index in pending.indices
+        where pending[index].call.number == callNumber && !pending[index].isStoring {
           if pending[index].version.stamp < version.stamp { pending[index].version = version }
           pending[index].addResponder(sender)
         }
@@ -210,6 +213,7 @@ struct Register3: System {
 
     /// Moves every operation that has reached a majority to the next phase, or completes it.
     private mutating func advanceOperations(_ io: inout Effects<Self>) {
+      // Copied so that the `removeAll` closure doesn't read `self` while `pending` is being modified.
       let majority = majority
       for index in pending.indices
       where !pending[index].isStoring && pending[index].responders.count >= majority {
@@ -232,7 +236,8 @@ struct Register3: System {
       }
       pending[index].version = version
       pending[index].isStoring = true
-      // A key that was never written needs no write-back.
+      // A key that was never written needs no write-back. Returning early keeps the query phase's majority in
+      // `responders`, so the operation completes immediately.
       let isUnwritten = version.stamp.number == 0
       let skipsWriteBack = operation.request.effect == .read && !settings.writesBack
       if isUnwritten || skipsWriteBack { return }
@@ -304,8 +309,8 @@ struct Register3: System {
     /// Resends every unacknowledged message, in case the network lost it or its response.
     private mutating func retransmit(_ io: inout Effects<Self>) {
       for operation in pending where !operation.isStoring {
-        let unresponsive = peers.filter { !operation.responders.contains($0) }
-        io.broadcast(.query(key: operation.version.key, op: operation.call.number), to: unresponsive)
+        let unresponsiveNodes = peers.filter { !operation.responders.contains($0) }
+        io.broadcast(.query(key: operation.version.key, op: operation.call.number), to: unresponsiveNodes)
       }
       for peer in peers {
         for version in unreplicated[peer.index] { io.send(.store(version), to: peer) }

@@ -2,15 +2,15 @@ import Engine
 
 /// Several servers sell seats on the same flight, and no seat may be sold twice.
 ///
-/// The first node keeps the sales record. A server asks it whether a seat is free, waits `think` for the
-/// passenger to press the button, and then claims the seat.
+/// The first node keeps the sales record. A server asks that node whether a seat is free, waits `think` for
+/// the passenger to press the button, and then claims the seat.
 /// - With `mode compare_and_set`, a claim is granted only if the seat is still free.
 /// - With `mode check_then_write`, every claim is granted, since the server has already checked. This is the
 ///   classic bug: someone else may have claimed the seat in the meantime.
 /// - With `mode per_region`, each server does a compare-and-set on its own record, and sends that record to
 ///   the others every `exchange`.
 struct SeatBooking: System {
-  /// When a claim is granted, and whose sales record decides.
+  /// The rule for granting a claim, and which node applies it.
   enum Mode: String, CaseIterable, Sendable {
     case checkThenWrite = "check_then_write"
     case compareAndSet = "compare_and_set"
@@ -83,10 +83,11 @@ struct SeatBooking: System {
     .numbers(replicas.flatMap { $0.disk?.sales.map(\.number) ?? [] })
   }
 
-  /// A passenger's claim to a seat. Once granted, it's added to the sales record.
+  /// A passenger's claim to a seat. Once granted, it's added to the sales record. A cancellation also uses a
+  /// `Claim` to identify its seat and request.
   struct Claim: Hashable, Sendable, CustomStringConvertible {
     let seat: String
-    /// The number of the passenger's operation. Retries reuse it, which makes claims idempotent.
+    /// The call number of the passenger's request. Retries reuse it, which makes claims idempotent.
     let number: Int
     var description: String { seat }
   }
@@ -160,8 +161,9 @@ struct SeatBooking: System {
     struct Disk: Sendable, Inspectable {
       /// Every claim that was granted, including those canceled since.
       fileprivate(set) var sales: [Claim] = []
-      /// The operation numbers of canceled claims, and of the cancellations themselves.
+      /// The call numbers of canceled claims, and of the cancellations themselves.
       fileprivate(set) var canceled: Set<Int> = []
+      /// The granted claims that haven't been canceled.
       var sold: [Claim] { sales.filter { !canceled.contains($0.number) } }
       var fields: [Field] { [Field(name: "sold", value: .list(sold.map { .text($0.seat) }))] }
 
@@ -186,6 +188,7 @@ struct SeatBooking: System {
     fileprivate(set) var settings: SeatBooking
     private(set) var disk: Disk
     fileprivate private(set) var pending: [PendingRequest] = []
+    /// The last seat status that this server saw, for display, such as `12A free`.
     private var lastSeenStatus: String?
 
     init(id: NodeID, nodes: [NodeID], settings: SeatBooking, disk: Disk) {
@@ -195,7 +198,7 @@ struct SeatBooking: System {
       self.disk = disk
     }
 
-    /// The node whose sales record decides.
+    /// The node whose sales record determines whether this server's claims are granted.
     private var authority: NodeID { settings.mode == .perRegion ? id : nodes[0] }
 
     static let fields: [NodeField<Server>] = [
@@ -317,8 +320,8 @@ struct SeatBooking: System {
       case .refund(let claim):
         // A duplicate cancellation must not take the seat away from its next passenger.
         if !disk.canceled.contains(claim.number) {
-          let refundedClaims = disk.sold.filter { $0.seat == claim.seat }.map(\.number)
-          disk.canceled.formUnion(refundedClaims + [claim.number])
+          let refundedNumbers = disk.sold.filter { $0.seat == claim.seat }.map(\.number)
+          disk.canceled.formUnion(refundedNumbers + [claim.number])
         }
         return .granted(claim)
       default: return message

@@ -1,15 +1,17 @@
 import Engine
 
-/// The Byzantine generals problem: despite a traitor, all loyal generals must act alike, and must obey a
-/// loyal commander.
+/// The Byzantine generals problem: despite a traitor, all loyal generals must make the same decision, and
+/// must obey a loyal commander.
 ///
-/// There's a battle every second. The first node is the commander, which sends an order to the others, its
-/// lieutenants. Each lieutenant relays that order to the other lieutenants and then follows the majority,
-/// counting a missing message as retreat. This is algorithm OM(1), which needs four generals. With three (the
-/// classic mistake), a traitor can defeat every `tie` rule.
+/// There's a battle every second. The first node is the commander, and the others are its lieutenants. The
+/// commander sends an order to each of them. Each lieutenant relays that order to the other lieutenants and
+/// then follows the majority, counting a missing message as retreat. This is the oral-message algorithm OM(1)
+/// of Lamport, Shostak & Pease, which needs four generals. With three (the classic mistake), a traitor can
+/// defeat every `tie` rule.
 ///
 /// With `signed on`, an order only counts if it carries the commander's signature. A lieutenant that has
-/// exactly one such order obeys it, and otherwise retreats. This is SM(1), which needs only three generals.
+/// exactly one such order obeys it, and otherwise retreats. This is their signed-message algorithm SM(1),
+/// which needs only three generals.
 ///
 /// Both algorithms assume that every message arrives within its round, so they tolerate few network faults.
 struct ByzantineGenerals: System {
@@ -63,9 +65,10 @@ struct ByzantineGenerals: System {
     }
   ]
 
+  /// The paper's two interactive consistency conditions, IC1 and IC2.
   static let invariants = [
-    Invariant<General>("all loyal lieutenants agree") { agree($0.filter { !$0.isCommander }) },  // IC1
-    Invariant<General>("loyal lieutenants obey a loyal commander") { generals in  // IC2
+    Invariant<General>("all loyal lieutenants agree") { agree($0.filter { !$0.isCommander }) },
+    Invariant<General>("loyal lieutenants obey a loyal commander") { generals in
       guard let commander = generals.first(where: \.isCommander) else { return true }
       return generals.allSatisfy { agree([commander, $0]) }
     },
@@ -124,7 +127,7 @@ struct ByzantineGenerals: System {
     }
   }
 
-  /// What the sender claims that the commander ordered.
+  /// The commander's order, according to the message's sender.
   struct Claim: Sendable, CustomStringConvertible {
     let battle: Int64
     let order: Order
@@ -149,6 +152,7 @@ struct ByzantineGenerals: System {
     fileprivate var settings: ByzantineGenerals
     /// The settings at the start of this battle, so that no general switches sides midway.
     private var battleSettings: ByzantineGenerals
+    /// The current battle's number, or 0 before the first one.
     fileprivate private(set) var battle: Int64 = 0
     /// The claim received from each general in this battle, indexed by node.
     private var claims: [Claim?]
@@ -156,7 +160,8 @@ struct ByzantineGenerals: System {
     fileprivate private(set) var decision: Order?
     fileprivate private(set) var decisionCount = 0
     private var exposedTraitor: NodeID?
-    /// What this general told each lieutenant in this battle, or nil if it didn't lie.
+    /// The order that this general sent to each lieutenant in this battle, with nil for no message. The whole
+    /// array is nil if the general didn't lie.
     private var currentLie: [Order?]?
     /// The distinct lies that it has told in completed battles.
     private var pastLies: Set<[Order?]> = []
@@ -202,7 +207,8 @@ struct ByzantineGenerals: System {
       scheduleBattle(after: (io.monotonic.microseconds + 900_000) / 1_000_000, &io)
     }
 
-    /// Starts a battle 100 ms after the given second, so that every whole second shows a finished battle.
+    /// Schedules a battle to start 100 ms after the given second, so that every whole second shows a finished
+    /// battle.
     private func scheduleBattle(after second: Int64, _ io: inout Effects<Self>) {
       io.setTimer(.begin, after: Instant(microseconds: second * 1_000_000 + 100_000) - io.monotonic)
     }
@@ -237,20 +243,21 @@ struct ByzantineGenerals: System {
       }
     }
 
-    /// Sends `truth` to the other lieutenants. A traitor sends whatever the settings specify instead.
-    private mutating func sendToLieutenants(_ truth: Order?, _ io: inout Effects<Self>) {
-      // Traitors share their keys.
-      let hasKey = isCommander || (!isLoyal && battleSettings.traitor == .both)
+    /// Sends `trueOrder` to the other lieutenants. A traitor sends whatever the settings specify instead.
+    private mutating func sendToLieutenants(_ trueOrder: Order?, _ io: inout Effects<Self>) {
+      // Traitors share their keys, so a traitorous lieutenant can sign for a traitorous commander.
+      let hasCommanderKey = isCommander || (!isLoyal && battleSettings.traitor == .both)
       var sentOrders: [Order?] = []
       for lieutenant in peers where lieutenant.index > 0 {
-        let order = isLoyal ? truth : battleSettings.falseOrder(for: lieutenant, &io.random)
+        let order = isLoyal ? trueOrder : battleSettings.falseOrder(for: lieutenant, &io.random)
         sentOrders.append(order)
         guard let order else { continue }
-        let claim = Claim(battle: battle, order: order, signature: hasKey ? order : claims[0]?.signature)
+        let claim = Claim(
+          battle: battle, order: order, signature: hasCommanderKey ? order : claims[0]?.signature)
         io.send(isCommander ? .order(claim) : .report(claim), to: lieutenant)
       }
       // A commander is free to give any order, so it only lies by giving conflicting ones.
-      let isLie = isCommander ? Set(sentOrders).count > 1 : sentOrders.contains { $0 != truth }
+      let isLie = isCommander ? Set(sentOrders).count > 1 : sentOrders.contains { $0 != trueOrder }
       if isLie { currentLie = sentOrders }
     }
 

@@ -5,11 +5,11 @@ import Engine
 /// The last node is the cloud, the one before it is the gateway, and the rest are sensors. A version 1 sensor
 /// encodes its temperature as four hex digits, and a version 2 sensor as `temp=200`. The gateway buffers each
 /// reading on disk until the cloud has stored it. The cloud responds to a hot reading with an alarm. With
-/// `rule edge`, the gateway sounds the siren without waiting for that.
+/// `rule edge`, the gateway sounds the siren without waiting for the cloud.
 ///
-/// The classic mistakes are a gateway that `reads` only one version while both are in use, a gateway that
-/// isn't `tolerant` of new fields, a field that changes its unit (`fahrenheit`), `resend off`, and `rule
-/// cloud`.
+/// The classic mistakes are parsing only one version while both are in use (`reads`), rejecting unknown
+/// fields (`tolerant off`), changing a field's unit (`fahrenheit on`), sending each reading only once
+/// (`resend off`), and relying on the cloud for alarms (`rule cloud`).
 struct FactoryFloor: System {
   /// The frame formats that the gateway can parse.
   enum Formats: String, CaseIterable, Sendable { case v1, v2, both }
@@ -24,6 +24,7 @@ struct FactoryFloor: System {
   var alarmRule = AlarmRule.edge
   var bufferCapacity = 600
   var resends = true
+  /// When the first oven catches fire, measured from the start of the run. Zero means never.
   var fireAt = Duration.seconds(10)
 
   init() {}
@@ -92,7 +93,7 @@ struct FactoryFloor: System {
 
   private var fireStart: Instant? { fireAt == .zero ? nil : Instant.zero + fireAt }
 
-  /// Returns how many readings the first sensor has taken during a fire, or nil if it's down.
+  /// Returns how many readings the first sensor has taken during a fire, or nil if that sensor is down.
   private static func hotFrameCount(_ devices: [Device]) -> Int? {
     devices.first { $0.id.index == 0 }?.disk.hotFrames
   }
@@ -277,18 +278,18 @@ extension FactoryFloor {
         isBurning = false
       }
       if isBurning { disk.hotFrames += 1 }
-      let text = settings.encode(celsius: isBurning ? 450 : 200, version: disk.version)
-      lastFrame = text
-      io.send(.frame(text), to: nodes[nodes.count - 2])
+      let frame = settings.encode(celsius: isBurning ? 450 : 200, version: disk.version)
+      lastFrame = frame
+      io.send(.frame(frame), to: nodes[nodes.count - 2])
     }
 
     // MARK: The gateway and the cloud
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .frame(let text): handleFrame(text, from: sender, &io)
+      case .frame(let frame): handleFrame(frame, from: sender, &io)
       case .upload(let readings): handleUpload(readings, from: sender, &io)
-      case .ack(let last): disk.kept.removeAll { $0.number <= last }
+      case .ack(let lastNumber): disk.kept.removeAll { $0.number <= lastNumber }
       case .alarm: soundSiren(&io)
       }
     }

@@ -2,16 +2,17 @@ import Engine
 
 /// A channel through an attacker who can read, modify and replay messages. Each attack needs its own defense.
 ///
-/// The first node sends payment orders to the last one, the bank. The nodes in between forward each order and
-/// keep a copy of the latest, which they can modify and resend on request. They never use the keys.
+/// The first node sends payment orders to the last one, the bank. The nodes in between are attackers, which
+/// don't have the keys. They forward each order and keep a copy of the latest one, which they can modify and
+/// resend on request.
 ///
 /// Each level of `protection` adds one defense. `encrypted` hides the amount with a stream cipher, and `mac`
 /// adds a message authentication code. With `numbered`, the bank only pays an order whose sequence number is
 /// higher than any it has paid. The classic mistakes are a MAC that doesn't cover the sequence number
-/// (`mac_seq off`) and a bank that forgets it in a crash (`persist off`).
+/// (`mac_seq off`) and a bank that forgets the highest sequence number in a crash (`persist off`).
 ///
-/// The attacker follows the Dolev-Yao model, but can also flip bits. Sequence numbers follow §3.4.3 of RFC
-/// 4303, with a window of one.
+/// The attacker controls the network but cannot break the cryptography (the Dolev-Yao model), and can also
+/// flip bits. Sequence numbers follow §3.4.3 of RFC 4303, with a window of one.
 struct SecureChannel: System {
   /// How orders are protected. Each level includes the ones before it.
   enum Protection: String, CaseIterable, Sendable { case plain, encrypted, mac, numbered }
@@ -208,8 +209,10 @@ extension SecureChannel {
     private(set) var disk: Disk
     /// The attacker's copy of the latest order.
     fileprivate private(set) var capturedOrder: Order?
-    /// The in-memory counterpart of `Disk.number`.
+    /// The highest sequence number that the customer has used or the bank has paid. With `persist off`, the
+    /// bank doesn't copy it to `Disk.number`.
     private var number: Int
+    /// The latest amount that the customer ordered or the bank paid.
     private var amount: UInt8?
     private var verdict: Verdict?
 
@@ -292,7 +295,8 @@ extension SecureChannel {
       }
       self.amount = amount
       verdict = .ok
-      // Advance only after verifying the MAC, or a forged number could lock the customer out.
+      // Only advance the sequence number after verifying the MAC. Otherwise, a forged high number could lock
+      // the customer out.
       number = max(number, order.number)  // RFC 4303, §3.4.3
       disk.number = settings.persistsNumber ? number : 0
       disk.paid = Array(disk.paid.suffix(7)) + [.int(Int(amount))]

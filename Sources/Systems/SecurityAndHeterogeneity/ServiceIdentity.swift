@@ -1,16 +1,17 @@
 import Engine
 
-/// Authorization between services. Unless each one checks who is calling, for whom and for what, a single
-/// compromised service exposes all the data.
+/// Authorization between services. One compromised service exposes all the data, unless every service checks
+/// who is calling, on which user's behalf, and for what purpose.
 ///
 /// To build a user's home page, the gateway calls recs, which asks profile for the movies that the user has
 /// watched. For the account page, the gateway calls profile, which asks billing for the user's card. An
-/// intruder in recs can send any query, and attaches that user's latest token that passed through recs.
+/// intruder in recs can send any query about any user, and attaches the latest of that user's tokens to have
+/// passed through recs.
 ///
 /// Each level of `check` adds one test:
 /// - `nothing`: a service responds to anyone.
-/// - `caller`: it only responds to the services that depend on it. However, profile still fetches a card for
-///   recs (the confused deputy).
+/// - `caller`: a service only responds to the services that depend on it. However, recs can still get profile
+///   to fetch a card on its behalf (the confused deputy problem).
 /// - `token`: a query needs an unexpired token for its user.
 /// - `scoped`: a token is only valid for the data on the page that the user opened.
 ///
@@ -49,7 +50,8 @@ struct ServiceIdentity: System {
     Invariant("recs never learns a card number") { $0.allSatisfy(\.stolenCards.isEmpty) }
   ]
 
-  /// A service whose clock is ahead by more than `lifetime` denies every legitimate query.
+  /// Excludes clock faults, because a service whose clock is ahead by more than `lifetime` denies every
+  /// legitimate query.
   static let survives = FaultKind.defaultKinds.filter { $0 != .clock }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Service {
@@ -101,8 +103,8 @@ extension ServiceIdentity {
     let topic: Topic
     let user: User
     let token: Token?
-    /// The client call that led to this query. This and `returnPath` only model the open connections, so
-    /// authorization must not use them.
+    /// The client call that led to this query. `call` and `returnPath` stand in for the open connections that
+    /// a response travels back on, so authorization must not use them.
     let call: CallID
     /// The chain of callers waiting for the response, most recent last.
     var returnPath: [NodeID] = []
@@ -168,7 +170,7 @@ extension ServiceIdentity {
     private let role: Role?
     private let nodes: [NodeID]
     fileprivate var settings: ServiceIdentity
-    /// Each user's latest token, most recently seen last.
+    /// Each user's latest token, ordered from least to most recently seen.
     private var tokens: [Token] = []
     fileprivate private(set) var stolenCards: [User] = []
     private var stolenMovies: [User] = []
@@ -204,6 +206,8 @@ extension ServiceIdentity {
     ]
 
     var badge: Badge { Badge(role == .recs ? "YOU" : "", tone: stolenCards.isEmpty ? .plain : .bad) }
+
+    /// The latest query's token, or nil if the query was denied for a reason other than expiry.
     private var displayedToken: Token? { lastDenial == nil || lastDenial == .time ? tokens.last : nil }
 
     private static func list(_ users: [User]) -> Value {
@@ -244,7 +248,7 @@ extension ServiceIdentity {
       case .data(let query, let data):
         if role == .recs { steal(query, &io) }
         respond(query, with: data, &io)
-      case .denied(let query, let denial): deny(query, denial, &io)
+      case .denied(let query, let reason): deny(query, reason, &io)
       }
     }
 
@@ -273,8 +277,8 @@ extension ServiceIdentity {
       tokens.append(token)
     }
 
-    /// Records the data that the intruder gains from a response. Movies only count if the intruder asked for
-    /// them.
+    /// Records the data that the intruder gains from a response. Movies only count as stolen if the intruder
+    /// asked for them, because recs also fetches movies legitimately.
     private mutating func steal(_ query: Query, _ io: inout Effects<Self>) {
       guard query.topic == .card || query.returnPath.isEmpty else { return }
       io.note("gives \(query) to the intruder")
@@ -299,14 +303,14 @@ extension ServiceIdentity {
       finish(query.call, .text(data), .ok, &io)
     }
 
-    private mutating func deny(_ query: Query, _ denial: DenialReason, _ io: inout Effects<Self>) {
+    private mutating func deny(_ query: Query, _ reason: DenialReason, _ io: inout Effects<Self>) {
       var query = query
       if let caller = query.returnPath.popLast() {
-        io.send(.denied(query, bad: denial), to: caller)
+        io.send(.denied(query, bad: reason), to: caller)
         return
       }
       // The intruder isn't entitled to service, so a denial counts as a successful response.
-      finish(query.call, .text("denied: bad \(denial.rawValue)"), role == .recs ? .ok : .refused, &io)
+      finish(query.call, .text("denied: bad \(reason.rawValue)"), role == .recs ? .ok : .refused, &io)
     }
 
     private mutating func finish(

@@ -1,10 +1,10 @@
 import Engine
 
-/// A pool of servers shared by several tenants. They need fewer servers together than separately, because
-/// they're rarely busy at the same time.
+/// A pool of servers shared by several tenants. The tenants are rarely busy at the same time, so they need
+/// fewer servers together than they would separately.
 ///
-/// The shop is busy during the day, and reports run at night. At noon, videos submits `burst` jobs in one
-/// hour.
+/// The tenants are a shop (index 0), a reporting service (1) and a video studio (2). The shop is busy during
+/// the day, and reports run at night. At noon, the studio submits `burst` jobs in one hour.
 /// - With `policy fifo`, the other tenants queue behind those jobs (the classic mistake).
 /// - With `policy fair`, every tenant with queued work gets an equal share of the servers, except that the
 ///   shop gets `weight` times as much. Unused capacity goes to the others.
@@ -110,7 +110,7 @@ struct SharedPool: System {
     }
   }
 
-  /// A lost request only affects the measured latency once its tenant times out.
+  /// Includes `timeout`, because a lost request only affects the measured latency once its tenant times out.
   var recoveryTime: Duration { max(Self.defaultRecoveryTime, timeout + .seconds(15)) }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Participant {
@@ -163,6 +163,7 @@ extension SharedPool {
     fileprivate private(set) var tenant: Tenant?
     fileprivate private(set) var pool: Pool?
     private var now: Int64 = 0
+    /// When the next second starts, in microseconds.
     private var nextSecond: Int64 = 0
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: SharedPool, requestCount: Int) {
@@ -235,8 +236,8 @@ extension SharedPool {
     }
 
     /// Samples the time until the next request, and sets a timer if it falls within the current second.
-    /// Otherwise it's resampled at the next second's rate, which is valid because interarrival times are
-    /// memoryless.
+    /// Otherwise, the delay is sampled again when the next second starts, at that second's request rate,
+    /// which is valid because interarrival times are memoryless.
     private mutating func scheduleNextArrival(_ io: inout Effects<Self>) {
       let rate = settings.rate(of: id.index, at: now)
       guard rate > 0, let delay = tenant?.users.nextArrivalDelay(rate: rate) else { return }
@@ -265,6 +266,7 @@ extension SharedPool {
       requests.setServers([pool])
     }
 
+    /// Whether every request that arrived has either finished or is still outstanding.
     fileprivate var isAccountedFor: Bool {
       users.arrivedCount == users.finishedCount + requests.outstandingCount
     }
@@ -304,12 +306,12 @@ extension SharedPool {
     }
 
     private var queues: [Deque<Job>]
-    /// The virtual time at which each tenant's next job is due. Starting a job advances it by `jobCost`
-    /// divided by the tenant's weight.
+    /// The virtual time at which each tenant's next job is due. Starting a job advances its tenant's tag by
+    /// `jobCost` divided by the tenant's weight.
     private var startTags: [Int]
     /// The start tag of the most recently started job.
     private var virtualTime = 0
-    /// Divisible by every weight from 1 to 10.
+    /// A job's cost in virtual time, chosen to be divisible by every weight from 1 to 10.
     private static let jobCost = 2_520
     private var servers = WorkerPool<Job>()
     private(set) var queuedCount = 0
@@ -347,17 +349,19 @@ extension SharedPool {
     }
 
     private func nextTenant(_ settings: SharedPool) -> Int? {
-      let backlogged = queues.indices.filter { !queues[$0].isEmpty }
-      func oldest(of tenants: [Int]) -> Int? {
+      let backloggedTenants = queues.indices.filter { !queues[$0].isEmpty }
+      func longestWaiting(among tenants: [Int]) -> Int? {
         tenants.min { (queues[$0].first?.arrivalIndex ?? 0) < (queues[$1].first?.arrivalIndex ?? 0) }
       }
       switch settings.policy {
-      case .fifo: return oldest(of: backlogged)
-      case .fair: return backlogged.min { startTags[$0] < startTags[$1] }
+      case .fifo: return longestWaiting(among: backloggedTenants)
+      case .fair: return backloggedTenants.min { startTags[$0] < startTags[$1] }
       case .quota:
         let quota = max(1, settings.servers / 3)
-        return oldest(
-          of: backlogged.filter { tenant in servers.activeJobs.count { $0.sender.index == tenant } < quota })
+        return longestWaiting(
+          among: backloggedTenants.filter { tenant in
+            servers.activeJobs.count { $0.sender.index == tenant } < quota
+          })
       }
     }
 
@@ -367,11 +371,12 @@ extension SharedPool {
     /// Accounts for one second of server time.
     mutating func endSecond(servers: Int) { availableTime += Int64(servers) * 1_000_000 }
 
-    /// Returns one character per server. `sssv.....` means three are working for the shop and one for videos.
+    /// Returns one character per server. For example, `sssv.....` means that three servers are working for
+    /// the shop, one is working for the video studio, and five are idle.
     func usageText(serverCount: Int) -> String {
       let names = SharedPool.description.nodes
-      let busy = servers.activeJobs.map(\.sender.index).sorted().map { names[$0].prefix(1) }.joined()
-      return busy + String(repeating: ".", count: max(0, serverCount - busyCount))
+      let initials = servers.activeJobs.map(\.sender.index).sorted().map { names[$0].prefix(1) }.joined()
+      return initials + String(repeating: ".", count: max(0, serverCount - busyCount))
     }
   }
 }

@@ -2,7 +2,7 @@ import Engine
 
 /// Corrupts `text` by flipping the lowest bit of a random character, which a checksum would detect.
 ///
-/// The character becomes `?` if the result isn't printable ASCII, and so does an empty string.
+/// If the flipped character isn't printable ASCII, it's replaced with `?`. Returns `?` for an empty string.
 func bitFlipped(_ text: String, _ random: inout Random) -> String {
   var characters = Array(text)
   guard !characters.isEmpty else { return "?" }

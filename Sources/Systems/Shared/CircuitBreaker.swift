@@ -23,8 +23,8 @@ struct CircuitBreaker: Equatable, Sendable {
     case halfOpen = "half-open"
   }
 
-  /// Permission to make one call. Its epoch keeps an older call's outcome from being mistaken for the
-  /// trial's.
+  /// Permission to make one call. A permit records the breaker's epoch, so that a call admitted before the
+  /// breaker opened can't be mistaken for the trial call.
   struct Permit: Equatable, Sendable {
     fileprivate let epoch: Int
   }

@@ -1,6 +1,6 @@
 /// A short page about one lesson of the course.
 struct CoursePage: Sendable {
-  /// The lesson's ID, which never changes.
+  /// The ID of the lesson that the page is about, which serves as its title.
   let title: String
   let text: String
 

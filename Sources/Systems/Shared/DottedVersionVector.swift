@@ -60,8 +60,9 @@ struct CausalContext: Hashable, Sendable, CustomStringConvertible {
     }
   }
 
-  /// One entry per node. `[2 0 1]` contains the first node's first two writes and the third node's first. `[2
-  /// 0+3 1]` also contains the second node's third write, but not the two before it.
+  /// The set as text, with one entry per node. For example, `[2 0 1]` contains the first node's first two
+  /// writes and the third node's first write. `[2 0+3 1]` also contains the second node's third write, but
+  /// not the two before it.
   var description: String {
     let entries = versionVector.enumerated().map { index, length in
       ([length] + extraDots.filter { $0.node.index == index }.map(\.number)).map(String.init)
@@ -115,7 +116,8 @@ struct DottedVersionVector: Hashable, Sendable, CustomStringConvertible {
 protocol Versioned: Hashable, Sendable { var clock: DottedVersionVector { get } }
 
 extension Array where Element: Versioned {
-  /// The distinct values that no other element supersedes, sorted by dot.
+  /// The distinct values that no other element supersedes, sorted by dot. One value supersedes another if its
+  /// author had seen the other.
   var withoutSuperseded: [Element] {
     var survivors: [Element] = []
     for value in self where !survivors.contains(value) {

@@ -34,7 +34,8 @@ struct HashRing: Sendable {
   /// Returns the owner of the first token at or after `position`, or nil if the ring is empty.
   func node(at position: UInt64) -> NodeID? { tokens.isEmpty ? nil : tokens[index(at: position)].node }
 
-  /// Returns every node, in ring order starting from the key. The first N are the key's preference list.
+  /// Returns every node, in ring order starting from the key. With N replicas, the first N of these nodes
+  /// store the key.
   func nodes(after key: String) -> [NodeID] {
     let start = index(at: HashRing.position(of: key))
     var nodes: [NodeID] = []

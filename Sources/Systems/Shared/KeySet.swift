@@ -50,6 +50,6 @@ struct KeySet: Equatable, Sendable, Inspectable {
     return result
   }
 
-  /// Only the count is displayed.
+  /// The inspector shows only the number of keys.
   var fields: [Field] { [Field(name: "count", value: .int(count))] }
 }

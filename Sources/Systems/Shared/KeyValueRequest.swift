@@ -42,7 +42,7 @@ enum KeyValueRequest: ClientRequest, CustomStringConvertible {
 struct Entry: Equatable, Sendable, CustomStringConvertible {
   var key: String
   var value: String
-  /// The number of the client operation that wrote it, or nil if the log doesn't distinguish identical
+  /// The call number of the request that wrote this entry, or nil if the log doesn't distinguish identical
   /// writes.
   var callNumber: Int?
   var text: String { "\(key)=\(value)" }

@@ -1,6 +1,7 @@
 import Engine
 
-/// A time series with one count or level per second, starting at second 0. Times are in microseconds.
+/// A time series with one value per second, starting at second 0. A value is either a count of events or a
+/// level, such as a queue length. Times are in microseconds.
 struct PerSecondSeries: Sendable {
   private(set) var values: [Int] = []
   /// The maximum number of seconds to append at once. Larger clock jumps are ignored.
@@ -23,15 +24,15 @@ struct PerSecondSeries: Sendable {
   mutating func padWithZeros(until time: Int64) { extend(to: time, with: 0) }
 
   private mutating func extend(to time: Int64, with value: Int) {
-    let missing = Int(time / 1_000_000) + 1 - values.count
-    if (1...Self.maxJump).contains(missing) { values += Array(repeating: value, count: missing) }
+    let missingCount = Int(time / 1_000_000) + 1 - values.count
+    if (1...Self.maxJump).contains(missingCount) { values += Array(repeating: value, count: missingCount) }
   }
 
   private func index(of time: Int64) -> Int { min(max(0, Int(time / 1_000_000)), values.count - 1) }
 
   /// Returns the values, padded so that every second completed by `now` has one.
   func series(until now: Instant, padding: Int = 0) -> [Int] {
-    let missing = Int(now.microseconds / 1_000_000) - values.count
-    return missing > 0 ? values + Array(repeating: padding, count: missing) : values
+    let missingCount = Int(now.microseconds / 1_000_000) - values.count
+    return missingCount > 0 ? values + Array(repeating: padding, count: missingCount) : values
   }
 }

@@ -13,7 +13,7 @@ struct StampedValue: Equatable, Sendable, Inspectable, CustomStringConvertible {
   let key: String
   var value: String?
   var stamp = Stamp()
-  /// The number of the client operation that wrote it. Only the checkers use it, never the protocols.
+  /// The call number of the request that wrote this value. Only the checkers use it, never the protocols.
   var callNumber: Int?
   var description: String { "\(key)=\(value ?? "-")" }
   var fields: [Field] { [Field(name: key, value: value.map(Value.text) ?? .none)] }
@@ -23,20 +23,20 @@ struct StampedValue: Equatable, Sendable, Inspectable, CustomStringConvertible {
 struct StampedDisk: Sendable, Inspectable {
   /// One value per key, sorted by key.
   private(set) var values: [StampedValue] = []
-  /// The operation numbers of the writes that clients sent to this replica, used to drop duplicates.
+  /// The call numbers of the writes that clients sent to this replica, used to drop duplicates.
   private var seenRequests: Set<Int> = []
 
   func value(of key: String) -> StampedValue {
     values.first { $0.key == key } ?? StampedValue(key: key)
   }
 
-  /// Records a request's operation number. Returns false if the request is a duplicate.
-  mutating func registerRequest(_ number: Int) -> Bool { seenRequests.insert(number).inserted }
+  /// Records a request's call number. Returns false if the request is a duplicate.
+  mutating func registerRequest(_ callNumber: Int) -> Bool { seenRequests.insert(callNumber).inserted }
 
   /// Stores the value if it's newer than its key's current one, and returns whether it was stored.
   mutating func merge(_ value: StampedValue) -> Bool { values.merge(value) }
 
-  /// Returns whether every timestamp of a key identifies the same value on all disks.
+  /// Returns false if two disks hold different values for the same key and timestamp.
   static func haveUniqueStamps(_ disks: [StampedDisk]) -> Bool {
     let entries = disks.flatMap(\.values)
     return entries.allSatisfy { entry in
@@ -75,7 +75,8 @@ extension [StampedValue] {
 
 /// The messages of the protocols that replicate timestamped values.
 enum ReplicaMessage: NamedKinds {
-  /// Asks for the receiver's value of a key on behalf of client operation `op`.
+  /// Asks for the receiver's value of a key on behalf of a client. `op` is the call number of the client's
+  /// request.
   case query(key: String, op: Int)
   case response(StampedValue, op: Int)
   case store(StampedValue)

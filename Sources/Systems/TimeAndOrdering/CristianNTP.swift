@@ -8,8 +8,9 @@ import Engine
 /// difference between the one-way delays, so it's at most half the round-trip delay, (t4 - t1) - (t3 - t2).
 ///
 /// Of the last eight samples, the client uses the one with the lowest delay, and never uses a sample twice.
-/// It steps its clock for offsets above `step_above`, and slews it for smaller ones. Leases are timed by the
-/// monotonic clock, or by the wall clock with `lease_by wall` (the classic bug).
+/// If the offset is above `step_above`, the client steps its clock, which corrects it all at once. Otherwise,
+/// it slews the clock, which corrects it gradually. Leases are timed by the monotonic clock, or by the wall
+/// clock with `lease_by wall` (the classic bug).
 ///
 /// The timestamps and the 128 ms threshold follow RFC 5905 (see §8 and §10).
 struct CristianNTP: System {
@@ -63,8 +64,8 @@ struct CristianNTP: System {
   static let defaultRecoveryTime = Duration.seconds(35)
 
   var recoveryTime: Duration {
-    let twoPolls: Duration = pollInterval * 2 + turnaround
-    return max(Self.defaultRecoveryTime, twoPolls + .seconds(3))
+    let timeForTwoPolls: Duration = pollInterval * 2 + turnaround
+    return max(Self.defaultRecoveryTime, timeForTwoPolls + .seconds(3))
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Peer {
@@ -129,7 +130,7 @@ struct CristianNTP: System {
     private var clockFilter: [FilterEntry] = []
     /// The sample that was used most recently.
     fileprivate private(set) var currentSample: Sample?
-    /// The server's estimated offset at the time that sample was used.
+    /// How far ahead the server's clock was estimated to be when `currentSample` was used.
     private var offset = Duration.zero
     fileprivate private(set) var unansweredCount = 0
     private var leases: [Lease] = []
@@ -228,7 +229,7 @@ struct CristianNTP: System {
         return
       }
       currentSample = best.sample
-      // Allow for any slewing since that sample arrived.
+      // Subtract any correction that slewing has already made since the best sample arrived.
       offset = best.sample.offset - (wallClockLead - best.wallClockLead)
       if abs(offset.inMicroseconds) > settings.stepThreshold.inMicroseconds {
         // RFC 5905: a step clears the filter, because its offsets were measured against the old clock.
@@ -256,6 +257,7 @@ struct CristianNTP: System {
 
     // MARK: Leases
 
+    /// Returns the current time on the clock that leases use.
     private func leaseTime(_ io: Effects<Self>) -> Instant {
       settings.leaseClock == .wall ? io.clock : io.monotonic
     }
@@ -294,10 +296,10 @@ extension CristianNTP.Peer {
     static var usages: [Usage] { [Usage("lease", ["TIME"], "takes a lease and returns when it expires")] }
 
     init?(words: [Word]) {
-      guard words.count == 2, words[0].text == "lease", let end = try? Position(parsing: words[1].text),
-        end.events == nil
+      guard words.count == 2, words[0].text == "lease", let position = try? Position(parsing: words[1].text),
+        position.events == nil
       else { return nil }
-      length = end.instant - .zero
+      length = position.instant - .zero
     }
 
     var effect: Operation.Effect { .none }
@@ -317,10 +319,11 @@ private struct LeaseMonitor: Monitor {
 
   mutating func accepts(_ step: Step<CristianNTP.Peer>) -> Bool {
     if case .request(let request, let call) = step.trigger {
-      // A slewed wall clock runs slightly fast, which isn't an error.
+      // Tolerate an error of 0.1%, because a wall clock that's being slewed can run slightly fast.
       let end = step.monotonic + (request.length - request.length / 1_000)
       let lease = Lease(node: step.node, call: call)
-      // If the network duplicated the request, the first copy is the first to get a response.
+      // If the network duplicated the request, keep the first copy's deadline, because that copy gets the
+      // first response.
       if earliestEnds[lease] == nil { earliestEnds[lease] = end }
     }
     return step.answeredCalls.allSatisfy { call in

@@ -5,12 +5,12 @@ import Engine
 ///
 /// A replica accepts a write locally and replicates it afterward. With `stamp clock`, the timestamp comes
 /// from the replica's own clock, so a write stamped by a fast clock can beat later ones (the classic bug).
-/// With `stamp version`, it's one more than the version the replica holds, so a write beats everything its
-/// replica has seen. With `stamp hybrid`, it's the later of the clock and one microsecond past the highest
-/// timestamp seen. Even then, one of two concurrent writes is lost.
+/// With `stamp version`, the timestamp is one more than the version the replica holds, so a write beats
+/// everything its replica has seen. With `stamp hybrid`, it's the clock reading, raised if necessary to one
+/// microsecond past the highest timestamp seen. Under every scheme, one of two concurrent writes is lost.
 ///
-/// Clock timestamps follow RFC 677, where the site's name breaks ties, and versions follow Lamport's rule
-/// IR2. Hybrid timestamps follow Kulkarni et al., "Logical Physical Clocks", OPODIS 2014, with both parts
+/// Clock timestamps follow RFC 677, where the site's name breaks ties, and versions follow Lamport's logical
+/// clocks. Hybrid timestamps follow Kulkarni et al., "Logical Physical Clocks", OPODIS 2014, with both parts
 /// packed into one number.
 struct LWWRegister: System {
   enum TimestampKind: String, CaseIterable, Sendable { case clock, version, hybrid }
@@ -78,7 +78,7 @@ struct LWWRegister: System {
     var node: NodeID
     var key: String
     var value: String
-    /// The number of the operation that wrote it, which is the final tiebreaker.
+    /// The call number of the request that wrote this version, which is the final tiebreaker.
     var call: Int
 
     static func < (a: Version, b: Version) -> Bool {
@@ -89,6 +89,7 @@ struct LWWRegister: System {
     var fields: [Field] { [Field(name: key, value: .text(value))] }
   }
 
+  /// A replica's durable state.
   struct Disk: Sendable {
     /// One version for each key, ordered by key.
     fileprivate(set) var versions: [Version] = []
@@ -143,6 +144,7 @@ struct LWWRegister: System {
       },
     ]
 
+    /// The version under the key `title`, which is the key that the fields display.
     private var title: Version? { version(of: "title") }
 
     private func stampValue(_ version: Version) -> Value {
@@ -181,8 +183,8 @@ struct LWWRegister: System {
         }
         io.send(.ack(version), to: sender)
       case .ack(let version):
-        guard let peer = peers.firstIndex(of: sender) else { return }
-        unacknowledged[peer].removeAll { $0.key == version.key && $0 <= version }
+        guard let peerIndex = peers.firstIndex(of: sender) else { return }
+        unacknowledged[peerIndex].removeAll { $0.key == version.key && $0 <= version }
       }
     }
 
@@ -195,9 +197,9 @@ struct LWWRegister: System {
         io.note("acks the write but keeps \(current?.description ?? "its old value"): \(comparison)")
         return
       }
-      for peer in peers.indices {
-        unacknowledged[peer].merge(version)
-        io.send(.replicate(version), to: peers[peer])
+      for peerIndex in peers.indices {
+        unacknowledged[peerIndex].merge(version)
+        io.send(.replicate(version), to: peers[peerIndex])
       }
       io.setTimer(.retry, after: settings.retryInterval)
     }
@@ -215,7 +217,7 @@ struct LWWRegister: System {
 
   /// Formats a timestamp, such as `2.201s` or `v2`.
   fileprivate func format(_ stamp: Int64) -> String {
-    if self.timestampKind == .version { return "v\(stamp)" }
+    if timestampKind == .version { return "v\(stamp)" }
     let thousandths = String(abs(stamp) / 1_000 % 1_000 + 1_000).dropFirst()
     return "\(stamp < 0 ? "-" : "")\(abs(stamp) / 1_000_000).\(thousandths)s"
   }
@@ -225,7 +227,6 @@ extension [LWWRegister.Version] {
   /// Inserts a version, replacing any older one for the same key. Returns false if the stored one is at least
   /// as new.
   @discardableResult
-
   fileprivate mutating func merge(_ version: LWWRegister.Version) -> Bool {
     let index = firstIndex { $0.key >= version.key } ?? count
     guard index < count, self[index].key == version.key else {

@@ -3,9 +3,9 @@ import Engine
 /// A bank whose branches keep sending each other coins while an audit counts them all.
 ///
 /// With `audit markers`, the audit is a Chandy-Lamport snapshot. Each branch records its balance, sends a
-/// marker on every link before sending anything else, and counts the coins that arrive on each link until
-/// that link's marker does. With `audit naive`, each branch just reports its balance when asked. That's the
-/// classic bug: coins in flight are counted twice or not at all.
+/// marker on every link before sending anything else, and counts the coins that arrive on each link until a
+/// marker arrives on that link. With `audit naive`, each branch just reports its balance when asked. That's
+/// the classic bug: coins in flight are counted twice or not at all.
 ///
 /// Markers need reliable FIFO links. Our links deliver in order as long as their delay is constant.
 ///
@@ -77,7 +77,8 @@ struct TokenBank: System {
   ]
 
   static let eventualInvariants = [
-    Invariant<Branch>("every audit finishes") { branches in branches.allSatisfy { $0.pendingAuditCount == 0 }
+    Invariant<Branch>("every audit finishes") { branches in
+      branches.allSatisfy { $0.pendingAuditCount == 0 }
     }
   ]
 
@@ -132,6 +133,7 @@ struct TokenBank: System {
 
     enum Timer: String, CaseIterable, NamedKinds { case pay }
 
+    /// A branch's durable state. The inspector displays these property names.
     struct Disk: Sendable {
       fileprivate(set) var coins: Int
       /// The audits that this branch started.
@@ -140,10 +142,11 @@ struct TokenBank: System {
       fileprivate(set) var paid: [Int] = []
     }
 
-    /// An audit's running totals, kept by the branch that started it.
+    /// An audit's running totals, kept by the branch that started the audit.
     struct Audit: Sendable, CustomStringConvertible {
       let call: CallID
       let rule: Rule
+      /// The sum of the balances reported so far.
       var balances = 0
       var inFlight = 0
       /// The number of branches that have not reported yet.
@@ -154,6 +157,7 @@ struct TokenBank: System {
 
     /// This branch's part of a snapshot.
     private struct LocalSnapshot: Sendable {
+      /// The call number of the request that started the audit.
       let audit: Int
       let initiator: NodeID
       let balance: Int
@@ -286,8 +290,8 @@ struct TokenBank: System {
       reportIfComplete(snapshots[index], &io)  // Marker-Receiving Rule, state already recorded
     }
 
-    /// Records this branch's balance and sends its markers. The link that delivered the first marker is
-    /// recorded as empty.
+    /// Records this branch's balance and sends its markers. `sender` is the peer whose marker triggered this,
+    /// or nil on the initiator. No coins count as in flight on that peer's link.
     private mutating func recordState(
       for audit: Int, startedBy initiator: NodeID, from sender: NodeID?, _ io: inout Effects<Self>
     ) {

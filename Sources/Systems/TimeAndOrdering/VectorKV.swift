@@ -4,13 +4,13 @@ import Engine
 /// has seen.
 ///
 /// Any replica serves reads and writes at any time, and replicates writes to the others. Each response
-/// carries a context: the set of writes the client has now seen. The client sends it with its next write, to
-/// whichever replica handles that. With `rule vectors`, the write replaces the values in its context, and any
-/// others remain as siblings until a client reads and overwrites them. With `rule lamport`, only the value
-/// with the highest Lamport timestamp survives, with ties going to the higher-numbered replica. That's the
-/// classic bug, because it loses a write that nobody has read.
+/// carries a context: the set of writes the client has now seen. The client includes that context in its next
+/// write, whichever replica the write goes to. With `rule vectors`, the write replaces the values in its
+/// context, and any others remain as siblings until a client reads and overwrites them. With `rule lamport`,
+/// only the value with the highest Lamport timestamp survives, with ties going to the higher-numbered
+/// replica. That's the classic bug, because it loses a write that nobody has read.
 ///
-/// `merge` reads all of a replica's values for a key and overwrites them.
+/// The `merge` request reads all of a replica's values for a key and overwrites them.
 ///
 /// Contexts, siblings and client-side merges follow §4.4 of the Dynamo paper.
 struct VectorKV: System {
@@ -57,12 +57,12 @@ struct VectorKV: System {
         FieldSchema("client", .node, "who wrote it"),
       ]
     ) { run in
-      rows(of: run) { id, item in
-        guard item.versions.count > 1 else { return [] }
-        return item.versions.map { version in
+      rows(of: run) { id, keyState in
+        guard keyState.versions.count > 1 else { return [] }
+        return keyState.versions.map { version in
           let client = run.operation(version.call).client
           return [
-            .node(id), .text(item.key), .text(version.value), .clock(version.clock.causalHistory.counts),
+            .node(id), .text(keyState.key), .text(version.value), .clock(version.clock.causalHistory.counts),
             .node(client),
           ]
         }
@@ -76,8 +76,8 @@ struct VectorKV: System {
         FieldSchema("vector", .clock, "how many writes it has seen from each replica"),
       ]
     ) { run in
-      rows(of: run) { id, item in
-        [[.node(id), .text(item.key), .int(item.versions.count), .clock(item.seen.counts)]]
+      rows(of: run) { id, keyState in
+        [[.node(id), .text(keyState.key), .int(keyState.versions.count), .clock(keyState.seen.counts)]]
       }
     },
     Table(
@@ -153,7 +153,7 @@ struct VectorKV: System {
     let clock: DottedVersionVector
     /// The Lamport timestamp: one more than the highest its replica had seen.
     let lamportTime: Int
-    /// The number of the operation that wrote it.
+    /// The call number of the request that wrote this version.
     let call: Int
 
     private static func isOlder(_ a: Version, _ b: Version) -> Bool {
@@ -169,6 +169,7 @@ struct VectorKV: System {
 
     var description: String { text(.vectors) }
 
+    /// Returns the value followed by its version vector or, under the `lamport` rule, its timestamp.
     func text(_ rule: Rule) -> String {
       rule == .vectors ? "\(value) \(clock)" : "\(value) L\(lamportTime)"
     }
@@ -267,12 +268,12 @@ extension VectorKV {
 
       /// Each key's versions and seen writes, followed by a summary of the writes that this replica accepted.
       var fields: [Field] {
-        let keys = items.map { item in
-          let values = item.versions.enumerated().map { index, version -> [Value] in
+        let keys = items.map { keyState in
+          let values = keyState.versions.enumerated().map { index, version -> [Value] in
             [.text(index == 0 ? "value" : "sibling"), .text(version.value), .text(version.clock.description)]
           }
           return Field(
-            name: item.key, value: .table(values + [[.text("seen"), .text(item.seen.description)]]))
+            name: keyState.key, value: .table(values + [[.text("seen"), .text(keyState.seen.description)]]))
         }
         let newest = acceptedWrites.last.map { Value.text("\($0.key)=\($0.version)") } ?? .none
         return keys + [
@@ -286,9 +287,9 @@ extension VectorKV {
 
       /// Whether versions that share a dot are identical on both disks.
       fileprivate func agrees(with other: Disk) -> Bool {
-        items.allSatisfy { item in
-          let otherVersions = other.versions(of: item.key)
-          return item.versions.allSatisfy { version in
+        items.allSatisfy { keyState in
+          let otherVersions = other.versions(of: keyState.key)
+          return keyState.versions.allSatisfy { version in
             otherVersions.allSatisfy { $0.clock.dot != version.clock.dot || $0 == version }
           }
         }
@@ -385,14 +386,15 @@ extension VectorKV {
       let index = disk.items.firstIndex { $0.key == key } ?? disk.items.count
       if index == disk.items.count { disk.items.append(KeyState(key: key, seen: noWrites)) }
       disk.items[index].seen.formUnion(knownWrites(in: versions))
-      let latest = Version.latest(of: disk.items[index].versions + versions, by: settings.rule)
-      if latest != disk.items[index].versions { disk.lastChangedKey = key }
-      disk.items[index].versions = latest
+      let survivors = Version.latest(of: disk.items[index].versions + versions, by: settings.rule)
+      if survivors != disk.items[index].versions { disk.lastChangedKey = key }
+      disk.items[index].versions = survivors
     }
 
     private mutating func write(
       _ key: String, _ value: String, after context: CausalContext, _ call: CallID, _ io: inout Effects<Self>
     ) {
+      // Acknowledge a duplicate request without applying it again.
       if let original = disk.acceptedWrites.first(where: { $0.version.call == call.number }) {
         io.reply(.none, to: call, context: Request.context(key, original.version.clock.causalHistory))
         return
@@ -441,22 +443,22 @@ extension VectorKV {
 
     // MARK: Replication
 
-    /// Whether `peer` has yet to acknowledge a version that this replica wrote. A version's writer is
-    /// responsible for resending it until every peer has.
-    private func needsResend(_ peer: NodeID, _ item: KeyState) -> Bool {
-      let peerWrites = acknowledgedWrites[peer.index][item.key] ?? noWrites
-      return item.versions.contains { $0.clock.dot.node == id && !peerWrites.contains($0.clock.dot) }
+    /// Returns whether `peer` has yet to acknowledge a version that this replica wrote. The replica that
+    /// wrote a version resends it until every peer has acknowledged it.
+    private func needsResend(_ peer: NodeID, _ keyState: KeyState) -> Bool {
+      let peerWrites = acknowledgedWrites[peer.index][keyState.key] ?? noWrites
+      return keyState.versions.contains { $0.clock.dot.node == id && !peerWrites.contains($0.clock.dot) }
     }
 
     private var hasUnacknowledgedWrites: Bool {
-      disk.items.contains { item in peers.contains { needsResend($0, item) } }
+      disk.items.contains { keyState in peers.contains { needsResend($0, keyState) } }
     }
 
     private mutating func resendUnacknowledged(_ io: inout Effects<Self>) {
       isSyncScheduled = false
-      for item in disk.items {
-        for peer in peers where needsResend(peer, item) {
-          io.send(.replicate(key: item.key, versions: item.versions), to: peer)
+      for keyState in disk.items {
+        for peer in peers where needsResend(peer, keyState) {
+          io.send(.replicate(key: keyState.key, versions: keyState.versions), to: peer)
         }
       }
       scheduleSync(&io)

@@ -2,16 +2,17 @@ import Engine
 
 /// Replicas that converge on the right value without coordination, however badly the network has behaved.
 ///
-/// Each replica responds to its clients immediately and sends its state to the others every `interval`. They
-/// merge it into their own, so delayed, duplicated and lost messages do no harm.
+/// Each replica responds to its clients immediately and sends its state to the others every `interval`. The
+/// receivers merge that state into their own, so delayed, duplicated and lost messages do no harm.
 ///
 /// A replica holds a like counter and a shopping cart. `type` selects which one is displayed and how it's
 /// implemented: `g-counter` (no unlikes) or `pn-counter` for the likes, and `lww-set` or `or-set` for the
-/// cart. The hidden one is a `pn-counter` or an `or-set`. `lww-set` only guarantees convergence, because
-/// clocks decide which change wins.
+/// cart. The one that isn't displayed uses its default type, `pn-counter` or `or-set`. An `lww-set`
+/// converges, but not always on the right value, because clocks decide which change wins.
 ///
 /// With `type counter`, a replica sends just the number of new likes, and the others add it to their total.
-/// This is the classic mistake: a duplicated message counts twice, and a lost one is never made up for.
+/// This is the classic mistake: a duplicated message counts twice, and the likes in a lost message are never
+/// counted.
 ///
 /// The data types are in `ConvergentTypes.swift`.
 struct CRDT: System {
@@ -125,8 +126,8 @@ struct CRDT: System {
       }
     }
 
-    /// Merges another replica's state. A state of a different type predates a change of `type` and is
-    /// ignored.
+    /// Merges another replica's state. Ignores a state of a different type, which was sent before the `type`
+    /// setting changed.
     fileprivate mutating func merge(_ other: State) {
       switch (self, other) {
       case (.counter(let local), .counter(let delta)): self = .counter(local + delta)  // the classic mistake
@@ -230,10 +231,10 @@ extension CRDT {
       fileprivate var set: State
       /// With `type counter`, the likes that haven't been sent to the other replicas yet.
       fileprivate var unsent = 0
-      /// The numbers of the operations applied here, used to drop duplicate requests.
+      /// The call numbers of the requests applied here, used to drop duplicate requests.
       fileprivate var taken: Set<Int> = []
-      // What clients requested at this replica. Only the invariants and metrics use these, never the
-      // protocol.
+      // The net likes, additions and removals that clients requested at this replica. Only the invariants and
+      // metrics use these, never the protocol.
       fileprivate var likes = 0
       fileprivate var added: [ORSet.Addition] = []
       fileprivate var removed: [ORSet.Tag] = []

@@ -48,7 +48,7 @@ struct LWWSet: Convergent {
     let isPresent: Bool
 
     static func < (a: Change, b: Change) -> Bool {
-      // Changes with the same timestamp come from the same replica. The addition wins, whichever came last.
+      // The node ID breaks ties between timestamps. If it's equal too, an addition beats a removal.
       (a.time.microseconds, a.node, a.isPresent ? 1 : 0) < (b.time.microseconds, b.node, b.isPresent ? 1 : 0)
     }
   }
@@ -77,7 +77,7 @@ struct ORSet: Convergent {
   struct Tag: Hashable, Comparable, Sendable, CustomStringConvertible {
     var node: NodeID
     var number: Int
-    /// `2.1` is the first addition at the second replica.
+    /// The tag as text. For example, `2.1` is the first addition at the second replica.
     var description: String { "\(node.index + 1).\(number)" }
     static func < (a: Tag, b: Tag) -> Bool { (a.node, a.number) < (b.node, b.number) }
   }

@@ -2,18 +2,18 @@ import Engine
 
 /// An always-writable store of shopping carts that merges conflicting versions on read.
 ///
-/// Consistent hashing assigns each cart N home replicas, and any node can coordinate a request. The
-/// coordinator reads the cart from R nodes, modifies it, and responds once W nodes have stored it. If a home
-/// doesn't respond, the next node on the ring substitutes for it (a sloppy quorum). The substitute stores a
-/// hint and hands the cart off when the home is reachable again.
+/// Consistent hashing assigns each cart N home replicas, or "homes", and any node can coordinate a request.
+/// The coordinator reads the cart from R nodes, modifies it, and responds once W nodes have stored it. If a
+/// home doesn't respond, the next node on the ring substitutes for it (a sloppy quorum). The substitute
+/// stores a hint and hands the cart off when the home is reachable again.
 ///
 /// Each write carries the context of the read that preceded it, so it only supersedes versions that its
 /// client has seen. Concurrent versions remain as siblings, and a read returns the union of their items. An
 /// added item is therefore never lost, but a removed one can reappear.
 ///
-/// With `handoff off`, only the homes count, so a side of a partition that has too few of them can't accept
-/// writes. With `context off`, writes carry no context and supersede nothing, so items can never be removed
-/// (the classic client mistake).
+/// With `handoff off`, only homes count toward a quorum, so a side of a partition that has too few homes
+/// can't accept writes. With `context off`, writes carry no context and supersede nothing, so items can never
+/// be removed (the classic client mistake).
 ///
 /// The model follows §4.2 to §4.6 of the Dynamo paper.
 struct Dynamo: System {
@@ -141,7 +141,8 @@ struct Dynamo: System {
     let key: String
     let items: [String]
     let clock: DottedVersionVector
-    /// The number of the client operation that wrote it, used by the checkers and to drop duplicate requests.
+    /// The call number of the request that wrote this version. It identifies the write to the checkers, and
+    /// lets the coordinator drop duplicate requests.
     let callNumber: Int
     /// The items formatted for display, such as `book+pen`.
     var itemsText: String { items.isEmpty ? "nothing" : items.joined(separator: "+") }

@@ -16,7 +16,7 @@ extension Dynamo {
     }
 
     enum Timer: Hashable, NamedKinds {
-      /// Some nodes haven't responded to the operation with this number.
+      /// Fires when the operation with this call number has waited too long for responses.
       case timeout(Int)
       case retry
     }
@@ -83,7 +83,7 @@ extension Dynamo {
       ring = HashRing(nodes: nodes, virtualNodes: 8)
     }
 
-    /// Returns the first N nodes of the cart's preference list.
+    /// Returns the cart's home replicas: the first N nodes that follow its key on the ring.
     func homes(of key: String) -> [NodeID] { Array(ring.nodes(after: key).prefix(settings.n)) }
 
     static let fields: [NodeField<Server>] = [
@@ -104,6 +104,7 @@ extension Dynamo {
       return Badge(homes(of: "cart").contains(id) ? "HOME" : "")
     }
 
+    /// The versions under the key `cart`, which is the only cart that the fields display.
     private var cartVersions: [Version] { disk.versions(of: "cart") }
 
     private var siblingsText: Value {
@@ -116,8 +117,8 @@ extension Dynamo {
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch timer {
       case .retry: sendHandoffs(&io)
-      case .timeout(let number):
-        guard let index = pending.firstIndex(where: { $0.call.number == number }) else { return }
+      case .timeout(let callNumber):
+        guard let index = pending.firstIndex(where: { $0.call.number == callNumber }) else { return }
         contactSubstitutes(index, &io)
       }
     }
@@ -132,9 +133,10 @@ extension Dynamo {
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
-      case .get(let key, let number): io.send(.getReply(disk.versions(of: key), op: number), to: sender)
-      case .getReply(let versions, let number):
-        guard let index = pending.firstIndex(where: { $0.call.number == number && !$0.isWriting }) else {
+      case .get(let key, let callNumber):
+        io.send(.getReply(disk.versions(of: key), op: callNumber), to: sender)
+      case .getReply(let versions, let callNumber):
+        guard let index = pending.firstIndex(where: { $0.call.number == callNumber && !$0.isWriting }) else {
           return
         }
         recordRead(versions, from: sender, for: index)
@@ -150,7 +152,7 @@ extension Dynamo {
 
     // MARK: Coordinating requests
 
-    /// Starts the current phase of the pending operation at `index`.
+    /// Starts the read or write phase of the pending operation at `index` by contacting the cart's homes.
     private mutating func contactHomes(_ index: Int, _ io: inout Effects<Self>) {
       pending[index].contacts = []
       pending[index].responses = []
@@ -158,11 +160,13 @@ extension Dynamo {
       io.setTimer(.timeout(pending[index].call.number), after: settings.timeout)
     }
 
+    /// Asks `node` to read or store the cart for the pending operation at `index`. If `node` is this node, it
+    /// counts as having responded immediately.
     private mutating func contact(
       _ node: NodeID, standingInFor home: NodeID?, _ index: Int, _ io: inout Effects<Self>
     ) {
       let operation = pending[index]
-      let key = pending[index].request.cart
+      let key = operation.request.cart
       pending[index].contacts.append((node, home))
       switch (operation.isWriting, node == id) {
       case (false, true): recordRead(disk.versions(of: key), from: id, for: index)
@@ -174,11 +178,12 @@ extension Dynamo {
       }
     }
 
-    /// Contacts the next unused node on the ring for each home that hasn't responded.
+    /// Contacts a substitute for each home that hasn't responded. The substitute is the next node on the ring
+    /// that the operation hasn't contacted yet.
     private mutating func contactSubstitutes(_ index: Int, _ io: inout Effects<Self>) {
-      let number = pending[index].call.number
+      let callNumber = pending[index].call.number
       let key = pending[index].request.cart
-      var isExhausted = false
+      var isOutOfSubstitutes = false
       for home in homes(of: key) {
         let contactedNodes = pending[index].contacts.map(\.node)
         let lastTried = pending[index].contacts.last { ($0.home ?? $0.node) == home }?.node ?? home
@@ -188,11 +193,11 @@ extension Dynamo {
         {
           contact(next, standingInFor: home, index, &io)
         } else {
-          isExhausted = true
-          if !pending[index].isWriting { io.send(.get(key: key, op: number), to: home) }
+          isOutOfSubstitutes = true
+          if !pending[index].isWriting { io.send(.get(key: key, op: callNumber), to: home) }
         }
       }
-      io.setTimer(.timeout(number), after: isExhausted ? settings.retryInterval : settings.timeout)
+      io.setTimer(.timeout(callNumber), after: isOutOfSubstitutes ? settings.retryInterval : settings.timeout)
       advanceOperations(&io)
     }
 
@@ -226,6 +231,7 @@ extension Dynamo {
       pending.remove(at: index)
     }
 
+    /// Creates a version that contains `items`, and starts the write phase of the operation at `index`.
     private mutating func write(_ items: [String], _ index: Int, _ io: inout Effects<Self>) {
       let operation = pending[index]
       let key = operation.request.cart
@@ -248,7 +254,7 @@ extension Dynamo {
       contactHomes(index, &io)
     }
 
-    /// Sends the newest versions to the homes that returned different ones.
+    /// Sends the newest versions that the operation read to every home that returned something else.
     private mutating func readRepair(_ operation: PendingOperation, _ io: inout Effects<Self>) {
       let key = operation.request.cart
       let homes = homes(of: key)
@@ -306,8 +312,9 @@ extension Dynamo {
       io.setTimer(.retry, after: settings.retryInterval)
     }
 
-    /// Counts an acknowledgment from a home or its substitute toward pending writes, and clears the handoffs
-    /// that it completes. A substitute deletes its copy once it has nothing left to hand off.
+    /// Handles a `stored` message from a home or its substitute. Counts it toward the quorums of pending
+    /// writes, and clears the handoffs that are now complete. If this node isn't one of the cart's homes, it
+    /// deletes its copy once there's nothing left to hand off.
     private mutating func handleStored(
       _ key: String, _ history: CausalContext, home: NodeID, by sender: NodeID
     ) {

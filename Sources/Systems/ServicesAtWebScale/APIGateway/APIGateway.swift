@@ -1,14 +1,14 @@
 import Engine
 
-/// An API gateway in which one slow service can tie up every thread, and so fail requests that never needed
-/// it.
+/// An API gateway in which one slow service can tie up every thread, causing even the requests for other
+/// services to fail.
 ///
-/// The second node is the gateway. It receives 15 requests per second for recs and another 15 for playback.
-/// Each request holds a thread until the service responds or `timeout` expires, and fails immediately if no
-/// thread is free. With `bulkhead`, each service gets its own half of the threads. With `breaker`, each
-/// service has a `CircuitBreaker` that counts errors, timeouts and rejected requests as failures. With
-/// `fallback`, a list of popular movies replaces a failed response from recs. The classic mistakes are
-/// sharing one thread pool (`bulkhead off`) and waiting forever (`timeout 0s`).
+/// The second node is the gateway. It receives 15 requests per second for recs (recommendations) and another
+/// 15 for playback. Each request holds a thread until the service responds or `timeout` expires, and fails
+/// immediately if no thread is free. With `bulkhead`, each service gets its own half of the threads. With
+/// `breaker`, each service has a `CircuitBreaker` that counts errors, timeouts and rejected requests as
+/// failures. With `fallback`, a list of popular movies replaces a failed response from recs. The classic
+/// mistakes are sharing one thread pool (`bulkhead off`) and waiting forever (`timeout 0s`).
 ///
 /// The timeout and the breaker use Hystrix's defaults.
 struct APIGateway: System {
@@ -91,15 +91,16 @@ struct APIGateway: System {
 
   static let defaultRecoveryTime = APIGateway().recoveryTime
 
-  /// Includes a full window, because the last failure can trip a breaker until it ages out.
+  /// Includes a full window, because a failure can contribute to opening a breaker for as long as it's in
+  /// the window.
   var recoveryTime: Duration {
     let drainTime: Duration = max(timeout, recsLatency) * 3
     return drainTime + window + sleepWindow + Duration.seconds(2)
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Server {
-    guard case .restart(let calls) = power else { return Server(id, nodes.count, self, calls: 0) }
-    return Server(id, nodes.count, self, calls: calls)
+    guard case .restart(let callCount) = power else { return Server(id, nodes.count, self, calls: 0) }
+    return Server(id, nodes.count, self, calls: callCount)
   }
 
   func reconfigure(_ node: inout Server) { node.apply(self) }
@@ -129,7 +130,8 @@ extension APIGateway {
   static let recs = NodeID(0)
   static let gateway = NodeID(1)
   static let playback = NodeID(2)
-  /// The interval between requests for one service, in microseconds. It averages 15 requests per second.
+  /// The interval between requests for one service, in microseconds. This range yields an average of 15
+  /// requests per second.
   private static let arrivalInterval: ClosedRange<Int64> = 33_333...100_000
 
   private var breakerSettings: CircuitBreaker.Settings {
@@ -226,10 +228,9 @@ extension APIGateway {
     /// playback from the right.
     private var poolDiagram: String {
       let recsCount = dependencies[0].calls.count
-      let busyCount = busyThreads
-      let idleThreads = String(repeating: ".", count: max(0, settings.threads - busyCount))
+      let idleThreads = String(repeating: ".", count: max(0, settings.threads - busyThreads))
       return String(repeating: "r", count: recsCount) + idleThreads
-        + String(repeating: "p", count: busyCount - recsCount)
+        + String(repeating: "p", count: busyThreads - recsCount)
     }
 
     static let fields: [NodeField<Server>] = [
@@ -297,8 +298,8 @@ extension APIGateway {
       io.setTimer(timer, after: .microseconds(delay))
     }
 
-    /// Calls the dependency at `index` if its breaker and then the pool allow it, the same order as in
-    /// Hystrix.
+    /// Calls the dependency at `index` if its breaker admits the call and a thread is free. Hystrix makes
+    /// these two checks in the same order.
     private mutating func startCall(_ index: Int, _ io: inout Effects<Self>) {
       var permit: CircuitBreaker.Permit?
       if settings.usesBreakers {

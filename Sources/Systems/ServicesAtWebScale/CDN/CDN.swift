@@ -1,12 +1,13 @@
 import Engine
 
-/// A CDN whose edge caches serve most viewers, so that few wait on the distant origin's limited bandwidth.
+/// A CDN whose edge caches serve most viewers, so that few have to wait for the distant origin and its
+/// limited bandwidth.
 ///
 /// The first node is the origin, and every other node is an edge that serves one city. Viewers choose among
 /// 1,000 videos: a back catalog of movies with Zipf-distributed popularity and, starting at `premiere`, the
-/// 20 episodes of a new series, which draws a crowd for 10 s. Each edge has an LRU cache. It treats a copy as
-/// fresh for `ttl`, and then revalidates it with the origin. With `prefetch`, it fetches the episodes before
-/// the premiere. With `collapse`, concurrent misses for a video share one fetch.
+/// 20 episodes of a new series, which draws a crowd for 10 s. Each edge has an LRU cache. An edge treats a
+/// copy as fresh for `ttl`, and then revalidates it with the origin. With `prefetch`, the edges fetch the
+/// episodes before the premiere. With `collapse`, concurrent misses for a video share one fetch.
 ///
 /// The `publish` request replaces episode 1. With `purge`, the origin then sends each edge a single
 /// invalidation. With `expire off` (the classic mistake), the edges rely on that message alone.
@@ -105,9 +106,9 @@ extension Simulation<CDN> {
 
   fileprivate func total(_ count: (CDN.Audience) -> Int) -> Int { audiences.map(count).reduce(0, +) }
 
-  fileprivate func totalsPerSecond(_ meter: (CDN.Audience) -> PerSecondSeries) -> [Int] {
+  fileprivate func totalsPerSecond(_ counts: (CDN.Audience) -> PerSecondSeries) -> [Int] {
     audiences.reduce(PerSecondSeries().series(until: now)) { sums, audience in
-      zip(sums, meter(audience).series(until: now)).map { $0 + $1 }
+      zip(sums, counts(audience).series(until: now)).map { $0 + $1 }
     }
   }
 }
@@ -158,14 +159,16 @@ extension CDN {
 
     private var cache = LRUCache()
     private var waitingViewers: [Viewer] = []
-    /// Versions of episode 1 below this have been purged, even if they're still in flight.
+    /// The oldest version of episode 1 (the pilot) that hasn't been purged. An older copy is never fresh,
+    /// even if it arrives after the purge.
     private var minPilotVersion = 1
     private var prefetchedCount = 0
     private var isSeriesReleased = false
     /// The version of episode 1 that this edge served last.
     private var lastServedVersion: Int?
     fileprivate private(set) var audience = Audience()
-    /// The latest cache hit on episode 1. The TTL guarantees that its version was current one TTL earlier.
+    /// The latest cache hit on episode 1. `mustBeCurrentAt` is one TTL before the hit, when the version that
+    /// was served must not have been replaced yet.
     fileprivate private(set) var lastHit: (version: Int, mustBeCurrentAt: Instant)?
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: CDN, disk: [Instant]) {
@@ -270,7 +273,8 @@ extension CDN {
         io.send(.notModified(copy), to: edge)
         return
       }
-      // Shed load once the queue holds 2.5 s of work, since the viewer would be gone by the time it's sent.
+      // Shed load once the queue holds 2.5 s of work, since the viewer would be gone by the time the video is
+      // sent.
       guard sendQueue.count < settings.bandwidth * 5 / 2 else { return }
       sendQueue.append((copy, edge))
       if sendQueue.count == 1 { scheduleSend(&io) }
@@ -313,9 +317,10 @@ extension CDN {
       if !sharesFetch { fetch(video, requestTime: now, &io) }
     }
 
-    private func fetch(_ video: Video, requestTime time: Instant, _ io: inout Effects<Self>) {
+    private func fetch(_ video: Video, requestTime: Instant, _ io: inout Effects<Self>) {
       io.send(
-        .fetch(Copy(video: video, version: cache[video]?.version ?? 0, requestTime: time)), to: nodes[0])
+        .fetch(Copy(video: video, version: cache[video]?.version ?? 0, requestTime: requestTime)),
+        to: nodes[0])
     }
 
     /// Caches a copy from the origin, and serves the viewers who were waiting for it.

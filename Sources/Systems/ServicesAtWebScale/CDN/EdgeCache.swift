@@ -13,8 +13,8 @@ extension CDN {
     var isEpisode: Bool { index < Self.episodeCount }
     var name: String { isEpisode ? "ep\(index + 1)" : "film\(index - Self.episodeCount + 1)" }
 
-    /// Cumulative weights of a Zipf distribution with exponent 1.5. Real demand is flatter, but this warms up
-    /// a cache within a hundred viewers.
+    /// Cumulative weights of a Zipf distribution with exponent 1.5. Real demand is flatter, but the steep
+    /// curve lets a cache warm up within a hundred viewers.
     private static let cumulativeDemand: [Int64] = (1...movieCount).reduce(into: []) { sums, rank in
       let weight: Double = 1e9 / (Double(rank) * Double(rank).squareRoot())
       sums.append((sums.last ?? 0) + Int64(weight))
@@ -36,7 +36,8 @@ extension CDN {
   struct Copy: Sendable, CustomStringConvertible {
     let video: Video
     let version: Int
-    /// When the edge requested it. Its age is measured from then, because the response may have been delayed.
+    /// When the edge requested this copy. The copy's age is measured from the request, because the response
+    /// may have been delayed.
     let requestTime: Instant
     var description: String { video.name }
   }

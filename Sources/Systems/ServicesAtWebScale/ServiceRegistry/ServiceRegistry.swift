@@ -2,21 +2,22 @@ import Engine
 
 /// Service discovery through a registry whose list of instances is always slightly out of date.
 ///
-/// Each instance sends heartbeats to the registry, which evicts it after three missed intervals. The gateway
-/// fetches the list every `refresh`, and keeps its cached copy if the registry doesn't respond. It spreads
-/// ten visitors per second across the listed instances, round-robin. With `retries 0` (a classic mistake), it
-/// trusts the list and never tries a second instance.
+/// Each instance sends heartbeats to the registry, which evicts the instance after three missed heartbeats.
+/// The gateway fetches the list every `refresh`, and keeps its cached copy if the registry doesn't respond.
+/// It spreads ten visitors per second across the listed instances, round-robin. With `retries 0` (a classic
+/// mistake), it trusts the list and never tries a second instance.
 ///
 /// If fewer than `threshold` percent of the instances have sent a recent heartbeat, the registry suspects the
-/// network and stops evicting (self-preservation). With `preserve off`, it evicts an entire healthy service
-/// if it's partitioned from the instances.
+/// network and stops evicting (self-preservation). With `preserve off`, a registry that's partitioned from
+/// the instances evicts all of them, even though they're healthy.
 ///
 /// Changing `version` starts a rolling deploy. One at a time, each instance deregisters, keeps serving for
-/// `drain`, and then takes 2 s to boot. If `drain` is shorter than `refresh`, the gateway may still send it
-/// requests while it's booting.
+/// `drain`, and then takes 2 s to boot. If `drain` is shorter than `refresh`, the gateway may still send
+/// requests to an instance that's booting.
 ///
-/// The intervals are a tenth of Eureka's (30 s and 90 s). Its 85% threshold is meant for hundreds of
-/// instances; with three, losing even one would cross it.
+/// The heartbeat interval and the lease are a tenth of those in Netflix's Eureka (30 s and 90 s). Eureka's
+/// 85% threshold is meant for hundreds of instances. The default here is lower, because losing one of three
+/// instances would already cross 85%.
 struct ServiceRegistry: System {
   var retries = 2
   var heartbeatInterval = Duration.seconds(3)
@@ -100,8 +101,8 @@ struct ServiceRegistry: System {
   static let eventualInvariants = [
     Invariant<Server>("the gateway lists every instance and serves pages") { servers in
       guard let gateway = servers.first?.gateway else { return true }
-      let instances = servers.count { $0.instance != nil }
-      return gateway.list.count == instances && gateway.outcomes.recent.last == true
+      let instanceCount = servers.count { $0.instance != nil }
+      return gateway.list.count == instanceCount && gateway.outcomes.recent.last == true
     },
     Invariant("all instances run the target version") { servers in
       servers.allSatisfy { $0.instance == nil || $0.instance?.version == $0.settings.version }
@@ -111,9 +112,9 @@ struct ServiceRegistry: System {
   static let defaultRecoveryTime = Duration.seconds(20)
 
   var recoveryTime: Duration {
-    let deployPerInstance: Duration = drainTime + Self.bootTime + .seconds(1)
-    let discovery: Duration = lease + refreshInterval * 2 + .seconds(5)
-    return version == 1 ? discovery : discovery + deployPerInstance * 3
+    let deployTimePerInstance: Duration = drainTime + Self.bootTime + .seconds(1)
+    let discoveryTime: Duration = lease + refreshInterval * 2 + .seconds(5)
+    return version == 1 ? discoveryTime : discoveryTime + deployTimePerInstance * 3
   }
 
   var unmetAssumption: String? {

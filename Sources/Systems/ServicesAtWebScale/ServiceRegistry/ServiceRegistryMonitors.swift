@@ -30,7 +30,7 @@ extension ServiceRegistry {
 
     mutating func accepts(_ step: Step<Server>) -> Bool {
       guard let outcomes = step.process.gateway?.outcomes else { return true }
-      let hasFailed = outcomes.failed > errorCount
+      let hasNewFailure = outcomes.failed > errorCount
       errorCount = outcomes.failed
       for case (.request(let visitor), let instance) in step.sentMessages {
         attempts[visitor, default: []].append(instance)
@@ -42,11 +42,11 @@ extension ServiceRegistry {
         attempts = [:]
       case .message(.list(let list), _): latestList = list
       case .message(.response(let visitor), _): attempts[visitor] = nil
-      case .timer(.timeout(let visitor)) where hasFailed:
+      case .timer(.timeout(let visitor)) where hasNewFailure:
         triedInstances = attempts.removeValue(forKey: visitor) ?? []
       default: break
       }
-      return !hasFailed || triedInstances.count >= 2 || latestList.allSatisfy(triedInstances.contains)
+      return !hasNewFailure || triedInstances.count >= 2 || latestList.allSatisfy(triedInstances.contains)
     }
   }
 }

@@ -17,7 +17,8 @@ extension ServiceRegistry {
 
     init(registry: NodeID) { self.registry = registry }
 
-    /// The listed instances' numbers, such as `13` for instances 1 and 3. It's empty if they might not fit.
+    /// The listed instances' numbers, such as `13` for instances 1 and 3. Empty if any number is above 5,
+    /// because the text might not fit in a badge.
     var badge: String {
       if list.isEmpty { return "-" }
       return list.allSatisfy { $0.index <= 5 } ? list.map { String($0.index) }.joined() : ""
@@ -28,7 +29,7 @@ extension ServiceRegistry {
       timeoutCount = previous.timeoutCount
     }
 
-    /// Schedules the first fetch after the first heartbeats arrive, but before the first visitor.
+    /// Times the first fetch so that it comes after the first heartbeats, but before the first visitor.
     func start(_ io: inout Effects<Server>) {
       io.setTimer(.refresh, after: Self.visitorInterval / 2)
       io.setTimer(.visit, after: Self.visitorInterval)
@@ -161,8 +162,8 @@ extension ServiceRegistry {
     private var leases: [Lease] = []
     private var startTime = Instant.zero
     private var now = Instant.zero
-    /// Whether the registry serves its list. It holds back after a restart, because an empty list would
-    /// overwrite the gateway's valid cache.
+    /// Whether the registry serves its list. After a restart, it doesn't until the instances have had a full
+    /// lease period to register, because an empty list would overwrite the gateway's valid cache.
     private(set) var isWarm: Bool
     private(set) var isPreserving = false
     private static let sweepInterval = Duration.milliseconds(250)
@@ -212,8 +213,8 @@ extension ServiceRegistry {
       io.setTimer(.sweep, after: Self.sweepInterval)
     }
 
-    private mutating func evict(before limit: Instant, _ io: inout Effects<Server>) {
-      for lease in leases where lease.renewalTime <= limit {
+    private mutating func evict(before cutoff: Instant, _ io: inout Effects<Server>) {
+      for lease in leases where lease.renewalTime <= cutoff {
         io.note("evicts \(lease.node): no heartbeat for \(now - lease.renewalTime)")
         leases.removeAll { $0.node == lease.node }
       }

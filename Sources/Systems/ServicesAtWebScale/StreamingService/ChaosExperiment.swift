@@ -28,11 +28,13 @@ extension StreamingService {
       let injection: Injection?
       var awaitedNode = StreamingService.recs
       var videoTimeouts = 0
+      /// The viewer's index into `caches`.
       var cacheIndex: Int { injection?.victim == nil ? 0 : 1 }
     }
 
     private let nodeCount: Int
-    /// Tagged viewers use the second cache, so that an experiment can't affect anyone else.
+    /// Viewers whose requests are tagged with a victim use the second cache, and all others use the first.
+    /// This keeps an experiment from affecting the viewers who aren't in it.
     private var caches = [Cache(), Cache()]
     private var waitingViewers: [Int: Viewer] = [:]
     private var injection = Injection()
@@ -69,7 +71,7 @@ extension StreamingService {
       io.setTimer(.refresh, after: .seconds(1))
     }
 
-    /// Reports to the monkey, and switches to the injection that it asked for.
+    /// Sends the latest outcomes to the monkey, and switches to the injection that the monkey asked for.
     mutating func handleProbe(_ next: Injection, _ io: inout Effects<Server>) {
       send(.report(injection.number, started: started, failed: failed), to: monkey, &io)
       if next.number != injection.number { caches[1] = caches[0] }
@@ -128,10 +130,10 @@ extension StreamingService {
         finish(viewer, error: "it's still using \(viewer.awaitedNode)'s address", &io)
         return
       }
-      let other = viewer.awaitedNode == east ? west : east
-      caches[viewer.cacheIndex].videoServer = other
+      let otherServer = viewer.awaitedNode == east ? west : east
+      caches[viewer.cacheIndex].videoServer = otherServer
       caches[viewer.cacheIndex].addressTime = io.monotonic
-      call(other, for: viewer, &io)
+      call(otherServer, for: viewer, &io)
     }
 
     private func isAddressExpired(for viewer: Viewer, at now: Instant) -> Bool {
@@ -154,7 +156,8 @@ extension StreamingService {
     private mutating func finish(_ viewer: Viewer, error: Note?, _ io: inout Effects<Server>) {
       waitingViewers[viewer.number] = nil
       io.cancel(.timeout(viewer.number))
-      // Log only the first in a series of errors. A note can only mention a node that exists.
+      // Log only the first in a series of errors. Skip the note if the scenario doesn't include the awaited
+      // node, because a note can only mention nodes that exist.
       if let error, viewer.awaitedNode.index < nodeCount, !outcomes.recent.contains(false) {
         io.note("can't start playback because \(error)")
       }
@@ -164,7 +167,8 @@ extension StreamingService {
     }
   }
 
-  /// The result of an experiment. It's `unclear` if the monkey couldn't observe it to the end.
+  /// The result of an experiment. `unclear` means that the monkey couldn't observe the experiment to the end,
+  /// or that no viewers took part.
   enum Verdict: String, CaseIterable, Sendable { case running, passed, refuted, unclear }
 
   /// A test of the hypothesis that playback still works without `victim`.
@@ -176,6 +180,7 @@ extension StreamingService {
     var viewers = 0
     var errors = 0
     var verdict = Verdict.running
+    /// Whether the victim is really crashed, instead of ignoring a share of the requests.
     var isCrash: Bool { percent == 100 }
 
     var row: [Value] {
@@ -183,7 +188,8 @@ extension StreamingService {
     }
   }
 
-  /// The monkey's persistent state, which keeps an abort in effect across a crash.
+  /// The monkey's persistent state. It ensures that a monkey that has aborted its experiments doesn't resume
+  /// them after a crash.
   struct Schedule: Sendable {
     /// The number of experiments started so far, which is also the latest one's number.
     var begun = 0
@@ -206,7 +212,7 @@ extension StreamingService {
     private static let maxPastExperiments = 49
 
     init(_ power: PowerOn<Schedule>) {
-      if case .restart(let savedState) = power { schedule = savedState }
+      if case .restart(let savedSchedule) = power { schedule = savedSchedule }
     }
 
     var experiments: [Experiment] { current.map { past + [$0] } ?? past }
@@ -238,6 +244,7 @@ extension StreamingService {
       let now = io.monotonic
       let isSteady = started * 100 >= (started + failed) * Self.steadyStatePercent
       guard var experiment = current else {
+        // Only start an experiment from the steady state, with no fault being injected.
         if number == 0, isSteady, started > 0, schedule.isDue, now >= cooldownEnd {
           startExperiment(settings, &io)
         }

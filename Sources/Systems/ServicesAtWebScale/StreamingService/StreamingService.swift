@@ -12,9 +12,10 @@ import Engine
 ///
 /// The monkey waits for the steady state, in which at least 95% of viewers start a movie. Then it takes
 /// `target` down for `outage`. With `blast_radius 100`, it crashes the node. With a smaller value, that
-/// percentage of requests is tagged so that the target ignores them. If the affected viewers fall below the
-/// steady state, the hypothesis is refuted. With `abort on`, the monkey then stops tagging requests and runs
-/// no more experiments, but it can't undo a crash. Changing any setting schedules a new experiment.
+/// percentage of requests is tagged so that the target ignores them. The hypothesis is that playback still
+/// works, and it's refuted if fewer than 95% of the affected viewers start a movie. With `abort on`, the
+/// monkey then stops tagging requests and runs no more experiments, but it can't undo a crash. Changing any
+/// setting schedules a new experiment.
 struct StreamingService: System, Equatable {
   /// The service to take down. Each service's position in `allCases` is also its node index.
   enum Target: String, CaseIterable, Sendable {
@@ -132,8 +133,8 @@ struct StreamingService: System, Equatable {
     typealias Request = Never
 
     enum Message: NamedKinds {
-      /// Both carry a viewer's number, or a cache index for `config`. The node in `without` ignores the
-      /// request.
+      /// Both carry a viewer's number or, in a call to `config`, the index of the `api` cache being
+      /// refreshed. The node in `without` ignores the request.
       case request(Int, without: NodeID?), response(Int)
       /// Requests a report, and tells `api` which fault to inject from now on. The number identifies the
       /// experiment, and is 0 between experiments.
@@ -150,6 +151,7 @@ struct StreamingService: System, Equatable {
     var settings: StreamingService
     var frontEnd: FrontEnd?
     var monkey: Monkey?
+    /// Whether the scenario includes the `profile` node.
     var hasProfile = true
     var handledCount = 0
 

@@ -10,7 +10,7 @@ extension StreamingService {
 
     mutating func accepts(_ step: Step<Server>) -> Bool {
       guard let outcomes = step.process.frontEnd?.outcomes else { return true }
-      let hasFailed = outcomes.failed > errorCount
+      let hasNewFailure = outcomes.failed > errorCount
       errorCount = outcomes.failed
       for case (.request(let viewer, _), let server) in step.sentMessages
       where Self.videoServers.contains(server) {
@@ -21,12 +21,12 @@ extension StreamingService {
       case .start: attempts = [:]
       case .message(.response(let viewer), let server) where attempts[viewer]?.last == server:
         attempts[viewer] = nil
-      case .timer(.timeout(let viewer)) where hasFailed:
+      case .timer(.timeout(let viewer)) where hasNewFailure:
         triedServers = attempts.removeValue(forKey: viewer) ?? []
       default: break
       }
       // A video server that the scenario leaves out can't be tried.
-      return !hasFailed
+      return !hasNewFailure
         || Self.videoServers.allSatisfy { triedServers.contains($0) || $0.index >= step.nodeCount }
     }
   }

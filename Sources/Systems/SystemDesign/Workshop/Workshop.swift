@@ -5,8 +5,8 @@ import Engine
 ///
 /// Users call web servers, which call stores. Each setting adds a component that an earlier lesson
 /// introduced. Attackers forge requests, the load quadruples in the second minute, and with `crashes` a chaos
-/// monkey crashes a machine ten times. The `brief` defines the workload and its SLOs. Operations are
-/// linearizable with `replication quorum`, no cache and no queue; changing any of those three gives that up.
+/// monkey crashes a machine ten times. The `brief` defines the workload and its service level objectives
+/// (SLOs). Operations are linearizable only with `replication quorum`, no cache and no queue.
 struct Workshop: System {
   /// How writes reach a shard's replicas.
   enum Replication: String, CaseIterable, Sendable { case async, quorum }
@@ -97,7 +97,7 @@ struct Workshop: System {
     },
   ]
 
-  /// The audit compares timestamps across regions, so it needs accurate clocks.
+  /// Excludes clock faults, because `Audit` compares timestamps across regions.
   static let survives = FaultKind.defaultKinds.filter { $0 != .clock }
 
   /// The total cost of the design, in coins.
@@ -139,8 +139,8 @@ extension Workshop {
     }
   }
 
-  /// Returns the web servers, with those in `region` first. Their order alternates with `turn` to spread the
-  /// load.
+  /// Returns the web servers, with those in `region` (0 for west, 1 for east) first. The local servers are
+  /// reversed when `turn` is odd, which spreads the load.
   func webServers(near region: Int, turn: Int = 0) -> [NodeID] {
     Self.nearestFirst(servers, region, turn).map { NodeID(2 + $0) }
   }
@@ -150,6 +150,7 @@ extension Workshop {
     Self.nearestFirst(replicas, region, 0).map { NodeID(6 + 3 * shard + $0) }
   }
 
+  /// Returns the indices below `count`, with those in `region` first.
   private static func nearestFirst(_ count: Int, _ region: Int, _ turn: Int) -> [Int] {
     let local = Array(stride(from: region, to: count, by: 2))
     return (turn % 2 == 0 ? local : local.reversed()) + stride(from: 1 - region, to: count, by: 2)

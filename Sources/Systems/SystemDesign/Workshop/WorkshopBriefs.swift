@@ -45,6 +45,7 @@ extension Workshop {
       }
     }
 
+    /// What the users do, as shown to the learner.
     var story: String {
       switch self {
       case .bank: "Customers in both regions read and update the same accounts."
@@ -62,6 +63,7 @@ extension Workshop {
     case succeeded(percent: Int), stored(percent: Int), p99(milliseconds: Int64), alarm(milliseconds: Int64)
     case linearizable, causal, noBreaches
 
+    /// The category that this objective belongs to, which is what the learner makes a prediction about.
     var topic: Prediction {
       switch self {
       case .succeeded: .availability
@@ -90,8 +92,9 @@ extension Workshop {
     let isMet: Bool
     let offenders: [RequestRecord]
 
-    /// The two most common outcomes among the offending requests. Each must account for at least a fifth of
-    /// them.
+    /// Descriptions of the most common outcomes among the offending requests, such as
+    /// `12x server overloaded`. Includes at most two, and only those that account for at least a fifth of the
+    /// offenders.
     var causes: [String] {
       let groups = Outcome.allCases.map { outcome in offenders.filter { $0.outcome == outcome } }
       if offenders.first?.request.isForged == true { return ["\(offenders.count)x no authentication"] }
@@ -124,13 +127,13 @@ extension Workshop {
         return successRateFinding(failures: records.filter { !$0.outcome.isSuccess }, percent: percent)
       case .stored(let percent):
         let stores = machines.map(\.store.entries).filter { !$0.isEmpty }
-        let missing = records.filter { record in !stores.contains { $0[record.request.key] != nil } }
-        return successRateFinding(failures: missing, percent: percent)
+        let unstoredRecords = records.filter { record in !stores.contains { $0[record.request.key] != nil } }
+        return successRateFinding(failures: unstoredRecords, percent: percent)
       case .p99(let limit):
         let latencies = records.map(\.latency).sorted()
-        let slow = records.filter { $0.latency > limit * 1_000 }
+        let slowRecords = records.filter { $0.latency > limit * 1_000 }
         let p99 = latencies.isEmpty ? nil : latencies[(latencies.count * 99 + 99) / 100 - 1]
-        return latencyFinding(p99, limit: limit, offenders: slow)
+        return latencyFinding(p99, limit: limit, offenders: slowRecords)
       case .alarm(let limit): return alarmFinding(within: limit)
       case .linearizable: return countFinding(of: staleResponses, label: "wrong")
       case .causal: return countFinding(of: records.filter(\.missesCause), label: "early")
@@ -138,28 +141,30 @@ extension Workshop {
       }
     }
 
-    /// The responses whose version is older than one returned before their request started. Such a read is
-    /// stale, and such a write is lost. If there are none, the version order is a linearization.
+    /// The requests whose response had an older version than one that users had seen before the request
+    /// started. For a read, that means a stale value, and for a write, a lost update. If there are no such
+    /// requests, the run is linearizable, with the operations ordered by version.
     var staleResponses: [RequestRecord] {
       let regions = machines.prefix(2).map(\.users)
       return records.filter { record in regions.contains { $0.hasSeenNewerVersion(than: record) } }
     }
 
-    /// Measures the time from the first hot reading of each fire until a web server acknowledges one.
+    /// Measures the time from the first hot reading of each fire until a web server acknowledges any hot
+    /// reading.
     private func alarmFinding(within limit: Int64) -> Finding {
       var worstDelay: Int64?
-      var late: [RequestRecord] = []
-      for fire in Workshop.fireSeconds {
-        let hotReadings = records.filter { $0.request.region == 1 && $0.start >= fire * 1_000_000 }
+      var lateReadings: [RequestRecord] = []
+      for fireSecond in Workshop.fireSeconds {
+        let hotReadings = records.filter { $0.request.region == 1 && $0.start >= fireSecond * 1_000_000 }
         guard let first = hotReadings.min(by: { $0.start < $1.start }), let last = hotReadings.last else {
           continue
         }
         let firstAcknowledged = hotReadings.first(where: \.outcome.isSuccess)
         let delay = (firstAcknowledged ?? last).end - first.start
         worstDelay = max(worstDelay ?? 0, delay)
-        if delay > limit * 1_000 { late.append(first) }
+        if delay > limit * 1_000 { lateReadings.append(first) }
       }
-      return latencyFinding(worstDelay, limit: limit, offenders: late)
+      return latencyFinding(worstDelay, limit: limit, offenders: lateReadings)
     }
 
     private func successRateFinding(failures: [RequestRecord], percent: Int) -> Finding {
@@ -175,9 +180,9 @@ extension Workshop {
         isMet: microseconds ?? 0 <= limit * 1_000, offenders: offenders)
     }
 
-    private func countFinding(of violations: [RequestRecord], label: String) -> Finding {
+    private func countFinding(of offenders: [RequestRecord], label: String) -> Finding {
       Finding(
-        measured: .text("\(violations.count) \(label)"), isMet: violations.isEmpty, offenders: violations)
+        measured: .text("\(offenders.count) \(label)"), isMet: offenders.isEmpty, offenders: offenders)
     }
   }
 
@@ -206,9 +211,9 @@ extension Workshop {
       "whether the prediction was right", needsGlobalView: true
     ) { run in
       guard run.isTestOver else { return .text("pending") }
-      let missed = run.missedTopics
+      let missedTopics = run.missedTopics
       let prediction = run.system.prediction
-      let isRight = missed.contains(prediction) || (missed.isEmpty && prediction == .nothing)
+      let isRight = missedTopics.contains(prediction) || (missedTopics.isEmpty && prediction == .nothing)
       return .text(isRight ? "right" : "wrong")
     },
     Metric("unserved", .int, "how many legitimate requests got no response") { run in

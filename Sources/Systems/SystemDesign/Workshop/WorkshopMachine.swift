@@ -17,7 +17,7 @@ extension Workshop {
     let version: Version
   }
 
-  /// A key's stored state. Versions are unique, so the version doubles as the value.
+  /// A key's stored state. There's no separate value, because the version already identifies the write.
   struct Entry: Sendable, CustomStringConvertible {
     let key: Int
     var version = Version.zero
@@ -32,13 +32,14 @@ extension Workshop {
 
   /// A read or write from a user, or from an attacker if `isForged` is set.
   struct UserRequest: Sendable, CustomStringConvertible {
-    /// Even in the west, odd in the east.
+    /// A unique ID, which is even for requests from the west and odd for those from the east.
     let id: Int
     let key: Int
     let isWrite: Bool
     let isForged: Bool
     let cause: Cause?
-    /// The oldest acceptable version: the newest post under this key that the user has seen a reply to.
+    /// The oldest version that a read may return. A user who has seen a reply must also see the post that it
+    /// replies to, so this is the version of the newest such post under `key`.
     let minVersion: Version
     var region: Int { id % 2 }
     var description: String { "\(isWrite ? "write" : "read") k\(key)" }
@@ -78,7 +79,8 @@ extension Workshop {
       /// entry.
       case lookup(UserRequest), found(Int, Entry), busy(Int)
       case put(Int, Entry), putAck(Int, Entry)
-      /// A log suffix starting at an index, and the log length that the receiver acknowledges.
+      /// `replicate` carries the entries of an outbox's log from an index onward. `ack` responds with how
+      /// many of the log's entries the receiver now has.
       case replicate(from: Int, [Entry]), ack(Int)
     }
 
@@ -196,7 +198,8 @@ extension Workshop {
       }
     }
 
-    /// Crashes every machine once before it repeats any, so that no design passes by luck.
+    /// Crashes a random machine. Every machine is picked once before any is picked again, so that no design
+    /// passes by luck.
     private mutating func crashRandomMachine(_ io: inout Effects<Self>) {
       if remainingVictims.isEmpty { remainingVictims = design.webServers(near: 0) + design.allStores }
       let victim = remainingVictims.remove(at: Int(io.random.below(Int64(remainingVictims.count))))

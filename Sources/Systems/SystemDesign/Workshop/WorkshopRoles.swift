@@ -36,6 +36,7 @@ extension Workshop {
     private(set) var records: [RequestRecord] = []
     private(set) var served = 0
     private(set) var failed = 0
+    /// Whether the latest legitimate request failed.
     private(set) var isFailing = false
     private var calls: [Int: Call] = [:]
     private var lastRead: Cause?
@@ -51,7 +52,7 @@ extension Workshop {
       failed = previous.failed
     }
 
-    /// Returns whether the response is older than a version that these users had seen before its request
+    /// Returns whether these users had already seen a newer version than the record's when its request
     /// started.
     func hasSeenNewerVersion(than record: RequestRecord) -> Bool {
       guard record.outcome.isSuccess,
@@ -92,8 +93,8 @@ extension Workshop {
       scheduleNextArrival(&io)
     }
 
-    /// Sends the request to the next server, or gives up. A request that a server has accepted is never
-    /// resent.
+    /// Sends the request to the next server, or gives up if none are left. A request that a server has
+    /// accepted is never resent.
     mutating func tryNextServer(_ id: Int, _ io: inout Effects<Machine>) {
       guard let call = calls[id] else { return }
       guard !call.isAccepted, let server = call.untriedServers.first else {
@@ -149,7 +150,9 @@ extension Workshop {
       var responders: [NodeID] = []
       /// The newest entry among the responses, or the entry being stored once `isPutting` is set.
       var newest: Entry
+      /// Whether all the responses so far had the same version.
       var isUnanimous = true
+      /// Whether the job is in its second phase, storing `newestEntry` on a majority.
       var isPutting = false
       /// The outcome to report if the request times out.
       var failure = Outcome.noStore
@@ -158,7 +161,8 @@ extension Workshop {
     private static let threadCount = 8
     /// How long a cached entry stays fresh, in microseconds.
     private static let cacheTTL: Int64 = 10_000_000
-    /// Scaled down, because a server here gets a tenth of the traffic that the defaults are meant for.
+    /// A shorter window and a lower volume threshold than the defaults, which are meant for ten times as much
+    /// traffic.
     private static let breakerSettings = CircuitBreaker.Settings(window: 2_000_000, volumeThreshold: 2)
 
     private(set) var served = 0
@@ -227,7 +231,8 @@ extension Workshop {
       switch message {
       case .busy(let id): jobs[id]?.failure = .storeFull
       case .found(let id, let entry) where design.replication == .async:
-        // This replica doesn't have the post yet, so try the next one. The cache makes no such check.
+        // If this replica doesn't have a post that the user has seen a reply to, try the next replica. Reads
+        // from the cache skip this check.
         if let request = jobs[id]?.request, !request.isWrite, entry.version < request.minVersion {
           tryNextStores(id, design, &io)
           return
@@ -244,8 +249,9 @@ extension Workshop {
       }
     }
 
-    /// Counts a store's response toward the current ABD phase. The first phase reads the newest entry from a
-    /// majority, and the second stores the result on a majority before the user sees it.
+    /// Counts a store's response toward the current phase of the ABD algorithm (Attiya, Bar-Noy & Dolev). The
+    /// first phase reads the newest entry from a majority, and the second stores the result on a majority
+    /// before the user sees it.
     private mutating func countTowardQuorum(
       _ entry: Entry, from store: NodeID, _ id: Int, _ design: Workshop, _ io: inout Effects<Machine>
     ) {
@@ -295,7 +301,8 @@ extension Workshop {
     }
   }
 
-  /// One replica of one shard. It performs one lookup at a time, while storing an entry takes no time.
+  /// One replica of one shard. Lookups take time and run one at a time, but storing an entry is
+  /// instantaneous.
   struct Store: Sendable {
     /// The maximum number of lookups that can be queued or running.
     static let capacity = 5
@@ -350,7 +357,7 @@ extension Workshop {
     private(set) var log: [Entry] = []
     private var ackedCounts: [NodeID: Int] = [:]
     private var isFlushing = false
-    /// The most writes that any one store has ever been behind by.
+    /// The largest number of unacknowledged writes that any one store has had.
     private(set) var maxLag = 0
 
     /// Returns the number of writes that at least one store hasn't acknowledged.

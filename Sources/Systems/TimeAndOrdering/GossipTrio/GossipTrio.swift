@@ -5,13 +5,14 @@ import Engine
 ///
 /// The engine already assigns Lamport and vector clocks to every system's events. This system also keeps its
 /// own Lamport clock, by the same rules, because the algorithm needs a timestamp in each message. The two
-/// agree as long as no client is involved (client messages carry no timestamp) and no disk is wiped.
+/// Lamport clocks agree as long as no client is involved (client messages carry no timestamp) and no disk is
+/// wiped.
 ///
-/// With `enter when_heard`, a node enters once its request is the oldest it knows of and it has a later
-/// message from every other node. That takes 3(N-1) messages per entry. With `enter when_first`, it doesn't
-/// wait to hear from them (the classic bug). Messages can be lost, so a waiting node resends its request
-/// after `retry`. A node that restarts abandons its request. Its clock is stored on disk, because the others
-/// would otherwise ignore its messages as stale.
+/// With `enter when_heard`, a node enters the critical section once its request is the oldest it knows of,
+/// and every other node has sent it a message with a later timestamp. That takes 3(N-1) messages per entry.
+/// With `enter when_first`, a node doesn't wait for those messages (the classic bug). Messages can be lost,
+/// so a waiting node resends its request after `retry`. A node that restarts abandons its request. Each node
+/// stores its Lamport clock on disk, or else its messages would be ignored as stale after a restart.
 struct GossipTrio: System {
   enum EntryRule: String, CaseIterable, Sendable {
     case whenHeard = "when_heard"
@@ -113,7 +114,7 @@ struct GossipTrio: System {
 
       var fields: [Field] {
         var fields = [Field(name: "time", value: .int(time))]
-        if let request = requestTime { fields.append(Field(name: "req", value: .int(request))) }
+        if let requestTime { fields.append(Field(name: "req", value: .int(requestTime))) }
         return fields
       }
     }
@@ -138,6 +139,7 @@ struct GossipTrio: System {
     /// False after a restart, when the node must release any request it made before the crash.
     private let isFirstBoot: Bool
     private var isChatScheduled = false
+    /// The client's `lock` request that's waiting for the lock, if any.
     private var call: CallID?
 
     init(id: NodeID, nodes: [NodeID], settings: GossipTrio, disk: Disk, isFirstBoot: Bool) {
@@ -212,7 +214,8 @@ struct GossipTrio: System {
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      disk.time = max(disk.time, message.header.time) + 1  // IR2: advance past both clocks
+      // Lamport's second clock rule (IR2): advance past both the local time and the message's timestamp.
+      disk.time = max(disk.time, message.header.time) + 1
       mutex.record(requestTime: message.header.requestTime, from: sender, at: message.header.time)
       if case .request = message { send(Message.ack, to: sender, &io) }
       enterIfPossible(&io)
@@ -221,7 +224,8 @@ struct GossipTrio: System {
 
     // MARK: The Lamport clock
 
-    private mutating func tick() { disk.time += 1 }  // IR1: tick between any two events
+    /// Applies Lamport's first clock rule (IR1): the clock increases between any two events.
+    private mutating func tick() { disk.time += 1 }
 
     private mutating func send(
       _ makeMessage: (Header) -> Message, to peer: NodeID, _ io: inout Effects<Self>

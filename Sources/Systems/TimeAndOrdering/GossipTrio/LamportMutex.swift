@@ -58,19 +58,19 @@ struct LamportMutex: Sendable {
 
   /// All known requests, oldest first.
   var queue: [LamportStamp] {
-    var requests = peers.compactMap { other in
-      peerStates[other.index].requestTime.map { LamportStamp(time: $0, node: other) }
+    var requests = peers.compactMap { peer in
+      peerStates[peer.index].requestTime.map { LamportStamp(time: $0, node: peer) }
     }
-    if let request = ownRequest { requests.append(request) }
+    if let ownRequest { requests.append(ownRequest) }
     return requests.sorted()
   }
 
   var isFirstInQueue: Bool { ownRequest != nil && queue.first == ownRequest }
 
-  /// The peers that haven't yet been heard from with a timestamp later than this node's request.
+  /// The peers that haven't yet sent a message with a later timestamp than this node's request.
   private var peersNotHeardFrom: [NodeID] {
-    guard let request = ownRequest else { return [] }
-    return peers.filter { LamportStamp(time: peerStates[$0.index].time, node: $0) < request }
+    guard let ownRequest else { return [] }
+    return peers.filter { LamportStamp(time: peerStates[$0.index].time, node: $0) < ownRequest }
   }
 
   /// Whether this node's request is the oldest, and every peer has sent a later message (rule 5).
@@ -78,9 +78,9 @@ struct LamportMutex: Sendable {
 
   /// The peers that this node is waiting for before it can enter.
   var blockingPeers: [NodeID] {
-    guard let request = ownRequest else { return [] }
+    guard let ownRequest else { return [] }
     let silentPeers = peersNotHeardFrom
-    let peersAhead = queue.filter { $0 < request }.map(\.node)
+    let peersAhead = queue.filter { $0 < ownRequest }.map(\.node)
     return peers.filter { silentPeers.contains($0) || peersAhead.contains($0) }
   }
 }

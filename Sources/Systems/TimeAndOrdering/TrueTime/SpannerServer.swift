@@ -18,8 +18,8 @@ extension TrueTime {
     let secondStamp: Instant
   }
 
-  /// The app's record of its transactions, in the order it observed them. That order doesn't depend on any
-  /// clock.
+  /// The app's record of its transactions, in the order in which it observed them. This is the real-time
+  /// order, which doesn't depend on any clock.
   struct AppHistory: Sendable {
     /// A transaction that hasn't returned yet.
     struct PendingTransaction: Sendable {
@@ -114,7 +114,7 @@ extension TrueTime {
     private(set) var jobs: [Job] = []
     /// The clock reading at the last sync.
     private var lastSync = Instant.zero
-    /// `TT.now()` as of the last timestamp assigned.
+    /// The interval that `TT.now()` returned when this shard last assigned a timestamp.
     private var interval: (earliest: Instant, latest: Instant)?
     private var currentEpsilon: Duration
 
@@ -227,8 +227,8 @@ extension TrueTime.SpannerServer {
     scheduleRetry(resending: false, &io)
   }
 
-  /// Sets the retry timer. If `resending` is true, first resends every pending transaction, in case a message
-  /// was lost.
+  /// Starts the retry timer if there are pending transactions. If `resending` is true, it first resends every
+  /// pending transaction, in case a message was lost.
   private func scheduleRetry(resending: Bool, _ io: inout Effects<Self>) {
     guard !disk.history.pending.isEmpty else { return }
     if resending {
@@ -254,9 +254,9 @@ extension TrueTime.SpannerServer {
     if disk.history.pending.isEmpty { io.cancel(.retry) }
     disk.history.calls[transaction.callIndex].unfinishedCount -= 1
     let call = disk.history.calls[transaction.callIndex]
-    if let next = call.remainingKeys.first {
+    if let nextKey = call.remainingKeys.first {
       disk.history.calls[transaction.callIndex].remainingKeys.removeFirst()
-      startTransaction(next, for: transaction.callIndex, &io)
+      startTransaction(nextKey, for: transaction.callIndex, &io)
     } else if call.unfinishedCount == 0 {
       let elapsed = max((io.clock - call.startTime).inMicroseconds, 1)
       io.reply(.text("\(Int64(call.count) * 1_000_000 / elapsed) a second"), to: call.id)
@@ -267,6 +267,7 @@ extension TrueTime.SpannerServer {
 // MARK: - A shard
 
 extension TrueTime.SpannerServer {
+  /// Returns ε, the clock's maximum error, which grows with the time since the last sync.
   private func epsilon(at clock: Instant) -> Duration {
     let age = max((clock - lastSync).inMicroseconds, 0)
     return settings.epsilon + .microseconds(age * Int64(settings.drift) / 1_000_000)
@@ -294,17 +295,19 @@ extension TrueTime.SpannerServer {
       commit(jobs.remove(at: index), &io)
       assignTimestamps(now, &io)
     }
-    if let next = jobs.compactMap(\.stamp).min() {
+    if let nextStamp = jobs.compactMap(\.stamp).min() {
       // Wait at least 10 µs, because on a fast clock the last few microseconds could round down to zero.
-      io.setTimer(.wait, after: max(next - now.earliest + .microseconds(1), .microseconds(10)))
+      io.setTimer(.wait, after: max(nextStamp - now.earliest + .microseconds(1), .microseconds(10)))
     }
   }
 
+  /// Returns whether the job can commit, given the lower bound of `TT.now()`.
   private func isReady(_ job: Job, _ earliest: Instant) -> Bool {
     guard let stamp = job.stamp else { return false }
     return !settings.usesCommitWait || earliest > stamp  // Spanner, 4.1.2: Commit Wait
   }
 
+  /// Returns whether the job at index `a` has a lower timestamp than the job at index `b`.
   private func isEarlier(_ a: Int, _ b: Int) -> Bool { (jobs[a].stamp ?? .zero) < (jobs[b].stamp ?? .zero) }
 
   /// Timestamps every transaction that can lock its key. Each timestamp is higher than all earlier ones.

@@ -3,14 +3,14 @@ import Engine
 /// An externally consistent database: a transaction that starts after another has returned always gets a
 /// higher timestamp.
 ///
-/// Each of the two shards knows its clock's maximum error, ε. `TT.now()` is the interval [clock - ε, clock +
-/// ε], and a transaction's timestamp is that interval's upper bound. With `wait on`, the shard holds the
-/// key's lock and delays its response until the lower bound has passed the timestamp (commit wait). With
-/// `wait off`, it responds immediately (the classic bug). ε resets to `epsilon` at each sync, and grows by
-/// `drift` microseconds per second until the next one.
+/// Each of the two shards knows its clock's maximum error, ε. TrueTime's `TT.now()` returns the interval
+/// [clock - ε, clock + ε], and a transaction's timestamp is that interval's upper bound. With `wait on`, the
+/// shard holds the key's lock and delays its response until the lower bound has passed the timestamp (commit
+/// wait). With `wait off`, it responds immediately (the classic bug). ε resets to `epsilon` at each sync, and
+/// grows by `drift` microseconds per second until the next one.
 ///
 /// The model assumes that a clock is never off by more than ε, and that a sync corrects it to within
-/// `epsilon`. It neither enforces nor checks this.
+/// `epsilon`. It neither enforces nor checks these assumptions.
 ///
 /// The model follows §3 and §4.1.2 of the Spanner paper.
 struct TrueTime: System {
