@@ -3,10 +3,10 @@ import Engine
 /// Descriptions of trace records. Everything that displays an event gets its text from here.
 extension TraceView {
   /// A description of the event without its time or nodes. Durations are exact: `answer t1=1500ms`.
-  package var text: String { text { $0.description } }
+  package var text: String { text(formattingValuesWith: \.description) }
 
   /// Like `text`, but with rounded durations: `answer t1=1.5 s`.
-  package var roundedText: String { text(readableText) }
+  package var roundedText: String { text(formattingValuesWith: readableText) }
 
   /// A full sentence for the status line, such as `n2 receives from n1: vote epoch=2.`
   package var sentence: String {
@@ -22,31 +22,31 @@ extension TraceView {
     }
   }
 
-  private func text(_ format: (Value) -> String) -> String {
+  private func text(formattingValuesWith format: (Value) -> String) -> String {
     switch content {
     case .command(let command): CommandText(roster: roster).print(command)
     case .refusal(let error, let command): error.message(in: roster, of: command)
     case .boot: "starts"
     case .message(let payload): payload.text(format)
-    case .loss(let payload, let reason): "\(payload.text(format)) is lost: \(text(reason))"
+    case .loss(let payload, let reason): "\(payload.text(format)) is lost: \(explanation(for: reason))"
     case .corruption(let name, let old, let new):
       "\(CommandText(roster: roster).print(name)) is corrupted: "
         + "\(old.text(format)) became \(new.text(format))"
     case .timer(let name): "timer \(name)"
-    case .request(let request): text(request)
+    case .request(let request): requestText(request)
     case .note(let note): note.text(in: roster, format)
-    case .retry(let previous, let waited, let next):
-      "no answer from \(roster.name(previous)) in \(format(.time(waited))): tries \(roster.name(next))"
+    case .retry(let previous, let timeout, let next):
+      "no answer from \(roster.name(previous)) in \(format(.time(timeout))): tries \(roster.name(next))"
     case .violation(let guarantee): "guarantee violated: \(guarantee)"
     case .outcome(let request, let status, let response, let latency):
-      "\(text(request)): "
-        + outcome(status, response ?? .none, latency.map { format(.time($0)) } ?? "-", format)
+      "\(requestText(request)): "
+        + outcomeText(status, response ?? .none, latency.map { format(.time($0)) } ?? "-", format)
     }
   }
 
-  private func text(_ request: [Word]) -> String { request.map(\.text).joined(separator: " ") }
+  private func requestText(_ request: [Word]) -> String { request.map(\.text).joined(separator: " ") }
 
-  private func outcome(
+  private func outcomeText(
     _ status: Operation.Status, _ response: Value, _ latencyText: String, _ format: (Value) -> String
   ) -> String {
     let hasResponse = response != .none
@@ -58,9 +58,9 @@ extension TraceView {
   }
 
   /// Why the message was lost, such as `partition between n2 and n1`, or nil if this isn't a loss record.
-  package var lossText: String? { lossReason.map(text) }
+  package var lossText: String? { lossReason.map(explanation(for:)) }
 
-  private func text(_ reason: LossReason) -> String {
+  private func explanation(for reason: LossReason) -> String {
     let from = node.map(roster.name) ?? "?"
     let to = peer.map(roster.name) ?? "?"
     return switch reason {

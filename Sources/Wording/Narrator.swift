@@ -3,12 +3,14 @@ import Engine
 /// Narrates a run incrementally, with one sentence per event. Repetitive events, such as heartbeats, can be
 /// collapsed into a count.
 package struct Narrator: Sendable {
-  /// An event without its message's labeled values. Events with the same signature may be repeats.
+  /// Identifies a recurring event by everything except its payload's labeled values. For example, `heartbeat
+  /// round=1` and `heartbeat round=2` on the same link have the same signature.
   private struct Signature: Hashable, Sendable {
     let kind: TraceView.Kind
     let node: NodeID?
     let peer: NodeID?
-    let words: [String]
+    /// The payload's name, labels and unlabeled values, or the event's text if it has no payload.
+    let fixedParts: [String]
   }
 
   /// The labeled values of the latest event with a given signature. The three arrays are parallel.
@@ -25,12 +27,13 @@ package struct Narrator: Sendable {
   /// The number of trace records narrated or skipped so far.
   private var processedCount = 0
 
-  /// The last of those records, used to detect a rewind or a switch to another run.
+  /// The most recently processed record, used to detect a rewind or a switch to another run.
   private var lastRecord: TraceView?
 
   private var historyBySignature: [Signature: ValueHistory] = [:]
 
-  /// The maximum number of sentences per call. Longer output is truncated in the middle.
+  /// The maximum number of sentences that one call to `narrate` returns, not counting the line that replaces
+  /// the omitted middle.
   static let maxSentences = 80
 
   /// Whether the previous call's last sentence was about the run's latest event, and no other.
@@ -50,14 +53,15 @@ package struct Narrator: Sendable {
     if !isContinued(in: world) {
       processedCount = 0
       lastRecord = nil
-      // Remember periodic traffic, which is repetitive in any run. Everything else is worth narrating again.
+      // Keep the signatures that have a counter, because heartbeats and the like repeat in any run. Forget
+      // the others, so those events get narrated again.
       historyBySignature = historyBySignature.filter { $0.value.isCounter.contains(true) }
     }
     while processedCount < world.traceCount { _ = consumeNextRecord(world) }
   }
 
   /// Consumes the next trace record, and reports whether it deserves its own sentence.
-  private mutating func consumeNextRecord(_ world: any World) -> (record: TraceView, isNew: Bool) {
+  private mutating func consumeNextRecord(_ world: any World) -> (record: TraceView, needsSentence: Bool) {
     let record = world.traceView(processedCount)
     lastRecord = record
     processedCount += 1
@@ -69,9 +73,10 @@ package struct Narrator: Sendable {
   /// signature. Changes to counters are ignored.
   private mutating func recordValues(_ record: TraceView) -> Bool {
     let parts = record.payload?.parts ?? []
-    let words = record.payload.map { [$0.name] + parts.map { $0.label ?? $0.roundedText } } ?? [record.text]
+    var fixedParts = [record.payload?.name ?? record.text]
+    fixedParts += parts.map { $0.label ?? $0.roundedText }
     let values = parts.filter { $0.label != nil }.map(\.value)
-    let signature = Signature(kind: record.kind, node: record.node, peer: record.peer, words: words)
+    let signature = Signature(kind: record.kind, node: record.node, peer: record.peer, fixedParts: fixedParts)
     guard let old = historyBySignature[signature], old.values.count == values.count else {
       let allFalse = values.map { _ in false }
       historyBySignature[signature] = ValueHistory(
@@ -94,8 +99,8 @@ package struct Narrator: Sendable {
     return isNew
   }
 
-  /// Returns whether an event is narrated even when it repeats. That's true of everything except routine
-  /// messages and timers among nodes.
+  /// Returns whether an event gets its own sentence even when it repeats. Only node timers and original
+  /// messages between nodes can be collapsed.
   private static func isNotable(_ record: TraceView, in roster: Roster) -> Bool {
     switch record.kind {
     case .send, .receive, .lost, .timer:
@@ -113,7 +118,7 @@ package struct Narrator: Sendable {
   ///   - collapsingRepeats: Whether to summarize repetitive events as counts.
   ///   - omittingCommand: Whether to leave out the first command, because the user just typed it.
   package mutating func narrate(
-    _ world: any World, viewpoint fog: NodeID?, collapsingRepeats: Bool, omittingCommand: Bool
+    _ world: any World, viewpoint: NodeID?, collapsingRepeats: Bool, omittingCommand: Bool
   ) -> [String] {
     endedWithLatestEvent = false
     guard isContinued(in: world) else {
@@ -125,13 +130,13 @@ package struct Narrator: Sendable {
     var broadcast: Broadcast?
     var shouldSkipCommand = omittingCommand
     while processedCount < world.traceCount {
-      let (record, isNew) = consumeNextRecord(world)
+      let (record, needsSentence) = consumeNextRecord(world)
       if shouldSkipCommand, record.kind == .command {
         shouldSkipCommand = false
         continue
       }
-      if let fog, !record.event.isKnown(to: fog) { continue }
-      if collapsingRepeats, !isNew {
+      if let viewpoint, !record.event.isKnown(to: viewpoint) { continue }
+      if collapsingRepeats, !needsSentence {
         repeats.add(record)
         continue
       }
@@ -207,7 +212,7 @@ private struct Broadcast {
 private struct RepeatCounter {
   private var counts: [(label: String, count: Int)] = []
 
-  /// Counts a received or lost message. Sends and timers are ignored, because arrivals are what matters.
+  /// Counts a received or lost message. Ignores sends and timers, so each message is counted once.
   mutating func add(_ record: TraceView) {
     switch record.kind {
     case .receive: increment(record.message?.kind ?? record.text)

@@ -11,8 +11,8 @@ package enum StatusSentence {
       return "Manual delivery: press m to select a message, then Enter to deliver it."
     case .set("scheduling", _): return "Messages are delivered automatically again."
     case .set(let parameter, let value): return "\(parameter) is now \(value)."
-    case .call(let id, let words):
-      return "\(name(id)) requests: \(words.map(\.text).joined(separator: " "))."
+    case .call(let id, let request):
+      return "\(name(id)) requests: \(request.map(\.text).joined(separator: " "))."
     case .fault(let fault):
       switch fault {
       case .crash(let id, .plain):
@@ -25,29 +25,30 @@ package enum StatusSentence {
       case .freeze(let id, _): return "\(name(id)) is frozen: it's alive, but not responding."
       case .thaw(let id): return "\(name(id)) resumes, unaware that any time has passed."
       case .slow(let id, 1): return "\(name(id)) is back to normal speed."
-      case .slow(let id, let times): return "\(name(id)) is now \(times) times slower."
+      case .slow(let id, let factor): return "\(name(id)) is now \(factor) times slower."
       case .fire(let id, let timer): return "The \(timer) timer on \(name(id)) fires now."
-      case .partition(let sides): return partition(sides, roster)
-      case .isolate: return partition(world.partitionSides, roster)
+      case .partition(let sides): return partitionSentence(sides, roster)
+      case .isolate: return partitionSentence(world.partitionSides, roster)
       case .cut(let links, let kind):
-        return "\(kind.map { "No \($0)" } ?? "Nothing") gets through \(text(links, roster)) anymore."
+        return "\(kind.map { "No \($0)" } ?? "Nothing") gets through \(linksText(links, roster)) anymore."
       case .restore(let links, _) where isPartitioned(links, in: world):
-        return "The partition still blocks \(links == .all ? "some links" : text(links, roster)); P heals it."
+        return
+          "The partition still blocks \(links == .all ? "some links" : linksText(links, roster)); P heals it."
       case .restore(let links, let kind):
-        return "\(kind.map { "Every \($0)" } ?? "Everything") gets through \(text(links, roster)) again."
+        return "\(kind.map { "Every \($0)" } ?? "Everything") gets through \(linksText(links, roster)) again."
       case .clog(let links, let duration):
         return
-          "Messages on \(text(links, roster)) queue up for \(abbreviated(duration)). Press P to clear the clog."
+          "Messages on \(linksText(links, roster)) queue up for \(abbreviated(duration)). Press P to clear the clog."
       case .heal:
         return "The network is healed and all links are back to normal. Nodes are unchanged."
       case .link(let links, let change):
-        return "From now on \(text(links, roster)) \(text(change, plural: links == .all))."
+        return "From now on \(linksText(links, roster)) \(verbPhrase(for: change, plural: links == .all))."
       case .drop(let message): return "\(messageText(message, roster)) will never arrive."
       case .duplicate(let message): return "A copy of \(messageText(message, roster)) is on its way too."
       case .hold(let message): return "\(messageText(message, roster)) is on hold. Press o to release it."
       case .release(let message): return "\(messageText(message, roster)) is released."
       case .deliver(let message): return "\(messageText(message, roster)) arrives now."
-      case .corrupt(let message): return corruption(message, in: world)
+      case .corrupt(let message): return corruptionSentence(message, in: world)
       case .clock(let id, _, _):
         let error = world.node(id).clockError
         return "The clock of \(name(id)) is now \(abbreviated(error)) off from true time."
@@ -55,7 +56,7 @@ package enum StatusSentence {
     }
   }
 
-  private static func partition(_ sides: [[NodeID]], _ roster: Roster) -> String {
+  private static func partitionSentence(_ sides: [[NodeID]], _ roster: Roster) -> String {
     "Partition: " + sides.map { $0.map(roster.name).joined(separator: " ") }.joined(separator: " | ") + "."
   }
 
@@ -66,7 +67,7 @@ package enum StatusSentence {
     }
   }
 
-  private static func corruption(_ name: MessageName, in world: any World) -> String {
+  private static func corruptionSentence(_ name: MessageName, in world: any World) -> String {
     let subject = messageText(name, world.roster)
     guard let message = world.inFlightMessages.first(where: { $0.name == name }) else {
       return "\(subject) will be corrupted in transit."
@@ -74,8 +75,9 @@ package enum StatusSentence {
     return "\(subject) is corrupted. It now says \(message.payload.roundedText)."
   }
 
-  /// Describes a link change as a predicate, such as `takes 1 s, loses 30%`.
-  private static func text(_ change: LinkChange, plural: Bool) -> String {
+  /// Describes what a link does after a change, such as `takes 1 s, loses 30%`. Set `plural` if the subject
+  /// is several links.
+  private static func verbPhrase(for change: LinkChange, plural: Bool) -> String {
     let suffix = plural ? "" : "s"
     var parts: [String] = []
     if let delay = change.delay { parts.append("take\(suffix) \(delay.fullText)") }
@@ -85,7 +87,7 @@ package enum StatusSentence {
     return parts.isEmpty ? "behave\(suffix) differently" : parts.joined(separator: ", ")
   }
 
-  private static func text(_ links: LinkSet, _ roster: Roster) -> String {
+  private static func linksText(_ links: LinkSet, _ roster: Roster) -> String {
     links == .all ? "all links" : CommandText(roster: roster).print(links)
   }
 
@@ -95,9 +97,19 @@ package enum StatusSentence {
 
   /// Describes a node by its condition and its first four nonempty fields.
   package static func describe(_ node: NodeView, in world: any World) -> String {
-    let nonemptyFields = node.inspection?.fields.filter { !["", "-"].contains(abbreviated($0.value)) } ?? []
+    let nonemptyFields = node.inspection?.fields.filter { !isBlank($0.value) } ?? []
     let fields = nonemptyFields.prefix(4).map { "\($0.name) \(abbreviated($0.value))" }
     let condition = node.condition == .up ? "" : " is \(node.condition.rawValue)"
     return "\(node.name)\(condition)" + (fields.isEmpty ? "." : ": " + fields.joined(separator: ", ") + ".")
+  }
+
+  /// Returns whether a value has nothing to show. Some systems use the string `-` for a missing value.
+  private static func isBlank(_ value: Value) -> Bool {
+    switch value {
+    case .none, .text(""), .text("-"): true
+    case .list(let items): items.count <= 1 && items.allSatisfy(isBlank)
+    case .table(let rows): rows.count <= 1 && rows.allSatisfy { isBlank(.list($0)) }
+    default: false
+    }
   }
 }

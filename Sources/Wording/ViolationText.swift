@@ -3,14 +3,15 @@ import Sessions
 
 /// Descriptions of how a run violated one of its system's guarantees.
 extension Violation {
-  /// A full sentence, such as `at 5.2s, as n2 received n1>n2 syncLog#3: guarantee violated: ...`.
+  /// A one-line summary, such as `at 5.2s, as n2 received n1>n2 syncLog#3: guarantee violated: ...`.
   package var sentence: String { "\(circumstances): guarantee violated: \(guarantee)" }
 
+  /// When and how the guarantee was violated, such as `at 5.2s, after 100000 events`.
   private var circumstances: String {
-    if case .stalled(let gap, let healTime) = cause {
-      return "from \(time.inSeconds) on, \(faultFreePeriod(since: healTime)), not once in \(gap.text)"
+    if case .stalled(let maxGap, let healedAt) = cause {
+      return "from \(time.scriptText) on, \(faultFreePeriod(since: healedAt)), not once in \(maxGap.text)"
     }
-    return "at \(time.inSeconds)" + details
+    return "at \(time.scriptText)" + details
   }
 
   private var details: String {
@@ -18,19 +19,19 @@ extension Violation {
     case .event(let event): event.flatMap(describe).map { ", as \($0)" } ?? ""
     case .messageStorm(let count): ", after \(count) events"
     case .lostWrite(let write, let otherCount):
-      ", \(acknowledgment(of: write)), can no longer be read\(andMore(otherCount))"
+      ", \(describe(acknowledgedWrite: write)), can no longer be read\(andMore(otherCount))"
     case .staleRead(let read, let missedWrite, let otherCount):
-      ", " + describe(read, missedWrite) + andMore(otherCount)
+      ", " + describe(staleRead: read, missedWrite: missedWrite) + andMore(otherCount)
     case .notLinearizable(let finding): ", \(finding)"
-    case .unmetEventualInvariant(let healTime), .stalled(_, let healTime):
-      ", \(faultFreePeriod(since: healTime))"
-    case .unanswered(let operation, let otherCount, let healTime):
-      ", \(describe(operation)), started at \(operation.invoked.inSeconds), "
+    case .unmetEventualInvariant(let healedAt), .stalled(_, let healedAt):
+      ", \(faultFreePeriod(since: healedAt))"
+    case .unanswered(let operation, let otherCount, let healedAt):
+      ", \(describe(operation)), started at \(operation.invoked.scriptText), "
         + (operation.status == .pending ? "is still pending" : "ended with \(operation.status.text)")
-        + "\(andMore(otherCount)), \(faultFreePeriod(since: healTime))"
-    case .refused(let lastOperation, let settleTime, let healTime):
-      ", each \(lastOperation.kind) since \(settleTime.inSeconds) was refused, "
-        + "most recently \(describe(lastOperation)), \(faultFreePeriod(since: healTime))"
+        + "\(andMore(otherCount)), \(faultFreePeriod(since: healedAt))"
+    case .refused(let lastOperation, let recoveredAt, let healedAt):
+      ", each \(lastOperation.kind) since \(recoveredAt.scriptText) was refused, "
+        + "most recently \(describe(lastOperation)), \(faultFreePeriod(since: healedAt))"
     }
   }
 
@@ -51,16 +52,16 @@ extension Violation {
   }
 
   /// Describes a stale read and, if known, the write that it missed.
-  private func describe(_ read: Engine.Operation, _ missedWrite: Engine.Operation?) -> String {
+  private func describe(staleRead read: Engine.Operation, missedWrite: Engine.Operation?) -> String {
     let response = read.output.map { $0 == .none ? "nothing" : $0.description } ?? "nothing"
-    let request = "\(describe(read)), started at \(read.invoked.inSeconds),"
+    let request = "\(describe(read)), started at \(read.invoked.scriptText),"
     return "\(request) got \(response) from \(roster.name(read.node))"
-      + (missedWrite.map { " and missed \(acknowledgment(of: $0))" } ?? "")
+      + (missedWrite.map { " and missed \(describe(acknowledgedWrite: $0))" } ?? "")
   }
 
   /// Describes an acknowledged write, such as `write k v3 by east, acknowledged at 3.2s by n2`.
-  private func acknowledgment(of operation: Engine.Operation) -> String {
-    let time = operation.returned.map { " at \($0.inSeconds)" } ?? ""
+  private func describe(acknowledgedWrite operation: Engine.Operation) -> String {
+    let time = operation.returned.map { " at \($0.scriptText)" } ?? ""
     return "\(describe(operation)), acknowledged\(time) by \(roster.name(operation.node))"
   }
 
@@ -70,13 +71,14 @@ extension Violation {
     return roster.isClient(operation.client) ? "\(request) by \(caller)" : "\(request) at \(caller)"
   }
 
-  private func faultFreePeriod(since healTime: Instant) -> String {
-    "with no faults since \(healTime.inSeconds)"
+  private func faultFreePeriod(since healedAt: Instant) -> String {
+    "with no faults since \(healedAt.scriptText)"
   }
+
   private func andMore(_ count: Int) -> String { count > 0 ? " (and \(count) more)" : "" }
 }
 
 extension Instant {
   /// The instant in script syntax, such as `5.2s`.
-  fileprivate var inSeconds: String { (self - Instant.zero).exactSecondsText }
+  fileprivate var scriptText: String { (self - Instant.zero).exactSecondsText }
 }

@@ -195,7 +195,7 @@ import Testing
 
   @Test func `oversized lines and numbers are rejected`() {
     let digits = String(repeating: "9", count: 10_000)
-    #expect(diagnostic("set x \(digits)").contains("is too large; a number is at most 1000000000000000"))
+    #expect(diagnostic("set x \(digits)").contains("is too large; numbers go up to 1000000000000000"))
     #expect(diagnostic("set x 0.\(digits)").contains("is too precise"))
     #expect(diagnostic("set x 1/\(digits)").contains("is too large"))
     #expect(diagnostic("freeze n1 for \(digits)s").contains("is too large; times"))

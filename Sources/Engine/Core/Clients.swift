@@ -1,4 +1,8 @@
 /// Client operations: requests, timeouts, retries and replies.
+///
+/// An *operation* lasts from a client's first attempt until it gets a reply or gives up, and is identified by
+/// its `number`. Each attempt sends the operation's *request* to one node, tagged with a `CallID`. While the
+/// client waits for a reply, it tracks the operation as a *pending call*.
 extension Core {
   /// Starts an operation. A client sends the request over the network, while a node serves it locally.
   ///
@@ -16,8 +20,8 @@ extension Core {
       clients[id.index - nodeCount].pendingCalls.append(call)
       sendAttempt(number)
     } else {
-      let call = store(.request(words + context, CallID(number: number, attempt: 1)))
-      pendingWork.append(.dispatch(.request(call, operation: number), by: id.index))
+      let requestIndex = store(.request(words + context, CallID(number: number, attempt: 1)))
+      pendingWork.append(.dispatch(.request(requestIndex, operation: number), by: id.index))
     }
   }
 
@@ -26,17 +30,19 @@ extension Core {
     let operation = operations[number]
     let endpoint = operation.client.index
     guard let client = setup.roster.client(operation.client) else { return }
-    let slot = endpoint - nodeCount
+    let clientIndex = endpoint - nodeCount
     let delay = clocks[endpoint].trueDelay(of: client.timeout.inMicroseconds)
     let sequence = schedule(.timeout, index: number, at: now.microseconds + delay)
-    guard let callIndex = clients[slot].pendingCalls.firstIndex(where: { $0.operation == number }) else {
+    guard let callIndex = clients[clientIndex].pendingCalls.firstIndex(where: { $0.operation == number })
+    else {
       return
     }
-    clients[slot].pendingCalls[callIndex].timeoutSequence = sequence
+    clients[clientIndex].pendingCalls[callIndex].timeoutSequence = sequence
     let kind = messageKindCount + (schema.requests.firstIndex { $0.kind == operation.kind } ?? 0)
     send(
       .request(
-        clients[slot].pendingCalls[callIndex].words, CallID(number: number, attempt: operation.attempts)),
+        clients[clientIndex].pendingCalls[callIndex].words,
+        CallID(number: number, attempt: operation.attempts)),
       kind: kind, from: endpoint, to: operation.node.index)
   }
 
@@ -48,11 +54,11 @@ extension Core {
     return NodeID((first.index + attempt - 1) % nodeCount)
   }
 
-  /// Returns the call for an operation, or nil if no client is waiting for its reply.
-  func pendingCall(_ operation: Int) -> ClientSlot.Call? {
-    let index = operations[operation].client.index - nodeCount
+  /// Returns an operation's pending call, or nil if no client is waiting for its reply.
+  func pendingCall(_ number: Int) -> ClientSlot.Call? {
+    let index = operations[number].client.index - nodeCount
     guard index >= 0 else { return nil }
-    return clients[index].pendingCalls.first { $0.operation == operation }
+    return clients[index].pendingCalls.first { $0.operation == number }
   }
 
   /// Retries a timed-out operation at the next node, or ends it if the client has no attempts left.
@@ -60,9 +66,9 @@ extension Core {
   /// A frozen client handles the timeout when it thaws.
   mutating func handleTimeout(_ number: Int) {
     let id = operations[number].client
-    let slot = id.index - nodeCount
-    if clients[slot].condition == .frozen {
-      clients[slot].backlog.append(.timeout(number))
+    let clientIndex = id.index - nodeCount
+    if clients[clientIndex].condition == .frozen {
+      clients[clientIndex].backlog.append(.timeout(number))
       return
     }
     logicalClocks.tick(id.index)
@@ -70,21 +76,22 @@ extension Core {
       endOperation(number, .timeout, nil)
       return
     }
-    let attempts = operations[number].attempts
+    let attempt = operations[number].attempts
     record(
-      .retry, detail: UInt8(truncatingIfNeeded: attempts), content: UInt32(number),
+      .retry, detail: UInt8(truncatingIfNeeded: attempt), content: UInt32(number),
       lamport: logicalClocks.lamport[id.index])
-    operations[number].attempts = attempts + 1
-    operations[number].node = target(ofAttempt: attempts + 1, by: id)
+    operations[number].attempts = attempt + 1
+    operations[number].node = target(ofAttempt: attempt + 1, by: id)
     sendAttempt(number)
   }
 
-  /// Sends a node's reply to the client. If the request was issued at a node, completes it immediately.
-  mutating func send(_ reply: Reply, to call: CallID, from index: Int) {
+  /// Sends a node's reply to the client. If the request was issued directly at a node, ends the operation
+  /// immediately instead.
+  mutating func send(_ reply: Reply, to call: CallID, from node: Int) {
     guard operations.indices.contains(call.number) else { return }
     let client = operations[call.number].client
     if setup.roster.isClient(client) {
-      send(.reply(reply, call), kind: kinds.count - 1, from: index, to: client.index)
+      send(.reply(reply, call), kind: kinds.count - 1, from: node, to: client.index)
     } else if operations[call.number].status == .pending {
       endOperation(call.number, with: reply)
     }

@@ -1,4 +1,8 @@
-/// Stalled messages: those held by a command, and those queued at the sending end of a clogged link.
+/// Stalled messages: those stopped by a `hold` command, and those queued at the sending end of a clogged
+/// link.
+///
+/// A `slot` is an index into `inFlight`. While a message is stalled, its `due` stores the remaining delay
+/// instead of the arrival time. A `pair` identifies a directed link; see `Network`.
 extension Core {
   /// Stalls a message at the sending end of a clogged link, invalidating its scheduled arrival.
   mutating func holdAtClog(_ slot: Int) {
@@ -18,11 +22,11 @@ extension Core {
     if wasClogged { return }
     if !wasAwaitingDelivery { inFlight[slot].due -= now.microseconds }
     inFlight[slot].sequence = 0
-    let message = inFlight[slot].traceIndex
-    if let holdIndex = holds.firstIndex(where: { $0.message == message }) {
+    let messageIndex = inFlight[slot].traceIndex
+    if let holdIndex = holds.firstIndex(where: { $0.message == messageIndex }) {
       holds[holdIndex].since = now.microseconds
     } else {
-      holds.append(Hold(message: message, since: now.microseconds, earlierDuration: 0))
+      holds.append(Hold(message: messageIndex, since: now.microseconds, earlierDuration: 0))
     }
   }
 
@@ -57,16 +61,16 @@ extension Core {
     network.unclog(pair)
     let link = network.endpoints(of: pair)
     var cloggedSlots: [Int] = []
-    var liveMessages: Set<UInt32> = []
+    var inFlightIndices: Set<UInt32> = []
     for slot in inFlight.indices where inFlight[slot].state != .free {
       let message = inFlight[slot]
-      liveMessages.insert(message.traceIndex)
+      inFlightIndices.insert(message.traceIndex)
       if message.state == .clogged, Int(message.from) == link.from, Int(message.to) == link.to {
         cloggedSlots.append(slot)
       }
     }
     // Forget the holds of messages that are no longer in flight.
-    holds.removeAll { !liveMessages.contains($0.message) }
+    holds.removeAll { !inFlightIndices.contains($0.message) }
     var previousArrival: Int64 = 0
     for slot in cloggedSlots.sorted(by: { inFlight[$0].traceIndex < inFlight[$1].traceIndex }) {
       release(slot, notBefore: previousArrival)

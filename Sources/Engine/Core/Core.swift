@@ -14,7 +14,8 @@ struct Core: Sendable {
   let kinds: [String]
   /// How many of `kinds` are messages between nodes.
   let messageKindCount: Int
-  /// How many of `kinds` can occur in this run. Requests and replies only count if there are clients.
+  /// How many of `kinds` can be sent in this run. Requests and replies are included only if there are
+  /// clients.
   let sendableKindCount: Int
 
   var now = Instant.zero
@@ -34,7 +35,8 @@ struct Core: Sendable {
   var logicalClocks: LogicalClocks
   /// A stack of work that must be done before the current event is complete.
   var pendingWork: [WorkItem] = []
-  /// Whether the running handler's input came from the node's backlog, so the next one should follow it.
+  /// Whether the running handler's input came from the node's backlog. If so, the node starts on its next
+  /// queued input once the handler's effects have been performed.
   var isServingBacklog = false
   /// How long the last delivered message waited for its receiver to thaw, in microseconds.
   var timeWaited: Int64 = 0
@@ -48,7 +50,7 @@ struct Core: Sendable {
   /// A pool of slots for the messages in flight.
   var inFlight = UniqueBuffer<InFlightMessage>(capacity: 16)
   /// The head of the free list in `inFlight`, or `UInt32.max` if it's empty. Free slots are linked through
-  /// their `traceIndex`.
+  /// their `messageIndex`.
   var firstFreeSlot = UInt32.max
   /// How long messages in flight have been held or clogged.
   var holds: [Hold] = []
@@ -73,7 +75,8 @@ struct Core: Sendable {
   var detectsCorruption = false
 
   /// Never read. Storing an existential makes the compiler pass the core by address, instead of copying all
-  /// 1.9 KB of it for each nonmutating call. Without it, benchmarks W1 to W4 run at half the speed.
+  /// 1.9 KB of it for each nonmutating call. Without this property, the `netsplit-bench events` benchmarks
+  /// run at half the speed.
   private let forcesPassingByAddress: any Sendable = ()
 
   /// Creates a core with every node scheduled to start. `latency` is the initial delay between nodes.

@@ -1,8 +1,10 @@
 /// A fixed-size array of counters that use one byte each until any of them exceeds 255.
 ///
 /// A thousand nodes have a million links, each carrying few messages. At one byte per link, the counts fit in
-/// the CPU cache and a snapshot copies 1 MB instead of 4 MB, which makes benchmark W2 about 25% faster.
+/// the CPU cache and a snapshot copies 1 MB instead of 4 MB, which makes `netsplit-bench events W2` about 25%
+/// faster.
 struct Counters: Sendable {
+  /// Each counter's value, capped at 255.
   private var small: UniqueBuffer<UInt8>
   /// The amount by which each counter exceeds 255. Empty until the first counter overflows.
   private var excess = UniqueBuffer<UInt32>(capacity: 0)

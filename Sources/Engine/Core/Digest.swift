@@ -47,10 +47,10 @@ extension Core {
         continue
       }
       recordsToSkip = stride - 1
-      let (node, other) = endpoints(of: record)
+      let (node, peer) = endpoints(of: record)
       let message = message(of: record)
       let from = UInt64(UInt32(bitPattern: Int32(node)))
-      let to = UInt64(UInt32(bitPattern: Int32(other)))
+      let to = UInt64(UInt32(bitPattern: Int32(peer)))
       digest.fold(from << 32 | to)
       let number = UInt64(message?.number ?? 0) << 32
       let copy = UInt64(message?.copy ?? 0) << 16
@@ -84,9 +84,9 @@ extension Core {
 
   /// Returns a command's text, with `restore` under its former name so that saved digests still match.
   private func hashedText(of command: Command) -> String {
-    let text = CommandText(roster: setup.roster)
-    guard case .fault(.restore) = command else { return text.print(command) }
-    return "\(CommandText.legacyRestoreName) \(text.arguments(of: command))"
+    let printer = CommandText(roster: setup.roster)
+    guard case .fault(.restore) = command else { return printer.print(command) }
+    return "\(CommandText.legacyRestoreName) \(printer.arguments(of: command))"
   }
 
   private func fold(contentOf record: TraceRecord, _ payloads: MessagePayloads, into digest: inout Digest) {

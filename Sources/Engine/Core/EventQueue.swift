@@ -1,8 +1,8 @@
 /// An event in the queue.
 ///
 /// Events are canceled lazily. The message, timer or node that an event belongs to remembers the event's
-/// sequence number. If the two no longer match when the event reaches the front, for example because the
-/// timer was reset, the event is *obsolete* and is discarded.
+/// sequence number. If that number has changed by the time the event reaches the front, for example because
+/// the timer was reset, the event is *obsolete* and is discarded.
 struct ScheduledEvent: Sendable {
   enum Kind: UInt8, Sendable {
     /// A node starts for the first time. `index` is the node.
@@ -70,7 +70,7 @@ struct EventQueue: Sendable {
   private var days = UniqueBuffer(repeating: Day(head: noEntry, tail: noEntry), count: dayCount)
   /// A bitmap with a bit set for each day that has events.
   private var occupiedDays = UniqueBuffer<UInt64>(repeating: 0, count: dayCount / 64)
-  /// A bitmap with a bit set for each nonzero word in `occupiedDays`.
+  /// A bitmap with a bit set for each nonzero 64-bit word in `occupiedDays`.
   private var occupiedWords: UInt64 = 0
   /// The day of the last event consumed. Nothing can be scheduled earlier.
   private var today: Int64 = 0

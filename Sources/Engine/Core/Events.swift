@@ -1,7 +1,8 @@
 /// The event loop, which executes events in order of time and then sequence number.
 ///
 /// `@inline(never)` keeps rare work out of the hot path, and keeps the core from being inlined into every
-/// system. Together with the fast paths for arrivals and buffers, it makes benchmark W1 about a third faster.
+/// system. These attributes and the fast paths for arrivals and buffers make `netsplit-bench events W1` about
+/// a third faster.
 extension Core {
   /// The time of the next event, or nil if there is none or the run has hit its memory limit.
   var nextEventTime: Instant? {
@@ -23,7 +24,8 @@ extension Core {
         continue
       }
       if eventCount >= maxEvents { break }
-      // Measuring by event count makes the run stop at the same event, however the caller slices up time.
+      // Check memory use at fixed event counts. That way an oversized run always stops at the same event,
+      // no matter how far the caller advances it at a time.
       if eventCount >= memoryUse.nextCheck { return HandlerCall(.measure) }
       queue.consume(next)
       if next.time != now.microseconds {
@@ -194,7 +196,8 @@ extension Core {
     return .none
   }
 
-  /// Returns whether a node can skip its backlog: it's running, idle and has no service time.
+  /// Returns whether a node can handle an input without queuing it, because the node is running, has no
+  /// backlog and takes no time per event.
   @inline(__always)
   func canHandleImmediately(_ node: Int) -> Bool {
     nodes[node].condition == .up && nodes[node].hasStarted && timePerEvent == 0 && nodes[node].slowdown == 1
@@ -208,15 +211,16 @@ extension Core {
     startService(node)
   }
 
-  /// Returns how long a node takes to handle one event, in microseconds.
+  /// Returns a node's *service time*: how long it takes to handle one event, in microseconds.
   private func serviceTime(of node: Int) -> Int64 {
-    let slowness = Int64(nodes[node].slowdown)
-    if slowness == 1 { return timePerEvent }
+    let slowdown = Int64(nodes[node].slowdown)
+    if slowdown == 1 { return timePerEvent }
     // Multiplying zero wouldn't slow the node down, so start from 1 ms if the system has no service time.
-    return (timePerEvent == 0 ? 1_000 : timePerEvent) * slowness
+    return (timePerEvent == 0 ? 1_000 : timePerEvent) * slowdown
   }
 
-  /// If the node is idle and has a backlog, starts the service time for the first input.
+  /// If the node is idle and has a backlog, starts working on the first input. The handler runs once the
+  /// service time has passed.
   mutating func startService(_ node: Int) {
     guard nodes[node].condition == .up, nodes[node].serviceSequence == 0, !nodes[node].backlog.isEmpty else {
       return
@@ -237,7 +241,7 @@ extension Core {
     nodes[node].serviceSequence = 0
     guard nodes[node].condition == .up, !nodes[node].backlog.isEmpty else { return .none }
     let handlerCall = handle(nodes[node].backlog.removeFirst(), by: node)
-    // If a handler is going to run, the next service must wait until its effects have been performed.
+    // If a handler is about to run, the next input has to wait until that handler's effects are performed.
     if handlerCall.event == .none {
       startService(node)
     } else {

@@ -38,10 +38,10 @@ extension Core {
         throw .nodeNotInPartition(id)
       }
     case .isolate(let ids): try validate(.partition(sides(isolating: ids)))
-    case .cut(let set, let kind), .restore(let set, let kind):
-      try validate(set)
+    case .cut(let links, let kind), .restore(let links, let kind):
+      try validate(links)
       if let kind, !kinds.contains(kind) { throw .unknownKind(kind, known: kinds) }
-    case .link(let set, _), .clog(let set, _): try validate(set)
+    case .link(let links, _), .clog(let links, _): try validate(links)
     case .heal, .clock: break
     case .drop(let name), .duplicate(let name), .deliver(let name): _ = try findSlot(name)
     case .corrupt(let name):
@@ -55,8 +55,8 @@ extension Core {
     }
   }
 
-  private func validate(_ set: LinkSet) throws(CommandError) {
-    switch set {
+  private func validate(_ links: LinkSet) throws(CommandError) {
+    switch links {
     case .one(let a, let b) where a == b, .both(let a, let b) where a == b: throw .sameNode(a)
     default: break
     }
@@ -73,11 +73,11 @@ extension Core {
     case .fire(let id, let name): fireTimer(id.index, name)
     case .partition(let sides): network.partition(sides)
     case .isolate(let ids): network.partition(sides(isolating: ids))
-    case .cut(let set, let kind): network.cut(set, kind: kind.flatMap(kinds.firstIndex))
-    case .restore(let set, let kind): network.restore(set, kind: kind.flatMap(kinds.firstIndex))
-    case .clog(let set, let duration): clog(set, for: duration)
+    case .cut(let links, let kind): network.cut(links, kind: kind.flatMap(kinds.firstIndex))
+    case .restore(let links, let kind): network.restore(links, kind: kind.flatMap(kinds.firstIndex))
+    case .clog(let links, let duration): clog(links, for: duration)
     case .heal: heal()
-    case .link(let set, let change): network.change(set, change, asScenario: eventCount == 0)
+    case .link(let links, let change): network.change(links, change, asScenario: eventCount == 0)
     case .drop(let name), .duplicate(let name), .hold(let name), .release(let name), .deliver(let name),
       .corrupt(let name):
       if let slot = try findSlot(name) {
@@ -85,7 +85,7 @@ extension Core {
       } else {
         deferredFaults.append(DeferredFault(name: name, fault: fault, record: trace.records.count - 1))
       }
-    case .clock(let id, let jump, let drift): changeClock(id.index, jump, drift)
+    case .clock(let id, let jump, let driftPPM): changeClock(id.index, jump, driftPPM)
     }
   }
 
@@ -164,7 +164,7 @@ extension Core {
     nodes[index].thawSequence = 0
     pendingWork += nodes[index].backlog.reversed().map { .dispatch($0, by: index) }
     nodes[index].backlog = []
-    // This does nothing unless the node was frozen before it started.
+    // A node that was frozen before it started has to start first. For any other node, this does nothing.
     pendingWork.append(.start(index))
   }
 
@@ -191,9 +191,9 @@ extension Core {
     }
   }
 
-  private mutating func changeClock(_ index: Int, _ jump: Duration?, _ drift: Int?) {
+  private mutating func changeClock(_ index: Int, _ jump: Duration?, _ driftPPM: Int?) {
     if let jump { clocks[index].jump(by: jump) }
-    if let drift { clocks[index].setDrift(ppm: drift, at: now) }
+    if let driftPPM { clocks[index].setDrift(ppm: driftPPM, at: now) }
     recordClockChange(of: index, isCorrection: false)
   }
 
@@ -248,7 +248,7 @@ extension Core {
     deferredFaults.removeAll { $0.name == name }
   }
 
-  /// Applies a fault to a message in flight. Returns false if that changes nothing.
+  /// Applies a fault to a message in flight. Returns false if the fault had no effect.
   @discardableResult
   private mutating func apply(_ fault: Fault, to slot: Int) -> Bool {
     switch fault {

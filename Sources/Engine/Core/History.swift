@@ -9,7 +9,8 @@ extension Core {
   mutating func addOperation(_ operation: Operation) {
     operations.append(operation)
     operationIndex.append(operation)
-    // A write that starts at the very instant a read returned still counts as concurrent with it.
+    // A write that starts at the very instant a read returned is concurrent with that read, so it could be
+    // the source of the read's value.
     if schema.keepsOnlyLastWrite, operation.effect == .write {
       recheckReads(overlapping: operation, since: now)
     }
@@ -25,23 +26,27 @@ extension Core {
     case (.read, .ok): checkRead(operation)
     case (.write, .ok): recheckReads(overlapping: operation, since: now)
     case (.write, .refused) where schema.keepsOnlyLastWrite:
-      // We now know that the write had no effect, so it no longer excuses reads that returned its value.
+      // A read may return the value of a pending write. This write turned out to have no effect, so any
+      // read that returned its value may now be stale.
       recheckReads(overlapping: operation, since: operation.invoked)
     default: break
     }
   }
 
   private mutating func checkRead(_ read: Operation) {
-    let key = Int(operationIndex.entries[read.number].key)
-    if key >= 0 { operationIndex.mark(read.number, stale: isStale(read, of: operationIndex.keys[key])) }
+    let keyIndex = Int(operationIndex.entries[read.number].key)
+    if keyIndex >= 0 {
+      operationIndex.mark(read.number, stale: isStale(read, of: operationIndex.keys[keyIndex]))
+    }
   }
 
   /// Rechecks the reads of the write's key that returned at or after `time`.
   private mutating func recheckReads(overlapping write: Operation, since time: Instant) {
-    let key = Int(operationIndex.entries[write.number].key)
-    guard key >= 0, operationIndex.keys[key].lastRead >= 0, operationIndex.keys[key].lastReadTime >= time
+    let keyIndex = Int(operationIndex.entries[write.number].key)
+    guard keyIndex >= 0, operationIndex.keys[keyIndex].lastRead >= 0,
+      operationIndex.keys[keyIndex].lastReadTime >= time
     else { return }
-    var number = Int(operationIndex.keys[key].lastRead)
+    var number = Int(operationIndex.keys[keyIndex].lastRead)
     while number >= 0 {
       let read = operations[number]
       guard let returnTime = read.returned, returnTime >= time else { return }
@@ -63,11 +68,11 @@ extension Core {
     return !isCurrent(read.output, of: key, overwrittenBefore: cutoff, until: returnTime)
   }
 
-  /// Returns whether a read that ended at `end` could legitimately return `value`, because a write that had
-  /// started by then wrote it and hadn't been overwritten.
+  /// Returns whether a read that ended at `end` could legitimately return `value`. That requires a write of
+  /// `value` that had started by `end` and hadn't been overwritten.
   ///
-  /// `cutoff` is the start of the latest write that the read must observe. That write overwrites every write
-  /// that returned before it started.
+  /// `cutoff` is when the latest write that the read must observe started. Any write that returned before
+  /// `cutoff` counts as overwritten.
   private func isCurrent(
     _ value: Value?, of key: OperationIndex.Key, overwrittenBefore cutoff: Instant, until end: Instant
   ) -> Bool {
@@ -95,10 +100,11 @@ extension Core {
     return false
   }
 
-  /// Returns whether a list-valued read lacks any write to its key, up to the given acknowledgment.
+  /// Returns whether the list that a read returned lacks any of its key's acknowledged writes, up to and
+  /// including the one at `lastAckIndex`.
   ///
-  /// The list is usually in acknowledgment order, so this walks both backward in step, and only builds a set
-  /// if that fails.
+  /// The list is usually in acknowledgment order, so this walks backward through the list and the
+  /// acknowledgments together. It only builds a set of the values if the two orders differ.
   private func isMissingWrite(_ output: Value?, acknowledgedUpTo lastAckIndex: Int) -> Bool {
     guard case .list(let values)? = output else { return true }
     var unmatched = values[...]

@@ -6,7 +6,7 @@ extension Core {
   func isRedundant(_ command: Command, setting: (String) -> Value?) -> Bool {
     switch command {
     case .call: return false
-    // Spelling out a default at the start of a run is not a mistake.
+    // A script may set a parameter to its default at the start of a run, just to be explicit.
     case .set where now == .zero: return false
     case .set(schedulingParameter.name, let value): return isManual(whenSetTo: value) == isManual
     case .set(let name, let value): return setting(name) == value
@@ -15,12 +15,14 @@ extension Core {
   }
 
   private func isRedundant(_ fault: Fault) -> Bool {
-    var trial = network
+    // Try link faults on a copy of the network, and see whether anything changes.
+    var changedNetwork = network
     switch fault {
-    case .partition(let sides): trial.partition(sides)
-    case .cut(let set, let kind): trial.cut(set, kind: kind.flatMap(kinds.firstIndex))
-    case .restore(let set, let kind): trial.restore(set, kind: kind.flatMap(kinds.firstIndex))
-    case .link(let set, let change) where now > .zero: trial.change(set, change, asScenario: false)
+    case .partition(let sides): changedNetwork.partition(sides)
+    case .cut(let links, let kind): changedNetwork.cut(links, kind: kind.flatMap(kinds.firstIndex))
+    case .restore(let links, let kind): changedNetwork.restore(links, kind: kind.flatMap(kinds.firstIndex))
+    case .link(let links, let change) where now > .zero:
+      changedNetwork.change(links, change, asScenario: false)
     case .heal: return network.matchesScenario
     case .slow(let id, let factor): return nodes[id.index].slowdown == factor
     case .clog(_, let duration): return duration == .zero && network.clogs.isEmpty
@@ -28,7 +30,7 @@ extension Core {
       return (jump ?? .zero) == .zero && (drift == nil || drift == clocks[id.index].driftPPM)
     default: return false
     }
-    return trial.hasSameLinks(as: network)
+    return changedNetwork.hasSameLinks(as: network)
   }
 
   /// The commands that have had no effect so far, oldest first.

@@ -94,6 +94,7 @@ struct LocalClocks: Sendable {
   private var clocks: [LocalClock] = []
 
   init(count: Int) { self.count = count }
+
   /// Whether every clock is still untouched, and therefore shows true time.
   @inline(__always) var showTrueTime: Bool { clocks.isEmpty }
 

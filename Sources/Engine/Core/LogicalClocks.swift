@@ -4,15 +4,16 @@
 /// times out. It doesn't tick for crashes, lost messages, cuts or notes, and it keeps its value across
 /// restarts. Each message carries the timestamp of its send event.
 ///
-/// Sources: Lamport 1978 (Lamport clocks, rules IR1 and IR2); Fidge 1988 and Mattern 1989 (vector clocks).
+/// Sources: Lamport 1978 (Lamport clocks); Fidge 1988 and Mattern 1989 (vector clocks).
 struct LogicalClocks: Sendable {
-  /// The most endpoints for which we maintain vector clocks. Beyond that, they'd dominate the cost of a run.
+  /// The maximum number of endpoints for vector clocks. In a larger run, they'd dominate the running time.
   static let vectorLimit = 32
+  /// The number of endpoints (nodes and clients).
   private let count: Int
   private(set) var lamport: UniqueBuffer<UInt32>
   /// Each endpoint's vector clock, as the rows of a `count` × `count` matrix.
   private var vectors: UniqueBuffer<UInt32>
-  /// The vector timestamps of the messages in flight, with one row of `count` entries per slot.
+  /// The vector timestamps of the messages in flight, with a row for each slot in `Core.inFlight`.
   private var messageVectors = UniqueBuffer<UInt32>(capacity: 64)
   private let hasVectors: Bool
 
@@ -72,7 +73,7 @@ struct LogicalClocks: Sendable {
   /// Merges a message's timestamps into the receiver's clocks, and ticks them.
   @inline(__always)
   mutating func receive(_ receiver: Int, slot: Int, lamport timestamp: UInt32) {
-    lamport[receiver] = max(lamport[receiver], timestamp) &+ 1  // IR2: later than both
+    lamport[receiver] = max(lamport[receiver], timestamp) &+ 1
     if hasVectors { merge(slot, into: receiver) }
   }
 

@@ -6,9 +6,10 @@ struct MemoryUse: Sendable {
   /// The limit for one run. It leaves headroom for screens that show two runs, each with its snapshots.
   static let maxBytes = 160_000_000
 
-  /// How many times a run's mutable state counts toward `maxBytes`. Snapshots share the trace, but the state
-  /// (nodes, queued events, messages in flight) is copied: besides the live run there's always a recent
-  /// snapshot, the copy that a key press works on, and the old buffer of an array that is growing.
+  /// How many times a run's mutable state (nodes, queued events and messages in flight) counts toward
+  /// `maxBytes`. Snapshots share the trace but copy this state, and four copies can exist at once: the
+  /// current run, a recent snapshot, the copy that a key press works on, and the old buffer of a growing
+  /// array.
   static let stateCopies = 4
 
   /// The event count at which to take the next measurement.
@@ -93,7 +94,8 @@ private func bytes<List: Collection>(ofBuffer list: List) -> Int {
   list.isEmpty ? 0 : 32 + list.count * MemoryLayout<List.Element>.stride
 }
 
-/// Visits every element, because a sample of a set or dictionary would differ from one process to the next.
+/// Visits every element instead of sampling. The order of a set or dictionary changes with each launch, so a
+/// sample wouldn't be deterministic.
 private func heapBytes<Elements: Collection>(ofUnordered elements: Elements) -> Int {
   _isPOD(Elements.Element.self) ? 0 : elements.reduce(0) { $0 + heapBytes(of: $1) }
 }
@@ -101,10 +103,10 @@ private func heapBytes<Elements: Collection>(ofUnordered elements: Elements) -> 
 /// Extrapolates from up to 16 evenly spaced elements.
 private func heapBytes<List: RandomAccessCollection>(ofElements list: List) -> Int {
   let count = list.count
-  let samples = min(count, 16)
-  guard samples > 0 else { return 0 }
-  let sum = (0..<samples).reduce(0) { sum, sample in
-    sum + heapBytes(of: list[list.index(list.startIndex, offsetBy: sample * count / samples)])
+  let sampleCount = min(count, 16)
+  guard sampleCount > 0 else { return 0 }
+  let sum = (0..<sampleCount).reduce(0) { sum, sample in
+    sum + heapBytes(of: list[list.index(list.startIndex, offsetBy: sample * count / sampleCount)])
   }
-  return sum * count / samples
+  return sum * count / sampleCount
 }

@@ -73,9 +73,9 @@ extension Core {
 
   /// Records that a message was lost as soon as it was sent.
   @inline(never)
-  private mutating func loseOnSend(_ message: UInt32, lamport: UInt32, _ reason: LossReason) {
-    record(.lost, detail: reason.rawValue, content: message, lamport: lamport)
-    if !deferredFaults.isEmpty { refuseDeferredFaults(trace.messages[Int(message)]) }
+  private mutating func loseOnSend(_ messageIndex: UInt32, lamport: UInt32, _ reason: LossReason) {
+    record(.lost, detail: reason.rawValue, content: messageIndex, lamport: lamport)
+    if !deferredFaults.isEmpty { refuseDeferredFaults(trace.messages[Int(messageIndex)]) }
   }
 
   @inline(__always)
@@ -229,7 +229,8 @@ extension Core {
     let content = Int(inFlight[slot].content)
     let due = inFlight[slot].due
     receive(slot, to)
-    // An overdue message at a node whose condition has only just changed was waiting for it to thaw.
+    // If the message is overdue and the node's condition changed at this very instant, then the node has just
+    // thawed and the message was waiting for it.
     timeWaited = due < now.microseconds && nodes[to].since == now.microseconds ? now.microseconds &- due : 0
     return HandlerCall(.receive, node: to, sender: from, content: content)
   }

@@ -1,5 +1,5 @@
-/// A directed link's settings: its delay, and its rates of loss, duplication and reordering in parts per
-/// million.
+/// The rule for how a directed link treats messages: their delay, and the probabilities of loss, duplication
+/// and reordering in parts per million.
 struct LinkRule: Equatable, Sendable {
   var delay: Delay
   var lossPPM = 0
@@ -19,8 +19,8 @@ struct Link: Sendable {
   var rule: LinkRule
   var isCut = false
   var isClogged = false
-  /// A quick filter for per-kind cuts. Bit `kind & 63` is set for each kind that's cut, so it can give false
-  /// positives.
+  /// A quick filter for cuts that block only one kind of message. Bit `kind & 63` is set for each blocked
+  /// kind. Kinds can share a bit, so confirm a match with `Network.isCut(from:to:kind:)`.
   var cutKindMask: UInt64 = 0
 }
 
@@ -59,7 +59,7 @@ struct PlainLink: Sendable {
 }
 
 /// A cut that only blocks one kind of message on one directed link.
-private struct KindCut: Hashable, Sendable {
+private struct MessageKindCut: Hashable, Sendable {
   let pair: Int
   let kind: Int
 }
@@ -141,14 +141,14 @@ extension LinkRule {
     return random.chance(ppm: duplicatePPM)
   }
 
-  /// Returns a message's delay in microseconds. Reordering stretches it to as much as three times its base.
+  /// Returns a message's delay in microseconds. A reordered message takes up to three times as long.
   @inline(__always)
   func delay(_ randomness: MessageRandomness) -> Int64 {
     let base = baseDelay(randomness)
     return reorderPPM > 0 ? reordered(base, randomness) : base
   }
 
-  /// Returns the delay without reordering, in microseconds. Duplicates always use this.
+  /// Returns the delay without reordering, in microseconds. Duplicates are never reordered.
   func baseDelay(_ randomness: MessageRandomness) -> Int64 {
     var random = randomness.stream(.delay)
     return delay.draw(from: &random)
@@ -200,7 +200,7 @@ struct Network: Sendable {
   /// The rules that the scenario set up, which `heal` restores.
   private var scenario: (defaultRule: LinkRule, overrides: [Int: LinkRule])
   private var cuts: Set<Int> = []
-  private var kindCuts: Set<KindCut> = []
+  private var messageKindCuts: Set<MessageKindCut> = []
   private(set) var clogs: [Clog] = []
   /// The default link, followed by every link that differs from it. Derived by `rebuildLinks`.
   private var links: [Link]
@@ -211,8 +211,8 @@ struct Network: Sendable {
   private var linkIndices: [UInt32]
   /// The sides of the current partition, or empty if there is none.
   private(set) var sides: [[NodeID]] = []
-  private var isPartitioned = false
-  /// For each endpoint, a bit for each side that it's on.
+  private var hasPartition = false
+  /// For each endpoint, a bitmask of the partition sides that it's on.
   private var sideMasks: [UInt64]
   let randomSource: MessageRandomSource
 
@@ -252,7 +252,7 @@ struct Network: Sendable {
   /// Returns the link's fast-path form, or nil if it has to take the slow path.
   @inline(__always)
   func plainLink(from: Int, to: Int) -> PlainLink? {
-    if isPartitioned { return nil }
+    if hasPartition { return nil }
     let index = links.count == 1 ? 0 : Int(linkIndices[from &* endpointCount &+ to])
     let link = index == 0 ? defaultLink : PlainLink(links[index])
     return link.delayCount > 0 ? link : nil
@@ -270,6 +270,7 @@ struct Network: Sendable {
 
   func rule(from: Int, to: Int) -> LinkRule { overrides[from * endpointCount + to] ?? defaultRule }
 
+  /// Returns whether a link's rule differs from the one that the scenario set up.
   func isChanged(from: Int, to: Int) -> Bool {
     rule(from: from, to: to) != scenarioRule(from: from, to: to)
   }
@@ -277,10 +278,11 @@ struct Network: Sendable {
   func scenarioRule(from: Int, to: Int) -> LinkRule {
     scenario.overrides[from * endpointCount + to] ?? scenario.defaultRule
   }
+
   func isCut(from: Int, to: Int) -> Bool { cuts.contains(from * endpointCount + to) }
 
   func isCut(from: Int, to: Int, kind: Int) -> Bool {
-    kindCuts.contains(KindCut(pair: from * endpointCount + to, kind: kind))
+    messageKindCuts.contains(MessageKindCut(pair: from * endpointCount + to, kind: kind))
   }
 
   func clog(from: Int, to: Int) -> Clog? { clogs.first { $0.pair == from * endpointCount + to } }
@@ -288,11 +290,12 @@ struct Network: Sendable {
   /// Returns the endpoints of a directed pair.
   func endpoints(of pair: Int) -> (from: Int, to: Int) { (pair / endpointCount, pair % endpointCount) }
 
-  func isParted(from: Int, to: Int) -> Bool { isPartitioned && sideMasks[from] & sideMasks[to] == 0 }
+  /// Returns whether the current partition separates two endpoints.
+  func isParted(from: Int, to: Int) -> Bool { hasPartition && sideMasks[from] & sideMasks[to] == 0 }
 
   /// Returns whether two networks have the same link rules, cuts and partition. Clogs aren't compared.
   func hasSameLinks(as other: Network) -> Bool {
-    defaultRule == other.defaultRule && cuts == other.cuts && kindCuts == other.kindCuts
+    defaultRule == other.defaultRule && cuts == other.cuts && messageKindCuts == other.messageKindCuts
       && overrides.filter { $0.value != defaultRule } == other.overrides.filter { $0.value != defaultRule }
       && Set(sides.map(Set.init)) == Set(other.sides.map(Set.init))
   }
@@ -316,7 +319,7 @@ struct Network: Sendable {
   mutating func cut(_ set: LinkSet, kind: Int?) {
     for pair in pairs(of: set) {
       if let kind {
-        kindCuts.insert(KindCut(pair: pair, kind: kind))
+        messageKindCuts.insert(MessageKindCut(pair: pair, kind: kind))
       } else {
         cuts.insert(pair)
       }
@@ -328,7 +331,7 @@ struct Network: Sendable {
   mutating func restore(_ set: LinkSet, kind: Int?) {
     let restoredPairs = Set(pairs(of: set))
     if kind == nil { cuts.subtract(restoredPairs) }
-    kindCuts = kindCuts.filter { cut in
+    messageKindCuts = messageKindCuts.filter { cut in
       let isRestored = restoredPairs.contains(cut.pair) && (kind == nil || kind == cut.kind)
       return !isRestored
     }
@@ -350,7 +353,7 @@ struct Network: Sendable {
   /// Partitions the network. Every endpoint must be on a side, and one that's on two sides can reach both.
   mutating func partition(_ sides: [[NodeID]]) {
     self.sides = sides
-    isPartitioned = true
+    hasPartition = true
     hasBlockedLinks = true
     sideMasks = Array(repeating: 0, count: endpointCount)
     for (side, members) in sides.enumerated() {
@@ -362,10 +365,10 @@ struct Network: Sendable {
     defaultRule = scenario.defaultRule
     overrides = scenario.overrides
     cuts = []
-    kindCuts = []
+    messageKindCuts = []
     clogs = []
     sides = []
-    isPartitioned = false
+    hasPartition = false
     rebuildLinks()
   }
 
@@ -385,11 +388,11 @@ struct Network: Sendable {
     linkIndices = Array(repeating: 0, count: endpointCount * endpointCount)
     links = [Link(rule: defaultRule)]
     defaultLink = PlainLink(links[0])
-    hasBlockedLinks = isPartitioned || !cuts.isEmpty || !kindCuts.isEmpty
+    hasBlockedLinks = hasPartition || !cuts.isEmpty || !messageKindCuts.isEmpty
     let cloggedPairs = Set(clogs.map(\.pair))
     var cutKindMasks: [Int: UInt64] = [:]
-    // Iterating over a set is deterministic here, because OR is commutative.
-    for cut in kindCuts { cutKindMasks[cut.pair, default: 0] |= 1 << UInt64(cut.kind & 63) }
+    // The set's iteration order doesn't affect the result, because OR is commutative.
+    for cut in messageKindCuts { cutKindMasks[cut.pair, default: 0] |= 1 << UInt64(cut.kind & 63) }
     for pair in Set(overrides.keys).union(cuts).union(cloggedPairs).union(cutKindMasks.keys).sorted() {
       linkIndices[pair] = UInt32(links.count)
       links.append(

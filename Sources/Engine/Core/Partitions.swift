@@ -1,7 +1,7 @@
 /// Works out the sides of the partition that a command asks for.
 extension Core {
-  /// Returns the command in the form that the trace records. There, a partition lists every endpoint, so its
-  /// meaning doesn't depend on earlier commands.
+  /// Returns the command in the form that the trace records. A recorded partition lists every endpoint, so
+  /// its meaning doesn't depend on earlier commands.
   func resolved(_ command: Command) -> Command {
     switch command {
     case .fault(.partition(let sides)): .fault(.partition(withClients(sides)))
@@ -23,7 +23,8 @@ extension Core {
       }
       return [isolatedSide, side.filter { !isolatedSide.contains($0) }]
     }
-    // Splitting overlapping sides can leave one side inside another, where it adds no connection.
+    // Splitting overlapping sides can leave one side as a subset of another. Drop the subset, since its
+    // members are already connected.
     var sides: [[NodeID]] = []
     for part in parts where !part.isEmpty && !sides.contains(where: { part.allSatisfy($0.contains) }) {
       sides.removeAll { $0.allSatisfy(part.contains) }

@@ -2,9 +2,9 @@
 struct NodeSlot: Sendable {
   /// One of a node's timers.
   ///
-  /// Timers such as election timeouts are pushed back far more often than they fire, so each has at most one
-  /// live event in the queue. Resetting it to a later time leaves that event in place, and the timer is
-  /// requeued when the event reaches the front.
+  /// Timers such as election timeouts are postponed far more often than they fire, so postponing one doesn't
+  /// queue a new event. The old event stays in the queue, and when it reaches the front, the timer is
+  /// requeued for its new time.
   struct Timer: Sendable {
     enum State: UInt8, Sendable { case idle, running, fired }
     /// An index into `Schema.timers`.
@@ -14,7 +14,7 @@ struct NodeSlot: Sendable {
     var setAt: Int64 = 0
     /// When it will fire, in microseconds.
     var due: Int64 = 0
-    /// The sequence number that it will fire with.
+    /// The sequence number of the event that will fire the timer.
     var sequence: UInt64 = 0
     /// The time of the timer's event in the queue, which can be earlier than `due`.
     var queuedTime: Int64 = 0
@@ -89,8 +89,9 @@ struct ClientSlot: Sendable {
 
   /// An operation that's waiting for a reply.
   struct Call: Sendable {
+    /// The operation's number.
     let operation: Int
-    /// The request, followed by its context.
+    /// The words of the request, followed by those of its `ClientContext`.
     let words: [Word]
     /// The sequence number of the current attempt's timeout event.
     var timeoutSequence: UInt64
@@ -126,6 +127,7 @@ struct InFlightMessage: Sendable {
   var traceIndex: UInt32
   /// Locates the message's content. See `SentMessage.content`.
   var content: UInt32
+  /// The Lamport timestamp of the send event.
   var lamport: UInt32
   var from: Int32
   var to: Int32
@@ -144,6 +146,7 @@ struct InFlightMessage: Sendable {
   /// The index of the corrupted version in `Trace.messages`, or 0 if the message is intact.
   var corruptedIndex: UInt32 = 0
   var isCorrupt: Bool { corruptedIndex != 0 }
+  /// Whether the message is still on the network, as opposed to queued at its receiver or gone.
   var isInFlight: Bool { state != .free && state != .backlogged }
   /// The index in `Trace.messages` of the version that the receiver will see.
   var receivedIndex: UInt32 { isCorrupt ? corruptedIndex : traceIndex }
@@ -151,6 +154,7 @@ struct InFlightMessage: Sendable {
 
 /// Tracks how long a message has been held or clogged, so that its drawn position doesn't advance meanwhile.
 struct Hold: Sendable {
+  /// The message's index in `Trace.messages`.
   let message: UInt32
   /// When the latest hold started, in microseconds.
   var since: Int64

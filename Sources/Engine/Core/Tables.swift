@@ -67,23 +67,25 @@ enum CoreTables {
 
   /// Returns the schemas of all built-in tables, given a system's node fields and requests.
   static func all(nodeFields: [FieldSchema], requests: [Usage]) -> [TableSchema] {
-    let operation = operationColumns(kinds: requests.map(\.kind))
+    let columns = operationColumns(kinds: requests.map(\.kind))
     return [
       TableSchema("nodes", "every node of the system", nodeColumns + nodeFields),
       TableSchema("messages", "every message in flight", messageColumns),
       TableSchema("links", "every directed link between two nodes", linkColumns),
-      TableSchema("ops", "every client operation", operation),
+      TableSchema("ops", "every client operation", columns),
       TableSchema(
-        "lost_acked", "acknowledged writes that the system would no longer serve", operation),
-      TableSchema("stale_reads", "reads that missed a previously acknowledged write", operation),
+        "lost_acked", "acknowledged writes that the system would no longer serve", columns),
+      TableSchema("stale_reads", "reads that missed a previously acknowledged write", columns),
       TableSchema("events", "everything that happened to a node or client", EventLog.fields),
       TableSchema("faults", "every command except operations and settings", faultColumns),
     ]
   }
 
+  /// The number of built-in tables.
   static let count = all(nodeFields: [], requests: []).count
 
-  // Each of these costs more than the rest of its table, so it's only computed when it's requested.
+  // The indices of two expensive columns. Each costs more than the rest of its table, so it's only computed
+  // on request.
   static let targetColumn = faultColumns.firstIndex { $0.name == "target" } ?? 0
   static let survivesColumn = operationColumns(kinds: []).firstIndex { $0.name == "survives" } ?? 0
 
@@ -259,7 +261,7 @@ extension Core {
   }
 
   private func faultRows(_ columns: ColumnSet) -> [[Value]] {
-    let text = CommandText(roster: setup.roster)
+    let printer = CommandText(roster: setup.roster)
     let needsTarget = columns.contains(CoreTables.targetColumn)
     return trace.landmarks.compactMap { index in
       let record = trace.records[Int(index)]
@@ -267,7 +269,7 @@ extension Core {
       let command = trace.commands[Int(record.content)]
       let origin = Origin(rawValue: record.detail) ?? .script
       return [
-        .text(command.name), needsTarget ? .text(text.arguments(of: command)) : .none,
+        .text(command.name), needsTarget ? .text(printer.arguments(of: command)) : .none,
         .time(.microseconds(record.time)), .text(origin.name),
       ]
     }

@@ -124,7 +124,7 @@ struct Trace: Sendable {
   var clientMessages = ChunkedArray<ClientMessage>()
   var notes = ChunkedArray<NodeNote>()
   var commands = ChunkedArray<Command>()
-  /// The errors of refused commands.
+  /// The reason that each refused command was refused.
   var refusals = ChunkedArray<CommandError>()
   /// The indices in `records` of commands that were accepted but changed nothing.
   var redundantCommands = ChunkedArray<Int>()

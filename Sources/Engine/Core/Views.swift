@@ -43,8 +43,8 @@ extension Core {
     let isStalled = message.state != .inTransit
     let isAwaitingDelivery = message.state == .awaitingDelivery
     let remainingDelay = isStalled ? message.due : message.due - now.microseconds
-    let lastMoved = isStalled ? hold?.since ?? now.microseconds : now.microseconds
-    let travelTime = max(0, lastMoved - message.sentAt - (hold?.earlierDuration ?? 0))
+    let lastMovedAt = isStalled ? hold?.since ?? now.microseconds : now.microseconds
+    let travelTime = max(0, lastMovedAt - message.sentAt - (hold?.earlierDuration ?? 0))
     let header = trace.messages[Int(message.traceIndex)]
     let from = Int(header.from)
     let to = Int(header.to)
@@ -78,7 +78,7 @@ extension Core {
 
   // MARK: The trace
 
-  func traceLine(_ index: Int, _ payloads: MessagePayloads) -> TraceView {
+  func traceView(_ index: Int, _ payloads: MessagePayloads) -> TraceView {
     TraceView(traceEvent(index), content(of: index, payloads), roster: setup.roster)
   }
 
@@ -102,16 +102,17 @@ extension Core {
     case .note: return .note(trace.notes[content].note)
     case .retry:
       let client = operations[content].client
-      let attempts = Int(record.detail)
+      let attempt = Int(record.detail)
       return .retry(
-        after: target(ofAttempt: attempts, by: client), waited: setup.roster.client(client)?.timeout ?? .zero,
-        next: target(ofAttempt: attempts + 1, by: client))
+        previousNode: target(ofAttempt: attempt, by: client),
+        timeout: setup.roster.client(client)?.timeout ?? .zero,
+        nextNode: target(ofAttempt: attempt + 1, by: client))
     case .violation: return .violation(schema.guarantees.invariants[trace.violations[content].invariant])
     case .outcome:
       let operation = operations[content]
       return .outcome(
         of: operation.words, operation.status, response: operation.output,
-        after: operation.returned.map { $0 - operation.invoked })
+        latency: operation.returned.map { $0 - operation.invoked })
     }
   }
 
@@ -122,15 +123,15 @@ extension Core {
       case .send, .receive, .lost: name(of: trace.messages[Int(record.content)])
       default: nil
       }
-    let (node, other) = endpoints(of: record)
+    let (node, peer) = endpoints(of: record)
     return TraceEvent(
       index: index, time: Instant(microseconds: record.time), kind: TraceView.Kind(record.kind),
-      node: node < 0 ? nil : NodeID(node), peer: other < 0 ? nil : NodeID(other), message: message,
+      node: node < 0 ? nil : NodeID(node), peer: peer < 0 ? nil : NodeID(peer), message: message,
       lamport: Int(record.lamport))
   }
 
   /// Returns the endpoint that a record belongs to and, for a message, the other end. Each is -1 if absent.
-  func endpoints(of record: TraceRecord) -> (node: Int, other: Int) {
+  func endpoints(of record: TraceRecord) -> (node: Int, peer: Int) {
     let content = Int(record.content)
     switch record.kind {
     case .command, .refusal, .corruption: return (-1, -1)
@@ -149,12 +150,12 @@ extension Core {
     }
   }
 
-  /// Returns the indices of the losses at or after `start`, newest first, searching only the last `limit`
-  /// records.
-  func losses(since start: Instant, among limit: Int) -> [Int] {
+  /// Returns the trace indices of the messages lost at or after `start`, newest first. Searches only the last
+  /// `maxRecords` records.
+  func losses(since start: Instant, inLast maxRecords: Int) -> [Int] {
     let records = trace.records
     var indices: [Int] = []
-    for index in stride(from: records.count - 1, through: max(0, records.count - limit), by: -1) {
+    for index in stride(from: records.count - 1, through: max(0, records.count - maxRecords), by: -1) {
       let record = records[index]
       if record.time < start.microseconds { break }
       if record.kind == .lost { indices.append(index) }

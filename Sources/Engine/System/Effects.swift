@@ -19,10 +19,11 @@ public struct Effects<N: Node>: Sendable {
   var waitedMicroseconds: Int64 = 0
   /// This node's own stream of random numbers, derived from the run's seed.
   public var random: Random
-  /// The pending effects are the first `count` elements. The rest are left over from earlier handlers, and
-  /// overwriting them avoids allocating.
+  /// Storage for the pending effects, which are the first `count` elements. The rest are left over from
+  /// earlier handlers, and overwriting them avoids allocating.
   private(set) var buffer: [Effect<N>] = []
   private(set) var count = 0
+  /// The pending effects that `Effect.rare` refers to.
   private(set) var rareEffects: [RareEffect] = []
   private let nodeNames: [String]
 

@@ -76,7 +76,7 @@ public struct Guarantees: Equatable, Sendable {
   public let historyGuarantees: [HistoryGuarantee]
   /// The names of the invariants that hold once all faults have healed and `recoveryTime` has passed.
   public let eventualInvariants: [String]
-  /// The things that keep happening once the system has recovered.
+  /// The events that must keep occurring once the system has recovered.
   public let progressProperties: [ProgressPropertySchema]
   /// The kinds of fault under which the guarantees hold.
   public let survives: [FaultKind]

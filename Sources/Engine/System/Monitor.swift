@@ -1,8 +1,8 @@
 /// Checks an invariant by watching what the nodes do, instead of trusting what they say about themselves.
 ///
 /// A monitor sees every step of every node, in order. It lives outside the nodes, so it survives their
-/// crashes and a bug in a handler can't hide from it. It's part of every snapshot, so it should drop what it
-/// no longer needs.
+/// crashes and a buggy handler can't mislead it. Every snapshot of the run includes a copy of the monitor, so
+/// discard any state that's no longer needed.
 public protocol Monitor<Process>: Sendable {
   associatedtype Process: Node
 
@@ -30,8 +30,8 @@ public struct Step<N: Node> {
   public let answeredCalls: [CallID]
   /// The time on the node's monotonic clock.
   public let monotonic: Instant
-  /// The node's state after the step. Use it to check results for users that a node simulates internally,
-  /// since they get no replies.
+  /// The node's state after the step. Some nodes simulate their own users instead of serving clients. Those
+  /// users' results never appear in `answeredCalls`, so read them from here.
   public let process: N
   /// The number of nodes in the run, including those that are down.
   public let nodeCount: Int

@@ -7,11 +7,12 @@
 ///       case ack
 ///     }
 ///
-/// To give the cases of a plain enum other names, make it `CaseIterable` with `String` raw values.
+/// To rename the cases of an enum without associated values, make it `CaseIterable` with `String` raw values.
 public protocol NamedKinds: Sendable {
   /// The names of the enum's cases: those with associated values first, each group in declaration order.
   ///
   /// Random fault plans pick messages from this list, so reordering them changes what a chaos seed does.
+  ///
   /// - Precondition: The type is an enum.
   static var kinds: [String] { get }
 

@@ -108,7 +108,7 @@ extension Never: ClientRequest {
   public var input: Value? { nil }
 }
 
-/// Identifies one attempt at a client's operation, so that a node can reply to it.
+/// Identifies a *call*, which is one attempt at a client's operation, so that a node can reply to it.
 public struct CallID: Hashable, Sendable {
   /// The operation's number within the run, starting at 0. Retries have the same number.
   public let number: Int

@@ -10,8 +10,8 @@ extension Simulation {
 
   /// Returns true if the node definitely hasn't changed since the snapshot, and false if it may have.
   ///
-  /// Comparing bytes is enough: the snapshot keeps the node's copy-on-write storage shared, so any mutation
-  /// changes a pointer.
+  /// Comparing bytes is enough. The snapshot shares the node's copy-on-write storage, so mutating an array or
+  /// dictionary in the node allocates a new buffer, which changes the pointer to it.
   public func isUnchanged(_ memory: NodeMemory, _ id: NodeID) -> Bool {
     guard let snapshot = memory.process as? N, id.index < core.nodeCount else { return false }
     return withUnsafeBytes(of: snapshot) { old in
@@ -19,7 +19,8 @@ extension Simulation {
     }
   }
 
-  /// Returns the fields of a node's disk. Unless it's `Inspectable`, these are its stored properties.
+  /// Returns the contents of a node's disk. Uses the disk's `fields` if it's `Inspectable`, and its stored
+  /// properties otherwise.
   public func disk(of id: NodeID) -> [Field] {
     guard id.index < core.nodeCount, let disk = disks[id.index].content else { return [] }
     if let disk = disk as? any Inspectable {
@@ -43,22 +44,10 @@ private func displayName(_ name: String) -> String {
   return label.hasPrefix("is ") ? String(label.dropFirst(3)) : label
 }
 
-extension World {
-  public func node(_ id: NodeID) -> NodeView { nodes[id.index] }
-  public var hasInFlightMessages: Bool { !inFlightMessages.isEmpty }
-  public var hasDefaultLinks: Bool { false }
-  public func memory(of id: NodeID) -> NodeMemory? { nil }
-  public func isUnchanged(_ memory: NodeMemory, _ id: NodeID) -> Bool { false }
-  public func condition(of id: NodeID) -> NodeCondition { node(id).condition }
-  public func lamport(of id: NodeID) -> Int { node(id).lamport }
-  public func timers(of id: NodeID) -> [TimerView] { node(id).timers }
-  public func disk(of id: NodeID) -> [Field] { [] }
-}
-
 extension Value {
   /// Converts an arbitrary value, such as a property of a disk, for display.
   ///
-  /// Sets and dictionaries become sorted lists, because their own order differs from process to process.
+  /// Sets and dictionaries become sorted lists, because their iteration order changes with each launch.
   init(reflecting subject: Any) {
     switch subject {
     case let value as Bool: self = .bool(value)

@@ -11,7 +11,8 @@ struct PayloadDescriber: Sendable {
     return Payload(content.label ?? "?", parts(of: content.value))
   }
 
-  /// Returns a timer's associated value as text, or an empty string unless it has a single simple value.
+  /// Returns a timer's associated value as text. Returns an empty string if the timer has no associated
+  /// value, has several, or has one that `simpleValue` can't convert.
   func detail(of timer: Any) -> String {
     let mirror = Mirror(reflecting: timer)
     guard mirror.displayStyle == .enum, let content = mirror.children.first else { return "" }

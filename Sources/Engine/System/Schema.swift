@@ -61,7 +61,8 @@ public struct Usage: Equatable, Sendable {
   /// Placeholders for the remaining words, such as `KEY` and `VALUE`.
   public let arguments: [String]
   public let summary: String
-  /// Whether even a healthy system may refuse every such request, like a payment from an empty account.
+  /// Whether a healthy system might refuse every request of this kind, such as payments from an empty
+  /// account.
   public let mayBeRefused: Bool
 
   public init(_ kind: String, _ arguments: [String] = [], _ summary: String, mayBeRefused: Bool = false) {
@@ -113,8 +114,9 @@ public struct ParameterSchema: Equatable, Sendable {
 
 /// Everything about a system that commands, conditions and lessons can refer to by name.
 ///
-/// It's available without running the system, so lessons can be validated against it. It's an immutable class
-/// because many values hold one, and copying a struct would retain about thirty references.
+/// A schema is available without running the system, so lessons can be validated against it. It's an
+/// immutable class because schemas are passed around a lot, and each copy of a struct would retain about
+/// thirty references.
 public final class Schema: Sendable {
   public let description: SystemDescription
   /// The parameters with their default values. For a run's current values, see `World.parameters`.
@@ -202,8 +204,8 @@ public struct SystemDescription: Equatable, Sendable {
   /// It must name both a node field and a kind of message whose first value is the amount in transit.
   public let conservedQuantity: String?
 
-  /// The index of the first node that takes part in majority votes. All later nodes vote too. Nil if the
-  /// system doesn't vote.
+  /// The index of the first node that takes part in majority votes. Every node with a higher index votes too.
+  /// Nil if the system doesn't vote.
   public let firstVoter: Int?
   /// How many nodes, counting from the first, store replicas of the data. Nil if they all do.
   public let replicaCount: Int?

@@ -1,8 +1,8 @@
 /// The complete state of a running system. It's a value, so any copy is a snapshot.
 ///
-/// It holds the parts whose types depend on the system (nodes, disks, messages and timers) and leaves the
-/// rest to `Core`. Because it's specialized for every system, it does as little as possible: it calls
-/// handlers and forwards their effects to the core.
+/// A simulation holds the parts whose types depend on the system (nodes, disks, messages and timers) and
+/// leaves the rest to `Core`. The compiler specializes this type for every system, so it does as little as
+/// possible: it calls handlers and forwards their effects to the core.
 public struct Simulation<S: System>: Sendable {
   public typealias N = S.Process
 
@@ -106,10 +106,11 @@ public struct Simulation<S: System>: Sendable {
     finish(handlerCall)
   }
 
-  /// Handles every call other than ordinary messages and timers.
+  /// Runs any `HandlerCall` other than an ordinary message or timer.
   ///
-  /// `@_semantics` compiles this method once instead of specializing it for every system. Here and on `init`,
-  /// it saves a quarter of the time that it takes to compile a system's `Simulation`.
+  /// The `@_semantics` attribute makes the compiler emit this method once instead of specializing it for
+  /// every system. Using the attribute here and on `init` cuts the time to compile a system's `Simulation` by
+  /// a quarter.
   @inline(never)
   @_semantics("optimize.sil.specialize.generic.never")
   private mutating func runRareCall(_ handlerCall: HandlerCall, by node: Int) {
@@ -146,7 +147,7 @@ public struct Simulation<S: System>: Sendable {
 
   private mutating func serve(_ words: [Word], _ call: CallID, by node: Int) {
     guard let request = N.Request(words: words) else {
-      preconditionFailure("a damaged request is still one of the system's requests")
+      preconditionFailure("a corrupted request must still be a valid request")
     }
     prepare(node)
     processes[node].serve(request, call: call, &io)
@@ -184,7 +185,8 @@ public struct Simulation<S: System>: Sendable {
   private mutating func perform(_ effect: Effect<N>, by node: Int) {
     switch effect {
     case .send(let message, let target):
-      precondition(UInt(bitPattern: target.index) < UInt(bitPattern: core.nodeCount), "a message to no node")
+      precondition(
+        UInt(bitPattern: target.index) < UInt(bitPattern: core.nodeCount), "the target isn't a node")
       let content = UInt32(truncatingIfNeeded: messages.count)
       messages.append(message)
       core.send(content: content, kind: message.kind, from: node, to: target.index)
@@ -265,8 +267,8 @@ public struct Simulation<S: System>: Sendable {
   @inline(never)
   private mutating func checkInvariants() {
     let isRunning = { [nodes = core.nodes] (node: Int) in nodes[node].condition != .down }
-    processes.withElements(at: isRunning) { liveNodes in
-      core.checkInvariants { [invariants] in invariants[$0].holds(liveNodes) }
+    processes.withElements(at: isRunning) { runningProcesses in
+      core.checkInvariants { [invariants] in invariants[$0].holds(runningProcesses) }
     }
   }
 
@@ -276,13 +278,14 @@ public struct Simulation<S: System>: Sendable {
     try validate(command)
     let command = core.resolved(command)
     core.record(command, by: origin)
-    // Random fault plans overlap their faults on purpose, so their repeats aren't worth reporting.
+    // Random fault plans overlap their faults on purpose, so don't report the redundant ones.
     if origin != .faultInjector, core.isRedundant(command, setting: { global($0) }) {
       core.trace.redundantCommands.append(core.trace.records.count - 1)
     }
     core.activeNode = -1
     try execute(command)
-    // A restart, a thaw or a request issued directly at a node triggers handlers outside of any event.
+    // A restart, a thaw or a request issued directly at a node triggers handlers right away. Run them
+    // without executing any queued events.
     _ = run(until: now, maxEvents: 0)
     if !invariants.isEmpty { checkInvariants() }
   }
@@ -360,14 +363,14 @@ public struct Simulation<S: System>: Sendable {
 
   /// Recreates a crashed node from its disk. Its `start` handler runs next, as pending work.
   private mutating func boot(_ id: NodeID) {
-    let power: PowerOn<N.Disk>
+    let powerOn: PowerOn<N.Disk>
     if let disk = disks[id.index].content {
-      power = .restart(disk)
+      powerOn = .restart(disk)
     } else {
       // A node that crashed before it ever started has no disk yet, so this counts as its first boot.
-      power = core.nodes[id.index].isWiped ? .wiped : .first
+      powerOn = core.nodes[id.index].isWiped ? .wiped : .first
     }
-    var node = system.boot(id, nodes: Self.nodes(of: setup), power)
+    var node = system.boot(id, nodes: Self.nodes(of: setup), powerOn)
     node.inheritStatistics(from: processes[id.index])
     processes[id.index] = node
   }
@@ -435,7 +438,7 @@ extension Core {
     case .reply(let reply, let call): send(reply, to: call, from: node)
     case .note(let note): record(note, by: node)
     case .crash(let target, let downtime):
-      precondition((0..<nodeCount).contains(target.index), "a crash of no node")
+      precondition((0..<nodeCount).contains(target.index), "the target isn't a node")
       schedule(.crash, index: target.index, at: now.microseconds)
       schedule(.restart, index: target.index, at: now.microseconds + max(0, downtime.inMicroseconds))
     case .correct(let correction):

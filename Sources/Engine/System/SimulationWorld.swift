@@ -11,8 +11,9 @@ extension Simulation: World {
 
   public var stopReason: CommandError? {
     guard let stopTime = core.memoryUse.stoppedAt else { return nil }
-    let changedDefaults = schema.parameters.filter { !$0.isNodeCount && $0.value != global($0.name) }
-    return .runTooLarge(since: stopTime, defaults: changedDefaults.map { "\($0.name) \($0.value)" })
+    // The schema's parameters hold the default values, which the error suggests going back to.
+    let changedParameters = schema.parameters.filter { !$0.isNodeCount && $0.value != global($0.name) }
+    return .runTooLarge(since: stopTime, defaults: changedParameters.map { "\($0.name) \($0.value)" })
   }
 
   public var recoveryTime: Duration { system.recoveryTime }
@@ -57,6 +58,7 @@ extension Simulation: World {
   public func clockChanges(of id: NodeID) -> [ClockChange] {
     core.trace.clockChanges.filter { $0.node == id }
   }
+
   public var epochCount: Int { core.trace.epochs.count }
   public func epochChange(_ index: Int) -> EpochChange { core.trace.epochs[index] }
 
@@ -72,12 +74,12 @@ extension Simulation: World {
 
   public var traceCount: Int { core.trace.records.count }
   public var traceBytes: Int { core.trace.bytes + messages.bytes }
-  public func traceView(_ index: Int) -> TraceView { core.traceLine(index, payloads) }
+  public func traceView(_ index: Int) -> TraceView { core.traceView(index, payloads) }
   public func traceKind(_ index: Int) -> TraceView.Kind { TraceView.Kind(core.trace.records[index].kind) }
   public func traceEvent(_ index: Int) -> TraceEvent { core.traceEvent(index) }
 
-  public func losses(since start: Instant, inLast limit: Int) -> [Int] {
-    core.losses(since: start, among: limit)
+  public func losses(since start: Instant, inLast maxRecords: Int) -> [Int] {
+    core.losses(since: start, inLast: maxRecords)
   }
 
   public var landmarkCount: Int { core.trace.landmarks.count }
@@ -103,13 +105,13 @@ extension Simulation: World {
   }
 
   public var progressCounts: [Int] {
-    let liveNodes = runningProcesses
-    return S.progressProperties.map { $0.count(liveNodes) }
+    let running = runningProcesses
+    return S.progressProperties.map { $0.count(running) }
   }
 
   public var unmetEventualInvariants: [String] {
-    let liveNodes = runningProcesses
-    return S.eventualInvariants.filter { !$0.holds(liveNodes) }.map(\.name)
+    let running = runningProcesses
+    return S.eventualInvariants.filter { !$0.holds(running) }.map(\.name)
   }
 
   // MARK: Conditions and charts

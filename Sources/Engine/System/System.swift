@@ -69,7 +69,8 @@ public protocol System: Sendable {
   /// Override this if a setting, such as a timeout, can make recovery exceed `defaultRecoveryTime`.
   var recoveryTime: Duration { get }
 
-  /// Explains why the current settings void the guarantees under faults, or is nil if they don't.
+  /// Explains why the guarantees may not hold under faults with the current settings. Nil if the settings
+  /// meet the system's assumptions.
   var unmetAssumption: String? { get }
 
   /// The kinds of fault under which the guarantees hold, listed in `FaultKind` order. The default is
@@ -121,8 +122,8 @@ public typealias MessageCorruption<N: Node> = @Sendable (MessageContent<N>, inou
 
 /// A function that returns what's left on a disk after a crash in the middle of its last write.
 ///
-/// `disk` is the disk after the last handler, and `before` is the disk before it, or nil if it was empty. If
-/// that handler wrote nothing, return `disk` unchanged.
+/// `disk` is the disk after the last handler ran. `before` is the disk before that handler ran, or nil if the
+/// disk was empty. If the handler wrote nothing, return `disk` unchanged.
 public typealias TornWrite<N: Node> = @Sendable (_ disk: N.Disk, _ before: N.Disk?) -> N.Disk
 
 /// What a node finds on its disk when it boots.
@@ -160,7 +161,7 @@ extension System {
   public static func initialValue(of key: String) -> Value { .none }
 }
 
-/// The client writes that a system would still serve, identified in whichever way is easier for it.
+/// The client writes that a system would still serve, identified by number or by content.
 public enum SurvivingWrites {
   /// The writes' operation numbers (`CallID.number`). This distinguishes writes with equal content.
   case numbers([Int])

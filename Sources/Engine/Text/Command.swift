@@ -31,8 +31,8 @@ public enum Fault: Hashable, Sendable {
   case freeze(NodeID, for: Duration?)
   case thaw(NodeID)
 
-  /// Makes each event take `times` times the system's service time, or `times` milliseconds if it has none. A
-  /// factor of 1 restores normal speed.
+  /// Multiplies the time that a node takes to handle each event by `times`. If the system's events normally
+  /// take no time, each takes `times` milliseconds. A factor of 1 restores normal speed.
   case slow(NodeID, times: Int)
 
   /// Fires a running timer immediately.
@@ -41,8 +41,9 @@ public enum Fault: Hashable, Sendable {
   /// Disconnects every pair of endpoints that don't share a side. A node on two sides can talk to both.
   case partition([[NodeID]])
 
-  /// Separates these endpoints, and the clients near them, from everyone else. Unlike `partition`, this adds
-  /// to the current partition, so it never reconnects anything. The trace shows the resulting partition.
+  /// Separates these endpoints from everyone else. A client stays with its nearest node. Unlike `partition`,
+  /// this adds to the current partition, so it never reconnects anything. The trace shows the resulting
+  /// partition.
   case isolate([NodeID])
 
   /// Blocks all messages on a link, or only those of one kind.

@@ -10,7 +10,7 @@ extension CommandError {
   /// Returns one sentence that explains why the command was refused, often with a suggested fix.
   public func message(in roster: Roster) -> String {
     func name(_ id: NodeID) -> String { roster.name(id) }
-    let text = CommandText(roster: roster)
+    let printer = CommandText(roster: roster)
     switch self {
     case .isUp(let id): return "\(name(id)) is up: only a crashed node can be restarted"
     case .isDown(let id): return "\(name(id)) is down: restart it first"
@@ -26,20 +26,20 @@ extension CommandError {
     case .invalidSideCount(let count): return "a partition needs 2 to 64 sides, not \(count)"
     case .sameNode(let id): return "a link can't connect \(name(id)) to itself"
     case .notInFlight(let message):
-      return "\(text.print(message)) is no longer in flight: it arrived or was lost"
+      return "\(printer.print(message)) is no longer in flight: it arrived or was lost"
     case .unknownKind(let kind, let kinds):
       return "no message of kind \(quotedForMessage(kind)) exists here"
         + didYouMean(kind, among: kinds) + " (kinds: \(kinds.joined(separator: ", ")))"
-    case .alreadyHeld(let message): return "\(text.print(message)) is already held: release it"
-    case .notHeld(let message): return "\(text.print(message)) is not held"
-    case .alreadyCorrupt(let message): return "\(text.print(message)) is already corrupted"
+    case .alreadyHeld(let message): return "\(printer.print(message)) is already held: release it"
+    case .notHeld(let message): return "\(printer.print(message)) is not held"
+    case .alreadyCorrupt(let message): return "\(printer.print(message)) is already corrupted"
     case .corruptionUnsupported(let message, let system):
-      return "\(system) can't corrupt \(text.print(message)): drop or duplicate it instead"
+      return "\(system) can't corrupt \(printer.print(message)): drop or duplicate it instead"
     case .tornWritesUnsupported(let id, let system):
       return "\(system) doesn't model torn writes: use crash \(name(id)), alone or with wipe or unsynced"
-    case .badRequest(let words, let usages):
+    case .badRequest(let request, let usages):
       let hint = usages.isEmpty ? "this system takes none" : "it takes: " + usages.joined(separator: "; ")
-      return "\(quotedForMessage(words)) is not a valid request here; \(hint)"
+      return "\(quotedForMessage(request)) is not a valid request here; \(hint)"
     case .noSuchParameter(let name, let names):
       let list = names.isEmpty ? "it has none" : "it has " + names.joined(separator: ", ")
       return "no setting \(quotedForMessage(name))\(didYouMean(name, among: names)) (\(list))"

@@ -85,16 +85,16 @@ public struct CommandText: Sendable {
   public func parse(_ reader: inout TokenReader) throws(Diagnostic) -> [Command] {
     let start = reader
     let usesLegacyName = !reader.isAtEnd && reader.take(word: CommandText.legacyRestoreName)
-    let word: String? = usesLegacyName ? "restore" : reader.take(anyOf: CommandText.commandNames)
-    guard let name = word else {
+    let commandName: String? = usesLegacyName ? "restore" : reader.take(anyOf: CommandText.commandNames)
+    guard let commandName else {
       throw reader.unexpected(
         "a command (\(CommandText.commandNames.joined(separator: ", ")))", among: CommandText.commandNames)
     }
     let commands: [Command]
-    switch name {
+    switch commandName {
     case "op": commands = [try call(&reader)]
     case "set": commands = [try setting(&reader)]
-    default: commands = try faults(name, &reader).map { .fault($0) }
+    default: commands = try faults(commandName, &reader).map { .fault($0) }
     }
     guard !commands.isEmpty else { throw start.diagnostic("no node or link matches this", at: start.peek) }
     return commands
@@ -178,9 +178,10 @@ extension CommandText {
       for b in receivers where a != b {
         if isOneWay {
           links.append(.one(from: a, to: b))
-        } else if !(b < a && senders.contains(b) && receivers.contains(a)) {
-          // If the two groups overlap, the condition skips `b-a`, which is the same link as `a-b`.
-          links.append(.both(a, b))
+        } else {
+          // Overlapping groups produce both `a-b` and `b-a`, which are the same link. Keep only one.
+          let isDuplicate = b < a && senders.contains(b) && receivers.contains(a)
+          if !isDuplicate { links.append(.both(a, b)) }
         }
       }
     }

@@ -223,7 +223,7 @@ extension CommandText {
 
   /// Parses a partition, such as `n1 west | n2 n3 east`.
   ///
-  /// `rest` expands to all unlisted nodes. An unlisted client joins the side of the node it's near.
+  /// `rest` expands to all unlisted nodes. An unlisted client joins its nearest node's side.
   private func partition(_ reader: inout TokenReader) throws(Diagnostic) -> Fault {
     var sides: [[NodeID]] = [[]]
     var rest: (side: Int, token: Token)?
@@ -272,8 +272,8 @@ extension CommandText {
     return .isolate(targets)
   }
 
-  /// Adds the unlisted endpoints to a partition. Nodes go to the side that says `rest`, and each client joins
-  /// the node it's near.
+  /// Adds the unlisted endpoints to a partition. Nodes go to the side that contains the keyword `rest`, and
+  /// each client joins its nearest node.
   private func addingUnlistedEndpoints(
     _ listedSides: [[NodeID]], rest: (side: Int, token: Token)?, _ reader: TokenReader
   ) throws(Diagnostic) -> [[NodeID]] {
@@ -291,8 +291,8 @@ extension CommandText {
       throw reader.diagnostic("\(endpointNames[first]) isn't on any side; \(hint)", at: nil)
     }
     for (offset, client) in roster.clients.enumerated() where !isListed[roster.nodes.count + offset] {
-      guard let homeNode = id(named: client.near) else { continue }
-      for side in sides.indices where sides[side].contains(homeNode) {
+      guard let nearestNode = id(named: client.near) else { continue }
+      for side in sides.indices where sides[side].contains(nearestNode) {
         sides[side].append(NodeID(roster.nodes.count + offset))
       }
     }

@@ -12,7 +12,7 @@ extension TokenReader {
       return Position(.zero + (try time(text[...], of: token, expected)))
     }
     let instant = Instant.zero + (try time(text[..<slash], of: token, expected))
-    let expectedCount = "\(expected), its events from 0 to 1000000000"
+    let expectedCount = "\(expected), with an event count from 0 to 1000000000"
     let events = try integer(
       text[text.index(after: slash)...], of: token, expectedCount, in: 0...1_000_000_000)
     return Position(instant, events: events)

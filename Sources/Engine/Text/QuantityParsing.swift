@@ -194,6 +194,9 @@ extension TokenReader {
     return value
   }
 
+  /// Returns the diagnostic for a number that failed to parse.
+  ///
+  /// `expected` names what the parser wanted, and `bounds` explains the allowed range and precision.
   func quantityDiagnostic(
     _ error: QuantityError, of token: Token, _ expected: String, bounds: String
   ) -> Diagnostic {

@@ -14,8 +14,8 @@ extension CommandText {
     reader.offer(words: kinds)
     let kind = try reader.name(expected, among: kinds)
     if let schema, !kinds.contains(kind.text) {
-      let expectedNothing = "no request: \(schema.description.name) has none"
-      throw reader.unexpected(kinds.isEmpty ? expectedNothing : expected, at: kind, among: kinds)
+      let noneAvailable = "no request: \(schema.description.name) has none"
+      throw reader.unexpected(kinds.isEmpty ? noneAvailable : expected, at: kind, among: kinds)
     }
     var words = [Word(kind.text)]
     while let token = reader.peek {
@@ -70,9 +70,9 @@ extension CommandText {
     let name = try reader.name(expected, among: parameterNames)
     let parameter = schema?.parameters.first { $0.name == name.text }
     if let schema, parameter == nil {
-      let expectedNothing = "no setting: \(schema.description.name) has none"
+      let noneAvailable = "no setting: \(schema.description.name) has none"
       throw reader.unexpected(
-        parameterNames.isEmpty ? expectedNothing : expected, at: name, among: parameterNames)
+        parameterNames.isEmpty ? noneAvailable : expected, at: name, among: parameterNames)
     }
     let value = try value(&reader, of: parameter)
     try reader.expectEnd()
@@ -133,7 +133,7 @@ extension CommandText {
     } catch {
       throw reader.quantityDiagnostic(
         error, of: token, expected,
-        bounds: "a number is at most \(NumberLiteral.maxInteger), of 48 characters")
+        bounds: "numbers go up to \(NumberLiteral.maxInteger) and \(NumberLiteral.maxLength) characters")
     }
     if number.unit.isEmpty {
       if let integer = number.integer { return .int(isNegative ? -integer : integer) }

@@ -1,4 +1,5 @@
-/// A completion for a partial line: either a literal word, or a category of names for the caller to look up.
+/// Something that could come next on a partial line, for tab completion. It's either a literal word, or a
+/// category of names for the caller to look up.
 public enum Continuation: Equatable, Sendable {
   case word(String)
   case endpoint, messageInFlight, operation, parameter, run, goal, table, panel
@@ -6,7 +7,9 @@ public enum Continuation: Equatable, Sendable {
 
 /// A cursor over the tokens of one line, for writing recursive-descent parsers.
 ///
-/// Its diagnostics give the line and column, what was expected, and what was found.
+/// Its diagnostics give the line and column, what was expected, and what was found. A method's `expected`
+/// argument supplies the description of what was expected, such as `a node`, and its `candidates` are the
+/// words to suggest for a typo.
 public struct TokenReader: Sendable {
   /// The maximum length of the name of a node, client, group, run or parameter, in characters.
   public static let maxNameLength = 32
@@ -16,7 +19,7 @@ public struct TokenReader: Sendable {
   private let endColumn: Int
   private var nextIndex = 0
 
-  /// Everything the parser looked for at the end of the line, or nil if the reader isn't collecting this.
+  /// Everything the parser looked for at the end of the line, or nil unless `collectsContinuations` was set.
   ///
   /// Recording these as a side effect lets the same code both parse a command and complete it.
   public private(set) var continuations: [Continuation]?
@@ -54,7 +57,7 @@ public struct TokenReader: Sendable {
     return token
   }
 
-  /// Records a possible completion if the reader is at the end of the line.
+  /// Records a possible continuation if the reader is at the end of the line.
   public mutating func offer(_ continuation: @autoclosure () -> Continuation) {
     if isAtEnd, continuations != nil { continuations?.append(continuation()) }
   }
@@ -128,8 +131,8 @@ public struct TokenReader: Sendable {
   /// next.
   public func expectEnd(or options: [String] = []) throws(Diagnostic) {
     if isAtEnd { return }
-    let words = (options + ["the end of the line"]).joined(separator: " or ")
-    throw unexpected(words, among: options)
+    let expected = (options + ["the end of the line"]).joined(separator: " or ")
+    throw unexpected(expected, among: options)
   }
 
   /// Returns a diagnostic for the next token or the end of the line, in the form

@@ -1,8 +1,8 @@
 /// A growable array whose copies share most of their storage, so a snapshot of a million elements costs
 /// little more than a snapshot of ten.
 ///
-/// Elements are stored in leaves of 512, and full leaves in groups of 64. Appending to a copy duplicates at
-/// most one leaf, one group of leaf references, and the array of groups.
+/// Elements are stored in buffers of 512 called *leaves*, and full leaves are collected in *groups* of 64.
+/// Appending to a copy duplicates at most one leaf, one group of leaf references, and the array of groups.
 struct ChunkedArray<Element: Sendable>: Sendable {
   private static var leafBits: Int { 9 }
   private static var leafSize: Int { 1 << leafBits }

@@ -19,8 +19,8 @@ public struct Position: Hashable, Comparable, Sendable {
   /// The position in command syntax: `4s`, or `4s/2` for the point after the second event at 4 s.
   public var text: String {
     let time = (instant - .zero).text
-    guard let events else { return time }
-    return "\(time)/\(events)"
+    guard let count = events else { return time }
+    return "\(time)/\(count)"
   }
 }
 

@@ -59,7 +59,7 @@ public struct SplitMix64: RandomSource, Equatable, Sendable {
     return Self.mix(state)
   }
 
-  /// Scrambles a word. This is a bijection in which every input bit affects every output bit.
+  /// Scrambles 64 bits. This is a bijection in which every input bit affects every output bit.
   static func mix(_ word: UInt64) -> UInt64 {
     var mixed = word
     mixed = (mixed ^ (mixed >> 30)) &* 0xbf58_476d_1ce4_e5b9

@@ -1,13 +1,15 @@
 /// A copy-on-write array that can check for sharing once for a whole batch of writes.
 ///
 /// `Array` calls into the runtime on every write to ask whether its storage is shared, which makes the engine
-/// 25 to 45% slower. This type does the same by default, but skips the call between `setExclusive(true)` and
-/// `setExclusive(false)`. Don't copy a buffer in between: if such a copy is still alive when the batch ends
-/// or the buffer grows, the program traps. Indices are checked in every build.
+/// 25 to 45% slower. This type makes the same check by default, but skips it during a *batch*, which lasts
+/// from `setExclusive(true)` to `setExclusive(false)`. Don't copy a buffer during a batch: if the copy is
+/// still alive when the batch ends or the buffer grows, the program traps. Indices are checked in every
+/// build.
 struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
   private final class Storage {
     let base: UnsafeMutablePointer<Element>
-    /// The number of elements to destroy. A stored property would cost an exclusivity check on each append.
+    /// The number of elements for `deinit` to destroy. It's behind a pointer because updating a class's
+    /// stored property would cost an exclusivity check on each append.
     let count: UnsafeMutablePointer<Int>
 
     init(capacity: Int) {
@@ -87,8 +89,8 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
 
   /// Lends the elements at the selected indices to `body`, as an array.
   ///
-  /// The elements are moved out and back, because retaining and releasing copies of the nodes took two thirds
-  /// of the time spent checking invariants.
+  /// The elements are moved into the array and back instead of copied. The engine passes nodes to invariants
+  /// this way, and retaining and releasing the copies took two thirds of the time spent on those checks.
   ///
   /// - Precondition: `isSelected` returns the same results before and after `body`.
   @inline(__always)
@@ -160,7 +162,8 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
 }
 
 extension UniqueBuffer where Element == UInt32 {
-  /// Raises `count` elements, starting at `index`, to at least those of `other` starting at `start`.
+  /// Takes the elementwise maximum of two ranges of `count` elements, and stores it in this buffer. The
+  /// ranges start at `index` in this buffer and at `start` in `other`.
   @inline(__always)
   mutating func raise(from index: Int, to other: UniqueBuffer, from start: Int, count: Int) {
     prepareToWrite()

@@ -2,7 +2,7 @@
 package enum CausalOrder: String, CaseIterable, Hashable, Sendable {
   case before, after, concurrent
 
-  /// The number key that selects this answer, starting at 1.
+  /// The digit that the learner presses to choose this order in a causality exercise, starting at 1.
   package var shortcutDigit: Int { (Self.allCases.firstIndex(of: self) ?? 0) + 1 }
 }
 
@@ -38,6 +38,7 @@ package struct Causality: Sendable {
   package func cones(of index: Int) -> Cones {
     var cones = Cones()
     guard let offset = events.firstIndex(where: { $0.index == index }) else { return cones }
+    // The nodes and messages that the current walk has reached.
     var nodes: Set<NodeID> = []
     var messages: Set<MessageName> = []
     func visit(_ event: TraceEvent, followingMessagesOn kind: TraceView.Kind) {

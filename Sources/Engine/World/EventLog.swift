@@ -32,7 +32,7 @@ public struct EventLog: Equatable, Sendable {
   public mutating func update(from world: any World) {
     let total = world.traceCount
     guard processedCount < total else { return }
-    let text = CommandText(roster: world.roster)
+    let printer = CommandText(roster: world.roster)
     var timestamper = self.timestamper ?? VectorTimestamper(endpoints: world.roster.count)
     // Keep a single reference, so that updates don't trigger copy-on-write.
     self.timestamper = nil
@@ -42,7 +42,7 @@ public struct EventLog: Equatable, Sendable {
       rows.append([
         .text(event.kind.rawValue), .text(world.roster.name(node)), .time(event.time - .zero),
         .int(event.lamport), timestamper.timestamp(for: event).map(Value.clock) ?? .none,
-        event.message.map { .text(text.print($0)) } ?? .none,
+        event.message.map { .text(printer.print($0)) } ?? .none,
       ])
     }
     processedCount = total
@@ -52,13 +52,15 @@ public struct EventLog: Equatable, Sendable {
 
 /// Computes vector timestamps from trace records, which must be passed in order.
 package struct VectorTimestamper: Equatable, Sendable {
-  /// Each endpoint's latest timestamp. Empty if there are too many endpoints to track vector clocks.
+  /// The latest timestamp of each endpoint (node or client). Empty if there are too many endpoints to track
+  /// vector clocks.
   private var vectors: [[Int]]
 
+  /// The timestamp of each message's send event.
   private var sendVectors: [MessageName: [Int]] = [:]
 
-  package init(endpoints: Int) {
-    let size = endpoints <= LogicalClocks.vectorLimit ? endpoints : 0
+  package init(endpoints endpointCount: Int) {
+    let size = endpointCount <= LogicalClocks.vectorLimit ? endpointCount : 0
     vectors = Array(repeating: Array(repeating: 0, count: size), count: size)
   }
 

@@ -1,8 +1,8 @@
 /// A global snapshot, defined by a cut through the run: one point on each node's timeline.
 ///
 /// The snapshot includes everything a node did up to its point, and the points don't have to be simultaneous.
-/// It's consistent if every message received before the cut was also sent before it. In that case the system
-/// could have been in this state, even if it never actually was.
+/// A snapshot is consistent if every message received before the cut was also sent before the cut. The system
+/// could have been in a consistent snapshot's state, even if it never actually was.
 ///
 /// Source: Chandy & Lamport, Distributed Snapshots: Determining Global States of Distributed Systems, TOCS
 /// 1985, section 2.
@@ -48,7 +48,8 @@ extension GlobalSnapshot {
     /// The first message that was received before the cut but sent after it, or nil if there is none.
     package fileprivate(set) var orphanMessage: MessageName?
 
-    /// How much of the system's conserved quantity is on the nodes, or 0 if it has no such quantity.
+    /// How much of `SystemDescription.conservedQuantity`, such as coins, the nodes hold. Zero if the system
+    /// has no such quantity.
     package fileprivate(set) var amountOnNodes = 0
 
     /// How much of the conserved quantity is in messages that cross the cut.
@@ -60,11 +61,11 @@ extension GlobalSnapshot {
     /// The time of the earliest node event after the cut, or nil if there is none.
     fileprivate var nextEventTime: Instant?
 
-    /// The shortest time window that the cut fits in. Zero if the system really was in this state at some
-    /// instant.
+    /// How far the cut is from being simultaneous: the time from the first event after the cut to the last
+    /// event before it. Zero if the system really was in this state at some instant.
     package var span: Duration {
-      guard let firstTimeAfterCut = nextEventTime else { return .zero }
-      return max(.zero, (times.max() ?? .zero) - firstTimeAfterCut)
+      guard let nextEventTime else { return .zero }
+      return max(.zero, (times.max() ?? .zero) - nextEventTime)
     }
   }
 
@@ -92,6 +93,7 @@ private struct SnapshotReader {
   /// How many events of each node have been read so far.
   private var eventCounts: [Int]
 
+  /// The time of each node's latest event before the cut, or nil until one has been read.
   private var times: [Instant?]
 
   /// The clients that have received a message sent after the cut. Clients aren't part of a snapshot, but
@@ -126,15 +128,15 @@ private struct SnapshotReader {
 
   mutating func read(_ event: TraceEvent) {
     guard event.ticksLogicalClock, let node = event.node else { return }
-    let isBeforeCut = countEvent(event, node)
+    let isBeforeCut = countEvent(event, on: node)
     guard let message = event.message?.original else { return }
     if event.kind == .send {
       if isBeforeCut {
         sentBeforeCut.insert(message)
-        result.amountInFlight += amount(event)
+        result.amountInFlight += amount(carriedBy: event)
       } else {
         sentAfterCut.insert(message)
-        result.amountOnNodes += amount(event)
+        result.amountOnNodes += amount(carriedBy: event)
       }
     } else if event.kind == .receive {
       if sentAfterCut.contains(message) {
@@ -144,7 +146,7 @@ private struct SnapshotReader {
           result.orphanMessage = event.message
         }
       }
-      let amount = amount(event)
+      let amount = amount(carriedBy: event)
       if !isBeforeCut {
         result.amountOnNodes -= amount
       } else if sentBeforeCut.remove(message) != nil {
@@ -154,7 +156,8 @@ private struct SnapshotReader {
   }
 
   /// Counts an event toward its node's total, and returns whether it's before the cut.
-  private mutating func countEvent(_ event: TraceEvent, _ node: NodeID) -> Bool {
+  private mutating func countEvent(_ event: TraceEvent, on node: NodeID) -> Bool {
+    // Only nodes have event counts, so an index out of range is a client.
     guard eventCounts.indices.contains(node.index) else { return !clientsPastCut.contains(node) }
     eventCounts[node.index] += 1
     if eventCounts[node.index] <= lastEventNumbers[node.index] { times[node.index] = event.time }
@@ -164,7 +167,7 @@ private struct SnapshotReader {
   }
 
   /// Returns how much of the conserved quantity the event's message carries.
-  private func amount(_ event: TraceEvent) -> Int {
+  private func amount(carriedBy event: TraceEvent) -> Int {
     guard let name = world.schema.description.conservedQuantity, event.message?.kind == name,
       case .int(let amount)? = world.traceView(event.index).payload?.parts.first?.value
     else { return 0 }

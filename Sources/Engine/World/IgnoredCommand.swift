@@ -3,10 +3,10 @@ public struct IgnoredCommand: Equatable, Sendable {
   public enum Reason: Equatable, Sendable {
     case refused(CommandError)
 
-    /// It asked for what was already the case, such as healing a healthy network.
+    /// The command asked for what was already the case, such as healing a healthy network.
     case redundant
 
-    /// It's still waiting for its message to be sent.
+    /// The command targets a message that hasn't been sent yet.
     case messageNotSent
 
     /// The run ended before the command was due.

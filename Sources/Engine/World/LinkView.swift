@@ -5,6 +5,7 @@ public struct LinkView: Sendable {
   /// The delay that the scenario gives this link.
   public let defaultDelay: Delay
 
+  // Probabilities per message, in parts per million.
   public let lossPPM: Int
   public let duplicatePPM: Int
   public let reorderPPM: Int

@@ -20,7 +20,10 @@ public struct MessageView: Sendable {
   /// How far the message has traveled, from 0 to 1. Use this only for drawing.
   public let progress: Double
 
+  /// Whether the message is a client's request.
   public let isRequest: Bool
+
+  /// Whether the message is a node's reply to a client.
   public let isReply: Bool
 
   /// Whether the link is currently cut or partitioned, so the message will be lost on arrival.

@@ -30,6 +30,7 @@ public struct NodeView: Sendable {
   /// crash.
   public let inspection: Inspection?
 
+  /// The timers that are running.
   public let timers: [TimerView]
 
   /// The node's Lamport clock.

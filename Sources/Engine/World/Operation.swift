@@ -26,18 +26,22 @@ public struct Operation: Equatable, Sendable {
   /// The operation's index in `World.history`.
   public let number: Int
 
+  /// The client that issued the request, or the node if the request was issued directly at one.
   public let client: NodeID
 
-  /// The request as it was issued.
+  /// The words of the request, such as `write k v1`.
   public let words: [Word]
 
+  /// The request's first word, such as `write`.
   public let kind: String
+
   public let effect: Effect
   public let key: String?
 
   /// The value being written, if any.
   public let input: Value?
 
+  /// When the operation started.
   public let invoked: Instant
 
   /// The length of the trace when the operation started. Trace indices order operations within one instant.
@@ -57,7 +61,9 @@ public struct Operation: Equatable, Sendable {
   /// The value in the response, if any.
   public internal(set) var output: Value?
 
+  /// How many times the request has been sent, including retries.
   public internal(set) var attempts: Int
+
   public var isAcknowledged: Bool { status == .ok }
 
   public init(

@@ -10,7 +10,8 @@ public struct NodeID: Hashable, Comparable, Sendable {
 public struct Client: Equatable, Sendable {
   public var name: String
 
-  /// The name of the node that the client tries first. Their link has a delay of 1 ms by default.
+  /// The name of the node that the client tries first. By default, the link between the two has a delay of 1
+  /// ms.
   public var near: String
 
   /// How long each attempt waits for a response.

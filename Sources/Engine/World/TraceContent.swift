@@ -24,13 +24,13 @@ public enum TraceContent: Equatable, Sendable {
   case note(Note)
 
   /// A client timed out and is retrying at the next node.
-  case retry(after: NodeID, waited: Duration, next: NodeID)
+  case retry(previousNode: NodeID, timeout: Duration, nextNode: NodeID)
 
   /// The invariant with this name was violated.
   case violation(String)
 
   /// An operation finished. Includes its request, status, response and latency.
-  case outcome(of: [Word], Operation.Status, response: Value?, after: Duration?)
+  case outcome(of: [Word], Operation.Status, response: Value?, latency: Duration?)
 }
 
 /// Why a message was lost.
@@ -38,6 +38,7 @@ public enum LossReason: UInt8, Hashable, Sendable, CaseIterable {
   /// The link dropped the message at random.
   case random
 
+  /// The link is cut for all messages.
   case cut
 
   /// The link is cut for messages of this kind.

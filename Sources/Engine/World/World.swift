@@ -16,7 +16,8 @@ public protocol World: Sendable {
   /// How long the system needs to recover fully after the last fault, given its current parameters.
   var recoveryTime: Duration { get }
 
-  /// Why the current parameters keep the guarantees from holding under faults, or nil if they don't.
+  /// Explains why the guarantees may not hold under faults with the current parameters. Nil if the parameters
+  /// meet the system's assumptions.
   var unmetAssumption: String? { get }
 
   /// A new run of the same system, with the current parameter values and no commands applied.
@@ -49,9 +50,9 @@ public protocol World: Sendable {
 
   func node(_ id: NodeID) -> NodeView
 
-  // These three return one property of `node(_:)`, and are cheap enough to call after every event.
+  // The next three methods each return one property of `node(_:)`. They're cheap enough to call after
+  // every event.
   func condition(of id: NodeID) -> NodeCondition
-
   func lamport(of id: NodeID) -> Int
   func timers(of id: NodeID) -> [TimerView]
 
@@ -102,15 +103,16 @@ public protocol World: Sendable {
   var landmarkCount: Int { get }
 
   /// Returns a landmark's index in the trace. The oldest landmark is number 0.
-  func landmark(_ index: Int) -> Int
+  func landmark(_ number: Int) -> Int
 
   /// The commands that have had no effect so far, oldest first.
   var ignoredCommands: [IgnoredCommand] { get }
 
-  /// The number of times a node has reached a higher epoch than any before it. Zero if the system has no
+  /// How many times the highest epoch (or term) among the nodes has increased. Zero if the system has no
   /// epochs.
   var epochCount: Int { get }
 
+  /// Returns one increase in the highest epoch. The oldest is at index 0.
   func epochChange(_ index: Int) -> EpochChange
 
   /// Returns the changes made to a node's local clock, oldest first.
@@ -173,8 +175,8 @@ public protocol World: Sendable {
   /// Executes all events up to and including `end`, then advances the time to `end`.
   mutating func run(until end: Instant)
 
-  /// Executes events up to and including `end`, but stops once `eventCount` reaches `maxEvents`. The time
-  /// stays at the last executed event.
+  /// Executes events up to and including `end`, but stops once `eventCount` reaches `maxEvents`. Leaves `now`
+  /// at the last executed event instead of advancing it to `end`.
   ///
   /// - Returns: False if it stopped before executing every event that was due.
   mutating func run(until end: Instant, maxEvents: Int) -> Bool
@@ -207,6 +209,15 @@ extension World {
   public var recoveryTime: Duration { schema.guarantees.recoveryTime }
   public var unmetAssumption: String? { nil }
   public var restarted: any World { self }
+  public func node(_ id: NodeID) -> NodeView { nodes[id.index] }
+  public var hasInFlightMessages: Bool { !inFlightMessages.isEmpty }
+  public var hasDefaultLinks: Bool { false }
+  public func memory(of id: NodeID) -> NodeMemory? { nil }
+  public func isUnchanged(_ memory: NodeMemory, _ id: NodeID) -> Bool { false }
+  public func condition(of id: NodeID) -> NodeCondition { node(id).condition }
+  public func lamport(of id: NodeID) -> Int { node(id).lamport }
+  public func timers(of id: NodeID) -> [TimerView] { node(id).timers }
+  public func disk(of id: NodeID) -> [Field] { [] }
 
   /// The highest epoch that any node has reached, or nil if there is none.
   public var epoch: Int? { epochCount == 0 ? nil : epochChange(epochCount - 1).epoch }

@@ -404,7 +404,7 @@ import Workloads
     }
   }
 
-  @Test func `traceEvent and traceLine agree on every event`() throws {
+  @Test func `traceEvent and traceView agree on every event`() throws {
     let world = try Self.scene(Size(80, 24)).world
     for index in 0..<world.traceCount {
       let event = world.traceEvent(index)
