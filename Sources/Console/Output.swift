@@ -21,12 +21,11 @@ package func printLine(_ line: String = "", terminator: String = "\n") {
   do {
     try FileDescriptor.standardOutput.writeAllBlocking(line + terminator)
   } catch {
-
     exitAfterOutputFailure(error)
   }
 }
 
-/// Prints a message to standard error. Control characters are escaped, because the message may quote
+/// Prints a message to standard error. Control characters are replaced, because the message may quote
 /// arguments, file names or environment variables.
 package func printError(_ message: String) { writeToStandardError(sanitizedForTerminal(message) + "\n") }
 
@@ -35,7 +34,7 @@ package func writeToStandardError(_ text: String) {
   try? FileDescriptor.standardError.writeAllBlocking(text)
 }
 
-/// Escapes every character that a terminal might interpret, except for newlines.
+/// Replaces every character that a terminal might interpret with `?`, except for newlines.
 package func sanitizedForTerminal(_ text: String) -> String {
   text.split(separator: "\n", omittingEmptySubsequences: false).map { printablePath(String($0)) }
     .joined(separator: "\n")
@@ -46,7 +45,6 @@ package func flushStandardOutput() {
   do {
     try CurrentProcess.flushOutput()
   } catch {
-
     exitAfterOutputFailure(error)
   }
 }

@@ -32,15 +32,16 @@ struct EventBenchmark: ParsableCommand {
   }
 }
 
-/// Compares each workload with a bare binary heap, so that the result doesn't depend on the machine.
-/// Without specialization, the engine is five to twenty times slower.
+/// Checks that the compiler still specializes the engine's generic code, without which the engine is five to
+/// twenty times slower. Each workload's speed is measured relative to a bare binary heap, so that the result
+/// doesn't depend on the machine.
 struct SpecializationCheck: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "specialization",
     abstract: "Fail if the compiler no longer specializes the engine for each system.")
 
-  /// The lowest acceptable speed relative to the heap. A specialized build reaches three times this ratio,
-  /// and an unspecialized one about a third of it.
+  /// The lowest acceptable speed relative to the heap. A specialized build reaches about 0.6, and an
+  /// unspecialized one about 0.07.
   private static let minimumRatio = 0.2
 
   func run() throws {

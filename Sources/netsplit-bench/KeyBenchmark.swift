@@ -16,11 +16,16 @@ struct KeyBenchmark: ParsableCommand {
 
   /// The cost of one key press or command line.
   private struct Timing {
-    let name: String
+    /// The key or the command line, such as `enter` or `:seek end`.
+    let input: String
+    /// The panel that had focus, or nil for a command line.
+    let panel: PanelID?
     /// The CPU time to handle the key, which the app spends in the background.
     let handlingTime: Duration
     /// The CPU time to draw the next frame.
     let frameTime: Duration
+
+    var name: String { panel.map { "\($0.rawValue) \(input)" } ?? input }
   }
 
   private static let size = Size(120, 36)
@@ -54,7 +59,7 @@ struct KeyBenchmark: ParsableCommand {
       Self.enterCommand("focus \(panel.rawValue)", into: &focusedApp)
       for binding in CommandTable.bindings where binding.panel == nil || binding.panel == panel {
         guard let key = binding.keys.first, !Self.skippedKeys.contains(key) else { continue }
-        timings.append(Self.measure("\(panel.rawValue) \(key)", focusedApp) { _ = $0.update(key) })
+        timings.append(Self.measure("\(key)", in: panel, focusedApp) { _ = $0.update(key) })
       }
     }
     var commandApp = app
@@ -75,10 +80,9 @@ struct KeyBenchmark: ParsableCommand {
 
   /// Sorts slowest first, keeping only the slowest panel for each key.
   private static func slowest(_ timings: [Timing], by time: KeyPath<Timing, Duration>) -> [Timing] {
-    var seenKeys: Set<Substring> = []
-    return timings.sorted { $0[keyPath: time] > $1[keyPath: time] }.filter { timing in
-      let key = timing.name.hasPrefix(":") ? timing.name[...] : timing.name.split(separator: " ")[1]
-      return seenKeys.insert(key).inserted
+    var seenInputs: Set<String> = []
+    return timings.sorted { $0[keyPath: time] > $1[keyPath: time] }.filter {
+      seenInputs.insert($0.input).inserted
     }
   }
 
@@ -87,12 +91,15 @@ struct KeyBenchmark: ParsableCommand {
     for key in [.character(":")] + line.unicodeScalars.map(Key.character) + [.enter] { _ = app.update(key) }
   }
 
-  private static func measure(_ name: String, _ app: App, _ action: (inout App) -> Void) -> Timing {
+  private static func measure(
+    _ input: String, in panel: PanelID? = nil, _ app: App, _ action: (inout App) -> Void
+  ) -> Timing {
     var app = app
     let start = CurrentProcess.cpuTime
     action(&app)
     let workEnd = CurrentProcess.cpuTime
     _ = app.frame(size)
-    return Timing(name: name, handlingTime: workEnd - start, frameTime: CurrentProcess.cpuTime - workEnd)
+    return Timing(
+      input: input, panel: panel, handlingTime: workEnd - start, frameTime: CurrentProcess.cpuTime - workEnd)
   }
 }

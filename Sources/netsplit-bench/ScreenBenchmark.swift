@@ -62,8 +62,8 @@ struct ScreenBenchmark: ParsableCommand {
     print(try peer.map { try compare(with: $0, report: report) } ?? "")
   }
 
-  /// Runs the peer and formats its frame costs and their ratios to ours, both back to back and at thirty
-  /// frames per second.
+  /// Runs the peer program and formats its CPU time per frame, along with the ratio to ours. Both are
+  /// reported twice: for frames drawn back to back, and for "live" frames at thirty per second.
   private func compare(with peer: String, report: String) throws -> String {
     var screen = try BenchTerminal(
       "/bin/sh", ["-c", peer], size: Self.size, stateDirectory: FileManager.default.temporaryDirectory.path)
@@ -91,13 +91,14 @@ struct ScreenBenchmark: ParsableCommand {
   }
 
   /// The time from launching netsplit to its first frame.
-  private func timeToFirstFrame(stateDirectory folder: String) throws -> Duration {
+  private func timeToFirstFrame(stateDirectory: String) throws -> Duration {
     let clock = ContinuousClock()
     let start = clock.now
     var screen = try BenchTerminal(
-      netsplitPath, ["learn", "what-is-a-distributed-system"], size: Self.size, stateDirectory: folder)
-    // The frame arrives in a single write, and the terminal queries that precede it total fewer bytes than
-    // this.
+      netsplitPath, ["learn", "what-is-a-distributed-system"], size: Self.size, stateDirectory: stateDirectory
+    )
+    // The terminal queries at startup total less than 1,500 bytes and the first frame arrives in a single
+    // write, so passing that size means that the frame has been drawn.
     screen.read(atLeast: 1_500)
     let time = clock.now - start
     screen.type(Self.controlC)

@@ -30,7 +30,7 @@ struct SeekBenchmark: ParsableCommand {
       let instant = Instant(microseconds: random.below(length.inMicroseconds))
       return seconds(ContinuousClock().measure { session.seek(to: instant) }) * 1_000
     }.sorted()
-    // What a user might do at the end of a long run.
+    // Time the actions that a user might take at the end of a long run.
     session.seek(to: session.end)
     let actions: [(name: String, perform: () throws -> Void)] = [
       ("act_ms", { try session.submit(.fault(.crash(NodeID(4), .plain))) }),
@@ -53,8 +53,8 @@ struct SeekBenchmark: ParsableCommand {
     try KeyBenchmark.printSlowestKeys(afterSeconds: 3_600 * hours)
   }
 
-  /// The slowdown that snapshots cause, as a fraction: the median over pairs of runs with and without them.
-  /// The first pair is a warm-up.
+  /// Returns the slowdown that snapshots cause, as a fraction. It's the median over pairs of runs, one with
+  /// snapshots and one without. The first pair is a warm-up.
   private func costOfSnapshots(_ scenario: Scenario, runs: Int) -> Double {
     median(
       (0...runs).map { _ in

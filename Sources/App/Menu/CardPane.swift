@@ -22,7 +22,7 @@ package struct CardPane: Pane {
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.clipped(to: rect) { canvas in
       canvas.fill(rect)
-      let (box, status, footer) = regions(in: rect)
+      let (box, statusArea, footer) = regions(in: rect)
       let text = rows(width: box.width - 4)
       let height = max(0, box.height - 2)
       let firstRow = min(max(0, offset), max(0, text.rows.count - height))
@@ -36,7 +36,7 @@ package struct CardPane: Pane {
       let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
       let textArea = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
       canvas.clipped(to: textArea) { canvas in text.draw(on: &canvas, in: textArea, offset: firstRow) }
-      StatusBar(text: self.status, theme: theme).draw(on: &canvas, in: status)
+      StatusBar(text: status, theme: theme).draw(on: &canvas, in: statusArea)
       FooterBar(items: Self.keys, pinnedCount: 2, theme: theme).draw(on: &canvas, in: footer)
       theme.applyASCIIFallback(&canvas, in: rect)
     }

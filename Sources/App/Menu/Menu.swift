@@ -23,6 +23,7 @@ package struct Menu: Sendable {
     package var view: MenuView.Row
     /// Text that a search matches in addition to the title.
     var keywords: [String] = []
+    /// Whether the row is one of the interview prep lessons, which make up the fast track.
     var isOnFastTrack = false
   }
 
@@ -32,11 +33,15 @@ package struct Menu: Sendable {
     package var rows: [Row]
     /// A summary of the chapter's topics, shown while it's collapsed.
     package var topics = ""
+
+    /// Whether this is an untitled section at the top, which offers to resume a run or start a review.
+    var holdsOffers: Bool { title.isEmpty }
   }
 
   package internal(set) var sections: [Section]
   /// The index of the selected row in `rows`.
   package private(set) var selectedIndex = 0
+  /// The text of the status line.
   package var status: String
   /// Whether the list is limited to the fast track (the interview prep lessons).
   package private(set) var showsFastTrackOnly = false
@@ -61,7 +66,7 @@ package struct Menu: Sendable {
     if let query, !query.isEmpty { return MenuSearch(query: query).results(in: sections) }
     guard showsFastTrackOnly else { return sections }
     return sections.compactMap { section in
-      let rows = section.title.isEmpty ? section.rows : section.rows.filter(\.isOnFastTrack)
+      let rows = section.holdsOffers ? section.rows : section.rows.filter(\.isOnFastTrack)
       return rows.isEmpty ? nil : Section(title: section.title, rows: rows)
     }
   }
@@ -213,6 +218,7 @@ package struct Menu: Sendable {
     }
   }
 
+  /// Requests the test that lets a learner skip the selected lesson's chapter.
   private mutating func requestTestOut() -> [Request] {
     guard case .lesson(let id) = selectedItem else {
       status = "Select a lesson to test out of its chapter."
@@ -225,8 +231,8 @@ package struct Menu: Sendable {
 
   /// Limits the list to the fast track and selects its next lesson, or lists the whole course again.
   mutating func showFastTrack(_ isOn: Bool) {
-    let track = sections.flatMap(\.rows).filter(\.isOnFastTrack)
-    guard isOn, !track.isEmpty else {
+    let fastTrackRows = sections.flatMap(\.rows).filter(\.isOnFastTrack)
+    guard isOn, !fastTrackRows.isEmpty else {
       let item = selectedItem
       showsFastTrackOnly = false
       select(item)
@@ -234,11 +240,11 @@ package struct Menu: Sendable {
       return
     }
     showsFastTrackOnly = true
-    let doneCount = track.count { $0.view.marker == .done }
-    if let next = track.first(where: { $0.view.marker != .done }) {
+    let doneCount = fastTrackRows.count { $0.view.marker == .done }
+    if let next = fastTrackRows.first(where: { $0.view.marker != .done }) {
       select(next.item)
-      status =
-        "System design interview prep: \(doneCount) of \(track.count) done. Press f to see every lesson."
+      let total = fastTrackRows.count
+      status = "System design interview prep: \(doneCount) of \(total) done. Press f to see every lesson."
     } else {
       select(0)
       status = "You've finished the interview prep. Press f to see every lesson."

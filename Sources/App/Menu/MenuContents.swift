@@ -7,20 +7,23 @@ import Wording
 extension Menu {
   /// Creates a menu of the course and the learner's recordings, preceded by an offer to review any questions
   /// that are due.
-  init(shelf: LessonLibrary, progress: CourseProgress, files: UserFiles) {
-    self.init(shelf: shelf, progress: progress, entries: files.listRecordings())
-    offerReview(due: ReviewSchedule(progress: progress, shelf: shelf, today: files.today).dueCards.count)
+  init(shelf library: LessonLibrary, progress: CourseProgress, files: UserFiles) {
+    self.init(shelf: library, progress: progress, entries: files.listRecordings())
+    offerReview(
+      dueCount: ReviewSchedule(progress: progress, shelf: library, today: files.today).dueCards.count)
   }
 
   /// Creates a menu that lists the chapters with their lessons, then the systems, then the first 30
-  /// recordings in `entries`.
-  package init(shelf: LessonLibrary, progress: CourseProgress, entries: [UserFiles.RecordingEntry]) {
+  /// recordings.
+  package init(
+    shelf library: LessonLibrary, progress: CourseProgress, entries recordings: [UserFiles.RecordingEntry]
+  ) {
     var sections: [Section] = []
-    let track = shelf.fastTrack
-    for entry in shelf.entries {
+    let fastTrack = library.fastTrack
+    for entry in library.entries {
       let title =
         entry.chapterTitle.map { "\(entry.header?.chapter ?? 0) \($0)" } ?? "Lessons that failed to load"
-      let row = Self.row(of: entry, progress, shelf, track: track)
+      let row = Self.row(of: entry, progress, library, fastTrack: fastTrack)
       if let index = sections.firstIndex(where: { $0.title == title }) {
         sections[index].rows.append(row)
       } else {
@@ -34,9 +37,9 @@ extension Menu {
       sections.append(Section(title: "The end", rows: [Row(item: .finalReview, view: view)]))
     }
     sections.append(
-      Section(title: "Systems for free play", rows: shelf.systems.all.map(\.schema).map(Self.row)))
-    if !entries.isEmpty {
-      sections.append(Section(title: "Recordings", rows: entries.prefix(30).map(Self.row)))
+      Section(title: "Systems for free play", rows: library.systems.all.map(\.schema).map(Self.row)))
+    if !recordings.isEmpty {
+      sections.append(Section(title: "Recordings", rows: recordings.prefix(30).map(Self.row)))
     }
     self.init(sections: sections, status: "Use the arrow keys to choose, Enter to open, and q to quit.")
     let lessons = rows.filter { if case .lesson = $0.item { true } else { false } }
@@ -44,7 +47,7 @@ extension Menu {
     if let next = rows.firstIndex(where: { $0.view.marker == .notStarted || $0.view.marker == .inProgress }) {
       select(next)
     }
-    if progress.isEmpty && entries.isEmpty {
+    if progress.isEmpty && recordings.isEmpty {
       welcome = "Learn \(Chapter.highlights) and more by breaking them. Press / to find a topic."
       status = "Press Enter to start. Preparing for a system design interview? Press f."
     }
@@ -54,35 +57,37 @@ extension Menu {
   }
 
   private static func row(
-    of entry: LessonLibrary.Entry, _ progress: CourseProgress, _ shelf: LessonLibrary,
-    track: [LessonLibrary.Entry]
+    of entry: LessonLibrary.Entry, _ progress: CourseProgress, _ library: LessonLibrary,
+    fastTrack: [LessonLibrary.Entry]
   ) -> Row {
     guard let header = entry.header else {
       return Row(
         item: .brokenLesson(entry.problem ?? "This lesson failed to load."),
         view: MenuView.Row(entry.path, marker: .broken, details: [entry.problem ?? ""]))
     }
-    let mark: MenuView.Marker
+    let marker: MenuView.Marker
     let progressNote: String
     switch progress.state(of: header.id) {
     case .notStarted:
-      mark = .notStarted
+      marker = .notStarted
       progressNote = ""
     case .inProgress:
-      mark = .inProgress
+      marker = .inProgress
       progressNote = "In progress. Enter picks up where you left off."
     case .done where progress.isOnlyTestedOut(header.id):
-      mark = .done
+      marker = .done
       progressNote = "Tested out. Press Enter to take it anyway, or r for its reference card."
     case .done:
-      mark = .done
+      marker = .done
       progressNote = "Done. Press Enter to take it again, or r for its reference card."
     }
     var details = [header.summary, progressNote].filter { !$0.isEmpty }
     if !header.concepts.isEmpty { details.append("Topics: \(header.concepts.joined(separator: ", ")).") }
-    if let advice = prerequisiteAdvice(for: header, progress, shelf) { details.append(advice) }
-    let trackIndex = track.firstIndex(of: entry)
-    if let trackIndex { details.append("Interview prep: lesson \(trackIndex + 1) of \(track.count).") }
+    if let advice = prerequisiteAdvice(for: header, progress, library) { details.append(advice) }
+    let fastTrackIndex = fastTrack.firstIndex(of: entry)
+    if let fastTrackIndex {
+      details.append("Interview prep: lesson \(fastTrackIndex + 1) of \(fastTrack.count).")
+    }
     let misconceptions = header.misconceptions.compactMap(Misconception.text)
     if !misconceptions.isEmpty {
       details.append(
@@ -91,10 +96,10 @@ extension Menu {
     return Row(
       item: .lesson(id: header.id),
       view: MenuView.Row(
-        header.title, note: "\(header.minutes) min", marker: mark,
+        header.title, note: "\(header.minutes) min", marker: marker,
         subtitle: header.subtitle, details: details),
       keywords: header.concepts + [header.id, header.subtitle],
-      isOnFastTrack: trackIndex != nil)
+      isOnFastTrack: fastTrackIndex != nil)
   }
 
   private static func row(of schema: Schema) -> Row {
@@ -122,10 +127,10 @@ extension Menu {
   /// Describes a lesson's prerequisites, or returns nil if it has none. They're only advice: no lesson is
   /// ever locked.
   private static func prerequisiteAdvice(
-    for header: LessonHeader, _ progress: CourseProgress, _ shelf: LessonLibrary
+    for header: LessonHeader, _ progress: CourseProgress, _ library: LessonLibrary
   ) -> String? {
     let prerequisites = header.prerequisites.compactMap { id in
-      shelf.title(of: id).map { (title: $0, isDone: progress.state(of: id) == .done) }
+      library.title(of: id).map { (title: $0, isDone: progress.state(of: id) == .done) }
     }
     guard !prerequisites.isEmpty else { return nil }
     let unfinishedTitles = prerequisites.filter { !$0.isDone }.map(\.title)
@@ -139,30 +144,31 @@ extension Menu {
   }
 
   /// Adds a review row at the top if any questions are due, without changing what's selected.
-  private mutating func offerReview(due: Int) {
-    dueCount = due
-    guard due > 0 else { return }
-    let subject = due == 1 ? "1 question that you answered is" : "\(due) questions that you answered are"
+  private mutating func offerReview(dueCount: Int) {
+    self.dueCount = dueCount
+    guard dueCount > 0 else { return }
+    let subject =
+      dueCount == 1 ? "1 question that you answered is" : "\(dueCount) questions that you answered are"
     let details = [
       "\(subject) due for review, with new names and shuffled options. Confident mistakes come first.",
       Review.scheduleSummary,
     ]
-    let view = MenuView.Row("Review (\(due) due)", note: "v", marker: .inProgress, details: details)
+    let view = MenuView.Row("Review (\(dueCount) due)", note: "v", marker: .inProgress, details: details)
     sections.insert(Section(title: "", rows: [Row(item: .review, view: view)]), at: 0)
     let previousStatus = status
     select(selectedIndex + 1)
     status = previousStatus
   }
 
-  /// Offers to resume a recording in the first row, unless it's unreadable or its lesson is done.
+  /// Adds a first row that offers to resume `recording`, unless the file is unreadable or its lesson is done.
   mutating func offerResume(
-    _ newest: UserFiles.RecordingEntry, shelf: LessonLibrary, progress: CourseProgress
+    _ recording: UserFiles.RecordingEntry, shelf library: LessonLibrary, progress: CourseProgress
   ) {
-    guard let summary = RecordingSummary(reading: newest.path) else { return }
-    if let id = summary.lesson, progress.state(of: shelf.renamedIDs[id] ?? id) == .done { return }
-    let subject = summary.lesson.map { shelf.title(of: $0) ?? $0 } ?? summary.system
+    guard let summary = RecordingSummary(reading: recording.path) else { return }
+    if let id = summary.lesson, progress.state(of: library.renamedIDs[id] ?? id) == .done { return }
+    let subject = summary.lesson.map { library.title(of: $0) ?? $0 } ?? summary.system
     let row = Row(
-      item: .resume(path: newest.path),
+      item: .resume(path: recording.path),
       view: MenuView.Row(
         "Resume \(subject)", note: "Enter / n", marker: .inProgress,
         details: [

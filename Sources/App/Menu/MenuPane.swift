@@ -31,11 +31,14 @@ package struct MenuView: Equatable, Sendable {
 
   /// A group of rows under a heading.
   package struct Section: Equatable, Sendable {
-    /// The heading. It's empty for the offers at the top of the menu (resume and review).
+    /// The heading, which is empty if the section `holdsOffers`.
     package var title: String
     package var rows: [Row]
     /// Shown after the title while the section is collapsed.
     package var topics: String
+
+    /// Whether this is an untitled section at the top, which offers to resume a run or start a review.
+    var holdsOffers: Bool { title.isEmpty }
 
     package init(_ title: String, _ rows: [Row], topics: String = "") {
       self.title = title
@@ -162,9 +165,9 @@ package struct MenuPane: Pane {
     let taglineFits = rect.width >= tagline.columns + 10
     let spans = taglineFits ? [name, Span(tagline, theme.style(.muted))] : [name]
     let titleEnd = canvas.write(spans, at: Point(rect.x + 1, rect.y), width: rect.width - 2)
-    let tallyStart = rect.maxX - 1 - view.progressSummary.columns
-    if tallyStart > titleEnd + 2 {
-      canvas.write(view.progressSummary, at: Point(tallyStart, rect.y), style: theme.style(.muted))
+    let summaryStart = rect.maxX - 1 - view.progressSummary.columns
+    if summaryStart > titleEnd + 2 {
+      canvas.write(view.progressSummary, at: Point(summaryStart, rect.y), style: theme.style(.muted))
     }
   }
 
@@ -193,7 +196,7 @@ package struct MenuPane: Pane {
   private enum Line {
     case blank
     case heading(String)
-    /// A selectable row, with its index among all rows.
+    /// A selectable row, with its index among all rows. An offer (to resume or review) is highlighted.
     case row(Int, MenuView.Row, isOffer: Bool)
     /// A collapsed section, with the index of its first row.
     case collapsed(Int, MenuView.Section)
@@ -210,9 +213,9 @@ package struct MenuPane: Pane {
         continue
       }
       if !lines.isEmpty, !view.collapsesSections { lines.append(.blank) }
-      if !section.title.isEmpty { lines.append(.heading(section.title)) }
+      if !section.holdsOffers { lines.append(.heading(section.title)) }
       for row in section.rows {
-        lines.append(.row(rowIndex, row, isOffer: section.title.isEmpty))
+        lines.append(.row(rowIndex, row, isOffer: section.holdsOffers))
         rowIndex += 1
       }
     }
@@ -223,15 +226,15 @@ package struct MenuPane: Pane {
   private func expandedSections(forHeight height: Int) -> Set<Int> {
     var expandedIndices: Set<Int> = []
     var firstRow = 0
-    // Start from the height with every titled section collapsed to one line.
+    // Start with the height that the list needs if every titled section is collapsed to one line.
     var usedHeight = 0
     for section in view.sections where !section.rows.isEmpty {
-      usedHeight += section.title.isEmpty ? section.rows.count : 1
+      usedHeight += section.holdsOffers ? section.rows.count : 1
     }
     for (index, section) in view.sections.enumerated() {
       let isSelected = section.rows.indices.contains(view.selectedIndex - firstRow)
-      if isSelected, !section.title.isEmpty { usedHeight += section.rows.count }
-      if isSelected || section.title.isEmpty || !view.collapsesSections { expandedIndices.insert(index) }
+      if isSelected, !section.holdsOffers { usedHeight += section.rows.count }
+      if isSelected || section.holdsOffers || !view.collapsesSections { expandedIndices.insert(index) }
       firstRow += section.rows.count
     }
     for (index, section) in view.sections.enumerated() where !expandedIndices.contains(index) {
@@ -335,8 +338,8 @@ package struct MenuPane: Pane {
     text.isEmpty || text.columns + 2 > maxWidth ? [] : [Span("  \(text)", style)]
   }
 
-  private func appearance(of mark: MenuView.Marker) -> (Unicode.Scalar, Style) {
-    switch mark {
+  private func appearance(of marker: MenuView.Marker) -> (Unicode.Scalar, Style) {
+    switch marker {
     case .none: (theme.glyph(.separator), theme.style(.muted))
     case .notStarted: (theme.glyph(.pending), .plain)
     case .inProgress: (theme.glyph(.cursor), theme.style(.waiting))
@@ -368,8 +371,8 @@ package struct MenuPane: Pane {
     }
   }
 
-  private func noteSuffix(for mark: MenuView.Marker) -> String {
-    switch mark {
+  private func noteSuffix(for marker: MenuView.Marker) -> String {
+    switch marker {
     case .none, .notStarted: ""
     case .inProgress: " · started"
     case .done: " · done"

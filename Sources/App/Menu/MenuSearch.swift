@@ -7,7 +7,7 @@ struct MenuSearch {
   /// Returns the matching rows of each section, followed by the matching terms. Lessons with the query in
   /// their title come before those that only mention it.
   func results(in sections: [Menu.Section]) -> [Menu.Section] {
-    let matches = sections.filter { !$0.title.isEmpty }.map { section in
+    let matches = sections.filter { !$0.holdsOffers }.map { section in
       let rows = section.rows.filter { Glossary.isMentioned(query, in: [$0.view.title] + $0.keywords) }
       return Menu.Section(
         title: section.title, rows: rows.filter(isTitleMatch) + rows.filter { !isTitleMatch($0) })
@@ -23,6 +23,7 @@ struct MenuSearch {
     if case .lesson = row.item { Glossary.isMentioned(query, in: [row.view.title]) } else { false }
   }
 
+  /// Returns a row for each matching glossary term whose lesson is among `rows`.
   private func terms(taughtIn rows: [Menu.Row]) -> [Menu.Row] {
     Glossary.entries(for: query).compactMap { entry in
       guard let lesson = rows.first(where: { $0.item == .lesson(id: entry.lesson) }) else { return nil }

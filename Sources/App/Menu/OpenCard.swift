@@ -11,9 +11,9 @@ struct OpenCard: Sendable {
   /// The maximum scroll offset at the current screen size.
   private var maxOffset = Int.max
 
-  init(_ card: ReferenceCard, of id: String) {
+  init(_ card: ReferenceCard, of lessonID: String) {
     self.card = card
-    self.lessonID = id
+    self.lessonID = lessonID
   }
 
   /// Scrolls the card. Returns false if `key` isn't a scrolling key.

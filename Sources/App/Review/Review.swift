@@ -32,8 +32,8 @@ package struct Review: Sendable {
   private let isFinal: Bool
   static let finalTitle = "Final review"
 
-  package init(_ asked: [Item], isFinal: Bool = false) {
-    self.items = asked
+  package init(_ items: [Item], isFinal: Bool = false) {
+    self.items = items
     self.isFinal = isFinal
   }
 
@@ -134,11 +134,11 @@ package struct Review: Sendable {
       status = isFinished ? "Press Enter to return to the course." : Review.instructions
       return []
     }
-    guard let picked = selectedOption else {
+    guard let selectedOption else {
       status = "Pick an option first: press its number."
       return []
     }
-    let isCorrect = question.options[picked - 1].isCorrect
+    let isCorrect = question.options[selectedOption - 1].isCorrect
     isScored = true
     offset = 0
     answerCount += 1
@@ -148,7 +148,7 @@ package struct Review: Sendable {
     return [
       .reviewed(
         CourseProgress.Answer(
-          lesson: item.lesson, question: question.id, option: item.variant.originalNumber(of: picked),
+          lesson: item.lesson, question: question.id, option: item.variant.originalNumber(of: selectedOption),
           confidence: confidence, isCorrect: isCorrect))
     ]
   }
@@ -207,10 +207,10 @@ package struct Review: Sendable {
 }
 
 extension Review.Item {
-  /// Creates the variant of `question` for `rung`, its level in the spaced-repetition schedule.
-  init(_ question: Question, of lesson: Lesson, rung: Int) {
+  /// Creates the variant of `question` for its `level` in the spaced-repetition schedule.
+  init(_ question: Question, of lesson: Lesson, level: Int) {
     self.lesson = lesson.header.id
     title = lesson.header.title
-    variant = ReviewVariant(question, names: lesson.scenario.roster.names, lesson: self.lesson, level: rung)
+    variant = ReviewVariant(question, names: lesson.scenario.roster.names, lesson: self.lesson, level: level)
   }
 }

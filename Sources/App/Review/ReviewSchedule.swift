@@ -28,18 +28,18 @@ struct ReviewSchedule {
         guard let lesson = lessons[card.lesson], let question = lesson.quiz(card.question) else {
           return nil
         }
-        return Review.Item(question, of: lesson, rung: card.level)
+        return Review.Item(question, of: lesson, level: card.level)
       })
   }
 
   /// Returns the review that ends the course.
   func finalReview() -> Review {
     let lessons = shelf.course.compactMap { try? shelf.lesson($0.id) }
-    let questions = FinalReview.questions(of: lessons, after: progress).map {
-      Review.Item($0.question, of: $0.lesson, rung: ReviewDeck.intervals.count)
+    let items = FinalReview.questions(of: lessons, after: progress).map {
+      Review.Item($0.question, of: $0.lesson, level: ReviewDeck.intervals.count)
     }
-    var review = Review(questions, isFinal: true)
-    if questions.contains(where: { progress.state(of: $0.lesson) != .done }) {
+    var review = Review(items, isFinal: true)
+    if items.contains(where: { progress.state(of: $0.lesson) != .done }) {
       review.status = "Some questions are from lessons you haven't done yet. Press q to go back."
     }
     return review

@@ -4,21 +4,21 @@ import Lessons
 /// A short plain-text summary of a learner's progress, for sharing: lessons completed, dates and hints used.
 package struct ProgressCard {
   private let progress: Lessons.CourseProgress
-  private let shelf: LessonLibrary
+  private let library: LessonLibrary
 
-  package init(_ progress: Lessons.CourseProgress, of shelf: LessonLibrary) {
+  package init(_ progress: Lessons.CourseProgress, of library: LessonLibrary) {
     self.progress = progress
-    self.shelf = shelf
+    self.library = library
   }
 
   /// A title, the overall totals, one line for each chapter that was started, and the answer scores.
   package var lines: [String] {
-    let headers = shelf.entries.compactMap(\.header)
+    let headers = library.entries.compactMap(\.header)
     var lines = ["netsplit, a course on distributed systems", "Lessons: " + summarize(headers.map(\.id))]
     for chapter in Set(headers.map(\.chapter)).sorted() {
       let ids = headers.filter { $0.chapter == chapter }.map(\.id)
       guard ids.contains(where: { progress.state(of: $0) != .notStarted }) else { continue }
-      let title = shelf.entries.first { $0.header?.chapter == chapter }?.chapterTitle ?? ""
+      let title = library.entries.first { $0.header?.chapter == chapter }?.chapterTitle ?? ""
       lines.append("- \(chapter) \(title): \(summarize(ids))")
     }
     var seenQuestions: Set<[String]> = []

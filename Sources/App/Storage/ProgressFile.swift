@@ -14,7 +14,7 @@ package struct ProgressFile: Sendable {
 
   /// The result of reading or updating the file.
   package struct Outcome: Sendable {
-    /// The file's current contents or, if the write failed, what it should have contained.
+    /// The file's current contents. If a write failed, this is the progress that couldn't be saved.
     package var progress: Lessons.CourseProgress
     /// A warning for the user if the file was unreadable or couldn't be written.
     package var problem: String?
@@ -169,7 +169,8 @@ package struct ProgressFile: Sendable {
     return nil
   }
 
-  /// Returns the outcome of a lock timeout, with the file's contents if readable and otherwise `fallback`.
+  /// Returns the outcome of a lock timeout. Its progress is the file's contents if they're readable, and
+  /// `fallback` otherwise.
   private func lockTimeoutOutcome(_ fallback: Lessons.CourseProgress) -> Outcome {
     Outcome(
       progress: (try? peek()) ?? fallback,

@@ -8,6 +8,7 @@ struct ProgressTracker {
   /// Why the progress isn't saved; nil if it is.
   private(set) var failure: String?
   private let files: UserFiles
+  /// Why nothing can be saved; nil if the files are writable.
   private let storageProblem: String?
   /// Changes that couldn't be written. They're retried with the next change.
   private var unsavedChanges: [CourseProgress.Change] = []
@@ -22,16 +23,17 @@ struct ProgressTracker {
     self.storageProblem = storageProblem
   }
 
-  /// Sets the baseline for `record(_:in:)`, so that restored answers don't count a second time.
+  /// Treats the answers and hints in `run` as already recorded, so that `record(_:in:)` doesn't count
+  /// restored ones a second time.
   mutating func startTracking(_ run: LessonRun?) {
     recordedAnswers = run?.answers ?? []
     recordedHintCount = run?.hintCount ?? 0
   }
 
   /// Saves the learner's position in a lesson, and any answers, goals and hints since the last call.
-  mutating func record(_ run: LessonRun, in shelf: LessonLibrary) -> String? {
+  mutating func record(_ run: LessonRun, in library: LessonLibrary) -> String? {
     let id = run.lesson.header.id
-    let testedOutIDs = lessonsTestedOut(by: run, in: shelf)
+    let testedOutIDs = lessonsTestedOut(by: run, in: library)
     var changes = testedOutIDs.map(CourseProgress.Change.testOut)
     if let change = positionChange(in: run) { changes.append(change) }
     for answer in run.answers where !recordedAnswers.contains(answer) {
@@ -51,8 +53,9 @@ struct ProgressTracker {
 
     if let problem = apply(changes) { return problem }
     guard !testedOutIDs.isEmpty else { return nil }
-    let count = testedOutIDs.count == 1 ? "1 more lesson counts" : "\(testedOutIDs.count) more lessons count"
-    return "You tested out of this chapter, so \(count) as done."
+    let subject =
+      testedOutIDs.count == 1 ? "1 more lesson counts" : "\(testedOutIDs.count) more lessons count"
+    return "You tested out of this chapter, so \(subject) as done."
   }
 
   /// Saves an answer that was given in a review.
@@ -104,6 +107,7 @@ struct ProgressTracker {
   private func positionChange(in run: LessonRun) -> CourseProgress.Change? {
     guard !run.isTestingOut else { return nil }
     let id = run.lesson.header.id
+    // A learner who finished without passing resumes at the scorecard's step.
     let retryStep = run.isFinished ? run.lesson.scorecard?.step : nil
     let change: CourseProgress.Change =
       run.isPassed ? .finish(id) : .reach(step: retryStep ?? run.step.id, lesson: id)
@@ -112,12 +116,13 @@ struct ProgressTracker {
     return updatedProgress == progress ? nil : change
   }
 
-  /// Returns the IDs of the unfinished lessons in the chapter, if the run has just passed its test-out.
-  private func lessonsTestedOut(by run: LessonRun, in shelf: LessonLibrary) -> [String] {
+  /// Returns the IDs of the chapter's unfinished lessons if the learner has just tested out of it. That takes
+  /// reaching the stretch goal (the optional, harder goal) of the chapter's last lesson without a hint.
+  private func lessonsTestedOut(by run: LessonRun, in library: LessonLibrary) -> [String] {
     guard run.isTestingOut, run.hasReachedStretchUnaided else { return [] }
-    let chapter = shelf.chapter(of: run.lesson.header.id).map(\.id)
-    guard chapter.last == run.lesson.header.id else { return [] }
-    return chapter.filter { progress.state(of: $0) != .done }
+    let chapterLessonIDs = library.chapter(of: run.lesson.header.id).map(\.id)
+    guard chapterLessonIDs.last == run.lesson.header.id else { return [] }
+    return chapterLessonIDs.filter { progress.state(of: $0) != .done }
   }
 
   private func occasion(_ kind: CourseProgress.Occasion.Kind, in lesson: String) -> CourseProgress.Occasion {

@@ -8,9 +8,10 @@ struct Recorder {
   enum Destination: Sendable {
     /// A new file, named after the lesson or system and the time at which the run begins.
     case newFile(named: String)
-    /// The recording that was read. If another process has taken it over since, a copy is used.
+    /// The existing recording whose text this is. If another process has opened or changed the file since it
+    /// was read, a copy is used.
     case sameFile(TextFile)
-    /// A new file next to the recording at this path, which stays as it is.
+    /// A new file next to the recording at this path. The original isn't modified.
     case copy(of: String)
   }
 
@@ -27,6 +28,7 @@ struct Recorder {
   /// Why a run wasn't saved completely; nil if every run so far was.
   private(set) var failure: String?
   private let files: UserFiles
+  /// Why nothing can be saved; nil if the files are writable.
   private let storageProblem: String?
   private var state = State.stopped
   private var timeSinceCheckpoint = Duration.zero

@@ -3,8 +3,8 @@ import Sessions
 
 /// A recording that has been reopened and checked against the current model and lesson.
 ///
-/// The file is only appended to if nothing has changed. Otherwise play continues in a new recording, so the
-/// original keeps the version and digest that it was made with.
+/// Play continues in the same file only if neither the model nor the lesson has changed. Otherwise it
+/// continues in a new recording, so the original keeps the version and digest that it was made with.
 struct Resumption: Sendable {
   /// Where the resumed run is recorded from now on.
   enum Continuation: Sendable {
@@ -21,31 +21,32 @@ struct Resumption: Sendable {
   /// Parses a recording and replays its last run.
   ///
   /// - Throws: `StoreError` if the text has an error or no run.
-  init(of text: TextFile, shelf: LessonLibrary, progress: CourseProgress) throws(StoreError) {
-    let recording = try Recording(parsing: text, systems: shelf.systems)
+  init(of text: TextFile, shelf library: LessonLibrary, progress: CourseProgress) throws(StoreError) {
+    let recording = try Recording(parsing: text, systems: library.systems)
     guard let run = recording.runs.last else {
       throw StoreError(message: "\(printablePath(text.path)) doesn't contain a run yet.")
     }
-    guard let position = recording.lesson, let source = try? shelf.lesson(position.lesson) else {
+    guard let lessonStep = recording.lesson, let lesson = try? library.lesson(lessonStep.lesson) else {
       self.init(freePlayOf: run, in: recording)
       return
     }
-    var lesson = LessonRun(source)
-    lesson.restore(progress)
-    let edit = LessonEdit(since: position, in: lesson.lesson)
+    var lessonRun = LessonRun(lesson)
+    lessonRun.restore(progress)
+    let edit = LessonEdit(since: lessonStep, in: lessonRun.lesson)
     if let edit, !edit.preservesRun {
-      // Old settings would override an edited scenario.
-      self.init(restarting: lesson, at: position, settingsOf: edit == .scenario ? nil : run, edit.summary)
+      // If the scenario was edited, don't carry over the old settings, because they would override the edit.
+      self.init(
+        restarting: lessonRun, at: lessonStep, settingsOf: edit == .scenario ? nil : run, edit.summary)
       return
     }
     let session = Session(resuming: run, bookmarks: recording.bookmarks)
     let mismatch = ReplayMismatch(of: run, replayedAs: session.world)
     if let mismatch, mismatch.isInSync != true {
-      self.init(restarting: lesson, at: position, settingsOf: run, mismatch.summary)
+      self.init(restarting: lessonRun, at: lessonStep, settingsOf: run, mismatch.summary)
       return
     }
     let changes = [mismatch?.summary, edit.map { "\($0.summary), but your run still fits" }]
-    self.init(Play(resuming: recording, session, lesson), changes: changes.compactMap { $0 })
+    self.init(Play(resuming: recording, session, lessonRun), changes: changes.compactMap { $0 })
   }
 
   private init(freePlayOf run: Run, in recording: Recording) {
@@ -66,17 +67,17 @@ struct Resumption: Sendable {
 
   /// - Parameter earlierRun: The run whose settings carry over, if the lesson keeps the learner's settings.
   private init(
-    restarting lesson: LessonRun, at position: LessonStep, settingsOf earlierRun: Run?, _ reason: String
+    restarting lessonRun: LessonRun, at lessonStep: LessonStep, settingsOf earlierRun: Run?, _ reason: String
   ) {
-    play = Play(lesson, LessonRun.session(for: lesson.lesson), step: position.step)
-    let hasStep = lesson.lesson.step(position.step) != nil
-    if let earlierRun, hasStep, lesson.lesson.inheritsSettings,
+    play = Play(lessonRun, LessonRun.session(for: lessonRun.lesson), step: lessonStep.step)
+    let hasStep = lessonRun.lesson.step(lessonStep.step) != nil
+    if let earlierRun, hasStep, lessonRun.lesson.inheritsSettings,
       earlierRun.scenario.system == play.session.scenario.system
     {
-      play.restartStep(from: lesson.lesson.scenario(withSettingsOf: earlierRun))
+      play.restartStep(from: lessonRun.lesson.scenario(withSettingsOf: earlierRun))
     }
     play.announce("\(reason). The \(hasStep ? "step" : "lesson") starts over.")
-    continuation = .restart(lesson: position.lesson)
+    continuation = .restart(lesson: lessonStep.lesson)
   }
 }
 

@@ -32,7 +32,7 @@ package struct UserFiles: Sendable {
     }
   }
 
-  private func path(of part: StateItem) -> String { "\(stateFolder)/\(part.rawValue)" }
+  private func path(of item: StateItem) -> String { "\(stateFolder)/\(item.rawValue)" }
 
   /// The path of the configuration file, `$XDG_CONFIG_HOME/netsplit/config`.
   package let configurationPath: String
@@ -53,7 +53,7 @@ package struct UserFiles: Sendable {
   /// Whether the environment names a folder for saved state.
   package var hasStateFolder: Bool { stateFolder != UserFiles.unusablePath }
 
-  /// Why nothing can be saved. Only meaningful after `prepare()` has failed.
+  /// Why nothing can be saved. Only meaningful after `createFolders()` has failed.
   package var unavailableReason: String {
     hasStateFolder
       ? "\(printablePath(recordingsPath)) isn't writable"
@@ -213,8 +213,9 @@ package struct RecordingFile: Sendable {
   private var size = 0
   /// The size in bytes right after creation, or 0 if an existing file was reopened.
   private var initialSize = 0
-  /// Whether it's time to roll over to a new file, before this one exceeds the size limit for reading. A file
-  /// that was created large has to grow first, or every command would start another file.
+  /// Whether it's time to roll over to a new file, before this one becomes too large to read back. Each new
+  /// file starts with the whole run, so a file that was created large must also have grown by a fixed amount.
+  /// Otherwise, every command would start another file.
   var isFull: Bool { size > max(RecordingText.maxBytes / 2, initialSize + RecordingText.maxBytes / 8) }
 
   /// Creates a recording with the given lines. Returns nil if the path already exists.

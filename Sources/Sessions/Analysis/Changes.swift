@@ -1,6 +1,6 @@
 import Engine
 
-/// A piece of a run's state that `Session.lastChange(of:while:)` can trace.
+/// A piece of a run's state whose most recent change `Session.lastChange(of:while:)` can find.
 package enum ObservedValue: Hashable, Sendable {
   /// One of a node's visible fields.
   case field(NodeID, String)
@@ -8,7 +8,10 @@ package enum ObservedValue: Hashable, Sendable {
   case disk(NodeID, String)
   /// All of a node's fields, plus its condition.
   case node(NodeID)
-  case condition(NodeID), lamport(NodeID)
+  /// Whether a node is up, frozen or down.
+  case condition(NodeID)
+  /// A node's Lamport clock.
+  case lamport(NodeID)
   /// When the named timer was set and when it's due.
   case timer(NodeID, String)
   /// The settings of a directed link that commands can change.
@@ -19,6 +22,7 @@ extension ObservedValue {
   /// Returns true if the value can't have changed between two snapshots. This doesn't replay any events.
   fileprivate func isCertainlyUnchanged(from earlier: any World, to later: any World) -> Bool {
     switch self {
+    // Only a command can change a link, and every command counts as a landmark.
     case .link: earlier.landmarkCount == later.landmarkCount
     case .condition(let id): later.node(id).since < earlier.now
     default: false
@@ -29,7 +33,8 @@ extension ObservedValue {
 /// An event that changed an observed value.
 package struct ValueChange: Hashable, Sendable {
   package let instant: Instant
-  /// The index of the event's main trace record, or nil if it left no record, as when a freeze expires.
+  /// The index of the trace record that caused the change, or nil if the event left no record, as when a
+  /// freeze expires.
   package let record: Int?
   /// The indices of all the trace records that the event produced.
   package let records: Range<Int>
@@ -44,6 +49,7 @@ package enum ValueReading: Hashable, Sendable {
   case node(NodeCondition, [Field])
   case timer(setAt: Instant, due: Instant)
   case noTimer
+  /// A link's settings as text. They're only ever compared for equality.
   case link([String])
 }
 
@@ -51,10 +57,13 @@ package enum ValueReading: Hashable, Sendable {
 struct ChangeFinder: Observer {
   let observedValue: ObservedValue
   private(set) var lastChange: ValueChange?
+  /// The most recently read contents of the value, or nil before the first observation.
   private var reading: ValueReading?
+  /// The node's state as of that reading, which lets us skip events that didn't touch the node.
   private var memory: NodeMemory?
+  /// The length of the trace at the previous observation.
   private var traceCount = 0
-  /// When the link's current clog expires, if it's clogged.
+  /// When the observed link stops holding back messages, if a `clog` command is in effect.
   private var clogEnd: Instant?
 
   init(_ observedValue: ObservedValue) { self.observedValue = observedValue }
@@ -91,7 +100,7 @@ struct ChangeFinder: Observer {
       return !world.isUnchanged(memory, id)
     case .link:
       if hasNewCommand(in: world) { return true }
-      // A clog expiring doesn't count as a change, so just update the baseline.
+      // A clog expiring doesn't count as a change, so just update `reading`.
       if let expiry = clogEnd, expiry <= world.now { reading = read(world) }
       return false
     case .condition, .lamport, .timer: return true
@@ -135,8 +144,8 @@ struct ChangeFinder: Observer {
 }
 
 extension World {
-  /// Given the trace records of one event, returns the index of the command or node event that caused the
-  /// others. Falls back to the first record.
+  /// Given the trace records of one event, returns the index of the record that caused the others: a command,
+  /// boot, receive, request or timer. Falls back to the first record.
   package func cause(in records: Range<Int>) -> Int? {
     let causes: [TraceView.Kind] = [.command, .boot, .receive, .serve, .timer]
     return records.first { causes.contains(traceKind($0)) } ?? records.first
@@ -172,13 +181,13 @@ extension Session {
   /// Returns the last change between `snapshot` and `next`, or up to the playhead if `next` is nil.
   private func change(of value: ObservedValue, from snapshot: Playback, to next: Playback?) -> ValueChange? {
     let commands = branches.commands
-    let endCount = next?.world.eventCount ?? playback.world.eventCount
+    let endEventCount = next?.world.eventCount ?? playback.world.eventCount
     var finder = ChangeFinder(value)
     finder.observe(snapshot.world)
     var copy = snapshot
     copy.observer = finder
     copy.applyDueCommands(commands)
-    while copy.world.eventCount < endCount, copy.step(commands, limit: nil) {}
+    while copy.world.eventCount < endEventCount, copy.step(commands, limit: nil) {}
     if next == nil { copy.run(commands, to: playback.position) }
     return (copy.observer as? ChangeFinder)?.lastChange
   }
@@ -188,7 +197,8 @@ extension Session {
     guard index < playback.world.traceCount else { return }
     let time = playback.world.traceEvent(index).time
     seek(to: max(.zero, time - .microseconds(1)))
-    // Don't step past this instant, or a command between two events would pull in the next event too.
+    // Limit the steps to the record's instant. Otherwise, if the record is a command between two events, the
+    // step that applies it would also execute the next event.
     while playback.world.traceCount <= index, playback.step(branches.commands, limit: Position(time)) {}
   }
 }

@@ -84,6 +84,7 @@ package struct Comparison: Sendable {
 
   private static func allCommands(in run: Run) -> [Timed<Command>] { run.scenario.script + run.commands }
 
+  /// Returns the commands that have no equal in `others`. Each element of `others` can match only once.
   private static func unmatched(
     _ commands: [Timed<Command>], in others: [Timed<Command>]
   ) -> [Timed<Command>] {
@@ -106,7 +107,7 @@ package struct Difference: Equatable, Sendable {
   package enum Subject: Equatable, Sendable {
     /// A count, such as the number of leaders.
     case count(String)
-    /// A field of a node, or its condition.
+    /// A field of a node, or the node's condition (up, frozen or down).
     case node(NodeID, field: String)
     /// A client operation, with the text of its request.
     case operation(NodeID, request: String)
@@ -144,6 +145,8 @@ package struct Difference: Equatable, Sendable {
     }
   }
 
+  /// Returns the numbers of leaders, lost acknowledged writes, stale reads and violations. A leader is a
+  /// running node that its system draws in the `strong` tone.
   private static func countedValues(_ world: any World) -> [Int] {
     [
       world.nodes.count { $0.condition != .down && $0.inspection?.tone == .strong },
@@ -152,7 +155,8 @@ package struct Difference: Equatable, Sendable {
     ]
   }
 
-  /// Returns the differences in one node's condition and fields. A node that's missing on the right has none.
+  /// Returns the differences in one node's condition and fields.
+  /// Returns an empty array if the right world doesn't have that node.
   static func nodeDifferences(_ left: any World, _ right: any World, _ id: NodeID) -> [Difference] {
     guard id.index < right.roster.count else { return [] }
     let leftNode = left.node(id)

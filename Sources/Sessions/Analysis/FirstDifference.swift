@@ -79,6 +79,7 @@ package struct FirstDifference: Sendable {
       leftEvent.node == rightEvent.node, leftEvent.peer == rightEvent.peer,
       leftEvent.message == rightEvent.message, leftEvent.lamport == rightEvent.lamport
     else { return false }
+    // A received message's content was already compared when it was sent.
     return leftEvent.kind == .receive
       || left.traceView(leftIndex).content == right.traceView(rightIndex).content
   }
@@ -101,6 +102,8 @@ package struct FirstDifference: Sendable {
       })
   }
 
+  /// Returns the trace records at `instant`, excluding `set` commands. The world must have stopped at
+  /// `instant`.
   private static func records(in world: any World, at instant: Instant) -> [TraceView] {
     let indices = stride(from: world.traceCount - 1, through: 0, by: -1).prefix {
       world.traceEvent($0).time >= instant
@@ -108,6 +111,7 @@ package struct FirstDifference: Sendable {
     return indices.reversed().map { world.traceView($0) }.filter { !$0.isSetCommand }
   }
 
+  /// Returns the records that have no equivalent in `others`. Each element of `others` can match only once.
   private static func unmatched(_ records: [TraceView], in others: [TraceView]) -> [TraceView] {
     var others = others
     return records.filter { record in
@@ -128,8 +132,8 @@ extension TraceView {
   }
 }
 
-/// Compares corresponding nodes in two worlds. Inspecting a node is slow, so it skips nodes whose memory
-/// hasn't changed since they last matched.
+/// Compares corresponding nodes in two worlds. Inspecting a node is slow, so the comparator skips nodes whose
+/// memory hasn't changed since they last matched.
 private struct NodeComparator {
   private var lastMatchingStates: [NodeID: (NodeMemory, NodeMemory)] = [:]
 

@@ -46,10 +46,13 @@ package struct RunSeries: Sendable {
   package static let minBucketWidth: Int64 = 50_000
   package static let maxBuckets = 512
 
+  /// The number of nodes and clients.
   private var endpointCount = 0
+  /// The number of trace records processed so far.
   private var processedCount = 0
   private var startedOperationCount = 0
   private var lastEvent: TraceEvent?
+  /// The `Session.generation` that the series was built from, or -1 before the first update.
   private var generation = -1
   /// The numbers of the operations that are still waiting for a response.
   private var pendingOperations: [Int] = []
@@ -68,14 +71,14 @@ package struct RunSeries: Sendable {
     return event.index < world.traceCount && world.traceEvent(event.index) == event
   }
 
-  /// Processes up to `maxEvents` new trace records. Starts over if `generation` has changed or the world has
+  /// Processes up to `maxRecords` new trace records. Starts over if `generation` has changed or the world has
   /// been rewound.
-  package mutating func update(from world: any World, generation: Int, maxEvents: Int = .max) {
+  package mutating func update(from world: any World, generation: Int, maxEvents maxRecords: Int = .max) {
     let traceCount = world.traceCount
     if generation != self.generation || !isPrefix(of: world) { self = RunSeries() }
     self.generation = generation
     endpointCount = world.roster.count
-    let end = maxEvents < traceCount - processedCount ? processedCount + maxEvents : traceCount
+    let end = maxRecords < traceCount - processedCount ? processedCount + maxRecords : traceCount
     while processedCount < end {
       let event = world.traceEvent(processedCount)
       extend(to: event.time)

@@ -11,10 +11,11 @@ package struct Violation: Equatable, Sendable {
   /// The run's nodes and clients, for printing their names.
   package let roster: Roster
 
-  /// What violated the guarantee. In every case, `healedAt` is when the last fault ended, and `otherCount` is
-  /// the number of additional operations with the same problem.
+  /// What violated the guarantee. Wherever they appear, `healedAt` is when the last fault ended, and
+  /// `otherCount` is the number of additional operations with the same problem.
   package indirect enum Cause: Equatable, Sendable {
-    /// An invariant stopped holding after this node event, which is nil if no event was responsible.
+    /// An invariant stopped holding. Holds the trace record of the node event that broke it, or nil if no
+    /// event was responsible.
     case event(TraceView?)
     /// Messages are multiplying without bound.
     case messageStorm(eventCount: Int)
@@ -75,9 +76,9 @@ package struct RunVerdict: Equatable, Sendable {
     inconclusiveReasons += world.unhealedFaults
     if inconclusiveReasons.isEmpty, recoveredAt > world.now {
       inconclusiveReasons = [
-        "the run ends at \((world.now - .zero).exactSecondsText); the last fault was over at "
-          + "\((healedAt - .zero).exactSecondsText) and \(world.schema.description.name) settles in "
-          + world.recoveryTime.text
+        "the run ends at \((world.now - .zero).exactSecondsText), but the last fault ended at "
+          + "\((healedAt - .zero).exactSecondsText) and \(world.schema.description.name) needs "
+          + "\(world.recoveryTime.text) to recover"
       ]
     }
     if inconclusiveReasons.isEmpty {
@@ -208,7 +209,8 @@ extension World {
     return (healedAt, healedAt + recoveryTime)
   }
 
-  /// The progress properties whose counts don't increase when a copy of the world runs for another `maxGap`.
+  /// The progress properties that have stalled. Each property counts something that must keep happening, so
+  /// we run a copy of the world for the property's `maxGap` and check whether the count goes up.
   private var stalledProperties: [ProgressPropertySchema] {
     schema.guarantees.progressProperties.enumerated().filter { index, property in
       var future = self

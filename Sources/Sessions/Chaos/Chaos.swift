@@ -121,8 +121,8 @@ package struct Chaos: Sendable {
     }
   }
 
-  /// If `violation` is a liveness violation, reruns the seed with no faults and returns the liveness
-  /// guarantee that still fails, if any. Such a failure is caused by the settings rather than the faults.
+  /// Checks whether the settings, instead of the faults, are to blame for a liveness violation. Reruns the
+  /// seed with no faults, and returns the liveness guarantee that still fails, if any.
   private func guaranteeViolatedWithoutFaults(with seed: UInt64, _ violation: Violation) -> String? {
     guard violation.isLivenessViolation, !changedNumericSettings.isEmpty,
       let faultFreePlan = try? plan(seed, [])

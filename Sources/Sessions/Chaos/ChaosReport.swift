@@ -10,7 +10,8 @@ package enum ChaosLine: Equatable, Sendable {
   case reproduce(String)
   /// The shell command that opens the violating run interactively.
   case show(String)
-  /// The last line, which says how many of the shard's seeds were run. Seeds always run in order.
+  /// The last line: how many seeds were run, out of how many in the shard. Seeds always run in order, so the
+  /// count also identifies which ones were run.
   case summary(UInt64, of: UInt64, violationCount: Int)
 
   package var text: String {
@@ -65,6 +66,7 @@ package struct MergedChaosReport: Sendable {
   package private(set) var failures: [Failure] = []
   /// The seed ranges that the job is expected to cover.
   private var ranges: [Range<UInt64>] = []
+  /// The chaos runs that printed a summary, each with the number of seeds that it completed.
   private var runs: [(seeds: Range<UInt64>, shard: Shard, count: UInt64)] = []
 
   package init() {}
@@ -82,7 +84,7 @@ package struct MergedChaosReport: Sendable {
       func diagnostic(_ message: String) -> Diagnostic { Diagnostic(line: index + 1, column: 1, message) }
       guard let line = ChaosLine(parsing: text) else { continue }
       if case .header(let job, let seeds, let shard) = line {
-        guard self.job ?? job == job else {
+        guard self.job == nil || self.job == job else {
           throw diagnostic("this is from a different job: \(quotedForMessage(job)), not \(self.job ?? "")")
         }
         self.job = job

@@ -92,21 +92,24 @@ struct FaultGenerator {
 
   private mutating func addPartitions() {
     for episode in randomEpisodes() {
-      let order = shuffled(nodes)
+      let shuffledNodes = shuffled(nodes)
       let half = nodes.count / 2
-      let size = 1 + randomBelow(nodes.count - 1)
+      let groupSize = 1 + randomBelow(nodes.count - 1)
       switch randomBelow(nodes.count > 2 ? 6 : 3) {
-      case 0: addPartition([[order[0]], Array(order[1...])], during: episode)
-      case 1: addPartition([Array(order[..<size]), Array(order[size...])], during: episode)
+      case 0: addPartition([[shuffledNodes[0]], Array(shuffledNodes[1...])], during: episode)
+      case 1:
+        addPartition(
+          [Array(shuffledNodes[..<groupSize]), Array(shuffledNodes[groupSize...])], during: episode)
       case 2:  // Asymmetric: the first group can't send to the second.
-        for from in order[..<size] {
-          for to in order[size...] { addCut(.one(from: from, to: to), during: episode) }
+        for from in shuffledNodes[..<groupSize] {
+          for to in shuffledNodes[groupSize...] { addCut(.one(from: from, to: to), during: episode) }
         }
-      case 3: addPartition([Array(order[..<half]), Array(order[half...])], during: episode)
-      case 4: addPartition([Array(order[...half]), Array(order[half...])], during: episode)  // One node bridges both sides.
+      case 3: addPartition([Array(shuffledNodes[..<half]), Array(shuffledNodes[half...])], during: episode)
+      case 4:  // One node bridges both sides.
+        addPartition([Array(shuffledNodes[...half]), Array(shuffledNodes[half...])], during: episode)
       default:
         var sides: [[NodeID]] = [[], [], []]
-        for id in order { sides[randomBelow(3)].append(id) }
+        for id in shuffledNodes { sides[randomBelow(3)].append(id) }
         sides.removeAll(where: \.isEmpty)
         if sides.count > 1 { addPartition(sides, during: episode) }
       }
@@ -142,6 +145,7 @@ struct FaultGenerator {
     addFault(.restore(links), at: episode.end)
   }
 
+  /// Blocks a single kind of message on random links.
   private mutating func addMessageKindCuts() {
     let messageKinds = schema.messageKinds
     guard !messageKinds.isEmpty else { return }
@@ -153,13 +157,15 @@ struct FaultGenerator {
     }
   }
 
+  /// Makes random links hold back their messages for a while, then deliver them in order.
   private mutating func addClogs() {
     for episode in randomEpisodes() {
       if let links = randomLink() { addFault(.clog(links, for: episode.duration), at: episode.start) }
     }
   }
 
-  /// Cuts several links one by one, then restores them in a different random order.
+  /// Cuts several links one by one, then restores them in a different random order. FoundationDB calls this
+  /// pattern swizzling.
   private mutating func addSwizzles() {
     for episode in randomEpisodes() {
       let links = (0..<(2 + randomBelow(min(10, 2 * nodes.count)))).compactMap { _ in randomLink() }
@@ -222,8 +228,8 @@ struct FaultGenerator {
     var duration: Duration { .milliseconds(lengthInMilliseconds) }
   }
 
-  /// Returns random episodes within the fault phase. The more there are, the shorter they get, so that their
-  /// total length is at most about twice that of the phase.
+  /// Returns random episodes within the fault phase. The more episodes there are, the shorter they get, so
+  /// that together they last at most about twice as long as the phase.
   private mutating func randomEpisodes() -> [Episode] {
     let count = logUniform(1, 40)
     let maxLength = min(logUniform(20, max(40, phaseEnd / 3)), max(20, 2 * phaseEnd / count))
@@ -269,6 +275,7 @@ struct FaultGenerator {
 
   private mutating func randomBelow(_ bound: Int) -> Int { Int(random.below(Int64(bound))) }
   private mutating func randomBelow(_ bound: Int64) -> Int64 { random.below(bound) }
+  /// Returns true with probability `1 / count`.
   private mutating func isOne(in count: Int64) -> Bool { random.below(count) == 0 }
   private mutating func randomSign() -> Int64 { isOne(in: 2) ? -1 : 1 }
 

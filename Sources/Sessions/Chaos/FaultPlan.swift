@@ -11,8 +11,8 @@ package struct FaultPlan: Equatable, Sendable {
   /// One step of a plan. Unlike a command, its effect can depend on the state of the run.
   package enum Step: Hashable, Sendable {
     case command(Command)
-    /// Applies a fault to the in-flight message chosen by `selector`. If nothing is in flight, it waits for
-    /// the next message.
+    /// Applies a fault to one in-flight message, whose index is `selector` modulo the number of candidates.
+    /// If nothing is in flight, the fault waits for the next message.
     case message(MessageFault, selector: UInt64)
     /// Restores the links' default delay.
     case restoreDelay(LinkSet)
@@ -47,6 +47,7 @@ package struct FaultPlan: Equatable, Sendable {
       operationTime: roster.maxOperationTime, end: end)
     let candidateKinds = kinds ?? schema.guarantees.survives
     var swarmRandom = Random(seed: seed, stream: "fault plan swarm")
+    // The probability that each kind of fault is enabled, in parts per million.
     let inclusionPPM = [200_000, 500_000, 800_000][Int(swarmRandom.below(3))]
     var enabledKinds: [FaultKind] = []
     var stepsByKind: [FaultKind: [Timed<Step>]] = [:]
@@ -82,8 +83,8 @@ package struct PlanPhases: Equatable, Sendable {
   package let end: Instant
 
   init(system: String, recoveryTime: Duration, operationTime: Duration, end: Instant) throws(PlanTooShort) {
-    let minimum = Self.minDuration(recoveryTime: recoveryTime, operationTime: operationTime)
-    guard end - .zero >= minimum else { throw PlanTooShort(system: system, minDuration: minimum) }
+    let minDuration = Self.minDuration(recoveryTime: recoveryTime, operationTime: operationTime)
+    guard end - .zero >= minDuration else { throw PlanTooShort(system: system, minDuration: minDuration) }
     let progressPhase = max(operationTime * 2, (end - .zero - recoveryTime) / 4)
     recoveredAt = end - progressPhase
     // Round down to whole milliseconds to keep printed plans short.
@@ -111,6 +112,7 @@ package struct PlanTooShort: Error, Equatable, Sendable, CustomStringConvertible
   package let minDuration: Duration
 
   package var description: String {
-    "too short for a fault plan: faults, then \(system) settles, then progress: at least \(minDuration.text)"
+    "too short for a fault plan: injecting faults, letting \(system) recover and checking its progress takes "
+      + "at least \(minDuration.text)"
   }
 }

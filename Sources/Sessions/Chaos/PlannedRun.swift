@@ -8,8 +8,8 @@ package struct PlannedRun: Sendable {
   /// The commands that were applied. Running them as a script reproduces the run.
   package private(set) var commands: [Timed<Command>] = []
 
-  /// Returns the event count at which a run of this length is suspected of being a message storm. It's many
-  /// times what a busy system needs.
+  /// Returns the event count at which a run of this length is suspected of being a message storm, in which
+  /// messages multiply without bound. The threshold is many times what a busy system needs.
   package static func stormThreshold(for roster: Roster, until time: Instant) -> Int {
     max(300_000, Int(time.microseconds / 1_000_000) * 1_000 * roster.count)
   }
@@ -21,7 +21,8 @@ package struct PlannedRun: Sendable {
   private var nextCancellationCheck = Self.cancellationCheckInterval
   /// Whether the run stopped early because of a message storm.
   private var isStorm = false
-  /// Whether the system is this busy even without faults, so a high event count doesn't indicate a storm.
+  /// Whether the system generates a comparable number of events even without faults, in which case a high
+  /// event count doesn't indicate a storm.
   private var isInherentlyBusy = false
   private var hasStopped: Bool { isStorm || isCanceled || world.stopReason != nil }
   /// The message faults that are waiting for a message to be in flight.
@@ -155,7 +156,8 @@ extension World {
       && !isInherentlyBusy
   }
 
-  /// Whether the system generates at least a quarter as many events with no faults or requests at all.
+  /// Whether a run with no faults or requests would generate at least a quarter as many events as this run
+  /// has.
   fileprivate var isInherentlyBusy: Bool {
     var idleWorld = restarted
     _ = idleWorld.run(until: now, maxEvents: eventCount / 4)
@@ -183,8 +185,8 @@ extension World {
       if node.slowdown != 1 { descriptions.append("\(node.name) is \(node.slowdown) times slower") }
       if node.driftPPM != 0 { descriptions.append("\(node.name)'s clock is drifting") }
     }
-    let text = CommandText(roster: roster)
-    return descriptions + inFlightMessages.filter(\.isHeld).map { "\(text.print($0.name)) is held" }
+    let printer = CommandText(roster: roster)
+    return descriptions + inFlightMessages.filter(\.isHeld).map { "\(printer.print($0.name)) is held" }
   }
 
   /// A description of the first network fault that's still in effect, or an empty array if there is none.

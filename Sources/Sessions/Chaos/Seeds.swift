@@ -36,7 +36,8 @@ extension Range<UInt64> {
   }
 }
 
-/// One process's portion of a seed range that's split across several. Each shard takes every `count`th seed.
+/// One process's share of a seed range that's split across several processes. Each shard takes every
+/// `count`th seed.
 package struct Shard: Equatable, Sendable {
   /// This shard's number, starting at 1.
   package let number: UInt64

@@ -1,8 +1,8 @@
 import Checkers
 import Engine
 
-/// Minimizes a failing script while preserving the guarantee it violates. It removes commands, ends the run
-/// sooner, and rounds times.
+/// Minimizes a failing script, making sure that it still violates the same guarantee. The shrinker removes
+/// commands, ends the run sooner, shortens gaps and rounds times.
 ///
 /// Source: delta debugging (Zeller & Hildebrandt, IEEE TSE 2002).
 package struct Shrinker: Sendable {
@@ -10,7 +10,7 @@ package struct Shrinker: Sendable {
   package let seed: UInt64
   /// The guarantee that the script must keep violating.
   package let guarantee: String
-  /// Whether it's a liveness guarantee, which is only checked once all faults have healed.
+  /// Whether `guarantee` is a liveness guarantee, which is only checked once all faults have healed.
   package let requiresProgress: Bool
   /// The smallest failing script found. Its `until` is always set.
   package private(set) var script: Script

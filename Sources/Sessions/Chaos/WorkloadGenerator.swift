@@ -2,8 +2,8 @@ import Engine
 
 /// Generates the random client operations in a fault plan.
 ///
-/// Requests are modeled on the system's usages and examples. They share a few keys, and every write has a
-/// unique value. Most are sent by clients, but some go directly to a node.
+/// Requests are built from the request syntax and the examples that the system declares. They share a few
+/// keys, and every write has a unique value. Most are sent by clients, but some go directly to a node.
 struct WorkloadGenerator {
   /// One element of a request template: a literal word, or a placeholder for a key or value.
   private enum Part: Equatable {
@@ -24,18 +24,18 @@ struct WorkloadGenerator {
     let examples = schema.description.examples.map { $0.split(separator: " ").map(String.init) }
     var keys: [String] = []
     var hasNumericExample = false
-    templates = schema.requests.compactMap { usage in
+    templates = schema.requests.compactMap { request in
       let matchingExamples = examples.filter {
-        $0.first == usage.kind && $0.count == usage.arguments.count + 1
+        $0.first == request.kind && $0.count == request.arguments.count + 1
       }
       for example in matchingExamples {
-        for (argument, word) in zip(usage.arguments, example.dropFirst()) {
+        for (argument, word) in zip(request.arguments, example.dropFirst()) {
           if argument == "KEY", !keys.contains(word) { keys.append(word) }
           if argument == "VALUE", Int(word) != nil { hasNumericExample = true }
         }
       }
-      var parts = [Part.word(Word(usage.kind))]
-      for (index, argument) in usage.arguments.enumerated() {
+      var parts = [Part.word(Word(request.kind))]
+      for (index, argument) in request.arguments.enumerated() {
         switch argument {
         case "KEY": parts.append(.key)
         case "VALUE": parts.append(.value)
@@ -47,7 +47,7 @@ struct WorkloadGenerator {
       return parts
     }
     self.keys = Array((keys + ["k"]).prefix(3))
-    self.usesNumericValues = hasNumericExample
+    usesNumericValues = hasNumericExample
   }
 
   /// Returns the plan's operations in chronological order.
@@ -55,6 +55,7 @@ struct WorkloadGenerator {
     guard !templates.isEmpty else { return [] }
     let recoveredMilliseconds = phases.recoveredAt.microseconds / 1_000
     var times: [Int64] = []
+    // 20, 40, 80 or 160 operations, at random times from 100 ms until the system has recovered.
     let operationCount = 20 << random.below(4)
     for _ in 0..<operationCount { times.append(100 + random.below(max(1, recoveredMilliseconds - 100))) }
     var steps = times.sorted().map { time in

@@ -78,7 +78,7 @@ package struct TextFile: Equatable, Sendable {
     }
     self.path = path
     self.lines = lines
-    self.hasPartialLastLine = isPartial
+    hasPartialLastLine = isPartial
   }
 
   private static func validate(_ text: String, path: String, line: Int) throws(TextFileError) {

@@ -72,11 +72,11 @@ package struct LessonStep: Equatable, Sendable {
 
   /// Hashes of the parts of a lesson that a recorded step depends on, used to detect later edits.
   package struct Fingerprint: Equatable, Sendable {
-    /// The lesson's scenario.
+    /// The hash of the lesson's scenario.
     package var scenario: UInt64
-    /// The setup of every run in this step and the ones before it.
+    /// The hash of the setup of every run in this step and the ones before it.
     package var runs: UInt64
-    /// The step's source text.
+    /// The hash of the step's source text.
     package var text: UInt64
 
     package init(scenario: UInt64, runs: UInt64, text: UInt64) {

@@ -10,15 +10,15 @@ package enum RecordingText {
   package static let maxRuns = 1_000
   package static let maxBytes = 16 << 20
 
-  /// Formats a line, without a trailing newline. `text` must use the run's roster.
-  package static func line(_ line: RecordingLine, in text: CommandText) -> String {
+  /// Formats a line, without a trailing newline. `commandText` must use the run's roster.
+  package static func line(_ line: RecordingLine, in commandText: CommandText) -> String {
     switch line {
     case .header: header
     case .lesson(let step):
-      "lesson \(step.lesson) step \(step.step)" + (step.fingerprint.map { " " + self.text(of: $0) } ?? "")
+      "lesson \(step.lesson) step \(step.step)" + (step.fingerprint.map { " " + text(of: $0) } ?? "")
     case .run(let name, let baseName): "run \(name)" + (baseName.map { " from \($0)" } ?? "")
-    case .command(let timed): "\(timed.position.text) \(text.print(timed.content))"
-    case .scenarioCommand(let command): text.print(command)
+    case .command(let timed): "\(timed.position.text) \(commandText.print(timed.content))"
+    case .scenarioCommand(let command): commandText.print(command)
     case .undo: "undo"
     case .redo: "redo"
     case .bookmark(let name, let position): (position.map { "\($0.text) " } ?? "") + "bookmark \(name)"
@@ -36,10 +36,10 @@ package enum RecordingText {
 
   /// Returns the lines for a run's scenario and current branch. Undone commands are omitted.
   package static func lines(of run: Run) -> [String] {
-    let text = CommandText(roster: run.scenario.roster)
+    let commandText = CommandText(roster: run.scenario.roster)
     let lastLine = run.digest.map { RecordingLine.end(run.end, digest: $0) } ?? .reached(run.end)
-    return [line(.run(run.name, from: nil), in: text)] + ScenarioText.print(run.scenario)
-      + run.commands.map { line(.command($0), in: text) } + [line(lastLine, in: text)]
+    return [line(.run(run.name, from: nil), in: commandText)] + ScenarioText.print(run.scenario)
+      + run.commands.map { line(.command($0), in: commandText) } + [line(lastLine, in: commandText)]
   }
 
   /// Returns a complete, compacted recording of a session: its bookmarks, then its current run and digest.
@@ -100,6 +100,7 @@ struct RecordingReader {
   private var recording = Recording()
   private var warnings: [Diagnostic] = []
   private var hasHeader = false
+  /// False for a version 1 recording, whose digests were computed differently and can't be checked.
   private var hasComparableDigests = true
   private var currentRun: PartialRun?
   /// The total number of commands in all finished runs and bookmarks.
@@ -111,7 +112,8 @@ struct RecordingReader {
     var scenarioReader: ScenarioReader
     /// The commands inherited from the run that this one continues, if any.
     var branches = Branches()
-    /// Nil until the run's first action, which marks the end of its scenario.
+    /// The parser for the run's commands. It's nil until the run's first action, which marks the end of the
+    /// scenario.
     var commandText: CommandText?
     /// The run so far. It's set at the same time as `commandText`.
     var run: Run?
@@ -128,23 +130,23 @@ struct RecordingReader {
       return
     }
     guard let firstToken = reader.peek else { return }
-    let start = reader
+    let lineStart = reader
     let keywords = ["lesson", "run", "undo", "redo", "bookmark", "node-view", "fog"] + Claim.commandNames
     switch reader.take(anyOf: keywords) {
     case "lesson": try readLesson(&reader)
     case "run": try readRun(&reader)
-    case "bookmark": try readBookmark(&reader, at: nil, start)
+    case "bookmark": try readBookmark(&reader, at: nil, lineStart)
     case "node-view", "fog": try readViewpoint(&reader)
     case let keyword? where Claim.commandNames.contains(keyword):
-      var claimReader = start
+      var claimReader = lineStart
       recording.claims.append(try Claim(&claimReader))
       try claimReader.expectEnd()
-    case let keyword?: try readUndoOrRedo(undo: keyword == "undo", &reader, start)
+    case let keyword?: try readUndoOrRedo(undo: keyword == "undo", &reader, lineStart)
     case nil:
       if firstToken.kind == .unquoted, TimedLineParser.startsWithDigit(firstToken.text) {
-        try readTimedLine(&reader, start)
+        try readTimedLine(&reader, lineStart)
       } else {
-        try readScenarioLine(&reader, start)
+        try readScenarioLine(&reader, lineStart)
       }
     }
   }
@@ -157,8 +159,8 @@ struct RecordingReader {
       let found = partialLine.map(quotedForMessage) ?? "the end of the text"
       throw Diagnostic(line: line, column: 1, "expected \"\(RecordingText.header)\", found \(found)")
     }
-    if let fragment = partialLine {
-      let message = "the last line is truncated and was skipped: \(quotedForMessage(fragment))"
+    if let partialLine {
+      let message = "the last line is truncated and was skipped: \(quotedForMessage(partialLine))"
       warnings.append(Diagnostic(line: line, column: 1, message))
     }
     if let lastRun = currentRun, !lastRun.scenarioReader.hasSystem {
@@ -171,9 +173,9 @@ struct RecordingReader {
   }
 
   private mutating func readHeader(_ reader: inout TokenReader) throws(Diagnostic) {
-    let start = reader
+    let lineStart = reader
     guard reader.take(word: "netsplit"), reader.take(word: "recording") else {
-      throw start.unexpected("\"\(RecordingText.header)\" in the first line")
+      throw lineStart.unexpected("\"\(RecordingText.header)\" in the first line")
     }
     guard let version = reader.take(anyOf: [RecordingText.version, RecordingText.legacyVersion]) else {
       throw reader.unexpected("version \(RecordingText.version), the newest that this program reads")
@@ -212,8 +214,8 @@ struct RecordingReader {
   private mutating func readRun(_ reader: inout TokenReader) throws(Diagnostic) {
     try finishRun()
     let name = try reader.name("the name of a run", dashes: true)
-    // Every restart adds a run with the same name, so at the limit, drop the oldest run that has been
-    // superseded.
+    // Every restart adds another run with the same name. At the limit, make room by dropping the oldest run
+    // whose name was reused later.
     if recording.runs.count == RecordingText.maxRuns {
       let supersededIndex = recording.runs.indices.first { index in
         recording.runs[(index + 1)...].contains { $0.name == recording.runs[index].name }
@@ -247,7 +249,7 @@ struct RecordingReader {
     if let existingRun = partialRun.run {
       run = existingRun
     } else {
-      run = try self.makeRun(from: partialRun)
+      run = try makeRun(from: partialRun)
     }
     try countCommands(run.commands.count, line: partialRun.line)
     recording.runs.append(run)
@@ -274,36 +276,40 @@ struct RecordingReader {
   }
 
   /// Parses a line of the run's scenario.
-  private mutating func readScenarioLine(_ reader: inout TokenReader, _ start: TokenReader) throws(Diagnostic)
+  private mutating func readScenarioLine(_ reader: inout TokenReader, _ lineStart: TokenReader)
+    throws(Diagnostic)
   {
-    guard currentRun != nil else { throw start.unexpected("a run line first", among: ["run", "lesson"]) }
+    guard currentRun != nil else { throw lineStart.unexpected("a run line first", among: ["run", "lesson"]) }
     guard currentRun?.commandText == nil else {
       let expected = "a time such as 4s, undo, redo, bookmark, lesson or run"
-      throw start.unexpected(
-        "\(expected) (the run has been played)", among: ["undo", "redo", "bookmark", "lesson", "run"])
+      throw lineStart.unexpected(
+        "\(expected) (the scenario can't change once the run has started)",
+        among: ["undo", "redo", "bookmark", "lesson", "run"])
     }
     try currentRun?.scenarioReader.read(&reader)
   }
 
   /// Ends the current run's scenario, if it's still open, and returns the parser for the run's commands.
-  private mutating func finishScenario(at start: TokenReader) throws(Diagnostic) -> CommandText {
-    if let text = currentRun?.commandText { return text }
+  private mutating func finishScenario(at lineStart: TokenReader) throws(Diagnostic) -> CommandText {
+    if let commandText = currentRun?.commandText { return commandText }
     guard var partialRun = currentRun else {
-      throw start.unexpected("a run line first", among: ["run", "lesson"])
+      throw lineStart.unexpected("a run line first", among: ["run", "lesson"])
     }
     currentRun = nil
-    let text = try partialRun.scenarioReader.finishRoster(at: start)
+    let commandText = try partialRun.scenarioReader.finishRoster(at: lineStart)
     partialRun.run = try makeRun(from: partialRun)
-    partialRun.commandText = text
+    partialRun.commandText = commandText
     currentRun = partialRun
-    return text
+    return commandText
   }
 
   // MARK: Actions
 
   /// Parses `4s CMD`, `4s reached`, `4s end digest=...` or `4s bookmark NAME`.
-  private mutating func readTimedLine(_ reader: inout TokenReader, _ start: TokenReader) throws(Diagnostic) {
-    let text = try finishScenario(at: start)
+  private mutating func readTimedLine(_ reader: inout TokenReader, _ lineStart: TokenReader)
+    throws(Diagnostic)
+  {
+    let commandText = try finishScenario(at: lineStart)
     let position = try reader.position()
     let keyword = reader.peek
     switch reader.take(anyOf: ["reached", "end", "bookmark"]) {
@@ -311,13 +317,13 @@ struct RecordingReader {
       try reader.expectEnd()
       currentRun?.run?.extend(to: position)
     case "end": try readEnd(&reader, position, keyword)
-    case "bookmark": try readBookmark(&reader, at: position, start)
+    case "bookmark": try readBookmark(&reader, at: position, lineStart)
     default:
       if let keyword, !CommandText.isCommand(keyword.text) {
         let names = ["reached", "end", "bookmark"] + CommandText.commandNames
         throw reader.unexpected("reached, end, bookmark or a command", among: names)
       }
-      let command = try text.parseOne(&reader)
+      let command = try commandText.parseOne(&reader)
       currentRun?.run?.submit(command, at: position)
     }
   }
@@ -332,28 +338,30 @@ struct RecordingReader {
         "the run ends at \(position.text), but was played up to \(end.text)", at: keyword)
     }
     currentRun?.run?.extend(to: position)
-    // If the run hasn't changed since an earlier digest, keep that one, since it describes the original run.
+    // Any change to the run clears its digest, so an existing digest is still valid. Keep it, because it
+    // comes from the original run instead of a later replay.
     if hasComparableDigests, currentRun?.run?.digest == nil { currentRun?.run?.digest = digest }
   }
 
   private mutating func readUndoOrRedo(
-    undo isUndo: Bool, _ reader: inout TokenReader, _ start: TokenReader
+    undo isUndo: Bool, _ reader: inout TokenReader, _ lineStart: TokenReader
   ) throws(Diagnostic) {
-    _ = try finishScenario(at: start)
+    _ = try finishScenario(at: lineStart)
     try reader.expectEnd()
     let position = isUndo ? currentRun?.run?.undo() : currentRun?.run?.redo()
     guard position != nil else {
-      throw start.diagnostic("there is nothing to \(isUndo ? "undo" : "redo") here", at: start.peek)
+      throw lineStart.diagnostic("there is nothing to \(isUndo ? "undo" : "redo") here", at: lineStart.peek)
     }
   }
 
   private mutating func readBookmark(
-    _ reader: inout TokenReader, at position: Position?, _ start: TokenReader
+    _ reader: inout TokenReader, at position: Position?, _ lineStart: TokenReader
   ) throws(Diagnostic) {
-    _ = try finishScenario(at: start)
+    _ = try finishScenario(at: lineStart)
     let name = try reader.name("a name for the run", dashes: true)
     try reader.expectEnd()
-    if let position { currentRun?.run?.extend(to: position) }  // The run must have gotten this far.
+    // A bookmark shows that the run was simulated at least up to its position.
+    if let position { currentRun?.run?.extend(to: position) }
     guard let bookmark = currentRun?.run?.copy(upTo: position, named: name.text) else { return }
     recording.bookmarks.removeAll { $0.name == name.text }
     guard recording.bookmarks.count < RecordingText.maxRuns else {

@@ -19,7 +19,8 @@ package struct RunDigest: Equatable, Sendable {
   }
 
   package init(of world: any World) {
-    // An odd stride samples both halves of a steady send-receive pattern.
+    // Use an odd stride. In a trace that alternates between sends and receives, an even one would sample only
+    // one of the two.
     let stride = (world.traceCount / Self.sampleSize) | 1
     self.init(bits: world.digest(stride: stride), stride: stride)
   }

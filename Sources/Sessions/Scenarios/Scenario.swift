@@ -30,7 +30,7 @@ package struct Scenario: Equatable, Sendable {
   }
 
   /// Returns a copy of the scenario with `command` applied at the start. A `set` command replaces the
-  /// setting's initial value, and one that sets the node count resizes the roster instead.
+  /// setting's initial value. If it sets the node count, the roster is resized instead.
   package func starting(with command: Command) -> Scenario {
     var copy = self
     copy.script = script.removingInitialSettings(replacedBy: command)
@@ -39,7 +39,7 @@ package struct Scenario: Equatable, Sendable {
       copy.roster = newRoster
       return copy
     }
-    // Insert it after the other initial commands, so that they can't override it.
+    // Insert the command after the other initial ones, so that they can't override it.
     let index = copy.script.prefix { $0.position == .start }.count
     copy.script.insert(Timed(.start, command), at: index)
     return copy

@@ -16,6 +16,7 @@ package struct ScenarioReader {
   private var clients: [Client]?
   private var groups: [Group] = []
   private var script: [Timed<Command>] = []
+  /// The parser for commands. It stays nil until the first command, at which point the roster is final.
   private var commandText: CommandText?
   private var lastLine: Int
   /// The scenario being extended, if any.
@@ -53,7 +54,7 @@ package struct ScenarioReader {
   mutating func read(_ reader: inout TokenReader) throws(Diagnostic) {
     lastLine = reader.line
     guard let keyword = reader.peek else { return }
-    let start = reader
+    let lineStart = reader
     switch reader.take(anyOf: ScenarioReader.statementNames) {
     case "system": try readSystem(&reader, keyword)
     case "seed": try readSeed(&reader, keyword)
@@ -65,7 +66,7 @@ package struct ScenarioReader {
       if keyword.text == "until" {
         throw reader.diagnostic("until belongs in a run or a script; a scenario has no end", at: keyword)
       }
-      try readCommand(&reader, start)
+      try readCommand(&reader, lineStart)
     }
   }
 
@@ -77,9 +78,9 @@ package struct ScenarioReader {
     guard let schema = system?.schema else {
       throw reader.unexpected("a system line first", among: ["system"])
     }
-    let text = CommandText(roster: roster(of: schema), schema: schema)
-    commandText = text
-    return text
+    let parser = CommandText(roster: roster(of: schema), schema: schema)
+    commandText = parser
+    return parser
   }
 
   /// Returns the parsed scenario.
@@ -104,20 +105,21 @@ package struct ScenarioReader {
       groups: groups)
   }
 
-  private mutating func readCommand(_ reader: inout TokenReader, _ start: TokenReader) throws(Diagnostic) {
+  private mutating func readCommand(_ reader: inout TokenReader, _ lineStart: TokenReader) throws(Diagnostic)
+  {
     let isTimed = TimedLineParser.isTimedLine(reader)
     if !isTimed, let token = reader.peek, !CommandText.isCommand(token.text) || token.kind != .unquoted {
       let names = ScenarioReader.statementNames + CommandText.commandNames
       throw reader.unexpected("a statement or a command (\(names.joined(separator: ", ")))", among: names)
     }
     if !isTimed, try readNodeCount(&reader) { return }
-    let text = try finishRoster(at: reader)
+    let parser = try finishRoster(at: reader)
     let remainingCapacity = TextLimits.maxCommands - script.count
     if isTimed {
-      script += try TimedLineParser(text: text).read(&reader, maxCommands: remainingCapacity)
+      script += try TimedLineParser(text: parser).read(&reader, maxCommands: remainingCapacity)
     } else {
-      let commands = try text.parse(&reader)
-      guard commands.count <= remainingCapacity else { throw TimedLineParser.tooManyCommands(at: start) }
+      let commands = try parser.parse(&reader)
+      guard commands.count <= remainingCapacity else { throw TimedLineParser.tooManyCommands(at: lineStart) }
       script += commands.map { Timed(.start, $0) }
     }
   }
@@ -126,10 +128,12 @@ package struct ScenarioReader {
 // MARK: - Statements
 
 extension ScenarioReader {
-  /// Parses a node-count setting as shorthand for a `nodes` statement. Returns false for any other line.
+  /// Parses a `set` command for the node count as shorthand for a `nodes` statement. Returns false for any
+  /// other line.
   ///
-  /// After an explicit `nodes` statement, the setting is an ordinary command that appears in the trace, so a
-  /// printed scenario parses back to exactly the same run.
+  /// After an explicit `nodes` statement, the same `set` is treated as an ordinary command that appears in
+  /// the trace. Printed scenarios always have a `nodes` statement, so they parse back to exactly the same
+  /// run.
   private mutating func readNodeCount(_ reader: inout TokenReader) throws(Diagnostic) -> Bool {
     guard commandText == nil, !hasNamedNodes else { return false }
     guard let schema = system?.schema, let parameter = schema.nodeCountParameter else { return false }
@@ -297,10 +301,10 @@ package enum ScenarioText {
     for group in scenario.roster.groups {
       lines.append("\(group.kind.rawValue) \(group.name) " + group.members.joined(separator: " "))
     }
-    let text = CommandText(roster: scenario.roster)
+    let printer = CommandText(roster: scenario.roster)
     for timed in scenario.script {
       let timePrefix = timed.position == .start ? "" : "at \(timed.position.text) "
-      lines.append(timePrefix + text.print(timed.content))
+      lines.append(timePrefix + printer.print(timed.content))
     }
     return lines
   }

@@ -17,10 +17,11 @@ package struct Script: Equatable, Sendable {
 package struct ScriptReader {
   private let parser: TimedLineParser
   private var commands: [Timed<Command>] = []
+  /// The position of each line's latest command, for reporting a line that's scheduled after `until`.
   private var lastPositionPerLine: [(line: Int, position: Position)] = []
   private var until: Position?
 
-  package init(text: CommandText) { parser = TimedLineParser(text: text) }
+  package init(text commandText: CommandText) { parser = TimedLineParser(text: commandText) }
 
   package mutating func read(_ text: String, line: Int) throws(Diagnostic) {
     var reader = try TokenReader(text, line: line)
@@ -60,15 +61,15 @@ package struct ScriptReader {
 /// Parses and prints scripts.
 package enum ScriptText {
   /// Parses a script. Diagnostics number the lines from 1.
-  package static func read(_ lines: [String], text: CommandText) throws(Diagnostic) -> Script {
-    var reader = ScriptReader(text: text)
+  package static func read(_ lines: [String], text commandText: CommandText) throws(Diagnostic) -> Script {
+    var reader = ScriptReader(text: commandText)
     for (index, line) in lines.enumerated() { try reader.read(line, line: index + 1) }
     return try reader.finish()
   }
 
   /// Formats a script as lines that `read` parses back to an equal value.
-  package static func print(_ script: Script, text: CommandText) -> [String] {
-    script.commands.map { "\($0.position.text) \(text.print($0.content))" }
+  package static func print(_ script: Script, text commandText: CommandText) -> [String] {
+    script.commands.map { "\($0.position.text) \(commandText.print($0.content))" }
       + (script.until.map { ["until \($0.text)"] } ?? [])
   }
 }

@@ -28,18 +28,18 @@ struct TimedLineParser {
   ///
   /// - Throws: A diagnostic if the line is invalid or expands to more than `maxCommands` commands.
   func read(_ reader: inout TokenReader, maxCommands: Int) throws(Diagnostic) -> [Timed<Command>] {
-    let start = reader
-    if reader.take(word: "every") { return try readEvery(&reader, start, maxCommands: maxCommands) }
+    let lineStart = reader
+    if reader.take(word: "every") { return try readEvery(&reader, lineStart, maxCommands: maxCommands) }
     let position = try reader.position()
     let commands = try text.parse(&reader)
-    guard commands.count <= maxCommands else { throw TimedLineParser.tooManyCommands(at: start) }
+    guard commands.count <= maxCommands else { throw TimedLineParser.tooManyCommands(at: lineStart) }
     return commands.map { Timed(position, $0) }
   }
 
-  /// Parses `every TIME [from TIME] until TIME CMD`. The first repetition is at `from`, which defaults to one
-  /// interval, and `until` is inclusive.
+  /// Parses `every TIME [from TIME] until TIME CMD`. The first repetition is at the `from` time, or after one
+  /// interval if `from` is omitted. The `until` time is inclusive.
   private func readEvery(
-    _ reader: inout TokenReader, _ start: TokenReader, maxCommands: Int
+    _ reader: inout TokenReader, _ lineStart: TokenReader, maxCommands: Int
   ) throws(Diagnostic) -> [Timed<Command>] {
     let intervalToken = reader.peek
     let interval = try reader.time("an interval such as 500ms").inMicroseconds
@@ -60,7 +60,7 @@ struct TimedLineParser {
     let commands = try text.parse(&reader)
     let repeatCount = (endTime - firstTime) / interval + 1
     guard repeatCount <= Int64(maxCommands / commands.count) else {
-      throw TimedLineParser.tooManyCommands(at: start)
+      throw TimedLineParser.tooManyCommands(at: lineStart)
     }
     var timedCommands: [Timed<Command>] = []
     for index in 0..<repeatCount {

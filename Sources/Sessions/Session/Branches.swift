@@ -14,19 +14,20 @@ extension Position {
 
 /// The current branch of a run, plus the undo and redo history that leads to its other branches.
 ///
-/// Issuing a command in the past replaces everything after it and starts a new branch. A single undo removes
+/// Issuing a command in the past replaces the rest of the run and starts a new branch. A single undo removes
 /// that command and restores everything it replaced.
 package struct Branches: Equatable, Sendable {
   /// A version of the run that undo or redo can restore.
   private struct Alternative: Equatable, Sendable {
-    /// The number of leading commands that it shares with the version it replaces.
+    /// The number of leading commands that this version has in common with the version it would replace.
     var sharedCount: Int
     /// The commands that follow the shared ones.
     var commands: [Timed<Command>]
     var end: Position
     /// The position of the command that undo removes or redo restores.
     var actionPosition: Position
-    /// Whether that command was issued in the past, which makes the two versions separate branches.
+    /// Whether the command at `commandPosition` was issued in the past, which makes the two versions separate
+    /// branches.
     var isFork: Bool
   }
 

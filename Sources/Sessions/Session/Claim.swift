@@ -7,9 +7,9 @@ package enum Claim: Hashable, Sendable {
   case label(EventLabel)
   /// The order in which the clients' operations took effect.
   case order(OrderClaim)
-  /// A cut through the run, given as one event per node.
+  /// A global snapshot, given as the last event that it includes from each node.
   case snapshot(GlobalSnapshot)
-  /// Free-form text. It's never checked, but its words are counted.
+  /// Free-form text. A note always counts as correct, and lessons can only see its word count.
   case note(String)
 
   /// The keywords that introduce a claim.

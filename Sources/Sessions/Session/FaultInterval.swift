@@ -44,6 +44,7 @@ struct FaultIntervalTracker: Equatable, Sendable {
         startInterval(.slow, node, at: time)
       }
     case .partition, .isolate: isPartitioned = true
+    // Only cuts that block every kind of message count as a partition.
     case .cut(let links, nil): cutLinks.formUnion(directedLinks(links, roster))
     case .restore(let links, nil): cutLinks.subtract(directedLinks(links, roster))
     case .heal:

@@ -13,8 +13,11 @@ extension Observer {
   package var wantsPause: Bool { false }
 }
 
-/// Drives a world forward, applying a run's commands as they come due and notifying an observer. Since it's a
-/// value, a copy serves as a snapshot.
+/// Drives a world forward, applying a run's commands as they come due and notifying an observer. `Playback`
+/// is a value type, so a copy serves as a snapshot.
+///
+/// Commands come from two sources. The scenario's script is stored here. The user's commands can change
+/// during a run, so the caller passes them to each method as `commands`.
 package struct Playback: Sendable {
   package internal(set) var world: any World
   package var observer: (any Observer)?
@@ -38,8 +41,8 @@ package struct Playback: Sendable {
   /// The scripted commands that haven't been executed yet.
   package var remainingScript: [Timed<Command>] { Array(script[scriptIndex...]) }
 
-  /// The position to record for a command issued now. It includes an event count only if this instant has
-  /// events, whether executed or still pending.
+  /// The position to record for a command issued now. The position includes an event count only if the
+  /// current instant has events, whether executed or still pending.
   package var commandPosition: Position {
     let hasEventsNow = world.eventsAtNow != 0 || world.nextEventTime == world.now
     return Position(world.now, events: hasEventsNow ? world.eventsAtNow : nil)
@@ -158,10 +161,11 @@ package struct Playback: Sendable {
     self.run(run.commands, to: run.end, maxEvents: maxEvents)
   }
 
-  /// Replays a run from start to end, stopping early on a message storm or when `shouldContinue` returns
-  /// false.
+  /// Replays a run from start to end. Stops early if `shouldContinue` returns false, or on a message storm,
+  /// in which messages multiply without bound.
   package init(untilStormOrEndOf run: Run, while shouldContinue: () -> Bool = { true }) {
     self.init(run.scenario)
+    // Run in batches, so that `shouldContinue` is called regularly.
     var stormThreshold = PlannedRun.stormThreshold(for: run.scenario.roster, until: run.end.instant)
     var eventLimit = 0
     while shouldContinue() {

@@ -79,6 +79,7 @@ package struct Session: Sendable {
     initializeRun(with: observer)
   }
 
+  /// Records the start of a new run and executes the events of its first instant.
   private mutating func initializeRun(with observer: (any Observer)?) {
     generation += 1
     snapshots = [playback]
@@ -93,8 +94,7 @@ package struct Session: Sendable {
   /// new observer sees every event.
   package mutating func setObserver(_ observer: (any Observer)?) {
     guard observer != nil else {
-      playback.observer = nil
-      for index in snapshots.indices { snapshots[index].observer = nil }
+      removeObserver()
       return
     }
     guard var firstSnapshot = snapshots.first else { return }
@@ -107,6 +107,11 @@ package struct Session: Sendable {
     run(to: position, maxEvents: eventCount)
     // Time may have passed since the last event.
     if now < position.instant { run(to: position) }
+  }
+
+  package mutating func removeObserver() {
+    playback.observer = nil
+    for index in snapshots.indices { snapshots[index].observer = nil }
   }
 
   /// Lets the caller pass the observer data that isn't part of the world. Does nothing unless the observer is
@@ -176,7 +181,8 @@ package struct Session: Sendable {
 
   package func branchName(_ number: Int) -> String { number == 1 ? name : "\(name)/\(number)" }
 
-  /// Replays the run after a change to its commands at or after `position`, then seeks to `position`.
+  /// Brings the snapshots and markers up to date after the commands at or after `position` have changed, then
+  /// seeks to `position`.
   private mutating func rebuild(to position: Position) {
     // A snapshot at exactly this position may already contain the old command.
     let validSnapshots = snapshots.prefix { $0.position.precedes(position) }
@@ -203,7 +209,7 @@ package struct Session: Sendable {
     return didStep
   }
 
-  /// Moves back to just after the previous event, or after the last command that followed that event. Returns
+  /// Moves back one event. Any commands that came between that event and the next one stay applied. Returns
   /// false if the playhead is already at the start.
   package mutating func stepBack() -> Bool {
     let eventCount = playback.world.eventCount
@@ -213,6 +219,7 @@ package struct Session: Sendable {
     let position = playback.position
     rewindToLastSnapshot { $0.world.eventCount <= targetCount && $0.position < position }
     run(to: nil, maxEvents: max(targetCount, initialEventCount))
+    // Reapply any commands that came after that event but before the old playhead.
     var next = playback
     while next.step(branches.commands, limit: nil), next.position < position { playback = next }
     return true
@@ -271,22 +278,22 @@ package struct Session: Sendable {
     snapshots[..<snapshots.partitioningIndex { !predicate($0) }].last
   }
 
-  /// Runs until `target`, or until the total event count reaches `limit`, taking snapshots along the way.
-  /// Returns false if it stopped because the observer requested a pause.
+  /// Runs until `target`, or until the total event count reaches `maxEvents`, taking snapshots along the way.
+  /// Returns false if the observer requested a pause.
   @discardableResult
-  private mutating func run(to target: Position?, maxEvents limit: Int = .max, allowsPause: Bool = false)
+  private mutating func run(to target: Position?, maxEvents: Int = .max, allowsPause: Bool = false)
     -> Bool
   {
     let commands = branches.commands
     playback.applyDueCommands(commands)
-    while playback.world.eventCount < limit {
-      let nextSnapshotCount = (snapshots.last?.world.eventCount ?? 0) + snapshotInterval
-      // Stop early if another snapshot is due before the limit.
-      let batchLimit = playback.world.eventCount < nextSnapshotCount ? min(limit, nextSnapshotCount) : limit
+    while playback.world.eventCount < maxEvents {
+      let nextSnapshotAt = (snapshots.last?.world.eventCount ?? 0) + snapshotInterval
+      // End the batch early if another snapshot is due before `maxEvents`.
+      let batchLimit = playback.world.eventCount < nextSnapshotAt ? min(maxEvents, nextSnapshotAt) : maxEvents
       if !playback.fastForward(commands, before: target, maxEvents: batchLimit) {
         if !playback.step(commands, limit: target) { break }
       }
-      if playback.world.eventCount >= nextSnapshotCount {
+      if playback.world.eventCount >= nextSnapshotAt {
         snapshots.append(playback)
         thinSnapshots()
       }
@@ -311,6 +318,7 @@ package struct Session: Sendable {
 
   private static let maxSnapshotBytes = 60_000_000
 
+  /// Extends the current branch and its markers if the playhead has moved past the old latest moment.
   private mutating func updateProgress() {
     branches.extend(to: playback.position)
     if isAtLatest { markers.update(from: playback.world) }
@@ -338,7 +346,8 @@ package struct Session: Sendable {
 
   package func bookmark(named name: String) -> Run? { bookmarks.last { $0.name == name } }
 
-  /// Returns a copy of `run` with `command` applied at the start, typically to change one setting.
+  /// Returns a copy of `run` with `command` applied at the start, typically to replay the run with one
+  /// setting changed.
   package static func makeReplay(of run: Run, named name: String, with command: Command) -> Run {
     let scenario = run.scenario.starting(with: command)
     let commands = run.commands.removingInitialSettings(replacedBy: command)
@@ -349,8 +358,8 @@ package struct Session: Sendable {
   /// Replaces the current run with `run` and moves the playhead to its end.
   package mutating func open(_ run: Run, observer: (any Observer)? = nil) {
     start(run.scenario, name: run.name, observer: observer)
-    let text = self.commandText
-    for timed in run.commands { pendingLines.append(RecordingText.line(.command(timed), in: text)) }
+    let printer = commandText
+    for timed in run.commands { pendingLines.append(RecordingText.line(.command(timed), in: printer)) }
     branches = Branches(commands: run.commands, end: run.end)
     replay(from: Array(snapshots.prefix(1)))
     pendingLines.append(format(.reached(playback.position)))

@@ -1,7 +1,7 @@
 import Engine
 
-/// The commands, violations, epochs and faults that a run's timeline highlights. They extend to the latest
-/// moment, regardless of where the playhead is.
+/// The commands, violations, epochs and faults that a run's timeline highlights. The markers cover the whole
+/// run, including the part ahead of the playhead.
 package struct TimelineMarkers: Sendable {
   package enum Kind: Hashable, Sendable {
     /// A fault or a change of setting, with the name of the command.
@@ -9,7 +9,7 @@ package struct TimelineMarkers: Sendable {
     /// A client operation, with the first word of the request.
     case operation(String)
     case violation
-    /// The system entered a new epoch.
+    /// The system entered a new epoch, such as a Raft term.
     case epoch
   }
 
@@ -30,6 +30,8 @@ package struct TimelineMarkers: Sendable {
   /// The periods in which faults were active, ordered by start time.
   package var faultIntervals: [FaultInterval] { faultTracker.intervals }
   private var faultTracker = FaultIntervalTracker()
+  /// How many of the world's landmarks (the trace records of commands and violations) have been turned into
+  /// markers.
   private var processedLandmarkCount = 0
 
   package init() {}

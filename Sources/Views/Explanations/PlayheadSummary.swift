@@ -51,7 +51,7 @@ package struct PlayheadSummary {
     guard let node = step.lines[0].node, !world.roster.isClient(node) else { return nil }
     var past = context.session
     // Detach the lesson's observer, because evaluating its goals would cost more than replaying the events.
-    past.setObserver(nil)
+    past.removeObserver()
     guard past.stepBack() else { return nil }
     return past.world.node(node).inspection
   }

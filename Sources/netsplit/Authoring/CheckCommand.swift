@@ -23,12 +23,12 @@ struct CheckCommand: ParsableCommand {
         if let original = LessonFile.original(of: file) {
           let translation = try LessonFile.read(
             original.path, translation: file, systems: .netsplit, panels: PanelInfo.lessonNames)
-          for part in translation.missing {
-            printError(locatedMessage(file, part) + " (the original is shown)")
+          for diagnostic in translation.missing {
+            printError(locatedMessage(file, diagnostic) + " (the original is shown)")
           }
         } else {
-          let advice = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames).warnings
-          guard advice.isEmpty else { throw LessonFileError.invalidLesson(file, advice) }
+          let warnings = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames).warnings
+          guard warnings.isEmpty else { throw LessonFileError.invalidLesson(file, warnings) }
         }
         printLine("\(printablePath(file)): ok")
       } catch { worstStatus = ExitStatus.worse(worstStatus, error.report()) }

@@ -28,10 +28,10 @@ struct NewLesson: ParsableCommand {
     guard LessonTemplate.isValidID(id) else {
       throw ExitStatus.usage.error("\(quotedForMessage(id)) must be a letter, then letters, digits or -")
     }
-    let skeleton = LessonTemplate(id: id, system: try find(system: system))
+    let template = LessonTemplate(id: id, system: try find(system: system))
     let path = folder == "." ? "\(id).lesson.md" : "\(folder)/\(id).lesson.md"
     do {
-      try TextFile.create(path, skeleton.text)
+      try TextFile.create(path, template.text)
     } catch { throw ExitStatus.cannotOpen.error(error.description) }
     printLine(printablePath(path))
   }

@@ -13,9 +13,9 @@ struct NewSystem: ParsableCommand {
     commandName: "system",
     abstract: "Create a working system with a catalog entry, a test and a lesson.",
     discussion: """
-      The files go into a netsplit checkout and start as a copy of \(SystemScaffold.template.name), a ring that \
-      passes a token around, with a setting that turns on a classic bug. Edit them to build your own system. \
-      Existing files are never overwritten.
+      The files go into a netsplit checkout and start as a copy of \(SystemScaffold.template.name), a ring \
+      that passes a token around, with a setting that turns on a classic bug. Edit them to build your own \
+      system. Existing files are never overwritten.
       """)
 
   @Argument(help: "The system's name: lowercase words separated by hyphens.")
@@ -24,11 +24,11 @@ struct NewSystem: ParsableCommand {
 
   func run() throws {
     do throws(NewSystemError) {
-      let copy = try SystemScaffold(name: name, checkout: folder)
-      for path in try copy.write() { printLine("wrote   \(printablePath(path))") }
-      printLine("changed \(printablePath(copy.catalogPath))")
+      let scaffold = try SystemScaffold(name: name, checkout: folder)
+      for path in try scaffold.write() { printLine("wrote   \(printablePath(path))") }
+      printLine("changed \(printablePath(scaffold.catalogPath))")
       printLine("\nNext, run these from the root of the checkout:")
-      for command in copy.suggestedCommands { printLine("  \(command)") }
+      for command in scaffold.suggestedCommands { printLine("  \(command)") }
     } catch { throw error.status.error(error.description) }
   }
 }
@@ -81,13 +81,13 @@ struct SystemScaffold {
   ///
   /// - Returns: The paths of the new files.
   func write() throws(NewSystemError) -> [String] {
-    let system = try read(Self.templateSourcePath)
+    let source = try read(Self.templateSourcePath)
     let tests = try read(Self.templateTestsPath)
     let catalog = try updatedCatalog()
     try requireUnusedName()
     let lesson = LessonTemplate(id: name, system: Self.template, chapter: Self.chapter.number)
     let files = [
-      (path: inCheckout("Sources/Systems/\(typeName).swift"), text: system),
+      (path: inCheckout("Sources/Systems/\(typeName).swift"), text: source),
       (path: inCheckout("Tests/SystemsTests/\(typeName)Tests.swift"), text: tests),
       (path: inCheckout(lessonPath), text: lesson.text),
     ]

@@ -20,7 +20,7 @@ struct ProveCommand: ParsableCommand {
   var seeds = "0...199"
   @Flag(help: "Print JSON.") var json = false
 
-  /// The output of `--json` for one lesson. The property names are the JSON keys.
+  /// The output of `--json` for one lesson.
   struct Report: Encodable {
     /// Something that the lesson claims, and whether it holds.
     struct Claim: Encodable {
@@ -28,19 +28,24 @@ struct ProveCommand: ParsableCommand {
       let subject: String
       let label: String?
       let holds: Bool
-      let sentence: String
+      let message: String
       /// The seed of the fault plan that `script` came from.
       let seed: UInt64?
       /// Commands that reach a goal: either the shortest script found, or a counterexample to a goal that's
       /// marked as impossible.
       let script: [String]?
 
+      private enum CodingKeys: String, CodingKey {
+        case line, subject, label, holds, seed, script
+        case message = "sentence"
+      }
+
       init(_ finding: Proof.Finding) {
         line = finding.line
         subject = finding.subject
         label = finding.label
         holds = finding.holds
-        sentence = finding.message
+        message = finding.message
         seed = finding.counterexample?.seed
         script = finding.counterexample?.lines
       }

@@ -67,21 +67,21 @@ struct LessonsCommand: ParsableCommand {
 
   func run() throws {
     let settings = UserFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
-    let shelf = LessonLibrary(
+    let library = LessonLibrary(
       .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
       languages: language.languages(settings))
     try requireFolder(ofLessons: lessons)
     if let card {
       let lesson: Lesson
       do {
-        lesson = try shelf.lesson(card)
+        lesson = try library.lesson(card)
       } catch {
         throw ExitCode(error.report().rawValue)
       }
       for line in PlainText().lines(of: ReferenceCard(lesson).paragraphs) { printLine(line) }
       return
     }
-    let allRows = (track ? shelf.fastTrack : shelf.entries).map(Row.init)
+    let allRows = (track ? library.fastTrack : library.entries).map(Row.init)
     let query = words.joined(separator: " ")
     let definitions = Glossary.entries(for: query)
     let rows = allRows.filter { row in
@@ -98,13 +98,13 @@ struct LessonsCommand: ParsableCommand {
       throw ExitStatus.checkFailed.error(
         "no lesson matches \(quotedForMessage(query))")
     }
-    for problem in shelf.entries.compactMap(\.problem) + shelf.problems { printError(problem) }
+    for problem in library.entries.compactMap(\.problem) + library.problems { printError(problem) }
     guard rows.isEmpty else { return }
-    guard shelf.entries.isEmpty else {
+    guard library.entries.isEmpty else {
       throw ExitStatus.cannotOpen.error(
-        "no fast track lessons found in \(printablePath(shelf.folder ?? "."))")
+        "no fast track lessons found in \(printablePath(library.folder ?? "."))")
     }
-    let searchedFolders = shelf.searchedFolders.prefix(3).map(printablePath).joined(separator: ", ")
+    let searchedFolders = library.searchedFolders.prefix(3).map(printablePath).joined(separator: ", ")
     throw ExitStatus.cannotOpen.error(
       "no lessons found (looked in \(searchedFolders) and other places); use --lessons DIR")
   }

@@ -30,12 +30,12 @@ struct ProgressCommand: ParsableCommand {
     printLine("\(quantity(doneCount, "lesson")) done, \(startedCount) started, \(answers) given.")
     let width = states.map(\.id.count).max() ?? 0
     for (id, state) in states {
-      let step = progress.currentStep(in: id)
+      let retakeStep = progress.currentStep(in: id)
       let status =
         switch state {
         case .notStarted: "opened"
         case .inProgress(let step): "at \(step)"
-        case .done: step.map { "done, again at \($0)" } ?? "done"
+        case .done: retakeStep.map { "done, again at \($0)" } ?? "done"
         }
       printLine("\(id.padded(to: width + 2))\(status)")
     }
@@ -47,10 +47,10 @@ struct ProgressCommand: ParsableCommand {
       commandName: "card", abstract: "Print a shareable summary of lessons done, dates and hints used.")
 
     func run() throws {
-      let shelf = LessonLibrary(.current(), systems: .netsplit, panels: PanelInfo.lessonNames)
+      let library = LessonLibrary(.current(), systems: .netsplit, panels: PanelInfo.lessonNames)
       var progress = try UserFiles.current.progressFile.readStrictly(to: "print")
-      progress.rename(shelf.renamedIDs)
-      for line in ProgressCard(progress, of: shelf).lines { printLine(line) }
+      progress.rename(library.renamedIDs)
+      for line in ProgressCard(progress, of: library).lines { printLine(line) }
     }
   }
 
@@ -164,7 +164,8 @@ extension ProgressFile {
 
   /// Reads the saved progress without ever modifying the file. A missing or damaged file is an error.
   ///
-  /// - Parameter action: The verb for the error message "there is no progress to export yet".
+  /// - Parameter action: The verb in the error message, such as "export" in "there is no progress to
+  ///   export yet".
   func readStrictly(to action: String) throws -> Lessons.CourseProgress {
     guard exists else {
       throw ExitStatus.cannotOpen.error("there is no progress to \(action) yet (\(printablePath(path)))")

@@ -20,12 +20,12 @@ struct RecapCommand: ParsableCommand {
   func run() throws {
     try requireFolder(ofLessons: lessons)
     let settings = UserFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
-    let shelf = LessonLibrary(
+    let library = LessonLibrary(
       .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
       languages: language.languages(settings))
     let loadedLesson: Lesson
     do {
-      loadedLesson = try shelf.lesson(lesson)
+      loadedLesson = try library.lesson(lesson)
     } catch {
       if case .unknownLesson = error { throw ExitStatus.usage.error(error.lines.joined(separator: "\n")) }
       throw ExitCode(error.report().rawValue)

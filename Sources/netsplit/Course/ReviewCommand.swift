@@ -28,8 +28,8 @@ struct ReviewCommand: ParsableCommand {
       return
     }
     try screen.run { app in
-      guard let explanation = app.openReview(isFinal: isFinal) else { return }
-      printLine(explanation)
+      guard let nothingDueMessage = app.openReview(isFinal: isFinal) else { return }
+      printLine(nothingDueMessage)
       throw ExitCode.success
     } orElse: { app, _ in
       try runInPlainMode(app)

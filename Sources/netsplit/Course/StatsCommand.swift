@@ -13,7 +13,8 @@ struct StatsCommand: ParsableCommand {
 
   @Flag(help: "Print JSON.") var json = false
 
-  /// How often the learner chose one option of a question, broken down by confidence.
+  /// How often the learner chose one option of a question. `guess`, `thinkSo`, `certain` and `unrated` count
+  /// the answers at each confidence level. The property names are the JSON keys.
   struct Row: Encodable {
     let lesson: String
     let question: String

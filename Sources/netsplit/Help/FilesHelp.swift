@@ -38,8 +38,8 @@ enum FilesHelp {
     page.addTable(LessonSearchPaths.helpLines.enumerated().map { ("\($0 + 1)", $1) })
     page.addParagraph(
       """
-      To add your own lessons, put them in \(location(of: .data, subfolder: "lessons")). `netsplit lessons` lists every lesson \
-      it finds.
+      To add your own lessons, put them in \(location(of: .data, subfolder: "lessons")). `netsplit lessons` \
+      lists every lesson it finds.
       """)
     return page
   }

@@ -27,18 +27,18 @@ struct HistoryCheck {
       notes = ["the history has no operations, so there's nothing to check"]
       return
     }
-    if !independent, let (keyedHistory, witness) = history.withIndependentKeys {
+    if !independent, let (keyedHistory, evidenceIndex) = history.withIndependentKeys {
       self.history = keyedHistory
-      let call = history.calls[witness]
+      let call = history.calls[evidenceIndex]
       let location = call.line.map { " in line \($0)" } ?? ""
       notes.append(
         "each value is read as [key value], as with --independent, because of \(call.summary)\(location)")
     }
     report = try specification.report(on: self.history, initial: initial, within: bounds)
     if initial == nil, report.verdict == .notOk { try tryInitialValues(specification, within: bounds) }
-    if report.verdict == .ok, let gap = inconclusiveReason {
+    if report.verdict == .ok, let reason = inconclusiveReason {
       report.verdict = .unknown
-      report.unknownReason = gap
+      report.unknownReason = reason
     }
   }
 
@@ -81,7 +81,8 @@ struct HistoryCheck {
     suggestInitialValue(specification)
   }
 
-  /// The common default values of databases that some operation in this history observed.
+  /// The typical default values (0, "", false and an empty list) that some operation in this history
+  /// observed.
   private var candidateInitialValues: [Value] {
     let defaults: [Value] = [.int(0), .text(""), .bool(false), .list([])]
     return defaults.filter { value in history.calls.contains { $0.observedValue == value } }

@@ -27,12 +27,20 @@ struct HistoryCommand: ParsableCommand {
         too little information.
 
         Models:
-        \(HistorySpecification.models.map { "  \($0.name.padded(to: 15))\($0.summary)" }.joined(separator: "\n"))
+        \(modelTable)
 
-        Consistency of register: linearizable, \(HistorySpecification.registerConsistencies.joined(separator: ", ")); of \
-        list-append and rw-register: \(HistorySpecification.isolationLevels.joined(separator: ", ")); of set-full: \
+        Consistency of register: linearizable, \(registerConsistencies); of \
+        list-append and rw-register: \(isolationLevels); of set-full: \
         eventual, linearizable; of all other models except bank: linearizable.
         """)
+
+    private static var modelTable: String {
+      HistorySpecification.models.map { "  \($0.name.padded(to: 15))\($0.summary)" }.joined(separator: "\n")
+    }
+
+    private static let registerConsistencies = HistorySpecification.registerConsistencies.joined(
+      separator: ", ")
+    private static let isolationLevels = HistorySpecification.isolationLevels.joined(separator: ", ")
 
     @Argument(help: "Files with one history each; - is standard input.") var files: [String]
     @Option(help: "The kind of object: one of the models above.") var model: String
@@ -156,36 +164,37 @@ private enum HistoryFileError: Error {
 
 /// Counts histories by verdict, along with the files that couldn't be read.
 private struct VerdictTally {
-  private var notOk = 0
-  private var ok = 0
-  private var unknown = 0
-  private var unreadable = 0
+  private var notOkCount = 0
+  private var okCount = 0
+  private var unknownCount = 0
+  private var unreadableCount = 0
   private var unreadableStatus: ExitStatus?
 
   mutating func add(_ verdict: Verdict) {
     switch verdict {
-    case .ok: ok += 1
-    case .notOk: notOk += 1
-    case .unknown: unknown += 1
+    case .ok: okCount += 1
+    case .notOk: notOkCount += 1
+    case .unknown: unknownCount += 1
     }
   }
 
   mutating func addUnreadable(_ status: ExitStatus) {
-    unreadable += 1
+    unreadableCount += 1
     unreadableStatus = ExitStatus.worse(unreadableStatus, status)
   }
 
   var text: String {
-    "\(notOk + ok + unknown + unreadable) histories: \(notOk) not ok, \(ok) ok, \(unknown) unknown"
-      + (unreadable > 0 ? ", \(unreadable) not read" : "")
+    let total = notOkCount + okCount + unknownCount + unreadableCount
+    return "\(total) histories: \(notOkCount) not ok, \(okCount) ok, \(unknownCount) unknown"
+      + (unreadableCount > 0 ? ", \(unreadableCount) not read" : "")
   }
 
   /// The overall exit status, or nil if every history is ok. An unreadable file takes precedence over
   /// `not ok`, which takes precedence over `unknown`.
   var exitStatus: ExitStatus? {
     if let status = unreadableStatus { return status }
-    if notOk > 0 { return .checkFailed }
-    return unknown > 0 ? .unknown : nil
+    if notOkCount > 0 { return .checkFailed }
+    return unknownCount > 0 ? .unknown : nil
   }
 }
 

@@ -1,30 +1,35 @@
 import Checkers
 import Console
 
-/// The result of checking one history, printed as text or as JSON. The property names are the JSON keys.
+/// The result of checking one history, printed as text or as JSON.
 struct HistoryReport: Encodable {
   /// An operation that a finding refers to.
   struct Operation: Encodable {
     let index: Int
     let process: String
     /// The operation as text, such as `write x 2`.
-    let words: String
+    let summary: String
     let line: Int?
-    /// The model's state after this operation. It's only set for the steps of a linearization.
+    /// The model's state after this operation. It's only set for the operations in a linearization.
     var state: String?
+
+    private enum CodingKeys: String, CodingKey {
+      case index, process, line, state
+      case summary = "words"
+    }
 
     init(_ index: Int, _ history: History, state: String? = nil) {
       let call = history.calls[index]
       self.index = index
       process = history.processes[call.process]
-      words = call.summary
+      summary = call.summary
       line = call.line
       self.state = state
     }
 
     /// Where to find the operation: `line 12`, or `operation 3` if it didn't come from a file.
     var location: String { line.map { "line \($0)" } ?? "operation \(index)" }
-    var text: String { shortened(words, to: 60) + " by \(process)" }
+    var text: String { shortened(summary, to: 60) + " by \(process)" }
   }
 
   /// The longest valid order of operations, and the operation that can't follow it.
@@ -45,28 +50,41 @@ struct HistoryReport: Encodable {
   struct Finding: Encodable {
     let name: String
     let key: JSONValue?
-    let sentence: String
+    let explanation: String
     /// Whether the consistency model permits this anomaly.
     let isAllowed: Bool
     let calls: [Operation]
     let linearization: StuckLinearization?
     let cycle: [Edge]
+
+    private enum CodingKeys: String, CodingKey {
+      case name, key, isAllowed, calls, linearization, cycle
+      case explanation = "sentence"
+    }
   }
 
   let file: String
   let model: String
   let consistency: String
   let verdict: String
+  /// The number of steps that the search took.
   let steps: Int
   /// Why the verdict is unknown, if it is.
-  let obstacle: String?
+  let unknownReason: String?
+  /// What the check inferred from the history, such as "with an initial value of 0".
   let assumption: String?
   let notes: [String]
   let findings: [Finding]
   /// The statistics that `set-full` and `bank` report, by name. It's nil for other models.
   let counts: [String: Int]?
   /// The same counts as one line, in the checker's order.
-  private let summary: String?
+  private let countsSummary: String?
+
+  private enum CodingKeys: String, CodingKey {
+    case file, model, consistency, verdict, steps, assumption, notes, findings, counts
+    case unknownReason = "obstacle"
+    case countsSummary = "summary"
+  }
 
   init(file: String, _ check: HistoryCheck, _ specification: HistorySpecification) {
     let report = check.report
@@ -75,31 +93,31 @@ struct HistoryReport: Encodable {
     consistency = specification.consistency
     verdict = report.verdict.rawValue
     steps = report.steps
-    obstacle = report.unknownReason
+    unknownReason = report.unknownReason
     assumption = check.assumption
     notes = check.notes
     findings = report.findings.map { Finding($0, check.history) }
     let pairs = report.counts.map { ($0.name, $0.value) }
     counts = pairs.isEmpty ? nil : Dictionary(uniqueKeysWithValues: pairs)
-    summary = pairs.isEmpty ? nil : pairs.map { "\($0): \($1)" }.joined(separator: ", ")
+    countsSummary = pairs.isEmpty ? nil : pairs.map { "\($0): \($1)" }.joined(separator: ", ")
   }
 
   /// The maximum number of findings in the text output. The JSON output has all of them.
   private static let maxFindings = 10
   /// The maximum number of operations that the text output lists for each finding.
-  private static let maxSteps = 8
+  private static let maxOperations = 8
 
   /// The text output: the verdict, followed by the notes and the findings.
   var lines: [String] {
     var headline = "\(file): \(verdict)"
     if let assumption { headline += " \(assumption)" }
-    if let obstacle { headline += ": \(obstacle)" }
+    if let unknownReason { headline += ": \(unknownReason)" }
     if steps > 0 { headline += " (\(steps) steps)" }
 
     var lines = [headline]
-    if let summary { lines.append("  \(summary)") }
+    if let countsSummary { lines.append("  \(countsSummary)") }
     lines += notes.map { "  note: \($0)" }
-    lines += findings.prefix(Self.maxFindings).flatMap { $0.lines(maxSteps: Self.maxSteps) }
+    lines += findings.prefix(Self.maxFindings).flatMap { $0.lines(maxOperations: Self.maxOperations) }
     let omittedCount = findings.count - Self.maxFindings
     if omittedCount > 0 { lines.append("  and \(omittedCount) more; --json prints all") }
     return lines
@@ -109,7 +127,7 @@ struct HistoryReport: Encodable {
 extension HistoryReport.Finding {
   init(_ finding: Finding, _ history: History) {
     name = finding.name
-    sentence = finding.explanation
+    explanation = finding.explanation
     isAllowed = finding.isAllowed
     key = finding.key.map(JSONValue.init)
     calls = finding.calls.map { HistoryReport.Operation($0, history) }
@@ -125,21 +143,24 @@ extension HistoryReport.Finding {
     }
   }
 
-  func lines(maxSteps limit: Int) -> [String] {
-    var lines = ["  \(name)\(isAllowed ? " (allowed)" : ""): \(sentence)"]
+  func lines(maxOperations: Int) -> [String] {
+    var lines = ["  \(name)\(isAllowed ? " (allowed)" : ""): \(explanation)"]
     if let linearization, !linearization.order.isEmpty {
-      let lastSteps = linearization.order.suffix(limit)
+      let lastOperations = linearization.order.suffix(maxOperations)
       lines.append(
-        "    the longest valid order" + (lastSteps.count < linearization.order.count ? " ends" : ""))
-      let width = (lastSteps.map(\.text.count).max() ?? 0) + 2
-      for step in lastSteps {
-        let state = shortened(step.state ?? "", to: 40)
-        lines.append("      \(step.location.padded(to: 11))\(step.text.padded(to: width))then \(state)")
+        "    the longest valid order" + (lastOperations.count < linearization.order.count ? " ends" : ""))
+      let width = (lastOperations.map(\.text.count).max() ?? 0) + 2
+      for operation in lastOperations {
+        let state = shortened(operation.state ?? "", to: 40)
+        lines.append(
+          "      \(operation.location.padded(to: 11))\(operation.text.padded(to: width))then \(state)")
       }
       lines.append("    can't be followed by")
       lines.append("      \(linearization.stuck.location.padded(to: 11))\(linearization.stuck.text)")
     } else {
-      for call in calls.prefix(limit) { lines.append("      \(call.location.padded(to: 11))\(call.text)") }
+      for call in calls.prefix(maxOperations) {
+        lines.append("      \(call.location.padded(to: 11))\(call.text)")
+      }
     }
     for edge in cycle {
       lines.append("    \(edge.from.location) before \(edge.to.location) (\(edge.kind)): \(edge.reason)")

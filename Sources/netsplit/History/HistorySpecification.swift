@@ -66,7 +66,8 @@ enum HistorySpecification {
     }
   }
 
-  /// The name of the invariant that `bank` checks. It's weaker than any isolation level that guarantees it.
+  /// The only `--consistency` value for `bank`, which checks that the balances add up to the same total. The
+  /// name isn't an isolation level, because passing this check doesn't prove any of them.
   private static let bankConsistency = "constant-total"
 
   var isTransactional: Bool {

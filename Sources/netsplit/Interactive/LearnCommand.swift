@@ -29,8 +29,8 @@ struct ScreenOptions: ParsableArguments {
   ///
   /// - Parameters:
   ///   - prepare: Sets up the app, for example by opening a lesson.
-  ///   - fallback: Runs the app in plain mode if the terminal can't be used, and receives the reason. If it's
-  ///     nil, the subcommand fails instead.
+  ///   - fallback: Runs the app in plain mode if the terminal can't be used, and receives the reason.
+  ///     Without a fallback, the subcommand fails instead.
   func run(
     _ prepare: (inout App) throws -> Void, orElse fallback: ((App, TerminalOpenError) throws -> Void)? = nil
   ) throws {
@@ -52,7 +52,7 @@ struct ScreenOptions: ParsableArguments {
       try fallback(app, error)
       return
     }
-    // This is only the default theme. One from `--theme` or the config file takes precedence.
+    // This sets only the default theme. A theme from `--theme` or the config file takes precedence.
     let background = Background(reportedColor: terminal.backgroundColor, environment: environment)
     app.setTerminalTheme(Theme(terminal.capabilities, isLight: background == .light))
     let isRemote = environment["SSH_CONNECTION"] != nil
@@ -123,8 +123,8 @@ struct LearnCommand: ParsableCommand {
       try PlainModeLoop(app).run()
       return
     }
-    try screen.run(open) { app, failure in
-      let reason = failure == .notATerminal ? nil : failure.description
+    try screen.run(open) { app, error in
+      let reason = error == .notATerminal ? nil : error.description
       try PlainModeLoop(app, reason: reason).run()
     }
   }
@@ -153,10 +153,10 @@ struct LearnCommand: ParsableCommand {
   /// Warns if the lesson isn't available in the language that `--lang` requests.
   private func warnIfUntranslated() {
     guard let lang = screen.language.lang, let languages = Languages(lang) else { return }
-    let shelf = LessonLibrary(
+    let library = LessonLibrary(
       .current(folder: screen.lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
       languages: languages)
-    guard let entry = shelf.entries.first(where: { $0.header?.id == lesson }),
+    guard let entry = library.entries.first(where: { $0.header?.id == lesson }),
       let header = entry.header, entry.translation == nil, !lang.hasPrefix(header.lang)
     else { return }
     let translations = entry.translations.map(\.lang)

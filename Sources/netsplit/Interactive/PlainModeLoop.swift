@@ -26,7 +26,7 @@ struct PlainModeLoop {
   ///
   /// - Throws: An exit code if something couldn't be saved.
   func run() throws {
-    var dialogue = self.dialogue
+    var dialogue = dialogue
     let stopSignal = StopSignal()
     var input = StandardInputReader()
     printLines(dialogue.start(notice: reason.map { "(No screen: \($0).)" }))

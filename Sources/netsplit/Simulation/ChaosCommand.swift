@@ -199,54 +199,54 @@ struct ChaosCommand: ParsableCommand {
   }
 
   /// Prints shell commands that write the minimized script to a file, rerun it, and play it on screen.
-  private func printShrunkScript(_ shrinking: Shrinker?) {
-    guard let shrinking else {
+  private func printShrunkScript(_ shrinker: Shrinker?) {
+    guard let shrinker else {
       printLine("no script reproduces it, which is a bug in netsplit")
       return
     }
-    let script = shrinking.script
-    let description = shrinking.chaos.entry.schema.description
-    let size = "\(script.commands.count) of \(shrinking.originalCommandCount) commands"
-    let file = "\(description.name)-\(shrinking.seed).script"
+    let script = shrinker.script
+    let description = shrinker.chaos.entry.schema.description
+    let size = "\(script.commands.count) of \(shrinker.originalCommandCount) commands"
+    let file = "\(description.name)-\(shrinker.seed).script"
     let remark = script.commands.isEmpty ? ", so it fails without any faults" : ""
-    printLine("shrunk to \(size) in \(shrinking.runCount) runs\(remark):")
+    printLine("shrunk to \(size) in \(shrinker.runCount) runs\(remark):")
     printLine("cat >\(file) <<'END'")
-    for line in ScriptText.print(script, text: CommandText(roster: shrinking.chaos.roster)) {
+    for line in ScriptText.print(script, text: CommandText(roster: shrinker.chaos.roster)) {
       printLine(line)
     }
     printLine("END")
     let commands = reproductionCommands(
-      seed: shrinking.seed, faultOptions: "--script \(file)",
-      checkOptions: shrinking.requiresProgress ? ["--progress"] : [])
+      seed: shrinker.seed, faultOptions: "--script \(file)",
+      checkOptions: shrinker.requiresProgress ? ["--progress"] : [])
     printLine(commands.run)
     printLine(commands.play)
   }
 
   /// Combines the output of several shards, and warns about seeds that are missing or were run twice.
   private func joinFiles() throws {
-    var combined = MergedChaosReport()
+    var report = MergedChaosReport()
     for path in join {
       let file = try readTextFile(path, mayBeTruncated: true)
       do {
-        try combined.add(file.lines)
+        try report.add(file.lines)
       } catch { throw ExitStatus.badInput.error(withLocation: locatedMessage(path, error)) }
     }
-    for violation in combined.sortedFailures {
-      printLine(ChaosLine.violation(violation.seed, message: violation.message).text)
-      if let command = violation.reproduceCommand { printLine(ChaosLine.reproduce(command).text) }
-      if let command = violation.showCommand { printLine(ChaosLine.show(command).text) }
+    for failure in report.sortedFailures {
+      printLine(ChaosLine.violation(failure.seed, message: failure.message).text)
+      if let command = failure.reproduceCommand { printLine(ChaosLine.reproduce(command).text) }
+      if let command = failure.showCommand { printLine(ChaosLine.show(command).text) }
     }
-    let coverage = combined.coverage
+    let coverage = report.coverage
     if !coverage.repeated.isEmpty {
       printError("netsplit: counted twice: seeds \(formatSeeds(coverage.repeated))")
     }
     if !coverage.missing.isEmpty { printError("netsplit: missing: seeds \(formatSeeds(coverage.missing))") }
-    printLine("chaos: \(combined.job ?? "")")
+    printLine("chaos: \(report.job ?? "")")
     printLine(
       ChaosLine.summary(
-        coverage.completedCount, of: coverage.totalCount, violationCount: combined.failures.count
+        coverage.completedCount, of: coverage.totalCount, violationCount: report.failures.count
       ).text)
-    if !combined.failures.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
+    if !report.failures.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
     if !coverage.missing.isEmpty { throw ExitCode(ExitStatus.unknown.rawValue) }
   }
 

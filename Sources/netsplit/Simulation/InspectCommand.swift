@@ -25,9 +25,8 @@ struct InspectCommand: ParsableCommand {
     for source in description.sources { printLine("Source: \(source)") }
     printLine("Nodes: \(description.nodes.joined(separator: " "))")
     for client in description.clients {
-      printLine(
-        "Client: \(client.name) near \(client.near) timeout \(client.timeout.text) tries \(client.maxAttempts)"
-      )
+      let retryPolicy = "timeout \(client.timeout.text) tries \(client.maxAttempts)"
+      printLine("Client: \(client.name) near \(client.near) \(retryPolicy)")
     }
     printTable(
       "Settings (set NAME VALUE)",
@@ -107,24 +106,36 @@ extension ValueType {
   }
 }
 
-/// The output of `netsplit inspect --json`. The property names are the JSON keys.
+/// The output of `netsplit inspect --json`. The top-level property names are the JSON keys.
 private struct SchemaReport: Encodable {
+  /// A setting, request, metric, chart series or table column.
   struct Item: Encodable {
     let name: String
     let type: String
-    let sentence: String
+    let summary: String
+
+    private enum CodingKeys: String, CodingKey {
+      case name, type
+      case summary = "sentence"
+    }
   }
 
   struct Table: Encodable {
     let name: String
-    let sentence: String
+    let summary: String
     let fields: [Item]
+
+    private enum CodingKeys: String, CodingKey {
+      case name, fields
+      case summary = "sentence"
+    }
   }
 
   let name: String
   let version: Int
   let title: String
   let summary: String
+  /// What the model omits from the real system.
   let leftOut: String
   let sources: [String]
   let nodes: [String]
@@ -133,11 +144,15 @@ private struct SchemaReport: Encodable {
   let requests: [Item]
   let messages: [String]
   let timers: [String]
+  /// The optional faults that the system supports.
   let faults: [String]
+  /// The system's metrics.
   let globals: [Item]
   let series: [Item]
   let tables: [Table]
+  /// The system's guarantees.
   let promises: [String]
+  /// The kinds of fault that the system claims to tolerate.
   let survives: [String]
 
   init(_ schema: Schema) {
@@ -150,19 +165,19 @@ private struct SchemaReport: Encodable {
     sources = description.sources
     nodes = description.nodes
     clients = description.clients.map(\.name)
-    parameters = schema.parameters.map { Item(name: $0.name, type: $0.rangeText, sentence: $0.summary) }
-    requests = schema.requests.map { Item(name: $0.kind, type: $0.text, sentence: $0.summary) }
+    parameters = schema.parameters.map { Item(name: $0.name, type: $0.rangeText, summary: $0.summary) }
+    requests = schema.requests.map { Item(name: $0.kind, type: $0.text, summary: $0.summary) }
     messages = schema.messageKinds
     timers = schema.timers
     faults = schema.extraFaults
     promises = schema.guarantees.summaries
     survives = schema.guarantees.survives.map(\.rawValue)
-    globals = schema.globals.map { Item(name: $0.name, type: $0.type.displayName, sentence: $0.summary) }
-    series = schema.series.map { Item(name: $0.name, type: $0.chart, sentence: $0.summary) }
+    globals = schema.globals.map { Item(name: $0.name, type: $0.type.displayName, summary: $0.summary) }
+    series = schema.series.map { Item(name: $0.name, type: $0.chart, summary: $0.summary) }
     tables = schema.tables.map { table in
       Table(
-        name: table.name, sentence: table.summary,
-        fields: table.fields.map { Item(name: $0.name, type: $0.type.displayName, sentence: $0.summary) })
+        name: table.name, summary: table.summary,
+        fields: table.fields.map { Item(name: $0.name, type: $0.type.displayName, summary: $0.summary) })
     }
   }
 }

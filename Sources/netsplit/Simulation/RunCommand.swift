@@ -42,8 +42,8 @@ struct RunCommand: ParsableCommand {
     let commandText = CommandText(roster: schema.roster(with: settingCommands), schema: schema)
     let world: any World
     var unreachedCommands: [Timed<Command>] = []
-    if let faults {
-      world = try play(plan: faults, entry, settingCommands)
+    if let planSeed = faults {
+      world = try play(plan: planSeed, entry, settingCommands)
     } else {
       let playback = try play(entry, commandText, settingCommands)
       world = playback.world
@@ -58,11 +58,11 @@ struct RunCommand: ParsableCommand {
     if json { try printJSON(report) } else { report.print() }
     if !verdict.violations.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
     if let reason = world.stopReason { throw ExitStatus.unknown.error(reason.message(in: world.roster)) }
-    if let obstacle = verdict.linearizabilityUnknownReason {
-      throw ExitStatus.unknown.error("--linearizable: inconclusive: \(obstacle)")
+    if let reason = verdict.linearizabilityUnknownReason {
+      throw ExitStatus.unknown.error("--linearizable: inconclusive: \(reason)")
     }
-    if let obstacle = verdict.inconclusiveReasons.first {
-      throw ExitStatus.badInput.error("--progress: \(obstacle)")
+    if let reason = verdict.inconclusiveReasons.first {
+      throw ExitStatus.badInput.error("--progress: \(reason)")
     }
   }
 

@@ -15,7 +15,9 @@ struct RunReport: Encodable {
   let version: Int
   let seed: UInt64
   let endMicroseconds: Int64
+  /// The number of events that were executed.
   let events: Int
+  /// The number of messages sent. `received`, `lost` and `inFlight` also count messages.
   let sent: Int
   let received: Int
   let lost: Int

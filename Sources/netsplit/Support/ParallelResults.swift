@@ -44,8 +44,8 @@ final class ParallelResults<Output: Sendable> {
 
   private func schedule() {
     let slot = Slot()
-    let work = DispatchWorkItem { [compute, scheduled = nextIndex] in
-      slot.result = Result { try compute(scheduled) }
+    let work = DispatchWorkItem { [compute, index = nextIndex] in
+      slot.result = Result { try compute(index) }
     }
     queues[Int(nextIndex % UInt64(queues.count))].async(execute: work)
     pending.append((work, slot))

@@ -141,7 +141,7 @@ import Wording
     ("210ms hold n1>n2 heartbeat#2", "n1>n2 heartbeat#2 is held"),
     (
       "25s crash n1\n26s restart n1",
-      "the run ends at 30s; the last fault was over at 26s and heartbeat-failover settles in 10s"
+      "the run ends at 30s, but the last fault ended at 26s and heartbeat-failover needs 10s to recover"
     ),
   ])
   func `liveness is only checked after all faults have healed`(_ script: String, _ reason: String) throws {
