@@ -1,7 +1,9 @@
 import Engine
 
-/// A condition that has passed name resolution and type checking. It can be evaluated in any run of its
-/// system.
+/// An expression in the lessons' query language, such as `count(nodes where up) >= 2`, that has passed name
+/// resolution and type checking. It can be evaluated in any run of its system.
+///
+/// Most conditions are Boolean, but those in prose and table columns can have any type.
 package struct CheckedCondition: Hashable, Sendable {
   /// The source text, in canonical form.
   package let text: String
@@ -34,13 +36,15 @@ indirect enum Term: Hashable, Sendable {
   case constant(Value)
   /// A field of the row at `level` in the stack of bound rows.
   case field(level: Int, index: Int)
-  /// A field of the node that the term evaluates to. `name` is the index of the column that holds node names.
+  /// A field of the node that the term evaluates to, as in `n1.epoch`. `table` is an index into
+  /// `CheckedCondition.tables`, `name` is the column with the node names, and `field` is the column to read.
   case nodeField(Term, table: Int, name: Int, field: Int)
   /// A field of the link from the first node to the second.
   case linkField(Term, Term, table: Int, field: Int)
   case global(String)
   case parameter(String)
   case now, seed
+  /// Queries about the learner, which read `LearnerState`.
   case did(String), answered(String), answer(String), goal(String), tries, idle
   case list([Term])
   case or([Term]), and([Term]), not(Term), negative(Term), magnitude(Term)
@@ -63,6 +67,7 @@ indirect enum Term: Hashable, Sendable {
 struct RowSelection: Hashable, Sendable {
   /// An index into `CheckedCondition.tables`.
   let table: Int
+  /// Whether the query ranges over pairs of rows rather than single rows.
   let isPair: Bool
   /// The stack level of the first bound row. A pair takes two levels.
   let level: Int

@@ -11,7 +11,7 @@ package enum ViewCommandName: String, CaseIterable, Sendable {
   case hint, replay, compare, chaos, copy, lessons, help, quit, why, find, filter
   case saveScenario = "save-scenario", saveRun = "save-run"
   case scale, order, snapshot, note
-  /// Changes a program setting. A different `set` command changes a setting of the simulated system.
+  /// Changes a setting of the program. The `set` command that changes the simulated system is `Command.set`.
   case set
 
   /// The name as lessons spell it, with `_` in place of spaces and hyphens.

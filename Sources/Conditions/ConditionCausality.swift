@@ -52,10 +52,11 @@ extension ConditionChecker {
       node, table: registerTable("nodes", reading: [nameColumn, upColumn]), name: nameColumn, field: upColumn)
   }
 
-  private mutating func node(_ argument: Expression, of name: String) throws(Diagnostic) -> Term {
+  /// Checks that an argument of `function` is a node.
+  private mutating func node(_ argument: Expression, of function: String) throws(Diagnostic) -> Term {
     let value = try check(argument, expecting: .node)
     guard value.type == .node else {
-      throw error(argument.location, "\"\(name)\" takes two nodes, found \(value.type.diagnosticName)")
+      throw error(argument.location, "\"\(function)\" takes two nodes, found \(value.type.diagnosticName)")
     }
     if case .constant(.text(let client)) = value.term,
       scope.roster.clients.contains(where: { $0.name == client })
@@ -66,14 +67,16 @@ extension ConditionChecker {
   }
 
   /// Resolves an argument to a vector timestamp. A row variable stands for its `vector` field.
-  private mutating func vectorTimestamp(_ argument: Expression, of name: String) throws(Diagnostic) -> Term {
+  private mutating func vectorTimestamp(_ argument: Expression, of function: String) throws(Diagnostic)
+    -> Term
+  {
     if case .name(let row, nil) = argument.form,
       let frame = frames.last(where: { $0.variables.contains(row) })
     {
       guard let index = frame.table.index(of: "vector"), frame.table.fields[index].type == .clock else {
         throw error(
           argument.location,
-          "\"\(name)\" compares vector timestamps, and a row of \(frame.table.name) has none")
+          "\"\(function)\" compares vector timestamps, and a row of \(frame.table.name) has none")
       }
       return field(index, of: frame, row: row)
     }
@@ -81,7 +84,7 @@ extension ConditionChecker {
     guard value.type == .clock else {
       throw error(
         argument.location,
-        "\"\(name)\" takes two events or two timestamps; found \(value.type.diagnosticName)")
+        "\"\(function)\" takes two events or two timestamps; found \(value.type.diagnosticName)")
     }
     return value.term
   }
@@ -123,6 +126,7 @@ struct EventSearch: Equatable, Sendable {
   private var examinedCount = 0
   private var matchCount = 0
 
+  /// Whether further events can't change the result. One match decides `any` and `no`.
   func isSettled(_ quantifier: Quantifier) -> Bool { quantifier != .count && matchCount > 0 }
 
   /// Examines the events added since the last call, and returns the evaluation's updated step count.

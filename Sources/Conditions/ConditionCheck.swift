@@ -42,6 +42,7 @@ package struct ConditionChecker {
   struct Frame {
     let variables: [String]
     let table: TableSchema
+    /// The position of the first bound row on the evaluator's stack of rows.
     let level: Int
     var isPair: Bool { variables.count == 2 }
   }
@@ -117,7 +118,7 @@ package struct ConditionChecker {
       guard case .time(let duration) = span else { throw error(location, "\"held\" needs a time such as 2s") }
       return try addTemporalTerm("held", inner, at: location) { .held(duration) }
     case .before(let first, let second):
-      let other = try self.temporalOperand(of: "before", second, at: location)
+      let other = try temporalOperand(of: "before", second, at: location)
       return try addTemporalTerm("before", first, at: location) { .before(other) }
     case .at(let time, let inner):
       guard case .time(let instant) = time else { throw error(location, "\"at\" needs a time such as 4s") }
@@ -136,8 +137,8 @@ package struct ConditionChecker {
     case .time: return TypedTerm(.constant(value), .time)
     case .percent: return TypedTerm(.constant(value), .percent)
     case .text(let text):
-      if case .symbol(let words) = expected, !words.contains(text) {
-        throw unknownSymbolError(text, words, at: location)
+      if case .symbol(let symbols) = expected, !symbols.contains(text) {
+        throw unknownSymbolError(text, symbols, at: location)
       }
       // Tables store message names in canonical form, so normalize the literal to match.
       let commandText = CommandText(roster: scope.roster)
@@ -149,10 +150,10 @@ package struct ConditionChecker {
     }
   }
 
-  func unknownSymbolError(_ word: String, _ words: [String], at location: SourceLocation) -> Diagnostic {
-    let list = words.joined(separator: ", ")
+  func unknownSymbolError(_ symbol: String, _ symbols: [String], at location: SourceLocation) -> Diagnostic {
+    let list = symbols.joined(separator: ", ")
     return error(
-      location, "\(quotedForMessage(word)) is not one of: \(list)\(didYouMean(word, among: words))")
+      location, "\(quotedForMessage(symbol)) is not one of: \(list)\(didYouMean(symbol, among: symbols))")
   }
 
   private mutating func list(_ items: [Expression], expecting expected: ValueType?) throws(Diagnostic)
@@ -168,9 +169,10 @@ package struct ConditionChecker {
       if type == .any {
         type = value.type
       } else if !value.type.isComparable(to: type) {
+        let found = value.type.diagnosticName
         throw error(
           item.location,
-          "list entries must have the same type: found \(value.type.diagnosticName) after \(type.diagnosticName)"
+          "list entries must have the same type: found \(found) after \(type.diagnosticName)"
         )
       }
       terms.append(value.term)
@@ -218,8 +220,8 @@ package struct ConditionChecker {
     return TypedTerm(.binary(op, a.term, b.term), .bool)
   }
 
-  /// Checks both operands, starting with the one whose type is known, because the other may be a symbol of
-  /// that type.
+  /// Checks both operands, starting with one whose type is known. The other operand may be a bare word such
+  /// as `primary`, which can only be resolved once its expected type is known.
   private mutating func checkOperands(_ left: Expression, _ right: Expression) throws(Diagnostic) -> (
     TypedTerm, TypedTerm
   ) {
@@ -266,10 +268,8 @@ package struct ConditionChecker {
     default: isCompatible = false
     }
     guard isCompatible else {
-      throw error(
-        location,
-        "\"\(op.rawValue)\" cannot look for \(element.type.diagnosticName) in \(collection.type.diagnosticName)"
-      )
+      let types = "\(element.type.diagnosticName) in \(collection.type.diagnosticName)"
+      throw error(location, "\"\(op.rawValue)\" cannot look for \(types)")
     }
     return TypedTerm(.binary(.contains, collection.term, element.term), .bool)
   }

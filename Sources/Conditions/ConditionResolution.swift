@@ -2,12 +2,13 @@ import Engine
 
 /// Resolves names, fields, function calls and queries.
 extension ConditionChecker {
-  /// Returns everything that a bare name could refer to here, except a symbol of the expected type. Fields of
-  /// enclosing queries shadow all other names.
+  /// Returns everything that a bare name could refer to here. Fields of enclosing queries shadow all other
+  /// names. Symbols such as `primary` aren't included, because they depend on the expected type.
   ///
   /// - Returns: Each meaning, with a description for error messages such as "a node".
   package func candidates(_ name: String) -> [(meaning: TypedTerm, kind: String)] {
     var meanings: [(TypedTerm, String)] = []
+    // A query without a row variable takes precedence, since its fields can only be written as bare names.
     let anonymousFrames = frames.filter { $0.variables.isEmpty && $0.table.index(of: name) != nil }
     for frame in anonymousFrames.isEmpty ? frames : anonymousFrames {
       guard let index = frame.table.index(of: name) else { continue }
@@ -44,8 +45,8 @@ extension ConditionChecker {
       throw error(location, "\"\(name)\" is a row; write \(name). and a field")
     }
     var meanings = candidates(name)
-    if case .symbol(let words) = expected, words.contains(name) {
-      meanings.append((TypedTerm(.constant(.text(name)), .symbol(words)), "a word"))
+    if case .symbol(let symbols) = expected, symbols.contains(name) {
+      meanings.append((TypedTerm(.constant(.text(name)), .symbol(symbols)), "a word"))
     }
     if let expected {
       let compatibleMeanings = meanings.filter { $0.meaning.type.isComparable(to: expected) }
@@ -83,7 +84,7 @@ extension ConditionChecker {
   private func unknownNameError(_ name: String, at location: SourceLocation, expecting expected: ValueType?)
     -> Diagnostic
   {
-    if case .symbol(let words) = expected { return unknownSymbolError(name, words, at: location) }
+    if case .symbol(let symbols) = expected { return unknownSymbolError(name, symbols, at: location) }
     var knownNames = frames.reversed().flatMap { $0.table.fields.map(\.name) } + scope.roster.names
     knownNames += scope.schema.globals.map(\.name) + scope.schema.parameters.map(\.name) + scope.goals
     knownNames += ["now", "seed", "tries", "idle"]
@@ -94,7 +95,8 @@ extension ConditionChecker {
     return error(location, "unknown name \"\(name)\"\(suggestion)")
   }
 
-  /// Records that the condition reads the learner's state, if `term` does. That's an error inside `in_run`.
+  /// Sets `readsLearnerState` if `term` reads the learner's state. Throws if that happens inside `in_run`,
+  /// where the state isn't available.
   mutating func recordLearnerAccess(_ term: Term, _ name: String, at location: SourceLocation)
     throws(Diagnostic)
   {
@@ -299,7 +301,9 @@ extension ConditionChecker {
     let inner = try value.map { (value) throws(Diagnostic) in try check(value) }
     let filter = try source.filter.map { (filter) throws(Diagnostic) in try condition(filter) }
     let statusColumn = table.fields.firstIndex { field in
-      if case .symbol(let words) = field.type { return field.name == "status" && words.contains("pending") }
+      if case .symbol(let symbols) = field.type {
+        return field.name == "status" && symbols.contains("pending")
+      }
       return false
     }
     let rows = RowSelection(
@@ -363,7 +367,7 @@ extension ConditionChecker {
   mutating func addTemporalTerm(
     _ keyword: String, _ inner: Expression, at location: SourceLocation, kind: () -> TemporalTerm.Kind
   ) throws(Diagnostic) -> TypedTerm {
-    let term = try self.temporalOperand(of: keyword, inner, at: location)
+    let term = try temporalOperand(of: keyword, inner, at: location)
     temporalTerms.append(TemporalTerm(kind: kind(), inner: term))
     return TypedTerm(.temporal(temporalTerms.count - 1), keyword == "first" ? .time : .bool)
   }
@@ -371,8 +375,8 @@ extension ConditionChecker {
   mutating func inRun(_ run: String, _ inner: Expression, at location: SourceLocation) throws(Diagnostic)
     -> TypedTerm
   {
-    if let tracing = enclosingTemporalOperator {
-      throw error(location, "\"in_run\" can't be used inside \"\(tracing)\"; reverse the nesting")
+    if let outerOperator = enclosingTemporalOperator {
+      throw error(location, "\"in_run\" can't be used inside \"\(outerOperator)\"; reverse the nesting")
     }
     if isInRunColumn { throw error(location, Self.nestedRunsMessage) }
     guard scope.runs.contains(run) else {
@@ -399,6 +403,7 @@ extension ConditionChecker {
     return result
   }
 
+  /// Checks the aggregated value and the filter of a query over `runs`. Either may be absent.
   private mutating func bindRuns(
     _ value: Expression?, _ source: QuerySource
   ) throws(Diagnostic) -> (value: CheckedCondition?, filter: CheckedCondition?) {
@@ -406,12 +411,13 @@ extension ConditionChecker {
     guard source.variables.isEmpty else {
       throw error(source.location, "runs cannot be named; write only \"runs\"")
     }
-    if let tracing = enclosingTemporalOperator {
-      throw error(source.location, "\"runs\" can't be used inside \"\(tracing)\"")
+    if let outerOperator = enclosingTemporalOperator {
+      throw error(source.location, "\"runs\" can't be used inside \"\(outerOperator)\"")
     }
     readsOtherRuns = true
     let runValue = try value.map { (value) throws(Diagnostic) in try checkInOtherRun(value, as: nil) }
-    let filter = try source.filter.map { (filter) throws(Diagnostic) in try checkInOtherRun(filter, as: .bool)
+    let filter = try source.filter.map { (filter) throws(Diagnostic) in
+      try checkInOtherRun(filter, as: .bool)
     }
     return (runValue, filter)
   }

@@ -26,7 +26,8 @@ package struct ConditionScope: Sendable {
     tables = schema.tables.map { Self.addingSymbolTypes($0, schema) } + Self.claimTables
   }
 
-  /// The tables of the learner's claims about a run, with one row per claim. See `JudgedClaim.row`.
+  /// The tables of the learner's claims about a run, such as the order of two events. Each claim is one row;
+  /// see `CheckedClaim.row`.
   private static let claimTables = [
     TableSchema(
       "labels", "The labels that the learner gave to pairs of events.",
@@ -67,7 +68,7 @@ package struct ConditionScope: Sendable {
 
   /// Narrows text fields that have a fixed vocabulary to a symbol type, so the checker can catch typos.
   private static func addingSymbolTypes(_ table: TableSchema, _ schema: Schema) -> TableSchema {
-    let vocabulary: (field: String, words: [String])
+    let vocabulary: (field: String, symbols: [String])
     switch table.name {
     case "ops", "lost_acked", "stale_reads": vocabulary = ("kind", schema.requests.map(\.kind))
     case "messages": vocabulary = ("kind", schema.allMessageKinds)
@@ -75,11 +76,11 @@ package struct ConditionScope: Sendable {
     default: return table
     }
     let fields = table.fields.map { field in
-      guard field.name == vocabulary.field, field.type == .text, !vocabulary.words.isEmpty else {
+      guard field.name == vocabulary.field, field.type == .text, !vocabulary.symbols.isEmpty else {
         return field
       }
       return FieldSchema(
-        field.name, .symbol(vocabulary.words), field.summary, needsGlobalView: field.needsGlobalView)
+        field.name, .symbol(vocabulary.symbols), field.summary, needsGlobalView: field.needsGlobalView)
     }
     return TableSchema(table.name, table.summary, fields)
   }
@@ -90,7 +91,7 @@ package struct LearnerState: Equatable, Sendable {
   /// The names of the commands that the learner has used in this step.
   package var commandNames: [String]
 
-  /// The learner's answers, by question id. Each value is the chosen option's number or the text they typed.
+  /// The learner's answers, by question id. Each value is the number of the chosen option.
   package var answers: [(id: String, value: Value)] {
     get { zip(answerIDs, answerValues).map { (id: $0, value: $1) } }
     set {

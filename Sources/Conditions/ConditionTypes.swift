@@ -13,7 +13,7 @@ extension ValueType {
     case .node: "a node"
     case .clock: "a vector clock"
     case .any: "a value"
-    case .symbol(let words): "one of \(words.prefix(8).joined(separator: ", "))"
+    case .symbol(let symbols): "one of \(symbols.prefix(8).joined(separator: ", "))"
     case .list(let item): item == .any ? "a list" : "a list (each entry \(item.diagnosticName))"
     }
   }

@@ -27,7 +27,8 @@ extension Value {
     }
   }
 
-  /// Returns `self op other`. Every comparison with a missing value is false, even `!=`.
+  /// Returns `self op other`. Every comparison with a missing value is false, even `!=`. For `in` as well as
+  /// `contains`, `self` is the collection.
   func applying(_ op: Operator, with other: Value) -> Value {
     switch op {
     case .equal: return .bool(isPresent && other.isPresent && isEquivalent(to: other))

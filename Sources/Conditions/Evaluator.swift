@@ -17,7 +17,8 @@ package protocol RunProvider {
 package struct Evaluator: Equatable, Sendable {
   package let condition: CheckedCondition
   private var states: [TemporalState]
-  /// The remaining step budget for this run. Once it runs out, the condition has no value.
+  /// How many more steps `observe` may take in this run, where a step evaluates one term for one row. Once
+  /// they run out, the condition has no value.
   private var stepsLeft: Int
   /// The step budget for a single evaluation.
   private let maxSteps: Int
@@ -52,14 +53,14 @@ package struct Evaluator: Equatable, Sendable {
         }
         continue
       }
-      let isTrue = evaluation.isTrue(term.inner)
-      var isOtherFalse = false
-      if case .before(let other) = term.kind { isOtherFalse = !evaluation.isTrue(other) }
+      let holds = evaluation.isTrue(term.inner)
+      var secondHolds = false
+      if case .before(let second) = term.kind { secondHolds = evaluation.isTrue(second) }
       guard !evaluation.isOverBudget else {
         exhaustBudget()
         return
       }
-      states[index].record(term.kind, isTrue, isOtherFalse, at: world.now)
+      states[index].record(term.kind, holds: holds, secondHolds: secondHolds, at: world.now)
       evaluation.states[index] = states[index]
     }
     stepsLeft -= evaluation.steps
@@ -94,8 +95,8 @@ package struct Evaluator: Equatable, Sendable {
 
 /// What one temporal term remembers about the run. Each kind of term uses only some of the properties.
 struct TemporalState: Equatable, Sendable {
-  /// Whether the value is final: the condition has held (`ever`, `never`, `first`), has failed (`always`), or
-  /// the outcome is known (`before`, `at`).
+  /// Whether the term's value is final. `ever`, `never` and `first` are decided once the operand holds,
+  /// `always` once it doesn't, `before` once either operand holds, and `at` once its time has passed.
   private var isDecided = false
   /// For `before`, whether the first condition held before the second. For `at`, the value at that time.
   private var outcome = false
@@ -110,7 +111,7 @@ struct TemporalState: Equatable, Sendable {
     switch kind {
     case .held: false
     case .events(let quantifier, _): search?.isSettled(quantifier) == true
-    case .linearizable: if let watch = onlineChecker { watch.verdict != .ok } else { false }
+    case .linearizable: if let onlineChecker { onlineChecker.verdict != .ok } else { false }
     default: isDecided
     }
   }
@@ -134,21 +135,21 @@ struct TemporalState: Equatable, Sendable {
     return steps
   }
 
-  /// Records whether the operand holds at `now`. `isOtherFalse` applies only to `before`, and refers to its
-  /// second operand.
-  mutating func record(_ kind: TemporalTerm.Kind, _ isTrue: Bool, _ isOtherFalse: Bool, at now: Instant) {
+  /// Records whether the term's operand holds at `now`. `secondHolds` is the value of `b` in `before(a, b)`,
+  /// and other kinds of term ignore it.
+  mutating func record(_ kind: TemporalTerm.Kind, holds: Bool, secondHolds: Bool, at now: Instant) {
     switch kind {
-    case .ever, .never: isDecided = isTrue
-    case .always: isDecided = !isTrue
+    case .ever, .never: isDecided = holds
+    case .always: isDecided = !holds
     case .first:
-      isDecided = isTrue
-      since = isTrue ? now : nil
-    case .held: since = isTrue ? (since ?? now) : nil
+      isDecided = holds
+      since = holds ? now : nil
+    case .held: since = holds ? (since ?? now) : nil
     case .before:
-      isDecided = isTrue || !isOtherFalse
-      outcome = isTrue && isOtherFalse
+      isDecided = holds || secondHolds
+      outcome = holds && !secondHolds
     case .at(let time):
-      if now - .zero <= time { outcome = isTrue } else { isDecided = true }
+      if now - .zero <= time { outcome = holds } else { isDecided = true }
     case .linearizable, .events: break
     }
   }
@@ -179,6 +180,7 @@ struct Evaluation {
   let world: any World
   let learnerState: LearnerState
   let runs: (any RunProvider)?
+  /// The rows of each table in `condition.tables`, or nil for a table that hasn't been fetched yet.
   private var tables: [[[Value]]?]
   /// The stack of rows bound by the enclosing queries, outermost first.
   var rows: [[Value]] = []
@@ -227,9 +229,9 @@ struct Evaluation {
     switch term {
     case .constant(let value): return value
     case .field(let level, let index): return level < rows.count ? cell(index, of: rows[level]) : .none
-    case .nodeField(let node, let table, let name, let field):
+    case .nodeField(let node, let table, let nameColumn, let field):
       let nodeName = value(node)
-      let row = self.table(table).first { cell(name, of: $0) == nodeName }
+      let row = self.table(table).first { cell(nameColumn, of: $0) == nodeName }
       return row.map { cell(field, of: $0) } ?? .none
     case .linkField(let from, let to, let table, let field):
       let endpoints = [value(from), value(to)]

@@ -88,9 +88,9 @@ package struct QuerySource: Hashable, Sendable {
   package let location: SourceLocation
 
   package init(
-    _ names: [String] = [], in table: String, where filter: Expression? = nil, at location: SourceLocation
+    _ variables: [String] = [], in table: String, where filter: Expression? = nil, at location: SourceLocation
   ) {
-    self.variables = names
+    self.variables = variables
     self.table = table
     self.filter = filter
     self.location = location

@@ -3,9 +3,10 @@ package enum FinalReview {
   /// The id of the lesson that the final review follows.
   package static let lastLesson = "design-your-own"
   package static let questionCount = 12
-  /// The urgency of a question that was never asked. Lower values come first, and answers range from 0 to 3.
+  /// The rank of a question that was never asked. Lower ranks come first, and answered questions rank from 0
+  /// to 3 (see `reviewRank`).
   private static let unaskedUrgency = 4
-  /// The highest urgency value that a wrong answer can have.
+  /// The highest rank that a wrong answer can have.
   private static let wrongAnswerUrgency = 1
 
   /// Selects the review's questions from the lessons' quizzes.
@@ -16,29 +17,30 @@ package enum FinalReview {
   package static func questions(
     of lessons: [Lesson], after progress: CourseProgress
   ) -> [(lesson: Lesson, question: Question)] {
-    var candidates: [(rank: [Int], lesson: Lesson, question: Question)] = []
+    var candidates: [(sortKey: [Int], lesson: Lesson, question: Question)] = []
+    // How many questions each chapter has contributed at each rank, keyed by `[rank, chapter]`.
     var turns: [[Int]: Int] = [:]
     for lesson in lessons {
       let answers = progress.answers.filter { $0.lesson == lesson.header.id }
       for question in lesson.questions where lesson.quiz(question.id) != nil {
-        var urgency = answers.filter { $0.question == question.id }.map(\.reviewRank).min() ?? unaskedUrgency
+        var rank = answers.filter { $0.question == question.id }.map(\.reviewRank).min() ?? unaskedUrgency
         let words = question.allText.split { !$0.isLetter && !$0.isNumber }.map(String.init)
         let isUnsuitable: Bool
-        if urgency == unaskedUrgency {
+        if rank == unaskedUrgency {
           // Someone who skipped the lesson won't recognize the names of its nodes.
           isUnsuitable = words.contains(where: lesson.scenario.roster.names.contains)
         } else {
           // The learner just finished the last lesson, so only repeat what they got wrong.
-          isUnsuitable = lesson.header.id == lastLesson && urgency > wrongAnswerUrgency
+          isUnsuitable = lesson.header.id == lastLesson && rank > wrongAnswerUrgency
         }
-        if isUnsuitable { urgency = unaskedUrgency + 1 }
-        let group = [urgency, lesson.header.chapter]
+        if isUnsuitable { rank = unaskedUrgency + 1 }
+        let group = [rank, lesson.header.chapter]
         let turn = turns[group, default: 0]
         turns[group] = turn + 1
-        candidates.append(([urgency, turn, candidates.count], lesson, question))
+        candidates.append(([rank, turn, candidates.count], lesson, question))
       }
     }
-    candidates.sort { $0.rank.lexicographicallyPrecedes($1.rank) }
+    candidates.sort { $0.sortKey.lexicographicallyPrecedes($1.sortKey) }
     return candidates.prefix(questionCount).map { ($0.lesson, $0.question) }
   }
 }

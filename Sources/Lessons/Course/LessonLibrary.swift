@@ -119,8 +119,8 @@ package struct LessonLibrary: Sendable {
     self.systems = systems
     self.panels = panels
     self.languages = languages
-    let userDirectory = searchPaths.userFolder
-    searchedFolders = searchPaths.candidates + [userDirectory].compactMap(\.self)
+    let userFolder = searchPaths.userFolder
+    searchedFolders = searchPaths.candidates + [userFolder].compactMap(\.self)
     for candidate in searchPaths.candidates {
       let files = LessonLibrary.files(in: candidate)
       if files.lessons.isEmpty, candidate == searchPaths.environment["NETSPLIT_LESSONS"] {
@@ -132,8 +132,8 @@ package struct LessonLibrary: Sendable {
       break
     }
     if folder == nil, searchPaths.hasBuiltIn { add(LessonLibrary.builtIn, isUserLesson: false) }
-    guard let userDirectory, userDirectory != folder else { return }
-    add(LessonLibrary.files(in: userDirectory), isUserLesson: true)
+    guard let userFolder, userFolder != folder else { return }
+    add(LessonLibrary.files(in: userFolder), isUserLesson: true)
   }
 
   /// Returns the same library with different preferred languages.

@@ -109,10 +109,11 @@ package struct ReferenceCard: Equatable, Sendable {
     addSection("Goals", sectionLines)
   }
 
+  /// Returns the command for a block's replay with one setting changed, or nil for any other block.
   private static func contrast(_ block: Block.Content, _ lesson: Lesson) -> Line? {
-    guard case .contrast(let contrast) = block else { return nil }
-    let command = CommandText(roster: lesson.scenario.roster).print(contrast.command)
-    return .code("replay \(contrast.original) as \(contrast.name) with \(command)")
+    guard case .contrast(let replay) = block else { return nil }
+    let command = CommandText(roster: lesson.scenario.roster).print(replay.command)
+    return .code("replay \(replay.original) as \(replay.name) with \(command)")
   }
 
   /// Returns the commands of a solution, ordered by time.
@@ -140,7 +141,7 @@ extension Paragraph {
   /// the sentence.
   var terms: [(term: String, sentence: String)] {
     var sentences = [""]
-    var occurrences: [(term: String, sentence: Int)] = []
+    var occurrences: [(term: String, sentenceIndex: Int)] = []
     for span in spans {
       switch span {
       case .plain(let text):
@@ -161,6 +162,6 @@ extension Paragraph {
       case .live: sentences[sentences.count - 1] += "..."
       }
     }
-    return occurrences.map { ($0.term, sentences[$0.sentence]) }
+    return occurrences.map { ($0.term, sentences[$0.sentenceIndex]) }
   }
 }

@@ -61,14 +61,14 @@ extension LessonReader {
 
   mutating func goal(_ fence: LessonSource.Fence) -> Goal? {
     var parts: [Goal.Part] = []
-    var impossibilityClaims: [ImpossibilityClaim] = []
+    var assertions: [ImpossibilityClaim] = []
     for (text, location) in statements(fence) {
       guard let (label, rest, start) = splitAtColon(text, at: location), !label.isEmpty else {
         report(location, "write a goal line as label: condition")
         continue
       }
       if label == Self.impossibleKey {
-        if let claim = impossibilityClaim(rest, at: start) { impossibilityClaims.append(claim) }
+        if let assertion = impossibilityClaim(rest, at: start) { assertions.append(assertion) }
         continue
       }
       guard label.count <= LessonLimits.maxLabelLength else {
@@ -84,7 +84,7 @@ extension LessonReader {
       report(fence.line, 1, "a goal needs a line: label: condition")
     }
     guard !parts.isEmpty else { return nil }
-    let goal = Goal(id: fence.id, parts: parts, impossibleUnder: impossibilityClaims)
+    let goal = Goal(id: fence.id, parts: parts, impossibleUnder: assertions)
     checkImpossibilityClaims(of: goal)
     return goal
   }

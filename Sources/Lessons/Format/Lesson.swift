@@ -33,8 +33,8 @@ package struct Lesson: Equatable, Sendable {
     return nil
   }
 
-  /// Returns the solution that reaches the goal. That's the last one, since any earlier ones only bookmark
-  /// runs.
+  /// Returns the solution that reaches the goal with this id. If the goal has several solutions, this is the
+  /// last, since the earlier ones only bookmark runs.
   package func solution(of goal: String) -> Solution? { solutions(of: goal).last }
 
   package func solutions(of goal: String) -> [Solution] {
@@ -77,22 +77,37 @@ package struct Step: Equatable, Sendable {
   var sourceHash: UInt64
 }
 
-/// A paragraph or fence, with the line it starts on.
+/// A paragraph or a fence (a fenced code block with instructions for the program), with the line it starts
+/// on.
 package struct Block: Equatable, Sendable {
   package var line: Int
   package var content: Content
 
+  /// A paragraph, or one case for each kind of fence. `FenceKind.all` describes the fences.
   package enum Content: Equatable, Sendable {
+    case paragraph(Paragraph)
     case scenario
-    case paragraph(Paragraph), show(Layout), run(ScriptedRun), predict(Question), activity(Activity), await(
-      Await)
-    case goal(Goal), watch(Watch), hint(Hints), branch([Branch]), contrast(ReplayWithChange), quiz(Question)
-    case solution(Solution), stretch(Goal), note(String)
+    case show(Layout)
+    case run(ScriptedRun)
+    case predict(Question)
+    case quiz(Question)
+    /// A `do` fence.
+    case activity(Activity)
+    case await(Await)
+    case goal(Goal)
+    /// An optional extra goal.
+    case stretch(Goal)
+    case watch(Watch)
+    case hint(Hints)
+    case branch([Branch])
+    case contrast(ReplayWithChange)
+    case solution(Solution)
+    case note(String)
   }
 }
 
 extension Block.Content {
-  /// The question in a `predict` or `quiz` block, or nil for other blocks. Setting it on those has no effect.
+  /// The question in a `predict` or `quiz` block. For other blocks, this is nil and setting it has no effect.
   var question: Question? {
     get {
       switch self {
@@ -120,7 +135,7 @@ package struct Paragraph: Equatable, Sendable {
     case code(String)
     /// A key to press, written `<kbd>Space</kbd>`.
     case key(String)
-    /// A value from the simulation, re-evaluated each time the paragraph is drawn.
+    /// A live value: an expression in braces, such as `{n1.epoch}`, that's shown as its current value.
     case live(CheckedCondition)
   }
 
@@ -134,7 +149,7 @@ package struct Paragraph: Equatable, Sendable {
 
   package var spans: [Span]
   package var wordCount: Int
-  /// The goal or replay whose outcome the paragraph reports, from a leading `[after NAME]`.
+  /// The goal or replay that must be completed before the paragraph is shown, from a leading `[after NAME]`.
   package var requiredTask: String?
   package var role = Role.body
 
@@ -162,7 +177,8 @@ package struct Paragraph: Equatable, Sendable {
 package struct Layout: Equatable, Sendable {
   /// The fields to show on each node's card.
   package var fields: [String] = []
-  /// If false, the first panel replaces the cluster diagram. Nil leaves it unchanged.
+  /// Whether to show the cluster diagram. If false, the first panel takes its place. Nil keeps the choice
+  /// from earlier steps.
   package var showsCluster: Bool?
   package var panels: [String] = []
   /// Each panel's arguments, keyed by panel name. Usually that's a table; `bars` also takes a column (`nodes
@@ -189,7 +205,7 @@ package struct Layout: Equatable, Sendable {
       layout.subjects = later.subjects
     }
     if !later.columns.isEmpty { layout.columns = later.columns }
-    if let stamps = later.timestamps { layout.timestamps = stamps }
+    if let timestamps = later.timestamps { layout.timestamps = timestamps }
     if let judge = later.judge { layout.judge = judge }
     layout.events = later.events
     return layout
@@ -202,14 +218,14 @@ package struct RunColumn: Equatable, Sendable {
   package var condition: CheckedCondition
 }
 
-/// Who decides whether a history is consistent. With `learner`, the checker's verdict stays hidden until they
-/// answer correctly.
+/// Who decides whether a history is consistent. With `learner`, the checker's verdict stays hidden until the
+/// learner answers correctly.
 package enum Judge: String, CaseIterable, Hashable, Sendable { case learner, program }
 
 /// A run that plays automatically from the start of the scenario and is then bookmarked under its name.
 package struct ScriptedRun: Equatable, Sendable {
   package var name: String
-  /// The commands to play. The run ends at the script's `until`, or else when the learner moves on.
+  /// The commands to play. `Lesson.end(of:)` says when the run ends.
   package var script: Script
   /// The id of a goal whose solution is played instead of `script`.
   package var solutionGoalID: String?
@@ -287,7 +303,7 @@ package struct Goal: Equatable, Sendable {
     package var line: Int
   }
 
-  /// Only a stretch goal may omit its id.
+  /// The goal's id. Only a stretch goal (an optional extra challenge) may omit it.
   package var id: String?
   package var parts: [Part]
   /// Settings under which no sequence of faults can reach this goal.
@@ -303,7 +319,7 @@ package struct Watch: Equatable, Sendable {
 
 /// Hints that are revealed one at a time.
 package struct Hints: Equatable, Sendable {
-  /// When to offer the hints, or nil to offer them at any time.
+  /// When to suggest a hint without being asked, or nil to wait until the learner asks.
   package var condition: CheckedCondition?
   /// The hints, from the gentlest nudge to the most explicit.
   package var texts: [String]
@@ -319,7 +335,9 @@ package struct Branch: Equatable, Sendable {
 package struct ReplayWithChange: Equatable, Sendable {
   /// The name of the run to replay.
   package var original: String
+  /// The name under which the replay is bookmarked.
   package var name: String
+  /// The command that changes the setting.
   package var command: Command
 }
 
@@ -330,7 +348,7 @@ package struct Solution: Equatable, Sendable {
   package var script: Script
   /// Commands that affect only the view. For example, `2s node-view n3` is stored as `node_view` at 2 s.
   package var viewCommands: [Timed<String>] = []
-  /// The claims that a learner would make about the run.
+  /// The answers that a learner would give about the run, such as the order of two events.
   package var claims: [Timed<Claim>] = []
   /// When to bookmark the run, and under which names.
   package var bookmarks: [Timed<String>] = []

@@ -24,8 +24,8 @@ package enum LessonLimits {
   package static let maxColumnNameLength = 16
   /// The maximum length of a run that a lesson plays, in simulated time.
   package static let maxRunDuration = Duration.seconds(86_400)
-  /// The maximum number of events in one run, and across all the runs of a proof. A run this long takes about
-  /// 100 MB.
+  /// The maximum number of events in one run, and across all the runs that `netsplit prove` plays. A run this
+  /// long takes about 100 MB.
   package static let maxEvents = 500_000
   /// The maximum number of events across all the random fault scripts tried against one goal.
   package static let maxFaultScriptEvents = 4_000_000
@@ -34,8 +34,8 @@ package enum LessonLimits {
   package static let helpLines = [
     "a lesson: \(maxBytes >> 20) MiB, \(maxSteps) steps, \(maxParagraphLength) characters in a paragraph, "
       + "\(maxWordsPerPage) words on a page",
-    "a scenario: \(TextLimits.maxNodes) nodes, \(TextLimits.maxClients) clients, \(TextLimits.maxGroups) regions and "
-      + "racks, \(TextLimits.maxCommands) commands",
+    "a scenario: \(TextLimits.maxNodes) nodes, \(TextLimits.maxClients) clients, "
+      + "\(TextLimits.maxGroups) regions and racks, \(TextLimits.maxCommands) commands",
     "a run: \(maxRunDuration.text) of simulated time, \(maxEvents) events",
     "a condition: \(ConditionLimits.maxSize) parts, \(ConditionLimits.maxDepth) levels, "
       + "pairs of the first \(ConditionLimits.maxPairedEvents) events, "

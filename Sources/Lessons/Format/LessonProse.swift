@@ -3,7 +3,8 @@ import Engine
 
 /// Parses prose paragraphs and multiple-choice questions.
 extension LessonReader {
-  /// Parses prose with the markup `**term**`, `` `code` ``, `<kbd>key</kbd>` and `{live value}`.
+  /// Parses prose with the markup `**term**`, `` `code` ``, `<kbd>key</kbd>` and `{expression}`. An
+  /// expression in braces is a live value, which is evaluated in the simulation.
   mutating func paragraph(_ lines: [LessonSource.Line], as role: Paragraph.Role) -> Paragraph? {
     if role == .codeBlock { return Paragraph(codeBlock: lines) }
     var scanner = ProseScanner(lines)
@@ -69,7 +70,9 @@ extension LessonReader {
     var variants: [([Question.Substitution], SourceLocation)] = []
     for (text, location) in statements(fence) {
       if let line = splitAtColon(text, at: location), line.key == "variant" {
-        if let swaps = parseSwaps(line.rest, at: line.location) { variants.append((swaps, line.location)) }
+        if let substitutions = parseSwaps(line.rest, at: line.location) {
+          variants.append((substitutions, line.location))
+        }
       } else if let option = optionStart(text) {
         options.append(OptionDraft(text: option.text, isCorrect: option.isCorrect, line: location.line))
         isInReason = false

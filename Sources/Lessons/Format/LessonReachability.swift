@@ -31,6 +31,7 @@ extension LessonReader {
       if case .await(let wait) = block.content, let timeout = wait.timeout { targetIDs.append(timeout.step) }
     }
     var conditions: [String] = []
+    // The branches are exhaustive once one of them is `true` or the negation of an earlier one.
     var isExhaustive = false
     for branch in step.branches {
       if isExhaustive {

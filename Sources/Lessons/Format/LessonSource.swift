@@ -1,7 +1,7 @@
 import Engine
 
-/// A lesson file split into front matter, steps, paragraphs and fences, whose contents haven't been parsed
-/// yet.
+/// A lesson file split into front matter, steps, paragraphs and fences (fenced code blocks), whose contents
+/// haven't been parsed yet.
 struct LessonSource {
   struct Line: Equatable, Sendable {
     let number: Int
@@ -146,6 +146,7 @@ struct LessonSource {
 
   private var isInRecap: Bool { steps.last?.id == Lessons.Step.recapID }
 
+  /// Reports text that comes before the first step, at most once per file.
   private mutating func reportPreamble(_ line: Int, _ hasReportedPreamble: inout Bool) {
     if !hasReportedPreamble { report(line, 1, "text before the first step: begin with ## id · Title") }
     hasReportedPreamble = true

@@ -39,7 +39,7 @@ struct LessonReader {
   private(set) var commandText: CommandText?
   /// The ids of all goals in the lesson.
   private(set) var goals: [String] = []
-  /// The goal id of each solution in the lesson.
+  /// The id of the goal that each solution in the lesson belongs to.
   private(set) var solutions: [String] = []
   /// The names of all runs in the lesson, each with the index of the step that creates it.
   private var runs: [(name: String, step: Int)] = []
@@ -47,7 +47,7 @@ struct LessonReader {
   private(set) var stepIndex = 0
   /// The ids of the goals read so far.
   var goalsSoFar: [String] = []
-  /// The goals, stretch goals and replays read so far, which `[after NAME]` can refer to.
+  /// The names of the goals and replays read so far, which `[after NAME]` can refer to.
   private(set) var tasksSoFar: [String] = []
   private(set) var parsedScorecard: Scorecard?
 
@@ -152,7 +152,7 @@ struct LessonReader {
         }
         solutions.append(id)
       default:
-        guard Self.fenceKinds.contains(fence.kind) else { continue }
+        guard FenceKind.names.contains(fence.kind) else { continue }
         if fence.words.count > 1 { report(location, "\"\(fence.kind)\" doesn't take a name") }
       }
       if fence.words.count > 2 { report(fence.line, fence.words[2].column, "expected only one name") }
@@ -189,8 +189,8 @@ struct LessonReader {
 
   /// Returns the scope for the current step, which includes the runs created so far.
   ///
-  /// - Parameter includingLaterRuns: Whether to add runs from later steps, which a prediction's `truth` can
-  ///   refer to.
+  /// - Parameter includingLaterRuns: Whether to add runs from later steps, which the `truth:` condition of a
+  ///   prediction's option can refer to.
   func currentScope(includingLaterRuns: Bool = false) -> ConditionScope? {
     var result = scope
     result?.runs = runs.filter { includingLaterRuns || $0.step <= stepIndex }.map(\.name)
@@ -227,38 +227,36 @@ struct LessonReader {
     return steps
   }
 
-  static let fenceKinds = FenceKind.names
-
   private mutating func read(_ fence: LessonSource.Fence) -> [(line: Int, content: Block.Content)] {
-    let blocks = { (content: Block.Content?) in content.map { [(line: fence.line, content: $0)] } ?? [] }
+    let singleBlock = { (content: Block.Content?) in content.map { [(line: fence.line, content: $0)] } ?? [] }
     switch fence.kind {
-    case "scenario": return blocks(.scenario)
-    case "show": return blocks(layout(fence).map(Block.Content.show))
-    case "run": return blocks(scriptedRun(fence).map(Block.Content.run))
-    case "predict": return blocks(question(fence).map(Block.Content.predict))
-    case "quiz": return blocks(question(fence).map(Block.Content.quiz))
-    case "do": return blocks(activity(fence).map(Block.Content.activity))
-    case "await": return blocks(awaitFence(fence).map(Block.Content.await))
+    case "scenario": return singleBlock(.scenario)
+    case "show": return singleBlock(layout(fence).map(Block.Content.show))
+    case "run": return singleBlock(scriptedRun(fence).map(Block.Content.run))
+    case "predict": return singleBlock(question(fence).map(Block.Content.predict))
+    case "quiz": return singleBlock(question(fence).map(Block.Content.quiz))
+    case "do": return singleBlock(activity(fence).map(Block.Content.activity))
+    case "await": return singleBlock(awaitFence(fence).map(Block.Content.await))
     case "goal":
       let goal = self.goal(fence)
       if let id = fence.id { goalsSoFar.append(id) }
-      return blocks(goal.map(Block.Content.goal))
-    case "stretch": return blocks(goal(fence).map(Block.Content.stretch))
+      return singleBlock(goal.map(Block.Content.goal))
+    case "stretch": return singleBlock(goal(fence).map(Block.Content.stretch))
     case "watch": return watches(fence).map { (line: $0.line, content: .watch($0.watch)) }
-    case "hint": return blocks(hints(fence).map(Block.Content.hint))
-    case "branch": return blocks(branches(fence).map(Block.Content.branch))
-    case "contrast": return blocks(contrast(fence).map(Block.Content.contrast))
-    case "solution": return blocks(solution(fence).map(Block.Content.solution))
-    case "note": return blocks(.note(fence.lines.map(\.text).joined(separator: "\n")))
+    case "hint": return singleBlock(hints(fence).map(Block.Content.hint))
+    case "branch": return singleBlock(branches(fence).map(Block.Content.branch))
+    case "contrast": return singleBlock(contrast(fence).map(Block.Content.contrast))
+    case "solution": return singleBlock(solution(fence).map(Block.Content.solution))
+    case "note": return singleBlock(.note(fence.lines.map(\.text).joined(separator: "\n")))
     case "scorecard":
       if parsedScorecard != nil { report(fence.line, 1, "a lesson can have only one scorecard") }
       parsedScorecard = scorecard(fence)
     case "":
-      report(fence.line, 1, "a fence must begin with its type: \(Self.fenceKinds.joined(separator: ", "))")
+      report(fence.line, 1, "a fence must begin with its type: \(FenceKind.names.joined(separator: ", "))")
     default:
-      let suggestion = didYouMean(fence.kind, among: Self.fenceKinds)
+      let suggestion = didYouMean(fence.kind, among: FenceKind.names)
       let column = fence.words.first?.column ?? 1
-      let list = Self.fenceKinds.joined(separator: ", ")
+      let list = FenceKind.names.joined(separator: ", ")
       report(
         fence.line, column, "unknown fence \(quotedForMessage(fence.kind)); fences are \(list)\(suggestion)")
     }

@@ -8,15 +8,15 @@ import Sessions
 ///
 /// - The front matter has the original's `id`, plus `lang`, `title`, `subtitle` and `summary`.
 /// - Steps are matched by id. Their paragraphs replace the original's in order, and must use the same live
-///   values.
+///   values (the `{...}` expressions).
 /// - The `try:` line of a `do` fence counts as a paragraph, as do recap headings, items and code blocks.
 /// - `predict` and `quiz` have the question, every option in order with its reason, and any `variant:` lines.
 /// - `goal` and `stretch` have one line per label: `label` or `label: condition`. Labels can't contain
 ///   colons.
 /// - `watch` has one line per watch: `label -> pause "message"` or `label: condition -> pause "message"`.
 /// - `hint` has the numbered hints. A hint that is a command must stay unchanged.
-/// - Conditions, truths, scripts, scenarios and all other fences can be omitted or repeated verbatim. A
-///   `note` can contain anything.
+/// - Conditions, `truth:` lines, scripts, scenarios and all other fences can be omitted or repeated verbatim.
+///   A `note` can contain anything.
 ///
 /// Untranslated text falls back to the original language.
 package enum LessonTranslation {
@@ -138,9 +138,9 @@ struct TranslationReader {
   }
 
   private mutating func validateKind(_ fence: LessonSource.Fence) -> Bool {
-    if LessonReader.fenceKinds.contains(fence.kind) { return true }
-    let list = LessonReader.fenceKinds.joined(separator: ", ")
-    let suggestion = didYouMean(fence.kind, among: LessonReader.fenceKinds)
+    if FenceKind.names.contains(fence.kind) { return true }
+    let list = FenceKind.names.joined(separator: ", ")
+    let suggestion = didYouMean(fence.kind, among: FenceKind.names)
     report(
       fence.line, fence.words.first?.column ?? 1,
       "unknown fence \(quotedForMessage(fence.kind)); fences are \(list)\(suggestion)")

@@ -44,7 +44,8 @@ extension Block.Content {
 }
 
 extension [Page] {
-  /// Warnings for predictions that are scored by a different run than the one that answers them.
+  /// Warnings for predictions whose `truth:` conditions are about a later run than the next one. The next run
+  /// scores a prediction, so the learner would get the verdict before seeing the outcome.
   fileprivate var misplacedPredictions: [Diagnostic] {
     indices.compactMap { index in
       guard case .question(let question, isPrediction: true) = self[index].task,

@@ -1,5 +1,5 @@
-/// The misconceptions that lessons set out to correct. They're hypotheses about learners, not a validated
-/// inventory.
+/// The misconceptions that lessons set out to correct. The list reflects our guesses about what learners
+/// believe, and hasn't been validated by a study.
 package enum Misconception {
   private static let texts = [
     "no reply means it didn't happen", "nodes know what I see", "TCP or a retry gives exactly-once",

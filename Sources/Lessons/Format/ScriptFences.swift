@@ -34,8 +34,8 @@ extension LessonReader {
           claims.append(claim)
         } else if let bookmark = try bookmark(line) {
           bookmarks.append(bookmark)
-        } else if let view = try viewCommand(line) {
-          viewCommands.append(view)
+        } else if let command = try viewCommand(line) {
+          viewCommands.append(command)
         } else {
           scriptLines.append(line)
         }
@@ -129,8 +129,8 @@ extension LessonReader {
   }
 
   private mutating func script(_ fence: LessonSource.Fence) -> Script? {
-    guard let commands = commandText else { return nil }
-    var reader = ScriptReader(text: commands)
+    guard let commandText else { return nil }
+    var reader = ScriptReader(text: commandText)
     let problemCount = problems.count
     for line in fence.lines {
       do {
@@ -222,10 +222,12 @@ extension LessonReader {
   }
 
   /// Parses a setting such as `set rule majority`.
+  ///
+  /// - Parameter key: The key that precedes the setting on its line, for error messages.
   mutating func setting(_ text: String, at location: SourceLocation, after key: String) -> Command? {
-    guard let commands = commandText else { return nil }
+    guard let commandText else { return nil }
     do {
-      let command = try commands.parse(text, at: location.line, column: location.column)
+      let command = try commandText.parse(text, at: location.line, column: location.column)
       if case .set = command { return command }
       report(location, "use set to change a setting: \(key): set NAME VALUE")
     } catch {
@@ -234,7 +236,7 @@ extension LessonReader {
     return nil
   }
 
-  /// Returns the name of the run that a `contrast` fence creates.
+  /// Returns the name of the replay that a `contrast` fence creates, which is the word after `as`.
   static func contrastName(_ fence: LessonSource.Fence) -> String? {
     for line in fence.lines {
       let words = line.text.words.map(\.text)
@@ -243,7 +245,8 @@ extension LessonReader {
     return nil
   }
 
-  /// Parses a line such as `replay alone as majority with set rule majority`.
+  /// Parses a `contrast` fence, which replays a run with one setting changed. An example is `replay alone as
+  /// majority with set rule majority`.
   mutating func contrast(_ fence: LessonSource.Fence) -> ReplayWithChange? {
     let lines = statements(fence)
     guard let (text, location) = lines.first, lines.count == 1 else {
@@ -268,9 +271,9 @@ extension LessonReader {
       report(location.line, column, "\(quotedForMessage(name)) is not a valid run name")
     }
     let column = words[5].column
-    guard let commands = commandText else { return nil }
+    guard let commandText else { return nil }
     do {
-      let command = try commands.parse(
+      let command = try commandText.parse(
         String(text.dropFirst(column - 1)), at: location.line, column: location.column + column - 1)
       return ReplayWithChange(original: original, name: name, command: command)
     } catch {

@@ -50,10 +50,10 @@ extension LessonReader {
         continue
       }
       let panel = layout.panels.last ?? ""
-      let subject = layout.subjects[panel]
-      let validWords = subjects(of: panel, after: subject, in: layout)
+      let arguments = layout.subjects[panel]
+      let validWords = subjects(of: panel, after: arguments, in: layout)
       if validWords.contains(word) {
-        layout.subjects[panel] = subject.map { "\($0) \(word)" } ?? word
+        layout.subjects[panel] = arguments.map { "\($0) \(word)" } ?? word
       } else {
         let suggestion = didYouMean(word, among: panelNames + validWords)
         let problem = validWords.isEmpty ? "not a panel" : "not a panel or anything that \(panel) can show"

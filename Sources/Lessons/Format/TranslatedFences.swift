@@ -6,11 +6,11 @@ import Sessions
 extension TranslationReader {
   /// Applies one fence. `occurrence` counts the earlier fences in this step with the same kind and id.
   mutating func read(
-    _ fence: LessonSource.Fence, occurrence number: Int, into step: inout Step
+    _ fence: LessonSource.Fence, occurrence: Int, into step: inout Step
   ) {
     let fences = fences(of: step.id).filter { $0.kind == fence.kind }
     let matchingFences = fences.filter { $0.id == fence.id }
-    guard matchingFences.indices.contains(number) else {
+    guard matchingFences.indices.contains(occurrence) else {
       if fence.kind != "note" { reportUnknown(fence, fences, in: step.id) }
       return
     }
@@ -22,23 +22,23 @@ extension TranslationReader {
     case "goal", "stretch":
       let isStretch = fence.kind == "stretch"
       let blockIndices = step.indices { $0.isStretch == isStretch && $0.goal?.id == fence.id }
-      updateBlock(&step, at: blockIndices.dropFirst(number).first) { reader, content in
+      updateBlock(&step, at: blockIndices.dropFirst(occurrence).first) { reader, content in
         if let goal = content.goal { content.goal = reader.goal(fence, goal) }
       }
     case "watch":
-      let earlierWatchCount = matchingFences[..<number].reduce(0) { $0 + lineParser.statements($1).count }
-      let count = lineParser.statements(matchingFences[number]).count
+      let earlierWatchCount = matchingFences[..<occurrence].reduce(0) { $0 + lineParser.statements($1).count }
+      let count = lineParser.statements(matchingFences[occurrence]).count
       let blockIndices = step.indices { if case .watch = $0 { true } else { false } }
       translateWatches(fence, Array(blockIndices.dropFirst(earlierWatchCount).prefix(count)), &step)
     case "hint":
       let blockIndices = step.indices { if case .hint = $0 { true } else { false } }
-      updateBlock(&step, at: blockIndices.dropFirst(number).first) { reader, content in
+      updateBlock(&step, at: blockIndices.dropFirst(occurrence).first) { reader, content in
         if case .hint(let hints) = content { content = .hint(reader.hints(fence, hints)) }
       }
     case "note": break
     // The fence had only a `try:` line, which was already read as a paragraph.
     case "do" where lineParser.statements(fence).isEmpty: break
-    default: checkVerbatim(fence, matchingFences[number])
+    default: checkVerbatim(fence, matchingFences[occurrence])
     }
   }
 
@@ -74,7 +74,7 @@ extension TranslationReader {
   private mutating func checkVerbatim(_ fence: LessonSource.Fence, _ original: LessonSource.Fence) {
     let lines = lineParser.statements(fence)
     let originalLines = lineParser.statements(original)
-    let normalized = { (text: String) in text.words.map(\.text).joined(separator: " ") }
+    let normalized = LessonReader.normalizingWhitespace
     for (index, line) in lines.enumerated() {
       let expected = originalLines.indices.contains(index) ? originalLines[index].text : nil
       guard expected.map(normalized) != normalized(line.text) else { continue }
@@ -173,8 +173,8 @@ extension TranslationReader {
     var candidates: [([Question.Substitution], SourceLocation)] = []
     for (text, location) in lineParser.statements(fence) {
       guard let line = lineParser.splitAtColon(text, at: location), line.key == "variant" else { continue }
-      guard let swaps = reader.parseSwaps(line.rest, at: line.location) else { continue }
-      candidates.append((swaps, line.location))
+      guard let substitutions = reader.parseSwaps(line.rest, at: line.location) else { continue }
+      candidates.append((substitutions, line.location))
     }
     let variants = reader.validatedVariants(candidates, for: question)
     let errors: [Diagnostic] = Array(reader.problems.dropFirst(lineParser.problems.count))
@@ -235,8 +235,8 @@ extension TranslationReader {
     return translation
   }
 
-  /// Returns whether this is an `impossible under:` line, and reports it if the original doesn't make the
-  /// same claim.
+  /// Returns whether this is an `impossible under:` line. If it is, and the original has no such line, this
+  /// also reports an error.
   private mutating func checkImpossibilityLine(_ text: String, at location: SourceLocation, of original: Goal)
     -> Bool
   {

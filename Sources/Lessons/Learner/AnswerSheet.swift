@@ -10,7 +10,10 @@ extension LessonRun {
   }
 }
 
-/// The learner's answers in a lesson, and the predictions that are waiting for a run to score them.
+/// The learner's answers in a lesson.
+///
+/// A quiz answer is scored immediately. A prediction stays unscored until the learner has played the run that
+/// shows its outcome.
 struct AnswerSheet: Sendable {
   private(set) var answers: [LessonRun.Answer] = []
   /// The ids of the answered predictions that no run has scored yet.
@@ -33,27 +36,30 @@ struct AnswerSheet: Sendable {
     wasJustRestored = true
   }
 
-  /// Works out which restored predictions are unscored, since that depends on where the learner starts.
+  /// Called whenever a step opens. The first call after `restore` works out which of the restored predictions
+  /// are unscored, which depends on the page where the learner resumes. Later calls do nothing.
   mutating func enterStep(at position: PagePosition, in outline: LessonOutline) {
     guard wasJustRestored else { return }
     resetPredictions(at: position, in: outline)
     wasJustRestored = false
   }
 
-  /// Replaces the unscored predictions with those that are pending on a page.
+  /// Sets `unscoredPredictions` to the predictions that are waiting for a run at `position`.
   mutating func resetPredictions(at position: PagePosition, in outline: LessonOutline) {
     unscoredPredictions = pendingPredictions(at: position, in: outline)
   }
 
-  /// Marks the predictions that are pending on a page as unscored, for a learner who comes back to it.
+  /// Marks the predictions that were waiting for a run at `position` as unscored again, so that a learner who
+  /// returns to an unfinished page still gets their results.
   mutating func reopenPredictions(at position: PagePosition, in outline: LessonOutline) {
     unscoredPredictions += pendingPredictions(at: position, in: outline).filter {
       !unscoredPredictions.contains($0)
     }
   }
 
-  /// Removes and returns the unscored predictions that were asked before a page. A learner who has paged back
-  /// can have later ones too, but this page's run doesn't test those.
+  /// Removes and returns the unscored predictions that were asked before `position`. If the learner has paged
+  /// back, predictions from later pages may be unscored too. Those stay, because this page's run doesn't test
+  /// them.
   mutating func takePredictions(askedBefore position: PagePosition, in outline: LessonOutline) -> [String] {
     let earlierQuestions = outline.entries(before: position).compactMap(\.page.question?.id)
     let duePredictions = unscoredPredictions.filter(earlierQuestions.contains)

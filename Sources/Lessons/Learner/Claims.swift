@@ -1,6 +1,7 @@
 import Sessions
 
-/// The claims that the learner has made about a run. A new claim replaces an earlier one on the same subject.
+/// The learner's claims about a run, such as "this event happened before that one". A new claim replaces an
+/// earlier one on the same subject.
 struct Claims: Equatable, Sendable {
   /// The claims, in the order their subjects first came up.
   private(set) var all: [CheckedClaim] = []

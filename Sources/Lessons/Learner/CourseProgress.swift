@@ -20,7 +20,7 @@ package struct CourseProgress: Hashable, Sendable {
     /// The learner's confidence from 1 (a guess) to 3 (certain), or nil if they didn't rate it.
     package let confidence: Int?
     package let isCorrect: Bool
-    /// This is nil for answers that were saved in version 1 of the format.
+    /// Where and when the answer was given, or nil if it was saved in version 1 of the format.
     package let occasion: Occasion?
 
     package init(
@@ -38,6 +38,7 @@ package struct CourseProgress: Hashable, Sendable {
 
   /// Where and when an answer was given.
   package struct Occasion: Hashable, Sendable {
+    /// Whether the question was a prediction, a quiz in its lesson (`check`) or part of a review.
     package enum Kind: String, CaseIterable, Sendable { case predict, check, review }
     package let kind: Kind
     /// The learner's local date, in days since 1970-01-01.
@@ -88,8 +89,8 @@ package struct CourseProgress: Hashable, Sendable {
     records.contains { $0.lesson == lesson && $0.isTestedOut && !$0.isDone }
   }
 
-  /// Returns the step to resume at, or nil to start from the beginning. A finished lesson has one if the
-  /// learner is retaking it.
+  /// Returns the id of the step to resume at, or nil to start from the beginning. A finished lesson has a
+  /// current step only while the learner is retaking it.
   package func currentStep(in lesson: String) -> String? { records.first { $0.lesson == lesson }?.step }
 
   /// Returns the latest answer to each of a lesson's questions, ignoring answers given in reviews.
@@ -122,7 +123,8 @@ package struct CourseProgress: Hashable, Sendable {
 
   // MARK: Changes
 
-  /// A single update, as a value that can be applied both in memory and to the saved file.
+  /// A single update, as a value that can be applied both in memory and to the saved file. An unlabeled
+  /// string is a lesson id, except in `goal`, where it's the goal's id.
   package enum Change: Hashable, Sendable {
     case reach(step: String, lesson: String)
     case finish(String)
@@ -204,7 +206,8 @@ package struct CourseProgress: Hashable, Sendable {
     }
   }
 
-  /// Moves entries from former ids to current ones. Where a lesson has both, the current id's step wins.
+  /// Moves progress from lessons' former ids to their current ones. If a lesson has progress under both ids,
+  /// the two are merged, and the step saved under the current id wins.
   package mutating func rename(_ ids: [String: String]) {
     var renamed = CourseProgress()
     for var record in records {
@@ -244,8 +247,8 @@ package struct CourseProgress: Hashable, Sendable {
   private static let keywords = ["at", "done", "tested", "answer", "hints", "goal"]
   private static let maxLines = 100_000
 
-  /// The oldest version that can represent this value. Writing that one keeps the file readable by older
-  /// releases.
+  /// The oldest format version that can represent this progress. Files are written in that version, so that
+  /// older releases can still read them.
   private var oldestSufficientVersion: String {
     if answers.contains(where: { $0.confidence == nil }) { return Self.currentVersion }
     if records.contains(where: { !$0.goals.isEmpty }) { return "4" }
@@ -304,8 +307,7 @@ package struct CourseProgress: Hashable, Sendable {
       throw start.unexpected("\"netsplit progress \(currentVersion)\" in the first line")
     }
     let token = try reader.unquotedToken("the format version, \(currentVersion)")
-    if let fileVersion = Int(token.text), let newestVersion = Int(currentVersion), fileVersion > newestVersion
-    {
+    if let fileVersion = Int(token.text), let maxVersion = Int(currentVersion), fileVersion > maxVersion {
       throw reader.diagnostic(
         "a newer netsplit wrote this (format \(fileVersion), this program reads up to \(currentVersion))",
         at: token)

@@ -32,11 +32,14 @@ package struct GoalPartHistory: Equatable, Sendable {
 struct GoalChangeFinder: Observer {
   private var parts: [Evaluator]
   private var learnerState: LearnerState
-  /// The names of the learner's commands in this run. Conditions see each one only once it has been executed.
+  /// The names of the learner's commands in this run. Each name is added to `learnerState` when the replay
+  /// reaches that command, so that `did(...)` becomes true at the right time.
   private let commandNames: [String]
   /// The number of the scenario's setup commands that have yet to appear in the trace.
   private var setupCommandsLeft: Int
+  /// The number of trace records examined so far.
   private var traceCount = 0
+  /// Whether each part held after the latest event. The array is empty before the first one.
   private(set) var partResults: [Bool] = []
   private(set) var firstChanges: [GoalPartChange?]
   private(set) var lastChanges: [GoalPartChange?]
@@ -47,7 +50,7 @@ struct GoalChangeFinder: Observer {
     parts = goal.parts.map { Evaluator($0.condition) }
     self.learnerState = learnerState
     self.commandNames = commandNames
-    self.setupCommandsLeft = setupCommandCount
+    setupCommandsLeft = setupCommandCount
     self.learnerState.commandNames.removeAll { commandNames.contains($0) }
     firstChanges = goal.parts.map { _ in nil }
     lastChanges = firstChanges

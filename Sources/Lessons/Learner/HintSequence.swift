@@ -1,10 +1,12 @@
-/// A page's hints, which the learner reveals one at a time. The last one can be a list of commands.
+/// A page's hints, which the learner reveals one at a time. The last hint may spell out the solution as
+/// commands, such as `:crash n1, then :heal`.
 struct HintSequence: Sendable {
   private static let resetCommand = ":reset step"
   private static let separator = ", then :"
 
   private var texts: [String]
   private var revealedCount = 0
+  /// The number of commands that `nextCommand()` has returned.
   private var issuedCommandCount = 0
 
   init(_ page: Page) {

@@ -1,7 +1,7 @@
 import Engine
 import Sessions
 
-/// How a lesson has changed since one of its steps was recorded.
+/// How a lesson's file has changed since the learner's run was saved at one of its steps.
 package enum LessonEdit: Equatable, Sendable {
   /// The step's prose, questions or goals changed, but its runs are set up as before.
   case text
@@ -63,13 +63,13 @@ extension Lesson {
       text: steps[index].sourceHash)
   }
 
-  /// Returns, as lines to hash, everything on a page that affects its run.
+  /// Returns everything on a page that affects its run, as lines of text for hashing.
   private func runSetup(of page: Page) -> [String] {
     let printer = CommandText(roster: scenario.roster)
     var lines = page.runName.map { [$0] } ?? []
     switch page.task {
     case .run(let run): lines += ScenarioText.print(scenario(of: run)) + [Position(end(of: run)).text]
-    case .contrast(let contrast): lines += [contrast.original, printer.print(contrast.command)]
+    case .contrast(let replay): lines += [replay.original, printer.print(replay.command)]
     default: break
     }
     if let activity = page.activity {

@@ -14,7 +14,8 @@ struct LessonObserver: Observer {
 
   /// One evaluator for each part of the goal.
   var parts: [Evaluator]
-  /// The cached result of each part that queries other runs, and nil for the rest. `update` refreshes them.
+  /// The cached result of each goal part that queries other runs, and nil for the other parts. Such queries
+  /// replay those runs, so they're evaluated in `update` rather than after every event.
   var crossRunResults: [Bool?]
   var watchers: [Watcher]
   /// One evaluator for each column in the table of runs.
@@ -22,7 +23,7 @@ struct LessonObserver: Observer {
   var learnerState: LearnerState
   /// Whether all parts of the goal have held simultaneously at some point in this run.
   private(set) var isReached = false
-  /// The message of a watch that has fired, until `LessonRun.takeAlert` clears it.
+  /// The message of the watch that has just fired, which pauses the run. `LessonRun.takeAlert` clears it.
   var alert: String?
 
   init(goal: Goal?, watches: [Watch], columns: [RunColumn] = [], learnerState: LearnerState) {
@@ -64,6 +65,7 @@ struct LessonObserver: Observer {
     crossRunResults[part] ?? parts[part].holds(in: world, learnerState: learnerState)
   }
 
+  /// Sets `isReached` if all parts of the goal hold now.
   mutating func checkGoal(in world: any World) {
     guard !isReached, !parts.isEmpty else { return }
     isReached = parts.indices.allSatisfy { holds($0, in: world) }
@@ -82,6 +84,8 @@ struct BookmarkedRuns: RunProvider {
 
 extension Run {
   /// Replays the run and returns the final value of each condition.
+  ///
+  /// - Parameter runs: The other runs that the conditions may query.
   func finalValues(
     of conditions: [CheckedCondition], among runs: (any RunProvider)? = nil, maxEvents: Int = .max
   ) -> [Value] {
@@ -93,17 +97,11 @@ extension Run {
     return evaluators.map { $0.value(in: playback.world, learnerState: state, runs: runs) }
   }
 
-  /// Returns the learner state implied by the run's commands. Printing the commands takes time, so it's
-  /// skipped unless a condition needs them.
+  /// Returns the learner state implied by the run's commands, or an empty state if no condition reads it.
   func learnerState(for conditions: [CheckedCondition]) -> LearnerState {
     LearnerState(commandNames: conditions.contains(where: \.readsLearnerState) ? commandNames : [])
   }
 
   /// The names of all commands in this run, in the form that conditions use.
-  package var commandNames: [String] {
-    let printer = CommandText(roster: scenario.roster)
-    return (scenario.script + commands).map {
-      printer.print($0.content).split(separator: " ").first.map(String.init) ?? ""
-    }
-  }
+  package var commandNames: [String] { (scenario.script + commands).map(\.content.name) }
 }

@@ -34,8 +34,8 @@ struct LessonOutline: Sendable {
     entries.drop { $0.position <= position }
   }
 
-  /// Returns the pages from a prediction through the one that scores it. The result is empty for a quiz, and
-  /// for a prediction that nothing scores.
+  /// Returns the pages from the one that asks a prediction through the one whose run scores it. The result is
+  /// empty for a quiz, and for a prediction that no page scores.
   func entries(testing question: String) -> ArraySlice<Entry> {
     let remaining = entries.drop { $0.page.question?.id != question }
     guard remaining.first?.page.isPrediction == true,
@@ -44,6 +44,7 @@ struct LessonOutline: Sendable {
     return remaining[...scoringIndex]
   }
 
+  /// Whether any page before `position` starts a run or a replay.
   func hasRun(before position: PagePosition) -> Bool {
     entries(before: position).contains { $0.page.runName != nil }
   }

@@ -4,13 +4,17 @@ import Sessions
 
 /// A learner's visit to a lesson: the current page, their answers, and the goals they've reached.
 ///
-/// This file has all the mutating methods, and `LessonRunQueries.swift` has the queries that the UI reads.
-/// The only side effects are on the session that a method receives. Nothing here reads a clock.
+/// A lesson is a sequence of steps, a step is a sequence of pages, and each page has at most one task (see
+/// `Page.Task`). Apart from this type's name, "run" always means a simulation run, which the `Session` holds.
+///
+/// This file has the mutating methods, and `LessonRunQueries.swift` has the read-only queries. The only side
+/// effects are on the session that a method receives. Nothing here reads a clock.
 package struct LessonRun: Sendable {
   package let lesson: Lesson
   /// Whether to show every page and paragraph even after a skipped task, so that an author can proofread.
   package let isPreview: Bool
-  /// Whether the learner is playing only the stretch goal, to test out of the chapter.
+  /// Whether the learner is playing only the stretch goal (the optional extra challenge), to test out of the
+  /// chapter.
   package private(set) var isTestingOut = false
   package private(set) var isFinished = false
   /// The scorecard's result, or nil if the lesson has no scorecard or isn't finished.
@@ -24,7 +28,7 @@ package struct LessonRun: Sendable {
   private(set) var answerSheet = AnswerSheet()
   private(set) var tasks = TaskRecord()
   private(set) var runs = PageRuns()
-  /// The indices of the steps that led to this one, which going back retraces.
+  /// The indices of the steps that led to this one, in order. Paging back retraces them.
   private(set) var visitedSteps: [Int] = []
   /// The wall-clock time since the learner last pressed a key.
   private(set) var idleTime = Duration.zero
@@ -104,7 +108,7 @@ package struct LessonRun: Sendable {
   ///
   /// - Parameter restartingRun: Whether to start the page's run over even if it has already been played.
   package mutating func open(page index: Int, in session: inout Session, restartingRun: Bool = false) {
-    let wasRunChanged = pageState.hasChangedRun
+    let hadChangedRun = pageState.hasChangedRun
     stepState.pageIndex = min(max(0, index), pages.count - 1)
     pageState = PageState(page, answers: answerSheet, tasks: tasks)
     if !tasks.isCompleted(page, at: position) { answerSheet.reopenPredictions(at: position, in: outline) }
@@ -118,7 +122,7 @@ package struct LessonRun: Sendable {
       let settingsSource = runs.settingsSource(for: position, in: outline, session: session)
       startRun(lesson.scenario(for: activity, after: settingsSource), named: name, in: &session)
     } else {
-      showEarlierRun(discardingChanges: wasRunChanged, in: &session)
+      showEarlierRun(discardingChanges: hadChangedRun, in: &session)
     }
     resetObserver(in: &session)
     pageState.wasDoneOnOpen = stage == .done
@@ -136,8 +140,10 @@ package struct LessonRun: Sendable {
     }
   }
 
-  /// Shows the end of the earlier run that this page refers to. If the learner has played past that point,
-  /// the extra time is preserved.
+  /// Shows the end of the earlier run that this page discusses. If the learner has played that run past its
+  /// scripted end, the extra time is preserved.
+  ///
+  /// - Parameter discardingChanges: Whether to reopen the saved run because the learner has modified it.
   private mutating func showEarlierRun(discardingChanges: Bool, in session: inout Session) {
     guard let (run, isLearnerRun) = runs.latest(before: position, in: outline) else {
       if page.isReadOnly, !outline.hasRun(before: position) { pageState.earlierRunEnd = .zero }
@@ -157,16 +163,10 @@ package struct LessonRun: Sendable {
     session.start(scenario, name: name, observer: observer)
   }
 
-  /// A new observer for the page's conditions. It's nil if there are none, which saves replaying the run.
-  private var observer: LessonObserver? {
-    if goal == nil, step.watches.isEmpty, columns.isEmpty { return nil }
-    return LessonObserver(goal: goal, watches: step.watches, columns: columns, learnerState: learnerState)
-  }
-
   // MARK: Turning pages
 
-  /// Moves to the next page. If the task is still open, the first call finishes the run or warns the learner
-  /// instead.
+  /// Moves to the next page. If the task is still open, the first call stays on the page, and either plays
+  /// its run to the end or warns that the task isn't done.
   ///
   /// - Returns: A message for the learner if the page didn't change, or nil if it did.
   package mutating func nextPage(in session: inout Session) -> String? {
@@ -211,9 +211,10 @@ package struct LessonRun: Sendable {
     } else if pageIndex + 1 < pages.count, !endsStep(at: pageIndex) {
       open(page: pageIndex + 1, in: &session)
     } else if let id = nextStepID(in: session) {
-      let extendedPath = visitedSteps + [stepIndex]
+      // Opening a step clears `visitedSteps`, so restore them afterward.
+      let stepsSoFar = visitedSteps + [stepIndex]
       open(step: id, in: &session)
-      visitedSteps = extendedPath
+      visitedSteps = stepsSoFar
     } else {
       isFinished = true
     }
@@ -231,50 +232,24 @@ package struct LessonRun: Sendable {
     open(page: pages.indices.first(where: endsStep) ?? pages.count - 1, in: &session)
   }
 
-  /// Returns the id of the next step: the target of an expired timeout, or of the first branch whose
-  /// condition holds, or else the following step.
-  private func nextStepID(in session: Session) -> String? {
-    if let id = pageState.timeoutStep { return id }
-    let state = learnerStateWithGoals
-    let bookmarks = BookmarkedRuns(runs: session.bookmarks)
-    let branch = step.branches.first {
-      Evaluator($0.condition).holds(in: session.world, learnerState: state, runs: bookmarks)
-    }
-    return branch?.step ?? lesson.steps.dropFirst(stepIndex + 1).first?.id
-  }
-
-  /// Whether the step ends early at a page. The pages after a goal, replay or wait discuss its outcome, so
-  /// skipping the task skips them too.
-  private func endsStep(at index: Int) -> Bool {
-    !isPreview && !tasks.isCompleted(pages[index], at: PagePosition(step: stepIndex, page: index))
-  }
-
-  /// Marks the page's task as skipped. Returns whether the learner misses a page or a prediction's result.
+  /// Marks the page's task as skipped. Returns true if that makes the learner miss a later page or the result
+  /// of a prediction.
   private mutating func skipTask() -> Bool {
     tasks.skippedPages.insert(position)
     let untestedPredictions = answerSheet.takePredictions(askedBefore: position, in: outline)
     return !untestedPredictions.isEmpty || pageIndex + 1 < pages.count && endsStep(at: pageIndex)
   }
 
-  /// Whether the page has nothing to show, either because earlier runs already reached its goal, or because
-  /// all of its prose is hidden and its only task, if any, is a quiz about that prose.
-  private func isPageEmpty(in session: Session) -> Bool {
-    switch page.task {
-    case .goal: wasDoneOnOpen && !page.hasOwnRun && page.prose.isEmpty && scoredPredictions.isEmpty
-    case .read, .question(_, isPrediction: false): !page.prose.isEmpty && prose(in: session).isEmpty
-    default: false
-    }
-  }
-
   /// Saves the learner's run, if the page has one, before moving to another page.
   private mutating func leavePage(_ session: inout Session) {
     if stage == .done, pageState.timeoutStep == nil { tasks.skippedPages.remove(position) }
     guard goal != nil || page.task == .experiment, page.activity?.newRunName != nil else { return }
-    // Reaching the goal already saved the run, but on a settings-only page it may have changed since.
+    // The run was already saved when the goal was reached. Save it again only on a page for choosing
+    // settings, where the learner may have changed them since.
     guard stage == .open || page.activity?.freezesClock == true, !session.branches.commands.isEmpty else {
       return
     }
-    // Replays and live values that refer to this run assume that it reached its goal.
+    // Don't bookmark a run that missed its goal, because later pages that use the bookmark assume success.
     if stage == .done || goal == nil { session.bookmark(session.name) }
     runs.record(session.runUpToPlayhead(named: session.name), at: position)
   }
@@ -314,7 +289,9 @@ package struct LessonRun: Sendable {
     resetObserver(in: &session)
   }
 
-  /// Restores the commands and claims that a restart cleared.
+  /// Restores the record of the learner's commands and claims, which a restart cleared.
+  ///
+  /// - Parameter snapshot: A copy of this value from before the restart.
   package mutating func undoRestart(from snapshot: LessonRun, in session: inout Session) {
     stepState.actions = snapshot.stepState.actions
     resetObserver(in: &session)
@@ -376,12 +353,14 @@ package struct LessonRun: Sendable {
     refresh(&session)
   }
 
-  /// Records a claim about the run. Goals don't see it until the next `record(commandName:in:)`.
+  /// Records a claim about the run, such as the order of two events. The goal isn't rechecked until the next
+  /// `record(commandName:in:)`.
   package mutating func record(_ claim: CheckedClaim) { stepState.actions.claims.record(claim) }
 
   package mutating func record(idleTime duration: Duration) { idleTime = duration }
 
-  /// Reevaluates the page's conditions from the start of the current run, and then after every new event.
+  /// Installs a new observer for the page's conditions. The session replays the current run to bring the
+  /// observer up to date.
   package mutating func resetObserver(in session: inout Session) {
     session.setObserver(observer)
     refresh(&session)
@@ -417,7 +396,8 @@ package struct LessonRun: Sendable {
     }
   }
 
-  /// Ends the page's wait if its time is up. That counts as a skip, since the awaited event never happened.
+  /// Ends the page's `await` if it has timed out. A timeout counts as skipping the task, since the awaited
+  /// event never happened.
   private mutating func apply(_ timeout: Await.Timeout, at now: Instant) {
     // Rewinding or restarting can move the playhead to before the wait began.
     let start = min(pageState.waitStart ?? now, now)
@@ -437,16 +417,16 @@ package struct LessonRun: Sendable {
 
   /// Returns and clears the message of a watch that has just fired.
   package mutating func takeAlert(in session: inout Session) -> String? {
-    var alert: String?
+    var message: String?
     session.updateObserver { (observer: inout LessonObserver, _) in
-      alert = observer.alert
+      message = observer.alert
       observer.alert = nil
     }
-    pageState.alert = alert.map { (sentence: $0, time: session.now) }
-    return alert
+    pageState.alert = message.map { Alert(sentence: $0, time: session.now) }
+    return message
   }
 
-  /// Evaluates the page's live values, so that frames can reuse them until something changes.
+  /// Evaluates the `{...}` expressions in the page's prose, so that frames can reuse the values.
   package mutating func cacheLiveValues(in session: Session) {
     let conditions = page.prose.flatMap(\.liveValues)
     guard !conditions.isEmpty else { return }
@@ -467,16 +447,16 @@ package struct LessonRun: Sendable {
     completeTask()
   }
 
-  /// Replays the original run with the contrast's changed setting, and rewinds it for the learner to watch.
-  /// Predictions are scored when the replay reaches its end.
+  /// Replays an earlier run with one setting changed, as the page specifies, and rewinds the replay for the
+  /// learner to watch. Predictions are scored when playback reaches the end.
   ///
   /// - Returns: A message if there's nothing to replay, or nil on success.
   package mutating func replayContrast(in session: inout Session) -> String? {
-    guard case .contrast(let contrast) = page.task else { return "Nothing to replay on this page." }
-    guard let original = session.bookmark(named: contrast.original) else {
-      return "You haven't played the run \(contrast.original) yet. Press Backspace to go back."
+    guard case .contrast(let replay) = page.task else { return "Nothing to replay on this page." }
+    guard let original = session.bookmark(named: replay.original) else {
+      return "You haven't played the run \(replay.original) yet. Press Backspace to go back."
     }
-    let run = Session.makeReplay(of: original, named: contrast.name, with: contrast.command)
+    let run = Session.makeReplay(of: original, named: replay.name, with: replay.command)
     session.open(run, observer: observer)
     // Allow up to 10 s more for pending operations to get a response or time out.
     for _ in 0..<100 {
@@ -484,7 +464,7 @@ package struct LessonRun: Sendable {
       guard hasPendingOperations, !hasHitEventLimit(in: session) else { break }
       session.advance(by: .milliseconds(100))
     }
-    session.bookmark(contrast.name)
+    session.bookmark(replay.name)
     pageState.stage = .open
     pageState.replayEnd = session.end
     session.seek(to: .zero)

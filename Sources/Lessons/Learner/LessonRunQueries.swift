@@ -2,7 +2,7 @@ import Conditions
 import Engine
 import Sessions
 
-/// The read-only queries that the UI uses to draw a lesson.
+/// The read-only queries on a learner's visit to a lesson. The UI draws the lesson from these.
 extension LessonRun {
   // MARK: Position
 
@@ -14,29 +14,34 @@ extension LessonRun {
   package var page: Page { stepState.pages[stepState.pageIndex] }
   /// The current step, in the form that recordings use.
   package var stepReference: LessonStep { lesson.stepReference(at: stepIndex) }
+  /// The panels and fields that the lesson shows in this step.
   package var layout: Layout { stepState.layout }
+  /// The columns of the table that compares runs.
   package var columns: [RunColumn] { stepState.layout.columns }
   var position: PagePosition { PagePosition(step: stepIndex, page: pageIndex) }
 
   // MARK: The page's task
 
+  /// Whether the page's task is still open or done.
   package var stage: Stage { pageState.stage }
-  /// Whether the learner got to this page by skipping a task, and missed a page or a result because of it.
+  /// Whether the learner got here by skipping a task, and therefore missed a page or a prediction's result.
   package var followsSkip: Bool { pageState.followsSkip }
   /// Whether the task was already complete when the page opened.
   package var wasDoneOnOpen: Bool { pageState.wasDoneOnOpen }
   package var goal: Goal? { page.goal }
   package var isPrediction: Bool { page.isPrediction }
+  /// Whether the page's task is to watch a replay of an earlier run with one setting changed.
   package var isContrast: Bool { page.isContrast }
+  /// Whether the page's goal comes with a fresh run, which the learner can restart at any time.
   package var hasOwnRun: Bool { page.hasOwnRun }
-  /// Whether the page is waiting for the learner to start a contrast's replay.
+  /// Whether the page has a replay that the learner hasn't started yet.
   package var awaitsReplay: Bool { isContrast && stage == .open && runEnd == nil }
   /// Whether the run is on hold until the learner makes a prediction.
   package var awaitsPrediction: Bool { isPrediction && stage == .open && page.activity == nil }
-  /// Whether any earlier page has a contrast.
+  /// Whether any earlier page has a replay.
   package var hasPassedContrast: Bool { outline.entries(before: position).contains(where: \.page.isContrast) }
 
-  /// Whether this step or a later one has a contrast.
+  /// Whether the current step or a later one has a replay.
   package var hasContrastAhead: Bool {
     outline.entries.contains { $0.position.step >= stepIndex && $0.page.isContrast }
   }
@@ -49,8 +54,8 @@ extension LessonRun {
       "This step uses \(activity.commands.joined(separator: ", ")), so \(commandName) isn't available yet."
   }
 
-  /// Returns each part of the page's goal and whether it holds. Once the goal is reached, they all count as
-  /// holding.
+  /// Returns each part of the page's goal and whether it holds. Once the goal is reached, every part is
+  /// reported as holding, even if the run has moved on.
   package func goalStatus(in session: Session) -> [(label: String, holds: Bool)] {
     guard let goal else { return [] }
     let results = (session.observer as? LessonObserver)?.partResults(in: session.world) ?? []
@@ -59,9 +64,50 @@ extension LessonRun {
     }
   }
 
+  // MARK: Turning pages
+
+  /// A new observer for the page's goal, watches and table columns, or nil if the page has none. Installing
+  /// an observer replays the run, so nil saves time.
+  var observer: LessonObserver? {
+    if goal == nil, step.watches.isEmpty, columns.isEmpty { return nil }
+    return LessonObserver(goal: goal, watches: step.watches, columns: columns, learnerState: learnerState)
+  }
+
+  /// Returns the id of the next step, or nil at the end of the lesson.
+  ///
+  /// An `await` that timed out names the next step. Otherwise, the first branch whose condition holds names
+  /// it, and without such a branch it's the next step in the file.
+  func nextStepID(in session: Session) -> String? {
+    if let id = pageState.timeoutStep { return id }
+    let state = learnerStateWithGoals
+    let bookmarks = BookmarkedRuns(runs: session.bookmarks)
+    let branch = step.branches.first {
+      Evaluator($0.condition).holds(in: session.world, learnerState: state, runs: bookmarks)
+    }
+    return branch?.step ?? lesson.steps.dropFirst(stepIndex + 1).first?.id
+  }
+
+  /// Whether the step ends early at the page with this index, because its task wasn't completed. The pages
+  /// that follow a goal, replay or `await` discuss its outcome, so skipping the task skips them too.
+  func endsStep(at index: Int) -> Bool {
+    !isPreview && !tasks.isCompleted(pages[index], at: PagePosition(step: stepIndex, page: index))
+  }
+
+  /// Whether the page has nothing to show and should be passed over.
+  ///
+  /// A goal page is empty if it has no prose or results and earlier runs already reached the goal. A page of
+  /// prose is empty if all of that prose is hidden, even if it ends with a quiz.
+  func isPageEmpty(in session: Session) -> Bool {
+    switch page.task {
+    case .goal: wasDoneOnOpen && !page.hasOwnRun && page.prose.isEmpty && scoredPredictions.isEmpty
+    case .read, .question(_, isPrediction: false): !page.prose.isEmpty && prose(in: session).isEmpty
+    default: false
+    }
+  }
+
   // MARK: Prose
 
-  /// Returns the page's paragraphs, omitting any that describe something that didn't happen.
+  /// Returns the page's paragraphs, except those that describe a task or run that the learner skipped.
   package func prose(in session: Session) -> [Paragraph] {
     if isPreview { return page.prose }
     let filter = ProseFilter(
@@ -70,7 +116,7 @@ extension LessonRun {
     return page.prose.filter { filter.allows($0, in: session) }
   }
 
-  /// Evaluates one of the prose's live values. Returns nil if it has no value.
+  /// Evaluates a live value, which is a `{...}` expression in the prose. Returns nil if it's undefined.
   package func value(of condition: CheckedCondition, in session: Session) -> Value? {
     pageState.liveValues.value(of: condition, in: session, context: liveValueContext)
   }
@@ -107,13 +153,16 @@ extension LessonRun {
     return pageState.hasChangedRun ? nil : runEnd ?? pageState.earlierRunEnd
   }
 
-  /// An estimate of when the learner's run will end, based on the longest run so far or else on the solution.
+  /// An estimate of when the learner's run will end: the end of the longest run so far or, if there's none,
+  /// the end of the goal's solution.
   package var estimatedRunEnd: Instant? {
     runs.latestEnd ?? goal?.id.flatMap(lesson.solution)?.script.until?.instant
   }
 
-  /// The end of this page's graded run, if the goal is still open and its solution has no commands, which
-  /// means that the learner only has to let it play.
+  /// The time at which this page's run will be graded, if the learner only has to let it play.
+  ///
+  /// That's the case when the scorecard lists the run, the goal is still open, and the goal's solution has no
+  /// commands. Otherwise, this is nil.
   package var gradedRunEnd: Instant? {
     guard stage == .open, let name = page.runName, lesson.scorecard?.runs.contains(name) == true,
       let id = page.goalID, let script = lesson.solution(of: id)?.script, script.commands.isEmpty
@@ -125,13 +174,13 @@ extension LessonRun {
   package func hasHitEventLimit(in session: Session) -> Bool { session.world.eventCount >= maxEvents }
   package var eventLimitMessage: String { "This run hit the lesson's limit of \(maxEvents) events." }
 
-  /// The message of the watch that last paused the run, and when it fired.
-  package var alert: (sentence: String, time: Instant)? { pageState.alert }
+  /// The alert that last paused the run on this page, if any.
+  package var alert: Alert? { pageState.alert }
 
-  /// Returns the message of the watch that paused the run, as long as the playhead hasn't moved since.
+  /// Returns the message of the alert that paused the run, or nil if the playhead has moved since.
   package func pause(in session: Session) -> String? {
-    guard let latest = pageState.alert, latest.time == session.now else { return nil }
-    return latest.sentence
+    guard let alert, alert.time == session.now else { return nil }
+    return alert.sentence
   }
 
   // MARK: Questions
@@ -149,18 +198,20 @@ extension LessonRun {
   package func answer(to question: String) -> Answer? { answerSheet.answer(to: question) }
   package func question(_ id: String) -> Question? { lesson.questions.first { $0.id == id } }
 
-  /// The key hint for answering the open question, or nil once an option is selected.
+  /// The keys that select an option, for display as a keyboard shortcut such as `1-3 answer`. This is nil if
+  /// no question is open, or if an option is already selected.
   package var answerKeyHint: (key: String, label: String)? {
     guard let question = page.question, stage == .open, selectedOption == nil else { return nil }
     return ("1-\(question.options.count)", "answer")
   }
 
-  /// Whether the page is an answered prediction, and the run or replay on the next page will score it.
+  /// Whether the learner has just answered a prediction that the run or replay on the next page will score.
   package var leadsToRun: Bool {
     guard case .question(let question, isPrediction: true) = page.task, stage == .done,
-      unscoredPredictions.contains(question.id), !isTestingOut,
-      pageIndex + 1 < pages.count || step.branches.isEmpty
+      unscoredPredictions.contains(question.id), !isTestingOut
     else { return false }
+    // At the end of a step, a branch could lead somewhere other than the next page in the file.
+    guard pageIndex + 1 < pages.count || step.branches.isEmpty else { return false }
     switch outline.entries(after: position).first?.page.task {
     case .run, .contrast: return true
     default: return false
@@ -183,10 +234,10 @@ extension LessonRun {
   package var hintCommands: [String] { pageState.hints.commands }
   /// Whether `nextHintCommand()` has just returned the last command.
   package var isAtLastHintCommand: Bool { pageState.hints.isAtLastCommand }
-  /// Whether the task is open and has hints, none of which has been revealed.
+  /// Whether the task is open and has hints that the learner hasn't started to reveal.
   package var mayOfferHint: Bool { stage == .open && hints.isEmpty && !page.hints.isEmpty }
 
-  /// Whether to offer a hint unprompted, because its `when:` condition holds.
+  /// Whether to suggest a hint without being asked, because a hint's `when:` condition holds.
   package func offersHint(in session: Session) -> Bool {
     mayOfferHint
       && page.hints.compactMap(\.condition).contains {
@@ -196,14 +247,19 @@ extension LessonRun {
 
   // MARK: Results
 
+  /// The ids of the goals reached during this visit.
   package var reachedGoals: [String] { tasks.reachedGoals }
+  /// The task ids of the replays that were played to the end during this visit.
   package var finishedReplays: [String] { tasks.finishedReplays }
+  /// The number of hints that the learner asked for during this visit.
   package var hintCount: Int { tasks.hintCount }
+  /// Whether the learner reached the stretch goal (the optional extra challenge) without a hint.
   package var hasReachedStretchUnaided: Bool { tasks.hasReachedStretchUnaided }
   /// Whether the lesson counts as done: it's finished, and its scorecard, if it has one, is passed.
   package var isPassed: Bool { isFinished && (lesson.scorecard == nil || grade?.isPassing == true) }
 
-  /// What conditions can see of the learner, except for the goals they've reached.
+  /// The learner's commands, answers and claims, for evaluating conditions. The reached goals are left out;
+  /// `learnerStateWithGoals` includes them.
   package var learnerState: LearnerState {
     LearnerState(
       commandNames: stepState.actions.commandNames,
@@ -217,11 +273,14 @@ extension LessonRun {
     return state
   }
 
-  /// Counts either the stretch goals or the regular ones, ignoring steps that a branch jumped over.
-  package func goalCount(stretch: Bool) -> (reached: Int, total: Int) {
+  /// Returns how many goals the learner has reached, and out of how many. Steps that a branch jumped over
+  /// don't count.
+  ///
+  /// - Parameter isStretch: True to count the optional stretch goals, or false to count the regular ones.
+  package func goalCount(stretch isStretch: Bool) -> (reached: Int, total: Int) {
     let earlierSteps = min(visitedSteps.first ?? stepIndex, stepIndex)..<stepIndex
     let goals = outline.entries.filter { entry in
-      guard case .goal(_, isStretch: stretch) = entry.page.task else { return false }
+      guard case .goal(_, isStretch: isStretch) = entry.page.task else { return false }
       return !earlierSteps.contains(entry.position.step) || visitedSteps.contains(entry.position.step)
     }
     return (goals.count { tasks.isCompleted($0.page, at: $0.position) }, goals.count)

@@ -2,10 +2,12 @@ import Conditions
 import Engine
 import Sessions
 
-/// Evaluates the live values in a page's prose, and caches them until the run or the learner's state changes.
+/// Evaluates a page's live values, which are the `{...}` expressions in its prose, such as `{n1.epoch}`. The
+/// results are cached until the run or the learner's state changes.
 struct LiveValues: Sendable {
   /// What the values depend on besides the session.
   struct Context: Equatable, Sendable {
+    /// Whether the page's task is done.
     let isDone: Bool
     /// Whether to evaluate at the end of the run rather than at the playhead.
     let evaluatesAtEnd: Bool

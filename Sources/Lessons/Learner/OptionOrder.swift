@@ -3,8 +3,8 @@ import Engine
 extension Lesson {
   /// The lesson with each question's options shuffled, using the scenario's seed.
   ///
-  /// Authors tend to put the correct option in the same position every time. The shuffle makes each position
-  /// correct about equally often, so that position gives nothing away.
+  /// Authors tend to put the correct option in the same position every time. After the shuffle, each position
+  /// is correct about equally often, so learners can't guess from an option's position.
   var withShuffledOptions: Lesson {
     var random = Random(seed: scenario.seed, stream: "options \(header.id)")
     var correctCounts: [Int] = []

@@ -9,11 +9,15 @@ package struct Page: Equatable, Sendable {
     case read
     /// A prediction is scored by the run that follows it, while a quiz is scored immediately.
     case question(Question, isPrediction: Bool)
+    /// The learner watches a scripted run.
     case run(ScriptedRun)
     /// The learner experiments with the allowed commands, without a goal.
     case experiment
+    /// The learner has to reach a goal. A stretch goal is an optional extra challenge.
     case goal(Goal, isStretch: Bool)
+    /// The page waits until a condition holds.
     case await(Await)
+    /// The learner watches a replay of an earlier run with one setting changed (a `contrast` fence).
     case contrast(ReplayWithChange)
   }
 
@@ -36,7 +40,7 @@ package struct Page: Equatable, Sendable {
   /// The id under which the page's goal or replay is saved as completed. Goal ids can't contain a dash, so
   /// they never collide with replay ids.
   var taskID: String? {
-    if case .contrast(let contrast) = task { "replay-\(contrast.name)" } else { goalID }
+    if case .contrast(let replay) = task { "replay-\(replay.name)" } else { goalID }
   }
 
   var isContrast: Bool { if case .contrast = task { true } else { false } }
@@ -66,7 +70,7 @@ package struct Page: Equatable, Sendable {
   var runName: String? {
     switch task {
     case .run(let run): run.name
-    case .contrast(let contrast): contrast.name
+    case .contrast(let replay): replay.name
     default: activity?.newRunName ?? (isStretch && activity == nil ? "stretch" : nil)
     }
   }
@@ -112,10 +116,10 @@ package struct Page: Equatable, Sendable {
   }
 
   /// Whether the prose describes the end of a run rather than the moment at the playhead.
-  func describesFinishedRun(at stage: LessonRun.Stage) -> Bool {
+  func describesFinishedRun(at state: LessonRun.Stage) -> Bool {
     switch task {
     case .read, .question: true
-    case .run, .contrast: stage == .done
+    case .run, .contrast: state == .done
     case .experiment, .await, .goal: false
     }
   }
@@ -140,7 +144,7 @@ package struct Page: Equatable, Sendable {
       case .goal(let goal): endPage(with: .goal(goal, isStretch: false))
       case .stretch(let goal): endPage(with: .goal(goal, isStretch: true))
       case .await(let wait): endPage(with: .await(wait))
-      case .contrast(let contrast): endPage(with: .contrast(contrast))
+      case .contrast(let replay): endPage(with: .contrast(replay))
       case .hint(let hints):
         // Hints are written after the task that they help with.
         if pages.isEmpty {
@@ -202,10 +206,10 @@ extension Lesson {
     return operations
   }
 
-  /// Returns the names of the runs that are needed to start the lesson at a step.
+  /// Returns the names of the earlier runs that must be played in order to start the lesson at a step.
   ///
-  /// These are the last run before the step, plus any run that a later page replays, queries in a goal,
-  /// wait or branch, quotes in its prose or lists in the table of runs.
+  /// These are the last run before the step, plus any run that a later page replays, quotes in its prose,
+  /// lists in the table of runs, or queries in a goal, `await` or branch.
   func runNames(neededFromStep step: Int) -> [String] {
     let earlierPages = steps[..<step].flatMap(Page.pages)
     let remainingPages = steps[step...].flatMap(Page.pages)
@@ -216,7 +220,7 @@ extension Lesson {
       let quotedRuns =
         page.prose.flatMap(\.liveValues).flatMap(\.runs) + page.prose.compactMap(\.requiredTask)
       return switch page.task {
-      case .contrast(let contrast): quotedRuns + [contrast.original]
+      case .contrast(let replay): quotedRuns + [replay.original]
       case .goal(let goal, _): quotedRuns + goal.parts.flatMap(\.condition.runs)
       case .await(let wait): quotedRuns + wait.condition.runs
       default: quotedRuns
@@ -226,8 +230,8 @@ extension Lesson {
     if let latestRun = earlierPages.last(where: { $0.runName != nil })?.runName { names.append(latestRun) }
     // A replay depends on its original run.
     for page in earlierPages.reversed() {
-      guard case .contrast(let contrast) = page.task, names.contains(contrast.name) else { continue }
-      names.append(contrast.original)
+      guard case .contrast(let replay) = page.task, names.contains(replay.name) else { continue }
+      names.append(replay.original)
     }
     return names
   }

@@ -31,21 +31,24 @@ struct PageRuns: Sendable {
     entries.last { positions.contains($0.position) }?.run
   }
 
-  /// Returns the earlier run that a page refers to when it has no run of its own, and whether the learner
-  /// played that run rather than a script.
+  /// Returns the most recent run before a page, which that page shows if it has no run of its own.
+  /// `isLearnerRun` is true if the learner controlled the run, and false if it was scripted.
   func latest(before position: PagePosition, in outline: LessonOutline) -> (run: Run, isLearnerRun: Bool)? {
     for entry in outline.entries(before: position).reversed() where entry.page.runName != nil {
       if let run = self[entry.position] {
         return (run, entry.page.activity?.newRunName != nil || entry.page.isStretch)
       }
-      // A contrast that wasn't replayed leaves the earlier run on screen, but any other page replaces it.
+      // This page has no saved run. A replay that was never started leaves the run before it on screen, so
+      // keep looking. Any other page has replaced that run.
       if !entry.page.isContrast { return nil }
     }
     return nil
   }
 
-  /// Returns the run that a page inherits its settings from. That's the one on screen, unless the learner has
-  /// come back from a later page.
+  /// Returns the run whose settings a page inherits.
+  ///
+  /// Normally that's the run on screen. If the learner has paged back, the run on screen belongs to a later
+  /// page, so the last run before `position` is used instead.
   func settingsSource(for position: PagePosition, in outline: LessonOutline, session: Session) -> Run {
     guard outline.entries(after: position).contains(where: { $0.page.runName == session.name }) else {
       return session.run

@@ -8,16 +8,24 @@ extension LessonRun {
     /// The task is done, so Enter moves to the next page.
     case done
   }
+
+  /// A message from a watch that paused the run. A watch is a condition that the lesson checks after every
+  /// event.
+  package struct Alert: Sendable {
+    package let sentence: String
+    /// The simulated time at which the watch fired.
+    package let time: Instant
+  }
 }
 
 /// Everything that lasts only as long as the learner stays on a page. Opening a page replaces it.
 struct PageState: Sendable {
   var stage = LessonRun.Stage.open
-  /// Whether the task was already done when the page opened, so the learner hasn't read the prose yet.
+  /// Whether the task was already done when the page opened, as opposed to being completed on the page.
   var wasDoneOnOpen = false
-  /// Whether the learner got to this page by skipping a task, and missed a page or a result because of it.
+  /// Whether the learner got here by skipping a task, and therefore missed a page or a prediction's result.
   var followsSkip = false
-  /// Whether Enter was pressed while the task was open. The next Enter skips the task.
+  /// Whether the learner pressed Enter and was warned that the task isn't done. The next Enter skips it.
   var wasWarned = false
 
   /// The on-screen number of the selected option, counting from 1.
@@ -28,17 +36,18 @@ struct PageState: Sendable {
   var scoredPredictions: [String] = []
   var hints: HintSequence
 
-  /// The end of a contrast's replay, or nil until the replay starts.
+  /// The time at which the page's replay ends, or nil until the replay starts.
   var replayEnd: Instant?
   /// The end of the earlier run that this page discusses, or nil if the learner may play past it.
   var earlierRunEnd: Instant?
-  /// Whether the learner changed a run that was only meant to be watched, which lets it play past its end.
+  /// Whether the learner ran a command in a run that was only meant to be watched. If so, playback no longer
+  /// stops at the run's end.
   var hasChangedRun = false
-  /// The message of the watch that last paused the run, and when it fired.
-  var alert: (sentence: String, time: Instant)?
+  /// The alert that last paused the run, if any.
+  var alert: LessonRun.Alert?
   /// The simulated time from which an `await` counts its timeout.
   var waitStart: Instant?
-  /// The id of the step that comes next because the page's `await` timed out.
+  /// The id of the step to jump to, once the page's `await` has timed out.
   var timeoutStep: String?
   var liveValues = LiveValues()
 

@@ -1,20 +1,22 @@
 import Sessions
 
-/// Keeps a page from describing something that didn't happen.
+/// Hides the paragraphs that describe something that didn't happen.
 ///
-/// A paragraph is hidden if it's marked `[after NAME]` and that task was skipped, or if it quotes a value
-/// from a run that wasn't played.
+/// A paragraph is hidden if it's marked `[after NAME]` and the learner skipped that goal or replay, or if one
+/// of its live values (its `{...}` expressions) refers to a run that wasn't played.
 struct ProseFilter {
   let earlierPages: ArraySlice<LessonOutline.Entry>
   let tasks: TaskRecord
   let runs: PageRuns
-  /// Whether the run on screen belongs to the page itself.
+  /// Whether the run on screen was started by this page rather than an earlier one.
   let pageHasRun: Bool
 
   func allows(_ paragraph: Paragraph, in session: Session) -> Bool {
     if let name = paragraph.requiredTask {
-      let task = earlierPages.last { $0.page.goalID == name || $0.page.isContrast && $0.page.runName == name }
-      guard let task, tasks.hasHappened(task.page, at: task.position) else { return false }
+      let entry = earlierPages.last {
+        $0.page.goalID == name || $0.page.isContrast && $0.page.runName == name
+      }
+      guard let entry, tasks.hasHappened(entry.page, at: entry.position) else { return false }
     }
     return paragraph.liveValues.allSatisfy { value in
       value.runs.isEmpty
@@ -22,7 +24,8 @@ struct ProseFilter {
     }
   }
 
-  /// Whether the run on screen is the one that the page's live values describe.
+  /// Whether the run on screen is the one that the page's live values describe. A run from an earlier page
+  /// qualifies only if the learner completed that page and has skipped nothing since.
   private func showsExpectedRun(_ session: Session) -> Bool {
     if pageHasRun { return true }
     guard let runIndex = earlierPages.lastIndex(where: { runs[$0.position]?.name == session.name }) else {

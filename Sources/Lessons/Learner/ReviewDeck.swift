@@ -40,7 +40,7 @@ package struct ReviewDeck: Equatable, Sendable {
   /// Builds the deck from the learner's answer history.
   ///
   /// - Parameter isQuiz: Returns whether a question is a quiz rather than a prediction. It's called only for
-  ///   old answers, which didn't record that.
+  ///   answers from old progress files, which didn't record the kind of question.
   package init(_ progress: CourseProgress, isQuiz: (_ lesson: String, _ question: String) -> Bool) {
     var cardIndices: [[String]: Int] = [:]
     for answer in progress.answers {

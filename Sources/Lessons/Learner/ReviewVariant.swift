@@ -15,8 +15,8 @@ package struct ReviewVariant: Equatable, Sendable {
     var random = Random(seed: UInt64(max(0, level)), stream: "review \(lesson) \(question.id)")
     let text = question.allText
     let candidates = question.variants.filter { $0.allSatisfy(question.canApply) }
-    let chosenSwaps = candidates.isEmpty ? [] : candidates[Int(random.below(Int64(candidates.count)))]
-    let renaming = Renaming(names, in: text, swaps: chosenSwaps, using: &random)
+    let substitutions = candidates.isEmpty ? [] : candidates[Int(random.below(Int64(candidates.count)))]
+    let renaming = Renaming(names, in: text, substitutions: substitutions, using: &random)
     order = Self.shuffledOrder(of: question, using: &random)
     var variant = question
     variant.prompt = renaming.applied(to: question.prompt)
@@ -48,9 +48,10 @@ package struct ReviewVariant: Equatable, Sendable {
 /// A mapping that renames the nodes and clients in a text. It replaces only whole words and is one-to-one, so
 /// true statements stay true.
 struct Renaming: Equatable, Sendable {
+  /// Maps each old name to its replacement.
   private var names: [String: String] = [:]
-  /// The new prefixes for numbered nodes such as `n1`. The numbers don't change, because their order often
-  /// matters.
+  /// Maps the prefix of numbered nodes, such as the `n` in `n1`, to a new prefix. The numbers don't change,
+  /// because their order often matters.
   private var prefixes: [String: String] = [:]
 
   /// Groups of interchangeable names. A name is only ever replaced by another from its group.
@@ -70,12 +71,14 @@ struct Renaming: Equatable, Sendable {
   /// - Parameters:
   ///   - oldNames: The names to replace.
   ///   - text: All the text to be renamed. New names never collide with words in it.
-  ///   - swaps: Additional replacements, which are applied verbatim.
-  init(_ oldNames: [String], in text: String, swaps: [Question.Substitution] = [], using random: inout Random)
-  {
+  ///   - substitutions: Additional word replacements, which are applied verbatim.
+  init(
+    _ oldNames: [String], in text: String, substitutions: [Question.Substitution] = [],
+    using random: inout Random
+  ) {
     let words = Self.words(of: text).map { $0.text.lowercased() }
-    var takenNames = Set(words + oldNames.map { $0.lowercased() } + swaps.map { $0.to.lowercased() })
-    for swap in swaps { names[swap.from] = swap.to }
+    var takenNames = Set(words + oldNames.map { $0.lowercased() } + substitutions.map { $0.to.lowercased() })
+    for substitution in substitutions { names[substitution.from] = substitution.to }
     for group in Self.nameGroups + [Self.singleLetterNames] {
       let usedNames = oldNames.filter(group.contains)
       guard !usedNames.isEmpty, !Self.hasWordsDerived(from: usedNames, in: words) else { continue }
@@ -167,10 +170,10 @@ extension Question {
     ([prompt] + options.flatMap { [$0.text, $0.reason] }).joined(separator: "\n")
   }
 
-  /// Whether the question contains the word that a swap replaces. A translation might not, in which case
-  /// reviews skip that variant.
-  func canApply(_ swap: Substitution) -> Bool {
-    Renaming.words(of: allText).contains { $0.text == swap.from }
+  /// Whether the question contains the word that a substitution replaces. A translated question might not, in
+  /// which case reviews don't use that variant.
+  func canApply(_ substitution: Substitution) -> Bool {
+    Renaming.words(of: allText).contains { $0.text == substitution.from }
   }
 }
 
@@ -178,39 +181,42 @@ extension LessonReader {
   /// The maximum number of words that one variant replaces.
   private static let maxSwaps = 12
 
-  /// Parses the replacements of a variant, such as `4 = 6, 2 = 3`.
+  /// Parses the substitutions of a variant, such as `4 = 6, 2 = 3`.
   mutating func parseSwaps(_ text: String, at location: SourceLocation) -> [Question.Substitution]? {
     func isWord(_ text: String) -> Bool {
       let words = Renaming.words(of: text)
       return words.count == 1 && words[0].text == text && text.count <= 32
     }
-    var swaps: [Question.Substitution] = []
+    var substitutions: [Question.Substitution] = []
     for part in text.split(separator: ",", omittingEmptySubsequences: false) {
       let sides = part.split(separator: "=", omittingEmptySubsequences: false).map { $0.trimmed }
       guard sides.count == 2, sides.allSatisfy(isWord), sides[0] != sides[1] else {
         report(location, "a variant is written 4 = 6, 2 = 3: a word or number and its replacement")
         return nil
       }
-      if swaps.contains(where: { $0.from == sides[0] }) {
+      if substitutions.contains(where: { $0.from == sides[0] }) {
         report(location, "\(quotedForMessage(sides[0])) appears twice")
       }
-      swaps.append(Question.Substitution(from: sides[0], to: sides[1]))
+      substitutions.append(Question.Substitution(from: sides[0], to: sides[1]))
     }
-    if swaps.count > Self.maxSwaps { report(location, "a variant has at most \(Self.maxSwaps) words") }
-    return swaps
+    if substitutions.count > Self.maxSwaps {
+      report(location, "a variant has at most \(Self.maxSwaps) words")
+    }
+    return substitutions
   }
 
-  /// Returns each variant's swaps, reporting any that replace a word that isn't in the question.
+  /// Returns each variant's substitutions, reporting any that replace a word that isn't in the question.
   mutating func validatedVariants(
     _ variants: [([Question.Substitution], SourceLocation)], for question: Question
   ) -> [[Question.Substitution]] {
-    for (swaps, location) in variants {
-      for swap in swaps where !question.canApply(swap) {
-        let suggestion = didYouMean(swap.from, among: Renaming.words(of: question.allText).map(\.text))
-        report(location, "the question has no word \(quotedForMessage(swap.from))\(suggestion)")
+    for (substitutions, location) in variants {
+      for substitution in substitutions where !question.canApply(substitution) {
+        let suggestion = didYouMean(
+          substitution.from, among: Renaming.words(of: question.allText).map(\.text))
+        report(location, "the question has no word \(quotedForMessage(substitution.from))\(suggestion)")
       }
     }
-    return variants.map { swaps, _ in swaps }
+    return variants.map { substitutions, _ in substitutions }
   }
 }
 

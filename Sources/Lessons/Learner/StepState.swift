@@ -5,7 +5,8 @@ import Sessions
 struct StepState: Sendable {
   let index: Int
   let pages: [Page]
-  /// The combined `show` fences up to this step. It's stored because every frame reads it many times.
+  /// The layout that results from all `show` fences up to this step. It's cached because every frame reads it
+  /// many times.
   let layout: Layout
   var pageIndex = 0
   var actions = LearnerActions()

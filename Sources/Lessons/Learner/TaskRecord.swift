@@ -1,10 +1,16 @@
 /// Which of a lesson's tasks the learner has completed or skipped, and how much help they needed.
+///
+/// A task is a goal to reach, a replay to watch or a condition to wait for. A stretch goal is an optional
+/// extra challenge. A visit lasts from opening the lesson until leaving it.
 struct TaskRecord: Sendable {
+  /// The ids of the goals reached during this visit.
   private(set) var reachedGoals: [String] = []
-  /// The replays that were played to their end, by `Page.taskID`.
+  /// The `Page.taskID` of each replay that was played to the end during this visit.
   private(set) var finishedReplays: [String] = []
-  /// The goals and replays that were completed on an earlier visit. They still count, but only stretch goals
-  /// open as done, because later pages may need the other tasks' runs, which weren't saved.
+  /// The ids of the goals and replays that were completed on an earlier visit.
+  ///
+  /// They count as completed, but their pages ask for them again, because later pages may need their runs and
+  /// those runs weren't saved. Stretch goals are the exception: their pages open as done.
   var previouslyCompleted: [String] = []
   /// The pages whose task was skipped during this visit and hasn't been done since.
   var skippedPages: Set<PagePosition> = []
@@ -12,15 +18,18 @@ struct TaskRecord: Sendable {
   private(set) var hintCount = 0
   /// Whether a stretch goal was reached without a hint.
   private(set) var hasReachedStretchUnaided = false
+  /// Whether the learner has asked for a hint on a stretch goal.
   private var hadStretchHint = false
 
-  /// Whether a page's task was done, during this visit or an earlier one.
+  /// Whether a page's task was ever completed, during this visit or an earlier one. A page without a goal or
+  /// replay counts as completed unless it was skipped.
   func isCompleted(_ page: Page, at position: PagePosition) -> Bool {
     guard let id = page.taskID else { return !skippedPages.contains(position) }
     return reachedGoals.contains(id) || finishedReplays.contains(id) || previouslyCompleted.contains(id)
   }
 
-  /// Whether a page's task was done, and the learner didn't skip it the last time through.
+  /// Like `isCompleted`, but false if the learner skipped the page most recently. A task from an earlier
+  /// visit can be completed and still be skipped now, in which case its run doesn't exist.
   func hasHappened(_ page: Page, at position: PagePosition) -> Bool {
     isCompleted(page, at: position) && !skippedPages.contains(position)
   }

@@ -1,4 +1,5 @@
-/// A learner tests out of a chapter by reaching its last lesson's stretch goal without a hint.
+/// Support for testing out. A learner can skip a chapter by reaching the stretch goal (the optional extra
+/// challenge) of its last lesson without a hint.
 extension LessonLibrary {
   /// Returns the lessons in the same chapter as the given one, in order. User-written lessons never share a
   /// chapter with the course's lessons.

@@ -1,40 +1,51 @@
 import Engine
 import Sessions
 
+/// Checks a lesson's goals against the solutions that the author wrote for them.
+///
+/// In this file, `subject` names the goal in findings, such as `goal g1`, and `line` is its line in the
+/// lesson file.
 extension Prover {
-  /// Checks that a goal is unmet when its step starts and that its solution reaches it, then plays random
-  /// fault plans against it.
+  /// Checks that a goal is unmet when its step starts and that its solution reaches it, then looks for other
+  /// ways to reach it with random faults.
+  ///
+  /// - Parameters:
+  ///   - activity: The page's `do` fence, which sets up the learner's run and restricts their commands.
+  ///   - isStretch: Whether the goal is an optional extra challenge, which needs no solution.
   mutating func prove(_ goal: Goal, line: Int, activity: Activity?, isStretch: Bool) {
     let subject = (isStretch ? "stretch" : "goal") + (goal.id.map { " \($0)" } ?? "")
-    proveInitiallyUnmet(goal, line: line, subject: subject, startsNewRun: activity?.newRunName != nil)
+    let startsNewRun = activity?.newRunName != nil
+    proveInitiallyUnmet(goal, line: line, subject: subject, startsNewRun: startsNewRun)
     let solutions = goal.id.map(lesson.solutions) ?? []
     if let finalSolution = solutions.last {
+      // Any earlier solutions only create the bookmarked runs that the goal queries.
       for solution in solutions.dropLast() {
         _ = playSolution(solution, to: goal, line: line, subject: subject, activity: activity)
       }
-      if let result = playSolution(finalSolution, to: goal, line: line, subject: subject, activity: activity)
-      {
+      let result = playSolution(finalSolution, to: goal, line: line, subject: subject, activity: activity)
+      if let result {
         reportParts(of: goal, subject: subject, playback: result.playback)
-        finishRun(result.run, world: result.playback.world, shouldBookmark: activity?.newRunName != nil)
+        finishRun(result.run, world: result.playback.world, shouldBookmark: startsNewRun)
       }
     } else if !isStretch {
       proveFromOtherRuns(goal, subject: subject)
     }
     findRandomSolutions(to: goal, line: line, subject: subject, activity: activity)
-    for claim in goal.impossibleUnder { proveImpossible(goal, claim: claim, subject: subject) }
+    for assertion in goal.impossibleUnder { proveImpossible(goal, assertion: assertion, subject: subject) }
     if let id = goal.id { learnerState.goals.append(id) }
   }
 
   // MARK: Initially unmet
 
+  /// Checks that the goal doesn't already hold before the learner has done anything.
   private mutating func proveInitiallyUnmet(_ goal: Goal, line: Int, subject: String, startsNewRun: Bool) {
     let scenario = lesson.scenario(of: goal, after: current?.run)
     let emptyRun = Run(name: "main", scenario: scenario, branches: Branches(end: Position(.zero)))
-    var startingPoints: [(run: Run, context: String)] = [(emptyRun, "at the start")]
-    // Without a reset, the learner continues the run that's already on screen.
+    var startingPoints: [(run: Run, description: String)] = [(emptyRun, "at the start")]
+    // Unless the page starts a new run, the learner continues the one that's already on screen.
     if !startsNewRun, let run = start.currentRun { startingPoints.append((run, "in the run before it")) }
     var unmetCount = goal.parts.count
-    for (run, context) in startingPoints {
+    for (run, description) in startingPoints {
       let earlierRuns = RunsSoFar(playedRuns: playedRuns, count: start.runCount)
       guard let playback = playedRuns.play(run, makeObserver(goal, start.learnerState)),
         var observer = playback.observer as? ProofObserver
@@ -46,7 +57,7 @@ extension Prover {
         }
         let measurements = values.filter { !$0.isEmpty }.joined(separator: ", ")
         let suffix = measurements.isEmpty ? "" : ": \(measurements)"
-        fail(subject, line: line, "is already reached \(context), before the learner acts\(suffix)")
+        fail(subject, line: line, "is already reached \(description), before the learner acts\(suffix)")
         return
       }
       unmetCount = min(unmetCount, observer.lessonObserver.partResults(in: playback.world).count { !$0 })
@@ -58,7 +69,13 @@ extension Prover {
 
   /// Something that a solution does on the learner's behalf.
   private enum Action: Equatable {
-    case command(Command), view(String), claim(Claim), bookmark(String)
+    case command(Command)
+    /// A command that only changes the view, by name.
+    case view(String)
+    /// An answer about the run, such as the order of two events.
+    case claim(Claim)
+    /// Bookmarks the run so far under this name.
+    case bookmark(String)
   }
 
   /// Merges a solution's commands, view changes, claims and bookmarks into one timeline.
@@ -70,9 +87,11 @@ extension Prover {
         + solution.bookmarks.map { Timed($0.position, Action.bookmark($0.content)) })
   }
 
-  /// Returns a solution's scenario and commands. Changing the number of nodes at time zero produces a new
-  /// scenario, just as it does for the learner.
-  private func setup(for solution: Solution, goal: Goal) -> (Scenario, [Timed<Command>]) {
+  /// Returns the scenario that a solution runs in, and its commands.
+  ///
+  /// If the solution changes the number of nodes at time zero, the scenario is rebuilt with that many nodes,
+  /// as it would be for the learner, and the commands are remapped to the new node ids.
+  private func setup(for solution: Solution, goal: Goal) -> (scenario: Scenario, commands: [Timed<Command>]) {
     var scenario = lesson.scenario(of: goal, after: current?.run)
     var commands = solution.script.commands
     for command in commands where command.position.instant == .zero {
@@ -92,18 +111,14 @@ extension Prover {
     let actions = timeline(of: solution, commands: commands)
     let lastActionTime = actions.last?.position.instant ?? .zero
     let end = max(solution.script.until?.instant ?? lastActionTime + .seconds(10), lastActionTime)
-    let duration = lastActionTime - Instant.zero
-    if duration > .seconds(60 * lesson.header.minutes) {
-      let limit = "but the lesson says minutes: \(lesson.header.minutes)"
-      fail(subject, line: line, "its solution takes \(duration.text), \(limit)")
-    }
+    checkSolutionDuration(lastActionTime - .zero, line: line, subject: subject)
     // A solution that only makes claims applies to the run that's already on screen.
     let onlyMakesClaims = !solution.claims.isEmpty && commands.isEmpty && activity?.newRunName == nil
     let existingRun = onlyMakesClaims ? current?.run : nil
     let scenario = existingRun?.scenario ?? solutionScenario
     var acceptedCommands: [Timed<Command>] = []
 
-    func run(_ name: String, until end: Position) -> Run {
+    func makeRun(named name: String, until end: Position) -> Run {
       Run(name: name, scenario: scenario, branches: Branches(commands: acceptedCommands, end: end))
     }
     var playback = Playback(scenario, observer: makeObserver(goal, learnerState))
@@ -121,14 +136,14 @@ extension Prover {
         makeClaim(claim, in: &playback, line: line, subject: subject, at: action.position)
       case .bookmark(let name):
         commandName = "bookmark"
-        playedRuns.add(run(name, until: action.position), playback.world)
+        playedRuns.add(makeRun(named: name, until: action.position), playback.world)
       case .command(let command):
-        let text = printer.print(command)
-        commandName = text.split(separator: " ").first.map(String.init) ?? ""
+        commandName = command.name
         do {
           try playback.submit(command)
           acceptedCommands.append(Timed(action.position, command))
         } catch {
+          let text = printer.print(command)
           let reason = error.message(in: lesson.scenario.roster)
           fail(subject, line: line, "at \(action.position.text) its solution uses \(text), but \(reason)")
         }
@@ -141,11 +156,18 @@ extension Prover {
     guard playedRuns.advance(&playback, existingRun?.commands ?? [], to: Position(end)) else { return nil }
     refresh(&playback)
     recordFiredWatches(in: playback, context: "in the solution of \(subject)")
-    return (existingRun ?? run(activity?.newRunName ?? "main", until: Position(end)), playback)
+    return (existingRun ?? makeRun(named: activity?.newRunName ?? "main", until: Position(end)), playback)
   }
 
-  /// Makes one of a solution's claims, and records a failure if it's wrong. Snapshots and notes are never
-  /// wrong in themselves, since the goal decides what they have to show.
+  /// Records a failure if a solution takes longer than the whole lesson is supposed to.
+  private mutating func checkSolutionDuration(_ duration: Duration, line: Int, subject: String) {
+    guard duration > .seconds(60 * lesson.header.minutes) else { return }
+    let limit = "but the lesson says minutes: \(lesson.header.minutes)"
+    fail(subject, line: line, "its solution takes \(duration.text), \(limit)")
+  }
+
+  /// Submits one of a solution's claims about the run, and records a failure if the claim is wrong. Snapshots
+  /// and notes never fail here, because only the goal says what they have to show.
   private mutating func makeClaim(
     _ claim: Claim, in playback: inout Playback, line: Int, subject: String, at position: Position
   ) {
@@ -168,6 +190,7 @@ extension Prover {
     playback.observer = observer
   }
 
+  /// Rechecks the goal between events, after recording the command that was just used, if any.
   private func refresh(_ playback: inout Playback, commandName: String? = nil) {
     guard var observer = playback.observer as? ProofObserver else { return }
     observer.refresh(playback.world, runs, commandName: commandName)
@@ -197,7 +220,8 @@ extension Prover {
     fail(subject, line: goal.parts[0].line, "its parts hold, but never all at once")
   }
 
-  /// Checks a goal that only queries other runs. It needs no solution, because it's reached once they exist.
+  /// Checks a goal that only queries other runs. Such a goal needs no solution, because it should hold as
+  /// soon as those runs have been played.
   private mutating func proveFromOtherRuns(_ goal: Goal, subject: String) {
     let emptyRun = Run(name: "main", scenario: lesson.scenario, branches: Branches(end: Position(.zero)))
     guard let playback = playedRuns.play(current?.run ?? emptyRun, makeObserver(goal, learnerState)),

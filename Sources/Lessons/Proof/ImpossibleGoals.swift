@@ -2,7 +2,8 @@ import Conditions
 import Engine
 import Sessions
 
-/// A lesson's claim that no sequence of faults can reach a goal under a particular setting.
+/// An `impossible under:` line, which asserts that no sequence of faults can reach a goal under a particular
+/// setting.
 package struct ImpossibilityClaim: Equatable, Sendable {
   /// The `set` command that applies the setting.
   package var command: Command
@@ -11,7 +12,7 @@ package struct ImpossibilityClaim: Equatable, Sendable {
   package var line: Int
 }
 
-/// A randomly generated script that reaches a goal, either refuting a claim that it's impossible or revealing
+/// A randomly generated script that reaches a goal. It either refutes an `impossible under:` line or reveals
 /// a solution that the author may not have intended.
 package struct Counterexample: Equatable, Sendable {
   /// The seed of the fault plan that produced the script.
@@ -34,23 +35,23 @@ extension LessonReader {
     text.words.map(\.text).joined(separator: " ")
   }
 
-  /// Reports an error if a goal that's marked impossible queries other runs, since random faults can't affect
-  /// those.
+  /// Reports an error if a goal that's marked impossible queries other runs, since random faults in the
+  /// current run can't affect them.
   mutating func checkImpossibilityClaims(of goal: Goal) {
-    guard let claim = goal.impossibleUnder.first,
+    guard let assertion = goal.impossibleUnder.first,
       let part = goal.parts.first(where: \.condition.readsOtherRuns)
     else { return }
     let run = part.condition.runs.first.map { "the run \($0)" } ?? "the bookmarked runs"
-    report(claim.line, 1, "this goal queries \(run), which random faults can't affect")
+    report(assertion.line, 1, "this goal queries \(run), which random faults can't affect")
   }
 }
 
 extension Prover {
-  /// Tries to refute the claim that a goal is impossible, using random faults and client operations.
-  mutating func proveImpossible(_ goal: Goal, claim: ImpossibilityClaim, subject: String) {
+  /// Tries to refute the assertion that a goal is impossible, using random faults and client operations.
+  mutating func proveImpossible(_ goal: Goal, assertion: ImpossibilityClaim, subject: String) {
     let printer = CommandText(roster: lesson.scenario.roster)
-    let setting = printer.print(claim.command)
-    var search = GoalSearch(goal, under: claim.command, in: lesson)
+    let setting = printer.print(assertion.command)
+    var search = GoalSearch(goal, under: assertion.command, in: lesson)
     for seed in seeds {
       guard let solution = search.counterexample(seed: seed) else { continue }
       let message =
@@ -58,15 +59,16 @@ extension Prover {
         + "\((solution.reachedAt - .zero).text)"
       let lines = ScriptText.print(Script(commands: solution.commands), text: printer)
       addFinding(
-        line: claim.line, subject: subject, label: nil, holds: false, message,
+        line: assertion.line, subject: subject, label: nil, holds: false, message,
         counterexample: Counterexample(seed: seed, lines: lines))
       return
     }
     let count = "\(search.playedCount) of \(seeds.count)"
     if search.isExhausted {
-      fail(subject, line: claim.line, "only \(count) random fault scripts could be played: too many events")
+      fail(
+        subject, line: assertion.line, "only \(count) random fault scripts could be played: too many events")
     } else {
-      pass(subject, line: claim.line, "is not reached under \(setting) by \(count) random fault scripts")
+      pass(subject, line: assertion.line, "is not reached under \(setting) by \(count) random fault scripts")
     }
   }
 }
@@ -74,14 +76,15 @@ extension Prover {
 /// Searches for runs that reach a goal by playing the lesson's scenario against one random fault plan per
 /// seed, optionally with one setting changed.
 ///
-/// Plans consist of client operations and the faults that the system claims to survive. The search assumes
-/// that the learner has used every view command and answered every question correctly.
+/// Plans consist of client operations and the faults that the system is designed to survive. The search
+/// assumes that the learner has used every view command and answered every question correctly.
 struct GoalSearch {
   private let goal: Goal
   private let scenario: Scenario
   /// The names of the commands that the learner may use, or nil if there are no restrictions.
   private let allowedCommands: [String]?
   private let learnerState: LearnerState
+  /// The time at which each random run ends.
   private let end: Instant
   /// The number of plans that were played to completion.
   private(set) var playedCount = 0
@@ -108,9 +111,8 @@ struct GoalSearch {
     // Inject faults for at least as long as the author's solution takes, then give the system time to settle.
     let solutionEnd = goal.id.flatMap { lesson.solution(of: $0)?.script.commands.last?.position.instant }
     let faultDuration = max((solutionEnd ?? .zero) - .zero, .seconds(10))
-    end =
-      .zero + scenario.system.schema.guarantees.recoveryTime + faultDuration * 4 / 3 + scenario.roster
-      .maxOperationTime * 2
+    let settlingTime = scenario.system.schema.guarantees.recoveryTime + scenario.roster.maxOperationTime * 2
+    end = .zero + faultDuration * 4 / 3 + settlingTime
   }
 
   /// Like `solution(seed:)`, but removes the commands that aren't needed.
@@ -190,7 +192,7 @@ struct GoalObserver: Observer {
     let conditions = goal.parts.map(\.condition)
     parts = (conditions.filter(\.needsTrace) + conditions.filter { !$0.needsTrace }).map { Evaluator($0) }
     self.learnerState = learnerState
-    self.setupCommandsLeft = setupCommandCount
+    setupCommandsLeft = setupCommandCount
   }
 
   mutating func observe(_ world: any World) {

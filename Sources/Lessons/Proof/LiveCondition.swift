@@ -4,12 +4,12 @@ import Sessions
 
 /// The current value of one of a page's conditions, for authors debugging a lesson.
 package struct LiveCondition: Equatable, Sendable {
-  /// Where the condition appears in the lesson.
+  /// Where the condition appears in the lesson. `truth` is the condition attached to a question's option.
   package enum Kind: String, Sendable { case goal, await, watch, hint, branch, truth }
   package let kind: Kind
   /// Identifies the condition: a goal part's or watch's label, a branch's target, or an option's text.
   package let label: String
-  /// This is nil if the condition depends on a missing value or on a run that doesn't exist yet.
+  /// Whether the condition holds, or nil if it depends on a missing value or on a run that doesn't exist yet.
   package let holds: Bool?
   /// The values that explain the result, such as `count(ops where acked) is 1`.
   package let measurements: String

@@ -2,8 +2,8 @@ import Conditions
 import Engine
 import Sessions
 
-/// The runs that a proof has played, oldest first, each with its final state. This also enforces the proof's
-/// event budget.
+/// The runs that have been played while checking a lesson, oldest first, each with its final state. It also
+/// enforces a budget on the total number of events.
 final class PlayedRuns {
   private struct CacheKey: Hashable {
     let index: Int
@@ -36,7 +36,10 @@ final class PlayedRuns {
 
   func add(_ run: Run, _ world: any World) { runs.append((run, world)) }
 
-  /// Returns a condition's value at the end of a run. The result is cached unless it depends on other runs.
+  /// Returns a condition's value at the end of `runs[index]`. The result is cached unless it depends on other
+  /// runs.
+  ///
+  /// - Parameter visibleRuns: The other runs that the condition may query.
   func value(of condition: CheckedCondition, at index: Int, among visibleRuns: RunsSoFar) -> Value {
     if let cached = cache[CacheKey(index: index, condition: condition)] { return cached }
     var world = runs[index].world

@@ -2,22 +2,23 @@ import Conditions
 import Engine
 import Sessions
 
-/// Checks a lesson's claims by simulation.
+/// Verifies a lesson by simulation, for `netsplit prove`.
 ///
-/// Every goal must start out unmet and be reached by its solution, answer keys must match what happens, runs
-/// and contrasts must be playable, and watches must fire.
+/// Every goal must start out unmet and be reached by its solution, the options marked correct must match what
+/// happens, scripted runs and replays must be playable, and watches must fire.
 package enum Proof {
   /// The default seeds for the random fault plans that are played against goals.
   package static let defaultSeeds: Range<UInt64> = 0..<200
 
-  /// The result of checking one of a lesson's claims.
+  /// The result of one check.
   package struct Finding: Equatable, Sendable {
-    /// The claim's line number in the lesson file.
+    /// The line in the lesson file that was checked.
     package let line: Int
-    /// The fence that makes the claim, such as `goal g1`.
+    /// The fence that was checked, such as `goal g1`.
     package let subject: String
     /// The item within the fence, if any: the label of a goal part or watch, or the text of an option.
     package let label: String?
+    /// Whether the check passed.
     package let holds: Bool
     /// A one-sentence description of the result.
     package let message: String
@@ -30,7 +31,7 @@ package enum Proof {
     }
   }
 
-  /// Checks all of a lesson's claims and returns the findings in line order.
+  /// Runs every check on a lesson and returns the findings in line order.
   ///
   /// - Parameters:
   ///   - eventLimit: The maximum number of events across all scripted runs, replays and solutions.
@@ -65,8 +66,10 @@ struct Prover {
   /// The run that the learner would have on screen, and its final state.
   var current: (run: Run, world: any World)?
   var learnerState = LearnerState()
-  /// The current step's watches. Once a watch fires, `firing` describes when and in which run.
+  /// The current step's watches, which are conditions that pause the run. Once a watch fires, `firing` says
+  /// when and in which run.
   private var watches: [(watch: Watch, line: Int, firing: String?)] = []
+  /// The state from when the current step began.
   var start = StepStart()
 
   /// The prover's state at the start of a step.
@@ -95,10 +98,12 @@ struct Prover {
         counterexample: counterexample))
   }
 
+  /// Records a check that passed.
   mutating func pass(_ subject: String, line: Int, _ message: String) {
     addFinding(line: line, subject: subject, label: nil, holds: true, message)
   }
 
+  /// Records a check that failed.
   mutating func fail(_ subject: String, line: Int, _ message: String) {
     addFinding(line: line, subject: subject, label: nil, holds: false, message)
   }
@@ -111,7 +116,7 @@ struct Prover {
     for step in lesson.steps {
       guard proveStep(step) else { return }
     }
-    for entry in pendingOptions { check(entry) }
+    for pending in pendingOptions { check(pending) }
     if let scorecard = lesson.scorecard { prove(scorecard) }
   }
 
@@ -140,7 +145,7 @@ struct Prover {
         activity = newActivity
         continue
       case .run(let run): play(run, line: block.line)
-      case .contrast(let contrast): play(contrast, line: block.line)
+      case .contrast(let replay): play(replay, line: block.line)
       case .predict(let question): answer(question, subject: "predict \(question.id)", isPrediction: true)
       case .quiz(let question): answer(question, subject: "quiz \(question.id)", isPrediction: false)
       case .goal(let goal): prove(goal, line: block.line, activity: activity, isStretch: false)
@@ -171,29 +176,32 @@ struct Prover {
     play(run, subject: "run \(scripted.name)", line: line)
   }
 
-  private mutating func play(_ contrast: ReplayWithChange, line: Int) {
-    let subject = "contrast \(contrast.name)"
-    guard let original = runs.run(named: contrast.original) else {
-      fail(subject, line: line, "the run \(contrast.original) is not defined before it")
+  private mutating func play(_ replay: ReplayWithChange, line: Int) {
+    let subject = "contrast \(replay.name)"
+    guard let original = runs.run(named: replay.original) else {
+      fail(subject, line: line, "the run \(replay.original) is not defined before it")
       return
     }
-    let replay = Session.makeReplay(of: original, named: contrast.name, with: contrast.command)
+    let run = Session.makeReplay(of: original, named: replay.name, with: replay.command)
     // Try the command on its own first. It could be invalid, for example by changing which nodes exist.
-    var world = Playback(replay.scenario).world
+    var world = Playback(run.scenario).world
     do {
-      try world.apply(contrast.command, by: .script)
+      try world.apply(replay.command, by: .script)
     } catch {
       fail(subject, line: line, error.message(in: world.roster))
       return
     }
-    play(replay, subject: subject, line: line, isContrast: true)
+    play(run, subject: subject, line: line, allowingRefusals: true)
   }
 
   /// Plays a run, bookmarks it and makes it the current run.
-  private mutating func play(_ run: Run, subject: String, line: Int, isContrast: Bool = false) {
+  ///
+  /// - Parameter allowingRefusals: Whether commands may be refused without failing the check. In a replay,
+  ///   the changed setting can make one of the original commands invalid.
+  private mutating func play(_ run: Run, subject: String, line: Int, allowingRefusals: Bool = false) {
     guard let playback = playedRuns.play(run, makeObserver()) else { return }
     let world = playback.world
-    if let refusal = Self.firstRefusal(in: world), !isContrast {
+    if let refusal = Self.firstRefusal(in: world), !allowingRefusals {
       fail(subject, line: line, refusal)
     } else {
       let end = (world.now - .zero).text
@@ -228,10 +236,10 @@ struct Prover {
     current = (run, world)
     if shouldBookmark { playedRuns.add(run, world) }
     let runNames = runs.names
-    let isReady = { (entry: PendingOption) in entry.truth.runs.allSatisfy(runNames.contains) }
-    let readyEntries = pendingOptions.filter(isReady)
+    let isReady = { (pending: PendingOption) in pending.truth.runs.allSatisfy(runNames.contains) }
+    let readyOptions = pendingOptions.filter(isReady)
     pendingOptions.removeAll(where: isReady)
-    for entry in readyEntries { check(entry) }
+    for pending in readyOptions { check(pending) }
   }
 
   // MARK: Questions
@@ -242,26 +250,26 @@ struct Prover {
     for (index, option) in question.options.enumerated() {
       if option.isCorrect { learnerState.answers.append((id: question.id, value: .int(index + 1))) }
       guard let truth = option.truth else { continue }
-      let entry = PendingOption(subject: subject, option: option, truth: truth)
+      let pending = PendingOption(subject: subject, option: option, truth: truth)
       let isReady = !isPrediction && current != nil && truth.runs.allSatisfy { runNames.contains($0) }
       if isReady {
-        check(entry)
+        check(pending)
       } else {
-        pendingOptions.append(entry)
+        pendingOptions.append(pending)
       }
     }
   }
 
   /// Checks that an option's `truth:` condition holds if and only if the option is marked correct.
-  private mutating func check(_ entry: PendingOption) {
+  private mutating func check(_ pending: PendingOption) {
     let runNames = runs.names
-    if let missingRun = entry.truth.runs.first(where: { !runNames.contains($0) }) {
+    if let missingRun = pending.truth.runs.first(where: { !runNames.contains($0) }) {
       addFinding(
-        line: entry.option.line, subject: entry.subject, label: entry.option.text, holds: false,
+        line: pending.option.line, subject: pending.subject, label: pending.option.text, holds: false,
         "no run \(missingRun) is ever played")
       return
     }
-    let part = Goal.Part(label: "", condition: entry.truth, line: entry.option.line)
+    let part = Goal.Part(label: "", condition: pending.truth, line: pending.option.line)
     let emptyRun = Run(name: "main", scenario: lesson.scenario, branches: Branches(end: Position(.zero)))
     let initialObserver = ProofObserver(Goal(id: nil, parts: [part]), scope: scope)
     guard let playback = playedRuns.play(current?.run ?? emptyRun, initialObserver),
@@ -270,16 +278,17 @@ struct Prover {
     observer.refresh(playback.world, runs)
     let holds = observer.lessonObserver.partResults(in: playback.world)[0]
     let measurements = observer.measurements(ofPart: 0, in: playback.world, runs: runs)
-    let isRight = entry.option.isCorrect
+    let isCorrect = pending.option.isCorrect
     let verdict =
-      switch (isRight, holds) {
+      switch (isCorrect, holds) {
       case (true, true): "marked right, confirmed"
       case (false, false): "marked wrong, confirmed"
       case (true, false): "marked right, but it is false"
       case (false, true): "marked wrong, but it is true"
       }
     addFinding(
-      line: entry.option.line, subject: entry.subject, label: entry.option.text, holds: isRight == holds,
+      line: pending.option.line, subject: pending.subject, label: pending.option.text,
+      holds: isCorrect == holds,
       measurements.isEmpty ? verdict : "\(verdict): \(measurements)")
   }
 }

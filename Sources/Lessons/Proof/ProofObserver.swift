@@ -2,9 +2,11 @@ import Conditions
 import Engine
 import Sessions
 
-/// Wraps a `LessonObserver` to also track the measurements that explain why a goal does or doesn't hold.
+/// Wraps a `LessonObserver` and also tracks measurements, which explain why a goal does or doesn't hold. A
+/// measurement is the value of a subexpression, such as `count(ops where acked) is 1`.
 struct ProofObserver: Observer {
   private(set) var lessonObserver: LessonObserver
+  /// The subexpressions of each part of the goal.
   private let subexpressions: [[Subexpression]]
   private var subexpressionEvaluators: [[Evaluator]]
   private(set) var learnerState: LearnerState

@@ -15,7 +15,7 @@ extension Prover {
     let commandNames = activity.map(\.commands).flatMap { $0.isEmpty ? nil : $0 }
     var search = GoalSearch(
       goal, allowedCommands: commandNames, in: lesson, maxEvents: seeds.count * Self.eventBudgetPerSeed)
-    // The search often exhausts its event budget, so shrinking gets a copy with a full one.
+    // Searching often uses up the event budget, so copy the search now to give shrinking a budget of its own.
     var shrinker = search
     let solutions = seeds.compactMap { seed in
       search.solution(seed: seed).map { (seed: seed, commands: $0.commands) }
@@ -24,14 +24,15 @@ extension Prover {
     guard var shortest = solutions.min(by: { $0.commands.count < $1.commands.count }) else { return }
     shrinker.shrink(&shortest.commands)
     let printer = CommandText(roster: lesson.scenario.roster)
-    let count = shortest.commands.count == 1 ? "1 command" : "\(shortest.commands.count) commands"
+    let length = shortest.commands.count == 1 ? "1 command" : "\(shortest.commands.count) commands"
     let summary = "\(solutions.count) of \(search.playedCount) random runs reach it"
     addFinding(
-      line: line, subject: subject, label: nil, holds: true, "\(summary), the shortest with \(count)",
+      line: line, subject: subject, label: nil, holds: true, "\(summary), the shortest with \(length)",
       counterexample: Counterexample(
         seed: shortest.seed, lines: ScriptText.print(Script(commands: shortest.commands), text: printer)))
   }
 
-  /// Conditions are evaluated after every event, so this budget largely determines how long a proof takes.
+  /// The average number of events that the search may play per seed. Conditions are evaluated after every
+  /// event, so this largely determines how long `netsplit prove` takes.
   private static let eventBudgetPerSeed = 500
 }
