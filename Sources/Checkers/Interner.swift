@@ -6,7 +6,7 @@
   @usableFromInline var numbers: [Element: Int] = [:]
 
   @inlinable public init(_ elements: [Element] = []) {
-    for element in elements { number(of: element) }
+    for element in elements { intern(element) }
   }
 
   /// The distinct elements, indexed by their numbers.
@@ -17,7 +17,7 @@
 
   /// Returns the element's number, interning it first if necessary.
   @inlinable @discardableResult
-  public mutating func number(of element: Element) -> Int {
+  public mutating func intern(_ element: Element) -> Int {
     if let number = numbers[element] { return number }
     numbers[element] = storage.count
     storage.append(element)
@@ -27,7 +27,7 @@
   /// Interns the element and returns whether it was new.
   @inlinable public mutating func insert(_ element: Element) -> Bool {
     let count = storage.count
-    return number(of: element) == count
+    return intern(element) == count
   }
 }
 

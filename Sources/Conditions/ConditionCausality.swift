@@ -131,7 +131,7 @@ struct EventSearch: Equatable, Sendable {
 
   /// Examines the events added since the last call, and returns the evaluation's updated step count.
   mutating func update(over rows: RowSelection, for quantifier: Quantifier, _ evaluation: Evaluation) -> Int {
-    guard !isSettled(quantifier) else { return evaluation.steps }
+    guard !isSettled(quantifier) else { return evaluation.stepCount }
     log.update(from: evaluation.world)
     var evaluation = evaluation
     while examinedCount < log.rows.count, !isSettled(quantifier), !evaluation.isOverBudget,
@@ -149,7 +149,7 @@ struct EventSearch: Equatable, Sendable {
       }
       examinedCount += 1
     }
-    return evaluation.steps
+    return evaluation.stepCount
   }
 
   func value(of quantifier: Quantifier) -> Value {

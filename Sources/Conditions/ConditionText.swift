@@ -28,7 +28,7 @@ package enum ConditionText {
     switch parser.token {
     case .end: return (expression, nil)
     case .arrow: return (expression, parser.rest)
-    default: throw parser.expected("and, or, an operator or the end")
+    default: throw parser.unexpectedTokenError("and, or, an operator or the end")
     }
   }
 }
@@ -57,7 +57,7 @@ struct ConditionParser {
     tokenOffset = next.offset
   }
 
-  func expected(_ what: String) -> Diagnostic {
+  func unexpectedTokenError(_ what: String) -> Diagnostic {
     lexer.error(tokenOffset, "found \(token.diagnosticName), expected \(what)")
   }
 
@@ -71,11 +71,11 @@ struct ConditionParser {
       let limit = "at most \(ConditionLimits.maxSize) parts are allowed"
       throw Diagnostic(line: location.line, column: location.column, "this condition is too large: \(limit)")
     }
-    guard expression.depth <= ConditionLimits.maxDepth else { throw tooDeep(location) }
+    guard expression.depth <= ConditionLimits.maxDepth else { throw tooDeepError(location) }
     return expression
   }
 
-  private func tooDeep(_ location: SourceLocation) -> Diagnostic {
+  private func tooDeepError(_ location: SourceLocation) -> Diagnostic {
     let limit = "at most \(ConditionLimits.maxDepth) levels are allowed"
     return Diagnostic(
       line: location.line, column: location.column, "this condition is nested too deeply: \(limit)")
@@ -85,7 +85,7 @@ struct ConditionParser {
   private func isAtName(_ name: String) -> Bool { token == .name(name) }
 
   private mutating func expect(_ symbol: String) throws(Diagnostic) {
-    guard isAtSymbol(symbol) else { throw expected("\"\(symbol)\"") }
+    guard isAtSymbol(symbol) else { throw unexpectedTokenError("\"\(symbol)\"") }
     try advance()
   }
 
@@ -93,7 +93,7 @@ struct ConditionParser {
   mutating func condition() throws(Diagnostic) -> Expression {
     depth += 1
     defer { depth -= 1 }
-    guard depth <= ConditionLimits.maxDepth else { throw tooDeep(location) }
+    guard depth <= ConditionLimits.maxDepth else { throw tooDeepError(location) }
     let start = location
     var items = [try conjunction()]
     while isAtName("or") {
@@ -121,7 +121,7 @@ struct ConditionParser {
     try advance()
     depth += 1
     defer { depth -= 1 }
-    guard depth <= ConditionLimits.maxDepth else { throw tooDeep(start) }
+    guard depth <= ConditionLimits.maxDepth else { throw tooDeepError(start) }
     return try makeNode(.not(try negation()), at: start)
   }
 
@@ -176,7 +176,7 @@ struct ConditionParser {
     try advance()
     depth += 1
     defer { depth -= 1 }
-    guard depth <= ConditionLimits.maxDepth else { throw tooDeep(start) }
+    guard depth <= ConditionLimits.maxDepth else { throw tooDeepError(start) }
     return try makeNode(.negative(try unary()), at: start)
   }
 
@@ -185,7 +185,7 @@ struct ConditionParser {
     var base = try primary()
     while isAtSymbol(".") {
       try advance()
-      guard case .name(let name) = token else { throw expected("the name of a field") }
+      guard case .name(let name) = token else { throw unexpectedTokenError("the name of a field") }
       let start = location
       try advance()
       base = try makeNode(.member(base, name, arguments: try arguments()), at: start)
@@ -232,11 +232,11 @@ struct ConditionParser {
       try expect(")")
       return inner
     case .name(let name):
-      if ConditionKeyword.reserved.contains(name) { throw expected("a value") }
+      if ConditionKeyword.reserved.contains(name) { throw unexpectedTokenError("a value") }
       try advance()
       return try nameOrCall(name, at: start)
     default:
-      throw expected("a value")
+      throw unexpectedTokenError("a value")
     }
   }
 
@@ -280,7 +280,7 @@ struct ConditionParser {
   {
     try expect("(")
     let value = try sum()
-    guard isAtName("of") else { throw expected("\"of\" and a table") }
+    guard isAtName("of") else { throw unexpectedTokenError("\"of\" and a table") }
     try advance()
     let source = try querySource()
     try expect(")")
@@ -300,7 +300,7 @@ struct ConditionParser {
           line: second.location.line, column: second.location.column, "the two names of a pair must differ")
       }
       names = [table.name, second.name]
-      guard isAtName("in") else { throw expected("\"in\" and a table") }
+      guard isAtName("in") else { throw unexpectedTokenError("\"in\" and a table") }
     } else if isAtName("in") {
       names = [table.name]
     }
@@ -318,7 +318,7 @@ struct ConditionParser {
     name: String, location: SourceLocation
   ) {
     guard case .name(let name) = token, !ConditionKeyword.reserved.contains(name) else {
-      throw expected(what)
+      throw unexpectedTokenError(what)
     }
     let start = location
     try advance()
@@ -329,7 +329,9 @@ struct ConditionParser {
     try expect("(")
     let inner = try condition()
     try expect(",")
-    guard case .value(let value) = token, case .time = value else { throw expected("a time such as 2s") }
+    guard case .value(let value) = token, case .time = value else {
+      throw unexpectedTokenError("a time such as 2s")
+    }
     try advance()
     try expect(")")
     return try makeNode(.held(inner, for: value), at: start)
@@ -346,7 +348,9 @@ struct ConditionParser {
 
   private mutating func atCall(at start: SourceLocation) throws(Diagnostic) -> Expression {
     try expect("(")
-    guard case .value(let value) = token, case .time = value else { throw expected("a time such as 4s") }
+    guard case .value(let value) = token, case .time = value else {
+      throw unexpectedTokenError("a time such as 4s")
+    }
     try advance()
     try expect(",")
     let inner = try condition()

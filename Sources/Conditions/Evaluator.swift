@@ -45,7 +45,7 @@ package struct Evaluator: Equatable, Sendable {
         continue
       }
       if case .events(let quantifier, let rows) = term.kind {
-        evaluation.steps = states[index].updateSearch(over: rows, for: quantifier, evaluation)
+        evaluation.stepCount = states[index].updateSearch(over: rows, for: quantifier, evaluation)
         evaluation.states[index] = states[index]
         guard !evaluation.isOverBudget else {
           exhaustBudget()
@@ -63,7 +63,7 @@ package struct Evaluator: Equatable, Sendable {
       states[index].record(term.kind, holds: holds, secondHolds: secondHolds, at: world.now)
       evaluation.states[index] = states[index]
     }
-    stepsLeft -= evaluation.steps
+    stepsLeft -= evaluation.stepCount
   }
 
   /// Makes the condition undefined for the rest of the run. An aborted evaluation leaves a gap in the history
@@ -101,7 +101,7 @@ struct TemporalState: Equatable, Sendable {
   /// For `before`, whether the first condition held before the second. For `at`, the value at that time.
   private var outcome = false
   /// For `first`, when the condition first held. For `held`, when it last became true.
-  private var since: Instant?
+  private var trueSince: Instant?
   /// For `linearizable`, the checker that has seen the operations so far.
   private var onlineChecker: OnlineChecker?
   /// For `events`, the incremental search.
@@ -143,8 +143,8 @@ struct TemporalState: Equatable, Sendable {
     case .always: isDecided = !holds
     case .first:
       isDecided = holds
-      since = holds ? now : nil
-    case .held: since = holds ? (since ?? now) : nil
+      trueSince = holds ? now : nil
+    case .held: trueSince = holds ? (trueSince ?? now) : nil
     case .before:
       isDecided = holds || secondHolds
       outcome = holds && !secondHolds
@@ -158,8 +158,9 @@ struct TemporalState: Equatable, Sendable {
     switch kind {
     case .ever: .bool(isDecided)
     case .always, .never: .bool(!isDecided)
-    case .first: since.map { .time($0 - .zero) } ?? .none
-    case .held(let duration): if let since { .bool(now - since >= duration) } else { .bool(false) }
+    case .first: trueSince.map { .time($0 - .zero) } ?? .none
+    case .held(let duration):
+      if let since = trueSince { .bool(now - since >= duration) } else { .bool(false) }
     case .before: .bool(outcome)
     case .at(let time): now - .zero >= time ? .bool(outcome) : .none
     case .events(let quantifier, _): search?.value(of: quantifier) ?? .none
@@ -185,11 +186,11 @@ struct Evaluation {
   /// The stack of rows bound by the enclosing queries, outermost first.
   var rows: [[Value]] = []
   /// The number of terms evaluated so far.
-  var steps = 0
+  var stepCount = 0
   private let maxSteps: Int
 
   /// Whether the step budget has run out, in which case all results are meaningless.
-  var isOverBudget: Bool { steps >= maxSteps }
+  var isOverBudget: Bool { stepCount >= maxSteps }
 
   init(
     _ condition: CheckedCondition, _ states: [TemporalState], _ world: any World,
@@ -224,7 +225,7 @@ struct Evaluation {
   }
 
   mutating func value(_ term: Term) -> Value {
-    steps += 1
+    stepCount += 1
     if isOverBudget { return .none }
     switch term {
     case .constant(let value): return value
@@ -267,7 +268,7 @@ struct Evaluation {
       switch kind {
       case .linearizable(let key): states[index].updateChecker(for: key, in: world)
       case .events(let quantifier, let rows):
-        steps = states[index].updateSearch(over: rows, for: quantifier, self)
+        stepCount = states[index].updateSearch(over: rows, for: quantifier, self)
       default: break
       }
       return states[index].value(kind, at: world.now)

@@ -59,7 +59,7 @@ package struct CursesTerminal: Terminal {
   ///   - environment: The process's environment variables.
   ///   - overrides: Capabilities to use instead of the detected ones.
   package init(
-    log logPath: String? = nil, environment: [String: String], overrides: Capabilities.Overrides = .init()
+    logPath: String? = nil, environment: [String: String], overrides: Capabilities.Overrides = .init()
   ) throws(TerminalOpenError) {
     // Detect the capabilities twice: optimistically to decide how to open the terminal, and then again once
     // we know what it really supports.

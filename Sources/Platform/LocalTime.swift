@@ -30,7 +30,7 @@ package struct LocalTime {
   }
 
   /// The date, such as `2026-11-23`.
-  package var day: String {
+  package var dateText: String {
     "\(fields.tm_year + 1900)-\(Self.twoDigits(fields.tm_mon + 1))-\(Self.twoDigits(fields.tm_mday))"
   }
 

@@ -197,7 +197,7 @@ package struct Canvas: Equatable, Sendable {
   }
 
   /// Calls `draw` with `clip` temporarily narrowed to `rect`.
-  package mutating func clipped(to rect: Rect, _ draw: (inout Canvas) -> Void) {
+  package mutating func withClip(to rect: Rect, _ draw: (inout Canvas) -> Void) {
     let previousClip = clip
     clip = clip.intersection(rect)
     draw(&self)

@@ -33,7 +33,7 @@ package enum Glyph: Hashable, CaseIterable, Sendable {
   /// A message that is being held, or is waiting to be delivered.
   case held
   /// A lesson that has been started but not finished.
-  case cursor
+  case inProgress
   /// The dot between items on a line.
   case separator
 
@@ -63,7 +63,7 @@ package enum Glyph: Hashable, CaseIterable, Sendable {
     case .playhead: ("▲", "^")
     case .selection: ("►", ">")
     case .held: ("▪", "%")
-    case .cursor: ("◆", "@")
+    case .inProgress: ("◆", "@")
     case .separator: ("·", "-")
     }
   }

@@ -66,7 +66,7 @@ extension TraceView {
     return switch reason {
     case .random: "the network lost it"
     case .cut: "the link \(from)>\(to) is cut"
-    case .kindCut: "the link \(from)>\(to) is cut for \(message?.kind ?? "it")"
+    case .messageKindCut: "the link \(from)>\(to) is cut for \(message?.kind ?? "it")"
     case .partition: "partition between \(from) and \(to)"
     case .receiverDown: "\(to) is down"
     case .receiverCrashed: "\(to) crashed before handling it"
@@ -81,7 +81,7 @@ extension LossReason {
   package var label: String {
     switch self {
     case .random: "at random"
-    case .cut, .kindCut: "cut"
+    case .cut, .messageKindCut: "cut"
     case .partition: "partition"
     case .receiverDown: "down"
     case .receiverCrashed: "crashed"

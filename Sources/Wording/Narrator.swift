@@ -154,7 +154,7 @@ package struct Narrator: Sendable {
   }
 
   /// Returns sentences for the last `limit` events visible from `viewpoint`, oldest first, including repeats.
-  package static func latest(_ limit: Int, in world: any World, viewpoint: NodeID?) -> [String] {
+  package static func latestSentences(_ limit: Int, in world: any World, viewpoint: NodeID?) -> [String] {
     var sentences: [String] = []
     var index = world.traceCount - 1
     while index >= 0, sentences.count < limit {

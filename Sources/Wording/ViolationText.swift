@@ -4,7 +4,7 @@ import Sessions
 /// Descriptions of how a run violated one of its system's guarantees.
 extension Violation {
   /// A one-line summary, such as `at 5.2s, as n2 received n1>n2 syncLog#3: guarantee violated: ...`.
-  package var sentence: String { "\(circumstances): guarantee violated: \(guarantee)" }
+  package var summary: String { "\(circumstances): guarantee violated: \(guarantee)" }
 
   /// When and how the guarantee was violated, such as `at 5.2s, after 100000 events`.
   private var circumstances: String {

@@ -122,7 +122,7 @@ struct ScreenBenchmarkChild: ParsableCommand {
       theme: Theme())
     let system = try Catalog.netsplit.entry(named: "heartbeat-failover")
     app.open(Self.scenario(system), named: "bench")
-    var terminal = MeasuredTerminal(try CursesTerminal(log: files.logPath, environment: environment))
+    var terminal = MeasuredTerminal(try CursesTerminal(logPath: files.logPath, environment: environment))
     app.setTerminalTheme(Theme(terminal.capabilities, isLight: false))
     _ = app.update(.character(" "))
     // Play until messages fill the links.

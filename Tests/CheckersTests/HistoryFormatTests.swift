@@ -145,9 +145,10 @@ import Testing
       2 :invoke :audit [[:r 1 nil]]
       2 :ok :audit [[:r 1 \(readValue)]]
       """
-    let history = try HistoryText.read(text, transactions: true)
+    let history = try HistoryText.read(text, detectsTransactions: true)
     #expect(try Transactions.check(history, as: .register).verdict == verdict)
-    let registerHistory = try HistoryText.read("0 :invoke :write 5\n0 :ok :write 5", transactions: true)
+    let registerHistory = try HistoryText.read(
+      "0 :invoke :write 5\n0 :ok :write 5", detectsTransactions: true)
     let error = #expect(throws: TransactionError.self) {
       try Transactions.check(registerHistory, as: .register)
     }
@@ -244,7 +245,7 @@ import Testing
       """
     let (keyedHistory, witness) = try #require(try HistoryText.read(text).withIndependentKeys)
     #expect(witness == 1)
-    #expect(try keyedHistory == HistoryText.read(text, independent: true))
+    #expect(try keyedHistory == HistoryText.read(text, hasIndependentKeys: true))
     #expect(try Linearizability.check(keyedHistory, model: .casRegister).verdict == .ok)
     #expect(try HistoryText.read("0 :invoke :write [7 1]\n0 :ok :write [7 1]").withIndependentKeys == nil)
     #expect(try HistoryText.read(text + "\n2 :invoke :write 3").withIndependentKeys == nil)

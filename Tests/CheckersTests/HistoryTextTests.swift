@@ -16,7 +16,7 @@ extension History {
 
 /// Expects parsing `text` to fail with `message`.
 func expectParseError(_ text: String, independent: Bool = false, _ message: String) {
-  let error = #expect(throws: Diagnostic.self) { try HistoryText.read(text, independent: independent) }
+  let error = #expect(throws: Diagnostic.self) { try HistoryText.read(text, hasIndependentKeys: independent) }
   #expect(error?.description == message)
 }
 
@@ -96,7 +96,7 @@ func expectParseError(_ text: String, independent: Bool = false, _ message: Stri
       {:process 0, :type :info, :f :cas, :value :timed-out}
       {:process 1, :type :ok, :f :read, :value ["x" 5]}
       """
-    let history = try HistoryText.read(text, independent: true)
+    let history = try HistoryText.read(text, hasIndependentKeys: true)
     #expect(history.calls.map(\.key) == [.int(1), .text("x")])
     #expect(history.calls.map(\.summary) == ["cas 1 [2 3]", "read x -> 5"])
     #expect(try HistoryText.read(history.text).withoutLines == history.withoutLines)

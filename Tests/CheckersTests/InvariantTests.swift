@@ -76,7 +76,7 @@ extension Report {
       completed("add", "[7 1]") + completed("add", "[8 2]") + "0 :invoke :read [7 nil]\n0 :ok :read [7 [1]]\n"
     let emptyRead = "0 :invoke :read [8 nil]\n0 :ok :read [8 []]"
     let report = try SetFull(isLinearizable: false).check(
-      HistoryText.read(text + emptyRead, independent: true))
+      HistoryText.read(text + emptyRead, hasIndependentKeys: true))
     #expect(report.violations == ["lost"] && report.findings.first?.key == .int(8) && report["stable"] == 1)
   }
 
@@ -87,7 +87,7 @@ extension Report {
 }
 
 @Suite struct BankTests {
-  private func check(_ balances: String..., as bank: Bank = Bank(accounts: 2)) throws -> Report {
+  private func check(_ balances: String..., as bank: Bank = Bank(accountCount: 2)) throws -> Report {
     let transfer = completed("transfer", "{:from 0, :to 1, :amount 5}")
     return try bank.check(HistoryText.read(transfer + balances.map { completed("read", $0) }.joined()))
   }

@@ -145,8 +145,8 @@ import Wording
 
   @Test func `positions parse and print`() throws {
     #expect(try Position(parsing: "4s") == Position(Instant(microseconds: 4_000_000)))
-    #expect(try Position(parsing: "at 4s/2") == Position(Instant(microseconds: 4_000_000), events: 2))
-    #expect(try Position(parsing: "1/2s/3") == Position(Instant(microseconds: 500_000), events: 3))
+    #expect(try Position(parsing: "at 4s/2") == Position(Instant(microseconds: 4_000_000), eventCount: 2))
+    #expect(try Position(parsing: "1/2s/3") == Position(Instant(microseconds: 500_000), eventCount: 3))
     #expect(try Position(parsing: Position.start.text) == .start)
     #expect(throws: Diagnostic.self) { try Position(parsing: "4s/") }
     #expect(throws: Diagnostic.self) { try Position(parsing: "4s/-1") }

@@ -15,7 +15,7 @@ import Testing
   private func openLesson() throws -> (LessonRun, Session) {
     let lesson = try #require(parseLesson(try lessonText(path)).lesson)
     var run = LessonRun(lesson)
-    var session = LessonRun.session(for: lesson)
+    var session = LessonRun.makeSession(for: lesson)
     run.open(step: "worlds", in: &session)
     return (run, session)
   }
@@ -31,14 +31,15 @@ import Testing
   @Test func `a goal that queries all bookmarks is reached when the last run is bookmarked`() throws {
     var (run, session) = try openLesson()
     for (index, fault) in faults.enumerated() {
-      #expect(run.stage == .open && run.goalStatus(in: session).map(\.holds).prefix(4).count { $0 } == index)
+      #expect(
+        run.taskState == .open && run.goalStatus(in: session).map(\.holds).prefix(4).count { $0 } == index)
       try session.submit(session.commandText.parse(fault))
       play(&run, &session)
       session.bookmark("world\(index)")
       run.record(commandName: "bookmark", in: &session)
       if index < faults.count - 1 { run.restart(in: &session) }
     }
-    #expect(run.stage == .done && run.reachedGoals == ["g1"])
+    #expect(run.taskState == .done && run.reachedGoals == ["g1"])
     let parts = try #require(run.changes(ofGoal: "g1", in: session))
     #expect(parts.count == 5 && parts.allSatisfy { $0.queriedRuns == .bookmarks && $0.holds })
   }
@@ -52,7 +53,7 @@ import Testing
       run.record(commandName: "bookmark", in: &session)
       run.restart(in: &session)
     }
-    #expect(run.stage == .open)
+    #expect(run.taskState == .open)
     #expect(run.goalStatus(in: session).map(\.holds) == [true, false, false, false, false])
   }
 

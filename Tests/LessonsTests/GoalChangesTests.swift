@@ -10,10 +10,10 @@ import Wording
   /// Plays the commands as a learner would, in the step where they have to cause a split brain.
   private func play(_ lines: [String], until end: Duration) throws -> (LessonRun, Session) {
     let lesson = try #require(parseLesson(try lessonText("05-consensus/25-split-brain")).lesson)
-    var session = LessonRun.session(for: lesson)
+    var session = LessonRun.makeSession(for: lesson)
     var run = LessonRun(lesson)
     run.open(step: "break", in: &session)
-    let script = try ScriptText.read(lines, text: session.commandText)
+    let script = try ScriptText.read(lines, commandText: session.commandText)
     for timed in script.commands {
       session.advance(by: timed.position.instant - session.now)
       try session.submit(timed.content)
@@ -87,7 +87,7 @@ import Wording
     let text = try lessonText("05-consensus/25-split-brain").replacing(
       "any(faults where verb == heal) and count(lost_acked) >= 1", with: "did(heal)")
     let lesson = try #require(parseLesson(text).lesson)
-    var session = LessonRun.session(for: lesson)
+    var session = LessonRun.makeSession(for: lesson)
     var run = LessonRun(lesson)
     run.open(step: "break", in: &session)
     session.advance(by: .seconds(2))

@@ -33,7 +33,7 @@ import Wording
     // The printed script must reach the goal when it's replayed on its own.
     let text = CommandText(
       roster: lesson.scenario.roster, schema: lesson.scenario.system.schema)
-    var script = try ScriptText.read(counterexample.lines, text: text)
+    var script = try ScriptText.read(counterexample.lines, commandText: text)
     script.until = Position(Instant.zero + .seconds(40))
     #expect(script.commands.count < 10)
     let goal = try #require(lesson.goal("g1"))

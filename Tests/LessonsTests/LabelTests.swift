@@ -86,7 +86,7 @@ import Testing
 
   @Test func `only the latest label for each pair counts, and restarting clears them`() throws {
     let lesson = try #require(parseLesson(Self.text(Self.correctLabels)).lesson)
-    var session = LessonRun.session(for: lesson)
+    var session = LessonRun.makeSession(for: lesson)
     var run = LessonRun(lesson)
     run.open(step: nil, in: &session)
 
@@ -103,11 +103,11 @@ import Testing
     #expect(run.learnerState.claims.map(\.isCorrect) == [true])
     label(a, c, false)
     label(b, c, true)
-    #expect(run.learnerState.claims.map(\.isCorrect) == [true, false, true] && run.stage == .open)
+    #expect(run.learnerState.claims.map(\.isCorrect) == [true, false, true] && run.taskState == .open)
     label(EventName("n1", 3), a, true)
-    #expect(run.stage == .open, "one label is still wrong")
+    #expect(run.taskState == .open, "one label is still wrong")
     label(c, a, true)
-    #expect(run.stage == .done && run.reachedGoals == ["g1"])
+    #expect(run.taskState == .done && run.reachedGoals == ["g1"])
     run.restart(in: &session)
     #expect(run.learnerState.claims.isEmpty)
   }

@@ -146,7 +146,7 @@ import Testing
       var text = Self.scripts.text("line", &random)
       if index % 4 == 0 { text = Self.mutated(text, &random) }
       do {
-        var reader = ScriptReader(text: commands)
+        var reader = ScriptReader(commandText: commands)
         try reader.read(text, line: 1)
         for timed in try reader.finish().commands.prefix(2) {
           let printed = commands.print(timed.content)

@@ -106,7 +106,7 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
     let lesson = try #require(parseLesson(try lessonText(path)).lesson)
     let schema = lesson.scenario.system.schema
     let script = try ScriptText.read(
-      lines + ["until 15s"], text: CommandText(roster: lesson.scenario.roster, schema: schema))
+      lines + ["until 15s"], commandText: CommandText(roster: lesson.scenario.roster, schema: schema))
     let goals = lesson.steps.flatMap(\.blocks).compactMap { block -> Goal? in
       if case .stretch(let goal) = block.content { return goal }
       // The idempotency lesson's hardest task is a regular goal.

@@ -77,7 +77,7 @@ import Testing
     let page = try #require(Page.pages(of: lesson.steps[0]).first)
     #expect(page.prose.map(\.role) == [.instruction])
     #expect(page.prose.first?.spans == [.plain("Press "), .key("p"), .plain(".")])
-    #expect(page.activity?.commands == ["partition"])
+    #expect(page.activity?.allowedCommands == ["partition"])
     #expect(parse("Press <kbd>p.").lesson == nil)
   }
 

@@ -16,7 +16,7 @@ import Wording
     init(_ path: String) throws {
       let lesson = try #require(parseLesson(try lessonText(path)).lesson)
       run = LessonRun(lesson)
-      session = LessonRun.session(for: lesson)
+      session = LessonRun.makeSession(for: lesson)
       run.open(step: nil, in: &session)
     }
 
@@ -44,7 +44,7 @@ import Wording
       learner.run.previousPage(in: &learner.session)
       #expect(learner.runOnScreen == "talk at 7300", "on page \(learner.run.pageIndex + 1) of its step")
     }
-    #expect(learner.run.stage == .done, "the run's page should already be done")
+    #expect(learner.run.taskState == .done, "the run's page should already be done")
     try learner.proceed(to: "label")
     #expect(learner.runOnScreen == "talk at 7300")
   }
@@ -59,13 +59,13 @@ import Wording
     try learner.session.submit(try learner.session.commandText.parse("heal"))
     learner.session.advance(by: .seconds(1))
     learner.run.refresh(&learner.session)
-    try #require(learner.run.stage == .done)
+    try #require(learner.run.taskState == .done)
     let learnerRun = learner.session.run
     try learner.proceed(to: "rule")
     learner.run.previousPage(in: &learner.session)
     #expect(learner.run.step.id == "break", "going back should skip the step that the branch skipped")
     while learner.run.goal == nil { learner.run.previousPage(in: &learner.session) }
-    #expect(learner.run.stage == .done && learner.session.run.commands == learnerRun.commands)
+    #expect(learner.run.taskState == .done && learner.session.run.commands == learnerRun.commands)
     while learner.run.step.id != "see" || learner.run.runEnd == nil {
       learner.run.previousPage(in: &learner.session)
     }
@@ -76,7 +76,7 @@ import Wording
 
   @Test func `rewinding a run doesn't affect the next page`() throws {
     var learner = try Learner("01-networks-and-messages/01-what-is-a-distributed-system")
-    try learner.proceed(to: "see") { $0.stage == .done && $0.runEnd != nil }
+    try learner.proceed(to: "see") { $0.taskState == .done && $0.runEnd != nil }
     learner.session.seek(to: .zero)
     _ = learner.run.nextPage(in: &learner.session)
     #expect(learner.runOnScreen == "first at 3000")

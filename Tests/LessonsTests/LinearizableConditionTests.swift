@@ -11,7 +11,7 @@ import Testing
   private func values(_ texts: [String], _ lines: [String]) throws -> [Value] {
     let schema = try Catalog.netsplit.entry(named: "heartbeat-failover").schema
     let roster = Roster(nodes: schema.description.nodes, clients: schema.description.clients)
-    let script = try ScriptText.read(lines, text: CommandText(roster: roster, schema: schema))
+    let script = try ScriptText.read(lines, commandText: CommandText(roster: roster, schema: schema))
     let scenario = Scenario(
       system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1, roster: roster,
       script: script.commands)

@@ -46,7 +46,7 @@ import Testing
     let (parsed, problems) = parseLesson(text(fence: fence, body))
     let lesson = try #require(parsed, "\(problems)")
     var run = LessonRun(lesson)
-    var session = LessonRun.session(for: lesson)
+    var session = LessonRun.makeSession(for: lesson)
     run.open(step: "middle", in: &session)
     return (run, session)
   }
@@ -57,7 +57,7 @@ import Testing
   ) throws {
     var (run, session) = try openMiddle(fence: "await", "\(condition)\ntimeout 2s -> target")
     for _ in 0..<2 {
-      #expect(run.stage == .open)
+      #expect(run.taskState == .open)
       session.advance(by: .seconds(1))
       run.refresh(&session)
     }

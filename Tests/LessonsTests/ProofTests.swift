@@ -196,10 +196,10 @@ import Testing
       "until 12s\n```\n```watch", with: "until 1d\n```\n```watch"
     ).replacing("set heartbeat 200ms", with: "set heartbeat 10ms")
     let lesson = try #require(parseLesson(text).lesson)
-    var session = LessonRun.session(for: lesson)
+    var session = LessonRun.makeSession(for: lesson)
     var run = LessonRun(lesson, maxEvents: 20_000)
     run.open(step: "see", in: &session)
-    #expect(run.nextPage(in: &session) == run.eventLimitMessage && run.stage == .done)
+    #expect(run.nextPage(in: &session) == run.eventLimitMessage && run.taskState == .done)
     #expect((20_000..<20_100).contains(session.world.eventCount))
     #expect(session.now < Instant(microseconds: 43_200_000_000))
   }

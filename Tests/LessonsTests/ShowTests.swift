@@ -57,7 +57,7 @@ import Testing
     let (lesson, problems) = Self.lesson(["panel: runs bars nodes lamport matrix ops"])
     let layout = try #require(lesson?.layout(at: 0), "\(problems)")
     #expect(layout.panels == ["runs", "bars", "matrix"])
-    #expect(layout.subjects == ["bars": "nodes lamport", "matrix": "ops"])
+    #expect(layout.panelArguments == ["bars": "nodes lamport", "matrix": "ops"])
   }
 
   @Test func `a topology of none hides the cluster until a later show names fields`() throws {

@@ -50,7 +50,7 @@ import Wording
       parseLesson(text).lesson,
       "\(parseLesson(text).problems)")
     for usesHint in [false, true] {
-      var session = LessonRun.session(for: lesson)
+      var session = LessonRun.makeSession(for: lesson)
       var run = LessonRun(lesson)
       let didOpen = run.openStretchGoal(in: &session)
       #expect(didOpen && run.isTestingOut)
@@ -58,13 +58,13 @@ import Wording
       run.restart(in: &session)
       session.advance(by: .seconds(1))
       run.refresh(&session)
-      #expect(run.stage == .done && run.hasReachedStretchUnaided != usesHint)
+      #expect(run.taskState == .done && run.hasReachedStretchUnaided != usesHint)
       _ = run.nextPage(in: &session)
       #expect(run.isFinished)
     }
     let lessonWithoutStretch = try #require(
       parseLesson(LabelTests.text("at 1s label n1 1 n1 2 before")).lesson)
-    var session = LessonRun.session(for: lessonWithoutStretch)
+    var session = LessonRun.makeSession(for: lessonWithoutStretch)
     var run = LessonRun(lessonWithoutStretch)
     let didOpen = run.openStretchGoal(in: &session)
     #expect(!didOpen && !run.isTestingOut)

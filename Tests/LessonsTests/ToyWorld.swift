@@ -98,8 +98,8 @@ struct ToyWorld: World {
   var traceBytes: Int { 0 }
   func losses(since oldest: Instant, inLast maxCount: Int) -> [Int] { [] }
   var landmarkCount: Int { 0 }
-  func landmark(_ index: Int) -> Int { index }
-  var epochCount: Int { 0 }
+  func traceIndex(ofLandmark index: Int) -> Int { index }
+  var epochChangeCount: Int { 0 }
   func epochChange(_ index: Int) -> EpochChange { preconditionFailure("a toy has no epochs") }
 
   /// A world with three nodes: n1 is the leader in term 1, n2 is the leader in term 2, and n3 is down.

@@ -52,7 +52,7 @@ import Workloads
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       let violations = RunVerdict(of: run.world, requiresProgress: true).violations
       #expect(
-        violations.map(\.sentence) == [], Self.reproductionHint(seed, testCase.system, testCase.settings))
+        violations.map(\.summary) == [], Self.reproductionHint(seed, testCase.system, testCase.settings))
       faultCount += run.world.rows(of: "faults")?.count ?? 0
       acknowledgedCount += run.world.history.count(where: \.isAcknowledged)
     }
@@ -89,8 +89,8 @@ import Workloads
     let shrinking = try #require(Shrinker(failure, of: chaos, maxRuns: 60))
     #expect(shrinking.script.commands.count < shrinking.originalCommandCount)
     let text = CommandText(roster: chaos.roster, schema: chaos.entry.schema)
-    let lines = ScriptText.print(Script(commands: shrinking.script.commands), text: text)
-    var script = try ScriptText.read(lines, text: text)
+    let lines = ScriptText.print(Script(commands: shrinking.script.commands), commandText: text)
+    var script = try ScriptText.read(lines, commandText: text)
     script.until = shrinking.script.until
     let start = chaos.settings.map { Timed(Position.start, $0) }
     let scenario = Scenario(

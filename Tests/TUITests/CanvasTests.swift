@@ -48,9 +48,9 @@ import Testing
     canvas.write("abcdefgh", at: Point(-2, 0))
     canvas.write("hidden", at: Point(0, -1))
     canvas.write("hidden", at: Point(0, 3))
-    canvas.clipped(to: Rect(x: 1, y: 1, width: 2, height: 5)) { canvas in
+    canvas.withClip(to: Rect(x: 1, y: 1, width: 2, height: 5)) { canvas in
       canvas.write("wxyz", at: Point(0, 1))
-      canvas.clipped(to: Rect(x: 2, y: 0, width: 9, height: 9)) { $0.fill(Rect($0.size), with: Cell("#")) }
+      canvas.withClip(to: Rect(x: 2, y: 0, width: 9, height: 9)) { $0.fill(Rect($0.size), with: Cell("#")) }
     }
     canvas.write("!", at: Point(0, 1))
     #expect(canvas.rows == ["cdefgh", "!x#   ", "  #   "])

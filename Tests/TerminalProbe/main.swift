@@ -90,7 +90,7 @@ func run(_ terminal: inout CursesTerminal) {
 
 do {
   var terminal = try CursesTerminal(
-    log: CommandLine.arguments.dropFirst().first, environment: ProcessInfo.processInfo.environment)
+    logPath: CommandLine.arguments.dropFirst().first, environment: ProcessInfo.processInfo.environment)
   run(&terminal)
   terminal.close()
   printIfWritable("bye")

@@ -10,7 +10,7 @@ package enum ProbeScene {
     let level = capabilities.glyphs
     let interior = Frame("Probe", right: "turn \(frameNumber)", note: "q quit", kind: .rounded)
       .draw(on: &canvas, in: Rect(size), glyphs: level)
-    canvas.clipped(to: interior) { canvas in
+    canvas.withClip(to: interior) { canvas in
       var dots = DotCanvas(interior, glyphs: level)
       dots.addLine(from: DotCanvas.center(of: Point(2, 6)), to: DotCanvas.center(of: Point(60, 14)))
       dots.draw(on: &canvas, style: style(6, 36, capabilities))

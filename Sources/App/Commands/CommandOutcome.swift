@@ -76,7 +76,7 @@ enum CommandOutcome: Sendable {
     case .unavailable(let refusal, let key):
       return StatusLine(text: "\(key?.description ?? "That") \(refusal.reason).")
     case .lastEvent: return StatusLine(text: play.playhead.lastEvent)
-    case .arrival: return StatusLine(text: play.playhead.arrival)
+    case .arrival: return StatusLine(text: play.playhead.seekMessage)
     case .stalled(let text): return StatusLine(text: play.playhead.stopReason ?? text)
     // Keep the explanation of why the claim is right.
     case .goalReached(byClaim: true): return StatusLine(text: "\(play.status) \(goalReached)")
@@ -95,5 +95,5 @@ enum CommandOutcome: Sendable {
 
 extension LessonRun {
   /// A sentence to append while a question waits for an answer. It starts with a space.
-  var pendingQuestionReminder: String? { answerKeyHint.map { " Question pending: \($0.key) \($0.label)." } }
+  var pendingQuestionReminder: String? { answerShortcut.map { " Question pending: \($0.key) \($0.label)." } }
 }

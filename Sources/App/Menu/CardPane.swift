@@ -20,7 +20,7 @@ package struct CardPane: Pane {
   private static let keys = [("↑↓", "scroll"), ("Enter", "retake"), ("Esc", "back")]
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       canvas.fill(rect)
       let (box, statusArea, footer) = regions(in: rect)
       let text = rows(width: box.width - 4)
@@ -35,7 +35,7 @@ package struct CardPane: Pane {
       }
       let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
       let textArea = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
-      canvas.clipped(to: textArea) { canvas in text.draw(on: &canvas, in: textArea, offset: firstRow) }
+      canvas.withClip(to: textArea) { canvas in text.draw(on: &canvas, in: textArea, offset: firstRow) }
       StatusBar(text: status, theme: theme).draw(on: &canvas, in: statusArea)
       FooterBar(items: Self.keys, pinnedCount: 2, theme: theme).draw(on: &canvas, in: footer)
       theme.applyASCIIFallback(&canvas, in: rect)

@@ -142,8 +142,8 @@ package struct Menu: Sendable {
   /// Handles a key press and returns the requests for the app to carry out.
   package mutating func update(_ key: Key) -> [Request] {
     if let request = Request(terminalKey: key) { return [request] }
-    if card != nil { return updateCard(key) }
-    if query != nil { return updateSearch(key) }
+    if card != nil { return handleCardKey(key) }
+    if query != nil { return handleSearchKey(key) }
     switch key {
     case .up, .character("k"): select(selectedIndex - 1)
     case .down, .character("j"): select(selectedIndex + 1)
@@ -177,8 +177,8 @@ package struct Menu: Sendable {
   mutating func update(_ mouse: Mouse, on size: Size, theme: Theme) -> [Request] {
     if card != nil {
       switch mouse.action {
-      case .wheelUp: return updateCard(.up)
-      case .wheelDown: return updateCard(.down)
+      case .wheelUp: return handleCardKey(.up)
+      case .wheelDown: return handleCardKey(.down)
       case .press, .drag, .release: return []
       }
     }
@@ -269,7 +269,7 @@ package struct Menu: Sendable {
       }
   }
 
-  private mutating func updateSearch(_ key: Key) -> [Request] {
+  private mutating func handleSearchKey(_ key: Key) -> [Request] {
     guard let query else { return [] }
     switch key {
     case .enter: return openSelection()
@@ -313,7 +313,7 @@ package struct Menu: Sendable {
     return [.openCard(id)]
   }
 
-  private mutating func updateCard(_ key: Key) -> [Request] {
+  private mutating func handleCardKey(_ key: Key) -> [Request] {
     guard let id = card?.lessonID else { return [] }
     let didScroll = card?.scroll(with: key) == true
     if didScroll { return [] }

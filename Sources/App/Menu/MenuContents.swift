@@ -7,16 +7,16 @@ import Wording
 extension Menu {
   /// Creates a menu of the course and the learner's recordings, preceded by an offer to review any questions
   /// that are due.
-  init(shelf library: LessonLibrary, progress: CourseProgress, files: UserFiles) {
-    self.init(shelf: library, progress: progress, entries: files.listRecordings())
+  init(library: LessonLibrary, progress: CourseProgress, files: UserFiles) {
+    self.init(library: library, progress: progress, recordings: files.listRecordings())
     offerReview(
-      dueCount: ReviewSchedule(progress: progress, shelf: library, today: files.today).dueCards.count)
+      dueCount: ReviewSchedule(progress: progress, library: library, today: files.today).dueCards.count)
   }
 
   /// Creates a menu that lists the chapters with their lessons, then the systems, then the first 30
   /// recordings.
   package init(
-    shelf library: LessonLibrary, progress: CourseProgress, entries recordings: [UserFiles.RecordingEntry]
+    library: LessonLibrary, progress: CourseProgress, recordings: [UserFiles.RecordingEntry]
   ) {
     var sections: [Section] = []
     let fastTrack = library.fastTrack
@@ -162,7 +162,7 @@ extension Menu {
 
   /// Adds a first row that offers to resume `recording`, unless the file is unreadable or its lesson is done.
   mutating func offerResume(
-    _ recording: UserFiles.RecordingEntry, shelf library: LessonLibrary, progress: CourseProgress
+    _ recording: UserFiles.RecordingEntry, library: LessonLibrary, progress: CourseProgress
   ) {
     guard let summary = RecordingSummary(reading: recording.path) else { return }
     if let id = summary.lesson, progress.state(of: library.renamedIDs[id] ?? id) == .done { return }

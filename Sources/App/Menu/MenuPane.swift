@@ -102,7 +102,7 @@ package struct MenuPane: Pane {
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       canvas.fill(rect)
       let regions = makeRegions(in: rect)
       drawTitle(on: &canvas, in: regions.title)
@@ -263,7 +263,7 @@ package struct MenuPane: Pane {
       frame.rightNote = "▲ end"
     }
     frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-    canvas.clipped(to: inside) { canvas in
+    canvas.withClip(to: inside) { canvas in
       for (offset, line) in lines.dropFirst(top).prefix(inside.height).enumerated() {
         let lineRect = Rect(x: inside.x, y: inside.y + offset, width: inside.width, height: 1)
         switch line {
@@ -342,7 +342,7 @@ package struct MenuPane: Pane {
     switch marker {
     case .none: (theme.glyph(.separator), theme.style(.muted))
     case .notStarted: (theme.glyph(.pending), .plain)
-    case .inProgress: (theme.glyph(.cursor), theme.style(.waiting))
+    case .inProgress: (theme.glyph(.inProgress), theme.style(.waiting))
     case .done: (theme.glyph(.done), theme.style(.good))
     case .broken: (theme.glyph(.lost), theme.style(.bad))
     }
@@ -365,7 +365,7 @@ package struct MenuPane: Pane {
       text.add(detail)
     }
     let textArea = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
-    canvas.clipped(to: textArea) { canvas in text.draw(on: &canvas, in: textArea) }
+    canvas.withClip(to: textArea) { canvas in text.draw(on: &canvas, in: textArea) }
     if text.rows.count > inside.height, inside.height > 0 {
       canvas.write(" … ", at: Point(rect.maxX - 5, rect.maxY - 1), style: theme.style(.muted))
     }

@@ -52,7 +52,7 @@ struct PartitionEditor: Sendable {
   mutating func switchSide(of node: NodeID) -> [OverlayIntent] {
     guard let oldSide = sides[node] else { return [] }
     let name = roster.name(node)
-    let clients = roster.ids.filter { roster.client($0)?.near == name }
+    let clients = roster.ids.filter { roster.client($0)?.nearestNode == name }
     for id in [node] + clients { sides[id] = 1 - oldSide }
     // Name the clients, or the learner presses their numbers too and moves them back.
     let company = clients.isEmpty ? "" : " along with " + clients.map(roster.name).joined(separator: ", ")

@@ -24,7 +24,8 @@ struct PageNarration: Sendable {
   }
 
   func isSamePage(as other: PageNarration) -> Bool {
-    stepIndex == other.stepIndex && pageIndex == other.pageIndex && view.isFinished == other.view.isFinished
+    stepIndex == other.stepIndex && pageIndex == other.pageIndex
+      && view.isLessonFinished == other.view.isLessonFinished
   }
 
   // MARK: The whole page
@@ -32,8 +33,8 @@ struct PageNarration: Sendable {
   /// Returns everything on the page. The step's title is left out if the previous page had the same one.
   func paragraphs(after previous: PageNarration? = nil) -> [String] {
     var output = view.followsSkip && previous != nil ? ["You skipped that, so its result is hidden."] : []
-    if view.isFinished { return output + ending }
-    if previous?.stepIndex != stepIndex || previous?.view.isFinished == true {
+    if view.isLessonFinished { return output + ending }
+    if previous?.stepIndex != stepIndex || previous?.view.isLessonFinished == true {
       output += ["", "Step \(view.step) of \(view.stepCount): \(view.title)"]
     }
     for paragraph in view.prose { output += ["", paragraph] }
@@ -48,24 +49,27 @@ struct PageNarration: Sendable {
   var task: [String] {
     if let quiz = view.quiz { return question(quiz) }
     if let run = view.run {
-      if view.isDone { return [runOverMessage(run.name)] }
+      if view.isTaskDone { return [runOverMessage(run.name)] }
       return [
-        "Watch the run \(run.name), which ends at \(run.end). Type play to run to the next key event, "
+        "Watch the run \(run.name), which ends at \(run.durationText). Type play to run to the next key event, "
           + "step to advance one event, or press Enter to run to the end."
       ]
     }
     if let replay = view.replay {
-      if view.isDone { return ["Replayed with \(replay.command). Press Enter to continue."] }
-      if !replay.isReady { return ["The run \(replay.run) hasn't been played. Type previous to go back."] }
-      return ["Type R to replay the run \(replay.run) with one setting changed: \(replay.command)."]
+      if view.isTaskDone { return ["Replayed with \(replay.command). Press Enter to continue."] }
+      if !replay.isReady {
+        return ["The run \(replay.runName) hasn't been played. Type previous to go back."]
+      }
+      return ["Type R to replay the run \(replay.runName) with one setting changed: \(replay.command)."]
     }
     switch view.task {
     case .experiment:
       let commands = view.commands.isEmpty ? "anything goes" : view.commands.joined(separator: ", ")
       return ["Your turn: \(commands).", "Press Enter to continue."]
-    case .await: return [view.isDone ? "Done. Press Enter to continue." : "Type play to let the run advance."]
+    case .await:
+      return [view.isTaskDone ? "Done. Press Enter to continue." : "Type play to let the run advance."]
     case .goal(_, let isStretch): return goal(isStretch: isStretch)
-    case .read, .question, .run, .contrast: return ["Press Enter to continue."]
+    case .read, .question, .run, .replay: return ["Press Enter to continue."]
     }
   }
 
@@ -100,7 +104,7 @@ struct PageNarration: Sendable {
   }
 
   private func goal(isStretch: Bool) -> [String] {
-    if view.isDone { return [Self.goalReached] }
+    if view.isTaskDone { return [Self.goalReached] }
     let heading = isStretch ? "Stretch goal (optional):" : "Goal:"
     let parts = view.goalParts.map { "- \($0.holds ? "done" : "open"): \($0.label)" }
     let instructions =
@@ -122,7 +126,7 @@ struct PageNarration: Sendable {
   /// Returns what has changed since an earlier state of the same page.
   func changes(since earlier: PageNarration) -> [String] {
     let old = earlier.view
-    let justFinished = view.isDone && !old.isDone
+    let justFinished = view.isTaskDone && !old.isTaskDone
     var output: [String] = []
     if let quiz = view.quiz, let oldQuiz = old.quiz, quiz.state != oldQuiz.state {
       output += quiz.state == .committed ? [prediction(quiz)] : feedback(on: quiz)

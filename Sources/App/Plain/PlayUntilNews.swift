@@ -13,7 +13,7 @@ struct PlayUntilNewsCommand: UserCommand {
     // A scripted run only stops where its lesson says so.
     let scriptEnd = play.player.isWatchingRun ? play.lesson?.runEnd : nil
     let end = scriptEnd ?? play.session.now + Self.maxSpan
-    let epochCount = play.world.epochCount
+    let epochCount = play.world.epochChangeCount
     let partCount = satisfiedPartCount(in: play)
     while play.player.isPlaying {
       let start = play.session.now
@@ -24,7 +24,7 @@ struct PlayUntilNewsCommand: UserCommand {
       let now = play.session.now
       if scriptEnd == nil {
         let hasNews =
-          play.world.epochCount > epochCount || satisfiedPartCount(in: play) > partCount
+          play.world.epochChangeCount > epochCount || satisfiedPartCount(in: play) > partCount
           || hasNotableEvent(in: play.world, since: traceCount)
         if hasNews {
           return play.player.pause(with: .message("Stopped at \(stopwatchText(now)). Type play to continue."))

@@ -41,7 +41,7 @@ struct StatusReport {
     return play.workspace.describe([.inspector], in: context)
   }
 
-  var recentEvents: [String] { Narrator.latest(Self.eventLimit, in: world, viewpoint: viewpoint) }
+  var recentEvents: [String] { Narrator.latestSentences(Self.eventLimit, in: world, viewpoint: viewpoint) }
 
   /// Returns one node's recent events, with the numbers that `label` refers to them by.
   func recentEvents(of name: String) -> [String] {
@@ -64,7 +64,7 @@ struct StatusReport {
     guard let client = roster.client(node.id), node.condition == .up else {
       return StatusSentence.describe(node, in: world)
     }
-    return "\(node.name): a client near \(client.near)."
+    return "\(node.name): a client near \(client.nearestNode)."
   }
 
   /// The partition, and the links that have changed since the start.

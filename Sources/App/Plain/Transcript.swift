@@ -55,7 +55,8 @@ struct Transcript: Sendable {
 
     // A command, or the start of a replay, is reported before the events that it causes.
     let didSubmit = play.session.branches.commands.count > commandCount
-    let startedReplay = play.player.isPlaying && play.lesson?.isContrast == true && play.session.now == .zero
+    let startedReplay =
+      play.player.isPlaying && play.lesson?.isReplayPage == true && play.session.now == .zero
     if didSubmit || startedReplay {
       if play.lastOutcome != nil { output.append(play.status) }
       play.clearOutcome()

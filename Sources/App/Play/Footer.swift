@@ -45,7 +45,8 @@ struct Footer {
     let context = play.context
     let focus = play.workspace.focus
     if let panelItems = play.workspace.status(of: focus, in: context).footer { return panelItems }
-    let offscreenPath = play.player.mode.isComparing ? nil : play.workspace.pathToOffscreenPanel(in: context)
+    let offscreenPath =
+      play.player.mode.isComparing ? nil : play.workspace.tabStopsToOffscreenPanel(in: context)
     return slots(hasOffscreenPanel: offscreenPath != nil).flatMap { slot -> [Item] in
       guard case .key(let key) = slot else {
         return (focus.info?.keys ?? []).compactMap { item(for: $0.key, in: focus) }
@@ -68,8 +69,8 @@ struct Footer {
 
   /// While a question is open, digits answer it instead of selecting a node.
   private func digitsItem(label: String) -> Item? {
-    if let lesson = play.lesson, lesson.answerKeyHint != nil || lesson.isQuestionOpen {
-      return lesson.answerKeyHint
+    if let lesson = play.lesson, lesson.answerShortcut != nil || lesson.isQuestionOpen {
+      return lesson.answerShortcut
     }
     return (NodeNumberEntry.keyRange(in: play.roster), label)
   }
@@ -91,7 +92,7 @@ struct Footer {
     if case .message = play.selection { moveUp(Self.messageSlots, fallback: 0) }
     if hasNothingToPlay { slots.removeAll(where: Self.playbackSlots.contains) }
     if isQuestionOpen {
-      moveToFront(lesson?.answerKeyHint == nil ? .enter : .digits)
+      moveToFront(lesson?.answerShortcut == nil ? .enter : .digits)
     } else if lesson?.awaitsReplay == true {
       moveToFront(.key(.character("R")))
     } else if hasNothingToPlay || lesson?.isFinished == true {

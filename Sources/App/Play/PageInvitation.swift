@@ -14,7 +14,7 @@ struct PageInvitation {
   /// The text for the status line; nil to leave it unchanged.
   var text: String? {
     if lesson.followsSkip { return "You skipped that, so its result is hidden. Press Backspace to go back." }
-    let isDone = lesson.stage == .done
+    let isDone = lesson.taskState == .done
     switch lesson.page.task {
     case .read where lesson.step.isRecap:
       return "Scroll with Enter or the arrows. `netsplit recap` prints this page."
@@ -31,13 +31,13 @@ struct PageInvitation {
         ? "Your earlier runs already meet this goal. Press Enter to continue."
         : "You've reached this goal. Press Enter to continue, or 0 to try it again."
     case .goal, .experiment: return panelInstructions ?? defaultInstructions
-    case .contrast(let contrast):
-      if session.bookmark(named: contrast.original) == nil {
-        return "You haven't played the run \(contrast.original) yet. Press Backspace to go back."
+    case .replay(let contrast):
+      if session.bookmark(named: contrast.originalName) == nil {
+        return "You haven't played the run \(contrast.originalName) yet. Press Backspace to go back."
       }
       return isDone
         ? "You've seen this run. Press Enter to continue, or R to replay it."
-        : "Press R to replay the run \(contrast.original) with one setting changed."
+        : "Press R to replay the run \(contrast.originalName) with one setting changed."
     case .await: return nil
     }
   }

@@ -64,7 +64,7 @@ package struct Play: Sendable {
   /// Opens only a lesson's stretch goal, as the test for its chapter. Fails if the lesson has none.
   init?(testOutOf source: Lesson) {
     var lesson = LessonRun(source)
-    var session = LessonRun.session(for: source)
+    var session = LessonRun.makeSession(for: source)
     guard lesson.openStretchGoal(in: &session) else { return nil }
     self.init(session, mode: .lesson(lesson))
     showPage()
@@ -111,7 +111,7 @@ package struct Play: Sendable {
     let violation = RunVerdict(of: world, requiresProgress: true).violations.first
     player.session.seek(to: .zero)
     player.speed = .comfortable(for: world, until: end)
-    let verdict = violation.map { "In this run: \($0.sentence)" } ?? "No guarantee is violated"
+    let verdict = violation.map { "In this run: \($0.summary)" } ?? "No guarantee is violated"
     status = "Press Space to play, ] for the next marker. \(verdict)."
   }
 
@@ -120,7 +120,7 @@ package struct Play: Sendable {
   mutating func reload(_ edited: Lesson) {
     let step = lesson?.step.id
     let page = lesson?.pageIndex ?? 0
-    var play = Play(LessonRun(edited, isPreview: true), LessonRun.session(for: edited), step: step)
+    var play = Play(LessonRun(edited, isPreview: true), LessonRun.makeSession(for: edited), step: step)
     if let reloaded = play.lesson, reloaded.step.id == step, page > 0, page < reloaded.pages.count {
       play.turnPage { $0.open(page: page, in: &$1) }
     }
@@ -161,7 +161,7 @@ package struct Play: Sendable {
   /// Whether a panel is still catching up with a long run.
   var isLoadingPanels: Bool { !player.mode.isComparing && workspace.isLoading(in: context) }
   /// Whether the page would offer a hint if the learner stayed idle.
-  var mayOfferHint: Bool { overlay == nil && !player.isPlaying && lesson?.mayOfferHint == true }
+  var mayOfferHint: Bool { overlay == nil && !player.isPlaying && lesson?.hasUnopenedHints == true }
   /// Whether Enter advances the lesson, because the focused panel has no use for it.
   var advancesLessonOnEnter: Bool {
     lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
@@ -262,7 +262,9 @@ package struct Play: Sendable {
   /// Reports how long it's been since the last key, so that the lesson can offer a hint.
   mutating func note(idle: Duration) {
     player.mode.lesson?.record(idleTime: idle)
-    if lesson?.offersHint(in: session) == true { status = "Stuck? Press H for a hint. There's no penalty." }
+    if lesson?.shouldSuggestHint(in: session) == true {
+      status = "Stuck? Press H for a hint. There's no penalty."
+    }
   }
 
   /// Does one slice of the long task.
@@ -306,9 +308,9 @@ package struct Play: Sendable {
     let actionPanel = workspace.actionPanel(in: context)
     switch lesson.page.task {
     case .experiment: workspace.focus = actionPanel
-    case .goal where lesson.stage == .open || actionPanel == .settings: workspace.focus = actionPanel
+    case .goal where lesson.taskState == .open || actionPanel == .settings: workspace.focus = actionPanel
     case .run, .await: if actionPanel == .deliveries { workspace.focus = actionPanel }
-    case .question, .contrast, .read, .goal: workspace.focus = .lesson
+    case .question, .replay, .read, .goal: workspace.focus = .lesson
     }
     let invitation = PageInvitation(
       lesson: lesson, session: session, picture: context.homePanel,
@@ -324,7 +326,7 @@ package struct Play: Sendable {
     let namesPanels = stagedStep == nil || lesson.step.layout?.panels.isEmpty == false
     stagedStep = lesson.stepIndex
     guard namesPanels else { return }
-    if let stamps = lesson.layout.timestamps { send(.stampsChanged(stamps), to: .spaceTime) }
+    if let stamps = lesson.layout.timestamps { send(.timestampKindChanged(stamps), to: .spaceTime) }
     restoreLessonStage()
   }
 

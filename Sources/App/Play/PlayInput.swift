@@ -158,7 +158,7 @@ extension Play {
     case .select(let target): perform(SelectTargetCommand(target: target))
     case .highlight(let target): selection = target
     case .explain(let explanation): show(inquiry.answer(with: explanation))
-    case .setInquiry(let index): inquiry = Inquiry(cause: .event(index), subject: index)
+    case .setEventOfInterest(let index): inquiry = Inquiry(cause: .event(index), subject: index)
     case .pause: player.isPlaying = false
     case .step(let isForward): perform(StepCommand(isForward: isForward))
     case .seek(let time): perform(SeekCommand(target: .time(time - .zero)))

@@ -61,7 +61,7 @@ struct PlayScreen {
     if let text = play.overlay?.statusText { return StatusLine(text: text) }
     // The lesson panel already shows an alert during a scripted run.
     if case .alert = play.lastOutcome, !play.workspace.isZoomed, play.player.isWatchingRun,
-      play.lesson?.pause(in: play.session) != nil
+      play.lesson?.pauseMessage(in: play.session) != nil
     {
       return StatusLine(text: "Paused. Press Space to continue.")
     }

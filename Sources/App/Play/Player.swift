@@ -53,7 +53,7 @@ struct Player: Sendable {
     }
     return lesson.awaitsPrediction
       ? .awaitingPrediction(explanation)
-      : .notInThisStep(explanation, allowed: lesson.page.activity?.commands ?? [])
+      : .notInThisStep(explanation, allowed: lesson.page.activity?.allowedCommands ?? [])
   }
 
   // MARK: Playing
@@ -108,9 +108,9 @@ struct Player: Sendable {
     if session.advance(to: session.now + span, maxEvents: maxEvents) == .paused {
       outcome = pause(with: takeAlert())
     }
-    let wasOpen = lesson?.stage == .open
+    let wasOpen = lesson?.taskState == .open
     outcome = updateLesson() ?? outcome
-    if wasOpen, let lesson, lesson.stage == .done {
+    if wasOpen, let lesson, lesson.taskState == .done {
       let runOver = CommandOutcome.reminder("The run is over. Press Enter to continue, or < to rewind.")
       return pause(with: lesson.runEnd == nil ? outcome : runOver)
     }
@@ -121,7 +121,8 @@ struct Player: Sendable {
   private var reasonToStop: CommandOutcome? {
     if isAtPlayEnd { return endOfRun }
     if mode.isReplay { return session.now >= session.end ? .message("End of the recording.") : nil }
-    guard session.isAtLatest, session.nextTime == nil, lesson?.runEnd == nil || lesson?.stage == .done else {
+    guard session.isAtLatest, session.nextTime == nil, lesson?.runEnd == nil || lesson?.taskState == .done
+    else {
       return nil
     }
     return world.inFlightMessages.contains(where: \.isAwaitingDelivery)
@@ -314,10 +315,10 @@ struct Player: Sendable {
   /// - Parameter verb: The name of the command that caused the change, for `did(...)` conditions.
   mutating func updateLesson(noting verb: String? = nil) -> CommandOutcome? {
     guard var lesson else { return nil }
-    let wasOpen = lesson.stage == .open
+    let wasOpen = lesson.taskState == .open
     if let verb { lesson.record(commandName: verb, in: &session) } else { lesson.refresh(&session) }
     mode.lesson = lesson
-    guard wasOpen, lesson.stage == .done, lesson.goal != nil else { return nil }
+    guard wasOpen, lesson.taskState == .done, lesson.goal != nil else { return nil }
     return .goalReached(byClaim: verb.map(Claim.commandNames.contains) == true)
   }
 
@@ -345,7 +346,7 @@ struct Player: Sendable {
     beforeRestart = nil
     lastRequest = nil
     viewpoint = nil
-    isPlaying = lesson.page.activity?.startsPlaying == true && lesson.stage == .open && !lesson.isFinished
+    isPlaying = lesson.page.activity?.startsPlaying == true && lesson.taskState == .open && !lesson.isFinished
     if isPlaying {
       // A cluster that's already running should look alive, even if single messages are hard to follow.
       speed = Speed.realTime.slower
@@ -357,7 +358,7 @@ struct Player: Sendable {
   /// Whether the page has a scripted run that hasn't been watched to its end.
   var isWatchingRun: Bool {
     guard let lesson else { return false }
-    return lesson.stage == .open && lesson.runEnd != nil
+    return lesson.taskState == .open && lesson.runEnd != nil
   }
 
   /// Whether the page has a scripted run that hasn't started.
@@ -365,10 +366,10 @@ struct Player: Sendable {
 
   /// Whether Enter starts the page's run or replay, so that one press too many doesn't skip it.
   var startsRunOnEnter: Bool {
-    guard let lesson, lesson.awaitsReplay, case .contrast(let contrast) = lesson.page.task else {
+    guard let lesson, lesson.awaitsReplay, case .replay(let contrast) = lesson.page.task else {
       return isBeforeRun
     }
-    return session.bookmark(named: contrast.original) != nil
+    return session.bookmark(named: contrast.originalName) != nil
   }
 
   /// Whether the page's run has reached its end and can't be played any further.
@@ -378,7 +379,9 @@ struct Player: Sendable {
   }
 
   /// Whether there has been no run yet, and the next page doesn't start one.
-  var hasNothingToPlay: Bool { isAtPlayEnd && lesson?.playbackEnd == .zero && lesson?.leadsToRun == false }
+  var hasNothingToPlay: Bool {
+    isAtPlayEnd && lesson?.playbackEnd == .zero && lesson?.nextPageScoresPrediction == false
+  }
 
   /// The response to an attempt to play past the end of the page's run.
   var endOfRun: CommandOutcome {

@@ -118,7 +118,7 @@ struct RunComparison: Sendable {
     let headline = events.min { Self.rank(of: $0.event) < Self.rank(of: $1.event) }
     // A difference in a node's state says more than a routine event does.
     if headline.map({ Self.rank(of: $0.event) }) ?? .max >= Self.firstRoutineRank,
-      let difference = divergence.nodes.first(where: { $0.node != nil }),
+      let difference = divergence.nodeDifferences.first(where: { $0.node != nil }),
       case .node(let id, let field) = difference.subject
     {
       let values = "\(difference.left) in \(runs.left.name), \(difference.right) in \(runs.right.name)"

@@ -28,7 +28,7 @@ package struct Speed: Hashable, Sendable {
     reader.offer(words: Speed.all.map(\.text))
     let token = try reader.unquotedToken(expected)
     guard let speed = Speed(token.text) else {
-      throw reader.unexpected(expected, at: token, among: Speed.all.map(\.text))
+      throw reader.unexpected(expected, at: token, suggesting: Speed.all.map(\.text))
     }
     self = speed
   }

@@ -86,7 +86,7 @@ package struct Review: Sendable {
       return
     }
     if digit <= question.options.count {
-      pick(digit)
+      select(digit)
     } else {
       status = "There are \(question.options.count) options here."
     }
@@ -102,13 +102,13 @@ package struct Review: Sendable {
   private mutating func moveSelection(by step: Int) {
     let next = question?.options.indices.cycle(from: selectedOption.map { $0 - 1 }, by: step)
     if let next, !isScored {
-      pick(next + 1)
+      select(next + 1)
     } else {
       scroll(by: step)
     }
   }
 
-  private mutating func pick(_ option: Int) {
+  private mutating func select(_ option: Int) {
     selectedOption = option
     offset = LessonPane(view, offset: offset, theme: Theme())
       .offset(showingPickIn: ReviewPane.page(in: size))
@@ -173,7 +173,7 @@ package struct Review: Sendable {
     quiz.confidence = confidence
     if isScored { quiz.state = .scored }
     view.quiz = quiz
-    view.isDone = isScored
+    view.isTaskDone = isScored
     return view
   }
 
@@ -183,7 +183,7 @@ package struct Review: Sendable {
     if isFinal {
       view.prose.append("This is the end of the course. `netsplit progress card` prints a summary.")
     }
-    view.isDone = true
+    view.isTaskDone = true
     return view
   }
 
@@ -191,7 +191,7 @@ package struct Review: Sendable {
     "Questions you get right come back less often. Missed ones return tomorrow or after two lessons."
 
   /// The key hints shown on the page itself.
-  package var keys: [String] {
+  package var pageKeyHints: [String] {
     guard let question else { return ["Enter back to the course"] }
     if isScored { return ["Enter next", "q course"] }
     if selectedOption == nil { return ["1-\(question.options.count) answer", "arrows choose", "q course"] }
@@ -199,7 +199,7 @@ package struct Review: Sendable {
   }
 
   /// The key hints shown in the footer.
-  var footer: [(key: String, label: String)] {
+  var footerKeyHints: [(key: String, label: String)] {
     guard let question, !isScored else { return [("Enter", "continue"), ("q", "course")] }
     if selectedOption == nil { return [("1-\(question.options.count)", "answer"), ("q", "course")] }
     return [("Enter", "submit"), ("←→", "how sure"), ("q", "course")]

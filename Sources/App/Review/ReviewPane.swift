@@ -26,7 +26,7 @@ package struct ReviewPane: Pane {
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       canvas.fill(rect)
       let regions = Self.regions(in: rect)
       let title = [
@@ -34,10 +34,11 @@ package struct ReviewPane: Pane {
       ]
       canvas.write(title, at: Point(rect.x + 1, rect.y), width: regions.title.width - 2)
       var pane = LessonPane(review.view, offset: review.offset, theme: theme, isFocused: true)
-      pane.keys = review.keys
+      pane.keys = review.pageKeyHints
       pane.draw(on: &canvas, in: regions.page)
       StatusBar(text: review.status, theme: theme).draw(on: &canvas, in: regions.status)
-      FooterBar(items: review.footer, pinnedCount: 1, theme: theme).draw(on: &canvas, in: regions.footer)
+      FooterBar(items: review.footerKeyHints, pinnedCount: 1, theme: theme).draw(
+        on: &canvas, in: regions.footer)
       theme.applyASCIIFallback(&canvas, in: rect)
     }
   }

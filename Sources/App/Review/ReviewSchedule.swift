@@ -3,7 +3,7 @@ import Lessons
 /// Decides which questions to ask in a review on a given day.
 struct ReviewSchedule {
   let progress: CourseProgress
-  let shelf: LessonLibrary
+  let library: LessonLibrary
   /// The number of days since 1970, in the learner's time zone.
   let today: Int
 
@@ -24,7 +24,7 @@ struct ReviewSchedule {
     var lessons: [String: Lesson] = [:]
     return Review(
       dueCards.compactMap { card in
-        if lessons[card.lesson] == nil { lessons[card.lesson] = try? shelf.lesson(card.lesson) }
+        if lessons[card.lesson] == nil { lessons[card.lesson] = try? library.lesson(card.lesson) }
         guard let lesson = lessons[card.lesson], let question = lesson.quiz(card.question) else {
           return nil
         }
@@ -34,7 +34,7 @@ struct ReviewSchedule {
 
   /// Returns the review that ends the course.
   func finalReview() -> Review {
-    let lessons = shelf.course.compactMap { try? shelf.lesson($0.id) }
+    let lessons = library.course.compactMap { try? library.lesson($0.id) }
     let items = FinalReview.questions(of: lessons, after: progress).map {
       Review.Item($0.question, of: $0.lesson, level: ReviewDeck.intervals.count)
     }
@@ -50,10 +50,10 @@ struct ReviewSchedule {
     var lessons: [String: Lesson] = [:]
     var deck = ReviewDeck(progress) { id, question in
       // Called only for older progress files, which don't record whether a question was a quiz.
-      if lessons[id] == nil { lessons[id] = try? shelf.lesson(id) }
+      if lessons[id] == nil { lessons[id] = try? library.lesson(id) }
       return lessons[id]?.quiz(question) != nil
     }
-    let lessonIDs = Set(shelf.course.map(\.id))
+    let lessonIDs = Set(library.course.map(\.id))
     deck.cards.removeAll { !lessonIDs.contains($0.lesson) }
     return deck
   }

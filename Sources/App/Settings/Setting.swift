@@ -75,7 +75,7 @@ package enum Setting: Hashable, Sendable {
       reader.offer(words: Languages.builtIn)
       let tag = try reader.unquotedToken(expected)
       guard let languages = Languages(tag.text) else {
-        throw reader.unexpected(expected, at: tag, among: Languages.builtIn)
+        throw reader.unexpected(expected, at: tag, suggesting: Languages.builtIn)
       }
       self = .lang(languages)
     case "motion": self = .motion(try reader.choice(of: ["on", "off"]) == "on")
@@ -138,7 +138,7 @@ package struct Settings: Equatable, Sendable {
         if reader.isAtEnd { continue }
         guard let name = reader.take(anyOf: Setting.names) else {
           throw reader.unexpected(
-            "a setting (\(Setting.names.joined(separator: ", ")))", among: Setting.names)
+            "a setting (\(Setting.names.joined(separator: ", ")))", suggesting: Setting.names)
         }
         let setting = try Setting(name, &reader)
         try reader.expectEnd()

@@ -40,14 +40,14 @@ package struct App {
     self.settings = settings
     terminalTheme = theme
     let storageProblem =
-      files.prepare() ? nil : "Nothing from this session will be saved: \(files.unavailableReason)."
+      files.createFolders() ? nil : "Nothing from this session will be saved: \(files.unavailableReason)."
     let outcome = files.progressFile.read(renaming: shelf.renamedIDs)
     notice = storageProblem ?? outcome.problem ?? problem
     recorder = Recorder(files: files, storageProblem: storageProblem)
     tracker = ProgressTracker(outcome.progress, files: files, storageProblem: storageProblem)
-    menu = Menu(shelf: shelf, progress: outcome.progress, files: files)
+    menu = Menu(library: shelf, progress: outcome.progress, files: files)
     if let newest = files.listRecordings().first {
-      menu.offerResume(newest, shelf: shelf, progress: outcome.progress)
+      menu.offerResume(newest, library: shelf, progress: outcome.progress)
     }
     if let notice { menu.status = notice }
   }
@@ -114,7 +114,7 @@ package struct App {
 
   /// Opens the questions that are due, or the final review. Returns an explanation if there's nothing to ask.
   package mutating func openReview(isFinal: Bool = false) -> String? {
-    let schedule = ReviewSchedule(progress: tracker.progress, shelf: shelf, today: files.today)
+    let schedule = ReviewSchedule(progress: tracker.progress, library: shelf, today: files.today)
     let review = isFinal ? schedule.finalReview() : schedule.dueReview()
     guard !review.items.isEmpty else { return schedule.nothingDueMessage }
     close()
@@ -155,7 +155,7 @@ package struct App {
     if let notice, case .newFile? = launch.destination { play.status = notice }
     if let speed = settings.speed { play.player.speed = speed }
     if let stamps = settings.stamps, play.lesson?.layout.timestamps == nil {
-      play.send(.stampsChanged(stamps), to: .spaceTime)
+      play.send(.timestampKindChanged(stamps), to: .spaceTime)
     }
     // A preview doesn't lead on to another lesson.
     if play.authoring == nil, let id = play.lesson?.lesson.header.id {
@@ -174,7 +174,7 @@ package struct App {
     // The lesson may have been opened from the command line, or from the lesson before it.
     if let run = play?.lesson, !run.isTestingOut { item = .lesson(id: run.lesson.header.id) }
     let isTrackOnly = menu.showsFastTrackOnly
-    menu = Menu(shelf: shelf, progress: tracker.progress, files: files)
+    menu = Menu(library: shelf, progress: tracker.progress, files: files)
     if isTrackOnly { menu.showFastTrack(true) }
     if let index = menu.rows.firstIndex(where: { $0.item == item }) { menu.select(index) }
     if let status { menu.status = status }
@@ -318,7 +318,9 @@ package struct App {
 
   /// Reloads the author's lesson if its file was saved. Returns whether it was.
   mutating func reloadAuthoredFile() -> Bool {
-    guard authoredFile?.hasChanged() == true, let path = authoredFile?.path, play != nil else { return false }
+    guard authoredFile?.pollForChange() == true, let path = authoredFile?.path, play != nil else {
+      return false
+    }
     invalidateFrame()
     do {
       let lesson = try LessonFile.read(path, systems: shelf.systems, panels: shelf.panels)

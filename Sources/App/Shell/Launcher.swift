@@ -39,7 +39,7 @@ struct Launcher {
     if savedStep != nil { run.restore(progress) }
     return { [run] task in
       task.start("Opening \(lesson.header.title)")
-      let play = Play(run, LessonRun.session(for: lesson), step: startStep)
+      let play = Play(run, LessonRun.makeSession(for: lesson), step: startStep)
       return .success(Launch(play: play, destination: .newFile(named: id)))
     }
   }
@@ -52,7 +52,7 @@ struct Launcher {
     return { [shelf, progress] task in
       task.start("Replaying the run to where you left off")
       return Result { () throws(StoreError) in
-        let resumption = try Resumption(of: text, shelf: shelf, progress: progress)
+        let resumption = try Resumption(of: text, library: shelf, progress: progress)
         let destination: Recorder.Destination =
           switch resumption.continuation {
           case .sameFile: .sameFile(text)
@@ -83,7 +83,7 @@ struct Launcher {
   /// Prepares an author's preview of a lesson file.
   func preview(of path: String) throws -> Launch {
     let lesson = try LessonFile.read(path, systems: shelf.systems, panels: shelf.panels)
-    var play = Play(LessonRun(lesson, isPreview: true), LessonRun.session(for: lesson), step: nil)
+    var play = Play(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: nil)
     play.authoring = Authoring()
     return Launch(play: play)
   }

@@ -21,7 +21,7 @@ struct AuthoredFile: Sendable {
 
   /// Returns whether the file has been saved since the last call. A missing file doesn't count as a change,
   /// because some editors remove it briefly while saving.
-  mutating func hasChanged() -> Bool {
+  mutating func pollForChange() -> Bool {
     guard let current = Self.fingerprint(of: path), current != fingerprint else { return false }
     fingerprint = current
     return true

@@ -46,7 +46,7 @@ package struct ProgressCard {
     summary += hintCount == 1 ? ", 1 hint" : ", \(hintCount) hints"
     let days = lessonAnswers.filter { ids.contains($0.lesson) }.compactMap(\.occasion?.day)
     guard let first = days.min(), let last = days.max() else { return summary }
-    summary += ", " + LocalTime(dayNumber: first).day
-    return first == last ? summary : summary + " to " + LocalTime(dayNumber: last).day
+    summary += ", " + LocalTime(dayNumber: first).dateText
+    return first == last ? summary : summary + " to " + LocalTime(dayNumber: last).dateText
   }
 }

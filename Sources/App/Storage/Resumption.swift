@@ -21,7 +21,7 @@ struct Resumption: Sendable {
   /// Parses a recording and replays its last run.
   ///
   /// - Throws: `StoreError` if the text has an error or no run.
-  init(of text: TextFile, shelf library: LessonLibrary, progress: CourseProgress) throws(StoreError) {
+  init(of text: TextFile, library: LessonLibrary, progress: CourseProgress) throws(StoreError) {
     let recording = try Recording(parsing: text, systems: library.systems)
     guard let run = recording.runs.last else {
       throw StoreError(message: "\(printablePath(text.path)) doesn't contain a run yet.")
@@ -69,7 +69,7 @@ struct Resumption: Sendable {
   private init(
     restarting lessonRun: LessonRun, at lessonStep: LessonStep, settingsOf earlierRun: Run?, _ reason: String
   ) {
-    play = Play(lessonRun, LessonRun.session(for: lessonRun.lesson), step: lessonStep.step)
+    play = Play(lessonRun, LessonRun.makeSession(for: lessonRun.lesson), step: lessonStep.step)
     let hasStep = lessonRun.lesson.step(lessonStep.step) != nil
     if let earlierRun, hasStep, lessonRun.lesson.inheritsSettings,
       earlierRun.scenario.system == play.session.scenario.system

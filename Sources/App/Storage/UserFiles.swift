@@ -61,7 +61,7 @@ package struct UserFiles: Sendable {
   }
 
   /// Creates the folders, accessible only to the user. Returns false if they aren't writable.
-  package func prepare() -> Bool {
+  package func createFolders() -> Bool {
     let manager = FileManager.default
     try? manager.createDirectory(
       atPath: recordingsPath, withIntermediateDirectories: true, attributes: [.posixPermissions: 0o700])
@@ -97,7 +97,7 @@ package struct UserFiles: Sendable {
     /// The modification time in the local time zone, such as `2026-11-23 21:30`.
     package var modifiedText: String {
       let time = LocalTime(modified)
-      return "\(time.day) \(time.hour):\(time.minute)"
+      return "\(time.dateText) \(time.hour):\(time.minute)"
     }
   }
 
@@ -120,7 +120,7 @@ package struct UserFiles: Sendable {
   /// Creates an empty recording, named after a lesson or system and the current time.
   package func newRecording(of subject: String) throws(StoreError) -> RecordingFile {
     let time = LocalTime(Date())
-    let timestamp = "\(time.day)-\(time.hour)\(time.minute)\(time.second)"
+    let timestamp = "\(time.dateText)-\(time.hour)\(time.minute)\(time.second)"
     return try createRecording(
       "\(recordingsPath)/\(subject)-\(timestamp)", containing: [RecordingText.header])
   }

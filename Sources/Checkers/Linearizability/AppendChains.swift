@@ -94,12 +94,12 @@ struct AppendChains {
       readers[text] = read
       guard case .unique(let write) = writer(of: text) else {
         // If the key starts out empty, some write must have produced this value.
-        if case .none = writer(of: text), initial.isEmpty { violation = .thinAir(read: read) }
+        if case .none = writer(of: text), initial.isEmpty { violation = .thinAirRead(read: read) }
         return
       }
       if let link = links[write] {
         // One write can't have produced two different values.
-        violation = .incompatible(read: read, other: readers[link.after] ?? read)
+        violation = .incompatibleReads(read: read, other: readers[link.after] ?? read)
         return
       }
       links[write] = Link(after: text)
@@ -110,7 +110,7 @@ struct AppendChains {
       links[write]?.before = previousText
       if let other = successors[previousText] {
         // A value that existed only once can't have been followed by two different appends.
-        violation = .incompatible(read: read, other: other.read)
+        violation = .incompatibleReads(read: read, other: other.read)
         return
       }
       successors[previousText] = (write, read)
@@ -141,7 +141,7 @@ struct AppendChains {
         && call.invoked > putResponse
         && call.precedes(history.calls[read])
     }
-    if let lostWrite { violation = .lost(read: read, write: lostWrite) }
+    if let lostWrite { violation = .lostWrite(read: read, write: lostWrite) }
   }
 }
 

@@ -6,7 +6,7 @@ protocol Automaton: Sendable {
   mutating func next(_ state: Int32, _ action: Int32) -> Int32
 
   /// The automaton's approximate memory use, in bytes.
-  var bytes: Int { get }
+  var byteCount: Int { get }
 }
 
 /// A cache of an automaton's transitions.
@@ -71,7 +71,7 @@ struct TransitionCache {
     return newState
   }
 
-  var bytes: Int { denseTable.count * 4 + overflow.bytes + automaton.bytes }
+  var byteCount: Int { denseTable.count * 4 + overflow.byteCount + automaton.byteCount }
 }
 
 /// An open-addressing hash table that maps a state and an action to the next state. Its capacity is a power
@@ -81,7 +81,7 @@ private struct TransitionTable {
   private var values: [Int32] = []
   private var count = 0
   private static let emptyKey = UInt64.max
-  var bytes: Int { keys.count * 12 }
+  var byteCount: Int { keys.count * 12 }
 
   subscript(state: Int32, action: Int32) -> Int32? {
     get {
@@ -202,8 +202,8 @@ struct ProductAutomaton: Automaton {
     mixBits(UInt64(component) << 32 | UInt64(UInt32(bitPattern: state)))
   }
 
-  var bytes: Int {
-    rows.count * 4 + hashes.count * 8 + slots.count * 4 + components.reduce(0) { $0 + $1.bytes }
+  var byteCount: Int {
+    rows.count * 4 + hashes.count * 8 + slots.count * 4 + components.reduce(0) { $0 + $1.byteCount }
   }
 }
 

@@ -74,7 +74,7 @@ struct Frontier<M: Model>: Sendable {
   private static var maxConfigurations: Int { 2_048 }
 
   /// The maximum number of configurations to check for subsumption, which takes quadratic time.
-  private static var maxPrunedConfigurations: Int { 256 }
+  private static var maxConfigurationsToPrune: Int { 256 }
 
   init(_ model: M) {
     self.model = model
@@ -228,7 +228,7 @@ struct Frontier<M: Model>: Sendable {
   private static func pruned(_ configurations: [Configuration]) -> [Configuration] {
     guard configurations.count > 1 else { return configurations }
     let distinctConfigurations = Interner(configurations).elements
-    guard distinctConfigurations.count <= maxPrunedConfigurations else { return distinctConfigurations }
+    guard distinctConfigurations.count <= maxConfigurationsToPrune else { return distinctConfigurations }
     return distinctConfigurations.filter { configuration in
       !distinctConfigurations.contains { $0 != configuration && $0.subsumes(configuration) }
     }

@@ -30,7 +30,8 @@ package enum Linearizability {
     if let unsupportedCall = history.calls.first(where: { !model.supports($0.function) }) {
       throw .unknownFunction(unsupportedCall, model: model)
     }
-    let driver = CheckDriver(partitioned: partitioned, explaining: explaining, bounds: bounds)
+    let driver = CheckDriver(
+      checksKeysSeparately: partitioned, explainsViolations: explaining, bounds: bounds)
     return try driver.check(history, runBatch) { model.makeModel(initial: initial($0)) }
   }
 }
@@ -68,10 +69,10 @@ extension ModelName {
 /// Splits a history by key and checks the resulting subhistories with a given set of options.
 struct CheckDriver {
   /// Whether to check each key separately.
-  let partitioned: Bool
+  let checksKeysSeparately: Bool
 
   /// Whether to explain a `notOk` verdict.
-  let explaining: Bool
+  let explainsViolations: Bool
 
   var bounds: Bounds
 
@@ -92,7 +93,7 @@ struct CheckDriver {
     let isUnobservedAppend = (makeModel(nil) as? Register)?.unobservedAppends(in: history)
     for (index, call) in history.calls.enumerated()
     where !call.hasUnknownEffect && isUnobservedAppend?[index] != true {
-      let number = keys.number(of: call.key)
+      let number = keys.intern(call.key)
       if number == subhistories.count {
         subhistories.append(Subhistory(key: call.key, model: makeModel(call.key)))
       }
@@ -103,7 +104,9 @@ struct CheckDriver {
         history.calls[$0].key == nil || history.calls[$0].key == subhistories[index].key
       }
     }
-    if !partitioned, subhistories.count > 1 { return CombinedHistory(subhistories).report(on: history, self) }
+    if !checksKeysSeparately, subhistories.count > 1 {
+      return CombinedHistory(subhistories).report(on: history, self)
+    }
     return report(on: subhistories, of: history, runBatch)
   }
 

@@ -23,11 +23,11 @@ struct LinearizationSearch {
   }
 
   /// The number of steps between bounds checks.
-  private static var boundsCheckSteps: Int { 8_192 }
+  private static var stepsPerBoundsCheck: Int { 8_192 }
 
   /// The number of transition cache misses between bounds checks. Misses are counted separately from steps,
   /// because each one takes time proportional to the state's size.
-  private static var boundsCheckMisses: Int { 64 }
+  private static var missesPerBoundsCheck: Int { 64 }
 
   /// The number of state transitions that the search has tried.
   private(set) var steps = 0
@@ -74,16 +74,16 @@ struct LinearizationSearch {
       responseForCall[Int(event.call)] = Int32(index + 1)
     }
     responseForEntry = [0] + events.map { $0.isResponse ? 0 : responseForCall[Int($0.call)] }
-    previousDuplicates = Self.twins(of: actions, in: events)
+    previousDuplicates = Self.findPreviousDuplicates(of: actions, in: events)
     visited = VisitedConfigurations(callCount: actions.count)
   }
 
-  private static func twins(of actions: [TimedAction], in events: [CallEvent]) -> [Int32] {
+  private static func findPreviousDuplicates(of actions: [TimedAction], in events: [CallEvent]) -> [Int32] {
     var duplicates = Array(repeating: Int32(-1), count: actions.count)
     var lastCallForAction: [Int32: Int32] = [:]
     for event in events where !event.isResponse && actions[Int(event.call)].returned == nil {
       duplicates[Int(event.call)] =
-        lastCallForAction.updateValue(event.call, forKey: actions[Int(event.call)].id) ?? -1
+        lastCallForAction.updateValue(event.call, forKey: actions[Int(event.call)].actionNumber) ?? -1
     }
     return duplicates
   }
@@ -107,17 +107,21 @@ struct LinearizationSearch {
     var state: Int32 = 0
     var entry = next[0]
     var furthestEntry: Int32 = 0
-    var missLimit = transitions.missCount + Self.boundsCheckMisses
+    var missLimit = transitions.missCount + Self.missesPerBoundsCheck
     while entry != 0 {
       let response = responseForEntry[Int(entry)]
       if response != 0 {
         steps += 1
-        if steps % Self.boundsCheckSteps == 0 || steps >= bounds.steps || transitions.missCount >= missLimit {
-          if let message = exceededBound(bounds, cacheBytes: transitions.bytes) { return .unknown(message) }
-          missLimit = transitions.missCount + Self.boundsCheckMisses
+        if steps % Self.stepsPerBoundsCheck == 0 || steps >= bounds.steps
+          || transitions.missCount >= missLimit
+        {
+          if let message = exceededBound(bounds, cacheBytes: transitions.byteCount) {
+            return .unknown(message)
+          }
+          missLimit = transitions.missCount + Self.missesPerBoundsCheck
         }
         let call = callForEntry[Int(entry)]
-        let newState = transitions.next(state, actions[Int(call)].id)
+        let newState = transitions.next(state, actions[Int(call)].actionNumber)
         if newState >= 0, !isRedundant(Int(call), from: state, to: newState, on: &transitions),
           visited.visit(adding: Int(call), state: newState)
         {
@@ -168,13 +172,13 @@ struct LinearizationSearch {
     }
     // The previously lifted operation was optional. If the current operation reaches the same state without
     // it, lifting it was unnecessary, and another branch of the search covers this path.
-    return transitions.next(last.state, action.id) == newState
+    return transitions.next(last.state, action.actionNumber) == newState
   }
 
   /// Returns a message describing the bound that has been reached, or nil if the search can continue.
   private func exceededBound(_ bounds: Bounds, cacheBytes: Int) -> String? {
     if steps >= bounds.steps { return "\(bounds.steps) steps were not enough" }
-    let bytes = visited.bytes(after: Self.boundsCheckSteps) + 2 * cacheBytes
+    let bytes = visited.bytes(afterSteps: Self.stepsPerBoundsCheck) + 2 * cacheBytes
     if bytes > bounds.memory { return "\(bounds.memory >> 20) MB of memory was not enough" }
     return bounds.hasTimedOut() ? "the check timed out" : nil
   }
@@ -206,7 +210,7 @@ struct LinearizationSearch {
 
 /// An action, identified by its number, with the positions of its invocation and response.
 struct TimedAction {
-  var id: Int32
+  var actionNumber: Int32
   var invoked: Int
 
   /// Nil if the operation never completed, in which case it may take effect at any later time or not at all.
@@ -256,7 +260,7 @@ private struct VisitedConfigurations {
 
   /// Returns an upper bound on memory use, in bytes, after `steps` more steps. The result is doubled because
   /// the process may still hold the old buffers of arrays that have grown.
-  func bytes(after steps: Int) -> Int {
+  func bytes(afterSteps steps: Int) -> Int {
     let rowCapacity = rows.count + steps * (wordCount + 1) > rows.capacity ? 2 * rows.capacity : rows.capacity
     let slotCount = 2 * (count + steps) > slots.count ? 2 * slots.count : slots.count
     return 2 * (rowCapacity * 8 + slotCount * 4)

@@ -39,7 +39,7 @@ struct MembershipCheck {
       let read = history.calls[index]
       let elements = read.output.elements
       if let element = elements.first(where: { !attemptedElements.contains($0) }) {
-        return .unexpected(element, read: index)
+        return .unexpectedElement(element, read: index)
       }
       let observedElements = Set(elements)
       for write in additions {
@@ -48,7 +48,7 @@ struct MembershipCheck {
         if observedElements.contains(element) { continue }
         // A removal invoked before the read returned could explain the absence.
         if let removal = firstRemovals[element], removal <= read.returned ?? .max { continue }
-        return .missing(element, read: index, write: write)
+        return .missingElement(element, read: index, write: write)
       }
     }
     return nil

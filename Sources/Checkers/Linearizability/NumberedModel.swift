@@ -26,7 +26,7 @@ private struct InterningModel<M: Model>: NumberedModel {
   private let model: M
   private var actions = Interner<M.Action>()
   private var states: Interner<Value>
-  private(set) var bytes = 0
+  private(set) var byteCount = 0
 
   init(_ model: M) {
     self.model = model
@@ -36,7 +36,7 @@ private struct InterningModel<M: Model>: NumberedModel {
   var actionCount: Int { actions.elements.count }
 
   mutating func actions(of call: Call) throws(ModelError) -> [Int32] {
-    try model.actions(of: call).map { Int32(actions.number(of: $0)) }
+    try model.actions(of: call).map { Int32(actions.intern($0)) }
   }
 
   mutating func next(_ state: Int32, _ action: Int32) -> Int32 {
@@ -44,8 +44,8 @@ private struct InterningModel<M: Model>: NumberedModel {
     guard let newState = model.step(oldState, actions.elements[Int(action)]) else { return -1 }
     if newState == oldState { return state }
     let count = states.elements.count
-    let number = states.number(of: newState)
-    if number == count { bytes += MemoryLayout<Value>.stride * 2 + 64 + newState.heapBytes }
+    let number = states.intern(newState)
+    if number == count { byteCount += MemoryLayout<Value>.stride * 2 + 64 + newState.heapBytes }
     return Int32(number)
   }
 

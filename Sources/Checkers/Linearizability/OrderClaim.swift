@@ -19,7 +19,7 @@ package enum OrderClaim: Hashable, Sendable {
   }
 
   /// Parses a letter label or a 1-based number into an operation index. Returns nil if it's neither.
-  private static func index(_ text: String) -> Int? {
+  private static func parseIndex(_ text: String) -> Int? {
     if let number = Int(text) { return (1...maxOperations).contains(number) ? number - 1 : nil }
     let letters = UInt8(ascii: "a")...UInt8(ascii: "z")
     guard (1...3).contains(text.utf8.count), text.utf8.allSatisfy(letters.contains) else { return nil }
@@ -36,7 +36,7 @@ package enum OrderClaim: Hashable, Sendable {
       let expected = "the letter of an operation, such as b"
       reader.offer(.operation)
       let token = try reader.unquotedToken(expected)
-      guard let index = Self.index(token.text) else { throw reader.unexpected(expected, at: token) }
+      guard let index = Self.parseIndex(token.text) else { throw reader.unexpected(expected, at: token) }
       return index
     }
     if reader.take(word: "impossible") {

@@ -28,7 +28,7 @@ struct Subhistory: Sendable {
   mutating func append(_ call: Call, index: Int) throws(ModelError) {
     for actionNumber in try model.actions(of: call) {
       calls.append(index)
-      actions.append(TimedAction(id: actionNumber, invoked: call.invoked, returned: call.returned))
+      actions.append(TimedAction(actionNumber: actionNumber, invoked: call.invoked, returned: call.returned))
     }
   }
 
@@ -53,7 +53,7 @@ struct Subhistory: Sendable {
     case nil: return search(history, driver)
     case .linearizable: return Report(.ok)
     case .violation(let violation):
-      guard driver.explaining else { return Report(.notOk) }
+      guard driver.explainsViolations else { return Report(.notOk) }
       // The verdict is settled. The search only supplies an order to display, so keep its budget small.
       var limitedDriver = driver
       limitedDriver.bounds.steps = min(driver.maxIllustrationSteps, 4 * actions.count + 10_000)
@@ -76,7 +76,7 @@ struct Subhistory: Sendable {
       if let reason = inconclusiveReason(search.stuckCall, history) {
         return Report(.unknown, unknownReason: reason, steps: search.steps)
       }
-      guard let stuckAction = search.stuckCall, driver.explaining else {
+      guard let stuckAction = search.stuckCall, driver.explainsViolations else {
         return Report(.notOk, steps: search.steps)
       }
       let linearization = StuckLinearization(order: replay(search.order), stuckCall: calls[stuckAction])
@@ -85,9 +85,9 @@ struct Subhistory: Sendable {
       if provenFinding?.calls.last != calls[stuckAction] { provenFinding = nil }
       var finding = provenFinding ?? Finding("not linearizable", key: key, calls: [], "")
       finding.linearization = linearization
-      if provenFinding == nil || violation?.isSelfExplanatory(among: actions.count) == false {
+      if provenFinding == nil || violation?.isSelfExplanatory(operationCount: actions.count) == false {
         let explainer = ViolationExplainer(
-          self, transitions, stuckCall: stuckAction, after: search.steps, within: driver.bounds)
+          self, transitions, stuckCall: stuckAction, searchSteps: search.steps, within: driver.bounds)
         if provenFinding == nil || explainer.isMinimal {
           let otherCalls = Interner(explainer.culprits.map { calls[$0] }).elements.filter {
             $0 != calls[stuckAction]
@@ -118,7 +118,7 @@ struct Subhistory: Sendable {
     var model = model
     var state: Int32 = 0
     return order.map { index in
-      state = model.next(state, actions[Int(index)].id)
+      state = model.next(state, actions[Int(index)].actionNumber)
       return StuckLinearization.Step(call: calls[Int(index)], state: model.describe(state))
     }
   }
@@ -138,7 +138,7 @@ struct CombinedHistory {
       componentActions += (0..<subhistory.model.actionCount).map { (Int32(number), Int32($0)) }
       for (index, action) in zip(subhistory.calls, subhistory.actions) {
         var action = action
-        action.id += actionOffset
+        action.actionNumber += actionOffset
         calls.append((index, action))
       }
     }

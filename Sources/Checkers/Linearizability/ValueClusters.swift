@@ -113,7 +113,7 @@ struct ValueClusters: Sendable {
     var writeCounts = [0]
     for (index, access) in accesses.enumerated() {
       guard let value = access.writtenValue else { continue }
-      let number = values.number(of: value)
+      let number = values.intern(value)
       if number == clusters.count {
         clusters.append(Cluster())
         writeCounts.append(0)
@@ -124,12 +124,12 @@ struct ValueClusters: Sendable {
     }
     for (index, access) in accesses.enumerated() {
       guard let value = access.readValue else { continue }
-      guard let number = values.find(value) else { return .violation(.thinAir(read: access.call)) }
+      guard let number = values.find(value) else { return .violation(.thinAirRead(read: access.call)) }
       if writeCounts[number] == 1, number > 0, let writer = clusters[number].writer,
         let response = access.returned,
         response < accesses[writer].invoked
       {
-        return .violation(.future(read: access.call, write: accesses[writer].call))
+        return .violation(.futureRead(read: access.call, write: accesses[writer].call))
       }
       clusters[number].wasRead = true
       clusters[number].include(access, index)
@@ -211,7 +211,7 @@ struct ValueClusters: Sendable {
       predecessor = ownWrite
       newerAccess = ownWrite
     }
-    return .stale(
+    return .staleRead(
       read: staleRead.call, predecessor: predecessor.call, newer: newerAccess.call,
       older: oldCluster.firstCompleted.map { accesses[$0].call },
       isSameProcess: predecessor.process == staleRead.process)
@@ -221,67 +221,67 @@ struct ValueClusters: Sendable {
 /// A linearizability violation found without a search. Operations are indices into `History.calls`.
 enum DirectViolation {
   /// A read returned a value that was never written.
-  case thinAir(read: Int)
+  case thinAirRead(read: Int)
 
   /// A read completed before the write of its value was invoked.
-  case future(read: Int, write: Int)
+  case futureRead(read: Int, write: Int)
 
   /// `read` returned a stale value, even though `predecessor` had already written or read a fresher one.
   ///
   /// `older` and `newer` establish the order of the two values: `older` accessed the stale value and
   /// completed before `newer`, an access to the fresh one, was invoked. `older` is nil for the initial value.
-  case stale(read: Int, predecessor: Int, newer: Int, older: Int?, isSameProcess: Bool)
+  case staleRead(read: Int, predecessor: Int, newer: Int, older: Int?, isSameProcess: Bool)
 
   /// Two reads of a `kv-append` key returned strings that no single order of writes can explain.
-  case incompatible(read: Int, other: Int)
+  case incompatibleReads(read: Int, other: Int)
 
   /// A read of a `kv-append` key is missing a write that completed before the read was invoked.
-  case lost(read: Int, write: Int)
+  case lostWrite(read: Int, write: Int)
 
   /// A set or log is missing an element that `write` added before the read was invoked.
-  case missing(Value, read: Int, write: Int)
+  case missingElement(Value, read: Int, write: Int)
 
   /// A set or log contains an element that was never added.
-  case unexpected(Value, read: Int)
+  case unexpectedElement(Value, read: Int)
 
   /// Returns whether this violation's own explanation is more useful than one from `ViolationExplainer`, in a
   /// subhistory with the given number of operations.
-  func isSelfExplanatory(among operationCount: Int) -> Bool {
+  func isSelfExplanatory(operationCount: Int) -> Bool {
     switch self {
-    case .thinAir, .unexpected: true
+    case .thinAirRead, .unexpectedElement: true
     // In a short list, the missing element is easy to spot.
-    case .missing: operationCount > 12
-    case .future, .stale, .incompatible, .lost: false
+    case .missingElement: operationCount > 12
+    case .futureRead, .staleRead, .incompatibleReads, .lostWrite: false
     }
   }
 
   func finding(in history: History, key: Value?) -> Finding {
     func summary(_ call: Int) -> String { history.summary(of: call) }
     switch self {
-    case .thinAir(let read):
+    case .thinAirRead(let read):
       let (origin, failedWrites) = history.explainThinAirRead(read)
       return finding(
         "thin-air read", key, failedWrites + [read], "\(summary(read)) saw a value that \(origin)")
-    case .future(let read, let write):
+    case .futureRead(let read, let write):
       return finding(
         "future read", key, [write, read], "\(summary(read)) had ended before \(summary(write)) began")
-    case .incompatible(let read, let other):
+    case .incompatibleReads(let read, let other):
       return finding(
         "incompatible reads", key, [other, read],
         "no order of the writes explains both what \(summary(other)) and what \(summary(read)) saw")
-    case .lost(let read, let write):
+    case .lostWrite(let read, let write):
       return finding(
         "lost write", key, [write, read],
         "\(summary(read)) began after \(summary(write)) had ended, and lacks it")
-    case .missing(let element, let read, let write):
+    case .missingElement(let element, let read, let write):
       return finding(
         "lost write", key, [write, read],
         "\(element.reportText) is missing: \(summary(write)) was acknowledged before \(summary(read)) began")
-    case .unexpected(let element, let read):
+    case .unexpectedElement(let element, let read):
       return finding(
         "unexpected element", key, [read],
         "\(summary(read)) contains \(element.reportText), which was never added")
-    case .stale(let read, let predecessor, let newer, let older, let isSameProcess):
+    case .staleRead(let read, let predecessor, let newer, let older, let isSameProcess):
       let isWrite = history.calls[predecessor].output == .none && history.calls[predecessor].input != .none
       let sessionGuarantee = isWrite ? "read your writes" : "monotonic reads"
       let name = isSameProcess ? sessionGuarantee : "stale read"

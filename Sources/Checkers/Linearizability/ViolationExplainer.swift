@@ -50,7 +50,7 @@ struct ViolationExplainer {
 
   /// - Parameter searchSteps: The number of steps that the original search took.
   init(
-    _ subhistory: Subhistory, _ transitions: TransitionCache, stuckCall: Int, after searchSteps: Int,
+    _ subhistory: Subhistory, _ transitions: TransitionCache, stuckCall: Int, searchSteps: Int,
     within bounds: Bounds
   ) {
     self.subhistory = subhistory
@@ -78,7 +78,8 @@ struct ViolationExplainer {
         guard canSearch else { break }
         let chunk = candidates[start..<min(candidates.count, start + chunkSize)]
         for call in chunk {
-          roles[call] = subhistory.model.isReadOnly(subhistory.actions[call].id) ? .removed : .unconstrained
+          roles[call] =
+            subhistory.model.isReadOnly(subhistory.actions[call].actionNumber) ? .removed : .unconstrained
         }
         let result = search()
         if case .notLinearizable = result { continue }

@@ -25,7 +25,7 @@ extension Register {
     let actions = history.calls.map { try? logAction(of: $0) }
     var observedValues = Interner<Value>()
     for case .read(.list(let values))? in actions {
-      for value in values { _ = observedValues.number(of: value) }
+      for value in values { _ = observedValues.intern(value) }
     }
     return zip(history.calls, actions).map { call, action in
       guard call.outcome == .unknown, case .append(let value)? = action else { return false }

@@ -38,7 +38,7 @@ extension Core {
       return
     }
     clients[clientIndex].pendingCalls[callIndex].timeoutSequence = sequence
-    let kind = messageKindCount + (schema.requests.firstIndex { $0.kind == operation.kind } ?? 0)
+    let kind = nodeMessageKindCount + (schema.requests.firstIndex { $0.kind == operation.kind } ?? 0)
     send(
       .request(
         clients[clientIndex].pendingCalls[callIndex].words,
@@ -50,7 +50,7 @@ extension Core {
   ///
   /// A client starts with its nearest node, then tries the others round-robin in ID order.
   func target(ofAttempt attempt: Int, by client: NodeID) -> NodeID {
-    let first = setup.roster.client(client).flatMap { setup.roster.id(named: $0.near) } ?? client
+    let first = setup.roster.client(client).flatMap { setup.roster.id(named: $0.nearestNode) } ?? client
     return NodeID((first.index + attempt - 1) % nodeCount)
   }
 

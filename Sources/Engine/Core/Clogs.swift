@@ -10,7 +10,7 @@ extension Core {
     inFlight[slot].hasLeftSender = false
     inFlight[slot].due -= now.microseconds
     inFlight[slot].sequence = 0
-    holds.append(Hold(message: inFlight[slot].traceIndex, since: now.microseconds, earlierDuration: 0))
+    holds.append(Hold(messageIndex: inFlight[slot].messageIndex, since: now.microseconds, earlierDuration: 0))
   }
 
   /// Stalls a message wherever it is, until a command releases it.
@@ -22,11 +22,11 @@ extension Core {
     if wasClogged { return }
     if !wasAwaitingDelivery { inFlight[slot].due -= now.microseconds }
     inFlight[slot].sequence = 0
-    let messageIndex = inFlight[slot].traceIndex
-    if let holdIndex = holds.firstIndex(where: { $0.message == messageIndex }) {
+    let messageIndex = inFlight[slot].messageIndex
+    if let holdIndex = holds.firstIndex(where: { $0.messageIndex == messageIndex }) {
       holds[holdIndex].since = now.microseconds
     } else {
-      holds.append(Hold(message: messageIndex, since: now.microseconds, earlierDuration: 0))
+      holds.append(Hold(messageIndex: messageIndex, since: now.microseconds, earlierDuration: 0))
     }
   }
 
@@ -44,7 +44,7 @@ extension Core {
     inFlight[slot].hasLeftSender = true
     inFlight[slot].due = due
     inFlight[slot].sequence = schedule(.arrive, index: slot, at: due)
-    guard let holdIndex = holds.firstIndex(where: { $0.message == message.traceIndex }) else { return }
+    guard let holdIndex = holds.firstIndex(where: { $0.messageIndex == message.messageIndex }) else { return }
     holds[holdIndex].earlierDuration += now.microseconds - holds[holdIndex].since
   }
 
@@ -64,15 +64,15 @@ extension Core {
     var inFlightIndices: Set<UInt32> = []
     for slot in inFlight.indices where inFlight[slot].state != .free {
       let message = inFlight[slot]
-      inFlightIndices.insert(message.traceIndex)
+      inFlightIndices.insert(message.messageIndex)
       if message.state == .clogged, Int(message.from) == link.from, Int(message.to) == link.to {
         cloggedSlots.append(slot)
       }
     }
     // Forget the holds of messages that are no longer in flight.
-    holds.removeAll { !inFlightIndices.contains($0.message) }
+    holds.removeAll { !inFlightIndices.contains($0.messageIndex) }
     var previousArrival: Int64 = 0
-    for slot in cloggedSlots.sorted(by: { inFlight[$0].traceIndex < inFlight[$1].traceIndex }) {
+    for slot in cloggedSlots.sorted(by: { inFlight[$0].messageIndex < inFlight[$1].messageIndex }) {
       release(slot, notBefore: previousArrival)
       previousArrival = inFlight[slot].due
     }

@@ -13,7 +13,7 @@ struct Core: Sendable {
   /// The name of every kind of message: those between nodes, then the kinds of request, then `reply`.
   let kinds: [String]
   /// How many of `kinds` are messages between nodes.
-  let messageKindCount: Int
+  let nodeMessageKindCount: Int
   /// How many of `kinds` can be sent in this run. Requests and replies are included only if there are
   /// clients.
   let sendableKindCount: Int
@@ -39,7 +39,7 @@ struct Core: Sendable {
   /// queued input once the handler's effects have been performed.
   var isServingBacklog = false
   /// How long the last delivered message waited for its receiver to thaw, in microseconds.
-  var timeWaited: Int64 = 0
+  var waitedMicroseconds: Int64 = 0
   /// The node that handled the latest event, or -1 if none did.
   var activeNode: Int32 = -1
 
@@ -86,10 +86,10 @@ struct Core: Sendable {
     let roster = setup.roster
     nodeCount = roster.nodes.count
     endpointCount = roster.count
-    messageKindCount = schema.messageKinds.count
+    nodeMessageKindCount = schema.messageKinds.count
     kinds = schema.allMessageKinds
     memoryUse = MemoryUse(nodeCount: nodeCount)
-    sendableKindCount = roster.clients.isEmpty ? messageKindCount : kinds.count
+    sendableKindCount = roster.clients.isEmpty ? nodeMessageKindCount : kinds.count
     nodes = UniqueBuffer(
       roster.nodes.map { NodeSlot(random: Random(seed: setup.seed, stream: "node \($0)")) })
     clients = roster.clients.map { _ in ClientSlot() }

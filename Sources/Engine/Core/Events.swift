@@ -280,7 +280,8 @@ extension Core {
   @inline(never)
   mutating func setTimer(_ timerIndex: Int, of node: Int, delay: Int64) {
     let localDelay = max(0, delay)
-    let due = now.microseconds &+ (clocks.showTrueTime ? localDelay : clocks[node].trueDelay(of: localDelay))
+    let due =
+      now.microseconds &+ (clocks.allShowTrueTime ? localDelay : clocks[node].trueDelay(of: localDelay))
     let sequence = nextSequence()
     if nodes[node].timers[timerIndex].arm(at: now.microseconds, due: due, sequence: sequence) {
       push(.timer, index: node << 16 | timerIndex, at: due, sequence: sequence)

@@ -83,7 +83,7 @@ extension Core {
       if let slot = try findSlot(name) {
         apply(fault, to: slot)
       } else {
-        deferredFaults.append(DeferredFault(name: name, fault: fault, record: trace.records.count - 1))
+        deferredFaults.append(DeferredFault(name: name, fault: fault, recordIndex: trace.records.count - 1))
       }
     case .clock(let id, let jump, let driftPPM): changeClock(id.index, jump, driftPPM)
     }
@@ -101,7 +101,7 @@ extension Core {
     nodes[index].since = now.microseconds
     nodes[index].serviceSequence = 0
     nodes[index].thawSequence = 0
-    if kind == .wipe { nodes[index].isWiped = true }
+    if kind == .wipe { nodes[index].hasBeenWiped = true }
     for timer in nodes[index].timers.indices { nodes[index].timers[timer].state = .idle }
     for case .message(let slot) in nodes[index].backlog { lose(slot, .receiverCrashed) }
     nodes[index].backlog = []
@@ -234,7 +234,7 @@ extension Core {
     deferredFaults.removeAll { $0.name == name }
     for deferred in faults {
       let hadEffect = inFlight[slot].state != .free && apply(deferred.fault, to: slot)
-      if !hadEffect { trace.redundantCommands.append(deferred.record) }
+      if !hadEffect { trace.redundantCommands.append(deferred.recordIndex) }
     }
   }
 

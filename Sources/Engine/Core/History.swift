@@ -34,7 +34,7 @@ extension Core {
   }
 
   private mutating func checkRead(_ read: Operation) {
-    let keyIndex = Int(operationIndex.entries[read.number].key)
+    let keyIndex = Int(operationIndex.entries[read.number].keyIndex)
     if keyIndex >= 0 {
       operationIndex.mark(read.number, stale: isStale(read, of: operationIndex.keys[keyIndex]))
     }
@@ -42,7 +42,7 @@ extension Core {
 
   /// Rechecks the reads of the write's key that returned at or after `time`.
   private mutating func recheckReads(overlapping write: Operation, since time: Instant) {
-    let keyIndex = Int(operationIndex.entries[write.number].key)
+    let keyIndex = Int(operationIndex.entries[write.number].keyIndex)
     guard keyIndex >= 0, operationIndex.keys[keyIndex].lastRead >= 0,
       operationIndex.keys[keyIndex].lastReadTime >= time
     else { return }
@@ -139,7 +139,7 @@ extension Core {
       var lost: [Int] = []
       for number in 0..<operationIndex.entries.count {
         let entry = operationIndex.entries[number]
-        guard entry.state == .acknowledged, entry.isWrite, entry.key >= 0 else { continue }
+        guard entry.state == .acknowledged, entry.isWrite, entry.keyIndex >= 0 else { continue }
         if !survivors.contains(number, of: operations) { lost.append(number) }
       }
       return lost

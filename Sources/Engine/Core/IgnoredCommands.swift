@@ -37,7 +37,7 @@ extension Core {
   var ignoredCommands: [IgnoredCommand] {
     var reasons: [Int: IgnoredCommand.Reason] = [:]
     for record in trace.redundantCommands { reasons[record] = .redundant }
-    for fault in deferredFaults { reasons[fault.record] = .messageNotSent }
+    for fault in deferredFaults { reasons[fault.recordIndex] = .messageNotSent }
     return trace.landmarks.compactMap { landmark in
       let index = Int(landmark)
       let record = trace.records[index]

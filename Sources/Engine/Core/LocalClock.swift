@@ -96,12 +96,12 @@ struct LocalClocks: Sendable {
   init(count: Int) { self.count = count }
 
   /// Whether every clock is still untouched, and therefore shows true time.
-  @inline(__always) var showTrueTime: Bool { clocks.isEmpty }
+  @inline(__always) var allShowTrueTime: Bool { clocks.isEmpty }
 
   subscript(index: Int) -> LocalClock {
-    get { showTrueTime ? LocalClock() : clocks[index] }
+    get { allShowTrueTime ? LocalClock() : clocks[index] }
     set {
-      if showTrueTime { clocks = Array(repeating: LocalClock(), count: count) }
+      if allShowTrueTime { clocks = Array(repeating: LocalClock(), count: count) }
       clocks[index] = newValue
     }
   }

@@ -81,7 +81,7 @@ struct LogicalClocks: Sendable {
   private mutating func merge(_ slot: Int, into receiver: Int) {
     let clockStart = receiver &* count
     let messageStart = slot &* count
-    vectors.raise(from: clockStart, to: messageVectors, from: messageStart, count: count)
+    vectors.formMaximum(from: clockStart, with: messageVectors, from: messageStart, count: count)
     vectors[clockStart &+ receiver] &+= 1
   }
 }

@@ -3,7 +3,7 @@ struct DeferredFault: Sendable {
   let name: MessageName
   let fault: Fault
   /// The index of its command in `Trace.records`.
-  let record: Int
+  let recordIndex: Int
 }
 
 /// The life of a message, from sending to delivery or loss. A `slot` is an index into `inFlight`.
@@ -84,9 +84,9 @@ extension Core {
   ) -> Int {
     launch(
       InFlightMessage(
-        traceIndex: messageIndex, content: message.content, lamport: timestamp, from: Int32(message.from),
+        messageIndex: messageIndex, content: message.content, lamport: timestamp, from: Int32(message.from),
         to: Int32(message.to), sentAt: now.microseconds, due: due, sequence: nextSequence(),
-        isClientMessage: message.kind >= messageKindCount))
+        isClientMessage: message.kind >= nodeMessageKindCount))
   }
 
   /// Stores a message in a free slot, schedules its arrival and returns the slot.
@@ -95,7 +95,7 @@ extension Core {
     let slot: Int
     if firstFreeSlot != .max {
       slot = Int(firstFreeSlot)
-      firstFreeSlot = inFlight[slot].traceIndex
+      firstFreeSlot = inFlight[slot].messageIndex
       inFlight[slot] = message
     } else {
       slot = inFlight.count
@@ -117,9 +117,9 @@ extension Core {
     let message = SentMessage(
       from: Int(original.from), to: Int(original.to), kind: original.kind, copy: count,
       number: original.number, content: original.content, isCorrupt: original.isCorrupt)
-    copy.traceIndex = UInt32(truncatingIfNeeded: trace.messages.count)
+    copy.messageIndex = UInt32(truncatingIfNeeded: trace.messages.count)
     trace.messages.append(message)
-    if copy.isCorrupt { copy.corruptedIndex = copy.traceIndex }
+    if copy.isCorrupt { copy.corruptedIndex = copy.messageIndex }
     copy.state = .inTransit
     copy.isClearedForDelivery = false
     copy.sentAt = now.microseconds
@@ -137,7 +137,7 @@ extension Core {
 
   /// Marks a message in flight as corrupted. The corrupted content is computed on demand.
   mutating func corrupt(_ slot: Int) {
-    let originalIndex = inFlight[slot].traceIndex
+    let originalIndex = inFlight[slot].messageIndex
     let message = trace.messages[Int(originalIndex)]
     let corruptedIndex = UInt32(truncatingIfNeeded: trace.messages.count)
     trace.messages.append(
@@ -151,7 +151,9 @@ extension Core {
   // MARK: Names
 
   func name(of message: SentMessage) -> MessageName { MessageName(message, kinds) }
-  func name(of message: InFlightMessage) -> MessageName { name(of: trace.messages[Int(message.traceIndex)]) }
+  func name(of message: InFlightMessage) -> MessageName {
+    name(of: trace.messages[Int(message.messageIndex)])
+  }
 
   // MARK: Arriving
 
@@ -168,7 +170,7 @@ extension Core {
   @inline(__always)
   private mutating func freeSlot(_ slot: Int) {
     inFlight[slot].state = .free
-    inFlight[slot].traceIndex = firstFreeSlot
+    inFlight[slot].messageIndex = firstFreeSlot
     firstFreeSlot = UInt32(truncatingIfNeeded: slot)
   }
 
@@ -206,7 +208,7 @@ extension Core {
     let to = Int(inFlight[slot].to)
     let link = network.link(from: from, to: to)
     return network.blockingReason(
-      from: from, to: to, link, kind: trace.messages[Int(inFlight[slot].traceIndex)].kind)
+      from: from, to: to, link, kind: trace.messages[Int(inFlight[slot].messageIndex)].kind)
   }
 
   private mutating func arriveAtClient(_ slot: Int, _ client: Int) -> HandlerCall {
@@ -231,7 +233,8 @@ extension Core {
     receive(slot, to)
     // If the message is overdue and the node's condition changed at this very instant, then the node has just
     // thawed and the message was waiting for it.
-    timeWaited = due < now.microseconds && nodes[to].since == now.microseconds ? now.microseconds &- due : 0
+    waitedMicroseconds =
+      due < now.microseconds && nodes[to].since == now.microseconds ? now.microseconds &- due : 0
     return HandlerCall(.receive, node: to, sender: from, content: content)
   }
 

@@ -233,7 +233,7 @@ struct Network: Sendable {
     randomSource = MessageRandomSource(setup: setup, kinds: kinds)
     // Each client is 1 ms away from its nearest node.
     for (index, client) in setup.roster.clients.enumerated() {
-      guard let nearest = setup.roster.id(named: client.near)?.index else { continue }
+      guard let nearest = setup.roster.id(named: client.nearestNode)?.index else { continue }
       let endpoint = setup.roster.nodes.count + index
       overrides[endpoint * endpointCount + nearest] = LinkRule(delay: .constant(1_000))
       overrides[nearest * endpointCount + endpoint] = LinkRule(delay: .constant(1_000))
@@ -262,8 +262,8 @@ struct Network: Sendable {
   @inline(__always)
   func blockingReason(from: Int, to: Int, _ link: Link, kind: @autoclosure () -> Int) -> LossReason? {
     if link.isCut { return .cut }
-    if link.cutKindMask != 0, isCut(from: from, to: to, kind: kind()) { return .kindCut }
-    return isParted(from: from, to: to) ? .partition : nil
+    if link.cutKindMask != 0, isCut(from: from, to: to, kind: kind()) { return .messageKindCut }
+    return isPartitioned(from: from, to: to) ? .partition : nil
   }
 
   // MARK: Reading the state
@@ -291,7 +291,7 @@ struct Network: Sendable {
   func endpoints(of pair: Int) -> (from: Int, to: Int) { (pair / endpointCount, pair % endpointCount) }
 
   /// Returns whether the current partition separates two endpoints.
-  func isParted(from: Int, to: Int) -> Bool { hasPartition && sideMasks[from] & sideMasks[to] == 0 }
+  func isPartitioned(from: Int, to: Int) -> Bool { hasPartition && sideMasks[from] & sideMasks[to] == 0 }
 
   /// Returns whether two networks have the same link rules, cuts and partition. Clogs aren't compared.
   func hasSameLinks(as other: Network) -> Bool {

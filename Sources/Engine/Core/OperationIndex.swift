@@ -13,7 +13,7 @@ struct OperationIndex: Sendable {
     var state = State.pending
     var isWrite = false
     /// An index into `keys`, or -1 if the operation doesn't read or write a key.
-    var key: Int32 = -1
+    var keyIndex: Int32 = -1
     /// The number of the previous operation in this key's list, or -1 if there is none. Writes are linked in
     /// order of invocation, and successful reads in order of completion.
     var previous: Int32 = -1
@@ -60,7 +60,7 @@ struct OperationIndex: Sendable {
     var entry = Entry(isWrite: operation.effect == .write)
     if operation.effect != .none, let name = operation.key {
       let key = keyIndex(of: name)
-      entry.key = Int32(truncatingIfNeeded: key)
+      entry.keyIndex = Int32(truncatingIfNeeded: key)
       if entry.isWrite {
         entry.previous = keys[key].lastWrite
         keys[key].lastWrite = Int32(truncatingIfNeeded: operation.number)
@@ -90,7 +90,7 @@ struct OperationIndex: Sendable {
     if state == .refused { refusedCount += 1 }
     if state == .acknowledged { acknowledgedCount += 1 }
     let number = operation.number
-    let key = Int(entries[number].key)
+    let key = Int(entries[number].keyIndex)
     entries[number].state = state
     guard key >= 0, state == .acknowledged, let returnTime = operation.returned else { return }
     if entries[number].isWrite {

@@ -45,6 +45,6 @@ extension Core {
 
   /// Returns the node that a client contacts first, or nil if `id` isn't a client.
   private func nearestNode(of id: NodeID) -> NodeID? {
-    setup.roster.client(id).flatMap { setup.roster.id(named: $0.near) }
+    setup.roster.client(id).flatMap { setup.roster.id(named: $0.nearestNode) }
   }
 }

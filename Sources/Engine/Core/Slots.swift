@@ -61,7 +61,7 @@ struct NodeSlot: Sendable {
   var hasStarted = false
   var lastCrash = CrashKind.plain
   /// Whether any crash has wiped the node's disk.
-  var isWiped = false
+  var hasBeenWiped = false
   var timers: [Timer] = []
   var random: Random
   /// The factor by which a `slow` fault multiplies the node's service time.
@@ -124,7 +124,7 @@ struct InFlightMessage: Sendable {
   }
 
   /// The message's index in `Trace.messages`, which is in sending order.
-  var traceIndex: UInt32
+  var messageIndex: UInt32
   /// Locates the message's content. See `SentMessage.content`.
   var content: UInt32
   /// The Lamport timestamp of the send event.
@@ -149,13 +149,13 @@ struct InFlightMessage: Sendable {
   /// Whether the message is still on the network, as opposed to queued at its receiver or gone.
   var isInFlight: Bool { state != .free && state != .backlogged }
   /// The index in `Trace.messages` of the version that the receiver will see.
-  var receivedIndex: UInt32 { isCorrupt ? corruptedIndex : traceIndex }
+  var receivedIndex: UInt32 { isCorrupt ? corruptedIndex : messageIndex }
 }
 
 /// Tracks how long a message has been held or clogged, so that its drawn position doesn't advance meanwhile.
 struct Hold: Sendable {
   /// The message's index in `Trace.messages`.
-  let message: UInt32
+  let messageIndex: UInt32
   /// When the latest hold started, in microseconds.
   var since: Int64
   /// The total length of the holds that have already ended, in microseconds.

@@ -82,7 +82,7 @@ enum CoreTables {
   }
 
   /// The number of built-in tables.
-  static let count = all(nodeFields: [], requests: []).count
+  static let tableCount = all(nodeFields: [], requests: []).count
 
   // The indices of two expensive columns. Each costs more than the rest of its table, so it's only computed
   // on request.
@@ -113,7 +113,7 @@ extension Schema {
 
   /// Returns a table's index in `System.tables`, or nil if it's built in or unknown.
   func indexOfSystemTable(_ name: String) -> Int? {
-    tables.dropFirst(CoreTables.count).firstIndex { $0.name == name }.map { $0 - CoreTables.count }
+    tables.dropFirst(CoreTables.tableCount).firstIndex { $0.name == name }.map { $0 - CoreTables.tableCount }
   }
 }
 

@@ -34,18 +34,18 @@ extension Core {
 
   /// Returns the messages in flight, in the order they were sent.
   func inFlightViews(_ payloads: @escaping MessagePayloads) -> [MessageView] {
-    inFlight.filter(\.isInFlight).sorted { $0.traceIndex < $1.traceIndex }
+    inFlight.filter(\.isInFlight).sorted { $0.messageIndex < $1.messageIndex }
       .map { view(of: $0, payloads) }
   }
 
   private func view(of message: InFlightMessage, _ payloads: @escaping MessagePayloads) -> MessageView {
-    let hold = holds.first { $0.message == message.traceIndex }
+    let hold = holds.first { $0.messageIndex == message.messageIndex }
     let isStalled = message.state != .inTransit
     let isAwaitingDelivery = message.state == .awaitingDelivery
     let remainingDelay = isStalled ? message.due : message.due - now.microseconds
     let lastMovedAt = isStalled ? hold?.since ?? now.microseconds : now.microseconds
     let travelTime = max(0, lastMovedAt - message.sentAt - (hold?.earlierDuration ?? 0))
-    let header = trace.messages[Int(message.traceIndex)]
+    let header = trace.messages[Int(message.messageIndex)]
     let from = Int(header.from)
     let to = Int(header.to)
     let kind = header.kind
@@ -54,13 +54,13 @@ extension Core {
       sentAt: Instant(microseconds: message.sentAt),
       due: isStalled ? nil : Instant(microseconds: message.due),
       progress: isAwaitingDelivery ? 1 : Double(travelTime) / Double(max(1, remainingDelay + travelTime)),
-      isRequest: kind >= messageKindCount && kind < kinds.count - 1, isReply: kind == kinds.count - 1,
+      isRequest: kind >= nodeMessageKindCount && kind < kinds.count - 1, isReply: kind == kinds.count - 1,
       willBeBlocked: network.hasBlockedLinks
-        && (network.isCut(from: from, to: to) || network.isParted(from: from, to: to)
+        && (network.isCut(from: from, to: to) || network.isPartitioned(from: from, to: to)
           || network.isCut(from: from, to: to, kind: kind)),
       isClogged: message.state == .clogged, isCorrupt: message.isCorrupt,
       isAwaitingDelivery: isAwaitingDelivery,
-      deliveriesSinceSent: manualDeliveryCount(since: message.traceIndex))
+      deliveriesSinceSent: manualDeliveryCount(since: message.messageIndex))
   }
 
   func link(from: NodeID, to: NodeID) -> LinkView {
@@ -72,7 +72,7 @@ extension Core {
       cutKinds: kinds.indices.filter { network.isCut(from: from.index, to: to.index, kind: $0) }
         .map { kinds[$0] },
       cloggedUntil: network.clog(from: from.index, to: to.index).map { Instant(microseconds: $0.until) },
-      isPartitioned: network.isParted(from: from.index, to: to.index),
+      isPartitioned: network.isPartitioned(from: from.index, to: to.index),
       isChanged: network.isChanged(from: from.index, to: to.index))
   }
 

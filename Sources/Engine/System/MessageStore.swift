@@ -10,7 +10,7 @@ struct MessageStore<S: System>: Sendable {
   fileprivate let headers: ChunkedArray<SentMessage>
   fileprivate let messages: ChunkedArray<S.Process.Message>
   fileprivate let clientMessages: ChunkedArray<ClientMessage>
-  fileprivate let kindCount: Int
+  fileprivate let nodeMessageKindCount: Int
   fileprivate let randomSource: MessageRandomSource
   fileprivate let roster: Roster
 
@@ -18,7 +18,7 @@ struct MessageStore<S: System>: Sendable {
   func receivedContent(_ index: Int) -> ReceivedContent {
     let message = headers[index]
     if message.isCorrupt { return corruptedContent(index) }
-    if message.kind < kindCount { return .message(messages[Int(message.content)]) }
+    if message.kind < nodeMessageKindCount { return .message(messages[Int(message.content)]) }
     switch clientMessages[Int(message.content)] {
     case .request(let words, let call): return .request(words, call)
     case .reply(let reply, let call): return .reply(reply, call)
@@ -69,7 +69,8 @@ extension Simulation {
   var messageStore: MessageStore<S> {
     MessageStore(
       headers: core.trace.messages, messages: messages, clientMessages: core.trace.clientMessages,
-      kindCount: core.messageKindCount, randomSource: core.network.randomSource, roster: core.setup.roster)
+      nodeMessageKindCount: core.nodeMessageKindCount, randomSource: core.network.randomSource,
+      roster: core.setup.roster)
   }
 
   /// A function that describes any message sent so far, given its index.

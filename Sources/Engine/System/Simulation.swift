@@ -98,7 +98,7 @@ public struct Simulation<S: System>: Sendable {
     }
     prepare(node)
     if handlerCall.event == .receive {
-      io.waitedMicroseconds = core.timeWaited
+      io.waitedMicroseconds = core.waitedMicroseconds
       processes[node].receive(messages[handlerCall.content], from: NodeID(handlerCall.sender), &io)
     } else {
       processes[node].wake(timers[node][handlerCall.content], &io)
@@ -368,7 +368,7 @@ public struct Simulation<S: System>: Sendable {
       powerOn = .restart(disk)
     } else {
       // A node that crashed before it ever started has no disk yet, so this counts as its first boot.
-      powerOn = core.nodes[id.index].isWiped ? .wiped : .first
+      powerOn = core.nodes[id.index].hasBeenWiped ? .wiped : .first
     }
     var node = system.boot(id, nodes: Self.nodes(of: setup), powerOn)
     node.inheritStatistics(from: processes[id.index])
@@ -404,7 +404,7 @@ extension Core {
   /// Returns the time on a node's wall clock and on its monotonic clock.
   @inline(__always)
   func readClock(of node: Int) -> (clock: Instant, monotonic: Instant) {
-    clocks.showTrueTime ? (now, now) : readSkewedClock(of: node)
+    clocks.allShowTrueTime ? (now, now) : readSkewedClock(of: node)
   }
 
   @inline(never)

@@ -59,7 +59,7 @@ extension Simulation: World {
     core.trace.clockChanges.filter { $0.node == id }
   }
 
-  public var epochCount: Int { core.trace.epochs.count }
+  public var epochChangeCount: Int { core.trace.epochs.count }
   public func epochChange(_ index: Int) -> EpochChange { core.trace.epochs[index] }
 
   // MARK: Network
@@ -83,7 +83,7 @@ extension Simulation: World {
   }
 
   public var landmarkCount: Int { core.trace.landmarks.count }
-  public func landmark(_ index: Int) -> Int { Int(core.trace.landmarks[index]) }
+  public func traceIndex(ofLandmark index: Int) -> Int { Int(core.trace.landmarks[index]) }
   public var ignoredCommands: [IgnoredCommand] { core.ignoredCommands }
   public var digest: UInt64 { digest(stride: 1) }
 

@@ -88,7 +88,8 @@ public struct CommandText: Sendable {
     let commandName: String? = usesLegacyName ? "restore" : reader.take(anyOf: CommandText.commandNames)
     guard let commandName else {
       throw reader.unexpected(
-        "a command (\(CommandText.commandNames.joined(separator: ", ")))", among: CommandText.commandNames)
+        "a command (\(CommandText.commandNames.joined(separator: ", ")))",
+        suggesting: CommandText.commandNames)
     }
     let commands: [Command]
     switch commandName {
@@ -130,15 +131,19 @@ extension CommandText {
 
   func id(named name: String) -> NodeID? { ids[name] }
 
-  func unknownNodeDiagnostic(_ token: Token, _ reader: TokenReader, of candidates: [String]) -> Diagnostic {
-    reader.unexpected("a node (\(truncatedList(candidates)))", at: token, among: candidates)
+  func unknownNodeDiagnostic(_ token: Token, _ reader: TokenReader, suggesting candidates: [String])
+    -> Diagnostic
+  {
+    reader.unexpected("a node (\(truncatedList(candidates)))", at: token, suggesting: candidates)
   }
 
   /// Parses the name of one node or client.
   func node(_ reader: inout TokenReader) throws(Diagnostic) -> NodeID {
     reader.offer(words: endpointNames)
     let token = try reader.unquotedToken("a node (\(truncatedList(endpointNames)))")
-    guard let id = ids[token.text] else { throw unknownNodeDiagnostic(token, reader, of: endpointNames) }
+    guard let id = ids[token.text] else {
+      throw unknownNodeDiagnostic(token, reader, suggesting: endpointNames)
+    }
     return id
   }
 
@@ -233,9 +238,9 @@ extension CommandText {
   func messageKind(_ reader: inout TokenReader) throws(Diagnostic) -> String {
     let kinds = schema?.allMessageKinds ?? []
     let expected = kinds.isEmpty ? "a kind of message" : "a kind of message (\(truncatedList(kinds)))"
-    let kind = try reader.name(expected, among: kinds)
+    let kind = try reader.name(expected, suggesting: kinds)
     guard kinds.isEmpty || kinds.contains(kind.text) else {
-      throw reader.unexpected(expected, at: kind, among: kinds)
+      throw reader.unexpected(expected, at: kind, suggesting: kinds)
     }
     return kind.text
   }

@@ -101,10 +101,10 @@ extension CommandText {
     let timers = schema?.timers ?? []
     let expected = timers.isEmpty ? "a timer" : "a timer (\(truncatedList(timers)))"
     reader.offer(words: timers)
-    let token = try reader.name(expected, among: timers)
+    let token = try reader.name(expected, suggesting: timers)
     guard schema == nil || timers.contains(token.text) else {
       throw reader.unexpected(
-        timers.isEmpty ? "no timer: the system has none" : expected, at: token, among: timers)
+        timers.isEmpty ? "no timer: the system has none" : expected, at: token, suggesting: timers)
     }
     try reader.expectEnd()
     return token.text
@@ -119,7 +119,7 @@ extension CommandText {
     if let token = reader.peek, token.kind == .unquoted, token.text != "drift" {
       let expected = "a signed jump such as +400ms, or drift"
       guard let sign = token.text.first, sign == "+" || sign == "-" else {
-        throw reader.unexpected(expected, among: ["drift"])
+        throw reader.unexpected(expected, suggesting: ["drift"])
       }
       _ = reader.take()
       let magnitude = try reader.time(token.text.dropFirst(), of: token, expected)
@@ -182,7 +182,7 @@ extension CommandText {
     let names = ["uniform"] + CommandText.unboundedDistributions + ["loss", "dup"]
     let expected = "a delay such as 20ms, or \(names.joined(separator: ", ")) or reorder"
     if let token = reader.peek, token.kind == .unquoted, isName(token.text) {
-      throw reader.unexpected(expected, among: names + ["reorder"])
+      throw reader.unexpected(expected, suggesting: names + ["reorder"])
     }
     let base = try reader.time(expected).inMicroseconds
     guard reader.take(word: "jitter") else { return .constant(base) }
@@ -291,7 +291,7 @@ extension CommandText {
       throw reader.diagnostic("\(endpointNames[first]) isn't on any side; \(hint)", at: nil)
     }
     for (offset, client) in roster.clients.enumerated() where !isListed[roster.nodes.count + offset] {
-      guard let nearestNode = id(named: client.near) else { continue }
+      guard let nearestNode = id(named: client.nearestNode) else { continue }
       for side in sides.indices where sides[side].contains(nearestNode) {
         sides[side].append(NodeID(roster.nodes.count + offset))
       }

@@ -15,7 +15,7 @@ extension TokenReader {
     let expectedCount = "\(expected), with an event count from 0 to 1000000000"
     let events = try integer(
       text[text.index(after: slash)...], of: token, expectedCount, in: 0...1_000_000_000)
-    return Position(instant, events: events)
+    return Position(instant, eventCount: events)
   }
 }
 

@@ -12,10 +12,10 @@ extension CommandText {
     let kinds = schema?.requests.map(\.kind) ?? []
     let expected = kinds.isEmpty ? "a request" : "a request (\(truncatedList(kinds)))"
     reader.offer(words: kinds)
-    let kind = try reader.name(expected, among: kinds)
+    let kind = try reader.name(expected, suggesting: kinds)
     if let schema, !kinds.contains(kind.text) {
       let noneAvailable = "no request: \(schema.description.name) has none"
-      throw reader.unexpected(kinds.isEmpty ? noneAvailable : expected, at: kind, among: kinds)
+      throw reader.unexpected(kinds.isEmpty ? noneAvailable : expected, at: kind, suggesting: kinds)
     }
     var words = [Word(kind.text)]
     while let token = reader.peek {
@@ -67,12 +67,12 @@ extension CommandText {
     }
     let parameterNames = schema?.parameters.map(\.name) ?? []
     let expected = parameterNames.isEmpty ? "a setting" : "a setting (\(truncatedList(parameterNames)))"
-    let name = try reader.name(expected, among: parameterNames)
+    let name = try reader.name(expected, suggesting: parameterNames)
     let parameter = schema?.parameters.first { $0.name == name.text }
     if let schema, parameter == nil {
       let noneAvailable = "no setting: \(schema.description.name) has none"
       throw reader.unexpected(
-        parameterNames.isEmpty ? noneAvailable : expected, at: name, among: parameterNames)
+        parameterNames.isEmpty ? noneAvailable : expected, at: name, suggesting: parameterNames)
     }
     let value = try value(&reader, of: parameter)
     try reader.expectEnd()
@@ -105,8 +105,8 @@ extension CommandText {
     case (.symbol(let names), .bool(let flag)) where names.contains(flag ? "on" : "off"):
       return .text(flag ? "on" : "off")
     case (.node, .text(let word)) where id(named: word) != nil: return value
-    case (.symbol(let names), _): throw reader.unexpected(expected, at: token, among: names)
-    case (.node, _): throw unknownNodeDiagnostic(token, reader, of: endpointNames)
+    case (.symbol(let names), _): throw reader.unexpected(expected, at: token, suggesting: names)
+    case (.node, _): throw unknownNodeDiagnostic(token, reader, suggesting: endpointNames)
     default: throw reader.unexpected(expected, at: token)
     }
   }

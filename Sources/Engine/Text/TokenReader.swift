@@ -91,7 +91,7 @@ public struct TokenReader: Sendable {
 
   /// Consumes one of `words`, or throws a diagnostic that lists them.
   public mutating func choice(of words: [String]) throws(Diagnostic) -> String {
-    guard let word = take(anyOf: words) else { throw unexpected(alternatives(words), among: words) }
+    guard let word = take(anyOf: words) else { throw unexpected(alternatives(words), suggesting: words) }
     return word
   }
 
@@ -106,7 +106,7 @@ public struct TokenReader: Sendable {
     }
     let words = Choice.allCases.map(\.rawValue)
     offer(words: words)
-    throw unexpected(alternatives(words), among: words)
+    throw unexpected(alternatives(words), suggesting: words)
   }
 
   /// If the next token has the form `reply#1`, splits it into the tokens `reply` and `1`.
@@ -124,7 +124,7 @@ public struct TokenReader: Sendable {
   }
 
   public mutating func expect(word: String) throws(Diagnostic) {
-    guard take(word: word) else { throw unexpected("\"\(word)\"", among: [word]) }
+    guard take(word: word) else { throw unexpected("\"\(word)\"", suggesting: [word]) }
   }
 
   /// Throws unless the line has ended. The diagnostic also lists `options`, the words that could have come
@@ -132,17 +132,18 @@ public struct TokenReader: Sendable {
   public func expectEnd(or options: [String] = []) throws(Diagnostic) {
     if isAtEnd { return }
     let expected = (options + ["the end of the line"]).joined(separator: " or ")
-    throw unexpected(expected, among: options)
+    throw unexpected(expected, suggesting: options)
   }
 
   /// Returns a diagnostic for the next token or the end of the line, in the form
   /// `expected X, found "Y"; did you mean "Z"?`.
-  public func unexpected(_ expected: String, among candidates: [String] = []) -> Diagnostic {
-    unexpected(expected, at: peek, among: candidates)
+  public func unexpected(_ expected: String, suggesting candidates: [String] = []) -> Diagnostic {
+    unexpected(expected, at: peek, suggesting: candidates)
   }
 
   /// Returns an `expected X, found "Y"` diagnostic for `token`, or for the end of the line if it's nil.
-  public func unexpected(_ expected: String, at token: Token?, among candidates: [String] = []) -> Diagnostic
+  public func unexpected(_ expected: String, at token: Token?, suggesting candidates: [String] = [])
+    -> Diagnostic
   {
     guard let token else {
       return Diagnostic(
@@ -160,24 +161,27 @@ public struct TokenReader: Sendable {
   }
 
   /// Consumes and returns the next token, or throws if it isn't an unquoted word.
-  public mutating func unquotedToken(_ expected: String, among candidates: [String] = []) throws(Diagnostic)
+  public mutating func unquotedToken(_ expected: String, suggesting candidates: [String] = [])
+    throws(Diagnostic)
     -> Token
   {
-    guard let token = peek, token.kind == .unquoted else { throw unexpected(expected, among: candidates) }
+    guard let token = peek, token.kind == .unquoted else {
+      throw unexpected(expected, suggesting: candidates)
+    }
     nextIndex += 1
     return token
   }
 
   /// Consumes a name of at most `maxNameLength` characters. See `isName` for the syntax.
   public mutating func name(
-    _ expected: String, dashes: Bool = false, among candidates: [String] = []
+    _ expected: String, dashes: Bool = false, suggesting candidates: [String] = []
   ) throws(Diagnostic) -> Token {
-    let token = try unquotedToken(expected, among: candidates)
+    let token = try unquotedToken(expected, suggesting: candidates)
     guard isName(token.text, dashes: dashes) else {
       let rule =
         dashes
         ? "a letter, then letters, digits, _ and -" : "a letter, then letters, digits and _"
-      throw unexpected("\(expected) (\(rule))", at: token, among: candidates)
+      throw unexpected("\(expected) (\(rule))", at: token, suggesting: candidates)
     }
     guard token.text.utf8.count <= TokenReader.maxNameLength else {
       let found = quotedForMessage(token.text)

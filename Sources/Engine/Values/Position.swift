@@ -2,24 +2,24 @@
 public struct Position: Hashable, Comparable, Sendable {
   public var instant: Instant
   /// How many of the instant's events have already happened, or nil if all of them have.
-  public var events: Int?
+  public var eventCount: Int?
 
-  public init(_ instant: Instant, events: Int? = nil) {
+  public init(_ instant: Instant, eventCount: Int? = nil) {
     self.instant = instant
-    self.events = events
+    self.eventCount = eventCount
   }
 
   /// The start of a run, before any event.
-  public static let start = Position(.zero, events: 0)
+  public static let start = Position(.zero, eventCount: 0)
 
   public static func < (a: Position, b: Position) -> Bool {
-    (a.instant.microseconds, a.events ?? .max) < (b.instant.microseconds, b.events ?? .max)
+    (a.instant.microseconds, a.eventCount ?? .max) < (b.instant.microseconds, b.eventCount ?? .max)
   }
 
   /// The position in command syntax: `4s`, or `4s/2` for the point after the second event at 4 s.
   public var text: String {
     let time = (instant - .zero).text
-    guard let count = events else { return time }
+    guard let count = eventCount else { return time }
     return "\(time)/\(count)"
   }
 }

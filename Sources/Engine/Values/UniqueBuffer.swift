@@ -165,7 +165,7 @@ extension UniqueBuffer where Element == UInt32 {
   /// Takes the elementwise maximum of two ranges of `count` elements, and stores it in this buffer. The
   /// ranges start at `index` in this buffer and at `start` in `other`.
   @inline(__always)
-  mutating func raise(from index: Int, to other: UniqueBuffer, from start: Int, count: Int) {
+  mutating func formMaximum(from index: Int, with other: UniqueBuffer, from start: Int, count: Int) {
     prepareToWrite()
     checkRange(from: index, count: count)
     other.checkRange(from: start, count: count)

@@ -33,7 +33,7 @@ public struct EventLog: Equatable, Sendable {
     let total = world.traceCount
     guard processedCount < total else { return }
     let printer = CommandText(roster: world.roster)
-    var timestamper = self.timestamper ?? VectorTimestamper(endpoints: world.roster.count)
+    var timestamper = self.timestamper ?? VectorTimestamper(endpointCount: world.roster.count)
     // Keep a single reference, so that updates don't trigger copy-on-write.
     self.timestamper = nil
     for index in processedCount..<total {
@@ -59,7 +59,7 @@ package struct VectorTimestamper: Equatable, Sendable {
   /// The timestamp of each message's send event.
   private var sendVectors: [MessageName: [Int]] = [:]
 
-  package init(endpoints endpointCount: Int) {
+  package init(endpointCount: Int) {
     let size = endpointCount <= LogicalClocks.vectorLimit ? endpointCount : 0
     vectors = Array(repeating: Array(repeating: 0, count: size), count: size)
   }

@@ -12,7 +12,7 @@ public struct Client: Equatable, Sendable {
 
   /// The name of the node that the client tries first. By default, the link between the two has a delay of 1
   /// ms.
-  public var near: String
+  public var nearestNode: String
 
   /// How long each attempt waits for a response.
   public var timeout: Duration
@@ -22,7 +22,7 @@ public struct Client: Equatable, Sendable {
 
   public init(name: String, near: String, timeout: Duration = .seconds(1), maxAttempts: Int = 1) {
     self.name = name
-    self.near = near
+    self.nearestNode = near
     self.timeout = timeout
     self.maxAttempts = maxAttempts
   }

@@ -42,7 +42,7 @@ public enum LossReason: UInt8, Hashable, Sendable, CaseIterable {
   case cut
 
   /// The link is cut for messages of this kind.
-  case kindCut
+  case messageKindCut
 
   case partition
   case receiverDown

@@ -103,14 +103,14 @@ public protocol World: Sendable {
   var landmarkCount: Int { get }
 
   /// Returns a landmark's index in the trace. The oldest landmark is number 0.
-  func landmark(_ number: Int) -> Int
+  func traceIndex(ofLandmark number: Int) -> Int
 
   /// The commands that have had no effect so far, oldest first.
   var ignoredCommands: [IgnoredCommand] { get }
 
   /// How many times the highest epoch (or term) among the nodes has increased. Zero if the system has no
   /// epochs.
-  var epochCount: Int { get }
+  var epochChangeCount: Int { get }
 
   /// Returns one increase in the highest epoch. The oldest is at index 0.
   func epochChange(_ index: Int) -> EpochChange
@@ -220,5 +220,5 @@ extension World {
   public func disk(of id: NodeID) -> [Field] { [] }
 
   /// The highest epoch that any node has reached, or nil if there is none.
-  public var epoch: Int? { epochCount == 0 ? nil : epochChange(epochCount - 1).epoch }
+  public var epoch: Int? { epochChangeCount == 0 ? nil : epochChange(epochChangeCount - 1).epoch }
 }

@@ -36,7 +36,7 @@ extension Consistency {
     /// Each process's session: its accesses, in the order it issued them.
     private(set) var sessions: [[Int]]
     /// The writes to each key.
-    private(set) var writes: [[Int]] = []
+    private(set) var writesByKey: [[Int]] = []
     /// For each read, the sources that could have supplied its value. Empty for writes.
     private(set) var candidateSources: [[Source]] = []
 
@@ -48,21 +48,21 @@ extension Consistency {
         guard isWrite || call.function == "read" || call.function == "get" else {
           throw .notARegister(function: call.function, call: index)
         }
-        let key = keyIndices.number(of: call.key)
-        if key == writes.count {
+        let key = keyIndices.intern(call.key)
+        if key == writesByKey.count {
           initialValues.append(initial(call.key))
-          writes.append([])
+          writesByKey.append([])
         }
         guard call.outcome == .ok || call.outcome == .unknown && isWrite else { continue }
         sessions[call.process].append(all.count)
-        if isWrite { writes[key].append(all.count) }
+        if isWrite { writesByKey[key].append(all.count) }
         all.append(
           Access(
             call: index, process: call.process, key: key, isWrite: isWrite,
             value: isWrite ? call.input : call.output, isDefinite: call.outcome == .ok))
       }
-      var writesByValue: [[Value: [Source]]] = Array(repeating: [:], count: writes.count)
-      for write in writes.joined() {
+      var writesByValue: [[Value: [Source]]] = Array(repeating: [:], count: writesByKey.count)
+      for write in writesByKey.joined() {
         writesByValue[all[write].key][all[write].value, default: []].append(.write(write))
       }
       candidateSources = all.map { read in

@@ -71,7 +71,7 @@ extension Consistency.Accesses {
     _ budget: inout Consistency.Budget
   ) throws(Consistency.LimitExceeded) -> Finding? {
     guard let source = sources[read] else { return nil }
-    for otherWrite in writes[all[read].key] where causalOrder.orders(otherWrite, before: read) {
+    for otherWrite in writesByKey[all[read].key] where causalOrder.orders(otherWrite, before: read) {
       try budget.countStep()
       let path = causalOrder.path(from: otherWrite, to: read)
       let cycle = [Consistency.Edge(read, otherWrite, .readsBefore)] + path
@@ -106,7 +106,7 @@ extension Consistency.Accesses {
     while didAddEdge {
       didAddEdge = false
       for read in reads {
-        for otherWrite in writes[all[read].key] {
+        for otherWrite in writesByKey[all[read].key] {
           try budget.countStep()
           let edge: Consistency.Edge
           switch sources[read] {

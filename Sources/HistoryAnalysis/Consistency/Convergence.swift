@@ -12,7 +12,7 @@ import Engine
 /// write may have taken effect between them.
 extension Consistency.Accesses {
   func checkConvergence(after settlingPosition: Int) -> Report {
-    let reports = keys.indices.filter { !writes[$0].isEmpty }.map {
+    let reports = keys.indices.filter { !writesByKey[$0].isEmpty }.map {
       checkConvergence(of: $0, after: settlingPosition)
     }
     let findings = reports.flatMap(\.findings)
@@ -32,7 +32,7 @@ extension Consistency.Accesses {
     guard let first = reads.first else {
       return Report(.unknown, unknownReason: "\(keyName) was never read after its last write completed")
     }
-    let pendingWrites = writes[key].filter { !hasCompleted($0) }
+    let pendingWrites = writesByKey[key].filter { !hasCompleted($0) }
     // Reads that no pending write could explain must agree with each other.
     let stableReads = reads.filter { read in !pendingWrites.contains { all[$0].value == all[read].value } }
     if let read = stableReads.first,
@@ -50,7 +50,7 @@ extension Consistency.Accesses {
           "\(describe(first)) and \(describe(other)) differ, but \(describe(write)) never returned "
           + "and may have taken effect between them")
     }
-    guard candidateSources[first] == [.initial], let write = writes[key].last(where: hasCompleted) else {
+    guard candidateSources[first] == [.initial], let write = writesByKey[key].last(where: hasCompleted) else {
       return Report(.ok)
     }
     return violation(
@@ -65,7 +65,7 @@ extension Consistency.Accesses {
 
   /// Returns each process's final read of the key, skipping reads that were invoked too early.
   private func finalReads(of key: Int, after settlingPosition: Int) -> [Int] {
-    let completedWrites = writes[key].filter(hasCompleted).map { history.calls[all[$0].call] }
+    let completedWrites = writesByKey[key].filter(hasCompleted).map { history.calls[all[$0].call] }
     return sessions.compactMap { session in
       session.last { access in
         let call = history.calls[all[access].call]

@@ -131,8 +131,8 @@ extension Consistency {
         ($0, accesses.sessionPredecessors(of: $0).count)
       }
       var values = Interner<Value>()
-      let initialIDs = accesses.initialValues.map { UInt32(values.number(of: $0)) }
-      valueIDs = accesses.all.map { UInt32(values.number(of: $0.value)) }
+      let initialIDs = accesses.initialValues.map { UInt32(values.intern($0)) }
+      valueIDs = accesses.all.map { UInt32(values.intern($0.value)) }
       state =
         Array(repeating: 0, count: sessions.count) + initialIDs
         + Array(repeating: 0, count: indeterminateWrites.count)

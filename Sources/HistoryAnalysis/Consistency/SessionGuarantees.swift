@@ -185,7 +185,7 @@ extension Consistency.Accesses {
     _ sources: [Consistency.Source?], _ versionRule: VersionOrder, _ budget: inout Consistency.Budget
   ) throws(Consistency.LimitExceeded) -> (order: Consistency.PartialOrder, contradictions: [Finding]) {
     var order = try Consistency.PartialOrder(self, includesSessionOrder: false, budget)
-    for keyWrites in writes {
+    for keyWrites in writesByKey {
       for (index, write) in keyWrites.enumerated() {
         for earlierWrite in keyWrites[..<index] {
           try budget.countStep()
@@ -218,7 +218,7 @@ extension Consistency.Accesses {
 
   /// Returns an edge to each write from every version of the same key that its process had already read.
   private func readBeforeWriteEdges(_ sources: [Consistency.Source?]) -> [Consistency.Edge] {
-    writes.joined().flatMap { write in
+    writesByKey.joined().flatMap { write in
       sessionPredecessors(of: write).compactMap { read in
         guard all[read].key == all[write].key, case .write(let observedWrite)? = sources[read] else {
           return nil

@@ -17,7 +17,7 @@ package struct Bank: Sendable {
   ///
   /// - Parameter accountCount: The number of accounts, numbered from 0. Pass nil to allow any account.
   package init(
-    total: Int = defaultTotal, accounts accountCount: Int? = nil, allowsNegativeBalances: Bool = false
+    total: Int = defaultTotal, accountCount: Int? = nil, allowsNegativeBalances: Bool = false
   ) {
     self.total = total
     self.accountCount = accountCount

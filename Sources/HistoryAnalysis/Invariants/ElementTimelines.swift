@@ -66,7 +66,7 @@ struct ElementTimelines {
     switch (call.function, call.outcome, call.output) {
     case ("add", _, _):
       if call.hasUnknownArgument { return }
-      let elementIndex = elementIndices.number(of: call.input)
+      let elementIndex = elementIndices.intern(call.input)
       if elementIndex == elements.count {
         elements.append(Element(value: call.input, firstAttempt: call.invoked))
       }

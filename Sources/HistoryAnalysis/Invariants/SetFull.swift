@@ -27,7 +27,7 @@ package struct SetFull: Sendable {
     var keys = Interner<Value?>()
     var sets: [ElementTimelines] = []
     for (index, call) in history.calls.enumerated() {
-      let keyIndex = keys.number(of: call.key)
+      let keyIndex = keys.intern(call.key)
       if keyIndex == sets.count { sets.append(ElementTimelines(history)) }
       try sets[keyIndex].record(callAt: index)
     }

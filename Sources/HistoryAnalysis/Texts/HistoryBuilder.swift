@@ -99,7 +99,7 @@ struct HistoryBuilder {
 
   /// Returns the process's index, registering it if it's new.
   private mutating func processIndex(of process: String) -> Int {
-    let index = processes.number(of: process)
+    let index = processes.intern(process)
     if index == history.processes.count {
       history.processes.append(process)
       pendingCalls.append(nil)

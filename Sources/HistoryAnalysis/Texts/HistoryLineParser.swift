@@ -40,7 +40,7 @@ struct HistoryLineParser {
     let first = source.skipSpaces(from: line.lowerBound, to: line.upperBound)
     if first == line.upperBound || source.bytes[first] == UInt8(ascii: ";") { return nil }
     if isLog || isInErrorMessage {
-      try rejectOperation(in: line)
+      try rejectOperationLookalike(in: line)
       return nil
     }
     throw source.diagnostic(
@@ -50,7 +50,7 @@ struct HistoryLineParser {
   }
 
   /// Throws if text that we're about to skip looks like a client operation.
-  private func rejectOperation(in text: Range<Int>) throws(Diagnostic) {
+  private func rejectOperationLookalike(in text: Range<Int>) throws(Diagnostic) {
     guard let start = Self.findOperationLookalike(in: text, source) else { return }
     let found = quotedForMessage(source.text(start..<text.upperBound))
     throw source.diagnostic(
@@ -84,7 +84,7 @@ struct HistoryLineParser {
     }
     var event = try reader.parseEvent(
       process, type, function, value: value, at: EDN(.null, offset: process.offset, line: lineNumber))
-    try rejectOperation(in: ednReader.remainingRange)
+    try rejectOperationLookalike(in: ednReader.remainingRange)
     let errorMessage = source.text(ednReader.remainingRange)
     isInErrorMessage = errorMessage.contains { !$0.isWhitespace }
     let isTimeout = value?.form == .keyword("timed-out") || errorMessage.contains(":timed-out")

@@ -24,8 +24,8 @@ package enum HistoryText {
   ///     regardless of its `:f`.
   /// - Throws: A `Diagnostic` with the line and column of the first error.
   package static func read(
-    _ text: String, independent hasIndependentKeys: Bool = false,
-    transactions detectsTransactions: Bool = false
+    _ text: String, hasIndependentKeys: Bool = false,
+    detectsTransactions: Bool = false
   ) throws(Diagnostic) -> History {
     // Some editors start a file with a byte order mark.
     let hasByteOrderMark = text.unicodeScalars.first == "\u{FEFF}"

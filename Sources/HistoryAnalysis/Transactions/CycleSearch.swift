@@ -20,7 +20,7 @@ struct CyclePattern {
   var shape: Shape
   /// The extra kinds of edge that define an anomaly's process or real-time variant. A matching cycle must
   /// contain at least one such edge. Empty for the base anomaly.
-  var variant: DependencyGraph.Kind
+  var variantKinds: DependencyGraph.Kind
 
   var allowedKinds: DependencyGraph.Kind {
     let dataKinds: DependencyGraph.Kind =
@@ -29,14 +29,14 @@ struct CyclePattern {
       case .informationFlow: [.ww, .wr]
       case .singleRW, .nonadjacentRW, .adjacentRW: .data
       }
-    return dataKinds.union(variant)
+    return dataKinds.union(variantKinds)
   }
 
   /// The length of the shortest cycle that could match. A transaction never depends on itself.
   var minLength: Int {
     switch shape {
     case .nonadjacentRW: 4
-    case .adjacentRW: variant.isEmpty || variant.contains(.inferredFromTime) ? 2 : 3
+    case .adjacentRW: variantKinds.isEmpty || variantKinds.contains(.inferredFromTime) ? 2 : 3
     case .writesOnly, .informationFlow, .singleRW: 2
     }
   }
@@ -63,7 +63,9 @@ struct CyclePattern {
     let current = state ?? []
     let isRW = kind.contains(.rw)
     var next: MatchState = []
-    if current.contains(.hasVariantEdge) || !kind.isDisjoint(with: variant) { next.insert(.hasVariantEdge) }
+    if current.contains(.hasVariantEdge) || !kind.isDisjoint(with: variantKinds) {
+      next.insert(.hasVariantEdge)
+    }
     if isRW { next.insert(.endsInRW) }
     switch shape {
     case .writesOnly: break
@@ -85,7 +87,7 @@ struct CyclePattern {
 
   /// Whether a path that returns to its start in this state matches the pattern.
   func accepts(_ state: MatchState) -> Bool {
-    if !variant.isEmpty, !state.contains(.hasVariantEdge) { return false }
+    if !variantKinds.isEmpty, !state.contains(.hasVariantEdge) { return false }
     return switch shape {
     case .writesOnly, .informationFlow, .singleRW: true
     case .nonadjacentRW: state.contains(.hasSecondRW) && !state.contains(.endsInRW)

@@ -42,7 +42,7 @@ struct ReadChecker {
     }
     guard let lastElement = step.elements.last, let writer = history.elements[lastElement].writer,
       writer != reader,
-      let successor = history.elements[lastElement].successor, !step.elements.contains(successor)
+      let successor = history.elements[lastElement].nextWrite, !step.elements.contains(successor)
     else { return }
     let elementText = history.describeElement(lastElement)
     let successorText = history.describeElement(successor)
@@ -125,7 +125,7 @@ struct ReadChecker {
         guard writtenKeys.insert(step.key).inserted, let read = firstReadByKey[step.key] else { continue }
         let version = Version(key: step.key, elements: steps[read].elements)
         guard isInstalled(version, for: transaction) else { continue }
-        let versionIndex = versions.number(of: version)
+        let versionIndex = versions.intern(version)
         if versionIndex == firstUpdaters.count {
           firstUpdaters.append((transaction, read))
         } else {
@@ -139,7 +139,7 @@ struct ReadChecker {
   private func isInstalled(_ version: Version, for reader: Int) -> Bool {
     guard let last = version.elements.last else { return true }
     guard let writer = history.committedWriter(of: last), writer != reader else { return false }
-    return history.elements[last].successor == nil
+    return history.elements[last].nextWrite == nil
   }
 
   private mutating func addLostUpdate(

@@ -98,7 +98,7 @@ struct RegisterVersions {
     }
     graph.seal()
     var search = CycleSearch(graph)
-    let pattern = CyclePattern(shape: .writesOnly, variant: [])
+    let pattern = CyclePattern(shape: .writesOnly, variantKinds: [])
     guard case .found(let hops) = search.shortestCycle(matching: pattern, within: bounds) else { return }
     let values = hops.map(\.from)
     let writers = values.compactMap { history.elements[$0].writer }
@@ -214,7 +214,7 @@ extension RegisterVersions {
 
   /// Returns nil unless the element is a committed transaction's final write to its key.
   private func timedVersion(of element: Int) -> TimedVersion? {
-    guard let writer = history.committedWriter(of: element), history.elements[element].successor == nil else {
+    guard let writer = history.committedWriter(of: element), history.elements[element].nextWrite == nil else {
       return nil
     }
     var version = TimedVersion(

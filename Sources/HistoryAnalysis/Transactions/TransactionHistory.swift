@@ -35,7 +35,7 @@ struct TransactionHistory {
     /// The transaction that wrote the element, or nil if no known transaction did.
     var writer: Int?
     /// The next element that the same transaction wrote to this key.
-    var successor: Int?
+    var nextWrite: Int?
   }
 
   let kind: Transactions.Kind
@@ -159,7 +159,7 @@ extension TransactionHistory {
     var steps: [Step] = []
     var lastWriteByKey: [Int: Int] = [:]
     for operation in try parseOperations(invocation.input, of: call) {
-      let key = keyIndices.number(of: operation.key)
+      let key = keyIndices.intern(operation.key)
       guard operation.isWrite else {
         steps.append(Step(isWrite: false, key: key, elements: []))
         continue
@@ -171,7 +171,7 @@ extension TransactionHistory {
       }
       elements[element].writer = call
       if let previous = lastWriteByKey.updateValue(element, forKey: key) {
-        elements[previous].successor = element
+        elements[previous].nextWrite = element
       }
       steps.append(Step(isWrite: true, key: key, elements: [element]))
     }
@@ -207,7 +207,7 @@ extension TransactionHistory {
 
   /// Returns the index of the element with this key and value, registering it if it's new.
   private mutating func elementIndex(of value: Value, key: Int) -> Int {
-    let index = elementIndices.number(of: ElementKey(key: key, value: value))
+    let index = elementIndices.intern(ElementKey(key: key, value: value))
     if index == elements.count { elements.append(Element(key: key, value: value)) }
     return index
   }

@@ -126,22 +126,24 @@ extension Anomaly {
   {
     let realTime: DependencyGraph.Kind = kind == .register ? [.realtime, .inferredFromTime] : .realtime
     return switch self {
-    case .g0: (CyclePattern(shape: .writesOnly, variant: []), [])
-    case .g1c: (CyclePattern(shape: .informationFlow, variant: []), [])
-    case .gSingle: (CyclePattern(shape: .singleRW, variant: []), [])
-    case .gNonadjacent: (CyclePattern(shape: .nonadjacentRW, variant: []), [])
-    case .g2Item: (CyclePattern(shape: .adjacentRW, variant: []), [])
-    case .g0Process: (CyclePattern(shape: .writesOnly, variant: .process), [.g0])
-    case .g1cProcess: (CyclePattern(shape: .informationFlow, variant: .process), [.g1c])
-    case .gSingleProcess: (CyclePattern(shape: .singleRW, variant: .process), [.gSingle])
-    case .gNonadjacentProcess: (CyclePattern(shape: .nonadjacentRW, variant: .process), [.gNonadjacent])
-    case .g2ItemProcess: (CyclePattern(shape: .adjacentRW, variant: .process), [.g2Item])
-    case .g0Realtime: (CyclePattern(shape: .writesOnly, variant: realTime), [.g0, .g0Process])
-    case .g1cRealtime: (CyclePattern(shape: .informationFlow, variant: realTime), [.g1c, .g1cProcess])
-    case .gSingleRealtime: (CyclePattern(shape: .singleRW, variant: realTime), [.gSingle, .gSingleProcess])
+    case .g0: (CyclePattern(shape: .writesOnly, variantKinds: []), [])
+    case .g1c: (CyclePattern(shape: .informationFlow, variantKinds: []), [])
+    case .gSingle: (CyclePattern(shape: .singleRW, variantKinds: []), [])
+    case .gNonadjacent: (CyclePattern(shape: .nonadjacentRW, variantKinds: []), [])
+    case .g2Item: (CyclePattern(shape: .adjacentRW, variantKinds: []), [])
+    case .g0Process: (CyclePattern(shape: .writesOnly, variantKinds: .process), [.g0])
+    case .g1cProcess: (CyclePattern(shape: .informationFlow, variantKinds: .process), [.g1c])
+    case .gSingleProcess: (CyclePattern(shape: .singleRW, variantKinds: .process), [.gSingle])
+    case .gNonadjacentProcess: (CyclePattern(shape: .nonadjacentRW, variantKinds: .process), [.gNonadjacent])
+    case .g2ItemProcess: (CyclePattern(shape: .adjacentRW, variantKinds: .process), [.g2Item])
+    case .g0Realtime: (CyclePattern(shape: .writesOnly, variantKinds: realTime), [.g0, .g0Process])
+    case .g1cRealtime: (CyclePattern(shape: .informationFlow, variantKinds: realTime), [.g1c, .g1cProcess])
+    case .gSingleRealtime:
+      (CyclePattern(shape: .singleRW, variantKinds: realTime), [.gSingle, .gSingleProcess])
     case .gNonadjacentRealtime:
-      (CyclePattern(shape: .nonadjacentRW, variant: realTime), [.gNonadjacent, .gNonadjacentProcess])
-    case .g2ItemRealtime: (CyclePattern(shape: .adjacentRW, variant: realTime), [.g2Item, .g2ItemProcess])
+      (CyclePattern(shape: .nonadjacentRW, variantKinds: realTime), [.gNonadjacent, .gNonadjacentProcess])
+    case .g2ItemRealtime:
+      (CyclePattern(shape: .adjacentRW, variantKinds: realTime), [.g2Item, .g2ItemProcess])
     default: nil
     }
   }

@@ -5,9 +5,9 @@ package enum FinalReview {
   package static let questionCount = 12
   /// The rank of a question that was never asked. Lower ranks come first, and answered questions rank from 0
   /// to 3 (see `reviewRank`).
-  private static let unaskedUrgency = 4
+  private static let unaskedRank = 4
   /// The highest rank that a wrong answer can have.
-  private static let wrongAnswerUrgency = 1
+  private static let maxWrongAnswerRank = 1
 
   /// Selects the review's questions from the lessons' quizzes.
   ///
@@ -23,17 +23,17 @@ package enum FinalReview {
     for lesson in lessons {
       let answers = progress.answers.filter { $0.lesson == lesson.header.id }
       for question in lesson.questions where lesson.quiz(question.id) != nil {
-        var rank = answers.filter { $0.question == question.id }.map(\.reviewRank).min() ?? unaskedUrgency
+        var rank = answers.filter { $0.question == question.id }.map(\.reviewRank).min() ?? unaskedRank
         let words = question.allText.split { !$0.isLetter && !$0.isNumber }.map(String.init)
         let isUnsuitable: Bool
-        if rank == unaskedUrgency {
+        if rank == unaskedRank {
           // Someone who skipped the lesson won't recognize the names of its nodes.
           isUnsuitable = words.contains(where: lesson.scenario.roster.names.contains)
         } else {
           // The learner just finished the last lesson, so only repeat what they got wrong.
-          isUnsuitable = lesson.header.id == lastLesson && rank > wrongAnswerUrgency
+          isUnsuitable = lesson.header.id == lastLesson && rank > maxWrongAnswerRank
         }
-        if isUnsuitable { rank = unaskedUrgency + 1 }
+        if isUnsuitable { rank = unaskedRank + 1 }
         let group = [rank, lesson.header.chapter]
         let turn = turns[group, default: 0]
         turns[group] = turn + 1

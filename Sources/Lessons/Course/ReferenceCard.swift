@@ -28,7 +28,7 @@ package struct ReferenceCard: Equatable, Sendable {
     addTerms(lesson)
     addQuestions(lesson)
     addGoals(lesson)
-    addSection("What if", lesson.blocks.compactMap { Self.contrast($0, lesson) })
+    addSection("What if", lesson.blocks.compactMap { Self.replayLine($0, lesson) })
     let stretchGoals = lesson.blocks.flatMap { block -> [Line] in
       if case .stretch(let goal) = block { goal.parts.map { .item($0.label) } } else { [] }
     }
@@ -60,7 +60,7 @@ package struct ReferenceCard: Equatable, Sendable {
     let scenario = lesson.scenario
     let system = scenario.system.schema.description
     var sectionLines: [Line] = [.text("\(system.title): \(system.summary)")]
-    let clients = scenario.roster.clients.map { "\($0.name) near \($0.near)" }
+    let clients = scenario.roster.clients.map { "\($0.name) near \($0.nearestNode)" }
     let clientList = clients.isEmpty ? "" : "; clients: \(clients.joined(separator: ", "))"
     sectionLines.append(
       .text("Nodes: \(scenario.roster.nodes.joined(separator: ", "))\(clientList). Seed \(scenario.seed)."))
@@ -110,10 +110,10 @@ package struct ReferenceCard: Equatable, Sendable {
   }
 
   /// Returns the command for a block's replay with one setting changed, or nil for any other block.
-  private static func contrast(_ block: Block.Content, _ lesson: Lesson) -> Line? {
+  private static func replayLine(_ block: Block.Content, _ lesson: Lesson) -> Line? {
     guard case .contrast(let replay) = block else { return nil }
     let command = CommandText(roster: lesson.scenario.roster).print(replay.command)
-    return .code("replay \(replay.original) as \(replay.name) with \(command)")
+    return .code("replay \(replay.originalName) as \(replay.name) with \(command)")
   }
 
   /// Returns the commands of a solution, ordered by time.

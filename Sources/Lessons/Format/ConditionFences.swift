@@ -61,14 +61,14 @@ extension LessonReader {
 
   mutating func goal(_ fence: LessonSource.Fence) -> Goal? {
     var parts: [Goal.Part] = []
-    var assertions: [ImpossibilityClaim] = []
+    var assertions: [ImpossibilityAssertion] = []
     for (text, location) in statements(fence) {
       guard let (label, rest, start) = splitAtColon(text, at: location), !label.isEmpty else {
         report(location, "write a goal line as label: condition")
         continue
       }
       if label == Self.impossibleKey {
-        if let assertion = impossibilityClaim(rest, at: start) { assertions.append(assertion) }
+        if let assertion = impossibilityAssertion(rest, at: start) { assertions.append(assertion) }
         continue
       }
       guard label.count <= LessonLimits.maxLabelLength else {
@@ -85,7 +85,7 @@ extension LessonReader {
     }
     guard !parts.isEmpty else { return nil }
     let goal = Goal(id: fence.id, parts: parts, impossibleUnder: assertions)
-    checkImpossibilityClaims(of: goal)
+    checkImpossibilityAssertions(of: goal)
     return goal
   }
 
@@ -155,7 +155,7 @@ extension LessonReader {
       }
       let target = SourceLocation(location.line, location.column + text.count - rest.count + rest.indent)
       guard let step = stepID(rest.trimmed, at: target), let condition else { continue }
-      branches.append(Branch(condition: condition, step: step))
+      branches.append(Branch(condition: condition, stepID: step))
     }
     if statements(fence).isEmpty { report(fence.line, 1, "a branch needs a line: when condition -> step-id") }
     return branches.isEmpty ? nil : branches
@@ -195,7 +195,7 @@ extension LessonReader {
       if case .value(.time(let duration)) = argument, arrow == .arrow {
         let rest = String(lexer.characters[lexer.offset...])
         let target = SourceLocation(location.line, location.column + lexer.offset + rest.indent)
-        return stepID(rest.trimmed, at: target).map { Await.Timeout(after: duration, step: $0) }
+        return stepID(rest.trimmed, at: target).map { Await.Timeout(duration: duration, stepID: $0) }
       }
       report(location, "write this line as timeout 60s -> step-id")
     } catch {

@@ -39,7 +39,7 @@ package struct Lesson: Equatable, Sendable {
 
   package func solutions(of goal: String) -> [Solution] {
     steps.flatMap(\.blocks).compactMap { block in
-      if case .solution(let solution) = block.content, solution.goal == goal { solution } else { nil }
+      if case .solution(let solution) = block.content, solution.goalID == goal { solution } else { nil }
     }
   }
 }
@@ -183,7 +183,7 @@ package struct Layout: Equatable, Sendable {
   package var panels: [String] = []
   /// Each panel's arguments, keyed by panel name. Usually that's a table; `bars` also takes a column (`nodes
   /// balance`), and `curve` takes two metrics (`servers throughput`).
-  package var subjects: [String: String] = [:]
+  package var panelArguments: [String: String] = [:]
   /// The columns of the runs table.
   package var columns: [RunColumn] = []
   /// The logical timestamps shown in the space-time diagram, or nil to let the learner choose.
@@ -202,7 +202,7 @@ package struct Layout: Equatable, Sendable {
     if let showsCluster = later.showsCluster { layout.showsCluster = showsCluster }
     if !later.panels.isEmpty {
       layout.panels = later.panels
-      layout.subjects = later.subjects
+      layout.panelArguments = later.panelArguments
     }
     if !later.columns.isEmpty { layout.columns = later.columns }
     if let timestamps = later.timestamps { layout.timestamps = timestamps }
@@ -262,7 +262,7 @@ package struct Question: Equatable, Sendable {
 /// A `do` fence: the commands that the learner may use, and how their run is set up.
 package struct Activity: Equatable, Sendable {
   /// The names of the allowed commands. An empty list allows everything.
-  package var commands: [String] = []
+  package var allowedCommands: [String] = []
   /// The name of a fresh run from the start of the scenario, or nil to continue the current run.
   package var newRunName: String?
   /// A `set` command to apply at the start of the fresh run.
@@ -276,19 +276,20 @@ package struct Activity: Equatable, Sendable {
 
   /// Whether the step allows a command. `isolate` is one way to create a partition, so `partition` covers it.
   package func permits(_ name: String) -> Bool {
-    commands.isEmpty || commands.contains(name) || (name == "isolate" && commands.contains("partition"))
+    allowedCommands.isEmpty || allowedCommands.contains(name)
+      || (name == "isolate" && allowedCommands.contains("partition"))
   }
 
   /// Whether the clock stays stopped because the learner is only choosing settings.
-  package var freezesClock: Bool { newRunName != nil && commands == ["set"] }
+  package var freezesClock: Bool { newRunName != nil && allowedCommands == ["set"] }
 }
 
 /// An `await` fence, which blocks the page until a condition holds.
 package struct Await: Equatable, Sendable {
   /// How long to wait in simulated time, and the id of the step to jump to after that.
   package struct Timeout: Equatable, Sendable {
-    package var after: Duration
-    package var step: String
+    package var duration: Duration
+    package var stepID: String
   }
 
   package var condition: CheckedCondition
@@ -307,7 +308,7 @@ package struct Goal: Equatable, Sendable {
   package var id: String?
   package var parts: [Part]
   /// Settings under which no sequence of faults can reach this goal.
-  package var impossibleUnder: [ImpossibilityClaim] = []
+  package var impossibleUnder: [ImpossibilityAssertion] = []
 }
 
 /// A line of a `watch` fence, which pauses the run with a message the first time its condition holds.
@@ -328,13 +329,13 @@ package struct Hints: Equatable, Sendable {
 /// A conditional jump to another step. The first branch whose condition holds is taken.
 package struct Branch: Equatable, Sendable {
   package var condition: CheckedCondition
-  package var step: String
+  package var stepID: String
 }
 
 /// A `contrast` fence: a replay with the same scenario, seed and commands, but one setting changed.
 package struct ReplayWithChange: Equatable, Sendable {
   /// The name of the run to replay.
-  package var original: String
+  package var originalName: String
   /// The name under which the replay is bookmarked.
   package var name: String
   /// The command that changes the setting.
@@ -344,7 +345,7 @@ package struct ReplayWithChange: Equatable, Sendable {
 /// Commands that reach a goal from the start of the scenario. A goal that queries bookmarked runs has one
 /// solution per run, and they're played in order.
 package struct Solution: Equatable, Sendable {
-  package var goal: String
+  package var goalID: String
   package var script: Script
   /// Commands that affect only the view. For example, `2s node-view n3` is stored as `node_view` at 2 s.
   package var viewCommands: [Timed<String>] = []

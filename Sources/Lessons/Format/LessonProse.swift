@@ -70,7 +70,7 @@ extension LessonReader {
     var variants: [([Question.Substitution], SourceLocation)] = []
     for (text, location) in statements(fence) {
       if let line = splitAtColon(text, at: location), line.key == "variant" {
-        if let substitutions = parseSwaps(line.rest, at: line.location) {
+        if let substitutions = parseSubstitutions(line.rest, at: line.location) {
           variants.append((substitutions, line.location))
         }
       } else if let option = optionStart(text) {

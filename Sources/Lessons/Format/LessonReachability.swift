@@ -28,7 +28,9 @@ extension LessonReader {
     let step = steps[index]
     var targetIDs: [String] = []
     for block in step.blocks {
-      if case .await(let wait) = block.content, let timeout = wait.timeout { targetIDs.append(timeout.step) }
+      if case .await(let wait) = block.content, let timeout = wait.timeout {
+        targetIDs.append(timeout.stepID)
+      }
     }
     var conditions: [String] = []
     // The branches are exhaustive once one of them is `true` or the negation of an earlier one.
@@ -39,7 +41,7 @@ extension LessonReader {
         report(location.line, location.column, "this branch is never taken: an earlier one always matches")
         break
       }
-      targetIDs.append(branch.step)
+      targetIDs.append(branch.stepID)
       let text = branch.condition.text
       isExhaustive =
         text == "true" || conditions.contains("not \(text)") || conditions.contains { text == "not \($0)" }

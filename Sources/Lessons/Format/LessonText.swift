@@ -38,9 +38,9 @@ struct LessonReader {
   private(set) var scope: ConditionScope?
   private(set) var commandText: CommandText?
   /// The ids of all goals in the lesson.
-  private(set) var goals: [String] = []
+  private(set) var goalIDs: [String] = []
   /// The id of the goal that each solution in the lesson belongs to.
-  private(set) var solutions: [String] = []
+  private(set) var solvedGoalIDs: [String] = []
   /// The names of all runs in the lesson, each with the index of the step that creates it.
   private var runs: [(name: String, step: Int)] = []
   /// The index of the step being read.
@@ -130,9 +130,9 @@ struct LessonReader {
         else {
           continue
         }
-        if goals.contains(id) { report(location, "the goal \"\(id)\" already exists") }
+        if goalIDs.contains(id) { report(location, "the goal \"\(id)\" already exists") }
         checkForNameCollision(id, location)
-        goals.append(id)
+        goalIDs.append(id)
       case "predict", "quiz":
         guard let id = validatedID(fence, location, allowingDashes: true, isRequired: true) else { continue }
         if questions.contains(id) { report(location, "the question \"\(id)\" already exists") }
@@ -144,20 +144,20 @@ struct LessonReader {
       case "do":
         if let name = Self.resetName(fence)?.text { runs.append((name, step)) }
       case "contrast":
-        if let name = Self.contrastName(fence) { runs.append((name, step)) }
+        if let name = Self.replayName(fence) { runs.append((name, step)) }
       case "solution":
         guard let id = validatedID(fence, location, allowingDashes: false, isRequired: true) else { continue }
-        if solutions.contains(id), !bookmarksRun(fence) {
+        if solvedGoalIDs.contains(id), !bookmarksRun(fence) {
           report(location, "the goal \"\(id)\" already has a solution")
         }
-        solutions.append(id)
+        solvedGoalIDs.append(id)
       default:
         guard FenceKind.names.contains(fence.kind) else { continue }
         if fence.words.count > 1 { report(location, "\"\(fence.kind)\" doesn't take a name") }
       }
       if fence.words.count > 2 { report(fence.line, fence.words[2].column, "expected only one name") }
     }
-    scope?.goals = goals
+    scope?.goals = goalIDs
     scope?.questions = questions
   }
 
@@ -215,7 +215,7 @@ struct LessonReader {
         case .fence(let fence):
           blocks += read(fence).map { Block(line: $0.line, content: $0.content) }
           if ["goal", "stretch"].contains(fence.kind), let id = fence.id { tasksSoFar.append(id) }
-          if fence.kind == "contrast", let name = Self.contrastName(fence) { tasksSoFar.append(name) }
+          if fence.kind == "contrast", let name = Self.replayName(fence) { tasksSoFar.append(name) }
         }
       }
       steps.append(
@@ -267,7 +267,9 @@ struct LessonReader {
   /// exempt, because playing those runs reaches it.
   mutating func checkGoalsHaveSolutions(_ steps: [Step]) {
     for block in steps.flatMap(\.blocks) {
-      guard case .goal(let goal) = block.content, let id = goal.id, !solutions.contains(id) else { continue }
+      guard case .goal(let goal) = block.content, let id = goal.id, !solvedGoalIDs.contains(id) else {
+        continue
+      }
       let onlyQueriesRuns = goal.parts.allSatisfy {
         $0.condition.readsOtherRuns && $0.condition.tables.isEmpty && !$0.condition.needsTrace
       }

@@ -12,7 +12,7 @@ package enum SavedScenario {
     let end = Position(session.end)
     let script = Script(commands: session.branches.commands.filter { $0.position <= end }, until: end)
     let name = session.name.isIdentifier(allowingDashes: false) ? session.name : "played"
-    let scriptLines = ScriptText.print(script, text: session.commandText)
+    let scriptLines = ScriptText.print(script, commandText: session.commandText)
     return """
       ```scenario
       \(ScenarioText.print(scenario).joined(separator: "\n"))

@@ -44,14 +44,14 @@ extension LessonReader {
       }
     }
     let script = script(LessonSource.Fence(words: fence.words, line: fence.line, lines: scriptLines))
-    guard goals.contains(id) else {
+    guard goalIDs.contains(id) else {
       let column = fence.words[1].column
-      report(fence.line, column, "there is no goal \(quotedForMessage(id))\(didYouMean(id, among: goals))")
+      report(fence.line, column, "there is no goal \(quotedForMessage(id))\(didYouMean(id, among: goalIDs))")
       return nil
     }
     guard problems.count == problemCount, let script else { return nil }
     return Solution(
-      goal: id, script: script, viewCommands: sortedByPosition(viewCommands),
+      goalID: id, script: script, viewCommands: sortedByPosition(viewCommands),
       claims: sortedByPosition(claims),
       bookmarks: sortedByPosition(bookmarks))
   }
@@ -73,7 +73,7 @@ extension LessonReader {
     var reader = try TokenReader(line.text, line: line.number)
     let position = try reader.position()
     try reader.expect(word: "bookmark")
-    let name = try reader.name("the name of a run", among: [])
+    let name = try reader.name("the name of a run", suggesting: [])
     try reader.expectEnd()
     return Timed(position, name.text)
   }
@@ -95,7 +95,7 @@ extension LessonReader {
     try reader.expectEnd()
     let names = scenario?.roster.names ?? []
     for event in claim.events where !names.isEmpty && !names.contains(event.node) {
-      throw start.unexpected("events of nodes or clients (\(truncatedList(names)))", among: names)
+      throw start.unexpected("events of nodes or clients (\(truncatedList(names)))", suggesting: names)
     }
     if case .label(let label) = claim, label.first == label.second {
       throw start.unexpected("two different events")
@@ -117,9 +117,9 @@ extension LessonReader {
     }
     if name == "node-view" {
       let nodes = scenario?.roster.nodes ?? []
-      let token = try reader.unquotedToken("a node", among: nodes)
+      let token = try reader.unquotedToken("a node", suggesting: nodes)
       guard nodes.isEmpty || nodes.contains(token.text) else {
-        throw reader.unexpected("a node (\(truncatedList(nodes)))", at: token, among: nodes)
+        throw reader.unexpected("a node (\(truncatedList(nodes)))", at: token, suggesting: nodes)
       }
     } else if !reader.isAtEnd, name != "step" {
       _ = reader.take()
@@ -130,7 +130,7 @@ extension LessonReader {
 
   private mutating func script(_ fence: LessonSource.Fence) -> Script? {
     guard let commandText else { return nil }
-    var reader = ScriptReader(text: commandText)
+    var reader = ScriptReader(commandText: commandText)
     let problemCount = problems.count
     for line in fence.lines {
       do {
@@ -176,7 +176,7 @@ extension LessonReader {
     for (text, location) in statements(fence) {
       let (key, rest, start) = splitAtColon(text, at: location) ?? ("", "", location)
       switch key {
-      case "allow": activity.commands = commandNames(rest, at: start)
+      case "allow": activity.allowedCommands = commandNames(rest, at: start)
       case "reset":
         if !rest.isIdentifier(allowingDashes: false) { report(start, "reset: needs the name of one run") }
         activity.newRunName = rest
@@ -237,7 +237,7 @@ extension LessonReader {
   }
 
   /// Returns the name of the replay that a `contrast` fence creates, which is the word after `as`.
-  static func contrastName(_ fence: LessonSource.Fence) -> String? {
+  static func replayName(_ fence: LessonSource.Fence) -> String? {
     for line in fence.lines {
       let words = line.text.words.map(\.text)
       if words.count > 3, words[0] == "replay", words[2] == "as" { return words[3] }
@@ -275,7 +275,7 @@ extension LessonReader {
     do {
       let command = try commandText.parse(
         String(text.dropFirst(column - 1)), at: location.line, column: location.column + column - 1)
-      return ReplayWithChange(original: original, name: name, command: command)
+      return ReplayWithChange(originalName: original, name: name, command: command)
     } catch {
       report([error])
       return nil

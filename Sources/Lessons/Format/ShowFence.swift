@@ -50,10 +50,10 @@ extension LessonReader {
         continue
       }
       let panel = layout.panels.last ?? ""
-      let arguments = layout.subjects[panel]
-      let validWords = subjects(of: panel, after: arguments, in: layout)
+      let arguments = layout.panelArguments[panel]
+      let validWords = validArguments(of: panel, after: arguments, in: layout)
       if validWords.contains(word) {
-        layout.subjects[panel] = arguments.map { "\($0) \(word)" } ?? word
+        layout.panelArguments[panel] = arguments.map { "\($0) \(word)" } ?? word
       } else {
         let suggestion = didYouMean(word, among: panelNames + validWords)
         let problem = validWords.isEmpty ? "not a panel" : "not a panel or anything that \(panel) can show"
@@ -67,12 +67,13 @@ extension LessonReader {
   ///
   /// Most panels take a table, and `bars` then takes a numeric column. `curve` takes two metrics or columns
   /// of the runs table.
-  private func subjects(of panel: String, after arguments: String?, in layout: Layout) -> [String] {
+  private func validArguments(of panel: String, after arguments: String?, in layout: Layout) -> [String] {
     let tables = scope?.schema.tables ?? []
     switch (panel, arguments) {
     case ("curve", nil):
       return layout.columns.map(\.name) + numericFieldNames(in: scope?.schema.globals ?? [])
-    case ("curve", let first?) where !first.contains(" "): return subjects(of: panel, after: nil, in: layout)
+    case ("curve", let first?) where !first.contains(" "):
+      return validArguments(of: panel, after: nil, in: layout)
     case ("settings", _): return scope?.schema.globals.map(\.name) ?? []
     case ("matrix", nil), ("bars", nil): return tables.map(\.name)
     case ("tape", nil): return tables.filter { $0.index(of: "index") != nil }.map(\.name)
@@ -123,7 +124,7 @@ extension LessonReader {
         try reader.expectEnd()
         let names = scope?.roster.names ?? []
         if !names.isEmpty, !names.contains(name.node) {
-          throw start.unexpected("an event of a node or client (\(truncatedList(names)))", among: names)
+          throw start.unexpected("an event of a node or client (\(truncatedList(names)))", suggesting: names)
         }
         layout.events.append(name)
       } catch {

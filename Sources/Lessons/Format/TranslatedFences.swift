@@ -173,7 +173,7 @@ extension TranslationReader {
     var candidates: [([Question.Substitution], SourceLocation)] = []
     for (text, location) in lineParser.statements(fence) {
       guard let line = lineParser.splitAtColon(text, at: location), line.key == "variant" else { continue }
-      guard let substitutions = reader.parseSwaps(line.rest, at: line.location) else { continue }
+      guard let substitutions = reader.parseSubstitutions(line.rest, at: line.location) else { continue }
       candidates.append((substitutions, line.location))
     }
     let variants = reader.validatedVariants(candidates, for: question)

@@ -321,7 +321,8 @@ package struct CourseProgress: Hashable, Sendable {
   private mutating func readEntry(_ reader: inout TokenReader) throws(Diagnostic) {
     guard let firstToken = reader.peek else { return }
     guard let keyword = reader.take(anyOf: Self.keywords) else {
-      throw reader.unexpected("at, done, tested, answer, hints or goal", at: firstToken, among: Self.keywords)
+      throw reader.unexpected(
+        "at, done, tested, answer, hints or goal", at: firstToken, suggesting: Self.keywords)
     }
     let lesson = try Self.readID("the id of a lesson", &reader)
     switch keyword {
@@ -336,7 +337,7 @@ package struct CourseProgress: Hashable, Sendable {
       let option = try reader.integer("the number of an option", in: 1...9)
       let confidence = reader.take(word: "sure") ? try reader.integer("how sure you are", in: 1...3) : nil
       guard let verdict = reader.take(anyOf: ["right", "wrong"]) else {
-        throw reader.unexpected("right or wrong", among: ["right", "wrong"])
+        throw reader.unexpected("right or wrong", suggesting: ["right", "wrong"])
       }
       record(
         Answer(
@@ -350,7 +351,7 @@ package struct CourseProgress: Hashable, Sendable {
   private static func readOccasion(_ reader: inout TokenReader) throws(Diagnostic) -> Occasion {
     let kinds = Occasion.Kind.allCases.map(\.rawValue)
     guard let kind = reader.take(anyOf: kinds).flatMap(Occasion.Kind.init(rawValue:)) else {
-      throw reader.unexpected("predict, check, review or the end of the line", among: kinds)
+      throw reader.unexpected("predict, check, review or the end of the line", suggesting: kinds)
     }
     try reader.expect(word: "day")
     let day = try reader.integer("the number of a day", in: 0...9_999_999)

@@ -106,8 +106,8 @@ extension LessonRun {
     let commandNames = session.branches.commands.map(\.content.name)
     let setupCommandCount = session.scenario.script.count { $0.position == .start }
     var replay = session
-    replay.setObserver(
-      GoalChangeFinder(
+    replay.observeFromStart(
+      with: GoalChangeFinder(
         goal, learnerState: learnerState, commandNames: commandNames, setupCommandCount: setupCommandCount))
     guard let finder = replay.observer as? GoalChangeFinder else { return nil }
     let runs = BookmarkedRuns(runs: session.bookmarks)

@@ -69,11 +69,11 @@ extension Lesson {
     var lines = page.runName.map { [$0] } ?? []
     switch page.task {
     case .run(let run): lines += ScenarioText.print(scenario(of: run)) + [Position(end(of: run)).text]
-    case .contrast(let replay): lines += [replay.original, printer.print(replay.command)]
+    case .replay(let replay): lines += [replay.originalName, printer.print(replay.command)]
     default: break
     }
     if let activity = page.activity {
-      lines += activity.commands.sorted()
+      lines += activity.allowedCommands.sorted()
       if let setting = activity.setting { lines.append(printer.print(setting)) }
       lines += activity.workload.map { "\($0.position.text) \(printer.print($0.content))" }
       if activity.inheritsSettings { lines.append("keep settings") }

@@ -22,7 +22,7 @@ struct LessonObserver: Observer {
   private(set) var columns: [Evaluator]
   var learnerState: LearnerState
   /// Whether all parts of the goal have held simultaneously at some point in this run.
-  private(set) var isReached = false
+  private(set) var isGoalReached = false
   /// The message of the watch that has just fired, which pauses the run. `LessonRun.takeAlert` clears it.
   var alert: String?
 
@@ -67,8 +67,8 @@ struct LessonObserver: Observer {
 
   /// Sets `isReached` if all parts of the goal hold now.
   mutating func checkGoal(in world: any World) {
-    guard !isReached, !parts.isEmpty else { return }
-    isReached = parts.indices.allSatisfy { holds($0, in: world) }
+    guard !isGoalReached, !parts.isEmpty else { return }
+    isGoalReached = parts.indices.allSatisfy { holds($0, in: world) }
   }
 }
 
@@ -78,7 +78,7 @@ struct BookmarkedRuns: RunProvider {
   var names: [String] { runs.map(\.name) }
 
   func finalValue(of name: String, evaluating condition: CheckedCondition) -> Value? {
-    runs.last { $0.name == name }?.finalValues(of: [condition], among: self).first
+    runs.last { $0.name == name }?.finalValues(of: [condition], otherRuns: self).first
   }
 }
 
@@ -87,7 +87,7 @@ extension Run {
   ///
   /// - Parameter runs: The other runs that the conditions may query.
   func finalValues(
-    of conditions: [CheckedCondition], among runs: (any RunProvider)? = nil, maxEvents: Int = .max
+    of conditions: [CheckedCondition], otherRuns runs: (any RunProvider)? = nil, maxEvents: Int = .max
   ) -> [Value] {
     // Replays are faster without an observer, and only conditions that depend on the trace need one.
     let observer = conditions.contains(where: \.needsTrace) ? ConditionObserver(conditions) : nil

@@ -42,12 +42,12 @@ package struct LessonRun: Sendable {
   }
 
   /// Creates a fresh session for a lesson.
-  package static func session(for lesson: Lesson) -> Session { Session(lesson.scenario) }
+  package static func makeSession(for lesson: Lesson) -> Session { Session(lesson.scenario) }
 
   /// Restores the answers and goals that were saved for this lesson.
   package mutating func restore(_ progress: CourseProgress) {
     answerSheet.restore(progress.latestAnswers(in: lesson.header.id))
-    tasks.previouslyCompleted = progress.reachedGoals(in: lesson.header.id)
+    tasks.previouslyCompletedIDs = progress.reachedGoals(in: lesson.header.id)
   }
 
   // MARK: Opening
@@ -71,7 +71,7 @@ package struct LessonRun: Sendable {
       stepState = StepState(entry.position.step, of: lesson)
       stepState.pageIndex = entry.position.page
       if case .run(let run) = page.task { startRun(lesson.scenario(of: run), named: run.name, in: &session) }
-      if page.isContrast { _ = replayContrast(in: &session) }
+      if page.isReplay { _ = startReplay(in: &session) }
       finishRun(in: &session)
       pageState.replayEnd = nil
     }
@@ -95,9 +95,9 @@ package struct LessonRun: Sendable {
     pageState = PageState(page)
     answerSheet.resetPredictions(at: position, in: outline)
     switch page.task {
-    case .read: pageState.stage = .done
-    case .question(let question, _): if answer(to: question.id) != nil { pageState.stage = .done }
-    case .goal: if tasks.reachedStretchEarlier(on: page) { pageState.stage = .done }
+    case .read: pageState.taskState = .done
+    case .question(let question, _): if answer(to: question.id) != nil { pageState.taskState = .done }
+    case .goal: if tasks.wasStretchGoalReachedEarlier(on: page) { pageState.taskState = .done }
     default: break
     }
     runs = PageRuns(bookmarkedIn: session, on: outline.entries(before: position))
@@ -125,16 +125,16 @@ package struct LessonRun: Sendable {
       showEarlierRun(discardingChanges: hadChangedRun, in: &session)
     }
     resetObserver(in: &session)
-    pageState.wasDoneOnOpen = stage == .done
+    pageState.wasDoneOnOpen = taskState == .done
   }
 
   /// Reopens the run from an earlier visit to this page.
   private mutating func reopen(_ run: Run, in session: inout Session) {
-    session.open(run, observer: observer)
+    session.open(run, observer: freshObserver)
     switch page.task {
-    case .run: pageState.stage = .done
-    case .contrast:
-      pageState.stage = .done
+    case .run: pageState.taskState = .done
+    case .replay:
+      pageState.taskState = .done
       pageState.replayEnd = run.end.instant
     default: stepState.actions.commandNames = run.commandNames
     }
@@ -160,7 +160,7 @@ package struct LessonRun: Sendable {
   }
 
   private func startRun(_ scenario: Scenario, named name: String, in session: inout Session) {
-    session.start(scenario, name: name, observer: observer)
+    session.start(scenario, name: name, observer: freshObserver)
   }
 
   // MARK: Turning pages
@@ -170,16 +170,16 @@ package struct LessonRun: Sendable {
   ///
   /// - Returns: A message for the learner if the page didn't change, or nil if it did.
   package mutating func nextPage(in session: inout Session) -> String? {
-    if stage == .open, runEnd != nil {
+    if taskState == .open, runEnd != nil {
       finishRun(in: &session)
       return hasHitEventLimit(in: session)
         ? eventLimitMessage : "This is the end of the run. Press Enter to continue, or < to rewind."
     }
-    if stage == .open, !pageState.wasWarned {
+    if taskState == .open, !pageState.wasWarned {
       pageState.wasWarned = true
       return page.reminder
     }
-    let isSkipping = stage == .open && page.isSkippable
+    let isSkipping = taskState == .open && page.isSkippable
     var didOmitContent = isSkipping && skipTask()
     leavePage(&session)
     openNextPage(in: &session)
@@ -208,7 +208,7 @@ package struct LessonRun: Sendable {
   private mutating func openNextPage(in session: inout Session) {
     if isTestingOut {
       isFinished = true
-    } else if pageIndex + 1 < pages.count, !endsStep(at: pageIndex) {
+    } else if pageIndex + 1 < pages.count, !stepEndsEarly(at: pageIndex) {
       open(page: pageIndex + 1, in: &session)
     } else if let id = nextStepID(in: session) {
       // Opening a step clears `visitedSteps`, so restore them afterward.
@@ -229,7 +229,7 @@ package struct LessonRun: Sendable {
     guard let index = visitedSteps.popLast() ?? (stepIndex > 0 ? stepIndex - 1 : nil) else { return }
     stepState = StepState(index, of: lesson)
     session.record(lesson: stepReference)
-    open(page: pages.indices.first(where: endsStep) ?? pages.count - 1, in: &session)
+    open(page: pages.indices.first(where: stepEndsEarly) ?? pages.count - 1, in: &session)
   }
 
   /// Marks the page's task as skipped. Returns true if that makes the learner miss a later page or the result
@@ -237,20 +237,20 @@ package struct LessonRun: Sendable {
   private mutating func skipTask() -> Bool {
     tasks.skippedPages.insert(position)
     let untestedPredictions = answerSheet.takePredictions(askedBefore: position, in: outline)
-    return !untestedPredictions.isEmpty || pageIndex + 1 < pages.count && endsStep(at: pageIndex)
+    return !untestedPredictions.isEmpty || pageIndex + 1 < pages.count && stepEndsEarly(at: pageIndex)
   }
 
   /// Saves the learner's run, if the page has one, before moving to another page.
   private mutating func leavePage(_ session: inout Session) {
-    if stage == .done, pageState.timeoutStep == nil { tasks.skippedPages.remove(position) }
+    if taskState == .done, pageState.timeoutStepID == nil { tasks.skippedPages.remove(position) }
     guard goal != nil || page.task == .experiment, page.activity?.newRunName != nil else { return }
     // The run was already saved when the goal was reached. Save it again only on a page for choosing
     // settings, where the learner may have changed them since.
-    guard stage == .open || page.activity?.freezesClock == true, !session.branches.commands.isEmpty else {
+    guard taskState == .open || page.activity?.freezesClock == true, !session.branches.commands.isEmpty else {
       return
     }
     // Don't bookmark a run that missed its goal, because later pages that use the bookmark assume success.
-    if stage == .done || goal == nil { session.bookmark(session.name) }
+    if taskState == .done || goal == nil { session.bookmark(session.name) }
     runs.record(session.runUpToPlayhead(named: session.name), at: position)
   }
 
@@ -258,7 +258,7 @@ package struct LessonRun: Sendable {
 
   /// Restarts the page's run from the beginning of the scenario, with the same seed.
   package mutating func restart(in session: inout Session) {
-    if stage == .open, goal != nil { stepState.restartCount += 1 }
+    if taskState == .open, goal != nil { stepState.restartCount += 1 }
     stepState.actions = LearnerActions()
     session.record(lesson: stepReference)
     pageState.replayEnd = nil
@@ -269,7 +269,7 @@ package struct LessonRun: Sendable {
       return
     }
     if case .run(let run) = page.task {
-      pageState.stage = .open
+      pageState.taskState = .open
       startRun(lesson.scenario(of: run), named: run.name, in: &session)
     } else if page.runName == nil, let (run, _) = runs.latest(before: position, in: outline) {
       session.open(run)
@@ -301,7 +301,7 @@ package struct LessonRun: Sendable {
 
   /// Selects an option of the open question by its on-screen number, counting from 1.
   package mutating func selectOption(_ option: Int) {
-    guard let question = page.question, stage == .open else { return }
+    guard let question = page.question, taskState == .open else { return }
     if (1...question.options.count).contains(option) { pageState.selectedOption = option }
     pageState.wasWarned = false
   }
@@ -313,20 +313,20 @@ package struct LessonRun: Sendable {
 
   /// Clears the selection, so that the learner can choose again.
   package mutating func clearSelection() {
-    guard stage == .open else { return }
+    guard taskState == .open else { return }
     pageState.selectedOption = nil
     pageState.confidence = nil
   }
 
   /// Submits the selected option. Returns a reminder if nothing is selected.
   package mutating func submitAnswer(in session: inout Session) -> String? {
-    guard case .question(let question, let isPrediction) = page.task, stage == .open else { return nil }
+    guard case .question(let question, let isPrediction) = page.task, taskState == .open else { return nil }
     guard let number = selectedOption else { return page.reminder }
     let option = question.options[number - 1]
     let answer = Answer(
       question: question.id, option: option.number, confidence: confidence, isCorrect: option.isCorrect)
     answerSheet.record(answer, isPrediction: isPrediction)
-    pageState.stage = .done
+    pageState.taskState = .done
     refresh(&session)
     return nil
   }
@@ -362,7 +362,7 @@ package struct LessonRun: Sendable {
   /// Installs a new observer for the page's conditions. The session replays the current run to bring the
   /// observer up to date.
   package mutating func resetObserver(in session: inout Session) {
-    session.setObserver(observer)
+    session.observeFromStart(with: freshObserver)
     refresh(&session)
   }
 
@@ -373,10 +373,10 @@ package struct LessonRun: Sendable {
     session.updateObserver { (observer: inout LessonObserver, world) in
       observer.update(in: world, learnerState: state, runs: bookmarks)
     }
-    guard stage == .open else { return }
+    guard taskState == .open else { return }
     switch page.task {
     case .goal:
-      guard (session.observer as? LessonObserver)?.isReached == true else { return }
+      guard (session.observer as? LessonObserver)?.isGoalReached == true else { return }
       if page.activity?.newRunName != nil {
         session.bookmark(session.name)
         runs.record(session.runUpToPlayhead(named: session.name), at: position)
@@ -386,11 +386,11 @@ package struct LessonRun: Sendable {
       let isSatisfied = Evaluator(wait.condition).holds(
         in: session.world, learnerState: state, runs: bookmarks)
       if isSatisfied {
-        pageState.stage = .done
+        pageState.taskState = .done
       } else if let timeout = wait.timeout {
         apply(timeout, at: session.now)
       }
-    case .run, .contrast:
+    case .run, .replay:
       if let end = runEnd, session.now >= end || hasHitEventLimit(in: session) { finishRun(in: &session) }
     default: break
     }
@@ -402,15 +402,15 @@ package struct LessonRun: Sendable {
     // Rewinding or restarting can move the playhead to before the wait began.
     let start = min(pageState.waitStart ?? now, now)
     pageState.waitStart = start
-    guard now - start >= timeout.after else { return }
-    pageState.stage = .done
-    pageState.timeoutStep = timeout.step
+    guard now - start >= timeout.duration else { return }
+    pageState.taskState = .done
+    pageState.timeoutStepID = timeout.stepID
     _ = skipTask()
   }
 
   /// Marks the page's goal, run or replay as done, and scores the predictions that were waiting for it.
   private mutating func completeTask() {
-    pageState.stage = .done
+    pageState.taskState = .done
     tasks.recordCompletion(of: page)
     pageState.scoredPredictions += answerSheet.takePredictions(askedBefore: position, in: outline)
   }
@@ -422,7 +422,7 @@ package struct LessonRun: Sendable {
       message = observer.alert
       observer.alert = nil
     }
-    pageState.alert = message.map { Alert(sentence: $0, time: session.now) }
+    pageState.alert = message.map { Alert(message: $0, time: session.now) }
     return message
   }
 
@@ -451,13 +451,13 @@ package struct LessonRun: Sendable {
   /// learner to watch. Predictions are scored when playback reaches the end.
   ///
   /// - Returns: A message if there's nothing to replay, or nil on success.
-  package mutating func replayContrast(in session: inout Session) -> String? {
-    guard case .contrast(let replay) = page.task else { return "Nothing to replay on this page." }
-    guard let original = session.bookmark(named: replay.original) else {
-      return "You haven't played the run \(replay.original) yet. Press Backspace to go back."
+  package mutating func startReplay(in session: inout Session) -> String? {
+    guard case .replay(let replay) = page.task else { return "Nothing to replay on this page." }
+    guard let original = session.bookmark(named: replay.originalName) else {
+      return "You haven't played the run \(replay.originalName) yet. Press Backspace to go back."
     }
     let run = Session.makeReplay(of: original, named: replay.name, with: replay.command)
-    session.open(run, observer: observer)
+    session.open(run, observer: freshObserver)
     // Allow up to 10 s more for pending operations to get a response or time out.
     for _ in 0..<100 {
       let hasPendingOperations = session.world.history.contains { $0.status == .pending }
@@ -465,7 +465,7 @@ package struct LessonRun: Sendable {
       session.advance(by: .milliseconds(100))
     }
     session.bookmark(replay.name)
-    pageState.stage = .open
+    pageState.taskState = .open
     pageState.replayEnd = session.end
     session.seek(to: .zero)
     refresh(&session)

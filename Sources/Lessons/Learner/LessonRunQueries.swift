@@ -23,7 +23,7 @@ extension LessonRun {
   // MARK: The page's task
 
   /// Whether the page's task is still open or done.
-  package var stage: Stage { pageState.stage }
+  package var taskState: TaskState { pageState.taskState }
   /// Whether the learner got here by skipping a task, and therefore missed a page or a prediction's result.
   package var followsSkip: Bool { pageState.followsSkip }
   /// Whether the task was already complete when the page opened.
@@ -31,19 +31,21 @@ extension LessonRun {
   package var goal: Goal? { page.goal }
   package var isPrediction: Bool { page.isPrediction }
   /// Whether the page's task is to watch a replay of an earlier run with one setting changed.
-  package var isContrast: Bool { page.isContrast }
+  package var isReplayPage: Bool { page.isReplay }
   /// Whether the page's goal comes with a fresh run, which the learner can restart at any time.
   package var hasOwnRun: Bool { page.hasOwnRun }
   /// Whether the page has a replay that the learner hasn't started yet.
-  package var awaitsReplay: Bool { isContrast && stage == .open && runEnd == nil }
+  package var awaitsReplay: Bool { isReplayPage && taskState == .open && runEnd == nil }
   /// Whether the run is on hold until the learner makes a prediction.
-  package var awaitsPrediction: Bool { isPrediction && stage == .open && page.activity == nil }
+  package var awaitsPrediction: Bool { isPrediction && taskState == .open && page.activity == nil }
   /// Whether any earlier page has a replay.
-  package var hasPassedContrast: Bool { outline.entries(before: position).contains(where: \.page.isContrast) }
+  package var hasReplayOnEarlierPage: Bool {
+    outline.entries(before: position).contains(where: \.page.isReplay)
+  }
 
   /// Whether the current step or a later one has a replay.
-  package var hasContrastAhead: Bool {
-    outline.entries.contains { $0.position.step >= stepIndex && $0.page.isContrast }
+  package var hasReplayAhead: Bool {
+    outline.entries.contains { $0.position.step >= stepIndex && $0.page.isReplay }
   }
 
   /// Returns a message explaining why a command isn't allowed on this page, or nil if it is.
@@ -51,7 +53,7 @@ extension LessonRun {
     if awaitsPrediction { return "Make your prediction first: press an option's number." }
     guard let activity = page.activity, !activity.permits(commandName) else { return nil }
     return
-      "This step uses \(activity.commands.joined(separator: ", ")), so \(commandName) isn't available yet."
+      "This step uses \(activity.allowedCommands.joined(separator: ", ")), so \(commandName) isn't available yet."
   }
 
   /// Returns each part of the page's goal and whether it holds. Once the goal is reached, every part is
@@ -60,7 +62,7 @@ extension LessonRun {
     guard let goal else { return [] }
     let results = (session.observer as? LessonObserver)?.partResults(in: session.world) ?? []
     return goal.parts.enumerated().map { index, part in
-      (part.label, stage == .done || (results.indices.contains(index) && results[index]))
+      (part.label, taskState == .done || (results.indices.contains(index) && results[index]))
     }
   }
 
@@ -68,7 +70,7 @@ extension LessonRun {
 
   /// A new observer for the page's goal, watches and table columns, or nil if the page has none. Installing
   /// an observer replays the run, so nil saves time.
-  var observer: LessonObserver? {
+  var freshObserver: LessonObserver? {
     if goal == nil, step.watches.isEmpty, columns.isEmpty { return nil }
     return LessonObserver(goal: goal, watches: step.watches, columns: columns, learnerState: learnerState)
   }
@@ -78,18 +80,18 @@ extension LessonRun {
   /// An `await` that timed out names the next step. Otherwise, the first branch whose condition holds names
   /// it, and without such a branch it's the next step in the file.
   func nextStepID(in session: Session) -> String? {
-    if let id = pageState.timeoutStep { return id }
+    if let id = pageState.timeoutStepID { return id }
     let state = learnerStateWithGoals
     let bookmarks = BookmarkedRuns(runs: session.bookmarks)
     let branch = step.branches.first {
       Evaluator($0.condition).holds(in: session.world, learnerState: state, runs: bookmarks)
     }
-    return branch?.step ?? lesson.steps.dropFirst(stepIndex + 1).first?.id
+    return branch?.stepID ?? lesson.steps.dropFirst(stepIndex + 1).first?.id
   }
 
   /// Whether the step ends early at the page with this index, because its task wasn't completed. The pages
   /// that follow a goal, replay or `await` discuss its outcome, so skipping the task skips them too.
-  func endsStep(at index: Int) -> Bool {
+  func stepEndsEarly(at index: Int) -> Bool {
     !isPreview && !tasks.isCompleted(pages[index], at: PagePosition(step: stepIndex, page: index))
   }
 
@@ -112,7 +114,7 @@ extension LessonRun {
     if isPreview { return page.prose }
     let filter = ProseFilter(
       earlierPages: outline.entries(before: position), tasks: tasks, runs: runs,
-      pageHasRun: page.runName != nil && (!isContrast || runEnd != nil))
+      showsOwnRun: page.runName != nil && (!isReplayPage || runEnd != nil))
     return page.prose.filter { filter.allows($0, in: session) }
   }
 
@@ -123,7 +125,8 @@ extension LessonRun {
 
   var liveValueContext: LiveValues.Context {
     LiveValues.Context(
-      isDone: stage == .done, evaluatesAtEnd: page.describesFinishedRun(at: stage), learnerState: learnerState
+      isTaskDone: taskState == .done, evaluatesAtEnd: page.describesFinishedRun(when: taskState),
+      learnerState: learnerState
     )
   }
 
@@ -141,7 +144,7 @@ extension LessonRun {
   package var runEnd: Instant? {
     switch page.task {
     case .run(let run): lesson.end(of: run)
-    case .contrast: pageState.replayEnd
+    case .replay: pageState.replayEnd
     default: nil
     }
   }
@@ -164,7 +167,7 @@ extension LessonRun {
   /// That's the case when the scorecard lists the run, the goal is still open, and the goal's solution has no
   /// commands. Otherwise, this is nil.
   package var gradedRunEnd: Instant? {
-    guard stage == .open, let name = page.runName, lesson.scorecard?.runs.contains(name) == true,
+    guard taskState == .open, let name = page.runName, lesson.scorecard?.runs.contains(name) == true,
       let id = page.goalID, let script = lesson.solution(of: id)?.script, script.commands.isEmpty
     else { return nil }
     return script.until?.instant
@@ -178,9 +181,9 @@ extension LessonRun {
   package var alert: Alert? { pageState.alert }
 
   /// Returns the message of the alert that paused the run, or nil if the playhead has moved since.
-  package func pause(in session: Session) -> String? {
+  package func pauseMessage(in session: Session) -> String? {
     guard let alert, alert.time == session.now else { return nil }
-    return alert.sentence
+    return alert.message
   }
 
   // MARK: Questions
@@ -194,26 +197,26 @@ extension LessonRun {
   package var selectedOption: Int? { pageState.selectedOption }
   /// The learner's confidence in the selected option, from 1 (a guess) to 3 (certain).
   package var confidence: Int? { pageState.confidence }
-  package var isQuestionOpen: Bool { page.question != nil && stage == .open }
+  package var isQuestionOpen: Bool { page.question != nil && taskState == .open }
   package func answer(to question: String) -> Answer? { answerSheet.answer(to: question) }
   package func question(_ id: String) -> Question? { lesson.questions.first { $0.id == id } }
 
   /// The keys that select an option, for display as a keyboard shortcut such as `1-3 answer`. This is nil if
   /// no question is open, or if an option is already selected.
-  package var answerKeyHint: (key: String, label: String)? {
-    guard let question = page.question, stage == .open, selectedOption == nil else { return nil }
+  package var answerShortcut: (key: String, label: String)? {
+    guard let question = page.question, taskState == .open, selectedOption == nil else { return nil }
     return ("1-\(question.options.count)", "answer")
   }
 
   /// Whether the learner has just answered a prediction that the run or replay on the next page will score.
-  package var leadsToRun: Bool {
-    guard case .question(let question, isPrediction: true) = page.task, stage == .done,
+  package var nextPageScoresPrediction: Bool {
+    guard case .question(let question, isPrediction: true) = page.task, taskState == .done,
       unscoredPredictions.contains(question.id), !isTestingOut
     else { return false }
     // At the end of a step, a branch could lead somewhere other than the next page in the file.
     guard pageIndex + 1 < pages.count || step.branches.isEmpty else { return false }
     switch outline.entries(after: position).first?.page.task {
-    case .run, .contrast: return true
+    case .run, .replay: return true
     default: return false
     }
   }
@@ -228,18 +231,18 @@ extension LessonRun {
   // MARK: Hints
 
   /// The hints that have been revealed on this page.
-  package var hints: [String] { pageState.hints.revealedHints }
+  package var revealedHints: [String] { pageState.hints.revealedHints }
   package var hasMoreHints: Bool { pageState.hints.hasMore }
   /// The commands in the last hint, or an empty array if that hint is prose.
   package var hintCommands: [String] { pageState.hints.commands }
   /// Whether `nextHintCommand()` has just returned the last command.
   package var isAtLastHintCommand: Bool { pageState.hints.isAtLastCommand }
   /// Whether the task is open and has hints that the learner hasn't started to reveal.
-  package var mayOfferHint: Bool { stage == .open && hints.isEmpty && !page.hints.isEmpty }
+  package var hasUnopenedHints: Bool { taskState == .open && revealedHints.isEmpty && !page.hints.isEmpty }
 
   /// Whether to suggest a hint without being asked, because a hint's `when:` condition holds.
-  package func offersHint(in session: Session) -> Bool {
-    mayOfferHint
+  package func shouldSuggestHint(in session: Session) -> Bool {
+    hasUnopenedHints
       && page.hints.compactMap(\.condition).contains {
         Evaluator($0).holds(in: session.world, learnerState: learnerState)
       }
@@ -290,7 +293,7 @@ extension LessonRun {
   var scorecardRun: Run? {
     let gradedPages = outline.entries.filter { entry in
       lesson.scorecard?.runs.contains { $0 == entry.page.runName } == true
-        && tasks.hasHappened(entry.page, at: entry.position)
+        && tasks.isCompletedAndNotSkipped(entry.page, at: entry.position)
     }
     return runs.mostRecent(among: gradedPages.map(\.position))
   }

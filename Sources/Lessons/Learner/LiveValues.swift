@@ -8,7 +8,7 @@ struct LiveValues: Sendable {
   /// What the values depend on besides the session.
   struct Context: Equatable, Sendable {
     /// Whether the page's task is done.
-    let isDone: Bool
+    let isTaskDone: Bool
     /// Whether to evaluate at the end of the run rather than at the playhead.
     let evaluatesAtEnd: Bool
     let learnerState: LearnerState

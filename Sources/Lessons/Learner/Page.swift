@@ -18,7 +18,7 @@ package struct Page: Equatable, Sendable {
     /// The page waits until a condition holds.
     case await(Await)
     /// The learner watches a replay of an earlier run with one setting changed (a `contrast` fence).
-    case contrast(ReplayWithChange)
+    case replay(ReplayWithChange)
   }
 
   package var prose: [Paragraph] = []
@@ -40,17 +40,17 @@ package struct Page: Equatable, Sendable {
   /// The id under which the page's goal or replay is saved as completed. Goal ids can't contain a dash, so
   /// they never collide with replay ids.
   var taskID: String? {
-    if case .contrast(let replay) = task { "replay-\(replay.name)" } else { goalID }
+    if case .replay(let replay) = task { "replay-\(replay.name)" } else { goalID }
   }
 
-  var isContrast: Bool { if case .contrast = task { true } else { false } }
+  var isReplay: Bool { if case .replay = task { true } else { false } }
   var question: Question? { if case .question(let question, _) = task { question } else { nil } }
 
   /// Whether the learner can move on without completing the task. A scripted run isn't skippable, because
   /// Enter plays it to the end.
   var isSkippable: Bool {
     switch task {
-    case .goal, .contrast, .await: true
+    case .goal, .replay, .await: true
     case .read, .question, .run, .experiment: false
     }
   }
@@ -58,7 +58,7 @@ package struct Page: Equatable, Sendable {
   /// Whether completing the task reveals the outcome of earlier predictions.
   var scoresPredictions: Bool {
     switch task {
-    case .run, .goal, .contrast: true
+    case .run, .goal, .replay: true
     case .read, .question, .experiment, .await: false
     }
   }
@@ -70,7 +70,7 @@ package struct Page: Equatable, Sendable {
   var runName: String? {
     switch task {
     case .run(let run): run.name
-    case .contrast(let replay): replay.name
+    case .replay(let replay): replay.name
     default: activity?.newRunName ?? (isStretch && activity == nil ? "stretch" : nil)
     }
   }
@@ -81,12 +81,12 @@ package struct Page: Equatable, Sendable {
   /// Whether the page is only for watching, and doesn't invite any command that changes the run.
   var isReadOnly: Bool {
     switch task {
-    case .read, .question, .run, .contrast: return true
+    case .read, .question, .run, .replay: return true
     case .experiment, .await: return false
     case .goal(let goal, _):
       guard let activity = self.activity else { return goal.parts.allSatisfy(\.condition.readsOtherRuns) }
-      return activity.newRunName == nil && !activity.commands.isEmpty
-        && !activity.commands.contains(where: CommandText.commandNames.contains)
+      return activity.newRunName == nil && !activity.allowedCommands.isEmpty
+        && !activity.allowedCommands.contains(where: CommandText.commandNames.contains)
     }
   }
 
@@ -98,7 +98,7 @@ package struct Page: Equatable, Sendable {
     case .experiment, .await: "Press Enter again to continue."
     case .goal(_, isStretch: true): "Press Enter again to skip this for now."
     case .goal: "Not reached yet" + (hints.isEmpty ? "" : " (H for a hint)") + ". Press Enter again to skip."
-    case .contrast: "Press R to replay with one setting changed, or Enter again to skip it."
+    case .replay: "Press R to replay with one setting changed, or Enter again to skip it."
     }
   }
 
@@ -116,10 +116,10 @@ package struct Page: Equatable, Sendable {
   }
 
   /// Whether the prose describes the end of a run rather than the moment at the playhead.
-  func describesFinishedRun(at state: LessonRun.Stage) -> Bool {
+  func describesFinishedRun(when state: LessonRun.TaskState) -> Bool {
     switch task {
     case .read, .question: true
-    case .run, .contrast: state == .done
+    case .run, .replay: state == .done
     case .experiment, .await, .goal: false
     }
   }
@@ -144,7 +144,7 @@ package struct Page: Equatable, Sendable {
       case .goal(let goal): endPage(with: .goal(goal, isStretch: false))
       case .stretch(let goal): endPage(with: .goal(goal, isStretch: true))
       case .await(let wait): endPage(with: .await(wait))
-      case .contrast(let replay): endPage(with: .contrast(replay))
+      case .contrast(let replay): endPage(with: .replay(replay))
       case .hint(let hints):
         // Hints are written after the task that they help with.
         if pages.isEmpty {
@@ -220,7 +220,7 @@ extension Lesson {
       let quotedRuns =
         page.prose.flatMap(\.liveValues).flatMap(\.runs) + page.prose.compactMap(\.requiredTask)
       return switch page.task {
-      case .contrast(let replay): quotedRuns + [replay.original]
+      case .replay(let replay): quotedRuns + [replay.originalName]
       case .goal(let goal, _): quotedRuns + goal.parts.flatMap(\.condition.runs)
       case .await(let wait): quotedRuns + wait.condition.runs
       default: quotedRuns
@@ -230,8 +230,8 @@ extension Lesson {
     if let latestRun = earlierPages.last(where: { $0.runName != nil })?.runName { names.append(latestRun) }
     // A replay depends on its original run.
     for page in earlierPages.reversed() {
-      guard case .contrast(let replay) = page.task, names.contains(replay.name) else { continue }
-      names.append(replay.original)
+      guard case .replay(let replay) = page.task, names.contains(replay.name) else { continue }
+      names.append(replay.originalName)
     }
     return names
   }

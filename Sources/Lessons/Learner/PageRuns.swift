@@ -40,7 +40,7 @@ struct PageRuns: Sendable {
       }
       // This page has no saved run. A replay that was never started leaves the run before it on screen, so
       // keep looking. Any other page has replaced that run.
-      if !entry.page.isContrast { return nil }
+      if !entry.page.isReplay { return nil }
     }
     return nil
   }

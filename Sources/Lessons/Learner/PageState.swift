@@ -2,7 +2,7 @@ import Engine
 
 extension LessonRun {
   /// Whether the current page's task has been completed.
-  package enum Stage: Hashable, Sendable {
+  package enum TaskState: Hashable, Sendable {
     /// The task isn't done yet.
     case open
     /// The task is done, so Enter moves to the next page.
@@ -12,7 +12,7 @@ extension LessonRun {
   /// A message from a watch that paused the run. A watch is a condition that the lesson checks after every
   /// event.
   package struct Alert: Sendable {
-    package let sentence: String
+    package let message: String
     /// The simulated time at which the watch fired.
     package let time: Instant
   }
@@ -20,7 +20,7 @@ extension LessonRun {
 
 /// Everything that lasts only as long as the learner stays on a page. Opening a page replaces it.
 struct PageState: Sendable {
-  var stage = LessonRun.Stage.open
+  var taskState = LessonRun.TaskState.open
   /// Whether the task was already done when the page opened, as opposed to being completed on the page.
   var wasDoneOnOpen = false
   /// Whether the learner got here by skipping a task, and therefore missed a page or a prediction's result.
@@ -48,7 +48,7 @@ struct PageState: Sendable {
   /// The simulated time from which an `await` counts its timeout.
   var waitStart: Instant?
   /// The id of the step to jump to, once the page's `await` has timed out.
-  var timeoutStep: String?
+  var timeoutStepID: String?
   var liveValues = LiveValues()
 
   /// Creates the state of a page whose task is open.
@@ -60,17 +60,17 @@ struct PageState: Sendable {
   init(_ page: Page, answers: AnswerSheet, tasks: TaskRecord) {
     self.init(page)
     switch page.task {
-    case .read: stage = .done
+    case .read: taskState = .done
     case .question(let question, _):
       guard let answer = answers.answer(to: question.id) else { break }
       selectedOption = question.displayNumber(of: answer)
       confidence = answer.confidence
-      stage = .done
+      taskState = .done
     case .goal:
       let isReached = page.goalID.map(tasks.reachedGoals.contains) == true
-      if isReached || tasks.reachedStretchEarlier(on: page) { stage = .done }
-    case .experiment: if page.activity?.freezesClock == true { stage = .done }
-    case .run, .contrast, .await: break
+      if isReached || tasks.wasStretchGoalReachedEarlier(on: page) { taskState = .done }
+    case .experiment: if page.activity?.freezesClock == true { taskState = .done }
+    case .run, .replay, .await: break
     }
   }
 }

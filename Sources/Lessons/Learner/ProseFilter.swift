@@ -9,25 +9,25 @@ struct ProseFilter {
   let tasks: TaskRecord
   let runs: PageRuns
   /// Whether the run on screen was started by this page rather than an earlier one.
-  let pageHasRun: Bool
+  let showsOwnRun: Bool
 
   func allows(_ paragraph: Paragraph, in session: Session) -> Bool {
     if let name = paragraph.requiredTask {
       let entry = earlierPages.last {
-        $0.page.goalID == name || $0.page.isContrast && $0.page.runName == name
+        $0.page.goalID == name || $0.page.isReplay && $0.page.runName == name
       }
-      guard let entry, tasks.hasHappened(entry.page, at: entry.position) else { return false }
+      guard let entry, tasks.isCompletedAndNotSkipped(entry.page, at: entry.position) else { return false }
     }
     return paragraph.liveValues.allSatisfy { value in
       value.runs.isEmpty
-        ? showsExpectedRun(session) : value.runs.allSatisfy { session.bookmark(named: $0) != nil }
+        ? isExpectedRunOnScreen(session) : value.runs.allSatisfy { session.bookmark(named: $0) != nil }
     }
   }
 
   /// Whether the run on screen is the one that the page's live values describe. A run from an earlier page
   /// qualifies only if the learner completed that page and has skipped nothing since.
-  private func showsExpectedRun(_ session: Session) -> Bool {
-    if pageHasRun { return true }
+  private func isExpectedRunOnScreen(_ session: Session) -> Bool {
+    if showsOwnRun { return true }
     guard let runIndex = earlierPages.lastIndex(where: { runs[$0.position]?.name == session.name }) else {
       return earlierPages.allSatisfy { $0.page.runName == nil }
     }

@@ -179,10 +179,10 @@ extension Question {
 
 extension LessonReader {
   /// The maximum number of words that one variant replaces.
-  private static let maxSwaps = 12
+  private static let maxSubstitutions = 12
 
   /// Parses the substitutions of a variant, such as `4 = 6, 2 = 3`.
-  mutating func parseSwaps(_ text: String, at location: SourceLocation) -> [Question.Substitution]? {
+  mutating func parseSubstitutions(_ text: String, at location: SourceLocation) -> [Question.Substitution]? {
     func isWord(_ text: String) -> Bool {
       let words = Renaming.words(of: text)
       return words.count == 1 && words[0].text == text && text.count <= 32
@@ -199,8 +199,8 @@ extension LessonReader {
       }
       substitutions.append(Question.Substitution(from: sides[0], to: sides[1]))
     }
-    if substitutions.count > Self.maxSwaps {
-      report(location, "a variant has at most \(Self.maxSwaps) words")
+    if substitutions.count > Self.maxSubstitutions {
+      report(location, "a variant has at most \(Self.maxSubstitutions) words")
     }
     return substitutions
   }

@@ -11,7 +11,7 @@ struct TaskRecord: Sendable {
   ///
   /// They count as completed, but their pages ask for them again, because later pages may need their runs and
   /// those runs weren't saved. Stretch goals are the exception: their pages open as done.
-  var previouslyCompleted: [String] = []
+  var previouslyCompletedIDs: [String] = []
   /// The pages whose task was skipped during this visit and hasn't been done since.
   var skippedPages: Set<PagePosition> = []
   /// The number of hints that the learner asked for on all pages.
@@ -19,31 +19,31 @@ struct TaskRecord: Sendable {
   /// Whether a stretch goal was reached without a hint.
   private(set) var hasReachedStretchUnaided = false
   /// Whether the learner has asked for a hint on a stretch goal.
-  private var hadStretchHint = false
+  private var hasUsedStretchHint = false
 
   /// Whether a page's task was ever completed, during this visit or an earlier one. A page without a goal or
   /// replay counts as completed unless it was skipped.
   func isCompleted(_ page: Page, at position: PagePosition) -> Bool {
     guard let id = page.taskID else { return !skippedPages.contains(position) }
-    return reachedGoals.contains(id) || finishedReplays.contains(id) || previouslyCompleted.contains(id)
+    return reachedGoals.contains(id) || finishedReplays.contains(id) || previouslyCompletedIDs.contains(id)
   }
 
   /// Like `isCompleted`, but false if the learner skipped the page most recently. A task from an earlier
   /// visit can be completed and still be skipped now, in which case its run doesn't exist.
-  func hasHappened(_ page: Page, at position: PagePosition) -> Bool {
+  func isCompletedAndNotSkipped(_ page: Page, at position: PagePosition) -> Bool {
     isCompleted(page, at: position) && !skippedPages.contains(position)
   }
 
   /// Whether the page has a stretch goal that was reached on an earlier visit.
-  func reachedStretchEarlier(on page: Page) -> Bool {
-    page.isStretch && page.goalID.map(previouslyCompleted.contains) == true
+  func wasStretchGoalReachedEarlier(on page: Page) -> Bool {
+    page.isStretch && page.goalID.map(previouslyCompletedIDs.contains) == true
   }
 
   /// Records that a page's goal was reached, or that its replay was played to the end.
   mutating func recordCompletion(of page: Page) {
-    if page.isStretch, !hadStretchHint { hasReachedStretchUnaided = true }
+    if page.isStretch, !hasUsedStretchHint { hasReachedStretchUnaided = true }
     guard let id = page.taskID else { return }
-    if page.isContrast {
+    if page.isReplay {
       if !finishedReplays.contains(id) { finishedReplays.append(id) }
     } else if !reachedGoals.contains(id) {
       reachedGoals.append(id)
@@ -52,6 +52,6 @@ struct TaskRecord: Sendable {
 
   mutating func recordHint(on page: Page) {
     hintCount += 1
-    if page.isStretch { hadStretchHint = true }
+    if page.isStretch { hasUsedStretchHint = true }
   }
 }

@@ -43,11 +43,11 @@ extension Prover {
     let emptyRun = Run(name: "main", scenario: scenario, branches: Branches(end: Position(.zero)))
     var startingPoints: [(run: Run, description: String)] = [(emptyRun, "at the start")]
     // Unless the page starts a new run, the learner continues the one that's already on screen.
-    if !startsNewRun, let run = start.currentRun { startingPoints.append((run, "in the run before it")) }
+    if !startsNewRun, let run = stepStart.currentRun { startingPoints.append((run, "in the run before it")) }
     var unmetCount = goal.parts.count
     for (run, description) in startingPoints {
-      let earlierRuns = RunsSoFar(playedRuns: playedRuns, count: start.runCount)
-      guard let playback = playedRuns.play(run, makeObserver(goal, start.learnerState)),
+      let earlierRuns = RunsSoFar(playedRuns: playedRuns, count: stepStart.runCount)
+      guard let playback = playedRuns.play(run, makeObserver(goal, stepStart.learnerState)),
         var observer = playback.observer as? ProofObserver
       else { return }
       observer.refresh(playback.world, earlierRuns)
@@ -133,7 +133,7 @@ extension Prover {
       case .view(let name): commandName = name
       case .claim(let claim):
         commandName = claim.commandName
-        makeClaim(claim, in: &playback, line: line, subject: subject, at: action.position)
+        submitClaim(claim, in: &playback, line: line, subject: subject, at: action.position)
       case .bookmark(let name):
         commandName = "bookmark"
         playedRuns.add(makeRun(named: name, until: action.position), playback.world)
@@ -168,7 +168,7 @@ extension Prover {
 
   /// Submits one of a solution's claims about the run, and records a failure if the claim is wrong. Snapshots
   /// and notes never fail here, because only the goal says what they have to show.
-  private mutating func makeClaim(
+  private mutating func submitClaim(
     _ claim: Claim, in playback: inout Playback, line: Int, subject: String, at position: Position
   ) {
     let prefix = "at \(position.text) its solution says \(claim.text)"

@@ -4,7 +4,7 @@ import Sessions
 
 /// An `impossible under:` line, which asserts that no sequence of faults can reach a goal under a particular
 /// setting.
-package struct ImpossibilityClaim: Equatable, Sendable {
+package struct ImpossibilityAssertion: Equatable, Sendable {
   /// The `set` command that applies the setting.
   package var command: Command
   /// The command as written in the lesson, with its whitespace normalized.
@@ -25,9 +25,10 @@ extension LessonReader {
   static let impossibleKey = "impossible under"
 
   /// Parses the rest of a line such as `impossible under: set rule majority`.
-  mutating func impossibilityClaim(_ text: String, at location: SourceLocation) -> ImpossibilityClaim? {
+  mutating func impossibilityAssertion(_ text: String, at location: SourceLocation) -> ImpossibilityAssertion?
+  {
     setting(text, at: location, after: Self.impossibleKey).map {
-      ImpossibilityClaim(command: $0, text: Self.normalizingWhitespace(text), line: location.line)
+      ImpossibilityAssertion(command: $0, text: Self.normalizingWhitespace(text), line: location.line)
     }
   }
 
@@ -37,7 +38,7 @@ extension LessonReader {
 
   /// Reports an error if a goal that's marked impossible queries other runs, since random faults in the
   /// current run can't affect them.
-  mutating func checkImpossibilityClaims(of goal: Goal) {
+  mutating func checkImpossibilityAssertions(of goal: Goal) {
     guard let assertion = goal.impossibleUnder.first,
       let part = goal.parts.first(where: \.condition.readsOtherRuns)
     else { return }
@@ -48,7 +49,7 @@ extension LessonReader {
 
 extension Prover {
   /// Tries to refute the assertion that a goal is impossible, using random faults and client operations.
-  mutating func proveImpossible(_ goal: Goal, assertion: ImpossibilityClaim, subject: String) {
+  mutating func proveImpossible(_ goal: Goal, assertion: ImpossibilityAssertion, subject: String) {
     let printer = CommandText(roster: lesson.scenario.roster)
     let setting = printer.print(assertion.command)
     var search = GoalSearch(goal, under: assertion.command, in: lesson)
@@ -57,7 +58,7 @@ extension Prover {
       let message =
         "is marked as impossible under \(setting), but the faults of seed \(seed) reach it at "
         + "\((solution.reachedAt - .zero).text)"
-      let lines = ScriptText.print(Script(commands: solution.commands), text: printer)
+      let lines = ScriptText.print(Script(commands: solution.commands), commandText: printer)
       addFinding(
         line: assertion.line, subject: subject, label: nil, holds: false, message,
         counterexample: Counterexample(seed: seed, lines: lines))

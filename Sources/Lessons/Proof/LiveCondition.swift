@@ -62,7 +62,7 @@ extension LessonRun {
       hints.condition.map { context.evaluate(.hint, $0.text, Evaluator($0)) }
     }
     results += step.branches.map { branch in
-      context.evaluate(.branch, "\(branch.step) when \(branch.condition.text)", Evaluator(branch.condition))
+      context.evaluate(.branch, "\(branch.stepID) when \(branch.condition.text)", Evaluator(branch.condition))
     }
     return results
   }

@@ -40,7 +40,7 @@ final class PlayedRuns {
   /// runs.
   ///
   /// - Parameter visibleRuns: The other runs that the condition may query.
-  func value(of condition: CheckedCondition, at index: Int, among visibleRuns: RunsSoFar) -> Value {
+  func value(of condition: CheckedCondition, inRunAt index: Int, otherRuns visibleRuns: RunsSoFar) -> Value {
     if let cached = cache[CacheKey(index: index, condition: condition)] { return cached }
     var world = runs[index].world
     var evaluator = Evaluator(condition)
@@ -76,6 +76,6 @@ struct RunsSoFar: RunProvider {
     guard let index = playedRuns.runs.prefix(count).lastIndex(where: { $0.run.name == name }) else {
       return nil
     }
-    return playedRuns.value(of: condition, at: index, among: self)
+    return playedRuns.value(of: condition, inRunAt: index, otherRuns: self)
   }
 }

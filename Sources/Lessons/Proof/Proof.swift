@@ -70,7 +70,7 @@ struct Prover {
   /// when and in which run.
   private var watches: [(watch: Watch, line: Int, firing: String?)] = []
   /// The state from when the current step began.
-  var start = StepStart()
+  var stepStart = StepStart()
 
   /// The prover's state at the start of a step.
   struct StepStart {
@@ -134,7 +134,8 @@ struct Prover {
 
   /// Checks one step. Returns false if the event budget runs out.
   private mutating func proveStep(_ step: Step) -> Bool {
-    start = StepStart(currentRun: current?.run, runCount: playedRuns.runs.count, learnerState: learnerState)
+    stepStart = StepStart(
+      currentRun: current?.run, runCount: playedRuns.runs.count, learnerState: learnerState)
     watches = step.blocks.compactMap { block in
       if case .watch(let watch) = block.content { (watch, block.line, nil) } else { nil }
     }
@@ -178,8 +179,8 @@ struct Prover {
 
   private mutating func play(_ replay: ReplayWithChange, line: Int) {
     let subject = "contrast \(replay.name)"
-    guard let original = runs.run(named: replay.original) else {
-      fail(subject, line: line, "the run \(replay.original) is not defined before it")
+    guard let original = runs.run(named: replay.originalName) else {
+      fail(subject, line: line, "the run \(replay.originalName) is not defined before it")
       return
     }
     let run = Session.makeReplay(of: original, named: replay.name, with: replay.command)

@@ -59,7 +59,7 @@ struct ProofObserver: Observer {
   }
 
   private mutating func captureStateIfReached(_ world: any World) {
-    if stateWhenReached == nil, lessonObserver.isReached {
+    if stateWhenReached == nil, lessonObserver.isGoalReached {
       stateWhenReached = (world, subexpressionEvaluators)
     }
   }

@@ -12,7 +12,7 @@ extension Prover {
     // after every event would take minutes.
     let isSearchable = goal.parts.allSatisfy { !$0.condition.readsOtherRuns && !$0.condition.comparesEvents }
     guard isSearchable else { return }
-    let commandNames = activity.map(\.commands).flatMap { $0.isEmpty ? nil : $0 }
+    let commandNames = activity.map(\.allowedCommands).flatMap { $0.isEmpty ? nil : $0 }
     var search = GoalSearch(
       goal, allowedCommands: commandNames, in: lesson, maxEvents: seeds.count * Self.eventBudgetPerSeed)
     // Searching often uses up the event budget, so copy the search now to give shrinking a budget of its own.
@@ -29,7 +29,8 @@ extension Prover {
     addFinding(
       line: line, subject: subject, label: nil, holds: true, "\(summary), the shortest with \(length)",
       counterexample: Counterexample(
-        seed: shortest.seed, lines: ScriptText.print(Script(commands: shortest.commands), text: printer)))
+        seed: shortest.seed,
+        lines: ScriptText.print(Script(commands: shortest.commands), commandText: printer)))
   }
 
   /// The average number of events that the search may play per seed. Conditions are evaluated after every

@@ -35,9 +35,9 @@ package struct ValueChange: Hashable, Sendable {
   package let instant: Instant
   /// The index of the trace record that caused the change, or nil if the event left no record, as when a
   /// freeze expires.
-  package let record: Int?
+  package let causeIndex: Int?
   /// The indices of all the trace records that the event produced.
-  package let records: Range<Int>
+  package let recordIndices: Range<Int>
   package let old: ValueReading
   package let new: ValueReading
 }
@@ -80,7 +80,7 @@ struct ChangeFinder: Observer {
     reading = new
     let records = traceCount..<world.traceCount
     lastChange = ValueChange(
-      instant: world.now, record: world.cause(in: records), records: records, old: old, new: new)
+      instant: world.now, causeIndex: world.cause(in: records), recordIndices: records, old: old, new: new)
   }
 
   /// Returns false if a cheap check shows that the value is unchanged.

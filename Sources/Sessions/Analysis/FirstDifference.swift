@@ -9,7 +9,7 @@ package struct FirstDifference: Sendable {
   /// The trace records at `instant` that only the right run has.
   package let right: [TraceView]
   /// How the nodes differ once all the events at `instant` have executed.
-  package let nodes: [Difference]
+  package let nodeDifferences: [Difference]
 
   /// Steps through both runs in lockstep until they diverge. Returns nil if they match up to `end`, or if
   /// `shouldContinue`, which receives the progress from 0 to 1, returns false.
@@ -21,7 +21,7 @@ package struct FirstDifference: Sendable {
     guard leftCursor.world.roster == rightCursor.world.roster,
       leftCursor.world.schema.description.name == rightCursor.world.schema.description.name
     else {
-      return FirstDifference(instant: .zero, left: [], right: [], nodes: [])
+      return FirstDifference(instant: .zero, left: [], right: [], nodeDifferences: [])
     }
     var comparator = NodeComparator()
     let totalMicroseconds = Double(max(1, end.microseconds))
@@ -97,7 +97,7 @@ package struct FirstDifference: Sendable {
     return FirstDifference(
       instant: instant, left: unmatched(leftRecords, in: rightRecords),
       right: unmatched(rightRecords, in: leftRecords),
-      nodes: leftPlayback.world.roster.ids.flatMap {
+      nodeDifferences: leftPlayback.world.roster.ids.flatMap {
         Difference.nodeDifferences(leftPlayback.world, rightPlayback.world, $0)
       })
   }

@@ -73,7 +73,7 @@ package struct RunSeries: Sendable {
 
   /// Processes up to `maxRecords` new trace records. Starts over if `generation` has changed or the world has
   /// been rewound.
-  package mutating func update(from world: any World, generation: Int, maxEvents maxRecords: Int = .max) {
+  package mutating func update(from world: any World, generation: Int, maxRecords: Int = .max) {
     let traceCount = world.traceCount
     if generation != self.generation || !isPrefix(of: world) { self = RunSeries() }
     self.generation = generation

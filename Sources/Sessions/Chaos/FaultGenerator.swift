@@ -46,7 +46,7 @@ struct FaultGenerator {
 
   private mutating func addCrashes(_ kind: CrashKind) {
     for episode in randomEpisodes() {
-      let victims = isOne(in: 6) ? randomSubset(of: nodes) : [randomNode()]
+      let victims = chance(oneIn: 6) ? randomSubset(of: nodes) : [randomNode()]
       for victim in victims {
         addFault(.crash(victim, kind), at: episode.start)
         addFault(.restart(victim), at: victims.count == 1 ? episode.end : randomTime(in: episode))
@@ -81,8 +81,8 @@ struct FaultGenerator {
   private mutating func addClockFaults() {
     for episode in randomEpisodes() {
       let victim = randomNode()
-      let jump = isOne(in: 2) ? Duration.milliseconds(randomSign() * logUniform(1, 10_000)) : nil
-      let drift = jump == nil || isOne(in: 2) ? Int(randomSign() * logUniform(10, 200_000)) : nil
+      let jump = chance(oneIn: 2) ? Duration.milliseconds(randomSign() * logUniform(1, 10_000)) : nil
+      let drift = jump == nil || chance(oneIn: 2) ? Int(randomSign() * logUniform(10, 200_000)) : nil
       addFault(.clock(victim, jump: jump, driftPPM: drift), at: episode.start)
       if drift != nil { addFault(.clock(victim, jump: nil, driftPPM: 0), at: episode.end) }
     }
@@ -122,7 +122,7 @@ struct FaultGenerator {
     var sides = sides
     for client in clients {
       let nearNode = roster.nearestNode(to: client)
-      if isOne(in: 5) {
+      if chance(oneIn: 5) {
         sides[randomBelow(sides.count)].append(client)
       } else {
         for side in sides.indices where sides[side].contains(where: { $0 == nearNode }) {
@@ -250,7 +250,7 @@ struct FaultGenerator {
 
   /// Returns a nonempty random subset, including each node with probability 1/2.
   private mutating func randomSubset(of nodes: [NodeID]) -> [NodeID] {
-    let subset = nodes.filter { _ in isOne(in: 2) }
+    let subset = nodes.filter { _ in chance(oneIn: 2) }
     return subset.isEmpty ? [randomNode()] : subset
   }
 
@@ -258,26 +258,26 @@ struct FaultGenerator {
   /// its nearest node. Returns nil if the system has no links.
   private mutating func randomLink() -> LinkSet? {
     var endpoints: [NodeID]
-    if !clients.isEmpty, nodes.count < 2 || isOne(in: 5) {
+    if !clients.isEmpty, nodes.count < 2 || chance(oneIn: 5) {
       let client = clients[randomBelow(clients.count)]
       endpoints = [client, roster.nearestNode(to: client)]
     } else {
       guard nodes.count > 1 else { return nil }
       endpoints = Array(shuffled(nodes)[..<2])
     }
-    if isOne(in: 2) { endpoints.reverse() }
-    return isOne(in: 3) ? .both(endpoints[0], endpoints[1]) : .one(from: endpoints[0], to: endpoints[1])
+    if chance(oneIn: 2) { endpoints.reverse() }
+    return chance(oneIn: 3) ? .both(endpoints[0], endpoints[1]) : .one(from: endpoints[0], to: endpoints[1])
   }
 
   private mutating func randomLinkOrAll() -> LinkSet? {
-    nodes.count > 1 && isOne(in: 3) ? .all : randomLink()
+    nodes.count > 1 && chance(oneIn: 3) ? .all : randomLink()
   }
 
   private mutating func randomBelow(_ bound: Int) -> Int { Int(random.below(Int64(bound))) }
   private mutating func randomBelow(_ bound: Int64) -> Int64 { random.below(bound) }
   /// Returns true with probability `1 / count`.
-  private mutating func isOne(in count: Int64) -> Bool { random.below(count) == 0 }
-  private mutating func randomSign() -> Int64 { isOne(in: 2) ? -1 : 1 }
+  private mutating func chance(oneIn count: Int64) -> Bool { random.below(count) == 0 }
+  private mutating func randomSign() -> Int64 { chance(oneIn: 2) ? -1 : 1 }
 
   /// Returns a random number in `low...high`, with each power-of-two range equally likely.
   private mutating func logUniform(_ low: Int64, _ high: Int64) -> Int64 {
@@ -305,6 +305,6 @@ struct FaultGenerator {
 extension Roster {
   /// Returns the node that `client` contacts first.
   func nearestNode(to client: NodeID) -> NodeID {
-    self.client(client).flatMap { id(named: $0.near) } ?? NodeID(0)
+    self.client(client).flatMap { id(named: $0.nearestNode) } ?? NodeID(0)
   }
 }

@@ -20,11 +20,11 @@ package struct PlannedRun: Sendable {
   /// The event count at which to check the time limit next.
   private var nextCancellationCheck = Self.cancellationCheckInterval
   /// Whether the run stopped early because of a message storm.
-  private var isStorm = false
+  private var didStopForStorm = false
   /// Whether the system generates a comparable number of events even without faults, in which case a high
   /// event count doesn't indicate a storm.
   private var isInherentlyBusy = false
-  private var hasStopped: Bool { isStorm || isCanceled || world.stopReason != nil }
+  private var hasStopped: Bool { didStopForStorm || isCanceled || world.stopReason != nil }
   /// The message faults that are waiting for a message to be in flight.
   private var pendingMessageFaults: [(fault: FaultPlan.MessageFault, selector: UInt64)] = []
   /// The steps not yet executed, in reverse order.
@@ -76,7 +76,7 @@ package struct PlannedRun: Sendable {
       }
       if world.eventCount >= eventLimit {
         isInherentlyBusy = world.isInherentlyBusy
-        isStorm = !isInherentlyBusy
+        didStopForStorm = !isInherentlyBusy
         run(until: time)
         return
       }

@@ -47,7 +47,7 @@ package struct Shrinker: Sendable {
     shortenEnd()
     dropCommands()
     shortenEnd()
-    closeGaps()
+    shortenGaps()
     dropCommands()
     roundTimes()
     dropCommands()
@@ -105,7 +105,7 @@ package struct Shrinker: Sendable {
   }
 
   /// Shortens each gap between commands by shifting all the later commands earlier.
-  private mutating func closeGaps() {
+  private mutating func shortenGaps() {
     var index = 0
     while index < script.commands.count, !shouldStop {
       let instants = script.commands.map(\.position.instant)

@@ -229,10 +229,10 @@ struct RecordingReader {
       name: name.text, scenarioReader: ScenarioReader(systems: systems, line: reader.line), line: reader.line)
     if reader.take(word: "from") {
       let names = recording.bookmarks.map(\.name) + recording.runs.map(\.name)
-      let token = try reader.name("a run before this one", dashes: true, among: names)
+      let token = try reader.name("a run before this one", dashes: true, suggesting: names)
       guard let baseRun = recording.run(named: token.text) else {
         let nameList = names.isEmpty ? "" : " (\(truncatedList(names)))"
-        throw reader.unexpected("a run before this one\(nameList)", at: token, among: names)
+        throw reader.unexpected("a run before this one\(nameList)", at: token, suggesting: names)
       }
       newRun.branches = baseRun.copy(named: name.text).branches
       newRun.scenarioReader = ScenarioReader(continuing: baseRun.scenario)
@@ -251,7 +251,7 @@ struct RecordingReader {
     } else {
       run = try makeRun(from: partialRun)
     }
-    try countCommands(run.commands.count, line: partialRun.line)
+    try addToCommandCount(run.commands.count, line: partialRun.line)
     recording.runs.append(run)
   }
 
@@ -267,7 +267,7 @@ struct RecordingReader {
     return Run(name: partialRun.name, scenario: scenario, branches: partialRun.branches)
   }
 
-  private mutating func countCommands(_ additionalCount: Int, line: Int) throws(Diagnostic) {
+  private mutating func addToCommandCount(_ additionalCount: Int, line: Int) throws(Diagnostic) {
     commandCount += additionalCount
     guard commandCount <= RecordingText.maxLines else {
       throw Diagnostic(
@@ -279,12 +279,14 @@ struct RecordingReader {
   private mutating func readScenarioLine(_ reader: inout TokenReader, _ lineStart: TokenReader)
     throws(Diagnostic)
   {
-    guard currentRun != nil else { throw lineStart.unexpected("a run line first", among: ["run", "lesson"]) }
+    guard currentRun != nil else {
+      throw lineStart.unexpected("a run line first", suggesting: ["run", "lesson"])
+    }
     guard currentRun?.commandText == nil else {
       let expected = "a time such as 4s, undo, redo, bookmark, lesson or run"
       throw lineStart.unexpected(
         "\(expected) (the scenario can't change once the run has started)",
-        among: ["undo", "redo", "bookmark", "lesson", "run"])
+        suggesting: ["undo", "redo", "bookmark", "lesson", "run"])
     }
     try currentRun?.scenarioReader.read(&reader)
   }
@@ -293,7 +295,7 @@ struct RecordingReader {
   private mutating func finishScenario(at lineStart: TokenReader) throws(Diagnostic) -> CommandText {
     if let commandText = currentRun?.commandText { return commandText }
     guard var partialRun = currentRun else {
-      throw lineStart.unexpected("a run line first", among: ["run", "lesson"])
+      throw lineStart.unexpected("a run line first", suggesting: ["run", "lesson"])
     }
     currentRun = nil
     let commandText = try partialRun.scenarioReader.finishRoster(at: lineStart)
@@ -321,7 +323,7 @@ struct RecordingReader {
     default:
       if let keyword, !CommandText.isCommand(keyword.text) {
         let names = ["reached", "end", "bookmark"] + CommandText.commandNames
-        throw reader.unexpected("reached, end, bookmark or a command", among: names)
+        throw reader.unexpected("reached, end, bookmark or a command", suggesting: names)
       }
       let command = try commandText.parseOne(&reader)
       currentRun?.run?.submit(command, at: position)
@@ -368,7 +370,7 @@ struct RecordingReader {
       throw reader.diagnostic("a recording can have at most \(RecordingText.maxRuns) bookmarks", at: name)
     }
     recording.bookmarks.append(bookmark)
-    try countCommands(bookmark.commands.count, line: reader.line)
+    try addToCommandCount(bookmark.commands.count, line: reader.line)
   }
 }
 

@@ -97,8 +97,8 @@ extension Schema {
       number += 1
       if !roster.names.contains("n\(number)") { result.nodes.append("n\(number)") }
     }
-    for index in result.clients.indices where !result.nodes.contains(result.clients[index].near) {
-      result.clients[index].near = result.nodes[0]
+    for index in result.clients.indices where !result.nodes.contains(result.clients[index].nearestNode) {
+      result.clients[index].nearestNode = result.nodes[0]
     }
     let names = result.names
     for index in result.groups.indices { result.groups[index].members.removeAll { !names.contains($0) } }

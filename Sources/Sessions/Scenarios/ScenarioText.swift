@@ -76,7 +76,7 @@ package struct ScenarioReader {
   mutating func finishRoster(at reader: TokenReader) throws(Diagnostic) -> CommandText {
     if let commandText { return commandText }
     guard let schema = system?.schema else {
-      throw reader.unexpected("a system line first", among: ["system"])
+      throw reader.unexpected("a system line first", suggesting: ["system"])
     }
     let parser = CommandText(roster: roster(of: schema), schema: schema)
     commandText = parser
@@ -110,13 +110,14 @@ package struct ScenarioReader {
     let isTimed = TimedLineParser.isTimedLine(reader)
     if !isTimed, let token = reader.peek, !CommandText.isCommand(token.text) || token.kind != .unquoted {
       let names = ScenarioReader.statementNames + CommandText.commandNames
-      throw reader.unexpected("a statement or a command (\(names.joined(separator: ", ")))", among: names)
+      throw reader.unexpected(
+        "a statement or a command (\(names.joined(separator: ", ")))", suggesting: names)
     }
     if !isTimed, try readNodeCount(&reader) { return }
     let parser = try finishRoster(at: reader)
     let remainingCapacity = TextLimits.maxCommands - script.count
     if isTimed {
-      script += try TimedLineParser(text: parser).read(&reader, maxCommands: remainingCapacity)
+      script += try TimedLineParser(commandText: parser).read(&reader, maxCommands: remainingCapacity)
     } else {
       let commands = try parser.parse(&reader)
       guard commands.count <= remainingCapacity else { throw TimedLineParser.tooManyCommands(at: lineStart) }
@@ -154,9 +155,9 @@ extension ScenarioReader {
     guard !hasSystem else { throw reader.diagnostic("system appears twice", at: keyword) }
     let systemNames = systems.names
     let token = try reader.name(
-      "the name of a system (\(truncatedList(systemNames)))", dashes: true, among: systemNames)
+      "the name of a system (\(truncatedList(systemNames)))", dashes: true, suggesting: systemNames)
     guard let entry = systems[token.text] else {
-      throw reader.unexpected("a system (\(truncatedList(systemNames)))", at: token, among: systemNames)
+      throw reader.unexpected("a system (\(truncatedList(systemNames)))", at: token, suggesting: systemNames)
     }
     if reader.take(word: "version") { version = try reader.integer("a version", in: 1...1_000_000) }
     try reader.expectEnd(or: version == nil ? ["version"] : [])
@@ -177,7 +178,7 @@ extension ScenarioReader {
   /// Throws if a node, client or group is declared after the first command, or before `system`.
   private func requireOpenRoster(_ reader: TokenReader, _ keyword: Token) throws(Diagnostic) {
     guard hasSystem else {
-      throw reader.unexpected("a system line first", at: keyword, among: ["system"])
+      throw reader.unexpected("a system line first", at: keyword, suggesting: ["system"])
     }
     guard commandText == nil else {
       throw reader.diagnostic("\(keyword.text) must come before the first command", at: keyword)
@@ -257,7 +258,7 @@ extension ScenarioReader {
     let expected = "a node (\(truncatedList(nodesSoFar)))"
     let token = try reader.unquotedToken(expected)
     guard nodesSoFar.contains(token.text) else {
-      throw reader.unexpected(expected, at: token, among: nodesSoFar)
+      throw reader.unexpected(expected, at: token, suggesting: nodesSoFar)
     }
     return token.text
   }
@@ -296,7 +297,7 @@ package enum ScenarioText {
     for client in scenario.roster.clients {
       let timeout = client.timeout == defaults.timeout ? "" : " timeout \(client.timeout.text)"
       let tries = client.maxAttempts == defaults.maxAttempts ? "" : " tries \(client.maxAttempts)"
-      lines.append("client \(client.name) near \(client.near)\(timeout)\(tries)")
+      lines.append("client \(client.name) near \(client.nearestNode)\(timeout)\(tries)")
     }
     for group in scenario.roster.groups {
       lines.append("\(group.kind.rawValue) \(group.name) " + group.members.joined(separator: " "))

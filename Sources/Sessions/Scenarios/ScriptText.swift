@@ -21,7 +21,7 @@ package struct ScriptReader {
   private var lastPositionPerLine: [(line: Int, position: Position)] = []
   private var until: Position?
 
-  package init(text commandText: CommandText) { parser = TimedLineParser(text: commandText) }
+  package init(commandText: CommandText) { parser = TimedLineParser(commandText: commandText) }
 
   package mutating func read(_ text: String, line: Int) throws(Diagnostic) {
     var reader = try TokenReader(text, line: line)
@@ -37,7 +37,7 @@ package struct ScriptReader {
         throw reader.diagnostic(
           "\(firstToken.text) belongs in a scenario; a script has only timed lines and until", at: firstToken)
       }
-      throw reader.unexpected("a time such as 4s, every or until", among: ["every", "until", "at"])
+      throw reader.unexpected("a time such as 4s, every or until", suggesting: ["every", "until", "at"])
     }
     let newCommands = try parser.read(&reader, maxCommands: TextLimits.maxCommands - commands.count)
     commands += newCommands
@@ -61,14 +61,14 @@ package struct ScriptReader {
 /// Parses and prints scripts.
 package enum ScriptText {
   /// Parses a script. Diagnostics number the lines from 1.
-  package static func read(_ lines: [String], text commandText: CommandText) throws(Diagnostic) -> Script {
-    var reader = ScriptReader(text: commandText)
+  package static func read(_ lines: [String], commandText: CommandText) throws(Diagnostic) -> Script {
+    var reader = ScriptReader(commandText: commandText)
     for (index, line) in lines.enumerated() { try reader.read(line, line: index + 1) }
     return try reader.finish()
   }
 
   /// Formats a script as lines that `read` parses back to an equal value.
-  package static func print(_ script: Script, text commandText: CommandText) -> [String] {
+  package static func print(_ script: Script, commandText: CommandText) -> [String] {
     script.commands.map { "\($0.position.text) \(commandText.print($0.content))" }
       + (script.until.map { ["until \($0.text)"] } ?? [])
   }

@@ -11,7 +11,7 @@ package enum TextLimits {
 
 /// Parses timed lines such as `at 4s CMD`, `4s/2 CMD` and `every 500ms until 9s CMD`.
 struct TimedLineParser {
-  let text: CommandText
+  let commandText: CommandText
 
   /// Returns true if the line starts with a time, `at` or `every`.
   static func isTimedLine(_ reader: TokenReader) -> Bool {
@@ -31,7 +31,7 @@ struct TimedLineParser {
     let lineStart = reader
     if reader.take(word: "every") { return try readEvery(&reader, lineStart, maxCommands: maxCommands) }
     let position = try reader.position()
-    let commands = try text.parse(&reader)
+    let commands = try commandText.parse(&reader)
     guard commands.count <= maxCommands else { throw TimedLineParser.tooManyCommands(at: lineStart) }
     return commands.map { Timed(position, $0) }
   }
@@ -49,7 +49,7 @@ struct TimedLineParser {
     let firstTime = reader.take(word: "from") ? try reader.time().inMicroseconds : interval
     guard reader.take(word: "until") else {
       throw reader.unexpected(
-        "until and a time, so that it doesn't repeat forever", among: ["from", "until"])
+        "until and a time, so that it doesn't repeat forever", suggesting: ["from", "until"])
     }
     let endToken = reader.peek
     let endTime = try reader.time().inMicroseconds
@@ -57,7 +57,7 @@ struct TimedLineParser {
       throw reader.diagnostic(
         "this ends before it begins, at \(Duration.microseconds(firstTime).text)", at: endToken)
     }
-    let commands = try text.parse(&reader)
+    let commands = try commandText.parse(&reader)
     let repeatCount = (endTime - firstTime) / interval + 1
     guard repeatCount <= Int64(maxCommands / commands.count) else {
       throw TimedLineParser.tooManyCommands(at: lineStart)

@@ -7,7 +7,7 @@ extension Position {
   /// Commands at such positions run in the order they were issued.
   package func precedes(_ other: Position) -> Bool {
     guard instant == other.instant else { return instant < other.instant }
-    guard let events, let otherEvents = other.events else { return false }
+    guard let events = eventCount, let otherEvents = other.eventCount else { return false }
     return events < otherEvents
   }
 }
@@ -25,7 +25,7 @@ package struct Branches: Equatable, Sendable {
     var commands: [Timed<Command>]
     var end: Position
     /// The position of the command that undo removes or redo restores.
-    var actionPosition: Position
+    var commandPosition: Position
     /// Whether the command at `commandPosition` was issued in the past, which makes the two versions separate
     /// branches.
     var isFork: Bool
@@ -52,16 +52,16 @@ package struct Branches: Equatable, Sendable {
   /// far it was simulated (`end`).
   package var otherBranches: [(number: Int, start: Instant, end: Instant)] {
     let earlierBranches = undoStack.filter(\.isFork).enumerated().map { offset, branch in
-      (offset + 1, branch.actionPosition.instant, branch.end.instant)
+      (offset + 1, branch.commandPosition.instant, branch.end.instant)
     }
     let laterBranches = redoStack.filter(\.isFork).reversed().enumerated().map { offset, branch in
-      (number + offset + 1, branch.actionPosition.instant, branch.end.instant)
+      (number + offset + 1, branch.commandPosition.instant, branch.end.instant)
     }
     return earlierBranches + laterBranches
   }
 
   /// Where this branch forked from the previous one, or nil if it's the first.
-  package var forkPosition: Position? { undoStack.last(where: \.isFork)?.actionPosition }
+  package var forkPosition: Position? { undoStack.last(where: \.isFork)?.commandPosition }
 
   /// The number of undos needed to reach the end of the previous branch, or 0 if there isn't one.
   package var undosToPreviousBranch: Int {
@@ -98,7 +98,7 @@ package struct Branches: Equatable, Sendable {
     undoStack.append(
       Alternative(
         sharedCount: sharedCount, commands: Array(commands[sharedCount...]), end: end,
-        actionPosition: position,
+        commandPosition: position,
         isFork: wouldFork(at: position)))
     redoStack = []
     commands.removeSubrange(sharedCount...)
@@ -109,7 +109,7 @@ package struct Branches: Equatable, Sendable {
   /// Records that the run has been simulated up to `position`. Does nothing if that's in the past.
   package mutating func extend(to position: Position) {
     // An end without an event count already covers every event at its instant.
-    let isCovered = end.instant == position.instant && end.events == nil
+    let isCovered = end.instant == position.instant && end.eventCount == nil
     guard !position.precedes(end), !isCovered else { return }
     end = position
   }
@@ -119,7 +119,7 @@ package struct Branches: Equatable, Sendable {
   package mutating func undo() -> Position? {
     guard let alternative = undoStack.popLast() else { return nil }
     redoStack.append(exchange(with: alternative))
-    return alternative.actionPosition
+    return alternative.commandPosition
   }
 
   /// Restores the last undone command and everything that followed it. Returns the command's position, or nil
@@ -127,14 +127,14 @@ package struct Branches: Equatable, Sendable {
   package mutating func redo() -> Position? {
     guard let alternative = redoStack.popLast() else { return nil }
     undoStack.append(exchange(with: alternative))
-    return alternative.actionPosition
+    return alternative.commandPosition
   }
 
   /// Makes `alternative` the current version and returns the one it replaces.
   private mutating func exchange(with alternative: Alternative) -> Alternative {
     let previous = Alternative(
       sharedCount: alternative.sharedCount, commands: Array(commands[alternative.sharedCount...]), end: end,
-      actionPosition: alternative.actionPosition, isFork: alternative.isFork)
+      commandPosition: alternative.commandPosition, isFork: alternative.isFork)
     commands.replaceSubrange(alternative.sharedCount..., with: alternative.commands)
     end = alternative.end
     return previous

@@ -35,7 +35,7 @@ package enum Claim: Hashable, Sendable {
         throw reader.unexpected("a quoted string")
       }
       self = .note(token.text)
-    default: throw reader.unexpected("label, order, snapshot or note", among: Self.commandNames)
+    default: throw reader.unexpected("label, order, snapshot or note", suggesting: Self.commandNames)
     }
   }
 

@@ -36,7 +36,7 @@ package struct Playback: Sendable {
 
   private mutating func notifyObserver() { observer?.observe(world) }
 
-  package var position: Position { Position(world.now, events: world.eventsAtNow) }
+  package var position: Position { Position(world.now, eventCount: world.eventsAtNow) }
 
   /// The scripted commands that haven't been executed yet.
   package var remainingScript: [Timed<Command>] { Array(script[scriptIndex...]) }
@@ -45,7 +45,7 @@ package struct Playback: Sendable {
   /// current instant has events, whether executed or still pending.
   package var commandPosition: Position {
     let hasEventsNow = world.eventsAtNow != 0 || world.nextEventTime == world.now
-    return Position(world.now, events: hasEventsNow ? world.eventsAtNow : nil)
+    return Position(world.now, eventCount: hasEventsNow ? world.eventsAtNow : nil)
   }
 
   /// Returns true if everything before `target` has happened.
@@ -54,7 +54,7 @@ package struct Playback: Sendable {
   /// specifies. In that case, `target` is reached after the last of them.
   private func hasReached(_ target: Position) -> Bool {
     if world.now != target.instant { return world.now > target.instant }
-    if let events = target.events, world.eventsAtNow >= events { return true }
+    if let events = target.eventCount, world.eventsAtNow >= events { return true }
     return world.nextEventTime.map { $0 > target.instant } ?? true
   }
 
@@ -76,7 +76,7 @@ package struct Playback: Sendable {
   }
 
   /// Returns the time of the next command, whether scripted or issued by the user.
-  private func nextCommandInstant(_ commands: [Timed<Command>]) -> Instant? {
+  private func nextCommandTime(_ commands: [Timed<Command>]) -> Instant? {
     let userTime = commandIndex < commands.count ? commands[commandIndex].position.instant : nil
     let scriptTime = scriptIndex < script.count ? script[scriptIndex].position.instant : nil
     guard let userTime, let scriptTime else { return userTime ?? scriptTime }
@@ -92,7 +92,7 @@ package struct Playback: Sendable {
 
   /// Returns the time of the next event or command, or nil if nothing is scheduled.
   func nextTime(_ commands: [Timed<Command>]) -> Instant? {
-    let commandTime = nextCommandInstant(commands)
+    let commandTime = nextCommandTime(commands)
     guard let eventTime = world.nextEventTime else { return commandTime }
     guard let commandTime else { return eventTime }
     return min(commandTime, eventTime)
@@ -106,7 +106,7 @@ package struct Playback: Sendable {
   package mutating func step(_ commands: [Timed<Command>], limit: Position?) -> Bool {
     applyDueCommands(commands)
     if let limit, hasReached(limit) { return false }
-    let commandTime = nextCommandInstant(commands)
+    let commandTime = nextCommandTime(commands)
     let horizon = limit?.instant ?? Instant(microseconds: .max)
     if let eventTime = world.nextEventTime, eventTime <= horizon, eventTime <= (commandTime ?? horizon) {
       _ = world.step()
@@ -146,8 +146,8 @@ package struct Playback: Sendable {
   ) -> Bool {
     guard observer == nil, let eventTime = world.nextEventTime else { return false }
     var endMicroseconds = limit?.instant.microseconds ?? .max
-    if limit?.events != nil { endMicroseconds -= 1 }
-    if let commandTime = nextCommandInstant(commands) {
+    if limit?.eventCount != nil { endMicroseconds -= 1 }
+    if let commandTime = nextCommandTime(commands) {
       endMicroseconds = min(endMicroseconds, commandTime.microseconds - 1)
     }
     guard eventTime.microseconds <= endMicroseconds else { return false }

@@ -87,12 +87,12 @@ package struct Session: Sendable {
     playback.run([], to: Position(.zero))
     initialEventCount = playback.world.eventCount
     snapshots.append(playback)
-    updateProgress()
+    extendToPlayhead()
   }
 
   /// Replaces the observer, or removes it if `observer` is nil. The run is replayed from the start so that a
   /// new observer sees every event.
-  package mutating func setObserver(_ observer: (any Observer)?) {
+  package mutating func observeFromStart(with observer: (any Observer)?) {
     guard observer != nil else {
       removeObserver()
       return
@@ -141,7 +141,7 @@ package struct Session: Sendable {
     branches.submit(command, at: commandPosition)
     playback.applyDueCommands(branches.commands)
     pendingLines.append(format(.command(Timed(commandPosition, command))))
-    updateProgress()
+    extendToPlayhead()
   }
 
   /// Undoes the last command and moves the playhead to just before it. Returns false if there's nothing to
@@ -205,7 +205,7 @@ package struct Session: Sendable {
   /// Executes the next event. Returns false if nothing is scheduled.
   package mutating func step() -> Bool {
     let didStep = playback.step(branches.commands, limit: nil)
-    updateProgress()
+    extendToPlayhead()
     return didStep
   }
 
@@ -229,7 +229,7 @@ package struct Session: Sendable {
   @discardableResult
   package mutating func advance(by duration: Duration) -> Bool {
     let didFinish = run(to: Position(now + duration), allowsPause: true)
-    updateProgress()
+    extendToPlayhead()
     return didFinish
   }
 
@@ -248,7 +248,7 @@ package struct Session: Sendable {
     let eventCount = playback.world.eventCount
     let limit = eventCount + min(maxEvents, .max - eventCount)
     let isPaused = !run(to: Position(instant), maxEvents: limit, allowsPause: true)
-    updateProgress()
+    extendToPlayhead()
     if isPaused { return .paused }
     return playback.world.eventCount >= limit ? .inProgress : .reached
   }
@@ -319,7 +319,7 @@ package struct Session: Sendable {
   private static let maxSnapshotBytes = 60_000_000
 
   /// Extends the current branch and its markers if the playhead has moved past the old latest moment.
-  private mutating func updateProgress() {
+  private mutating func extendToPlayhead() {
     branches.extend(to: playback.position)
     if isAtLatest { markers.update(from: playback.world) }
   }

@@ -38,14 +38,16 @@ package struct TimelineMarkers: Sendable {
 
   /// Adds markers for everything that has happened since the last call.
   mutating func update(from world: any World) {
-    guard processedLandmarkCount < world.landmarkCount || epochs.count < world.epochCount else { return }
+    guard processedLandmarkCount < world.landmarkCount || epochs.count < world.epochChangeCount else {
+      return
+    }
     for index in processedLandmarkCount..<world.landmarkCount {
-      let record = world.traceView(world.landmark(index))
+      let record = world.traceView(world.traceIndex(ofLandmark: index))
       if let kind = Self.kind(of: record) { insert(Marker(instant: record.time, kind: kind)) }
       if let fault = record.fault { faultTracker.record(fault, at: record.time, in: world.roster) }
     }
     processedLandmarkCount = world.landmarkCount
-    for index in epochs.count..<world.epochCount {
+    for index in epochs.count..<world.epochChangeCount {
       let change = world.epochChange(index)
       if !epochs.isEmpty { insert(Marker(instant: change.instant, kind: .epoch)) }
       epochs.append(EpochSpan(instant: change.instant, epoch: change.epoch))

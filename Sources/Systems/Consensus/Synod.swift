@@ -57,7 +57,7 @@ struct Synod: System {
       [FieldSchema("ballot", .int, "the ballot"), FieldSchema("value", .text, "its value")]
     ) { run in
       let histories = run.replicas.dropFirst(proposerCount).map { $0.disk?.acceptedHistory ?? [] }
-      return decisions(histories, majority: histories.count / 2 + 1).map {
+      return decidedProposals(in: histories, majority: histories.count / 2 + 1).map {
         [.int($0.ballot), .text($0.value)]
       }
     }
@@ -66,7 +66,7 @@ struct Synod: System {
   static let invariants = [
     Invariant<Server>("at most one value is chosen") { servers in
       guard let majority = servers.first?.majority else { return true }
-      let values = decisions(servers.map(\.disk.acceptedHistory), majority: majority).map(\.value)
+      let values = decidedProposals(in: servers.map(\.disk.acceptedHistory), majority: majority).map(\.value)
       return values.allSatisfy { $0 == values[0] }
     },
     Invariant<Server>("no two proposers learn different values") { servers in
@@ -88,7 +88,7 @@ struct Synod: System {
   /// Returns the proposals that a majority has accepted, in ballot order.
   ///
   /// - Parameter histories: For each acceptor, every proposal it has ever accepted.
-  private static func decisions(_ histories: [[Proposal]], majority: Int) -> [Proposal] {
+  private static func decidedProposals(in histories: [[Proposal]], majority: Int) -> [Proposal] {
     var chosenProposals: [Proposal] = []
     for history in histories {
       for proposal in history where !chosenProposals.contains(proposal) {
@@ -190,7 +190,7 @@ struct Synod: System {
     /// The acceptors that have rejected the current ballot.
     private var rejecters: [NodeID] = []
     /// The highest ballot reported in any rejection.
-    private var highestRejection = 0
+    private var highestRivalBallot = 0
     /// The chosen value, once this proposer has learned it.
     fileprivate private(set) var decision: String?
 
@@ -255,7 +255,7 @@ struct Synod: System {
       case .reject(let ballot, let promised):
         guard ballot == disk.ballot, !rejecters.contains(sender) else { return }
         rejecters.append(sender)
-        highestRejection = max(highestRejection, promised)
+        highestRivalBallot = max(highestRivalBallot, promised)
         if acceptors.count - rejecters.count < majority { abandonBallot(&io) }
       }
     }
@@ -320,7 +320,7 @@ struct Synod: System {
     ///
     /// Proposers never share a ballot number: the first uses the odd ones and the second the even ones.
     private mutating func startBallot(_ io: inout Effects<Self>) {
-      let latestBallot = max(disk.ballot, highestRejection)
+      let latestBallot = max(disk.ballot, highestRivalBallot)
       let firstBallot = (proposers.firstIndex(of: id) ?? 0) + 1
       if latestBallot < firstBallot {
         disk.ballot = firstBallot

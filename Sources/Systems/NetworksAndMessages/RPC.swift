@@ -225,13 +225,13 @@ struct RPC: System {
       switch request {
       case .check(let order):
         io.reply(.list(disk.ledger.filter { $0.order == order }.map { .int($0.amount) }), to: call)
-      case .pay(let order, let amount): pay(order, amount, call, &io)
+      case .pay(let order, let amount): pay(order: order, amount: amount, call: call, &io)
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {}
 
-    private mutating func pay(_ order: String, _ amount: Int, _ call: CallID, _ io: inout Effects<Self>) {
+    private mutating func pay(order: String, amount: Int, call: CallID, _ io: inout Effects<Self>) {
       let keyName = RPC.name(ofKey: call.number)
       expireKeys(at: io.clock)
       if settings.dedupe != .off, let result = storedResult(forKey: call.number) {

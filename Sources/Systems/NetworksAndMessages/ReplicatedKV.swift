@@ -248,20 +248,20 @@ struct ReplicatedKV: System {
       case .read where settings.reads == .leader && !isLeader:
         io.note("forwards the read to the leader")
         io.send(.forward(request, call), to: nodes[0])
-      case .read(let key): serveRead(key, call, &io)
+      case .read(let key): serveRead(of: key, call: call, &io)
       case .write where !isLeader:
         io.note("forwards the write to the leader")
         io.send(.forward(request, call), to: nodes[0])
       case .write(let key, let value):
-        append(Entry(key: key, value: value, callNumber: call.number), call, &io)
+        append(Entry(key: key, value: value, callNumber: call.number), call: call, &io)
       }
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .forward(.write(let key, let value), let call):
-        append(Entry(key: key, value: value, callNumber: call.number), call, &io)
-      case .forward(.read(let key), let call): serveRead(key, call, &io)
+        append(Entry(key: key, value: value, callNumber: call.number), call: call, &io)
+      case .forward(.read(let key), let call): serveRead(of: key, call: call, &io)
       case .replicate(let index, let entry):
         guard index <= disk.log.count else {
           io.send(.catchUp(count: disk.log.count), to: sender)
@@ -287,13 +287,13 @@ struct ReplicatedKV: System {
       }
     }
 
-    private func serveRead(_ key: String, _ call: CallID, _ io: inout Effects<Self>) {
+    private func serveRead(of key: String, call: CallID, _ io: inout Effects<Self>) {
       io.reply(value(of: key).map(Value.text) ?? .none, to: call)
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { resend(&io) }
 
-    private mutating func append(_ entry: Entry, _ call: CallID, _ io: inout Effects<Self>) {
+    private mutating func append(_ entry: Entry, call: CallID, _ io: inout Effects<Self>) {
       // Acknowledge a retried request, but don't append it again: it would overwrite later writes.
       let existingIndex = disk.log.lastIndex { $0.callNumber == entry.callNumber }
       if existingIndex == nil {

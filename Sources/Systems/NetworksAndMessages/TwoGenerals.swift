@@ -113,24 +113,24 @@ extension Simulation<TwoGenerals> {
 struct Decisions: Sendable {
   private(set) var count = 0
   /// One bit per dawn, set if the general attacked.
-  private var words: [UInt64] = []
+  private var attackBits: [UInt64] = []
 
   mutating func append(_ didAttack: Bool) {
-    if count % 64 == 0 { words.append(0) }
-    if didAttack { words[count / 64] |= 1 << UInt64(count % 64) }
+    if count % 64 == 0 { attackBits.append(0) }
+    if didAttack { attackBits[count / 64] |= 1 << UInt64(count % 64) }
     count += 1
   }
 
   /// Returns the number of dawns at which both generals attacked.
   func jointAttacks(with other: Decisions) -> Int {
-    zip(words, other.words).reduce(0) { $0 + ($1.0 & $1.1).nonzeroBitCount }
+    zip(attackBits, other.attackBits).reduce(0) { $0 + ($1.0 & $1.1).nonzeroBitCount }
   }
 
   /// Returns the number of dawns at which both generals decided but only one attacked.
   func disagreements(with other: Decisions) -> Int {
     let sharedCount = min(count, other.count)
     var sum = 0
-    for (index, pair) in zip(words, other.words).enumerated() where index * 64 < sharedCount {
+    for (index, pair) in zip(attackBits, other.attackBits).enumerated() where index * 64 < sharedCount {
       let remaining = sharedCount - index * 64
       let mask = remaining >= 64 ? UInt64.max : (1 << UInt64(remaining)) - 1
       sum += ((pair.0 ^ pair.1) & mask).nonzeroBitCount

@@ -97,7 +97,7 @@ struct LeaseLock: System {
   func reconfigure(_ node: inout Participant) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Participant>]) -> SurvivingWrites {
-    .numbers(replicas.last?.disk?.lines.map(\.call) ?? [])
+    .numbers(replicas.last?.disk?.lines.map(\.callNumber) ?? [])
   }
 
   /// A read returns the file's lines, and the file starts out empty.
@@ -132,7 +132,7 @@ struct LeaseLock: System {
   struct Line: Equatable, Sendable, CustomStringConvertible {
     let text: String
     /// The number of the operation that added the line, so that a retry doesn't add it twice.
-    let call: Int
+    let callNumber: Int
     var description: String { text }
   }
 }
@@ -215,7 +215,7 @@ extension LeaseLock {
     fileprivate private(set) var token = 0
     /// The highest token that the worker has been granted. This exceeds `token` if the worker retried its
     /// request and the lock service granted both attempts.
-    private var latestGrant = 0
+    private var highestGrantedToken = 0
     /// When the worker's lease expires, according to its own clock.
     private var leaseExpiry = Instant.zero
     private var localCopy: [Line] = []
@@ -284,8 +284,8 @@ extension LeaseLock {
       switch (request, role) {
       case (.read, .storage): io.reply(.list(disk.lines.map { .text($0.text) }), to: call)
       case (.add(let text), .worker):
-        if jobs.contains(where: { $0.line.call == call.number }) { return }
-        jobs.append(Job(line: Line(text: text, call: call.number), call: call))
+        if jobs.contains(where: { $0.line.callNumber == call.number }) { return }
+        jobs.append(Job(line: Line(text: text, callNumber: call.number), call: call))
         if jobs.count == 1 { requestLock(&io) }
       case (.read, _): io.reply(.list([.text("ask"), .node(storage)]), to: call, .refused)
       case (.add, _): io.reply(.list([.text("ask"), .node(nodes[0])]), to: call, .refused)
@@ -347,7 +347,7 @@ extension LeaseLock.Participant {
   }
 
   private mutating func handleGrant(token: Int, requestTime: Instant, _ io: inout Effects<Self>) {
-    latestGrant = max(latestGrant, token)
+    highestGrantedToken = max(highestGrantedToken, token)
     switch step {
     case .idle: io.send(.release(token: token), to: lock)
     case .acquiring:
@@ -368,7 +368,7 @@ extension LeaseLock.Participant {
   private mutating func editCopy(_ lines: [LeaseLock.Line], _ io: inout Effects<Self>) {
     guard let line = jobs.first?.line else { return }
     // An earlier write may have succeeded even though the worker never got the acknowledgment.
-    if lines.contains(where: { $0.call == line.call }) {
+    if lines.contains(where: { $0.callNumber == line.callNumber }) {
       finishJob(&io)
       return
     }
@@ -393,7 +393,7 @@ extension LeaseLock.Participant {
 
   private mutating func finishJob(_ io: inout Effects<Self>) {
     io.reply(.none, to: jobs.removeFirst().call)
-    io.send(.release(token: latestGrant), to: lock)
+    io.send(.release(token: highestGrantedToken), to: lock)
     io.cancel(.retry)
     step = .idle
     localCopy = []

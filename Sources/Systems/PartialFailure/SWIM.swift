@@ -108,7 +108,7 @@ struct SWIM: System {
         FieldSchema(
           "spread", .time,
           "the time from the first to the last member declaring it dead; nil until all have"),
-      ], rumors)
+      ], rumorRows)
   ]
 
   static let series = [
@@ -136,7 +136,7 @@ struct SWIM: System {
     return sums
   }
 
-  private static func rumors(in run: Simulation<SWIM>) -> [[Value]] {
+  private static func rumorRows(in run: Simulation<SWIM>) -> [[Value]] {
     let members = run.replicas.compactMap(\.process)
     let subjects = Set(members.flatMap { $0.suspects + $0.deadMembers }).sorted()
     return subjects.map { id in

@@ -177,7 +177,7 @@ extension PrimaryBackup {
       let call: CallID
       let isRead: Bool
       /// How many log entries the backup must acknowledge first.
-      let count: Int
+      let entryCount: Int
       /// The round of `check` messages that the backup must acknowledge first.
       let round: Int
     }
@@ -239,7 +239,7 @@ extension PrimaryBackup {
         if isPrimary { replicate(from: sentCount, &io) }
       case .retry:
         isRetryScheduled = false
-        guard isPrimary, !isSettled else { return }
+        guard isPrimary, !isFullyAcked else { return }
         if !disk.isPaired {
           sendLog(&io)
         } else if ackedCount < sentCount {
@@ -270,10 +270,10 @@ extension PrimaryBackup {
           disk.log.append(Entry(value: value, callNumber: call.number))
           if settings.mode == .sync { replicate(from: sentCount, &io) } else { scheduleBatch(&io) }
         }
-        pending.append(PendingRequest(call: call, isRead: false, count: index + 1, round: 0))
+        pending.append(PendingRequest(call: call, isRead: false, entryCount: index + 1, round: 0))
       case .read:
-        if needsBackup { sendCheck(&io) }
-        pending.append(PendingRequest(call: call, isRead: true, count: disk.log.count, round: round))
+        if waitsForBackup { sendCheck(&io) }
+        pending.append(PendingRequest(call: call, isRead: true, entryCount: disk.log.count, round: round))
       }
       replyToCompletedRequests(&io)
       scheduleRetry(&io)
@@ -319,9 +319,9 @@ extension PrimaryBackup {
 
     // MARK: The primary
 
-    private var needsBackup: Bool { settings.mode == .sync && disk.isPaired }
+    private var waitsForBackup: Bool { settings.mode == .sync && disk.isPaired }
     /// Whether the backup has acknowledged everything, so there's nothing to retry.
-    private var isSettled: Bool { ackedCount >= sentCount && isPairingAcked && pending.isEmpty }
+    private var isFullyAcked: Bool { ackedCount >= sentCount && isPairingAcked && pending.isEmpty }
 
     private mutating func scheduleBatch(_ io: inout Effects<Self>) {
       if isBatchScheduled { return }
@@ -349,7 +349,7 @@ extension PrimaryBackup {
     }
 
     private mutating func scheduleRetry(_ io: inout Effects<Self>) {
-      guard !isRetryScheduled, !isSettled else { return }
+      guard !isRetryScheduled, !isFullyAcked else { return }
       isRetryScheduled = true
       io.setTimer(.retry, after: settings.retryInterval)
     }
@@ -357,14 +357,14 @@ extension PrimaryBackup {
     /// Replies to the pending requests that no longer have to wait for the backup.
     private mutating func replyToCompletedRequests(_ io: inout Effects<Self>) {
       for request in pending where isComplete(request) {
-        let values = disk.log.prefix(request.count).map { Value.text($0.value) }
+        let values = disk.log.prefix(request.entryCount).map { Value.text($0.value) }
         io.reply(request.isRead ? .list(values) : .none, to: request.call)
       }
       pending = pending.filter { !isComplete($0) }
     }
 
     private func isComplete(_ request: PendingRequest) -> Bool {
-      !needsBackup || (ackedCount >= request.count && ackedRound >= request.round)
+      !waitsForBackup || (ackedCount >= request.entryCount && ackedRound >= request.round)
     }
 
     // MARK: The backup

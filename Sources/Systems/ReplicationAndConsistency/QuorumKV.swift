@@ -131,7 +131,7 @@ struct QuorumKV: System {
     private(set) var disk: StampedDisk
     fileprivate private(set) var pending: [PendingRequest] = []
     /// The values that each peer hasn't acknowledged yet, indexed by node.
-    private var unreplicated: [[StampedValue]]
+    private var unacknowledgedValues: [[StampedValue]]
     /// The last write to each key that this node acknowledged to a client.
     fileprivate private(set) var acknowledgedWrites: [PendingRequest] = []
     private var isRetryScheduled = false
@@ -141,7 +141,7 @@ struct QuorumKV: System {
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
-      unreplicated = nodes.map { $0 == id ? [] : disk.values }
+      unacknowledgedValues = nodes.map { $0 == id ? [] : disk.values }
     }
 
     private var peers: [NodeID] { nodes.filter { $0 != id } }
@@ -186,7 +186,7 @@ struct QuorumKV: System {
         pending.append(PendingRequest(call: call, effect: .write, value: stampedValue, responders: [id]))
         storeLocally(stampedValue, &io)
         for peer in peers {
-          unreplicated[peer.index].merge(stampedValue)
+          unacknowledgedValues[peer.index].merge(stampedValue)
           io.send(.store(stampedValue), to: peer)
         }
       case .read(let key):
@@ -210,7 +210,7 @@ struct QuorumKV: System {
         storeLocally(value, &io)
         io.send(.stored(value), to: sender)
       case .stored(let value):
-        unreplicated[sender.index].remove(confirmed: value)
+        unacknowledgedValues[sender.index].remove(confirmed: value)
         for index in pending.indices
         where pending[index].effect == .write && pending[index].value.key == value.key {
           if pending[index].value.stamp <= value.stamp { pending[index].addResponder(sender) }
@@ -277,13 +277,14 @@ struct QuorumKV: System {
         io.broadcast(.query(key: request.value.key, op: request.call.number), to: unresponsiveNodes)
       }
       for peer in peers {
-        for value in unreplicated[peer.index] { io.send(.store(value), to: peer) }
+        for value in unacknowledgedValues[peer.index] { io.send(.store(value), to: peer) }
       }
       scheduleRetry(&io)
     }
 
     private mutating func scheduleRetry(_ io: inout Effects<Self>) {
-      guard !isRetryScheduled, !pending.isEmpty || unreplicated.contains(where: { !$0.isEmpty }) else {
+      guard !isRetryScheduled, !pending.isEmpty || unacknowledgedValues.contains(where: { !$0.isEmpty })
+      else {
         return
       }
       isRetryScheduled = true

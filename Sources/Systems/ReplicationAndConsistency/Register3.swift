@@ -135,7 +135,7 @@ struct Register3: System {
     private(set) var disk: Disk
     fileprivate private(set) var pending: [PendingOperation] = []
     /// The versions that each peer hasn't acknowledged yet, indexed by node.
-    private var unreplicated: [[StampedValue]]
+    private var unacknowledgedVersions: [[StampedValue]]
     /// The last write to each key that this replica acknowledged after a majority had stored it.
     fileprivate private(set) var acknowledgedWrites: [StampedValue] = []
     private var isRetryScheduled = false
@@ -145,7 +145,7 @@ struct Register3: System {
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
-      unreplicated = nodes.map { $0 == id ? [] : disk.values }
+      unacknowledgedVersions = nodes.map { $0 == id ? [] : disk.values }
     }
 
     private var peers: [NodeID] { nodes.filter { $0 != id } }
@@ -200,7 +200,7 @@ struct Register3: System {
         storeLocally(version, &io)
         io.send(.stored(version), to: sender)
       case .stored(let version):
-        unreplicated[sender.index].remove(confirmed: version)
+        unacknowledgedVersions[sender.index].remove(confirmed: version)
         for index in pending.indices
         where pending[index].isStoring && pending[index].version.key == version.key {
           if pending[index].version.stamp <= version.stamp { pending[index].addResponder(sender) }
@@ -300,7 +300,7 @@ struct Register3: System {
     private mutating func replicate(_ version: StampedValue, _ io: inout Effects<Self>) {
       storeLocally(version, &io)
       for peer in peers {
-        unreplicated[peer.index].merge(version)
+        unacknowledgedVersions[peer.index].merge(version)
         io.send(.store(version), to: peer)
       }
       scheduleRetry(&io)
@@ -313,13 +313,14 @@ struct Register3: System {
         io.broadcast(.query(key: operation.version.key, op: operation.call.number), to: unresponsiveNodes)
       }
       for peer in peers {
-        for version in unreplicated[peer.index] { io.send(.store(version), to: peer) }
+        for version in unacknowledgedVersions[peer.index] { io.send(.store(version), to: peer) }
       }
       scheduleRetry(&io)
     }
 
     private mutating func scheduleRetry(_ io: inout Effects<Self>) {
-      guard !isRetryScheduled, !pending.isEmpty || unreplicated.contains(where: { !$0.isEmpty }) else {
+      guard !isRetryScheduled, !pending.isEmpty || unacknowledgedVersions.contains(where: { !$0.isEmpty })
+      else {
         return
       }
       isRetryScheduled = true

@@ -80,7 +80,7 @@ struct SeatBooking: System {
   func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
-    .numbers(replicas.flatMap { $0.disk?.sales.map(\.number) ?? [] })
+    .numbers(replicas.flatMap { $0.disk?.sales.map(\.callNumber) ?? [] })
   }
 
   /// A passenger's claim to a seat. Once granted, it's added to the sales record. A cancellation also uses a
@@ -88,7 +88,7 @@ struct SeatBooking: System {
   struct Claim: Hashable, Sendable, CustomStringConvertible {
     let seat: String
     /// The call number of the passenger's request. Retries reuse it, which makes claims idempotent.
-    let number: Int
+    let callNumber: Int
     var description: String { seat }
   }
 
@@ -98,7 +98,7 @@ struct SeatBooking: System {
     for record in records { combined.merge(record) }
     var seats: Set<String> = []
     var duplicates: [String] = []
-    for seat in combined.sold.map(\.seat) {
+    for seat in combined.activeSales.map(\.seat) {
       let isDuplicate = !seats.insert(seat).inserted
       if isDuplicate, !duplicates.contains(seat) { duplicates.append(seat) }
     }
@@ -164,8 +164,8 @@ struct SeatBooking: System {
       /// The call numbers of canceled claims, and of the cancellations themselves.
       fileprivate(set) var canceled: Set<Int> = []
       /// The granted claims that haven't been canceled.
-      var sold: [Claim] { sales.filter { !canceled.contains($0.number) } }
-      var fields: [Field] { [Field(name: "sold", value: .list(sold.map { .text($0.seat) }))] }
+      var activeSales: [Claim] { sales.filter { !canceled.contains($0.callNumber) } }
+      var fields: [Field] { [Field(name: "sold", value: .list(activeSales.map { .text($0.seat) }))] }
 
       fileprivate mutating func merge(_ other: Disk) {
         sales += other.sales.filter { !sales.contains($0) }
@@ -204,7 +204,7 @@ struct SeatBooking: System {
     static let fields: [NodeField<Server>] = [
       NodeField(
         "sold", .list(.text), "the seats it has recorded as sold, once per passenger"
-      ) { node in .list(node.disk.sold.map { .text($0.seat) }) },
+      ) { node in .list(node.disk.activeSales.map { .text($0.seat) }) },
       NodeField("saw", .text, "the last seat status it saw; nil if it hasn't checked one") {
         $0.lastSeenStatus.map(Value.text) ?? .none
       },
@@ -230,7 +230,7 @@ struct SeatBooking: System {
         case .book(let seat): (seat, .check)
         case .cancel(let seat): (seat, .cancel)
         }
-      let claim = Claim(seat: seat, number: call.number)
+      let claim = Claim(seat: seat, callNumber: call.number)
       if pending.contains(where: { $0.claim == claim }) { return }
       pending.append(PendingRequest(call: call, claim: claim, step: step))
       sendNextStep(claim, &io)
@@ -319,15 +319,15 @@ struct SeatBooking: System {
         return .granted(claim)
       case .refund(let claim):
         // A duplicate cancellation must not take the seat away from its next passenger.
-        if !disk.canceled.contains(claim.number) {
-          let refundedNumbers = disk.sold.filter { $0.seat == claim.seat }.map(\.number)
-          disk.canceled.formUnion(refundedNumbers + [claim.number])
+        if !disk.canceled.contains(claim.callNumber) {
+          let refundedNumbers = disk.activeSales.filter { $0.seat == claim.seat }.map(\.callNumber)
+          disk.canceled.formUnion(refundedNumbers + [claim.callNumber])
         }
         return .granted(claim)
       default: return message
       }
     }
 
-    private func isFree(_ seat: String) -> Bool { !disk.sold.contains { $0.seat == seat } }
+    private func isFree(_ seat: String) -> Bool { !disk.activeSales.contains { $0.seat == seat } }
   }
 }

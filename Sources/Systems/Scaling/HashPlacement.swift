@@ -243,7 +243,7 @@ extension HashPlacement {
       fileprivate(set) var keys = KeySet()
       fileprivate(set) var membership: MembershipList
       /// The number of the last batch sent, so that a late ack can't be mistaken for that of a newer batch.
-      fileprivate var lastBatch = 0
+      fileprivate var lastBatchNumber = 0
       /// The operation numbers of the membership changes handled here, for ignoring duplicate requests.
       fileprivate var handledCalls: [Int] = []
 
@@ -362,7 +362,7 @@ extension HashPlacement {
         store(keys, from: sender, at: io.monotonic)
         io.send(.ack(batch: batch), to: sender)
       case .ack(let batch):
-        guard let keys = unackedKeys, batch == disk.lastBatch else { return }
+        guard let keys = unackedKeys, batch == disk.lastBatchNumber else { return }
         disk.keys.subtract(keys)
         unackedKeys = nil
         io.cancel(.resend)
@@ -435,11 +435,11 @@ extension HashPlacement {
       for node in candidates where node != id {
         let keys = disk.keys.intersection(keyMap.keys(of: node)).prefix(settings.batch)
         if keys.isEmpty { continue }
-        disk.lastBatch += 1
+        disk.lastBatchNumber += 1
         lastRecipient = node
         unackedKeys = keys
         if !settings.confirm { disk.keys.subtract(keys) }
-        io.send(.keys(keys, batch: disk.lastBatch, disk.membership), to: node)
+        io.send(.keys(keys, batch: disk.lastBatchNumber, disk.membership), to: node)
         io.setTimer(.resend, after: settings.ackTimeout)
         return
       }

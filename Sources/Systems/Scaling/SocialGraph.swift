@@ -21,10 +21,10 @@ struct SocialGraph: System {
 
   var placement = Placement.hash
   var fanout = Fanout.read
-  var celebrity = false
+  var hasCelebrity = false
   var retry = true
-  var rate = 8
-  var posts = 2
+  var readsPerSecond = 8
+  var postsPerSecond = 2
 
   init() {}
 
@@ -43,10 +43,10 @@ struct SocialGraph: System {
   static let parameters: [Parameter<SocialGraph>] = [
     .choice("placement", \.placement, "how users' posts are sharded: by hash or by town"),
     .choice("fanout", \.fanout, "build timelines on read, on write, or hybrid (pull celebrity posts)"),
-    .flag("celebrity", \.celebrity, "whether everyone follows one user in the first town"),
+    .flag("celebrity", \.hasCelebrity, "whether everyone follows one user in the first town"),
     .flag("retry", \.retry, "whether a fanned-out post is resent until it's acknowledged"),
-    .count("rate", \.rate, 1...1_000, "timeline reads per second"),
-    .count("posts", \.posts, 1...1_000, "new posts per second"),
+    .count("rate", \.readsPerSecond, 1...1_000, "timeline reads per second"),
+    .count("posts", \.postsPerSecond, 1...1_000, "new posts per second"),
   ]
 
   static let metrics: [Metric<SocialGraph>] = [
@@ -160,7 +160,7 @@ struct FollowerGraph: Sendable {
 }
 
 extension SocialGraph {
-  var graph: FollowerGraph { celebrity ? .withCelebrity : .withoutCelebrity }
+  var graph: FollowerGraph { hasCelebrity ? .withCelebrity : .withoutCelebrity }
 
   /// Returns the server that stores a user's posts.
   func homeServer(of user: Int, among nodes: [NodeID]) -> NodeID {
@@ -168,7 +168,9 @@ extension SocialGraph {
   }
 
   /// Whether an author's posts are cached once per server and merged into timelines at read time.
-  func isPulled(_ author: Int) -> Bool { fanout == .hybrid && celebrity && author == FollowerGraph.celebrity }
+  func isPulled(_ author: Int) -> Bool {
+    fanout == .hybrid && hasCelebrity && author == FollowerGraph.celebrity
+  }
 
   /// Returns the distinct servers that store part of a user's timeline.
   func timelineServers(of user: Int, among nodes: [NodeID]) -> [NodeID] {
@@ -277,8 +279,8 @@ extension SocialGraph {
 
     mutating func start(_ io: inout Effects<Self>) {
       // Start at a random offset, so that the towns don't all act at once.
-      io.setTimer(.open, after: io.random.duration(.zero...interval(forRate: settings.rate)))
-      io.setTimer(.post, after: io.random.duration(.zero...interval(forRate: settings.posts)))
+      io.setTimer(.open, after: io.random.duration(.zero...interval(forRate: settings.readsPerSecond)))
+      io.setTimer(.post, after: io.random.duration(.zero...interval(forRate: settings.postsPerSecond)))
       io.setTimer(.check, after: .milliseconds(100))
     }
 
@@ -291,10 +293,10 @@ extension SocialGraph {
       switch timer {
       case .open:
         openTimeline(&io)
-        io.setTimer(.open, after: interval(forRate: settings.rate))
+        io.setTimer(.open, after: interval(forRate: settings.readsPerSecond))
       case .post:
         publishPost(&io)
-        io.setTimer(.post, after: interval(forRate: settings.posts))
+        io.setTimer(.post, after: interval(forRate: settings.postsPerSecond))
       case .check:
         updateLoadAndRetry(&io)
         io.setTimer(.check, after: .milliseconds(100))
@@ -369,7 +371,7 @@ extension SocialGraph {
     private mutating func publishPost(_ io: inout Effects<Self>) {
       guard !users.isEmpty else { return }
       let randomUser = users[Int(io.random.below(Int64(users.count)))]
-      let hostsCelebrity = settings.celebrity && users.contains(FollowerGraph.celebrity)
+      let hostsCelebrity = settings.hasCelebrity && users.contains(FollowerGraph.celebrity)
       let author = hostsCelebrity ? FollowerGraph.celebrity : randomUser
       disk.written[author] += 1
       disk.times[author] = io.monotonic.microseconds

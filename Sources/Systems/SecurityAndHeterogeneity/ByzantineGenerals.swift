@@ -26,7 +26,7 @@ struct ByzantineGenerals: System {
   /// What a traitor tells one lieutenant.
   enum Lie: String, CaseIterable, Sendable { case attack, retreat, nothing, random }
 
-  var generals = 4
+  var generalCount = 4
   var traitor = Traitor.bob
   var toAnn = Lie.random
   var toBob = Lie.random
@@ -54,7 +54,7 @@ struct ByzantineGenerals: System {
     .choice("order", \.order, "what a loyal commander orders"),
     .choice("tie", \.tieBreaker, "what a lieutenant does without a majority"),
     .flag("signed", \.isSigned, "whether orders must carry the commander's signature"),
-    .nodes("generals", \.generals, 3...4, "how many generals there are, including the commander"),
+    .nodes("generals", \.generalCount, 3...4, "how many generals there are, including the commander"),
   ]
 
   static let metrics = [
@@ -84,7 +84,7 @@ struct ByzantineGenerals: System {
   static let defaultRecoveryTime = Duration.seconds(2)
 
   var unmetAssumption: String? {
-    generals > 3 || isSigned || traitor == .nobody
+    generalCount > 3 || isSigned || traitor == .nobody
       ? nil : "without signatures, tolerating one traitor takes four generals"
   }
 
@@ -182,7 +182,7 @@ struct ByzantineGenerals: System {
     static let fields: [NodeField<General>] = [
       NodeField(
         "votes", .text, "a letter from each other general: A attack, R retreat, X forged, ? nothing"
-      ) { $0.isCommander ? .none : .text($0.peers.map($0.letter).joined(separator: " ")) },
+      ) { $0.isCommander ? .none : .text($0.peers.map($0.voteLetter).joined(separator: " ")) },
       NodeField("decision", .text, "on a loyal general: attack or retreat, once it has decided") { node in
         node.decision.map { .text($0.rawValue) } ?? .none
       },
@@ -197,7 +197,7 @@ struct ByzantineGenerals: System {
 
     var badge: Badge { isLoyal ? Badge() : Badge("LIAR", tone: .bad) }
 
-    private func letter(from general: NodeID) -> String {
+    private func voteLetter(from general: NodeID) -> String {
       guard let claim = claims[general.index] else { return "?" }
       if battleSettings.isSigned, !claim.isGenuine { return "X" }
       return claim.order == .attack ? "A" : "R"

@@ -23,7 +23,7 @@ struct FactoryFloor: System {
   var sendsFahrenheit = false
   var alarmRule = AlarmRule.edge
   var bufferCapacity = 600
-  var resends = true
+  var resendsReadings = true
   /// When the first oven catches fire, measured from the start of the run. Zero means never.
   var fireAt = Duration.seconds(10)
 
@@ -48,15 +48,16 @@ struct FactoryFloor: System {
     .flag("fahrenheit", \.sendsFahrenheit, "whether v2 sensors report temp in Fahrenheit"),
     .choice("rule", \.alarmRule, "where the alarm rule is evaluated"),
     .count("buffer", \.bufferCapacity, 1...2_000, "how many readings the gateway can buffer"),
-    .flag("resend", \.resends, "whether the gateway keeps readings until the cloud acknowledges them"),
+    .flag(
+      "resend", \.resendsReadings, "whether the gateway keeps readings until the cloud acknowledges them"),
     .time("fire_at", \.fireAt, .zero...(.seconds(3_600)), "when the first oven catches fire; 0s for never"),
   ]
 
   static let metrics: [Metric<Self>] = [
-    Metric("siren", .bool, "whether the siren is on") { .bool($0.gateway?.sirenSince != nil) },
+    Metric("siren", .bool, "whether the siren is on") { .bool($0.gatewayDisk?.sirenSince != nil) },
     Metric("alarm_delay", .time, "how long the oven burned without the siren", needsGlobalView: true) { run in
       guard let fireStart = run.system.fireStart else { return .time(.zero) }
-      let end: Instant = run.gateway?.sirenSince ?? run.now
+      let end: Instant = run.gatewayDisk?.sirenSince ?? run.now
       return .time(max(.zero, end - fireStart))
     },
     Metric("installing", .int, "how many sensors are silent because of an upgrade") { run in
@@ -124,7 +125,7 @@ struct FactoryFloor: System {
 }
 
 extension Simulation<FactoryFloor> {
-  fileprivate var gateway: FactoryFloor.Device.Disk? { replicas.dropLast().last?.disk }
+  fileprivate var gatewayDisk: FactoryFloor.Device.Disk? { replicas.dropLast().last?.disk }
 }
 
 extension FactoryFloor {
@@ -192,7 +193,7 @@ extension FactoryFloor {
     private var isBurning = false
     /// Each oven's latest temperature, or nil before its first reading.
     private var temperatures: [Int?]
-    private static let maxUploadCount = 50
+    private static let maxReadingsPerUpload = 50
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: FactoryFloor, _ disk: Disk) {
       self.id = id
@@ -308,8 +309,8 @@ extension FactoryFloor {
       let excess = max(0, disk.kept.count - settings.bufferCapacity)
       disk.kept.removeFirst(excess)
       disk.dropped += excess
-      io.send(.upload(Array(disk.kept.prefix(Self.maxUploadCount))), to: nodes[nodes.count - 1])
-      if !settings.resends { disk.kept = [] }
+      io.send(.upload(Array(disk.kept.prefix(Self.maxReadingsPerUpload))), to: nodes[nodes.count - 1])
+      if !settings.resendsReadings { disk.kept = [] }
     }
 
     private mutating func handleUpload(_ readings: [Reading], from gateway: NodeID, _ io: inout Effects<Self>)

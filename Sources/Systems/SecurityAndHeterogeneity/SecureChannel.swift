@@ -86,7 +86,7 @@ extension SecureChannel {
   struct Order: Sendable, Inspectable {
     /// The amount, which may be encrypted.
     var bits: UInt8
-    var number: Int
+    var sequenceNumber: Int
     /// Gives each order a different key stream. Nil if the amount isn't encrypted.
     var nonce: UInt64?
     var mac: UInt64?
@@ -96,7 +96,9 @@ extension SecureChannel {
     var isEncrypted: Bool { nonce != nil }
 
     var fields: [Field] {
-      let basicFields = [Field(name: "bits", value: binary(bits)), Field(name: "seq", value: .int(number))]
+      let basicFields = [
+        Field(name: "bits", value: binaryValue(bits)), Field(name: "seq", value: .int(sequenceNumber)),
+      ]
       guard let mac else { return basicFields }
       return basicFields + [Field(name: "mac", value: .text(String(mac >> 48, radix: 16)))]
     }
@@ -113,7 +115,7 @@ extension SecureChannel {
   }
 
   /// Formats a byte as eight binary digits.
-  private static func binary(_ bits: UInt8) -> Value {
+  private static func binaryValue(_ bits: UInt8) -> Value {
     .text(String(String(Int(bits) + 256, radix: 2).dropFirst()))
   }
 
@@ -124,13 +126,13 @@ extension SecureChannel {
   }
 
   private func mac(of order: Order) -> UInt64 {
-    let number = macCoversNumber ? UInt64(order.number) : 0
+    let number = macCoversNumber ? UInt64(order.sequenceNumber) : 0
     return Self.hash([order.nonce ?? 0, UInt64(order.bits), number], key: Self.macKey)
   }
 
   /// Builds an order with the configured protection.
   func seal(_ amount: UInt8, number: Int, nonce: UInt64) -> Order {
-    var order = Order(bits: amount, number: number, intent: (number, amount))
+    var order = Order(bits: amount, sequenceNumber: number, intent: (number, amount))
     if protection != .plain { order.nonce = nonce }
     order.bits ^= keyStream(for: order)
     if hasMAC { order.mac = mac(of: order) }  // Encrypt-then-MAC
@@ -211,24 +213,24 @@ extension SecureChannel {
     fileprivate private(set) var capturedOrder: Order?
     /// The highest sequence number that the customer has used or the bank has paid. With `persist off`, the
     /// bank doesn't copy it to `Disk.number`.
-    private var number: Int
+    private var highestSequenceNumber: Int
     /// The latest amount that the customer ordered or the bank paid.
-    private var amount: UInt8?
+    private var lastAmount: UInt8?
     private var verdict: Verdict?
 
     init(_ role: Role, _ settings: SecureChannel, _ disk: Disk) {
       self.role = role
       self.settings = settings
       self.disk = disk
-      number = disk.number
+      highestSequenceNumber = disk.number
     }
 
     static let fields: [NodeField<Party>] = [
       NodeField("bits", .text, "the latest amount in binary, as this node sees it") {
-        ($0.capturedOrder?.bits ?? $0.amount).map(SecureChannel.binary) ?? .none
+        ($0.capturedOrder?.bits ?? $0.lastAmount).map(SecureChannel.binaryValue) ?? .none
       },
       NodeField("amount", .int, "on the customer: the latest amount") { node in
-        guard node.role == .customer, let amount = node.amount else { return .none }
+        guard node.role == .customer, let amount = node.lastAmount else { return .none }
         return .int(Int(amount))
       },
       NodeField(
@@ -240,7 +242,7 @@ extension SecureChannel {
       NodeField(
         "seq", .int, "the sequence number of the latest order or the copy, or the highest one paid"
       ) {
-        .int($0.capturedOrder?.number ?? $0.number)
+        .int($0.capturedOrder?.sequenceNumber ?? $0.highestSequenceNumber)
       },
       NodeField(
         "verdict", .symbol(["ok", "forged", "replayed"]), "on the bank: its verdict on the latest order"
@@ -254,12 +256,12 @@ extension SecureChannel {
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch (role, request) {
       case (.customer, .pay(let amount)):
-        self.amount = amount
-        number += 1
-        disk.number = number
-        forward(settings.seal(amount, number: number, nonce: io.random.next()), &io)
+        self.lastAmount = amount
+        highestSequenceNumber += 1
+        disk.number = highestSequenceNumber
+        forward(settings.seal(amount, number: highestSequenceNumber, nonce: io.random.next()), &io)
       case (.attacker, .flip(let bit)): capturedOrder?.bits ^= bit
-      case (.attacker, .renumber): capturedOrder?.number += 1
+      case (.attacker, .renumber): capturedOrder?.sequenceNumber += 1
       case (.attacker, .send): if let order = capturedOrder { forward(order, &io) }
       default:
         io.reply(.none, to: call, .refused)
@@ -288,17 +290,19 @@ extension SecureChannel {
         io.note("rejects the order: its MAC is invalid")
         return
       }
-      if settings.protection == .numbered, order.number <= number {
+      if settings.protection == .numbered, order.sequenceNumber <= highestSequenceNumber {
         verdict = .replayed
-        io.note("rejects order \(order.number) as a replay: it has already paid order \(number)")
+        io.note(
+          "rejects order \(order.sequenceNumber) as a replay: it has already paid order \(highestSequenceNumber)"
+        )
         return
       }
-      self.amount = amount
+      self.lastAmount = amount
       verdict = .ok
       // Only advance the sequence number after verifying the MAC. Otherwise, a forged high number could lock
       // the customer out.
-      number = max(number, order.number)  // RFC 4303, §3.4.3
-      disk.number = settings.persistsNumber ? number : 0
+      highestSequenceNumber = max(highestSequenceNumber, order.sequenceNumber)  // RFC 4303, §3.4.3
+      disk.number = settings.persistsNumber ? highestSequenceNumber : 0
       disk.paid = Array(disk.paid.suffix(7)) + [.int(Int(amount))]
       if amount != order.intent.amount { disk.alteredCount += 1 }
       let isReplay = !disk.paidOrders.insert(order.intent.number).inserted

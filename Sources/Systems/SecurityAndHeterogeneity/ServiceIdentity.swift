@@ -21,7 +21,7 @@ struct ServiceIdentity: System {
   enum CheckLevel: String, CaseIterable, Sendable { case nothing, caller, token, scoped }
 
   var checkLevel = CheckLevel.scoped
-  var lifetime = Duration.seconds(3)
+  var tokenLifetime = Duration.seconds(3)
 
   init() {}
 
@@ -43,7 +43,7 @@ struct ServiceIdentity: System {
 
   static let parameters: [Parameter<Self>] = [
     .choice("check", \.checkLevel, "what a service checks; each level includes those before it"),
-    .time("lifetime", \.lifetime, .seconds(1)...(.seconds(3_600)), "how long a token is valid"),
+    .time("lifetime", \.tokenLifetime, .seconds(1)...(.seconds(3_600)), "how long a token is valid"),
   ]
 
   static let invariants: [Invariant<Service>] = [
@@ -114,7 +114,7 @@ extension ServiceIdentity {
   private var usesTokens: Bool { checkLevel == .token || checkLevel == .scoped }
 
   /// Returns why `service` denies the query, or nil if it's authorized. `now` is on the service's own clock.
-  private func reasonToDeny(of query: Query, from caller: Role, to service: Role, at now: Instant)
+  private func denialReason(for query: Query, from caller: Role, to service: Role, at now: Instant)
     -> DenialReason?
   {
     if checkLevel != .nothing, !service.callers.contains(caller) { return .caller }
@@ -186,16 +186,16 @@ extension ServiceIdentity {
     static let fields: [NodeField<Service>] = [
       NodeField("page", .text, "on the gateway: whether the latest page could be shown") { $0.pageStatus },
       NodeField("cards", .list(.text), "on recs: the users whose card numbers the intruder has") {
-        list($0.stolenCards)
+        listValue($0.stolenCards)
       },
       NodeField("movies", .list(.text), "on recs: the users whose movies the intruder has obtained") {
-        list($0.stolenMovies)
+        listValue($0.stolenMovies)
       },
       NodeField("denial", .text, "why it denied the latest request: caller, token, time, scope or topic") {
-        text($0.lastDenial?.rawValue)
+        textValue($0.lastDenial?.rawValue)
       },
       NodeField("token", .text, "the user named in the latest request's token, if it's valid") {
-        text($0.displayedToken?.subject.rawValue)
+        textValue($0.displayedToken?.subject.rawValue)
       },
       NodeField("scope", .text, "that token's scope") { node in
         node.displayedToken.map { .text($0.scope?.rawValue ?? "all") } ?? .none
@@ -210,18 +210,18 @@ extension ServiceIdentity {
     /// The latest query's token, or nil if the query was denied for a reason other than expiry.
     private var displayedToken: Token? { lastDenial == nil || lastDenial == .time ? tokens.last : nil }
 
-    private static func list(_ users: [User]) -> Value {
+    private static func listValue(_ users: [User]) -> Value {
       users.isEmpty ? .none : .list(users.map { .text($0.rawValue) })
     }
 
-    private static func text(_ string: String?) -> Value { string.map(Value.text) ?? .none }
+    private static func textValue(_ string: String?) -> Value { string.map(Value.text) ?? .none }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       io.setTimer(.timeout(call), after: .seconds(1))
       switch (role, request) {
       case (.gateway, .page(let topic, let user)):
         let scope = settings.checkLevel == .scoped ? topic : nil
-        let expiry = io.clock + settings.lifetime
+        let expiry = io.clock + settings.tokenLifetime
         let token = settings.usesTokens ? Token(subject: user, scope: scope, expiry: expiry) : nil
         remember(token)
         pageStatus = .text("loading")
@@ -256,7 +256,7 @@ extension ServiceIdentity {
       _ query: Query, from caller: Role, as role: Role, _ io: inout Effects<Self>
     ) {
       remember(query.token)
-      lastDenial = settings.reasonToDeny(of: query, from: caller, to: role, at: io.clock)
+      lastDenial = settings.denialReason(for: query, from: caller, to: role, at: io.clock)
       if lastDenial == nil {
         switch (role, query.topic) {
         case (.recs, .movies): send(.profile, query, &io)

@@ -18,9 +18,9 @@ struct SharedPool: System {
   enum Policy: String, CaseIterable, Sendable { case fifo, fair, quota }
 
   var policy = Policy.fair
-  var servers = 9
-  var weight = 1
-  var burst = 750
+  var serverCount = 9
+  var shopWeight = 1
+  var burstSize = 750
   var timeout = Duration.seconds(15)
 
   init() {}
@@ -39,11 +39,11 @@ struct SharedPool: System {
 
   static let parameters: [Parameter<SharedPool>] = [
     .choice("policy", \.policy, "scheduling policy: oldest request first, round-robin by tenant, or quotas"),
-    .count("servers", \.servers, 1...100, "how many servers there are; each costs a coin"),
+    .count("servers", \.serverCount, 1...100, "how many servers there are; each costs a coin"),
     .count(
-      "weight", \.weight, 1...10,
+      "weight", \.shopWeight, 1...10,
       "with the fair policy: how many turns the shop gets for each of another tenant's"),
-    .count("burst", \.burst, 0...10_000, "how many jobs the video studio submits at noon"),
+    .count("burst", \.burstSize, 0...10_000, "how many jobs the video studio submits at noon"),
     .time("timeout", \.timeout, .seconds(1)...(.seconds(86_400)), "how long a tenant waits for a response"),
   ]
 
@@ -52,7 +52,7 @@ struct SharedPool: System {
       .time(.microseconds($0.tenant(0)?.worstP99 ?? 0))
     },
     Metric("unfinished", .int, "how many of the video studio's jobs are unfinished") {
-      .int($0.tenant(2)?.requests.outstandingCount ?? 0)
+      .int($0.tenant(2)?.dispatcher.outstandingCount ?? 0)
     },
     Metric("unused", .percent, "the share of server time spent idle since the start") {
       .percent(ppm: $0.idlePPM)
@@ -71,7 +71,7 @@ struct SharedPool: System {
       $0.responsesPerSecond(to: 2)
     },
     Series("shop_p99", "the shop's p99 latency", unit: .milliseconds, chart: "Shop latency") {
-      $0.tenant(0)?.users.latencies.series(until: $0.now) ?? []
+      $0.tenant(0)?.users.p99Series.series(until: $0.now) ?? []
     },
   ]
 
@@ -105,7 +105,7 @@ struct SharedPool: System {
     switch tenant {
     case 0: return isDay ? 70 : 10
     case 1: return isDay ? 10 : 70
-    case 2: return hour == 12 ? burst : 0
+    case 2: return hour == 12 ? burstSize : 0
     default: return 0
     }
   }
@@ -164,7 +164,7 @@ extension SharedPool {
     fileprivate private(set) var pool: Pool?
     private var now: Int64 = 0
     /// When the next second starts, in microseconds.
-    private var nextSecond: Int64 = 0
+    private var nextSecondStart: Int64 = 0
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: SharedPool, requestCount: Int) {
       self.id = id
@@ -177,7 +177,7 @@ extension SharedPool {
     }
 
     /// The number of requests sent. It's persisted so that a late response never matches a newer request.
-    var disk: Int { tenant?.requests.forwardedCount ?? 0 }
+    var disk: Int { tenant?.dispatcher.forwardedCount ?? 0 }
 
     static let fields: [NodeField<Participant>] = [
       NodeField(
@@ -185,9 +185,9 @@ extension SharedPool {
       ) { node in (node.tenant?.users.p99Latency).map { .time(.microseconds($0)) } ?? .none },
       NodeField(
         "waiting", .int, "on a tenant: pending requests; on the pool: queued requests"
-      ) { .int($0.pool?.queuedCount ?? $0.tenant?.requests.outstandingCount ?? 0) },
+      ) { .int($0.pool?.queuedCount ?? $0.tenant?.dispatcher.outstandingCount ?? 0) },
       NodeField("work", .text, "on the pool: the initial of the tenant each server is working for") { node in
-        node.pool.map { .text($0.usageText(serverCount: node.settings.servers)) } ?? .none
+        node.pool.map { .text($0.usageText(serverCount: node.settings.serverCount)) } ?? .none
       },
     ]
 
@@ -211,7 +211,7 @@ extension SharedPool {
         scheduleNextArrival(&io)
       case .second:
         tenant?.measure(at: now, timeout: settings.timeout.inMicroseconds)
-        pool?.endSecond(servers: settings.servers)
+        pool?.endSecond(servers: settings.serverCount)
         startSecond(&io)
       case .done(let server):
         if let job = pool?.finish(server) { io.send(.response(job.number), to: job.sender) }
@@ -230,7 +230,7 @@ extension SharedPool {
     }
 
     private mutating func startSecond(_ io: inout Effects<Self>) {
-      nextSecond = now + 1_000_000
+      nextSecondStart = now + 1_000_000
       io.setTimer(.second, after: .seconds(1))
       scheduleNextArrival(&io)
     }
@@ -241,7 +241,7 @@ extension SharedPool {
     private mutating func scheduleNextArrival(_ io: inout Effects<Self>) {
       let rate = settings.rate(of: id.index, at: now)
       guard rate > 0, let delay = tenant?.users.nextArrivalDelay(rate: rate) else { return }
-      if now + delay.inMicroseconds < nextSecond { io.setTimer(.arrive, after: delay) }
+      if now + delay.inMicroseconds < nextSecondStart { io.setTimer(.arrive, after: delay) }
     }
 
     /// Starts queued jobs for as long as the policy allows.
@@ -257,39 +257,39 @@ extension SharedPool {
   /// An open-loop client, which sends requests without waiting for earlier responses.
   struct Tenant: Sendable {
     fileprivate var users = WebTiers.Users()
-    fileprivate private(set) var requests: WebTiers.Dispatcher
+    fileprivate private(set) var dispatcher: WebTiers.Dispatcher
     /// The highest p99 latency so far, in microseconds.
     fileprivate private(set) var worstP99: Int64 = 0
 
     fileprivate init(pool: NodeID, nodes: Int, requestCount: Int) {
-      requests = WebTiers.Dispatcher(forwardedCount: requestCount, nodeCount: nodes)
-      requests.setServers([pool])
+      dispatcher = WebTiers.Dispatcher(forwardedCount: requestCount, nodeCount: nodes)
+      dispatcher.setServers([pool])
     }
 
     /// Whether every request that arrived has either finished or is still outstanding.
     fileprivate var isAccountedFor: Bool {
-      users.arrivedCount == users.finishedCount + requests.outstandingCount
+      users.arrivedCount == users.finishedCount + dispatcher.outstandingCount
     }
 
     fileprivate mutating func inheritStatistics(from previous: Tenant) {
-      users.inheritMeasurements(from: previous.users)
+      users.inheritStatistics(from: previous.users)
       worstP99 = previous.worstP99
     }
 
     /// Records a new request and returns the node to send it to.
     fileprivate mutating func makeRequest(_ id: NodeID, at now: Int64, _ random: inout Random) -> NodeID? {
       users.recordArrival()
-      return requests.forward(0, from: id, policy: .random, at: now, &random)
+      return dispatcher.forward(0, from: id, policy: .random, at: now, &random)
     }
 
     fileprivate mutating func completeRequest(_ number: Int, at now: Int64) {
-      if let request = requests.complete(number) {
+      if let request = dispatcher.complete(number) {
         users.recordSuccess(latency: now - request.sentAt, at: now)
       }
     }
 
     fileprivate mutating func measure(at now: Int64, timeout: Int64) {
-      users.recordTimeouts(requests.expireRequests(sentBefore: now - timeout), after: timeout, at: now)
+      users.recordTimeouts(dispatcher.expireRequests(sentBefore: now - timeout), after: timeout, at: now)
       users.measure(at: now)
       worstP99 = max(worstP99, users.p99Latency ?? 0)
     }
@@ -339,11 +339,11 @@ extension SharedPool {
     /// Starts the next job and returns its server's index, or nil if all servers are busy or no job is
     /// eligible.
     mutating func startNextJob(_ settings: SharedPool) -> Int? {
-      guard busyCount < settings.servers, let tenant = nextTenant(settings),
+      guard busyCount < settings.serverCount, let tenant = nextTenant(settings),
         let job = queues[tenant].popFirst()
       else { return nil }
       virtualTime = startTags[tenant]
-      startTags[tenant] += Self.jobCost / (tenant == 0 ? settings.weight : 1)
+      startTags[tenant] += Self.jobCost / (tenant == 0 ? settings.shopWeight : 1)
       queuedCount -= 1
       return servers.start(job)
     }
@@ -357,7 +357,7 @@ extension SharedPool {
       case .fifo: return longestWaiting(among: backloggedTenants)
       case .fair: return backloggedTenants.min { startTags[$0] < startTags[$1] }
       case .quota:
-        let quota = max(1, settings.servers / 3)
+        let quota = max(1, settings.serverCount / 3)
         return longestWaiting(
           among: backloggedTenants.filter { tenant in
             servers.activeJobs.count { $0.sender.index == tenant } < quota

@@ -32,8 +32,8 @@ struct CircuitBreaker: Equatable, Sendable {
   /// The calls recorded during one tenth of the window.
   private struct Bucket: Equatable, Sendable {
     let start: Int64
-    var calls = 0
-    var failures = 0
+    var callCount = 0
+    var failureCount = 0
   }
 
   private(set) var state = State.closed
@@ -43,9 +43,9 @@ struct CircuitBreaker: Equatable, Sendable {
   private var buckets: [Bucket] = []
 
   /// The number of calls in the window, as of the last recorded call.
-  var calls: Int { buckets.reduce(0) { $0 + $1.calls } }
+  var callCount: Int { buckets.reduce(0) { $0 + $1.callCount } }
   /// How many of those calls failed.
-  var failures: Int { buckets.reduce(0) { $0 + $1.failures } }
+  var failureCount: Int { buckets.reduce(0) { $0 + $1.failureCount } }
 
   /// Returns a permit, or nil if the call should fail fast.
   mutating func admit(at now: Int64, _ settings: Settings = Settings()) -> Permit? {
@@ -65,9 +65,9 @@ struct CircuitBreaker: Equatable, Sendable {
     let start = now - now % max(1, settings.window / 10)
     buckets.removeAll { start - $0.start >= settings.window }
     if buckets.last?.start != start { buckets.append(Bucket(start: start)) }
-    buckets[buckets.count - 1].calls += 1
-    if !succeeded { buckets[buckets.count - 1].failures += 1 }
-    if calls >= settings.volumeThreshold, failures * 100 >= calls * settings.errorThreshold {
+    buckets[buckets.count - 1].callCount += 1
+    if !succeeded { buckets[buckets.count - 1].failureCount += 1 }
+    if callCount >= settings.volumeThreshold, failureCount * 100 >= callCount * settings.errorThreshold {
       enter(.open, at: now)
     }
   }

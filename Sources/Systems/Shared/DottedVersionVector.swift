@@ -18,7 +18,7 @@ struct CausalContext: Hashable, Sendable, CustomStringConvertible {
   private var extraDots: [Dot] = []
 
   /// Creates an empty set for a system with the given number of nodes.
-  init(nodes: Int) { versionVector = Array(repeating: 0, count: nodes) }
+  init(nodeCount: Int) { versionVector = Array(repeating: 0, count: nodeCount) }
 
   func contains(_ dot: Dot) -> Bool {
     dot.number <= versionVector[dot.node.index] || extraDots.contains(dot)

@@ -4,22 +4,22 @@ import Engine
 struct OutcomeCounter: Sendable {
   private static let maxRecentCount = 20
 
-  private(set) var served = 0
-  private(set) var failed = 0
+  private(set) var servedCount = 0
+  private(set) var failedCount = 0
   private(set) var servedPerSecond = PerSecondSeries()
   private(set) var failedPerSecond = PerSecondSeries()
   /// Whether each recent request succeeded, oldest first.
   private(set) var recent: [Bool] = []
 
   /// The recent requests as a strip chart: 100% for a success and 0% for a failure.
-  var strip: Value { recent.isEmpty ? .none : .list(recent.map { .percent(ppm: $0 ? 1_000_000 : 0) }) }
+  var stripChart: Value { recent.isEmpty ? .none : .list(recent.map { .percent(ppm: $0 ? 1_000_000 : 0) }) }
 
   mutating func record(succeeded: Bool, at time: Instant) {
     if succeeded {
-      served += 1
+      servedCount += 1
       servedPerSecond.increment(at: time.microseconds)
     } else {
-      failed += 1
+      failedCount += 1
       failedPerSecond.increment(at: time.microseconds)
     }
     recent.append(succeeded)

@@ -155,10 +155,16 @@ struct CristianNTP: System {
       NodeField("bound", .time, "half the delay: the offset's maximum error") { node in
         node.currentSample.map { .time($0.delay / 2) } ?? .none
       },
-      NodeField("t1", .time, "when it sent the request, by its own clock") { time($0.currentSample?.t1) },
-      NodeField("t2", .time, "when the server got the request, by its clock") { time($0.currentSample?.t2) },
-      NodeField("t3", .time, "when the server replied, by its clock") { time($0.currentSample?.t3) },
-      NodeField("t4", .time, "when it received the reply, by its own clock") { time($0.currentSample?.t4) },
+      NodeField("t1", .time, "when it sent the request, by its own clock") {
+        timeValue($0.currentSample?.t1)
+      },
+      NodeField("t2", .time, "when the server got the request, by its clock") {
+        timeValue($0.currentSample?.t2)
+      },
+      NodeField("t3", .time, "when the server replied, by its clock") { timeValue($0.currentSample?.t3) },
+      NodeField("t4", .time, "when it received the reply, by its own clock") {
+        timeValue($0.currentSample?.t4)
+      },
       NodeField("missed", .int, "unanswered requests since the last reply") {
         $0.isServer ? .none : .int($0.unansweredCount)
       },
@@ -167,7 +173,7 @@ struct CristianNTP: System {
 
     var badge: Badge { Badge(isServer ? "SERV" : "") }
 
-    private static func time(_ instant: Instant?) -> Value { instant.map { .time($0 - .zero) } ?? .none }
+    private static func timeValue(_ instant: Instant?) -> Value { instant.map { .time($0 - .zero) } ?? .none }
 
     mutating func start(_ io: inout Effects<Self>) {
       if !isServer { io.setTimer(.poll, after: min(settings.pollInterval, .seconds(1))) }
@@ -235,20 +241,20 @@ struct CristianNTP: System {
         // RFC 5905: a step clears the filter, because its offsets were measured against the old clock.
         clockFilter = []
         io.adjustClock(by: offset)
-        io.note("steps its clock \(Self.direction(offset)) by \(Self.milliseconds(offset))")
+        io.note("steps its clock \(Self.directionText(offset)) by \(Self.millisecondsText(offset))")
       } else {
         io.slewClock(by: offset, ppm: settings.slewRate)
         if offset == .zero {
           io.note("measures an offset of zero")
           return
         }
-        io.note("slews its clock \(Self.direction(offset)) by \(Self.milliseconds(offset))")
+        io.note("slews its clock \(Self.directionText(offset)) by \(Self.millisecondsText(offset))")
       }
     }
 
-    private static func direction(_ offset: Duration) -> String { offset < .zero ? "back" : "forward" }
+    private static func directionText(_ offset: Duration) -> String { offset < .zero ? "back" : "forward" }
 
-    private static func milliseconds(_ offset: Duration) -> String {
+    private static func millisecondsText(_ offset: Duration) -> String {
       let microseconds = abs(offset.inMicroseconds)
       let fraction = String(microseconds % 1_000 + 1_000).dropFirst()
       let whole = microseconds / 1_000
@@ -297,7 +303,7 @@ extension CristianNTP.Peer {
 
     init?(words: [Word]) {
       guard words.count == 2, words[0].text == "lease", let position = try? Position(parsing: words[1].text),
-        position.events == nil
+        position.eventCount == nil
       else { return nil }
       length = position.instant - .zero
     }

@@ -68,7 +68,7 @@ struct LWWRegister: System {
     for replica in replicas {
       for version in replica.disk?.versions ?? [] { winners.merge(version) }
     }
-    return .numbers(winners.map(\.call))
+    return .numbers(winners.map(\.callNumber))
   }
 
   /// A stored value. Versions are ordered by timestamp, then by the replica that accepted the write.
@@ -79,10 +79,10 @@ struct LWWRegister: System {
     var key: String
     var value: String
     /// The call number of the request that wrote this version, which is the final tiebreaker.
-    var call: Int
+    var callNumber: Int
 
     static func < (a: Version, b: Version) -> Bool {
-      (a.stamp, a.node, a.call) < (b.stamp, b.node, b.call)
+      (a.stamp, a.node, a.callNumber) < (b.stamp, b.node, b.callNumber)
     }
 
     var description: String { "\(key)=\(value)" }
@@ -131,10 +131,10 @@ struct LWWRegister: System {
 
     static let fields: [NodeField<Register>] = [
       NodeField("title", .text, "this replica's value for the key title") { node in
-        node.title.map { .text($0.value) } ?? .none
+        node.titleVersion.map { .text($0.value) } ?? .none
       },
       NodeField("stamp", .text, "that value's timestamp or version, and who wrote it") {
-        $0.title.map($0.stampValue) ?? .none
+        $0.titleVersion.map($0.stampValue) ?? .none
       },
       NodeField("held", .list(.text), "all values that it holds") { node in
         .list(node.disk.versions.map { .text($0.description) })
@@ -145,7 +145,7 @@ struct LWWRegister: System {
     ]
 
     /// The version under the key `title`, which is the key that the fields display.
-    private var title: Version? { version(of: "title") }
+    private var titleVersion: Version? { version(of: "title") }
 
     private func stampValue(_ version: Version) -> Value {
       .list([.text(settings.format(version.stamp)), .node(version.node)])
@@ -159,14 +159,14 @@ struct LWWRegister: System {
       case .read(let key): io.reply(version(of: key).map { .text($0.value) } ?? .none, to: call)
       case .write(let key, let value):
         if disk.acceptedCalls.insert(call.number).inserted {
-          let stamp = self.stamp(for: key, at: io.clock)
-          write(Version(stamp: stamp, node: id, key: key, value: value, call: call.number), &io)
+          let stamp = self.nextStamp(for: key, at: io.clock)
+          write(Version(stamp: stamp, node: id, key: key, value: value, callNumber: call.number), &io)
         }
         io.reply(.none, to: call)
       }
     }
 
-    private func stamp(for key: String, at clock: Instant) -> Int64 {
+    private func nextStamp(for key: String, at clock: Instant) -> Int64 {
       switch settings.timestampKind {
       case .clock: clock.microseconds
       case .version: (version(of: key)?.stamp ?? 0) + 1

@@ -56,8 +56,8 @@ struct TokenBank: System {
     ) { run in
       run.replicas.flatMap { $0.disk?.audits ?? [] }.map { audit in
         [
-          .text(audit.rule.rawValue), .bool(audit.isComplete), .int(audit.balances + audit.inFlight),
-          .int(audit.balances), .int(audit.inFlight),
+          .text(audit.rule.rawValue), .bool(audit.isComplete), .int(audit.totalBalance + audit.coinsInFlight),
+          .int(audit.totalBalance), .int(audit.coinsInFlight),
         ]
       }
     }
@@ -67,7 +67,7 @@ struct TokenBank: System {
     Invariant<Branch>("a completed snapshot counts every coin exactly once") { branches in
       branches.allSatisfy { branch in
         branch.disk.audits.allSatisfy {
-          $0.rule == .naive || !$0.isComplete || $0.balances + $0.inFlight == branch.totalCoins
+          $0.rule == .naive || !$0.isComplete || $0.totalBalance + $0.coinsInFlight == branch.totalCoins
         }
       }
     },
@@ -147,21 +147,21 @@ struct TokenBank: System {
       let call: CallID
       let rule: Rule
       /// The sum of the balances reported so far.
-      var balances = 0
-      var inFlight = 0
+      var totalBalance = 0
+      var coinsInFlight = 0
       /// The number of branches that have not reported yet.
-      var missingReports: Int
-      var isComplete: Bool { missingReports == 0 }
-      var description: String { "\(balances) + \(inFlight)\(isComplete ? "" : " so far")" }
+      var missingReportCount: Int
+      var isComplete: Bool { missingReportCount == 0 }
+      var description: String { "\(totalBalance) + \(coinsInFlight)\(isComplete ? "" : " so far")" }
     }
 
     /// This branch's part of a snapshot.
     private struct LocalSnapshot: Sendable {
       /// The call number of the request that started the audit.
-      let audit: Int
+      let auditNumber: Int
       let initiator: NodeID
       let balance: Int
-      var inFlight = 0
+      var coinsInFlight = 0
       /// The peers whose marker hasn't arrived yet. Coins received from them count as in flight.
       var awaitingMarkerFrom: [NodeID]
     }
@@ -238,7 +238,7 @@ struct TokenBank: System {
       case .coins(let coins):
         disk.coins += coins
         for index in snapshots.indices where snapshots[index].awaitingMarkerFrom.contains(sender) {
-          snapshots[index].inFlight += coins
+          snapshots[index].coinsInFlight += coins
         }
       case .marker(let audit, let initiator):
         receiveMarker(for: audit, startedBy: initiator, from: sender, &io)
@@ -269,7 +269,7 @@ struct TokenBank: System {
     private mutating func startAudit(_ call: CallID, _ io: inout Effects<Self>) {
       // Ignore a client's retry of an audit that has already started.
       if disk.audits.contains(where: { $0.call.number == call.number }) { return }
-      disk.audits.append(Audit(call: call, rule: settings.auditRule, missingReports: peers.count + 1))
+      disk.audits.append(Audit(call: call, rule: settings.auditRule, missingReportCount: peers.count + 1))
       switch settings.auditRule {
       case .markers: recordState(for: call.number, startedBy: id, from: nil, &io)
       case .naive:
@@ -281,7 +281,7 @@ struct TokenBank: System {
     private mutating func receiveMarker(
       for audit: Int, startedBy initiator: NodeID, from sender: NodeID, _ io: inout Effects<Self>
     ) {
-      guard let index = snapshots.firstIndex(where: { $0.audit == audit }) else {
+      guard let index = snapshots.firstIndex(where: { $0.auditNumber == audit }) else {
         recordState(for: audit, startedBy: initiator, from: sender, &io)
         return
       }
@@ -296,7 +296,7 @@ struct TokenBank: System {
       for audit: Int, startedBy initiator: NodeID, from sender: NodeID?, _ io: inout Effects<Self>
     ) {
       let snapshot = LocalSnapshot(
-        audit: audit, initiator: initiator, balance: disk.coins,
+        auditNumber: audit, initiator: initiator, balance: disk.coins,
         awaitingMarkerFrom: peers.filter { $0 != sender })
       snapshots.append(snapshot)  // Marker-Receiving Rule, state not yet recorded
       io.broadcast(.marker(audit: audit, by: initiator), to: peers)  // Marker-Sending Rule
@@ -307,10 +307,11 @@ struct TokenBank: System {
     private mutating func reportIfComplete(_ snapshot: LocalSnapshot, _ io: inout Effects<Self>) {
       guard snapshot.awaitingMarkerFrom.isEmpty else { return }
       if snapshot.initiator == id {
-        addReport(balance: snapshot.balance, inFlight: snapshot.inFlight, to: snapshot.audit, &io)
+        addReport(balance: snapshot.balance, inFlight: snapshot.coinsInFlight, to: snapshot.auditNumber, &io)
         return
       }
-      let report = Message.report(audit: snapshot.audit, held: snapshot.balance, moving: snapshot.inFlight)
+      let report = Message.report(
+        audit: snapshot.auditNumber, held: snapshot.balance, moving: snapshot.coinsInFlight)
       io.send(report, to: snapshot.initiator)
     }
 
@@ -318,11 +319,11 @@ struct TokenBank: System {
       guard let index = disk.audits.firstIndex(where: { $0.call.number == audit }),
         !disk.audits[index].isComplete
       else { return }
-      disk.audits[index].balances += balance
-      disk.audits[index].inFlight += inFlight
-      disk.audits[index].missingReports -= 1
+      disk.audits[index].totalBalance += balance
+      disk.audits[index].coinsInFlight += inFlight
+      disk.audits[index].missingReportCount -= 1
       guard disk.audits[index].isComplete else { return }
-      let total = disk.audits[index].balances + disk.audits[index].inFlight
+      let total = disk.audits[index].totalBalance + disk.audits[index].coinsInFlight
       io.note("has counted \(.int(total)) coins")
       io.reply(.int(total), to: disk.audits[index].call)
     }

@@ -60,7 +60,7 @@ struct VectorKV: System {
       rows(of: run) { id, keyState in
         guard keyState.versions.count > 1 else { return [] }
         return keyState.versions.map { version in
-          let client = run.operation(version.call).client
+          let client = run.operation(version.callNumber).client
           return [
             .node(id), .text(keyState.key), .text(version.value), .clock(version.clock.causalHistory.counts),
             .node(client),
@@ -77,7 +77,7 @@ struct VectorKV: System {
       ]
     ) { run in
       rows(of: run) { id, keyState in
-        [[.node(id), .text(keyState.key), .int(keyState.versions.count), .clock(keyState.seen.counts)]]
+        [[.node(id), .text(keyState.key), .int(keyState.versions.count), .clock(keyState.seenWrites.counts)]]
       }
     },
     Table(
@@ -92,7 +92,7 @@ struct VectorKV: System {
     ) { run in
       run.replicas.flatMap { $0.disk?.acceptedWrites ?? [] }.map { write in
         [
-          .text(write.key), .text(write.version.value), .node(run.operation(write.version.call).client),
+          .text(write.key), .text(write.version.value), .node(run.operation(write.version.callNumber).client),
           .node(write.version.clock.dot.node), .clock(write.version.clock.causalHistory.counts),
           .bool(write.replacedCount > 1),
         ]
@@ -103,14 +103,14 @@ struct VectorKV: System {
   private static func rows(
     of run: Simulation<VectorKV>, _ body: (NodeID, Server.KeyState) -> [[Value]]
   ) -> [[Value]] {
-    run.replicas.flatMap { replica in (replica.disk?.items ?? []).flatMap { body(replica.id, $0) } }
+    run.replicas.flatMap { replica in (replica.disk?.keyStates ?? []).flatMap { body(replica.id, $0) } }
   }
 
   static let invariants = [
     Invariant<Server>("siblings are always concurrent") { servers in
       servers.allSatisfy { server in
         server.settings.rule == .lamport
-          || server.disk.items.allSatisfy { $0.versions == $0.versions.withoutSuperseded }
+          || server.disk.keyStates.allSatisfy { $0.versions == $0.versions.withoutSuperseded }
       }
     },
     Invariant<Server>("each dot identifies exactly one write") { servers in
@@ -124,8 +124,8 @@ struct VectorKV: System {
 
   static let eventualInvariants = [
     Invariant<Server>("all replicas hold the same values") { servers in
-      let first = servers.first?.disk.items.sorted { $0.key < $1.key }.map(\.versions)
-      return servers.allSatisfy { $0.disk.items.sorted { $0.key < $1.key }.map(\.versions) == first }
+      let first = servers.first?.disk.keyStates.sorted { $0.key < $1.key }.map(\.versions)
+      return servers.allSatisfy { $0.disk.keyStates.sorted { $0.key < $1.key }.map(\.versions) == first }
     }
   ]
 
@@ -144,7 +144,7 @@ struct VectorKV: System {
         disks.contains { disk in
           disk.versions(of: write.key).contains { write.version.clock.isKnown(to: $0.clock) }
         }
-      }.map(\.version.call))
+      }.map(\.version.callNumber))
   }
 
   /// One value of a key.
@@ -154,23 +154,23 @@ struct VectorKV: System {
     /// The Lamport timestamp: one more than the highest its replica had seen.
     let lamportTime: Int
     /// The call number of the request that wrote this version.
-    let call: Int
+    let callNumber: Int
 
     private static func isOlder(_ a: Version, _ b: Version) -> Bool {
       (a.lamportTime, a.clock.dot.node) < (b.lamportTime, b.clock.dot.node)
     }
 
     /// Returns the versions that survive under `rule`. The result doesn't depend on the order of `versions`.
-    static func latest(of versions: [Version], by rule: Rule) -> [Version] {
+    static func survivors(of versions: [Version], under rule: Rule) -> [Version] {
       if rule == .vectors { return versions.withoutSuperseded }
       guard let winner = versions.max(by: isOlder) else { return [] }
       return [winner]
     }
 
-    var description: String { text(.vectors) }
+    var description: String { description(under: .vectors) }
 
     /// Returns the value followed by its version vector or, under the `lamport` rule, its timestamp.
-    func text(_ rule: Rule) -> String {
+    func description(under rule: Rule) -> String {
       rule == .vectors ? "\(value) \(clock)" : "\(value) L\(lamportTime)"
     }
   }
@@ -247,7 +247,7 @@ extension VectorKV {
       let key: String
       var versions: [Version] = []
       /// Every write that has reached this replica, plus the writes in their contexts.
-      var seen: CausalContext
+      var seenWrites: CausalContext
     }
 
     /// A write that this replica accepted. Only tables and checks use this record, not the protocol.
@@ -259,7 +259,7 @@ extension VectorKV {
     }
 
     struct Disk: Sendable, Inspectable {
-      var items: [KeyState] = []
+      var keyStates: [KeyState] = []
       /// The key whose versions changed last.
       var lastChangedKey = ""
       /// The replica's Lamport clock.
@@ -268,12 +268,13 @@ extension VectorKV {
 
       /// Each key's versions and seen writes, followed by a summary of the writes that this replica accepted.
       var fields: [Field] {
-        let keys = items.map { keyState in
+        let keys = keyStates.map { keyState in
           let values = keyState.versions.enumerated().map { index, version -> [Value] in
             [.text(index == 0 ? "value" : "sibling"), .text(version.value), .text(version.clock.description)]
           }
           return Field(
-            name: keyState.key, value: .table(values + [[.text("seen"), .text(keyState.seen.description)]]))
+            name: keyState.key,
+            value: .table(values + [[.text("seen"), .text(keyState.seenWrites.description)]]))
         }
         let newest = acceptedWrites.last.map { Value.text("\($0.key)=\($0.version)") } ?? .none
         return keys + [
@@ -283,11 +284,11 @@ extension VectorKV {
         ]
       }
 
-      func versions(of key: String) -> [Version] { items.first { $0.key == key }?.versions ?? [] }
+      func versions(of key: String) -> [Version] { keyStates.first { $0.key == key }?.versions ?? [] }
 
       /// Whether versions that share a dot are identical on both disks.
       fileprivate func agrees(with other: Disk) -> Bool {
-        items.allSatisfy { keyState in
+        keyStates.allSatisfy { keyState in
           let otherVersions = other.versions(of: keyState.key)
           return keyState.versions.allSatisfy { version in
             otherVersions.allSatisfy { $0.clock.dot != version.clock.dot || $0 == version }
@@ -317,21 +318,23 @@ extension VectorKV {
     static let fields: [NodeField<Server>] = [
       NodeField(
         "value", .text, "the value of its most recently changed key, with its vector or timestamp"
-      ) { node in node.lastChangedVersions.first.map { .text($0.text(node.settings.rule)) } ?? .none },
+      ) { node in
+        node.lastChangedVersions.first.map { .text($0.description(under: node.settings.rule)) } ?? .none
+      },
       NodeField("sibling", .text, "that value's siblings") { $0.siblingsValue },
-      NodeField("keys", .int, "how many keys it holds") { .int($0.disk.items.count) },
+      NodeField("keys", .int, "how many keys it holds") { .int($0.disk.keyStates.count) },
     ]
 
     var badge: Badge {
-      let hasSiblings = disk.items.contains { $0.versions.count > 1 }
+      let hasSiblings = disk.keyStates.contains { $0.versions.count > 1 }
       if hasSiblings { return Badge("BOTH", tone: .waiting) }
-      return Badge(disk.items.isEmpty ? "NONE" : "ONE")
+      return Badge(disk.keyStates.isEmpty ? "NONE" : "ONE")
     }
 
     private var lastChangedVersions: [Version] { disk.versions(of: disk.lastChangedKey) }
 
     private var siblingsValue: Value {
-      let siblings = lastChangedVersions.dropFirst().map { $0.text(settings.rule) }
+      let siblings = lastChangedVersions.dropFirst().map { $0.description(under: settings.rule) }
       return siblings.isEmpty ? .none : .text(siblings.joined(separator: ", "))
     }
 
@@ -345,7 +348,8 @@ extension VectorKV {
         io.reply(
           .list(versions.map { .text($0.value) }), to: call,
           context: Request.context(key, knownWrites(in: versions)))
-      case .write(let key, let value, let context): write(key, value, after: context ?? noWrites, call, &io)
+      case .write(let key, let value, let context):
+        write(key, value, after: context ?? emptyContext, call, &io)
       case .merge(let key, let value, let context):
         var seenWrites = knownWrites(in: disk.versions(of: key))
         if let context { seenWrites.formUnion(context) }
@@ -357,7 +361,7 @@ extension VectorKV {
       switch message {
       case .replicate(let key, let versions):
         applyReplicated(versions, of: key, &io)
-        io.send(.ack(key: key, vector: seen(of: key)), to: sender)
+        io.send(.ack(key: key, vector: writesSeen(for: key)), to: sender)
       case .ack(let key, let vector):
         let previous = acknowledgedWrites[sender.index][key]
         acknowledgedWrites[sender.index][key] = previous?.union(vector) ?? vector
@@ -370,39 +374,40 @@ extension VectorKV {
 
     // MARK: Versions
 
-    private var noWrites: CausalContext { CausalContext(nodes: nodes.count) }
+    private var emptyContext: CausalContext { CausalContext(nodeCount: nodes.count) }
 
     /// Returns the context that a client gets by reading these versions.
     private func knownWrites(in versions: [Version]) -> CausalContext {
-      versions.reduce(into: noWrites) { $0.formUnion($1.clock.causalHistory) }
+      versions.reduce(into: emptyContext) { $0.formUnion($1.clock.causalHistory) }
     }
 
-    private func seen(of key: String) -> CausalContext {
-      disk.items.first { $0.key == key }?.seen ?? noWrites
+    private func writesSeen(for key: String) -> CausalContext {
+      disk.keyStates.first { $0.key == key }?.seenWrites ?? emptyContext
     }
 
     /// Merges versions into a key's stored ones, dropping any that are superseded.
     private mutating func store(_ versions: [Version], of key: String) {
-      let index = disk.items.firstIndex { $0.key == key } ?? disk.items.count
-      if index == disk.items.count { disk.items.append(KeyState(key: key, seen: noWrites)) }
-      disk.items[index].seen.formUnion(knownWrites(in: versions))
-      let survivors = Version.latest(of: disk.items[index].versions + versions, by: settings.rule)
-      if survivors != disk.items[index].versions { disk.lastChangedKey = key }
-      disk.items[index].versions = survivors
+      let index = disk.keyStates.firstIndex { $0.key == key } ?? disk.keyStates.count
+      if index == disk.keyStates.count { disk.keyStates.append(KeyState(key: key, seenWrites: emptyContext)) }
+      disk.keyStates[index].seenWrites.formUnion(knownWrites(in: versions))
+      let survivors = Version.survivors(of: disk.keyStates[index].versions + versions, under: settings.rule)
+      if survivors != disk.keyStates[index].versions { disk.lastChangedKey = key }
+      disk.keyStates[index].versions = survivors
     }
 
     private mutating func write(
       _ key: String, _ value: String, after context: CausalContext, _ call: CallID, _ io: inout Effects<Self>
     ) {
       // Acknowledge a duplicate request without applying it again.
-      if let original = disk.acceptedWrites.first(where: { $0.version.call == call.number }) {
+      if let original = disk.acceptedWrites.first(where: { $0.version.callNumber == call.number }) {
         io.reply(.none, to: call, context: Request.context(key, original.version.clock.causalHistory))
         return
       }
       disk.lamportTime += 1
-      let dot = Dot(node: id, number: seen(of: key).maxNumber(of: id) + 1)
+      let dot = Dot(node: id, number: writesSeen(for: key).maxNumber(of: id) + 1)
       let clock = DottedVersionVector(dot: dot, context: context)
-      let version = Version(value: value, clock: clock, lamportTime: disk.lamportTime, call: call.number)
+      let version = Version(
+        value: value, clock: clock, lamportTime: disk.lamportTime, callNumber: call.number)
       let replacedCount = disk.versions(of: key).count { context.contains($0.clock.dot) }
       let record = WriteRecord(key: key, version: version, replacedCount: replacedCount)
       disk.acceptedWrites.append(record)
@@ -414,7 +419,7 @@ extension VectorKV {
     }
 
     private func noteWrite(_ record: WriteRecord, among versions: [Version], _ io: inout Effects<Self>) {
-      let text = record.version.text(settings.rule)
+      let text = record.version.description(under: settings.rule)
       if versions.count > 1 {
         io.note("keeps \(text) as a sibling of values its client hasn't read")
       } else if record.replacedCount > 1 {
@@ -432,12 +437,17 @@ extension VectorKV {
         !newVersions.contains { version.clock.isKnown(to: $0.clock) }
       }
       if let loser = lostVersions.first, let winner = newVersions.first {
-        io.note("drops \(loser.text(rule)): \(winner.text(rule)) has the higher timestamp")
+        io.note(
+          "drops \(loser.description(under: rule)): \(winner.description(under: rule)) has the higher timestamp"
+        )
       } else if newVersions != oldVersions, newVersions.count > 1 {
-        io.note("keeps \(newVersions.map { $0.text(rule) }.joined(separator: " and ")): they're concurrent")
+        io.note(
+          "keeps \(newVersions.map { $0.description(under: rule) }.joined(separator: " and ")): they're concurrent"
+        )
       } else if newVersions != oldVersions, let version = newVersions.first {
         io.note(
-          "applies \(version.text(rule))\(oldVersions.isEmpty ? "" : ", which supersedes the stored value")")
+          "applies \(version.description(under: rule))\(oldVersions.isEmpty ? "" : ", which supersedes the stored value")"
+        )
       }
     }
 
@@ -446,17 +456,17 @@ extension VectorKV {
     /// Returns whether `peer` has yet to acknowledge a version that this replica wrote. The replica that
     /// wrote a version resends it until every peer has acknowledged it.
     private func needsResend(_ peer: NodeID, _ keyState: KeyState) -> Bool {
-      let peerWrites = acknowledgedWrites[peer.index][keyState.key] ?? noWrites
+      let peerWrites = acknowledgedWrites[peer.index][keyState.key] ?? emptyContext
       return keyState.versions.contains { $0.clock.dot.node == id && !peerWrites.contains($0.clock.dot) }
     }
 
     private var hasUnacknowledgedWrites: Bool {
-      disk.items.contains { keyState in peers.contains { needsResend($0, keyState) } }
+      disk.keyStates.contains { keyState in peers.contains { needsResend($0, keyState) } }
     }
 
     private mutating func resendUnacknowledged(_ io: inout Effects<Self>) {
       isSyncScheduled = false
-      for keyState in disk.items {
+      for keyState in disk.keyStates {
         for peer in peers where needsResend(peer, keyState) {
           io.send(.replicate(key: keyState.key, versions: keyState.versions), to: peer)
         }

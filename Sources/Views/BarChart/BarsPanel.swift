@@ -52,7 +52,7 @@ struct BarsPanel: Panel {
     let column = table.fields.firstIndex(of: field) ?? 0
     let rows = context.world.rows(of: table.name) ?? []
     let bars = rows.map { row in
-      (name: RunGrid.cell(row[0]), amount: row[column].amount ?? 0, text: RunGrid.cell(row[column]))
+      (name: RunGrid.cellText(row[0]), amount: row[column].amount ?? 0, text: RunGrid.cellText(row[column]))
     }
     let showsAll = rows.count <= inside.height
     let offset = offset.clamped(toLast: rows.count - inside.height)
@@ -61,7 +61,7 @@ struct BarsPanel: Panel {
       right: showsAll ? "" : "\(offset + 1) to \(min(offset + inside.height, rows.count)) of \(rows.count)",
       note: isFocused ? "left right change column" : "", isFocused: isFocused
     ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-    canvas.clipped(to: inside) { canvas in
+    canvas.withClip(to: inside) { canvas in
       let nameWidth = min(inside.width / 3, bars.map(\.name.columns).max() ?? 0)
       let x = inside.x + nameWidth + 2
       let maxAmount = bars.map(\.amount).max() ?? 0

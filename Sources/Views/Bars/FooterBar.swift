@@ -17,7 +17,7 @@ package struct FooterBar: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard rect.width > 2 else { return }
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       for (row, items) in rows(width: rect.width - 2, count: rect.height).enumerated() {
         var spans: [Span] = []
         for item in items {

@@ -21,7 +21,7 @@ package struct StatusBar: Pane {
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       for (row, line) in lines(width: rect.width - 2, rows: rect.height).enumerated() {
         canvas.write([Span(line)], at: Point(rect.x + 1, rect.y + row), width: rect.width - 2)
       }

@@ -34,7 +34,7 @@ package struct TitleBar: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard rect.width > 2, rect.height > 0 else { return }
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let state = isPlaying ? "> PLAYING" : "|| PAUSED"
       let clockText = [state, stopwatchText(now), "x\(speed)".padded(to: 6)].joined(separator: "  ")
       let availableWidth = rect.width - 2

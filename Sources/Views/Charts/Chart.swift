@@ -75,7 +75,7 @@ struct Chart {
 
   /// Returns the character for one row of a bar. A value of `axisMax` fills all `rows`, and row 0 is at the
   /// bottom.
-  static func barSymbol(_ value: Int?, of axisMax: Int, row: Int, rows: Int, _ glyphs: GlyphLevel)
+  static func barSymbol(_ value: Int?, axisMax: Int, row: Int, rows: Int, _ glyphs: GlyphLevel)
     -> Unicode.Scalar
   {
     let levels: [Unicode.Scalar] =
@@ -95,7 +95,7 @@ struct Chart {
 package struct ChartColumns {
   let buckets: [RunSeries.Bucket]
   /// The duration of one column, in microseconds.
-  package let width: Int64
+  package let columnDuration: Int64
 
   /// Merges buckets until there are at most `maxColumns`, and each lasts at least 100 ms.
   package init(_ series: RunSeries, maxColumns: Int) {
@@ -107,13 +107,13 @@ package struct ChartColumns {
       if columns <= max(1, maxColumns), series.bucketWidth * Int64(candidate) >= 100_000 { break }
     }
     buckets = series.merged(by: factor)
-    width = series.bucketWidth * Int64(factor)
+    columnDuration = series.bucketWidth * Int64(factor)
   }
 
   /// The last column whose interval has ended, or 0 if there is none.
-  var lastComplete: Int { max(0, buckets.count - 2) }
+  var lastCompleteColumn: Int { max(0, buckets.count - 2) }
 
-  func column(of time: Instant) -> Int { Int(time.microseconds / width) }
+  func column(of time: Instant) -> Int { Int(time.microseconds / columnDuration) }
 
   /// Returns the built-in charts. Without clients, there's only the one for messages in flight.
   func charts(hasClients: Bool) -> [Chart] {
@@ -143,11 +143,11 @@ package struct ChartColumns {
   }
 
   /// Returns the chart of how many events a node handled per second.
-  func load(of node: NodeID) -> Chart {
+  func loadChart(of node: NodeID) -> Chart {
     Chart(
       title: "Load", unit: .perSecond, shortTitle: "load",
       values: buckets.map { rate($0.eventCounts[node.index]) })
   }
 
-  private func rate(_ count: Int) -> Int? { Int(Int64(count) * 1_000_000 / width) }
+  private func rate(_ count: Int) -> Int? { Int(Int64(count) * 1_000_000 / columnDuration) }
 }

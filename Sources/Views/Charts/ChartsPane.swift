@@ -47,16 +47,16 @@ package struct ChartsPane: Pane {
   private static func labelWidth(of width: Int) -> Int { width >= 40 ? 12 : 7 }
 
   /// The width reserved for the value to the right of a plot.
-  private static let numberWidth = 7
+  private static let valueWidth = 7
 
   private static func plot(in rect: Rect) -> Rect {
     let label = labelWidth(of: rect.width)
     return Rect(
-      x: rect.x + label, y: rect.y, width: max(0, rect.width - label - numberWidth), height: rect.height)
+      x: rect.x + label, y: rect.y, width: max(0, rect.width - label - valueWidth), height: rect.height)
   }
 
   /// Returns the number of time columns that fit in a pane of this size.
-  package static func timeColumns(in rect: Rect) -> Int { max(1, plot(in: areas(inside(rect))[0]).width) }
+  package static func timeColumnCount(in rect: Rect) -> Int { max(1, plot(in: areas(inside(rect))[0]).width) }
 
   private static func inside(_ rect: Rect) -> Rect {
     Rect(x: rect.x + 2, y: rect.y + 1, width: max(0, rect.width - 4), height: max(0, rect.height - 2))
@@ -74,9 +74,9 @@ package struct ChartsPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
-    let columns = ChartColumns(series, maxColumns: Self.timeColumns(in: rect))
-    canvas.clipped(to: rect) { canvas in
-      let unit = "\(abbreviated(Duration.microseconds(columns.width))) per column"
+    let columns = ChartColumns(series, maxColumns: Self.timeColumnCount(in: rect))
+    canvas.withClip(to: rect) { canvas in
+      let unit = "\(abbreviated(Duration.microseconds(columns.columnDuration))) per column"
       let title = rect.width >= 12 ? "Charts" : ""
       let frame = theme.frame(
         title, right: rect.width >= 40 ? unit : "", note: note(columns),
@@ -84,7 +84,7 @@ package struct ChartsPane: Pane {
       let inside = frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       let content = Rect(
         x: inside.x + 1, y: inside.y, width: max(0, inside.width - 2), height: inside.height)
-      canvas.clipped(to: content) { canvas in
+      canvas.withClip(to: content) { canvas in
         if !content.isEmpty {
           drawContent(columns, on: &canvas, in: content)
         }
@@ -96,7 +96,7 @@ package struct ChartsPane: Pane {
   /// Describes the interval that the displayed values cover.
   private func note(_ columns: ChartColumns) -> String {
     let column = Int64(selectedColumn(columns))
-    let width = columns.width
+    let width = columns.columnDuration
     let bounds = [column, column + 1].map { timestampText(Instant(microseconds: $0 * width)) }
     return (cursor == nil ? "counts are live, others for " : "values for ") + "\(bounds[0]) to \(bounds[1]) s"
   }
@@ -157,7 +157,8 @@ package struct ChartsPane: Pane {
   }
 
   private func selectedColumn(_ columns: ChartColumns) -> Int {
-    cursor.map { max(0, min(columns.buckets.count - 1, columns.column(of: $0))) } ?? columns.lastComplete
+    cursor.map { max(0, min(columns.buckets.count - 1, columns.column(of: $0))) }
+      ?? columns.lastCompleteColumn
   }
 
   private func currentValue(of gauge: Chart.Gauge) -> Int {
@@ -170,7 +171,7 @@ package struct ChartsPane: Pane {
   /// Returns the column whose values are printed next to a chart.
   private func reportedColumn(_ chart: Chart, _ columns: ChartColumns) -> Int {
     let column = selectedColumn(columns)
-    return cursor == nil ? chart.lastColumnWithData(column) : column
+    return cursor == nil ? chart.lastColumnWithData(through: column) : column
   }
 
   /// Returns each chart's height. The charts share the height evenly, unless it's too small for all of them
@@ -272,7 +273,7 @@ package struct ChartsPane: Pane {
     let plot = drawScale(chart, on: &canvas, in: rect)
     let cursorColumn = cursor.map { _ in column }
     for column in 0..<min(max(0, plot.width), chart.values.count) {
-      let rows = chart.rows(at: column, of: plot.height)
+      let rows = chart.layerByRow(at: column, height: plot.height)
       for row in 0..<plot.height {
         let layer = row < rows.count ? rows[row] : nil
         var cell = layer.map { Cell(Chart.layerSymbol($0), layerStyle($0)) } ?? Cell(" ")
@@ -297,7 +298,7 @@ package struct ChartsPane: Pane {
       for row in 0..<plot.height {
         let point = Point(plot.x + column, plot.maxY - 1 - row)
         var cell = Cell(
-          Chart.barSymbol(chart.values[column], of: top, row: row, rows: plot.height, theme.glyphs),
+          Chart.barSymbol(chart.values[column], axisMax: top, row: row, rows: plot.height, theme.glyphs),
           theme.style(.good))
         if let value = chart.line?.values[column], cell.scalar == " ", plot.height > 1,
           min(plot.height - 1, value * plot.height / max(1, top)) == row
@@ -323,7 +324,7 @@ package struct ChartsPane: Pane {
     primary.line = nil
     let value = valueText(primary, columns)
     let labelWidth = Self.labelWidth(of: rect.width)
-    guard rect.width >= labelWidth + Self.numberWidth + 8 else {
+    guard rect.width >= labelWidth + Self.valueWidth + 8 else {
       let nameWidth = max(0, rect.width - value.columns - 1)
       canvas.write(
         "\(name.truncated(to: nameWidth)) \(value)".truncated(to: rect.width), at: Point(rect.x, rect.y))
@@ -344,7 +345,7 @@ package struct ChartsPane: Pane {
   /// Draws each node's load, all on the same scale so that they can be compared.
   private func drawLoad(_ columns: ChartColumns, on canvas: inout Canvas, in rect: Rect) {
     guard rect.height >= 2 else { return }
-    let loads = roster.nodes.indices.map { columns.load(of: NodeID($0)) }
+    let loads = roster.nodes.indices.map { columns.loadChart(of: NodeID($0)) }
     let top = max(1, loads.flatMap(\.values).compactMap { $0 }.max() ?? 1)
     let title = "Load: events per node, full height is \(top)/s"
     canvas.write(title.truncated(to: rect.width), at: Point(rect.x, rect.y), style: theme.style(.muted))
@@ -370,7 +371,7 @@ package struct ChartsPane: Pane {
   ) {
     let labelWidth = Self.labelWidth(of: rect.width)
     let value = valueText(chart, columns)
-    guard rect.width >= labelWidth + Self.numberWidth + 8 else {
+    guard rect.width >= labelWidth + Self.valueWidth + 8 else {
       drawRow(chart, roster.name(node), top: top, columns, on: &canvas, in: rect)
       return
     }
@@ -399,10 +400,10 @@ package struct ChartsPane: Pane {
     let occupiedColumns = Set(markerKinds.keys).union([playhead]).union(
       cursor.map { [columns.column(of: $0)] } ?? [])
     let steps: [Int64] = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map { $0 * 1_000_000 }
-    let step = steps.first { $0 / columns.width >= 10 } ?? 3_600_000_000
-    for time in stride(from: Int64(0), to: Int64(width) * columns.width, by: Int64.Stride(step)) {
+    let step = steps.first { $0 / columns.columnDuration >= 10 } ?? 3_600_000_000
+    for time in stride(from: Int64(0), to: Int64(width) * columns.columnDuration, by: Int64.Stride(step)) {
       let label = "\(time / 1_000_000)s"
-      let column = Int(time / columns.width)
+      let column = Int(time / columns.columnDuration)
       guard column + label.columns <= width,
         !(column - 1...column + label.columns).contains(where: occupiedColumns.contains)
       else { continue }

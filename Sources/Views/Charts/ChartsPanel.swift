@@ -36,7 +36,7 @@ struct ChartsPanel: Panel {
   mutating func refresh(in context: ViewContext) {
     guard mayBeVisible(in: context) else { return }
     series.update(
-      from: context.world, generation: context.session.generation, maxEvents: Self.eventsPerRefresh)
+      from: context.world, generation: context.session.generation, maxRecords: Self.eventsPerRefresh)
   }
 
   func isLoading(in context: ViewContext) -> Bool {
@@ -84,9 +84,9 @@ struct ChartsPanel: Panel {
   }
 
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> [Intent] {
-    let maxColumns = ChartsPane.timeColumns(in: context.rect ?? Rect(context.size))
+    let maxColumns = ChartsPane.timeColumnCount(in: context.rect ?? Rect(context.size))
     let now = context.world.now
-    let columnDuration = ChartColumns(series, maxColumns: maxColumns).width
+    let columnDuration = ChartColumns(series, maxColumns: maxColumns).columnDuration
     let column = min(cursor ?? now, now).microseconds / columnDuration
     let time = Instant(microseconds: max(0, column + Int64(step)) * columnDuration)
     cursor = time <= now ? time : nil

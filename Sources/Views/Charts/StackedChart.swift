@@ -56,8 +56,8 @@ extension ChartColumns {
   /// and their maximum otherwise.
   private func values(of series: SystemSeries) -> [Int?] {
     buckets.indices.map { column in
-      let first = Int(Int64(column) * width / 1_000_000)
-      let last = Int((Int64(column + 1) * width - 1) / 1_000_000)
+      let first = Int(Int64(column) * columnDuration / 1_000_000)
+      let last = Int((Int64(column + 1) * columnDuration - 1) / 1_000_000)
       let seconds = series.values[min(first, series.values.count)..<min(last + 1, series.values.count)]
       guard !seconds.isEmpty else { return nil }
       let unit = series.schema.unit
@@ -84,7 +84,7 @@ extension Chart {
   }
 
   /// Returns the last column up to `column` that has data. A system's series has none for the current second.
-  func lastColumnWithData(_ column: Int) -> Int {
+  func lastColumnWithData(through column: Int) -> Int {
     guard isSystemDefined else { return column }
     return values.prefix(column + 1).lastIndex { $0 != nil } ?? column
   }
@@ -97,7 +97,7 @@ extension Chart {
 
   /// Returns the layer that each row of a column shows, from the bottom up. Every nonzero layer gets at least
   /// one row, as long as there are rows left.
-  func rows(at column: Int, of height: Int) -> [Int] {
+  func layerByRow(at column: Int, height: Int) -> [Int] {
     var sum = 0
     var rows: [Int] = []
     for (index, layer) in layers.enumerated() {

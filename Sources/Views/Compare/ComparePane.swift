@@ -47,7 +47,7 @@ package struct ComparePane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty, sides.count == 2 else { return }
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let lines = rect.width > 2 ? TextFlow(summary, width: rect.width - 2).lines.map(\.text) : []
       let sections = Sections(
         rect, summaryLines: rect.height < 18 ? 1 : min(2, lines.count),
@@ -126,7 +126,7 @@ package struct ComparePane: Pane {
     let pane = DiagramPane(side.scene, theme: theme, isFocused: index == focusedIndex, title: title)
     let linkLayer = pane.drawBackdrop(on: &canvas, in: rect)
     pane.drawTraffic(on: &canvas, in: rect, linkLayer, pane.endpointColors)
-    canvas.clipped(to: linkLayer.geometry.bounds) { canvas in
+    canvas.withClip(to: linkLayer.geometry.bounds) { canvas in
       for id in Set(differences.compactMap(\.node)) {
         guard let card = linkLayer.geometry.arrangement.cards[id.index], card.width > 0 else { continue }
         // Mark the card's top right corner, or the end of the text if the card has no border.
@@ -147,7 +147,7 @@ package struct ComparePane: Pane {
       on: &canvas, in: rect, glyphs: theme.glyphs)
     let bounds = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
     guard bounds.width > 0 else { return }
-    canvas.clipped(to: bounds) { canvas in
+    canvas.withClip(to: bounds) { canvas in
       if differences.isEmpty {
         canvas.write(
           [Span("None: both runs are identical at this point.", theme.style(.muted))],

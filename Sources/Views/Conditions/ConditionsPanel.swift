@@ -31,7 +31,7 @@ struct ConditionsPane: Pane {
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
     guard rect.width >= 2, rect.height >= 2 else { return }
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let isValid = problems.isEmpty
       let count = "\(conditions.count { $0.holds == true }) of \(conditions.count) hold"
       let errorCount = problems.count == 1 ? "1 error" : "\(problems.count) errors"
@@ -41,7 +41,7 @@ struct ConditionsPane: Pane {
         isFocused: isFocused)
       let inside = frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       let content = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
-      canvas.clipped(to: content) { canvas in rows(content.width).draw(on: &canvas, in: content) }
+      canvas.withClip(to: content) { canvas in rows(content.width).draw(on: &canvas, in: content) }
       theme.applyASCIIFallback(&canvas, in: rect)
     }
   }

@@ -29,7 +29,7 @@ struct CurvePane: Pane {
       title, right: count, note: isFocused ? "arrows change axes" : "", isFocused: isFocused
     ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
     let content = Rect(x: rect.x + 2, y: rect.y + 1, width: rect.width - 4, height: rect.height - 2)
-    canvas.clipped(to: content) { canvas in
+    canvas.withClip(to: content) { canvas in
       if points.isEmpty {
         let message = "No run has this data yet."
         canvas.write(

@@ -60,8 +60,8 @@ struct CurvePanel: Panel {
       let amounts = values.compactMap(\.amount)
       guard amounts.count == 2, !row.isCurrent || context.session.now > .zero else { return nil }
       return CurvePane.Sample(
-        name: row.name, x: amounts[0], y: amounts[1], xLabel: RunGrid.cell(values[0]),
-        yLabel: RunGrid.cell(values[1]),
+        name: row.name, x: amounts[0], y: amounts[1], xLabel: RunGrid.cellText(values[0]),
+        yLabel: RunGrid.cellText(values[1]),
         isInProgress: row.isCurrent && (context.isPlaying || context.isRunUndecided))
     }
   }

@@ -31,7 +31,7 @@ struct DeliveriesPanel: Panel {
     let theme = frame.theme
     let isFocused = self.isFocused(in: context)
     let keys = lines.count == 1 ? "1" : "1-\(min(9, lines.count))"
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let inside = theme.frame(
         "In flight", right: lines.isEmpty ? "" : "skipped",
         note: isFocused && !lines.isEmpty ? "\(keys) delivers" : "", isFocused: isFocused
@@ -40,7 +40,8 @@ struct DeliveriesPanel: Panel {
         let message = "Nothing is in flight."
         canvas.write(message, at: Point(inside.x + 1, inside.y), style: theme.style(.muted))
       }
-      let visibleIndices = lines.indices.dropFirst(firstLine(of: inside.height)).prefix(inside.height)
+      let visibleIndices = lines.indices.dropFirst(firstVisibleLine(height: inside.height)).prefix(
+        inside.height)
       for (row, index) in visibleIndices.enumerated() {
         let line = lines[index]
         let age = String(line.age)
@@ -59,7 +60,7 @@ struct DeliveriesPanel: Panel {
   }
 
   /// Returns the first visible line, scrolled so that the selected one is in view.
-  private func firstLine(of height: Int) -> Int { max(0, selected - height + 1) }
+  private func firstVisibleLine(height: Int) -> Int { max(0, selected - height + 1) }
 
   func status(in context: ViewContext) -> PanelStatus {
     PanelStatus(
@@ -84,7 +85,7 @@ struct DeliveriesPanel: Panel {
     case .click(let click):
       guard let rect = context.rect else { return [] }
       let row = click.point.y - rect.y - 1
-      let index = firstLine(of: rect.height - 2) + row
+      let index = firstVisibleLine(height: rect.height - 2) + row
       if row >= 0, lines.indices.contains(index) { selected = index }
       return []
     case .key(.enter): return lines[ifPresent: selected].map { [.deliver($0.messages)] } ?? []

@@ -231,7 +231,7 @@ package struct Arrangement {
     let hasLane = topology.nodeCount == 2 && (topology.shape == .row || topology.shape == .ring)
     if hasLane, size != .chip, inner.width - 2 * nodeSize.width < plan.minLaneWidth { return nil }
     let layout = NodeLayout(topology: topology, cardSize: nodeSize, rect: inner, gap: plan.gap.width)
-    guard let placement = layout.place() else { return nil }
+    guard let placement = layout.placement() else { return nil }
     regions = placement.regions
     for (index, origin) in placement.origins.enumerated() {
       cards[index] = Rect(x: origin.x, y: origin.y, width: nodeSize.width, height: nodeSize.height)

@@ -118,7 +118,7 @@ package final class DiagramCache {
 
   /// Returns the diagram's geometry, recomputing it only if the topology, the area or the partition has
   /// changed.
-  func lines(of pane: DiagramPane, inside: Rect) -> DiagramGeometry {
+  func currentGeometry(of pane: DiagramPane, inside: Rect) -> DiagramGeometry {
     let allowsWall = pane.viewpoint == nil && pane.partitionSides == nil
     let key = GeometryKey(
       topology: Topology(shape: pane.scene.shape, pane.scene.roster, pane.scene.nodes), bounds: inside,

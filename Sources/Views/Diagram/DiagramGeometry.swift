@@ -29,7 +29,7 @@ package final class DiagramGeometry {
   }
 
   private var dots: [DotsKey: [Point]] = [:]
-  private var stops: [Direction: Double?] = [:]
+  private var wallFractions: [Direction: Double?] = [:]
 
   /// Creates the geometry. `sides` must be in the same order as the sides that the wall was built from.
   init(_ arrangement: Arrangement, wall: Wall?, sides: [SideSize] = [], bounds: Rect) {
@@ -87,7 +87,8 @@ package final class DiagramGeometry {
         [(text, false)] + (bounds.width < 60 ? [(shortText, false), (text, true)] : [(text, true)])
       for (text, mayCross) in candidates {
         let position = SideSize.labelPosition(
-          width: text.columns, in: area, of: wall, cards: obstacles, linkCells: linkCells, mayCross: mayCross)
+          width: text.columns, in: area, of: wall, cards: obstacles, linkCells: linkCells,
+          mayCoverLinks: mayCross)
         guard let position else { continue }
         labels.append((position, text))
         obstacles.append(Rect(x: position.x, y: position.y, width: text.columns, height: 1))
@@ -138,14 +139,14 @@ package final class DiagramGeometry {
 
   /// Returns the fraction of a path that a message travels before the wall stops it, or nil if the path
   /// doesn't cross the wall.
-  func stop(on direction: Direction) -> Double? {
-    if let cached = stops[direction] { return cached }
-    let stop = computeStop(on: direction)
-    stops[direction] = .some(stop)
+  func wallFraction(on direction: Direction) -> Double? {
+    if let cached = wallFractions[direction] { return cached }
+    let stop = computeWallFraction(on: direction)
+    wallFractions[direction] = .some(stop)
     return stop
   }
 
-  private func computeStop(on direction: Direction) -> Double? {
+  private func computeWallFraction(on direction: Direction) -> Double? {
     guard let wall, let path = path(direction), var fraction = path.crossing(wall) else { return nil }
     let step = 1 / max(4, path.length)
     let startSide = wall.side(of: path.points[0])

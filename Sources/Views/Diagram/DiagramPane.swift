@@ -51,11 +51,11 @@ package struct DiagramPane: Pane {
   /// Draws everything that doesn't move: the border, links, wall and cards.
   package func drawBackdrop(on canvas: inout Canvas, in rect: Rect) -> LinkLayer {
     let inside = rect.inset(by: 1)
-    let linkLayer = LinkLayer(pane: self, geometry: cache.lines(of: self, inside: inside))
-    canvas.clipped(to: rect) { canvas in
+    let linkLayer = LinkLayer(pane: self, geometry: cache.currentGeometry(of: self, inside: inside))
+    canvas.withClip(to: rect) { canvas in
       frame(width: rect.width, linkLayer.geometry)
         .draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-      canvas.clipped(to: inside) { canvas in
+      canvas.withClip(to: inside) { canvas in
         drawRegions(linkLayer.geometry.arrangement, on: &canvas)
         linkLayer.draw(on: &canvas)
         drawCards(linkLayer, on: &canvas)
@@ -73,8 +73,8 @@ package struct DiagramPane: Pane {
   /// Draws in-flight and recently lost messages on top of the backdrop.
   package func drawTraffic(on canvas: inout Canvas, in rect: Rect, _ linkLayer: LinkLayer, _ colors: [Style])
   {
-    canvas.clipped(to: rect) { canvas in
-      canvas.clipped(to: linkLayer.geometry.bounds) { canvas in
+    canvas.withClip(to: rect) { canvas in
+      canvas.withClip(to: linkLayer.geometry.bounds) { canvas in
         var messageLayer = MessageLayer(self, linkLayer, colors: colors)
         messageLayer.draw(on: &canvas)
       }
@@ -233,7 +233,7 @@ package struct DiagramPane: Pane {
     let roster = scene.roster
     return side.flatMap { a in
       side.compactMap { b -> LineSegment? in
-        let isClientOfNode = roster.client(a)?.near == roster.name(b)
+        let isClientOfNode = roster.client(a)?.nearestNode == roster.name(b)
         guard a != b, isClientOfNode || (a < b && !roster.isClient(b) && !roster.isClient(a)),
           let from = arrangement.cards[a.index], let to = arrangement.cards[b.index]
         else { return nil }

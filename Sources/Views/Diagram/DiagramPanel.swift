@@ -38,7 +38,8 @@ struct DiagramPanel: Panel {
     }
     let record = world.traceView(index)
     return [
-      .pause, .highlight(.link(Direction(loss.message.from, loss.message.to))), .setInquiry(event: index),
+      .pause, .highlight(.link(Direction(loss.message.from, loss.message.to))),
+      .setEventOfInterest(event: index),
       .showMessage(
         "\(timestampText(record.time)) s, \(record.sentence) Press y for the cause.",
         hint: StatusHint.jumpToCause),

@@ -224,7 +224,7 @@ struct MessageLayer {
     // If the partition has no wall, stop the message about halfway.
     let isPartitionedWithoutWall =
       geometry.wall == nil && !scene.sides.isEmpty && scene.links[direction]?.isPartitioned == true
-    guard let stop = geometry.stop(on: direction) ?? (isPartitionedWithoutWall ? 0.45 : nil) else {
+    guard let stop = geometry.wallFraction(on: direction) ?? (isPartitionedWithoutWall ? 0.45 : nil) else {
       return (theme.motion.fraction(at: progress), false)
     }
     return theme.motion.fraction(at: progress, before: stop)
@@ -294,7 +294,7 @@ struct MessageLayer {
       guard let path = geometry.path(direction) else { return nil }
       let position = path.point(at: geometry.fraction(of: loss)).cell
       // A loss at the wall needs no explanation.
-      let isAtWall = geometry.stop(on: direction) != nil
+      let isAtWall = geometry.wallFraction(on: direction) != nil
       var labels = isAtWall ? ["lost"] : ["lost: \(loss.reason.label)", "lost"]
       if geometry.arrangement.isCrowd, scene.losses.count > 2 { labels = [] }
       return Marker(position: position, symbol: theme.glyph(.lost), style: theme.style(.bad), labels: labels)
@@ -411,10 +411,10 @@ extension DiagramGeometry {
   /// Returns the fraction of its path at which to draw a lost message: at the wall, just short of the
   /// receiver, or about halfway.
   package func fraction(of loss: Loss) -> Double {
-    if let stop = stop(on: Direction(loss.message.from, loss.message.to)) { return stop }
+    if let stop = wallFraction(on: Direction(loss.message.from, loss.message.to)) { return stop }
     return switch loss.reason {
     case .receiverDown, .receiverCrashed, .corrupted: 0.95
-    case .random, .cut, .kindCut, .partition, .dropped: 0.47
+    case .random, .cut, .messageKindCut, .partition, .dropped: 0.47
     }
   }
 }

@@ -16,7 +16,7 @@ struct NodeLayout {
   typealias Placement = (origins: [Point], regions: [(name: String, members: [Int], rect: Rect)])
 
   /// Returns the origin of each node's card and the region boxes, or nil if the boxes don't fit.
-  func place() -> Placement? {
+  func placement() -> Placement? {
     let count = topology.nodeCount
     guard count > 0 else { return ([], []) }
     // Groups are drawn as boxes in every shape except tiers, where each group becomes a tier.

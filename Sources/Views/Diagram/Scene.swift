@@ -173,7 +173,7 @@ package struct Scene: Sendable {
   /// epochs, a client takes the color of its nearest node.
   package func colorIndex(of id: NodeID) -> Int {
     guard epochField != nil else { return id.index }
-    if roster.isClient(id), let near = roster.client(id)?.near, let node = roster.id(named: near) {
+    if roster.isClient(id), let near = roster.client(id)?.nearestNode, let node = roster.id(named: near) {
       return colorIndex(of: node)
     }
     return index(of: id).flatMap { epochNumber(nodes[$0].inspection) } ?? id.index

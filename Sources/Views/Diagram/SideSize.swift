@@ -41,7 +41,7 @@ struct SideSize {
   /// Finds a position for a label in one of the wall's areas, as close to the wall as possible and clear of
   /// cards. The label covers links only if `mayCross` is set.
   static func labelPosition(
-    width: Int, in area: Int, of wall: Wall, cards: [Rect], linkCells: CellSet, mayCross: Bool
+    width: Int, in area: Int, of wall: Wall, cards: [Rect], linkCells: CellSet, mayCoverLinks: Bool
   ) -> Point? {
     let bounds = wall.bounds
     var best: (cost: Int, point: Point)?
@@ -53,7 +53,7 @@ struct SideSize {
         guard isFree(labelRect, area, wall), obstacles.allSatisfy({ $0.intersection(labelRect).isEmpty })
         else { continue }
         let crossingCount = (x..<labelRect.maxX).count { linkCells.contains(Point($0, y)) }
-        guard mayCross || crossingCount == 0 else { continue }
+        guard mayCoverLinks || crossingCount == 0 else { continue }
         // Prefer lower rows, so that the labels on both sides of a vertical wall line up.
         let cost = 4 * distance(labelRect, wall) + 6 * crossingCount + (bounds.maxY - y)
         if cost < best?.cost ?? .max { best = (cost, Point(x, y)) }

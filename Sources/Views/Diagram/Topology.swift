@@ -37,7 +37,7 @@ package struct Topology: Hashable {
   }
 
   init(shape: Shape, _ roster: Roster) {
-    let nearestNodes = roster.clients.map { client in roster.nodes.firstIndex(of: client.near) ?? 0 }
+    let nearestNodes = roster.clients.map { client in roster.nodes.firstIndex(of: client.nearestNode) ?? 0 }
     let groups = roster.groups.map { group in
       (name: group.name, members: group.members.compactMap { roster.nodes.firstIndex(of: $0) })
     }

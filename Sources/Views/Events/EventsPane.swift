@@ -5,7 +5,7 @@ import Wording
 /// Draws the most recent events, with the newest at the bottom.
 package struct EventsPane: Pane {
   /// The events to draw, oldest first.
-  package var lines: [TraceView]
+  package var records: [TraceView]
   /// The number of events in the whole trace.
   package var count: Int
   package var roster: Roster
@@ -31,7 +31,7 @@ package struct EventsPane: Pane {
     viewpoint: NodeID? = nil,
     isFocused: Bool = false
   ) {
-    self.lines = records
+    self.records = records
     self.count = count
     self.roster = roster
     self.theme = theme
@@ -51,8 +51,8 @@ package struct EventsPane: Pane {
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
-      let visibleRecords = viewpoint.map { id in lines.filter { $0.event.isKnown(to: id) } } ?? lines
+    canvas.withClip(to: rect) { canvas in
+      let visibleRecords = viewpoint.map { id in records.filter { $0.event.isKnown(to: id) } } ?? records
       let title = viewpoint.map { "What \(roster.name($0)) saw" } ?? "What happened"
       let right = matchCountText.isEmpty && viewpoint == nil ? "e all \(count) events" : matchCountText
       let inside: Rect
@@ -66,7 +66,7 @@ package struct EventsPane: Pane {
         let message = emptyMessage.truncated(to: inside.width - 2)
         canvas.write(message, at: Point(inside.x + 1, inside.y), style: theme.style(.muted))
       }
-      drawLines(
+      drawRecords(
         visibleRecords, on: &canvas,
         in: Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height))
       theme.applyASCIIFallback(&canvas, in: rect)
@@ -81,7 +81,7 @@ package struct EventsPane: Pane {
   }
 
   /// Draws as many of the newest events as fit. Long descriptions wrap if the pane is tall enough.
-  private func drawLines(_ records: [TraceView], on canvas: inout Canvas, in rect: Rect) {
+  private func drawRecords(_ records: [TraceView], on canvas: inout Canvas, in rect: Rect) {
     let endpointsWidth = self.endpointsWidth(records.suffix(rect.height), in: rect.width)
     let indent = 10 + endpointsWidth + 2
     let width = max(8, rect.width - indent)

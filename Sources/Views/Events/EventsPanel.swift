@@ -165,7 +165,9 @@ struct EventsPanel: Panel {
   private mutating func select(at point: Point, in context: ViewContext) -> [Intent] {
     guard let rect = context.rect else { return [] }
     let pane = pane(in: context, Theme(), in: rect, isFocused: true)
-    if pane.usesSingleRows, let record = pane.lines[ifPresent: point.y - rect.y - 1] { cursor = record.index }
+    if pane.usesSingleRows, let record = pane.records[ifPresent: point.y - rect.y - 1] {
+      cursor = record.index
+    }
     return moveCursor(by: 0, in: context)
   }
 

@@ -74,7 +74,7 @@ package struct Explainer {
     guard let change = lastChange(of: observed, in: session) else {
       return Explanation(text: "Nothing has changed \(subject(of: observed)) since the start.")
     }
-    if viewpoint != nil, let index = change.record, world.traceKind(index) == .command {
+    if viewpoint != nil, let index = change.causeIndex, world.traceKind(index) == .command {
       return Explanation(text: "\(roster.name(id)) can't know that: the cause was external.")
     }
     let time = timestampText(context.localTime(change.instant))
@@ -85,7 +85,7 @@ package struct Explainer {
       } else {
         "\(subject(of: observed)) \(Self.describeChange(change)) at \(time) s, \(cause(change))."
       }
-    return Explanation(text: text, origin: .init(event: change.record, at: change.instant))
+    return Explanation(text: text, origin: .init(event: change.causeIndex, at: change.instant))
   }
 
   private func subject(of observed: ObservedValue) -> String {
@@ -112,7 +112,7 @@ package struct Explainer {
   }
 
   private static func describeChange(_ old: Value?, _ new: Value?) -> String {
-    let difference = ValueDifference(of: new, after: old)
+    let difference = ValueDifference(of: new, comparedTo: old)
     return difference.isEmpty
       ? "became empty" : "\(difference.isAppend ? "got" : "became") \(difference.text)"
   }
@@ -120,7 +120,8 @@ package struct Explainer {
   /// Lists the fields that differ between two states of a node.
   private static func changedFields(_ old: [Field], _ new: [Field]) -> String {
     let changed = new.filter { !old.contains($0) }.map { field in
-      let difference = ValueDifference(of: field.value, after: old.first { $0.name == field.name }?.value)
+      let difference = ValueDifference(
+        of: field.value, comparedTo: old.first { $0.name == field.name }?.value)
       let verb = difference.isAppend ? "got" : "now"
       return difference.isEmpty ? "\(field.name) (now empty)" : "\(field.name) (\(verb) \(difference.text))"
     }
@@ -150,7 +151,7 @@ package struct Explainer {
   /// Returns the trace index of the last matching command that wasn't refused.
   private func lastCommand(_ matches: (Command) -> Bool) -> Int? {
     for landmark in stride(from: world.landmarkCount - 1, through: 0, by: -1) {
-      let index = world.landmark(landmark)
+      let index = world.traceIndex(ofLandmark: landmark)
       guard let command = world.traceView(index).command, matches(command) else { continue }
       let isRefused = index + 1 < world.traceCount && world.traceView(index + 1).refusal != nil
       if !isRefused { return index }
@@ -169,7 +170,7 @@ package struct Explainer {
     let verb = isNormal ? "went back to normal" : "last changed"
     return Explanation(
       text: "\(name) \(verb) at \(timestampText(change.instant)) s, \(cause(change)).",
-      origin: .init(event: change.record, at: change.instant))
+      origin: .init(event: change.causeIndex, at: change.instant))
   }
 
   private func explain(_ name: MessageName) -> Explanation {
@@ -263,7 +264,7 @@ package struct Explainer {
     return Explanation(
       text:
         "\(summary) It was set at \(timestampText(context.localTime(change.instant))) s, \(cause(change)).",
-      origin: .init(event: change.record, at: change.instant))
+      origin: .init(event: change.causeIndex, at: change.instant))
   }
 
   /// Finds the fault that stopped a message.
@@ -271,7 +272,7 @@ package struct Explainer {
     guard let message = event.message else { return Explanation(text: summary) }
     let observed: ObservedValue
     switch world.traceView(event.index).lossReason {
-    case .partition, .cut, .kindCut: observed = .link(from: message.from, to: message.to)
+    case .partition, .cut, .messageKindCut: observed = .link(from: message.from, to: message.to)
     case .receiverDown, .receiverCrashed: observed = .condition(message.to)
     case .random: return Explanation(text: "\(summary) The link drops some messages at random.")
     case .dropped, .corrupted, nil: return Explanation(text: summary)
@@ -281,7 +282,7 @@ package struct Explainer {
     guard let change = lastChange(of: observed, in: past) else { return Explanation(text: summary) }
     return Explanation(
       text: "\(summary) That's been the case since \(timestampText(change.instant)) s, \(cause(change)).",
-      origin: .init(event: change.record, at: change.instant))
+      origin: .init(event: change.causeIndex, at: change.instant))
   }
 
   // MARK: Markers
@@ -292,9 +293,9 @@ package struct Explainer {
       return Explanation(text: "\(roster.name(viewpoint)) can't see markers. Press V to exit.")
     }
     // The trace ends at the playhead, so its last landmark is the most recent command or violation.
-    let landmark = world.landmarkCount > 0 ? world.landmark(world.landmarkCount - 1) : nil
-    if world.epochCount > 1 {
-      let epoch = world.epochChange(world.epochCount - 1)
+    let landmark = world.landmarkCount > 0 ? world.traceIndex(ofLandmark: world.landmarkCount - 1) : nil
+    if world.epochChangeCount > 1 {
+      let epoch = world.epochChange(world.epochChangeCount - 1)
       guard let landmark, world.traceEvent(landmark).time > epoch.instant else { return explain(epoch) }
     }
     guard let landmark else {
@@ -324,13 +325,13 @@ package struct Explainer {
     for _ in 0..<1_000 where (past.world.epoch ?? 0) < epoch.epoch {
       guard past.step() else { return nil }
     }
-    return LastStep(in: past.world)?.lines[0].index
+    return LastStep(in: past.world)?.records[0].index
   }
 
   // MARK: Causes
 
   private func cause(_ change: ValueChange) -> String {
-    change.record.map(cause(at:)) ?? "when it thawed"
+    change.causeIndex.map(cause(at:)) ?? "when it thawed"
   }
 
   /// Describes the event at a trace index as a cause, such as `when the timer promote fired`.

@@ -6,7 +6,7 @@ import Wording
 /// The last event of a run, together with its immediate effects.
 struct LastStep {
   /// The event, followed by its effects.
-  let lines: [TraceView]
+  let records: [TraceView]
   private let roster: Roster
 
   /// Returns nil if nothing has happened yet.
@@ -20,7 +20,7 @@ struct LastStep {
       guard isSameStep, world.traceEvent(first - 1).time == time else { break }
       first -= 1
     }
-    lines = (first...last).map(world.traceView)
+    records = (first...last).map(world.traceView)
     roster = world.roster
   }
 
@@ -46,15 +46,15 @@ struct LastStep {
     }
   }
 
-  var time: Instant { lines[0].time }
+  var time: Instant { records[0].time }
 
   /// Describes the event, followed by the node's notes, its state changes and the messages it sent.
   ///
   /// - Parameter old: The node's state before the event, or nil to leave out the changes.
-  func summary(after old: Inspection?, in world: any World) -> String {
-    let event = lines[0]
-    let notes = lines.dropFirst().filter { $0.kind == .note }.map(\.roundedText)
-    let results = lines.dropFirst().filter { $0.kind == .outcome || $0.kind == .violation }
+  func summary(previousState old: Inspection?, in world: any World) -> String {
+    let event = records[0]
+    let notes = records.dropFirst().filter { $0.kind == .note }.map(\.roundedText)
+    let results = records.dropFirst().filter { $0.kind == .outcome || $0.kind == .violation }
     var sentences = [event.sentence]
     if let node = event.node, !notes.isEmpty, event.kind != .note {
       sentences.append("\(roster.name(node)) \(notes.prefix(3).joined(separator: "; ")).")
@@ -70,10 +70,10 @@ struct LastStep {
 
   /// Describes up to three fields that the event changed: `Now role primary, epoch 2, cart=book in log.`
   private func describeChanges(since old: Inspection?, in world: any World) -> String? {
-    guard let old, let node = lines[0].node, let new = world.node(node).inspection else { return nil }
+    guard let old, let node = records[0].node, let new = world.node(node).inspection else { return nil }
     let changed = new.fields.compactMap { field -> String? in
       guard let before = old[field.name], before != field.value else { return nil }
-      let difference = ValueDifference(of: field.value, after: before)
+      let difference = ValueDifference(of: field.value, comparedTo: before)
       return difference.isAppend ? "\(difference.text) in \(field.name)" : "\(field.name) \(difference.text)"
     }
     return changed.isEmpty ? nil : "Now \(changed.prefix(3).joined(separator: ", "))."
@@ -81,7 +81,7 @@ struct LastStep {
 
   /// Describes the messages that the event sent: `n2 sends syncLog, heartbeat to n1, n3.`
   private func describeSends(by event: TraceView) -> String? {
-    let sends = lines.dropFirst().filter { $0.kind == .send && $0.node == event.node && $0.peer != nil }
+    let sends = records.dropFirst().filter { $0.kind == .send && $0.node == event.node && $0.peer != nil }
     guard let first = sends.first, let node = event.node else { return nil }
     if sends.count == 1, event.kind == .receive, first.peer == event.peer {
       return "\(roster.name(node)) replies \(first.roundedText)."
@@ -102,7 +102,7 @@ struct LastStep {
 
   /// Describes the messages that were lost as they were sent.
   private func describeLosses() -> String? {
-    let losses = lines.dropFirst().filter { $0.kind == .lost }
+    let losses = records.dropFirst().filter { $0.kind == .lost }
     guard let first = losses.first else { return nil }
     var names: [String] = []
     for loss in losses {
@@ -122,7 +122,7 @@ struct ValueDifference {
   /// Whether the new value is missing, or is an empty string, list or table.
   let isEmpty: Bool
 
-  init(of new: Value?, after old: Value?) {
+  init(of new: Value?, comparedTo old: Value?) {
     let emptyValues: [Value] = [.none, .text(""), .list([]), .table([])]
     isEmpty = emptyValues.contains(new ?? Value.none)
     if case .list(let before)? = old, case .list(let after)? = new, after.count > before.count,

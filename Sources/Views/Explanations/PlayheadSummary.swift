@@ -20,7 +20,7 @@ package struct PlayheadSummary {
     if let viewpoint = context.viewpoint { return lastEvent(knownTo: viewpoint) }
     guard let step = LastStep(in: world) else { return "Nothing has happened yet." }
     if isBrief { return world.traceView(world.traceCount - 1).sentence }
-    return step.summary(after: step.time == world.now ? state(before: step) : nil, in: world)
+    return step.summary(previousState: step.time == world.now ? state(before: step) : nil, in: world)
   }
 
   /// Why the simulation has stopped for good, or nil if it hasn't.
@@ -29,12 +29,13 @@ package struct PlayheadSummary {
   }
 
   /// The message to show after a seek: the new time, and the last event at or before it.
-  package var arrival: String {
+  package var seekMessage: String {
     if let stopReason { return stopReason }
     let time = "At \(stopwatchText(context.now))."
     guard !isBrief, context.viewpoint == nil, let step = LastStep(in: world) else { return time }
     if step.time == world.now { return "\(time) \(lastEvent)" }
-    return "\(time) Last event, at \(timestampText(step.time)) s: \(step.summary(after: nil, in: world))"
+    return
+      "\(time) Last event, at \(timestampText(step.time)) s: \(step.summary(previousState: nil, in: world))"
   }
 
   private func lastEvent(knownTo node: NodeID) -> String {
@@ -48,7 +49,7 @@ package struct PlayheadSummary {
 
   /// Returns the state of the step's node just before the step, by rewinding a copy of the run.
   private func state(before step: LastStep) -> Inspection? {
-    guard let node = step.lines[0].node, !world.roster.isClient(node) else { return nil }
+    guard let node = step.records[0].node, !world.roster.isClient(node) else { return nil }
     var past = context.session
     // Detach the lesson's observer, because evaluating its goals would cost more than replaying the events.
     past.removeObserver()

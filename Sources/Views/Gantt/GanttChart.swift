@@ -47,11 +47,11 @@ struct GanttChart {
     var bars: [(worker: String, bar: Bar)] = []
     for row in world.rows(of: table.name) ?? [] {
       guard let startTime = time(row[beginColumn]) else { continue }
-      let stateName = stateColumn.map { RunGrid.cell(row[$0]) } ?? ""
+      let stateName = stateColumn.map { RunGrid.cellText(row[$0]) } ?? ""
       let endTime = time(row[endColumn])
       let stateIndex = states.firstIndex(of: stateName) ?? (endTime == nil ? 1 : 0)
-      let bar = Bar(name: RunGrid.cell(row[1]), start: startTime, end: endTime, state: stateIndex)
-      bars.append((RunGrid.cell(row[0]), bar))
+      let bar = Bar(name: RunGrid.cellText(row[1]), start: startTime, end: endTime, state: stateIndex)
+      bars.append((RunGrid.cellText(row[0]), bar))
     }
     bars.sort { $0.bar.start < $1.bar.start }
     // Nodes come first, in roster order. Other workers follow in the order of their first task.

@@ -13,11 +13,11 @@ struct GanttPanel: Panel {
       cycle: { tables(of: $0.world.schema).isEmpty ? [] : [""] }, placement: .stageOnSmallScreens))
 
   /// The name of the table, or nil for the lesson's choice or the first one.
-  private var name: String?
+  private var requestedTable: String?
   /// The number of columns scrolled back from the end.
   private var offset = 0
   /// The number of rows scrolled off the top.
-  private var top = 0
+  private var rowOffset = 0
   private(set) var preferredSize: PreferredSize? = PreferredSize(size: Size(76, 8), minimumWidth: 40)
 
   /// Returns the tables whose rows are tasks.
@@ -27,7 +27,7 @@ struct GanttPanel: Panel {
 
   private func chart(in context: ViewContext) -> GanttChart? {
     let tables = Self.tables(of: context.world.schema)
-    let name = name ?? context.lessonArgument(for: Self.id)
+    let name = requestedTable ?? context.lessonArgument(for: Self.id)
     return (tables.first { $0.name == name } ?? tables.first).map { GanttChart($0, context.world) }
   }
 
@@ -46,7 +46,7 @@ struct GanttPanel: Panel {
       theme.frame(chart?.title ?? "Gantt", isFocused: isFocused).draw(
         on: &canvas, in: rect, glyphs: theme.glyphs)
       let message = "No work has started yet."
-      canvas.clipped(to: inside) {
+      canvas.withClip(to: inside) {
         $0.write(message.truncated(to: inside.width - 2), at: Point(inside.x + 1, inside.y))
       }
       theme.applyASCIIFallback(&canvas, in: rect)
@@ -56,12 +56,13 @@ struct GanttPanel: Panel {
       .draw(on: &canvas, in: rect, glyphs: theme.glyphs)
     let scale = GanttScale(chart, in: inside, offset: offset)
     let count = chart.rows.count
-    canvas.clipped(to: rect) { canvas in scale.drawAxis(on: &canvas, y: rect.maxY - 1, theme) }
-    canvas.clipped(to: inside) { canvas in
+    canvas.withClip(to: rect) { canvas in scale.drawAxis(on: &canvas, y: rect.maxY - 1, theme) }
+    canvas.withClip(to: inside) { canvas in
       // If there's space, show each task's duration below its bar.
       let rowHeight = min(3, max(1, (inside.height + 1) / count))
       let showsDuration = rowHeight * count <= inside.height && rowHeight > 1
-      for (index, row) in chart.rows.dropFirst(top.clamped(toLast: count - inside.height)).enumerated() {
+      for (index, row) in chart.rows.dropFirst(rowOffset.clamped(toLast: count - inside.height)).enumerated()
+      {
         let y = inside.y + index * rowHeight
         let node = frame.scene.nodes.first { $0.name == row.name }
         let isDown = node?.condition == .down
@@ -95,9 +96,9 @@ struct GanttPanel: Panel {
     if !argument.isEmpty, !names.contains(argument) {
       return [.showMessage(unknownNameMessage("No table with begin and end", argument, among: names))]
     }
-    if !argument.isEmpty { name = argument }
+    if !argument.isEmpty { requestedTable = argument }
     offset = 0
-    top = 0
+    rowOffset = 0
     return [
       .showMessage(names.isEmpty ? "This system has no table with begin and end." : "Who did what, and when.")
     ]
@@ -109,7 +110,7 @@ struct GanttPanel: Panel {
     let inside = (context.rect ?? Rect(context.size)).inset(by: 1)
     if move.isVertical {
       guard chart.rows.count > inside.height else { return nil }
-      top = (top + move.step).clamped(toLast: chart.rows.count - inside.height)
+      rowOffset = (rowOffset + move.step).clamped(toLast: chart.rows.count - inside.height)
     } else {
       offset = (offset - move.step).clamped(toLast: GanttScale(chart, in: inside, offset: 0).hiddenColumns)
     }

@@ -24,7 +24,7 @@ package struct HistoryPane: Pane {
   /// The learner's ordering, or nil outside the ordering exercise. Setting it drops the operations that can't
   /// be ordered.
   package var order: OrderAnnotations? {
-    didSet { if let order { operations.removeAll { order.steps[$0.number] == nil } } }
+    didSet { if let order { operations.removeAll { order.byOperation[$0.number] == nil } } }
   }
 
   /// Whether the ordering exercise is active, so that Enter gives the selected operation the next position.
@@ -60,7 +60,7 @@ package struct HistoryPane: Pane {
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let title = "Client history".columns + verdict.columns + 8 > rect.width ? "History" : "Client history"
       var frame = theme.frame(title, right: verdict, isFocused: isFocused)
       if isFocused, !operations.isEmpty {
@@ -74,7 +74,7 @@ package struct HistoryPane: Pane {
         let message = "No requests yet. \(emptyHint)".truncated(to: content.width)
         canvas.write(message, at: Point(content.x, content.y), style: theme.style(.muted))
       } else {
-        canvas.clipped(to: rect.inset(by: 1)) { canvas in
+        canvas.withClip(to: rect.inset(by: 1)) { canvas in
           drawContent(on: &canvas, in: Layout(self, in: content))
         }
       }
@@ -212,17 +212,17 @@ package struct HistoryPane: Pane {
 
   private var nameWidth: Int { min(10, (clients.map { roster.name($0).columns }.max() ?? 0)) + 2 }
   /// The time of the earliest invocation, in microseconds.
-  private var start: Int64 { operations.map(\.invoked.microseconds).min() ?? 0 }
+  private var startMicroseconds: Int64 { operations.map(\.invoked.microseconds).min() ?? 0 }
 
   private func column(_ time: Instant, in rect: Rect) -> Int {
-    let duration = max(1_000, now.microseconds - start)
+    let duration = max(1_000, now.microseconds - startMicroseconds)
     let width = max(1, rect.width - nameWidth - 1)
-    return rect.x + nameWidth + Int(max(0, time.microseconds - start) * Int64(width) / duration)
+    return rect.x + nameWidth + Int(max(0, time.microseconds - startMicroseconds) * Int64(width) / duration)
   }
 
   private func statusStyle(_ operation: Operation) -> Style {
     if operation.number == counterexample?.culprit { return theme.style(.bad) }
-    if let annotation = order?.steps[operation.number] {
+    if let annotation = order?.byOperation[operation.number] {
       if annotation.isMistake { return theme.style(.bad) }
       return theme.style(annotation.position == nil ? .accent : .good)
     }
@@ -252,7 +252,7 @@ package struct HistoryPane: Pane {
     canvas[Point(first, rect.y)] = Cell("├", style)
     canvas[Point(last, rect.y)] = Cell(returned == nil ? "?" : "┤", style)
     let labelWidth = last - first - 1
-    let annotation = order?.steps[operation.number]
+    let annotation = order?.byOperation[operation.number]
     // Positions in the order appear only in the list. On a bar, they'd look like points in time.
     let status = order == nil && operation.status != .pending ? operation.status.text : ""
     let initial = String(operation.kind.prefix(1))
@@ -278,7 +278,7 @@ package struct HistoryPane: Pane {
 
   private func drawAxis(on canvas: inout Canvas, in rect: Rect) {
     let muted = theme.style(.muted)
-    let startLabel = "\(timestampText(Instant(microseconds: start))) s"
+    let startLabel = "\(timestampText(Instant(microseconds: startMicroseconds))) s"
     canvas.write(startLabel, at: Point(rect.x + nameWidth, rect.y), style: muted)
     let endLabel = "now \(timestampText(now)) s"
     canvas.write(endLabel, at: Point(rect.maxX - endLabel.columns, rect.y), style: muted)
@@ -311,7 +311,7 @@ package struct HistoryPane: Pane {
     let status = operation.status == .pending ? "WAITS" : operation.status.text
     var outcome = "\(status) \(abbreviated(time - operation.invoked))"
     var request = "\(operation.requestSummary) → \(roster.name(operation.node))"
-    if let annotation = order?.steps[operation.number] {
+    if let annotation = order?.byOperation[operation.number] {
       // The exercise is about what clients observed, so it doesn't show which node responded.
       outcome = annotation.effect ?? (operation.status == .ok ? "" : "no answer")
       if operation.status == .refused { outcome = "refused" }
@@ -341,7 +341,7 @@ package struct HistoryPane: Pane {
   /// Returns the prefix of a line: the operation's position in the learner's order or in the longest valid
   /// order, or `!!` if it's the one that can't be linearized.
   private func orderPrefix(_ operation: Operation) -> String {
-    if let annotation = order?.steps[operation.number] {
+    if let annotation = order?.byOperation[operation.number] {
       let position =
         annotation.position.map { "\($0)." } ?? (operation.number == counterexample?.culprit ? "!!" : "·")
       return " \(position)".padded(to: 5) + "\(annotation.letter) "

@@ -48,7 +48,7 @@ struct HistoryPanel: Panel {
       theme: theme,
       isFocused: isFocused)
     pane.emptyHint = emptyHint(in: context)
-    pane.isViolated = showsVerdict(in: context) && (checks.isViolated || lostCount(in: context) > 0)
+    pane.isViolated = showsVerdict(in: context) && (checks.isViolated || lostWriteCount(in: context) > 0)
     pane.order = exercise.annotations(in: context)
     pane.isOrdering = exercise.isActive(in: context)
     return pane
@@ -57,7 +57,7 @@ struct HistoryPanel: Panel {
   /// Returns the hint that's shown while the history is empty.
   private func emptyHint(in context: ViewContext) -> String {
     if context.isBeforeRun { return "Press Space to play." }
-    let isWatching = context.lesson?.stage == .open && context.lesson?.runEnd != nil
+    let isWatching = context.lesson?.taskState == .open && context.lesson?.runEnd != nil
     let canSend =
       !context.isReplay && !context.world.schema.requests.isEmpty
       && context.lesson?.refusalMessage(for: "op") == nil
@@ -71,12 +71,14 @@ struct HistoryPanel: Panel {
 
   private func verdict(in context: ViewContext) -> String {
     guard showsVerdict(in: context) else { return context.viewpoint == nil ? "you judge" : "" }
-    let lost = lostCount(in: context)
+    let lost = lostWriteCount(in: context)
     return lost == 0 ? checks.verdict : "\(lost) acknowledged and lost"
   }
 
   /// Returns the number of writes that were acknowledged and then lost.
-  private func lostCount(in context: ViewContext) -> Int { context.world.rows(of: "lost_acked")?.count ?? 0 }
+  private func lostWriteCount(in context: ViewContext) -> Int {
+    context.world.rows(of: "lost_acked")?.count ?? 0
+  }
 
   private func counterexample(in context: ViewContext) -> HistoryChecks.Counterexample? {
     showsVerdict(in: context) ? checks.counterexample : nil
@@ -94,7 +96,7 @@ struct HistoryPanel: Panel {
     let order = exercise.annotations(in: context)
     let roster = context.roster
     return context.history.suffix(8).map { operation in
-      let letter = order?.steps[operation.number].map { "\($0.letter): " } ?? ""
+      let letter = order?.byOperation[operation.number].map { "\($0.letter): " } ?? ""
       let request = letter + operation.words.map(\.text).joined(separator: " ")
       let prefix = "\(roster.name(operation.client)) sent at \(timestampText(operation.invoked))s: \(request)"
       guard let returned = operation.returned else { return "\(prefix); no answer yet." }
@@ -196,7 +198,7 @@ struct HistoryPanel: Panel {
   private mutating func select(_ number: Int, in context: ViewContext) -> StatusLine {
     cursor = number
     let operation = context.world.operation(number)
-    if let violation = violation(of: operation, in: context) { return StatusLine(text: violation) }
+    if let violation = violationMessage(for: operation, in: context) { return StatusLine(text: violation) }
     return StatusLine(
       text: summary(operation, in: context),
       hint: exercise.isActive(in: context) ? nil : StatusHint.jumpToCause)
@@ -220,7 +222,7 @@ struct HistoryPanel: Panel {
   }
 
   /// Returns why an operation fits no valid order, or nil if it does fit one.
-  private func violation(of operation: Operation, in context: ViewContext) -> String? {
+  private func violationMessage(for operation: Operation, in context: ViewContext) -> String? {
     guard let counterexample = counterexample(in: context), counterexample.culprit == operation.number
     else {
       return nil
@@ -236,7 +238,7 @@ struct HistoryPanel: Panel {
 
   private func explain(_ operation: Operation, in context: ViewContext) -> Explanation {
     let last = lastEvent(of: operation, in: context)
-    if let violation = violation(of: operation, in: context) {
+    if let violation = violationMessage(for: operation, in: context) {
       return Explanation(text: violation, origin: last.map { .event($0) })
     }
     let response = last.flatMap {

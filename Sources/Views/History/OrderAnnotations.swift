@@ -5,7 +5,7 @@ import Wording
 /// The learner's ordering of the client operations, prepared for display.
 package struct OrderAnnotations: Sendable {
   /// The annotations for one operation.
-  package struct Step: Sendable {
+  package struct Annotation: Sendable {
     package var letter: String
     /// The operation's 1-based position in the order, or nil if it hasn't been placed.
     var position: Int?
@@ -16,7 +16,7 @@ package struct OrderAnnotations: Sendable {
   }
 
   /// The annotations, keyed by operation number.
-  package private(set) var steps: [Int: Step] = [:]
+  package private(set) var byOperation: [Int: Annotation] = [:]
 
   /// - Parameters:
   ///   - order: Indices into `checker.operations`, in the order that the learner gave.
@@ -24,7 +24,7 @@ package struct OrderAnnotations: Sendable {
   package init(_ order: [Int], by checker: OrderChecker, mistake: Int?) {
     let values = checker.replay(order).values
     for (index, operation) in checker.operations.enumerated() {
-      var annotation = Step(letter: OrderClaim.letter(index), isMistake: index == mistake)
+      var annotation = Annotation(letter: OrderClaim.letter(index), isMistake: index == mistake)
       if let position = order.firstIndex(of: index), values.indices.contains(position) {
         let value = values[position] == .none ? "nothing" : abbreviated(values[position])
         let isMismatch =
@@ -32,7 +32,7 @@ package struct OrderAnnotations: Sendable {
         annotation.position = position + 1
         annotation.effect = "\(isMismatch ? "would read" : "then") \(value)"
       }
-      steps[operation.number] = annotation
+      byOperation[operation.number] = annotation
     }
   }
 }

@@ -24,7 +24,7 @@ struct OrderingExercise: Sendable {
   func isActive(in context: ViewContext) -> Bool {
     guard context.viewpoint == nil, !context.isReplay else { return false }
     guard let lesson = context.lesson, lesson.layout.judge == .learner else { return order != nil }
-    return lesson.goal != nil && lesson.stage == .open
+    return lesson.goal != nil && lesson.taskState == .open
   }
 
   func annotations(in context: ViewContext) -> OrderAnnotations? {
@@ -58,7 +58,7 @@ struct OrderingExercise: Sendable {
       }
       let missing = checker.missingOperations(in: steps)
       if !missing.isEmpty {
-        guard let message = Self.progress(steps, missing: missing, checker) else { return [] }
+        guard let message = Self.progressMessage(steps, missing: missing, checker) else { return [] }
         return [.showMessage(message)]
       }
     } else if order == nil {
@@ -79,7 +79,7 @@ struct OrderingExercise: Sendable {
   }
 
   /// Describes the last step of a partial order, and lists the operations that remain.
-  private static func progress(_ order: [Int], missing: [Int], _ checker: OrderChecker) -> String? {
+  private static func progressMessage(_ order: [Int], missing: [Int], _ checker: OrderChecker) -> String? {
     guard let last = order.last, let value = checker.replay(order).values.last else { return nil }
     let letters = missing.map(OrderClaim.letter)
     let remaining = letters.count == 1 ? "\(letters[0]) has" : "\(letters.joined(separator: ", ")) have"

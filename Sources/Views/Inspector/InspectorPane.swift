@@ -41,7 +41,7 @@ package struct InspectorPane: Pane {
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let content = content(maxRows: isFocused ? .max : rect.height)
       let note = isFocused && rect.width >= 34 ? "up down · y why" : ""
       let inside = theme.frame(content.title, right: content.badge, note: note, isFocused: isFocused).draw(

@@ -15,7 +15,7 @@ struct InspectorPanel: Panel {
     ])
 
   /// The line under the cursor, not counting headings and blank lines.
-  var line = 0
+  var cursor = 0
 
   static func availability(in context: ViewContext) -> Availability { .all }
 
@@ -28,7 +28,7 @@ struct InspectorPanel: Panel {
   {
     var pane = InspectorPane(
       scene, selection: context.selection, theme: theme, viewpoint: context.viewpoint, isFocused: isFocused,
-      cursor: line)
+      cursor: cursor)
     pane.details = InspectorDetails(context.world, scene, context.selection, viewpoint: context.viewpoint)
     return pane
   }
@@ -64,16 +64,16 @@ struct InspectorPanel: Panel {
 
   private mutating func moveCursor(by step: Int, in context: ViewContext) -> [Intent] {
     let last = pane(in: context, context.scene).selectableCount - 1
-    let previous = line.clamped(toLast: last)
-    line = (previous + step).clamped(toLast: last)
-    return line == previous
+    let previous = cursor.clamped(toLast: last)
+    cursor = (previous + step).clamped(toLast: last)
+    return cursor == previous
       ? [.showMessage(step > 0 ? "This is the last line." : "This is the first line.")] : []
   }
 
   private mutating func select(at point: Point, in context: ViewContext) -> [Intent] {
     let scene = context.scene
     if let rect = context.rect, let position = pane(in: context, scene).cursorPosition(at: point, in: rect) {
-      line = position
+      cursor = position
     }
     guard let text = pane(in: context, scene).selectedText else { return [] }
     return [.showMessage("\(text). Press y to see why.")]

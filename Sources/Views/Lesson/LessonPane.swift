@@ -57,7 +57,7 @@ package struct LessonPane: Pane {
       }
       return (text(.abridged, feedbackFirst: true, feedbackOnly: true).content, true)
     }
-    for feedbackOnly in view.isRead ? [false, true] : [false] {
+    for feedbackOnly in view.hasSeenProse ? [false, true] : [false] {
       for density in [PageText.Density.spacious, .normal, .compact, .packed] {
         let text = text(density, feedbackOnly: feedbackOnly)
         let rows = text.content
@@ -98,7 +98,7 @@ package struct LessonPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard rect.width >= 2, rect.height >= 2 else { return }
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let inside = rect.inset(by: 1)
       let (content, isTitleInFrame) = rows(in: inside)
       let offset = min(max(0, offset), max(0, content.rows.count - inside.height))
@@ -109,7 +109,7 @@ package struct LessonPane: Pane {
       guard width > 0 else { return }
       let column = Rect(
         x: inside.x + (inside.width - width) / 2, y: inside.y, width: width, height: inside.height)
-      canvas.clipped(to: column) { canvas in content.draw(on: &canvas, in: column, offset: offset) }
+      canvas.withClip(to: column) { canvas in content.draw(on: &canvas, in: column, offset: offset) }
       theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
@@ -135,14 +135,14 @@ package struct LessonPane: Pane {
 
   /// The key that reveals the rows below the visible ones, or nil if the key hints already mention it.
   private var scrollKey: String? {
-    if keys != nil || view.isDone { return nil }
+    if keys != nil || view.isTaskDone { return nil }
     if view.quiz != nil { return isFocused ? nil : "Tab" }
     return isFocused ? "down" : "Tab"
   }
 
   /// How many parts of the goal hold, such as `2 of 3`, or nil if the page has no goal.
   private var goalProgress: String? {
-    guard !view.goalParts.isEmpty, !view.isFinished else { return nil }
+    guard !view.goalParts.isEmpty, !view.isLessonFinished else { return nil }
     return "\(view.goalParts.count(where: \.holds)) of \(view.goalParts.count)"
   }
 }

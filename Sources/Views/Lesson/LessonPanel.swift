@@ -29,7 +29,7 @@ struct LessonPanel: Panel {
     case .find(let step, let isNewSearch): return find(step, isNewSearch: isNewSearch, in: context)
     case .scroll(let step): scroll(by: step, in: context)
     case .advance:
-      guard context.lesson?.stage == .done, offset < maxOffset(in: context) else { return nil }
+      guard context.lesson?.taskState == .done, offset < maxOffset(in: context) else { return nil }
       scroll(by: context.pageHeight, in: context)
     case .hintRevealed where isFocused(in: context):
       offset = context.rect.flatMap { LessonPane(in: context)?.offset(showingHintsIn: $0) } ?? 0

@@ -136,11 +136,11 @@ extension PageText {
   /// Returns the key hints for a page, most important first. On a finished page, Enter scrolls instead of
   /// advancing while `hasRowsBelow` is true.
   static func keys(of view: LessonView, hasRowsBelow: Bool) -> [String] {
-    if view.isFinished {
+    if view.isLessonFinished {
       return (view.nextLessonTitle == nil ? [] : ["Enter next lesson"]) + ["L lessons", "Backspace back"]
     }
     var keys: [String] = []
-    if view.isDone {
+    if view.isTaskDone {
       keys = [hasRowsBelow ? "Enter scrolls" : nextKeyHint]
     } else if let quiz = view.quiz {
       keys =
@@ -160,7 +160,7 @@ extension PageText {
     } else {
       keys = [nextKeyHint]
     }
-    if view.hasMoreHints, !view.isDone { keys.append(view.hints.isEmpty ? "H hint" : "H next hint") }
+    if view.hasMoreHints, !view.isTaskDone { keys.append(view.hints.isEmpty ? "H hint" : "H next hint") }
     keys.append("Backspace back")
     return keys
   }

@@ -79,14 +79,14 @@ package struct LessonView: Equatable, Sendable {
     /// The fraction of the run that has been played, from 0 to 1.
     package var progress: Double
     /// The run's length, formatted in seconds.
-    package var end: String
+    package var durationText: String
     /// The message that explains an automatic pause.
     package var pauseMessage: String?
   }
 
   /// A bookmarked run to replay with one change.
   package struct Replay: Equatable, Sendable {
-    package var run: String
+    package var runName: String
     /// The command that makes the change.
     package var command: String
     /// Whether the run has been bookmarked yet.
@@ -115,10 +115,10 @@ package struct LessonView: Equatable, Sendable {
   /// The commands that the learner is invited to try. If it's empty, any command is allowed.
   package var commands: [String] = []
   /// Whether the learner has completed this page's task.
-  package var isDone = false
+  package var isTaskDone = false
   /// Whether the task was completed while the page was open, so the learner has seen the prose and only the
   /// outcome is new.
-  package var isRead = false
+  package var hasSeenProse = false
   /// The predictions that are waiting to be scored.
   package var pendingPredictions: [Quiz] = []
   /// The predictions that this page's run has scored.
@@ -130,7 +130,7 @@ package struct LessonView: Equatable, Sendable {
   /// Whether the goal has its own run, which the learner can restart.
   package var canRestart = false
   /// Whether the whole lesson is over, so that the page shows the results.
-  package var isFinished = false
+  package var isLessonFinished = false
   /// Whether the learner has finished the lesson without passing its scorecard.
   package var isFailed = false
   /// Whether the learner skipped the previous task, so the text about its outcome has been left out.
@@ -155,23 +155,25 @@ extension LessonView {
       lesson: run.lesson.header.title, title: run.step.title, step: run.stepIndex + 1,
       of: run.lesson.steps.count)
     nextLessonTitle = next
-    isDone = run.stage == .done
-    isRead = isDone && !run.wasDoneOnOpen && run.page.activity?.freezesClock != true
+    isTaskDone = run.taskState == .done
+    hasSeenProse = isTaskDone && !run.wasDoneOnOpen && run.page.activity?.freezesClock != true
     canRestart = run.hasOwnRun && !run.isFinished
-    isFinished = run.isFinished
+    isLessonFinished = run.isFinished
     isFailed = run.isFinished && !run.isPassed
     followsSkip = run.followsSkip
-    hints = run.hints
+    hints = run.revealedHints
     hasMoreHints = run.hasMoreHints
-    offersHint = run.offersHint(in: session)
+    offersHint = run.shouldSuggestHint(in: session)
     addProse(of: run, session)
     scoredPredictions =
-      isDone ? run.scoredPredictions.compactMap { Self.quiz($0, isPrediction: true, in: run) } : []
-    if run.stage == .open, !run.isQuestionOpen {
+      isTaskDone ? run.scoredPredictions.compactMap { Self.quiz($0, isPrediction: true, in: run) } : []
+    if run.taskState == .open, !run.isQuestionOpen {
       pendingPredictions = run.unscoredPredictions.compactMap { Self.quiz($0, isPrediction: true, in: run) }
     }
     addTask(of: run, session)
-    if isFinished { results = run.grade.map { Self.scorecard($0, of: run.lesson) } ?? Self.tally(of: run) }
+    if isLessonFinished {
+      results = run.grade.map { Self.scorecard($0, of: run.lesson) } ?? Self.tally(of: run)
+    }
   }
 
   /// The headline of the last page.
@@ -201,11 +203,11 @@ extension LessonView {
 
   private mutating func addTask(of run: LessonRun, _ session: Session) {
     task = run.page.task
-    if run.stage == .open, let end = run.runEnd {
+    if run.taskState == .open, let end = run.runEnd {
       let fraction = Double(session.now.microseconds) / Double(max(1, end.microseconds))
       self.run = Run(
-        name: session.name, progress: min(1, max(0, fraction)), end: secondsText(end - .zero),
-        pauseMessage: run.pause(in: session))
+        name: session.name, progress: min(1, max(0, fraction)), durationText: secondsText(end - .zero),
+        pauseMessage: run.pauseMessage(in: session))
       return
     }
     switch task {
@@ -214,13 +216,14 @@ extension LessonView {
     case .run(let scripted):
       let end = run.runEnd ?? session.end
       self.run = Run(
-        name: scripted.name, progress: 1, end: secondsText(end - .zero), pauseMessage: run.alert?.sentence)
-    case .experiment: commands = (run.page.activity?.commands ?? []).map(CommandNames.promptSpelling)
+        name: scripted.name, progress: 1, durationText: secondsText(end - .zero),
+        pauseMessage: run.alert?.message)
+    case .experiment: commands = (run.page.activity?.allowedCommands ?? []).map(CommandNames.promptSpelling)
     case .goal: goalParts = run.goalStatus(in: session).map { GoalPart($0.label, $0.holds) }
-    case .contrast(let contrast):
+    case .replay(let contrast):
       replay = Replay(
-        run: contrast.original, command: session.commandText.print(contrast.command),
-        isReady: session.bookmark(named: contrast.original) != nil)
+        runName: contrast.originalName, command: session.commandText.print(contrast.command),
+        isReady: session.bookmark(named: contrast.originalName) != nil)
     case .read, .await: break
     }
   }

@@ -36,7 +36,7 @@ struct PageText {
     self.width = max(1, width)
     self.density = density
     self.feedbackFirst = feedbackFirst
-    self.feedbackOnly = feedbackOnly && view.isRead && !view.isFinished
+    self.feedbackOnly = feedbackOnly && view.hasSeenProse && !view.isLessonFinished
   }
 
   /// The whole page, in reading order.
@@ -51,7 +51,7 @@ struct PageText {
       rows.add(view.title, style: theme.style(.accent).adding(.bold))
       if density == .spacious { rows.addBlankRow() }
     }
-    if view.isFinished {
+    if view.isLessonFinished {
       addResults(&rows)
       return rows
     }
@@ -103,7 +103,7 @@ struct PageText {
       rows.add(paragraph)
     }
     rows.add(view.recap, theme: theme)
-    if let instruction = view.instruction, !view.isDone || view.task == .experiment {
+    if let instruction = view.instruction, !view.isTaskDone || view.task == .experiment {
       if density == .spacious || density == .normal { rows.addBlankRow() }
       addLabeled("TRY", instruction, &rows)
     }
@@ -122,15 +122,16 @@ struct PageText {
       addRun(run, &rows)
       return
     }
-    if let replay = view.replay { addContrast(replay, &rows) }
+    if let replay = view.replay { addReplay(replay, &rows) }
     switch view.task {
-    case .experiment where view.isDone || view.instruction != nil: break
+    case .experiment where view.isTaskDone || view.instruction != nil: break
     case .experiment:
       let commands = view.commands.isEmpty ? "anything goes" : view.commands.joined(separator: ", ")
       addLabeled("TRY", commands, &rows)
-    case .await: addLabeled("WAIT", view.isDone ? "Done." : "Press <kbd>Space</kbd> to run the clock.", &rows)
+    case .await:
+      addLabeled("WAIT", view.isTaskDone ? "Done." : "Press <kbd>Space</kbd> to run the clock.", &rows)
     case .goal(_, let isStretch): addGoal(isStretch, &rows)
-    case .read, .question, .run, .contrast: break
+    case .read, .question, .run, .replay: break
     }
   }
 
@@ -140,7 +141,7 @@ struct PageText {
   }
 
   private func addRun(_ run: LessonView.Run, _ rows: inout TextRows) {
-    if view.isDone {
+    if view.isTaskDone {
       guard view.scoredPredictions.isEmpty else { return }
       // A learner who skipped to the end hasn't seen the pause message.
       if let message = run.pauseMessage { addLabeled("EARLIER", message, &rows) }
@@ -159,15 +160,15 @@ struct PageText {
       addLabeled("RUN", keys, &rows)
     }
     addOptionalGap(&rows)
-    let suffix = " of \(run.end)"
+    let suffix = " of \(run.durationText)"
     let length = max(4, min(30, width - suffix.columns))
     rows.addRow([
       Span(progressBar(run.progress, width: length), theme.style(.accent)), Span(suffix, theme.style(.muted)),
     ])
   }
 
-  private func addContrast(_ replay: LessonView.Replay, _ rows: inout TextRows) {
-    if view.isDone {
+  private func addReplay(_ replay: LessonView.Replay, _ rows: inout TextRows) {
+    if view.isTaskDone {
       addLabeled("COMPARE", "That was the same run with `\(replay.command)`.", &rows)
     } else if replay.isReady {
       addLabeled("COMPARE", "Press <kbd>R</kbd> to replay the run with `\(replay.command)`.", &rows)
@@ -178,7 +179,7 @@ struct PageText {
 
   private func addGoal(_ isStretch: Bool, _ rows: inout TextRows) {
     let label = isStretch ? "STRETCH" : "GOAL"
-    if view.isDone {
+    if view.isTaskDone {
       addLabeled(label, "reached.", &rows, style: theme.style(.good).adding(.bold))
     } else if density != .abridged || isStretch {
       addLabeled(label, isStretch ? "(optional)" : "", &rows)

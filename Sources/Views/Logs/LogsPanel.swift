@@ -48,7 +48,7 @@ struct LogsPanel: Panel {
       note: "┃ committed · ≠ differs", isFocused: isFocused(in: context))
     border.rightNote = Self.clientStatuses(in: scene)
     border.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-    canvas.clipped(to: inside) { canvas in
+    canvas.withClip(to: inside) { canvas in
       if count == 0 { canvas.write("No entries.", at: Point(inside.x + 1, inside.y + 1)) }
       for (row, index) in visible.enumerated() {
         let hasConflict = logs.hasConflict(at: index + 1)

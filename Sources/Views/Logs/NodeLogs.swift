@@ -47,7 +47,7 @@ struct NodeLogs {
   func count(of name: String) -> Int { entries[name]?.keys.max() ?? 0 }
 
   /// The width of the longest entry, in columns.
-  var width: Int { entries.values.flatMap(\.values).map { $0.text(width: .max).columns }.max() ?? 0 }
+  var maxEntryWidth: Int { entries.values.flatMap(\.values).map { $0.text(width: .max).columns }.max() ?? 0 }
 
   subscript(name: String, index: Int) -> Entry? { entries[name]?[index] }
 
@@ -92,7 +92,7 @@ struct NodeLogs {
     /// in `partition 2`.
     func rows(_ table: TableSchema) -> [(name: String, value: (String?) -> Value?)] {
       (world.rows(of: table.name) ?? []).map { row in
-        let name = RunGrid.cell(row[0])
+        let name = RunGrid.cellText(row[0])
         let value = { (field: String?) -> Value? in
           table.fields.firstIndex { $0.name == field && !(viewpoint != nil && $0.needsGlobalView) }.map {
             row[$0]
@@ -105,7 +105,7 @@ struct NodeLogs {
       let name = row.name
       let value = row.value
       guard case .int(let index)? = value("index") else { continue }
-      let content = value(contentField).map(RunGrid.cell) ?? ""
+      let content = value(contentField).map(RunGrid.cellText) ?? ""
       let isCommitted = value("committed") == .bool(true)
       let term: Int? = if case .int(let number)? = value(epochField) { number } else { nil }
       if entries[name] == nil, !names.contains(name) { names.append(name) }
@@ -116,7 +116,7 @@ struct NodeLogs {
     }
     for row in markerTable.map({ rows($0) }) ?? [] {
       guard case .int(let index)? = row.value("index"), let marker = row.value("mark") else { continue }
-      markers[row.name, default: []].append(Marker(name: RunGrid.cell(marker), index: index))
+      markers[row.name, default: []].append(Marker(name: RunGrid.cellText(marker), index: index))
     }
   }
 
@@ -126,7 +126,7 @@ struct NodeLogs {
       guard case .list(let items)? = node.inspection?[stripField] else { continue }
       let isDurable = node.diskDamageText == nil && world.disk(of: node.id).contains { $0.name == stripField }
       for (offset, item) in items.enumerated() where isDurable || node.condition != .down {
-        let entry = Entry(term: nil, content: RunGrid.cell(item), isCommitted: false)
+        let entry = Entry(term: nil, content: RunGrid.cellText(item), isCommitted: false)
         entries[node.name, default: [:]][offset + 1] = entry
       }
     }

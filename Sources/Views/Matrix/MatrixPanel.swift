@@ -27,7 +27,7 @@ struct MatrixPanel: Panel {
 
   /// The name of the table, or nil for the lesson's choice. The fallback is the last table, because a
   /// system's own tables come after the built-in ones.
-  private var name: String?
+  private var requestedTable: String?
   /// The number of rows scrolled off the top.
   private var offset = 0
   private var cache: Cache?
@@ -35,11 +35,11 @@ struct MatrixPanel: Panel {
 
   private func table(in context: ViewContext) -> TableSchema? {
     let tables = context.world.schema.tables
-    let name = name ?? context.lessonArgument(for: Self.id)
+    let name = requestedTable ?? context.lessonArgument(for: Self.id)
     return tables.first { $0.name == name } ?? tables.last
   }
 
-  private mutating func read(_ table: TableSchema, in context: ViewContext) {
+  private mutating func updateCache(_ table: TableSchema, in context: ViewContext) {
     let session = context.session
     let eventCount = session.world.eventCount
     if let cache, cache.table == table.name, cache.generation == session.generation {
@@ -62,7 +62,7 @@ struct MatrixPanel: Panel {
     let allRows = rows(of: table, in: context)
     let rows = allRows.dropFirst(offset).prefix(max(200, context.size.height)).map { values in
       RunTable.Row(
-        name: values.first.map(RunGrid.cell) ?? "", values: values.dropFirst().map(Self.collapsingList),
+        name: values.first.map(RunGrid.cellText) ?? "", values: values.dropFirst().map(Self.collapsingList),
         isCurrent: false)
     }
     let names = table.fields.map(\.name)
@@ -77,7 +77,7 @@ struct MatrixPanel: Panel {
 
   mutating func refresh(in context: ViewContext) {
     guard isOpen(in: context), let table = table(in: context) else { return }
-    read(table, in: context)
+    updateCache(table, in: context)
     // During playback the panel only grows, so that its neighbors don't jitter.
     let minSize = context.isPlaying ? preferredSize?.size ?? Size(0, 0) : Size(0, 0)
     offset = offset.clamped(toLast: rows(of: table, in: context).count - 1)
@@ -91,7 +91,7 @@ struct MatrixPanel: Panel {
     guard !rect.isEmpty, let table = table(in: context) else { return }
     let theme = frame.theme
     let isFocused = self.isFocused(in: context)
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let inside = rect.inset(by: 1)
       let width = max(0, inside.width - 2)
       let (grid, count) = grid(table, in: context, width: width)
@@ -114,8 +114,10 @@ struct MatrixPanel: Panel {
     let allRows = context.world.rows(of: table.name) ?? []
     let rows = allRows.suffix(20).map { row in
       // A row without a name continues the one above it.
-      if row.first == .text("") { return row.map(RunGrid.cell).joined() }
-      let cells = zip(table.fields, row).filter { $1 != .text("") }.map { "\($0.name) \(RunGrid.cell($1))" }
+      if row.first == .text("") { return row.map(RunGrid.cellText).joined() }
+      let cells = zip(table.fields, row).filter { $1 != .text("") }.map {
+        "\($0.name) \(RunGrid.cellText($1))"
+      }
       return "- " + cells.joined(separator: ", ")
     }
     return [
@@ -129,7 +131,7 @@ struct MatrixPanel: Panel {
     case .show(let argument): return show(argument, in: context)
     case .move(let direction): return move(direction, in: context)
     case .pageChanged:
-      name = nil
+      requestedTable = nil
       offset = 0
       return []
     default: return nil
@@ -146,7 +148,7 @@ struct MatrixPanel: Panel {
     if !argument.isEmpty, !names.contains(argument) {
       return [.showMessage(unknownNameMessage("No table", argument, among: names))]
     }
-    if !argument.isEmpty { name = argument }
+    if !argument.isEmpty { requestedTable = argument }
     offset = 0
     return [
       .showMessage(table(in: context).map { "\($0.name): \($0.summary)" } ?? "This system has no tables.")

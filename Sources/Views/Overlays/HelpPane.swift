@@ -70,7 +70,7 @@ package struct HelpPane: Pane {
   ]
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       // The long list grows with the screen, but the six facts read best in short lines.
       let isList = page != .machine
       // On a small screen, a margin would only show unreadable slivers of the panels.
@@ -95,7 +95,7 @@ package struct HelpPane: Pane {
     let title = page == .keys ? "Keys" : "Commands"
     let frame = theme.dialogFrame(title, right: position, note: joinedToFit(keys, width: box.width - 6))
     let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
-    canvas.clipped(to: inside) { canvas in
+    canvas.withClip(to: inside) { canvas in
       let (top, rest) = inside.split(top: inside.height > 6 ? 1 : 0)
       let (list, bottom) = rest.split(bottom: inside.height > 8 ? 3 : 0)
       drawFilter(on: &canvas, in: top)
@@ -220,6 +220,6 @@ package struct HelpPane: Pane {
       "The machine", note: joinedToFit(["Esc closes", "m keys"], width: box.width - 6))
     let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
     let content = Rect(x: inside.x + 2, y: inside.y, width: inside.width - 3, height: inside.height)
-    canvas.clipped(to: content) { canvas in text.draw(on: &canvas, in: content) }
+    canvas.withClip(to: content) { canvas in text.draw(on: &canvas, in: content) }
   }
 }

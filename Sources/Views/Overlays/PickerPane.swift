@@ -25,7 +25,7 @@ package struct PickerPane: Pane {
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let box = box(in: rect)
       let keys = rows.isEmpty ? ["Esc closes"] : ["Enter chooses", "Esc cancels", "1-\(min(9, rows.count))"]
       let top = firstVisibleIndex(in: box)
@@ -35,7 +35,7 @@ package struct PickerPane: Pane {
         rightNote: countBelow > 0 ? "▼ \(countBelow) more" : "")
       frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
       let list = list(in: box)
-      canvas.clipped(to: list) { canvas in drawList(from: top, on: &canvas, in: list) }
+      canvas.withClip(to: list) { canvas in drawList(from: top, on: &canvas, in: list) }
       theme.applyASCIIFallback(&canvas, in: box)
     }
   }

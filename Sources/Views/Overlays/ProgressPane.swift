@@ -16,13 +16,13 @@ package struct ProgressPane: Pane {
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let box = rect.centered(Size(60, 6))
       let frame = theme.dialogFrame(
         title, right: fraction.map { "\(Int($0 * 100)) %" } ?? "", note: "Esc stops")
       let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
       let content = Rect(x: inside.x + 2, y: inside.y, width: inside.width - 4, height: inside.height)
-      canvas.clipped(to: content) { canvas in
+      canvas.withClip(to: content) { canvas in
         let y = content.y + (content.height >= 4 ? 1 : 0)
         if let fraction {
           canvas.write(

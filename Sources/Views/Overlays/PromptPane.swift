@@ -68,7 +68,7 @@ package struct PromptPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard rect.width > 3, rect.height > 0 else { return }
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let y = rect.maxY - 1
       canvas.fill(Rect(x: rect.x, y: y, width: rect.width, height: 1))
       let scrollOffset = scrollOffset(width: rect.width)

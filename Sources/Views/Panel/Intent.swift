@@ -20,7 +20,7 @@ package enum Intent: Sendable {
   case explain(Explanation)
   /// Remembers the event at a trace index, so that the next Enter jumps to it and the next "why?" explains
   /// it.
-  case setInquiry(event: Int)
+  case setEventOfInterest(event: Int)
 
   // Time
   case pause

@@ -34,13 +34,13 @@ package enum PanelEvent: Sendable {
   /// The learner asked for another hint.
   case hintRevealed
   /// The learner chose a different kind of timestamp for the space-time diagram.
-  case stampsChanged(TimestampKind)
+  case timestampKindChanged(TimestampKind)
 
   /// Whether the event acts on the panel's content, so that the content has to be visible.
   var needsContent: Bool {
     switch self {
     case .move, .key, .digit, .undo, .click, .scroll, .find, .why: true
-    case .close, .command, .show, .pageChanged, .advance, .hintRevealed, .stampsChanged: false
+    case .close, .command, .show, .pageChanged, .advance, .hintRevealed, .timestampKindChanged: false
     }
   }
 }
@@ -77,7 +77,7 @@ package enum PanelCommand: Hashable, Sendable {
 
   case scale(Scale)
   /// Submits the learner's answer for the causal order of the two picked events.
-  case label(CausalOrder)
+  case labelPicks(CausalOrder)
   /// Submits the learner's answer for the causal order of two events that are given by name.
   case labelEvents(EventLabel)
   /// Submits the order in which the learner thinks the client operations took effect. An empty order starts
@@ -91,7 +91,7 @@ package enum PanelCommand: Hashable, Sendable {
   package var commandName: ViewCommandName {
     switch self {
     case .scale: .scale
-    case .label, .labelEvents: .label
+    case .labelPicks, .labelEvents: .label
     case .order: .order
     case .snapshot: .snapshot
     case .filter: .filter
@@ -102,7 +102,7 @@ package enum PanelCommand: Hashable, Sendable {
   package var arguments: String {
     switch self {
     case .scale(let scale): scale.rawValue
-    case .label(let order): order.rawValue
+    case .labelPicks(let order): order.rawValue
     case .labelEvents(let label): label.text
     case .order(let order): order.text
     case .snapshot(let snapshot): snapshot?.text ?? ""

@@ -120,11 +120,11 @@ package struct ViewContext {
   // MARK: The lesson
 
   /// Returns the text after a panel's name in the lesson's `panel:` line.
-  func lessonArgument(for panel: PanelID) -> String? { lesson?.layout.subjects[panel.rawValue] }
+  func lessonArgument(for panel: PanelID) -> String? { lesson?.layout.panelArguments[panel.rawValue] }
 
   /// Whether the lesson is still waiting for the current run to end.
   var isRunUndecided: Bool {
-    guard let lesson, lesson.stage == .open else { return false }
+    guard let lesson, lesson.taskState == .open else { return false }
     guard let runEnd = lesson.runEnd else { return lesson.hasOwnRun }
     return session.now < runEnd
   }

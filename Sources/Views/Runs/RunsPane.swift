@@ -33,13 +33,13 @@ struct RunsPane: Pane {
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let inside = rect.inset(by: 1)
       // The leftmost screen column is reserved for the current run's marker.
       let content = Rect(x: inside.x + 1, y: inside.y, width: max(0, inside.width - 2), height: inside.height)
       let grid = RunGrid(columns: columns, rows: rows, width: content.width)
       frame(grid, rect).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-      canvas.clipped(to: inside) { canvas in
+      canvas.withClip(to: inside) { canvas in
         draw(grid, on: &canvas, in: content)
       }
       theme.applyASCIIFallback(&canvas, in: rect)
@@ -47,7 +47,7 @@ struct RunsPane: Pane {
   }
 
   /// Returns the first visible row, scrolled so that the selected one is in view.
-  private func firstRow(of height: Int) -> Int {
+  private func firstVisibleRow(height: Int) -> Int {
     let target = selected ?? rows.firstIndex(where: \.isCurrent) ?? 0
     return min(max(0, target - height + 1), max(0, rows.count - height))
   }
@@ -57,12 +57,12 @@ struct RunsPane: Pane {
     let line = point.y - rect.y - 2
     let height = rect.height - 3
     guard (0..<max(0, height)).contains(line) else { return nil }
-    let row = firstRow(of: height) + line
+    let row = firstVisibleRow(height: height) + line
     return rows.indices.contains(row) ? row : nil
   }
 
   private func frame(_ grid: RunGrid, _ rect: Rect) -> Frame {
-    let hiddenCount = columns.count - grid.visibleCount
+    let hiddenCount = columns.count - grid.visibleColumnCount
     let rowCount = rows.count == 1 ? "" : "\(rows.count)"
     let hiddenNote = "\(hiddenCount) more column\(hiddenCount == 1 ? "" : "s")"
     let right = hiddenCount > 0 ? hiddenNote : rowCount
@@ -78,7 +78,7 @@ struct RunsPane: Pane {
     canvas.write(grid.line(of: nil), at: Point(area.x, area.y), style: theme.style(.muted))
     let (_, body) = area.split(top: 1)
     guard body.height > 0 else { return }
-    let first = firstRow(of: body.height)
+    let first = firstVisibleRow(height: body.height)
     for (index, row) in rows.enumerated().dropFirst(first).prefix(body.height) {
       let start = Point(body.x, body.y + index - first)
       let isSelected = isFocused && index == selected
@@ -123,7 +123,7 @@ struct RunGrid {
 
   private var allColumns: [Column]
   /// The number of columns that fit, not counting the row names.
-  private(set) var visibleCount: Int
+  private(set) var visibleColumnCount: Int
 
   /// - Parameter heading: The heading above the row names.
   init(_ heading: String = "run", columns: [String], rows: [RunTable.Row], width maxWidth: Int) {
@@ -134,12 +134,12 @@ struct RunGrid {
       [names]
       + columns.enumerated().map { index, heading in
         let values = rows.map { index < $0.values.count ? $0.values[index] : .none }
-        let cells = values.map(Self.cell)
+        let cells = values.map(Self.cellText)
         return Column(
           heading: heading, cells: cells, width: max(heading.columns, cells.map(\.columns).max() ?? 1),
           isNumber: values.allSatisfy(\.isNumber))
       }
-    visibleCount = columns.count
+    visibleColumnCount = columns.count
     // Shrink the widest text columns first, then the gaps, and finally drop columns from the right.
     while width > maxWidth,
       let index = allColumns.indices.filter({
@@ -150,7 +150,7 @@ struct RunGrid {
       allColumns[index].width -= 1
     }
     if width > maxWidth { gap = 1 }
-    while width > maxWidth, visibleCount > 0 { visibleCount -= 1 }
+    while width > maxWidth, visibleColumnCount > 0 { visibleColumnCount -= 1 }
   }
 
   /// Text columns aren't truncated below this width.
@@ -159,20 +159,22 @@ struct RunGrid {
   private var gap = 2
 
   /// The total width of the visible columns, including the gaps.
-  var width: Int { allColumns.prefix(visibleCount + 1).map(\.width).reduce(0, +) + visibleCount * gap }
+  var width: Int {
+    allColumns.prefix(visibleColumnCount + 1).map(\.width).reduce(0, +) + visibleColumnCount * gap
+  }
 
   /// Returns a formatted row, or the headings if `row` is nil.
   func line(of row: Int?) -> String {
-    allColumns.prefix(visibleCount + 1).enumerated().map { index, column in
+    allColumns.prefix(visibleColumnCount + 1).enumerated().map { index, column in
       let text = (row.map { column.cells[$0] } ?? column.heading).truncated(to: column.width)
       let padding = String(repeating: " ", count: max(0, column.width - text.columns))
       if column.isNumber { return padding + text }
-      return index == visibleCount ? text : text + padding
+      return index == visibleColumnCount ? text : text + padding
     }.joined(separator: String(repeating: " ", count: gap))
   }
 
   /// Formats a value for a table cell.
-  static func cell(_ value: Value) -> String {
+  static func cellText(_ value: Value) -> String {
     switch value {
     case .none: "-"
     case .bool(let isTrue): isTrue ? "yes" : "no"

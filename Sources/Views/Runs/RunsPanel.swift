@@ -120,7 +120,7 @@ struct RunsPanel: Panel {
     let pane = pane(in: context, Theme())
     return ["Runs:"]
       + pane.rows.map { row in
-        let cells = zip(pane.columns, row.values).map { "\($0) \(RunGrid.cell($1))" }
+        let cells = zip(pane.columns, row.values).map { "\($0) \(RunGrid.cellText($1))" }
         return "- \(row.name)\(row.isCurrent ? " (now)" : ""): \(cells.joined(separator: ", "))"
       }
   }

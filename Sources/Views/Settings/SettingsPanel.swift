@@ -48,7 +48,7 @@ struct SettingsPanel: Panel {
     let settings = Self.settings(in: context)
     let grid = Grid(settings, selected: selected, in: rect.inset(by: 1))
     let hiddenCount = settings.indices.count { grid.cell(of: $0) == nil }
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       theme.frame(
         "Settings", right: hiddenCount > 0 ? "\(hiddenCount) more" : "",
         note: Self.metrics(in: context).joined(separator: ", "), isFocused: isFocused

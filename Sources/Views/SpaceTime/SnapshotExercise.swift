@@ -8,18 +8,18 @@ struct SnapshotExercise: Sendable {
   private var drawnSnapshot: DrawnSnapshot?
 
   /// Returns whether the page is about snapshots, so that the diagram shows what one contains.
-  static func isOnPage(in context: ViewContext) -> Bool {
-    let allowed = context.lesson?.page.activity?.commands ?? []
+  static func isPageAboutSnapshots(in context: ViewContext) -> Bool {
+    let allowed = context.lesson?.page.activity?.allowedCommands ?? []
     return allowed.contains("snapshot") && !allowed.contains("label")
   }
 
   /// Returns whether the page is still waiting for a snapshot, so that Enter draws the line.
   static func isActive(in context: ViewContext) -> Bool {
-    isOnPage(in: context) && context.lesson?.stage == .open
+    isPageAboutSnapshots(in: context) && context.lesson?.taskState == .open
   }
 
   /// Returns the snapshot that's been drawn, unless its events have been undone or rewound.
-  func line(in world: any World) -> DrawnSnapshot? { drawnSnapshot?.ifValid(in: world) }
+  func validSnapshot(in world: any World) -> DrawnSnapshot? { drawnSnapshot?.ifValid(in: world) }
 
   /// Draws a snapshot, and reports whether it's consistent.
   mutating func draw(_ snapshot: GlobalSnapshot, in context: ViewContext) -> [Intent] {
@@ -34,7 +34,7 @@ struct SnapshotExercise: Sendable {
   mutating func move(to event: TraceEvent, in context: ViewContext) -> [Intent] {
     let world = context.world
     guard let name = world.name(of: event), world.roster.nodes.contains(name.node),
-      var snapshot = line(in: world)?.snapshot ?? GlobalSnapshot(at: event.time, in: world)
+      var snapshot = validSnapshot(in: world)?.snapshot ?? GlobalSnapshot(at: event.time, in: world)
     else { return [.showMessage("A snapshot only covers nodes, and this event belongs to a client.")] }
     snapshot.move(to: name)
     return draw(snapshot, in: context)

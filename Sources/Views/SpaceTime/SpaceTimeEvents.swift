@@ -48,7 +48,7 @@ struct SpaceTimeEvents {
   private(set) var outages: [Outage] = []
 
   /// The maximum number of events to read within the window.
-  static let limit = 1200
+  static let maxEvents = 1200
   /// The number of extra events to read on each side, to find messages that cross the window's edges.
   static let margin = 300
 
@@ -56,7 +56,7 @@ struct SpaceTimeEvents {
   init(_ world: any World, from start: Instant, to end: Instant, viewpoint: NodeID? = nil) {
     let count = world.traceCount
     let last = world.firstTraceIndex(after: end)
-    let first = max(world.firstTraceIndex(after: start - .microseconds(1)), last - Self.limit)
+    let first = max(world.firstTraceIndex(after: start - .microseconds(1)), last - Self.maxEvents)
     let records = (max(0, first - Self.margin)..<min(count, last + Self.margin)).map(world.traceEvent)
     events = records.filter { (first..<last).contains($0.index) && $0.ticksLogicalClock }
     if let viewpoint {
@@ -171,7 +171,7 @@ struct SpaceTimeEvents {
     var holds: [Hold] = []
     let count = world.landmarkCount
     for landmark in max(0, count - Self.commandLimit)..<count {
-      let index = world.landmark(landmark)
+      let index = world.traceIndex(ofLandmark: landmark)
       let record = world.traceView(index)
       guard let fault = record.fault else { continue }
       switch fault {

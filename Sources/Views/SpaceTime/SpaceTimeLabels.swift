@@ -70,8 +70,8 @@ extension SpaceTimePicture {
 
   /// Draws each event's timestamp next to its lane, covering message arrows if nothing else is free. Selected
   /// and picked events get a timestamp even if there's no space.
-  func drawStamps(on canvas: inout Canvas) {
-    guard pane.stamps != .none, pane.viewpoint == nil else { return }
+  func drawTimestamps(on canvas: inout Canvas) {
+    guard pane.timestampKind != .none, pane.viewpoint == nil else { return }
     // Highlighted events go first, then the rest from newest to oldest. Recent events matter most, and when
     // several share a cell, the last one has the timestamp that outgoing messages carry.
     let highlighted = window.events.filter { priority($0.index) >= .selected }
@@ -80,7 +80,7 @@ extension SpaceTimePicture {
     var stampedCells: Set<Point> = []
     for event in highlighted + others {
       guard let node = event.node, let lane = scale.lane(of: node), scale.contains(event.time),
-        let text = pane.stamp(event)
+        let text = pane.timestampLabel(event)
       else { continue }
       let point = scale.cell(event.time, lane)
       let isHighlighted = priority(event.index) >= .selected

@@ -28,9 +28,9 @@ package struct SpaceTimePane: Pane {
   package var isSnapshotMode = false
   package var isFocused: Bool
   /// The kind of timestamp to show next to events.
-  package var stamps = TimestampKind.lamport
+  package var timestampKind = TimestampKind.lamport
   /// The source of vector timestamps.
-  package var stampLog = StampLog()
+  package var stampLog = VectorTimestampLog()
   /// The selected event's causal cones, as far as they've been computed.
   package var cones = CausalCones()
   /// The session's generation, which tells whether `cones` is stale.
@@ -53,12 +53,12 @@ package struct SpaceTimePane: Pane {
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let (area, legend) = areas(in: rect)
       let scale = scale(in: area)
       frame(scale).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       if area.width >= 12, area.height >= 3, !scale.lanes.isEmpty {
-        canvas.clipped(to: area) { canvas in
+        canvas.withClip(to: area) { canvas in
           var picture = SpaceTimePicture(self, scale)
           picture.draw(on: &canvas, in: area)
         }
@@ -151,9 +151,9 @@ package struct SpaceTimePane: Pane {
 
   /// Returns the timestamp to show next to an event. A node's view shows none, because timestamps would
   /// reveal events on other nodes.
-  func stamp(_ event: TraceEvent) -> String? {
+  func timestampLabel(_ event: TraceEvent) -> String? {
     guard viewpoint == nil else { return nil }
-    return switch stamps {
+    return switch timestampKind {
     case .none: nil
     case .lamport: "\(event.lamport)"
     case .vector: stampLog.stamp(of: event).map { abbreviated(.clock($0)) }
@@ -162,7 +162,7 @@ package struct SpaceTimePane: Pane {
 
   /// Returns the timestamp with the kind of clock, such as `Lamport 7`.
   package func labeledStamp(_ event: TraceEvent) -> String? {
-    stamp(event).map { (stamps == .lamport ? "Lamport " : "vector ") + $0 }
+    timestampLabel(event).map { (timestampKind == .lamport ? "Lamport " : "vector ") + $0 }
   }
 
   var pastStyle: Style { theme.style(.accent) }

@@ -33,10 +33,10 @@ struct SpaceTimePanel: Panel {
   /// Where the playhead was when an event was last selected. The diagram stays scrolled to that event until
   /// the playhead moves.
   private var playheadAtSelection: Playhead?
-  private(set) var causality = CausalityExercise()
-  private var snapshot = SnapshotExercise()
-  private(set) var stamps = TimestampKind.lamport
-  private var stampLog = StampLog()
+  private(set) var causalityExercise = CausalityExercise()
+  private var snapshotExercise = SnapshotExercise()
+  private(set) var timestampKind = TimestampKind.lamport
+  private var stampLog = VectorTimestampLog()
   private var cones = CausalCones()
   /// The events that the page asks about.
   private var lessonEvents = EventFinder()
@@ -58,7 +58,7 @@ struct SpaceTimePanel: Panel {
     guard context.showsSpaceTime else { return }
     let world = context.world
     let generation = context.session.generation
-    if stamps == .vector { stampLog.update(from: world, generation: generation) }
+    if timestampKind == .vector { stampLog.update(from: world, generation: generation) }
     lessonEvents.update(from: world, names: context.lesson?.layout.events ?? [], generation: generation)
     if let selected = selectedEvent(in: context) {
       cones.update(for: selected, in: world, generation: generation)
@@ -79,18 +79,19 @@ struct SpaceTimePanel: Panel {
     let selected = selectedEvent(in: context)
     var pane = SpaceTimePane(
       world, theme: theme, selected: selected?.index,
-      picks: causality.picks.compactMap(world.ifInTrace).map(\.index), awaitsAnswer: causality.awaitsAnswer,
+      picks: causalityExercise.picks.compactMap(world.ifInTrace).map(\.index),
+      awaitsAnswer: causalityExercise.awaitsAnswer,
       node: context.selectedNode, viewpoint: context.viewpoint, isTurned: isTurned, isFocused: isFocused)
     pane.localClock = context.localClock
-    pane.stamps = stamps
+    pane.timestampKind = timestampKind
     pane.stampLog = stampLog
     pane.cones = cones
     pane.generation = context.session.generation
     pane.lessonEvents = lessonEvents.events.map { $0.flatMap(world.ifInTrace) }.map {
       context.canSee($0?.node) ? $0 : nil
     }
-    pane.snapshot = context.viewpoint == nil ? snapshot.line(in: world) : nil
-    pane.isSnapshotMode = SnapshotExercise.isOnPage(in: context)
+    pane.snapshot = context.viewpoint == nil ? snapshotExercise.validSnapshot(in: world) : nil
+    pane.isSnapshotMode = SnapshotExercise.isPageAboutSnapshots(in: context)
     pane.scaleOptions.earliest = pane.lessonEvents.compactMap { $0?.time }.min()
     pane.scaleOptions.zoomOut = zoomOut
     if playheadAtSelection == Playhead(world) { pane.scaleOptions.anchor = selected?.time }
@@ -108,7 +109,7 @@ struct SpaceTimePanel: Panel {
     if SnapshotExercise.isActive(in: context) {
       let keys = [("left right up down", "event"), ("enter", "line after it"), ("esc", "clear")]
       status.footer = keys + context.hintFooterItems + [("?", "help")]
-    } else if causality.awaitsAnswer {
+    } else if causalityExercise.awaitsAnswer {
       status.footer = [("1", "before"), ("2", "after"), ("3", "concurrent"), ("esc", "clear"), ("?", "help")]
     }
     return status
@@ -128,18 +129,18 @@ struct SpaceTimePanel: Panel {
     case .key(.enter):
       if SnapshotExercise.isActive(in: context) { return [.run(.snapshot(nil))] }
       guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
-      return [causality.pick(event, in: context.world)]
-    case .digit(let number) where causality.awaitsAnswer:
-      return CausalOrder.allCases.first { $0.shortcutDigit == number }.map { [.run(.label($0))] }
+      return [causalityExercise.pick(event, in: context.world)]
+    case .digit(let number) where causalityExercise.awaitsAnswer:
+      return CausalOrder.allCases.first { $0.shortcutDigit == number }.map { [.run(.labelPicks($0))] }
     case .command(let command): return perform(command, in: context)
     case .why: return selectedEvent(in: context).map { [.explain(Explainer(context).explain($0))] }
     case .close: return [close(in: context)]
-    case .stampsChanged(let kind):
-      stamps = kind
+    case .timestampKindChanged(let kind):
+      timestampKind = kind
       return []
     case .pageChanged:
-      causality = CausalityExercise()
-      snapshot = SnapshotExercise()
+      causalityExercise = CausalityExercise()
+      snapshotExercise = SnapshotExercise()
       return []
     default: return nil
     }
@@ -148,31 +149,33 @@ struct SpaceTimePanel: Panel {
   private mutating func perform(_ command: PanelCommand, in context: ViewContext) -> [Intent]? {
     switch command {
     case .scale(let change): return [zoom(change, in: context)]
-    case .label(let order):
-      return causality.answer(order, stamps: stamps, lessonEvents: lessonEvents, in: context)
+    case .labelPicks(let order):
+      return causalityExercise.answer(order, stamps: timestampKind, lessonEvents: lessonEvents, in: context)
     case .labelEvents(let label):
-      if let problem = causality.pick(label, in: context) { return [.showMessage(problem)] }
-      selected = causality.picks.last
+      if let problem = causalityExercise.pick(label, in: context) { return [.showMessage(problem)] }
+      selected = causalityExercise.picks.last
       playheadAtSelection = Playhead(context.world)
-      return [.pause] + causality.answer(label.order, stamps: stamps, lessonEvents: lessonEvents, in: context)
+      return [.pause]
+        + causalityExercise.answer(
+          label.order, stamps: timestampKind, lessonEvents: lessonEvents, in: context)
     case .snapshot where context.viewpoint != nil:
       return [.showMessage("A snapshot needs all nodes. Press V to see them.")]
-    case .snapshot(let requested?): return snapshot.draw(requested, in: context)
+    case .snapshot(let requested?): return snapshotExercise.draw(requested, in: context)
     case .snapshot(nil):
       guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
-      return snapshot.move(to: event, in: context)
+      return snapshotExercise.move(to: event, in: context)
     default: return nil
     }
   }
 
   /// Clears one thing at a time: the picks, the snapshot line, the selection, and then the view itself.
   private mutating func close(in context: ViewContext) -> Intent {
-    if !causality.picks.isEmpty {
-      causality = CausalityExercise()
+    if !causalityExercise.picks.isEmpty {
+      causalityExercise = CausalityExercise()
       return .showMessage("Picks cleared. Press Enter to pick the selected event.")
     }
-    if snapshot.line(in: context.world) != nil {
-      snapshot = SnapshotExercise()
+    if snapshotExercise.validSnapshot(in: context.world) != nil {
+      snapshotExercise = SnapshotExercise()
       return .showMessage("Snapshot line cleared.")
     }
     if selected != nil {

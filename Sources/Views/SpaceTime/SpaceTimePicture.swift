@@ -62,12 +62,12 @@ struct SpaceTimePicture {
     let selected = pane.viewpoint == nil && !pane.isSnapshotMode ? pane.selectedEvent : nil
     cones = selected.map { pane.cones(of: $0, backTo: window.events.first?.index) } ?? CausalCones()
     self.window = window
-    laneColors = Self.colours(pane, scale)
+    laneColors = Self.colors(pane, scale)
   }
 
   /// Returns the lanes' colors. They match the cluster diagram, which colors nodes by epoch if the system has
   /// epochs.
-  private static func colours(_ pane: SpaceTimePane, _ scale: TimeScale) -> [Style] {
+  private static func colors(_ pane: SpaceTimePane, _ scale: TimeScale) -> [Style] {
     let description = pane.world.schema.description
     let nodes = pane.viewpoint.map { [pane.world.node($0)] } ?? pane.world.nodes
     let scene = Scene(
@@ -83,15 +83,15 @@ struct SpaceTimePicture {
   mutating func draw(on canvas: inout Canvas, in rect: Rect) {
     drawNames(on: &canvas, in: rect)
     drawAxis(on: &canvas, in: rect)
-    canvas.clipped(to: scale.area) { canvas in
+    canvas.withClip(to: scale.area) { canvas in
       for lane in scale.lanes.indices { drawLane(lane, on: &canvas) }
       drawSnapshot(on: &canvas)
       if pane.viewpoint == nil { drawArrows(on: &canvas) } else { drawStubs(on: &canvas) }
-      drawNowLine(on: &canvas)
+      drawCurrentTimeLine(on: &canvas)
       drawMarkerSymbols(on: &canvas)
       drawEvents(on: &canvas)
       // Timestamps have to stay next to their events, so they go before the labels, which can move.
-      drawStamps(on: &canvas)
+      drawTimestamps(on: &canvas)
       drawLabels(on: &canvas)
     }
   }
@@ -169,7 +169,7 @@ struct SpaceTimePicture {
   }
 
   /// Draws a line across all lanes at the current time.
-  private func drawNowLine(on canvas: inout Canvas) {
+  private func drawCurrentTimeLine(on canvas: inout Canvas) {
     guard scale.contains(now) else { return }
     let position = scale.timePosition(now)
     let style = theme.style(.accent)
@@ -191,7 +191,7 @@ struct SpaceTimePicture {
       let points = points(arrow)
       layers.add(points, style)
       if let due = dueTime(arrow), let last = points.last {
-        let destination = scale.dot(due, from: arrow.name.from, to: arrow.name.to, fraction: 1)
+        let destination = scale.brailleDot(at: due, from: arrow.name.from, to: arrow.name.to, fraction: 1)
         layers.add([last, destination], theme.style(.wire))
       }
       addMarkers(arrow, points, style)
@@ -204,7 +204,7 @@ struct SpaceTimePicture {
     let from = arrow.name.from
     let to = arrow.name.to
     func dot(_ time: Instant, _ fraction: Double) -> Point {
-      scale.dot(time, from: from, to: to, fraction: fraction)
+      scale.brailleDot(at: time, from: from, to: to, fraction: fraction)
     }
     var points = [dot(arrow.startTime, 0)]
     for hold in arrow.holds {
@@ -235,7 +235,8 @@ struct SpaceTimePicture {
   private func avoidingLanes(_ fraction: Double, _ arrow: SpaceTimeEvents.Arrow) -> Double {
     var fraction = fraction
     while fraction > 0 {
-      let dot = scale.dot(arrow.startTime, from: arrow.name.from, to: arrow.name.to, fraction: fraction)
+      let dot = scale.brailleDot(
+        at: arrow.startTime, from: arrow.name.from, to: arrow.name.to, fraction: fraction)
       guard scale.isOnLane(cell(dot)) else { break }
       fraction -= 0.02
     }
@@ -308,7 +309,7 @@ struct SpaceTimePicture {
       addArrowhead(arrow.name, end, style)
       if let hold = arrow.holds.first {
         let fraction = avoidingLanes(hold.progress, arrow)
-        let dot = scale.dot(hold.to, from: arrow.name.from, to: arrow.name.to, fraction: fraction)
+        let dot = scale.brailleDot(at: hold.to, from: arrow.name.from, to: arrow.name.to, fraction: fraction)
         addMarker(cell(dot), "▪", labels("held"), theme.style(.waiting))
       }
     case .lost(let reason): addLoss(arrow, at: end, reason.label, style)
@@ -393,7 +394,7 @@ struct SpaceTimePicture {
       let gap =
         scale.fractionToNextLane(from: isSend ? name.from : name.to, to: isSend ? name.to : name.from) * 0.7
       func dot(_ time: Instant, _ fraction: Double) -> Point {
-        scale.dot(time, from: name.from, to: name.to, fraction: fraction)
+        scale.brailleDot(at: time, from: name.from, to: name.to, fraction: fraction)
       }
       let near = dot(event.time, isSend ? 0 : 1)
       let far = isSend ? dot(event.time + length, gap) : dot(event.time - length, 1 - gap)

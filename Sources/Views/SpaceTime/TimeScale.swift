@@ -181,7 +181,7 @@ package struct TimeScale {
 
   /// Returns the braille dot that's `fraction` of the way from one endpoint's lane to another's at the given
   /// time. Hidden lanes are treated as lying beyond the edge of `area`.
-  func dot(_ time: Instant, from: NodeID, to: NodeID, fraction: Double) -> Point {
+  func brailleDot(at time: Instant, from: NodeID, to: NodeID, fraction: Double) -> Point {
     let dotsPerCell = isVertical ? 2 : 4
     let source = position(from) * dotsPerCell
     let target = position(to) * dotsPerCell

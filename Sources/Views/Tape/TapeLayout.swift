@@ -24,7 +24,7 @@ struct TapeLayout {
     let availableWidth = max(0, rect.width - gutterWidth - 3)
     let minWidth = max(3, "\(count)".columns)
     // If the entries don't fit at full width, abbreviate them. If they still don't fit, the logs scroll.
-    let fullWidth = min(24, max(minWidth, logs.width))
+    let fullWidth = min(24, max(minWidth, logs.maxEntryWidth))
     entryWidth = (fullWidth + 1) * count <= availableWidth ? fullWidth : min(fullWidth, max(minWidth, 9))
     visibleEntryCount = max(1, availableWidth / (entryWidth + 1))
     let end = max(min(visibleEntryCount, count), count - offset)
@@ -58,7 +58,7 @@ struct TapeLayout {
       border.rightNote = "up down: \(logs.names.count - visibleLogCount) more"
     }
     border.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-    canvas.clipped(to: rect.inset(by: 1)) { canvas in
+    canvas.withClip(to: rect.inset(by: 1)) { canvas in
       if logs.count == 0 { canvas.write("No entries.", at: Point(rect.x + 2, rect.y + 1)) }
       for index in visibleRange {
         let x = rect.x + separatorX(after: index) + 1

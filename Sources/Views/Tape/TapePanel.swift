@@ -13,11 +13,11 @@ struct TapePanel: Panel {
       cycle: { hasLogs($0.world) ? [""] : [] }, placement: .stageOnSmallScreens))
 
   /// The name of the table of entries, or nil for the lesson's choice or the first one.
-  private var name: String?
+  private var requestedTable: String?
   /// The number of entries scrolled back from the end.
   private var offset = 0
   /// The number of logs scrolled off the top.
-  private var top = 0
+  private var logOffset = 0
   let preferredSize: PreferredSize? = PreferredSize(size: Size(76, 13), minimumWidth: 40)
 
   private static func hasLogs(_ world: any World) -> Bool {
@@ -26,13 +26,13 @@ struct TapePanel: Panel {
 
   private func logs(in context: ViewContext) -> NodeLogs {
     let tables = NodeLogs.tables(of: context.world.schema)
-    let name = name ?? context.lessonArgument(for: Self.id)
+    let name = requestedTable ?? context.lessonArgument(for: Self.id)
     let table = tables.first { $0.name == name } ?? tables.first
     return NodeLogs(context.world, seenBy: context.viewpoint, table: table)
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
-    TapeLayout(logs(in: context), in: rect, offset: offset, top: top)
+    TapeLayout(logs(in: context), in: rect, offset: offset, top: logOffset)
       .draw(on: &canvas, in: rect, frame, isFocused: isFocused(in: context))
   }
 
@@ -43,7 +43,7 @@ struct TapePanel: Panel {
       let logs = logs(in: context)
       let layout = TapeLayout(logs, in: context.rect ?? Rect(context.size))
       if move.isVertical {
-        top = (top + move.step).clamped(toLast: logs.names.count - layout.visibleLogCount)
+        logOffset = (logOffset + move.step).clamped(toLast: logs.names.count - layout.visibleLogCount)
       } else {
         offset = (offset - move.step).clamped(toLast: logs.count - layout.visibleEntryCount)
       }
@@ -62,9 +62,9 @@ struct TapePanel: Panel {
     if !argument.isEmpty, !names.contains(argument) {
       return [.showMessage(unknownNameMessage("No table of entries", argument, among: names))]
     }
-    if !argument.isEmpty { name = argument }
+    if !argument.isEmpty { requestedTable = argument }
     offset = 0
-    top = 0
+    logOffset = 0
     return [.showMessage("One row per log. Scroll with left and right.")]
   }
 }

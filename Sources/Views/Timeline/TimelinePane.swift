@@ -108,7 +108,7 @@ package struct TimelinePane: Pane {
   }
 
   /// Another branch of the run, from the time it forks off to its latest moment.
-  package struct Sibling: Equatable, Sendable {
+  package struct OtherBranch: Equatable, Sendable {
     package var name: String
     package var start: Instant
     package var end: Instant
@@ -123,7 +123,7 @@ package struct TimelinePane: Pane {
   package var bands: [Band]
   package var markers: [Marker]
   package var faultSpans: [FaultSpan] = []
-  package var siblings: [Sibling] = []
+  package var otherBranches: [OtherBranch] = []
   package var now: Instant
 
   /// The latest moment that the run has reached.
@@ -166,7 +166,7 @@ package struct TimelinePane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard !rect.isEmpty else { return }
-    canvas.clipped(to: rect) { canvas in
+    canvas.withClip(to: rect) { canvas in
       let positionText = isAtLatest ? "live" : "latest \(secondsText(latest - .zero))"
       let track = trackRect(in: rect)
       if let heading {
@@ -188,14 +188,14 @@ package struct TimelinePane: Pane {
             positionText.truncated(to: 15), at: Point(column, rect.y + 1), style: theme.style(.muted))
         }
       }
-      canvas.clipped(to: track) { canvas in
+      canvas.withClip(to: track) { canvas in
         let rows = rows(track.height)
         drawBaseline(rows.line, on: &canvas, in: track)
         if rows.hasBands { drawBands(on: &canvas, in: track) }
         if let row = rows.faults { drawFaultSpans(row, on: &canvas, in: track) }
         drawPlayhead(rows.line, on: &canvas, in: track)
         drawMarkers(rows.markers, on: &canvas, in: track)
-        drawSiblings(from: rows.markers + 1, on: &canvas, in: track)
+        drawOtherBranches(from: rows.markers + 1, on: &canvas, in: track)
       }
       theme.applyASCIIFallback(&canvas, in: rect)
     }
@@ -363,8 +363,8 @@ package struct TimelinePane: Pane {
   }
 
   /// Draws the other branches, one per row, for as many as fit.
-  private func drawSiblings(from row: Int, on canvas: inout Canvas, in rect: Rect) {
-    for (index, sibling) in siblings.enumerated() where rect.y + row + index < rect.maxY {
+  private func drawOtherBranches(from row: Int, on canvas: inout Canvas, in rect: Rect) {
+    for (index, sibling) in otherBranches.enumerated() where rect.y + row + index < rect.maxY {
       let y = rect.y + row + index
       let style = theme.style(.muted)
       let start = column(at: sibling.start, in: rect)

@@ -73,7 +73,7 @@ extension TimelinePane {
   package init(_ session: Session, lesson: LessonRun?, theme: Theme) {
     let world = session.world
     let epochLetter = world.schema.description.epochField?.prefix(1).uppercased() ?? ""
-    let latest = lesson?.stage == .open ? max(session.end, lesson?.runEnd ?? session.end) : session.end
+    let latest = lesson?.taskState == .open ? max(session.end, lesson?.runEnd ?? session.end) : session.end
     self.init(
       bands: session.markers.epochs.map {
         Band($0.instant, "\(epochLetter)\($0.epoch)", colorIndex: $0.epoch)
@@ -86,7 +86,9 @@ extension TimelinePane {
       let name = fault.node.map { world.roster.name($0) + " " } ?? ""
       return FaultSpan(fault.kind, fault.start, fault.end, name + Self.faultLabel(for: fault.kind))
     }
-    siblings = session.branches.otherBranches.map { Sibling(session.branchName($0.number), $0.start, $0.end) }
+    otherBranches = session.branches.otherBranches.map {
+      OtherBranch(session.branchName($0.number), $0.start, $0.end)
+    }
   }
 
   private static func faultLabel(for kind: FaultInterval.Kind) -> String {

@@ -126,7 +126,7 @@ package struct Workspace: Sendable {
     switch context.lesson?.page.task {
     case .question: isTextPage = true
     case .read: isTextPage = context.lesson?.isFinished == false
-    case .goal: isOpenGoal = context.lesson?.stage == .open
+    case .goal: isOpenGoal = context.lesson?.taskState == .open
     default: break
     }
     let isAuthoring = context.authoringProblems != nil
@@ -209,7 +209,7 @@ package struct Workspace: Sendable {
   /// Describes how to reach a panel that the lesson opened but that doesn't fit on the screen. The result
   /// lists the panels that Tab visits on the way, ending with that one. Returns nil if no such panel is
   /// within two presses of Tab.
-  package func pathToOffscreenPanel(in context: ViewContext) -> String? {
+  package func tabStopsToOffscreenPanel(in context: ViewContext) -> String? {
     guard let lesson = context.lesson, !context.lessonPanels.isEmpty else { return nil }
     let order = tabOrder(in: context)
     let layout = layout(in: context)

@@ -83,7 +83,7 @@ struct ProgressCommand: ParsableCommand {
     func run() throws {
       let importedProgress = try ProgressFile.read(file)
       let files = try UserFiles.current
-      guard files.prepare() else { throw ExitStatus.cannotOpen.error(files.unavailableReason) }
+      guard files.createFolders() else { throw ExitStatus.cannotOpen.error(files.unavailableReason) }
       let original = files.progressFile.read()
       if let problem = original.problem { printError("netsplit: \(problem)") }
       let outcome = files.progressFile.apply([.merge(importedProgress)], fallingBackTo: original.progress)

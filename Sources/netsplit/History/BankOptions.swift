@@ -20,6 +20,6 @@ struct BankOptions: ParsableArguments {
       throw ExitStatus.usage.error("--accounts \(accounts): expected 1 or more")
     }
     return Bank(
-      total: total ?? Bank.defaultTotal, accounts: accounts, allowsNegativeBalances: negativeBalances)
+      total: total ?? Bank.defaultTotal, accountCount: accounts, allowsNegativeBalances: negativeBalances)
   }
 }

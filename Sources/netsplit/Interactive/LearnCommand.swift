@@ -43,7 +43,7 @@ struct ScreenOptions: ParsableArguments {
     var terminal: CursesTerminal
     do {
       terminal = try CursesTerminal(
-        log: files.logPath, environment: environment,
+        logPath: files.logPath, environment: environment,
         overrides: Capabilities.Overrides(glyphs: app.settings.glyphs))
     } catch {
       guard let fallback, error != .outOfResources else {

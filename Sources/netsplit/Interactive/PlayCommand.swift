@@ -39,7 +39,7 @@ struct PlayCommand: ParsableCommand {
     var script = try script.map { try loadScript($0, commandText) } ?? Script()
     if let until {
       script.until = try parseEnd(until)
-      guard script.until?.events == nil else {
+      guard script.until?.eventCount == nil else {
         throw ExitStatus.usage.error("--until \(quotedForMessage(until)): expected a time such as 10s")
       }
     }

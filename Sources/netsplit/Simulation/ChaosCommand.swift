@@ -164,7 +164,7 @@ struct ChaosCommand: ParsableCommand {
         let kindsOption = kinds.map { " --kinds \($0)" } ?? ""
         let commands = reproductionCommands(
           seed: seed, faultOptions: "--faults \(seed)\(kindsOption) --until \(chaos.durationText)")
-        printLine(ChaosLine.violation(seed, message: failure.violation.sentence).text)
+        printLine(ChaosLine.violation(seed, message: failure.violation.summary).text)
         printLine(ChaosLine.reproduce(commands.run).text)
         printLine(ChaosLine.show(commands.play).text)
         let isFirstViolation = !shrunkGuarantees.contains(failure.violation.guarantee)
@@ -211,7 +211,7 @@ struct ChaosCommand: ParsableCommand {
     let remark = script.commands.isEmpty ? ", so it fails without any faults" : ""
     printLine("shrunk to \(size) in \(shrinker.runCount) runs\(remark):")
     printLine("cat >\(file) <<'END'")
-    for line in ScriptText.print(script, text: CommandText(roster: shrinker.chaos.roster)) {
+    for line in ScriptText.print(script, commandText: CommandText(roster: shrinker.chaos.roster)) {
       printLine(line)
     }
     printLine("END")

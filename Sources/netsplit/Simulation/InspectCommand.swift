@@ -26,7 +26,7 @@ struct InspectCommand: ParsableCommand {
     printLine("Nodes: \(description.nodes.joined(separator: " "))")
     for client in description.clients {
       let retryPolicy = "timeout \(client.timeout.text) tries \(client.maxAttempts)"
-      printLine("Client: \(client.name) near \(client.near) \(retryPolicy)")
+      printLine("Client: \(client.name) near \(client.nearestNode) \(retryPolicy)")
     }
     printTable(
       "Settings (set NAME VALUE)",

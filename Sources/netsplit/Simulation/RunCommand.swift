@@ -77,7 +77,7 @@ struct RunCommand: ParsableCommand {
       system: entry, seed: seed, roster: commandText.roster,
       script: settings.map { Timed(.start, $0) } + script.commands)
     let end = Position(
-      script.until?.instant ?? Self.defaultEnd, events: script.until?.events)
+      script.until?.instant ?? Self.defaultEnd, eventCount: script.until?.eventCount)
     let run = Run(name: "run", scenario: scenario, branches: Branches(end: end))
     return Playback(untilStormOrEndOf: run)
   }

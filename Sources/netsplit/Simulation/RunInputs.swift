@@ -26,7 +26,7 @@ func parseEnd(_ text: String) throws -> Position {
 /// Parses the value of `--until` for a fault plan, which has to end at a time rather than at an event.
 func parsePlanEnd(_ text: String) throws -> Instant {
   let position = try parseEnd(text)
-  guard position.events == nil else {
+  guard position.eventCount == nil else {
     throw ExitStatus.usage.error("--until \(quotedForMessage(text)): a fault plan ends at a time such as 60s")
   }
   return position.instant
@@ -51,7 +51,7 @@ func parseFaultKinds(_ text: String) throws -> [FaultKind] {
 func loadScript(_ path: String, _ commandText: CommandText) throws -> Script {
   let file = try readTextFile(path)
   do {
-    return try ScriptText.read(file.lines, text: commandText)
+    return try ScriptText.read(file.lines, commandText: commandText)
   } catch { throw ExitStatus.badInput.error(withLocation: locatedMessage(path, error)) }
 }
 

@@ -50,7 +50,7 @@ struct RunReport: Encodable {
     operations = Dictionary(grouping: world.history, by: \.status.text).mapValues(\.count)
     lostAcknowledged = world.rows(of: "lost_acked")?.count ?? 0
     staleReads = world.rows(of: "stale_reads")?.count ?? 0
-    violations = verdict.violations.map(\.sentence)
+    violations = verdict.violations.map(\.summary)
     digest = RecordingText.digestText(world.digest)
     metrics = Dictionary(
       uniqueKeysWithValues: world.schema.metrics.map { ($0.name, JSONValue(world.global($0.name) ?? .none)) })

@@ -156,7 +156,7 @@ import Wording
     func page(_ parts: [Bool], done: Bool = false) -> any Pane {
       var view = goal
       view.goalParts = parts.map { .init("a part", $0) }
-      view.isDone = done
+      view.isTaskDone = done
       return LessonPane(view, theme: Self.theme)
     }
     expectDistinct([

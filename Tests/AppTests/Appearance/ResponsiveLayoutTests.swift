@@ -188,15 +188,17 @@ import Testing
     _ = play.run(line: "seek 500ms")
     try Self.press("t 1 right left enter left enter 1", &play)
     #expect(
-      play.status.hasPrefix("No: A is after B") && play[SpaceTimePanel.self].causality.awaitsAnswer,
+      play.status.hasPrefix("No: A is after B") && play[SpaceTimePanel.self].causalityExercise.awaitsAnswer,
       "\(play.status)")
     #expect(play.footer.prefix(3).map(\.key) == ["1", "2", "3"])
     try Self.press("3", &play)
-    #expect(play.status.hasPrefix("No: ") && play[SpaceTimePanel.self].causality.picks.count == 2)
+    #expect(play.status.hasPrefix("No: ") && play[SpaceTimePanel.self].causalityExercise.picks.count == 2)
     try Self.press("2", &play)
-    #expect(play.status.hasPrefix("Right: A is after B") && !play[SpaceTimePanel.self].causality.awaitsAnswer)
+    #expect(
+      play.status.hasPrefix("Right: A is after B")
+        && !play[SpaceTimePanel.self].causalityExercise.awaitsAnswer)
     try Self.press("enter", &play)
     #expect(
-      play[SpaceTimePanel.self].causality.picks.count == 1, "a correct answer starts a new pair")
+      play[SpaceTimePanel.self].causalityExercise.picks.count == 1, "a correct answer starts a new pair")
   }
 }

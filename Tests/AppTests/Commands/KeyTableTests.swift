@@ -190,10 +190,10 @@ import Testing
   /// Returns the state at each page of a lesson, as reached by answering its questions and pressing Enter.
   static func pages(_ path: String) throws -> [Play] {
     let lesson = try TextScenes.lesson(path)
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
     var pages = [play]
     for step in lesson.steps.dropFirst() {
-      play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: step.id)
+      play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: step.id)
       pages.append(play)
       var position = (play.lesson?.stepIndex, play.lesson?.pageIndex)
       for _ in 0..<12 {

@@ -31,7 +31,7 @@ import Wording
     play.selection = .node(NodeID(node))
     play.workspace.focus = .inspector
     for line in 0..<60 {
-      play[InspectorPanel.self].line = line
+      play[InspectorPanel.self].cursor = line
       if play[InspectorPanel.self].pane(in: play.context, play.context.scene).subject == subject { return }
     }
     Issue.record("the inspector has no line for \(subject)")

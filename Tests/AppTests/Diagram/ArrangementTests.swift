@@ -138,7 +138,7 @@ import Wording
     let canvas = DiagramTests.draw(DiagramPane(scene, theme: Theme()), Size(135, 39))
     let text = Golden.text(canvas)
     #expect(!text.contains("role") && !text.contains("nothing") && !text.contains("acked -"), "\(text)")
-    let lines = DiagramPane(scene, theme: Theme()).cache.lines(
+    let lines = DiagramPane(scene, theme: Theme()).cache.currentGeometry(
       of: DiagramPane(scene, theme: Theme()), inside: Rect(Size(135, 39)).inset(by: 1))
     for name in ["greeting hello", "log 1"] {
       let rows = (0..<3).compactMap { node -> Int? in

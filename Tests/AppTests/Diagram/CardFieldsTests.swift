@@ -19,7 +19,7 @@ import Wording
     ]
     var canvas = Canvas(size)
     NodeCard(
-      node: scene.nodes[0], scene: scene, theme: Theme(), isChosen: true,
+      node: scene.nodes[0], scene: scene, theme: Theme(), hasRequestedFields: true,
       rows: CardRows(scene, fields.map(\.key))
     ).draw(on: &canvas, in: Rect(size))
     return Golden.text(canvas)

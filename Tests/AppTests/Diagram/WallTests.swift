@@ -106,7 +106,7 @@ import Wording
         let canvas = DiagramTests.draw(pane, size)
         let text = Golden.text(canvas)
         let inside = Rect(size).inset(by: 1)
-        let lines = pane.cache.lines(of: pane, inside: inside)
+        let lines = pane.cache.currentGeometry(of: pane, inside: inside)
         let wallGlyph = theme.glyph(.partition)
         let labelRect = lines.wallLabelPosition.map { Rect(x: $0.x, y: $0.y, width: 11, height: 1) }
         for cell in lines.wallCells where labelRect?.contains(cell) != true {
@@ -131,7 +131,7 @@ import Wording
     let size = Size(80, 8)
     let canvas = DiagramTests.draw(pane, size)
     let text = Golden.text(canvas)
-    let lines = pane.cache.lines(of: pane, inside: Rect(size).inset(by: 1))
+    let lines = pane.cache.currentGeometry(of: pane, inside: Rect(size).inset(by: 1))
     let wall = try #require(lines.wall)
     let upperCard = try #require(lines.arrangement.cards[0])
     try #require(lines.arrangement.cards[2]?.y == upperCard.maxY, "the cards must touch\n\(text)")
@@ -141,7 +141,7 @@ import Wording
     for (from, to) in [(0, 1), (1, 0), (0, 2), (2, 0)] {
       let direction = Direction(NodeID(from), NodeID(to))
       let path = try #require(lines.path(direction))
-      let stop = try #require(lines.stop(on: direction))
+      let stop = try #require(lines.wallFraction(on: direction))
       let end = path.point(at: stop)
       #expect(canvas[end.cell].scalar == pane.theme.glyph(.lost), "from \(from) to \(to)\n\(text)")
       #expect(wall.side(of: end) == (from == 0 ? 0 : 1), "from \(from) to \(to)\n\(text)")

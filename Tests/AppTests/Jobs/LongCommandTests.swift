@@ -69,7 +69,7 @@ import Workloads
     play.player.session.seek(to: play.session.end)
     let violations = RunVerdict(of: play.world, requiresProgress: true).violations
     #expect(
-      violations.contains { status.contains($0.sentence) },
+      violations.contains { status.contains($0.summary) },
       "the status describes this run's violation: \(status)")
     _ = play.update(.character("z"))
     #expect(play.session.name == "main", "undo restores the original run: \(play.status)")

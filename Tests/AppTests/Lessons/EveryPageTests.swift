@@ -16,10 +16,10 @@ import Testing
     _ path: String, isDiligent: Bool
   ) throws {
     let lesson = try TextScenes.lesson(path)
-    var play = Play(LessonRun(lesson, isPreview: true), LessonRun.session(for: lesson), step: nil)
+    var play = Play(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: nil)
     for _ in 0..<300 where play.lesson?.isFinished == false {
       let previousPlay = play
-      if play.lesson?.hasOwnRun == true, play.lesson?.stage == .open {
+      if play.lesson?.hasOwnRun == true, play.lesson?.taskState == .open {
         let screen = Golden.text(play.renderScreen())
         #expect(screen.contains("0 restart"), "\(path)\n\(screen)")
       }
@@ -28,7 +28,7 @@ import Testing
         expectAllOptions(of: play, path)
         let correctOption = (question.options.firstIndex(where: \.isCorrect) ?? 0) + 1
         _ = play.run(line: isDiligent ? "answer \(correctOption) sure 3" : "answer 1 sure 1")
-      case .contrast where isDiligent && play.lesson?.stage == .open && play.lesson?.runEnd == nil:
+      case .replay where isDiligent && play.lesson?.taskState == .open && play.lesson?.runEnd == nil:
         _ = play.update(.character("R"))
         // There's nothing to replay if the run comes from an exercise that this test skipped.
         if play.lesson?.runEnd == nil { _ = play.run(line: "next") }
@@ -59,7 +59,7 @@ import Testing
   /// Checks that the feedback fits at 80x24 without scrolling, and doesn't shrink the diagram below eight
   /// rows.
   private func expectFullFeedback(of play: Play, after previousPlay: Play, _ path: String) {
-    guard let page = play.lesson?.page, play.lesson?.stage == .done, page.task != .read else { return }
+    guard let page = play.lesson?.page, play.lesson?.taskState == .done, page.task != .read else { return }
     #expect(play.maxLessonOffset == 0, "\(path):\n\(Golden.text(play.renderScreen()))")
     if case .question = page.task { return }
     let height = play.layout[.diagram]?.height ?? 8

@@ -15,7 +15,7 @@ import Testing
       lesson.steps.first { step in
         Page.pages(of: step).contains { if case .goal(_, isStretch: false) = $0.task { true } else { false } }
       })
-    return Play(LessonRun(lesson), LessonRun.session(for: lesson), step: step.id)
+    return Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: step.id)
   }
 
   private static func prompt(_ play: Play) -> String? {
@@ -60,7 +60,7 @@ import Testing
       commands.append(line)
       #expect(try CommandParser.parseNamed(line) != nil || (try? play.text.parse(line)) != nil, "\(line)")
     }
-    let lastHint = try #require(play.lesson?.hints.last)
+    let lastHint = try #require(play.lesson?.revealedHints.last)
     #expect(":" + commands.joined(separator: ", then :") == lastHint)
   }
 
@@ -73,12 +73,12 @@ import Testing
 
   @Test func `0 restarts the step's run, even from the question that follows it`() throws {
     let lesson = try TextScenes.lesson("05-consensus/25-split-brain")
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: "see")
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: "see")
     _ = play.run(line: "seek 13s")
     for _ in 0..<3 where play.lesson?.isQuestionOpen != true { _ = play.run(line: "next") }
     #expect(play.lesson?.isQuestionOpen == true)
     _ = play.update(.character("0"))
-    #expect(play.lesson?.runEnd != nil && play.lesson?.stage == .open && play.session.now == .zero)
+    #expect(play.lesson?.runEnd != nil && play.lesson?.taskState == .open && play.session.now == .zero)
     // Seek repeatedly, because the lesson's watches pause the run along the way.
     for _ in 0..<5 { _ = play.run(line: "seek 13s") }
     #expect(play.world.history.count == 2, "the script is played again")

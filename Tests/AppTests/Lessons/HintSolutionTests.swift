@@ -20,7 +20,7 @@ import Testing
     _ path: String
   ) throws {
     let lesson = try TextScenes.lesson(path)
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
     var pageCount = 0
     while play.lesson?.isFinished == false {
       pageCount += 1
@@ -30,8 +30,8 @@ import Testing
       case .question(let question, _) where play.lesson?.isQuestionOpen == true:
         let correctOption = (question.options.firstIndex(where: \.isCorrect) ?? 0) + 1
         _ = play.run(line: "answer \(correctOption) sure 3")
-      case .contrast where play.lesson?.runEnd == nil: _ = play.update(.character("R"))
-      case .goal(let goal, let isStretch) where play.lesson?.stage == .open:
+      case .replay where play.lesson?.runEnd == nil: _ = play.update(.character("R"))
+      case .goal(let goal, let isStretch) where play.lesson?.taskState == .open:
         let isCommand = page?.hints.last?.texts.last?.hasPrefix(":") == true
         // Stretch goals and the open-ended design in the last lesson have no single solution.
         #expect(
@@ -42,11 +42,11 @@ import Testing
         for attempt in isCommand ? FailedAttempt.allCases : [.none] {
           play = freshPage
           makeAttempt(attempt, in: &play)
-          guard play.lesson?.stage == .open else { continue }
+          guard play.lesson?.taskState == .open else { continue }
           let commands = followHints(&play)
           let steps = "after \(attempt): \(commands), then :play"
           #expect(
-            !isCommand || play.lesson?.stage == .done,
+            !isCommand || play.lesson?.taskState == .done,
             "\(path), goal \(goal.id ?? "?"), \(steps); \(unmetGoalParts(in: play)) not reached")
         }
         // Move on, skipping the goal if it wasn't reached.
@@ -86,7 +86,7 @@ import Testing
       #expect(play.overlay == nil, "\(prompt.text) was rejected")
       play.finishWork()
     }
-    for _ in 0..<Self.timeoutSeconds where play.lesson?.stage == .open {
+    for _ in 0..<Self.timeoutSeconds where play.lesson?.taskState == .open {
       _ = play.run(line: "seek +1s")
       play.finishWork()
     }

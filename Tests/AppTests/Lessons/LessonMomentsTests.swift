@@ -98,19 +98,19 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
 
   /// Takes the lesson up to the run, answering every question correctly, then seeks to `time`.
   func play(_ lesson: Lesson, _ size: Size) throws -> Play {
-    var play = Play(LessonRun(lesson, isPreview: true), LessonRun.session(for: lesson), step: nil)
+    var play = Play(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: nil)
     play.size = size
     for _ in 0..<120 where !isOnTargetPage(play) {
       switch play.lesson?.page.task {
       case .question(let question, _) where play.lesson?.isQuestionOpen == true:
         let correctOption = (question.options.firstIndex(where: \.isCorrect) ?? 0) + 1
         _ = play.run(line: "answer \(correctOption) sure 3")
-      case .contrast where play.lesson?.runEnd == nil: _ = play.update(.character("R"))
+      case .replay where play.lesson?.runEnd == nil: _ = play.update(.character("R"))
       default: _ = play.update(.enter)
       }
     }
     try #require(isOnTargetPage(play), "\(testDescription): the lesson has no such run in that step")
-    if case .contrast = play.lesson?.page.task { _ = play.update(.character("R")) }
+    if case .replay = play.lesson?.page.task { _ = play.update(.character("R")) }
     try seekToMoment(lesson, &play)
     return play
   }
@@ -119,7 +119,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
     guard let lesson = play.lesson, lesson.step.id == step else { return false }
     return switch lesson.page.task {
     case .run(let task): task.name == run
-    case .contrast(let contrast): contrast.name == run
+    case .replay(let contrast): contrast.name == run
     default: lesson.page.activity?.newRunName == run
     }
   }

@@ -16,7 +16,7 @@ import Wording
     _ path: String, step: String, replaying: Bool = true, where isTarget: (LessonRun) -> Bool
   ) throws -> Play {
     let lesson = try TextScenes.lesson(path)
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
     func hasArrived(_ run: LessonRun?) -> Bool {
       guard let run else { return false }
       return run.step.id == step && isTarget(run)
@@ -26,7 +26,7 @@ import Wording
       case .question(let question, _) where play.lesson?.isQuestionOpen == true:
         let correctOption = (question.options.firstIndex(where: \.isCorrect) ?? 0) + 1
         _ = play.run(line: "answer \(correctOption) sure 3")
-      case .contrast where replaying && play.lesson?.stage == .open && play.lesson?.runEnd == nil:
+      case .replay where replaying && play.lesson?.taskState == .open && play.lesson?.runEnd == nil:
         _ = play.update(.character("R"))
       default: _ = play.run(line: "next")
       }
@@ -42,7 +42,7 @@ import Wording
     #expect(play.status.contains("skipped") && play.lesson?.scoredPredictions == [])
     _ = play.run(line: "previous")
     _ = play.update(.character("R"))
-    #expect(play.lesson?.isContrast == true && play.player.isPlaying && play.session.name == "versions")
+    #expect(play.lesson?.isReplayPage == true && play.player.isPlaying && play.session.name == "versions")
     _ = play.run(line: "next")
     #expect(play.lesson?.scoredPredictions.count == 1)
     _ = play.run(line: "next")
@@ -51,12 +51,12 @@ import Wording
 
   @Test func `a goal that earlier runs already meet says so`() throws {
     let lesson = try TextScenes.lesson("01-networks-and-messages/05-idempotency")
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: "late")
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: "late")
     for _ in 0..<20 where play.lesson?.goal == nil {
       if play.lesson?.awaitsReplay == true { _ = play.update(.character("R")) }
       _ = play.run(line: "next")
     }
-    #expect(play.lesson?.goal?.id == "g3" && play.lesson?.stage == .done)
+    #expect(play.lesson?.goal?.id == "g3" && play.lesson?.taskState == .done)
     #expect(play.status == "Your earlier runs already meet this goal. Press Enter to continue.")
     #expect(play.workspace.focus == .lesson)
   }
@@ -66,7 +66,7 @@ import Wording
     #expect(play.lesson?.awaitsReplay == true && !play.player.isPlaying)
     #expect(play.footer.first?.key == "R")
     _ = play.update(.character(" "))
-    #expect(play.lesson?.isContrast == true && play.player.isPlaying && play.session.name == "versions")
+    #expect(play.lesson?.isReplayPage == true && play.player.isPlaying && play.session.name == "versions")
   }
 
   @Test func `R on another page says whether the replay comes earlier or later`() throws {
@@ -111,7 +111,7 @@ import Wording
     #expect(play.session.now == end && goalStates() == [true, false, false], "\(play.status)")
     _ = play.run(line: "label q 2 r 3 concurrent")
     _ = play.run(line: "label p 3 r 6 before")
-    #expect(play.lesson?.stage == .done)
+    #expect(play.lesson?.taskState == .done)
   }
 
   @Test func `feedback mentions Lamport timestamps only when shown, and points out unrelated events`() throws
@@ -166,7 +166,7 @@ import Wording
 
   @Test func `the results quoted in the prose don't change when the learner seeks backward`() throws {
     let lesson = try TextScenes.lesson("01-networks-and-messages/01-what-is-a-distributed-system")
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: "see")
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: "see")
     func prose() -> [String] {
       play.lesson.map { LessonView($0, session: play.session).prose } ?? []
     }

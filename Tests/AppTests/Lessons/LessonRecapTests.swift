@@ -12,7 +12,7 @@ import Testing
   @Test(.long, arguments: try TextScenes.lessonPaths)
   func `Enter scrolls a recap to its end at 80x24, and then finishes the lesson`(_ path: String) throws {
     let lesson = try TextScenes.lesson(path)
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: "recap")
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: "recap")
     play.size = Size(80, 24)
     try #require(play.lesson?.step.isRecap == true)
     let rect = try #require(play.layout[.lesson])

@@ -10,7 +10,7 @@ import Testing
     let home = AppFlowTests.Home()
     var progress = CourseProgress()
     progress.finish("unreliable-networks")
-    _ = home.files.prepare()
+    _ = home.files.createFolders()
     _ = home.files.progressFile.apply([.merge(progress)], fallingBackTo: CourseProgress())
     var app = home.app()
     try app.open(lesson: "what-is-a-distributed-system")

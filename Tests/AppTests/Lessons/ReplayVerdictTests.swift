@@ -13,15 +13,15 @@ import Testing
   /// Opens the split-brain lesson, answers correctly up to the replay page, and starts the replay.
   private static func startReplay() throws -> Play {
     let lesson = try TextScenes.lesson("05-consensus/25-split-brain")
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
-    for _ in 0..<120 where play.lesson?.isContrast != true {
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
+    for _ in 0..<120 where play.lesson?.isReplayPage != true {
       if case .question(let question, _) = play.lesson?.page.task, play.lesson?.isQuestionOpen == true {
         _ = play.run(line: "answer \((question.options.firstIndex(where: \.isCorrect) ?? 0) + 1) sure 3")
       } else {
         _ = play.update(.enter)
       }
     }
-    try #require(play.lesson?.isContrast == true)
+    try #require(play.lesson?.isReplayPage == true)
     _ = play.update(.character("R"))
     return play
   }
@@ -36,13 +36,13 @@ import Testing
     #expect(play.player.isPlaying && play.session.now == .zero && end > .zero)
     for _ in 0..<2_000 where play.session.now < end {
       #expect(
-        play.lesson?.stage == .open && play.lesson?.scoredPredictions == []
+        play.lesson?.taskState == .open && play.lesson?.scoredPredictions == []
           && !Self.isVisible("Correct.", in: play))
       if !play.player.isPlaying { _ = play.update(.character(" ")) }
       play.tick(.milliseconds(200))
     }
     #expect(play.session.now == end && !play.player.isPlaying, "\(play.status)")
-    #expect(play.lesson?.stage == .done && Self.isVisible("Correct.", in: play))
+    #expect(play.lesson?.taskState == .done && Self.isVisible("Correct.", in: play))
     #expect(play.status.hasPrefix("The run is over. Press Enter to continue"))
   }
 
@@ -53,10 +53,10 @@ import Testing
     play.tick(.milliseconds(200))
     #expect(play.footer.contains { $0 == ("enter", "next") })
     _ = play.update(.enter)
-    #expect(play.session.now == end && play.lesson?.stage == .done && !play.player.isPlaying)
+    #expect(play.session.now == end && play.lesson?.taskState == .done && !play.player.isPlaying)
     #expect(play.lesson?.pageIndex == pageIndex && Self.isVisible("Correct.", in: play))
     for _ in 0..<9 where play.lesson?.pageIndex == pageIndex { _ = play.update(.enter) }
-    #expect(play.lesson?.goal?.id == "g2" && play.lesson?.stage == .done)
+    #expect(play.lesson?.goal?.id == "g2" && play.lesson?.taskState == .done)
   }
 
   @Test func `a replayed run has one row in the runs table`() throws {
@@ -67,9 +67,9 @@ import Testing
 
   @Test func `in plain mode, the verdict follows the replay's events`() throws {
     let learner = try PlainLessonTests.learner(AppFlowTests.Home(), "split-brain")
-    for _ in 0..<80 where learner.run?.isContrast != true { #expect(learner.completePage()) }
+    for _ in 0..<80 where learner.run?.isReplayPage != true { #expect(learner.completePage()) }
     var output = learner.type("R")
-    for _ in 0..<9 where learner.run?.stage == .open {
+    for _ in 0..<9 where learner.run?.taskState == .open {
       #expect(!output.contains("Correct."), "\(output)")
       output = learner.type("play")
     }

@@ -15,7 +15,7 @@ import Testing
   func `skipping through a lesson shows no outcome, verdict or credit`(_ path: String) throws {
     let lesson = try TextScenes.lesson(path)
     var run = LessonRun(lesson)
-    var session = LessonRun.session(for: lesson)
+    var session = LessonRun.makeSession(for: lesson)
     run.open(step: nil, in: &session)
     let reproSteps = "netsplit learn \(lesson.header.id) --plain, then answer 1 and press Enter throughout"
     var skippedSteps: Set<Int> = []
@@ -34,7 +34,7 @@ import Testing
       }
       _ = run.nextPage(in: &session)
       let hasMoved = run.isFinished || (run.stepIndex, run.pageIndex) != (before.stepIndex, before.pageIndex)
-      if hasMoved, before.stage == .open, before.goal != nil || before.isContrast {
+      if hasMoved, before.taskState == .open, before.goal != nil || before.isReplayPage {
         skippedSteps.insert(before.stepIndex)
         if before.goal != nil { skippedGoals += 1 }
         untestedPredictions.formUnion(pendingPredictions)
@@ -113,7 +113,7 @@ import Testing
   private func pages(trying command: String, isPreview: Bool = false) throws -> String {
     let parsed = LessonText.parse(Self.text, systems: .netsplit, panels: PanelInfo.lessonNames)
     let lesson = try #require(parsed.lesson, "\(parsed.problems)")
-    var play = Play(LessonRun(lesson, isPreview: isPreview), LessonRun.session(for: lesson), step: nil)
+    var play = Play(LessonRun(lesson, isPreview: isPreview), LessonRun.makeSession(for: lesson), step: nil)
     var output: [String] = []
     func type(_ line: String) {
       _ = play.run(line: line)

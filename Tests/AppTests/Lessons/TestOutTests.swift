@@ -48,7 +48,8 @@ import Testing
     #expect(try #require(Self.run(app)).status.hasPrefix("Test-out: solve this without a hint"))
     Self.type(Self.enoughMessengers, &app)
     let play = try #require(Self.run(app))
-    #expect(play.lesson?.stage == .done && play.lesson?.hasReachedStretchUnaided == true, "\(play.status)")
+    #expect(
+      play.lesson?.taskState == .done && play.lesson?.hasReachedStretchUnaided == true, "\(play.status)")
     let progress = home.files.progressFile.read().progress
     for id in Self.chapter {
       #expect(progress.state(of: id) == .done && progress.isOnlyTestedOut(id), "\(id)")
@@ -67,7 +68,7 @@ import Testing
     let home = Home()
     var app = try Self.startTestOut(home)
     Self.type(["set scheduling automatic", "seek 2s"], &app)
-    #expect(Self.run(app)?.lesson?.stage == .open)
+    #expect(Self.run(app)?.lesson?.taskState == .open)
     Self.type(["next", "next"], &app)
     #expect(Self.run(app) == nil)
     #expect(home.files.progressFile.read().progress.lessonIDs.isEmpty)

@@ -20,7 +20,7 @@ import Testing
 
   @Test func `a German question matches its golden files`() throws {
     let lesson = try Self.germanLesson()
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: "predict")
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: "predict")
     play.size = Size(80, 24)
     for key in ["2", "right", "enter"] { _ = play.update(try #require(Key(key))) }
     for (name, theme) in [("braille", Theme()), ("ascii", Theme(.mono, glyphs: .ascii))] {

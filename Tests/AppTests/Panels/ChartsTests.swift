@@ -98,7 +98,7 @@ import Wording
       """
     let (parsedLesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
     let lesson = try #require(parsedLesson, "\(problems.map(\.message))")
-    return (text, Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil))
+    return (text, Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil))
   }
 
   @Test(.long, arguments: [Size(80, 24), Size(100, 30)])
@@ -136,9 +136,9 @@ import Wording
     _ = play.update(.left)
     #expect(!play.footer.contains { $0 == ("enter", "next") })
     _ = play.update(.enter)
-    #expect(play.world.now < Instant.zero + .seconds(2) && play.lesson?.stage == .open)
+    #expect(play.world.now < Instant.zero + .seconds(2) && play.lesson?.taskState == .open)
     _ = play.update(.enter)
-    #expect(play.world.now == Instant.zero + .seconds(5) && play.lesson?.stage == .done)
+    #expect(play.world.now == Instant.zero + .seconds(5) && play.lesson?.taskState == .done)
     _ = play.update(.character("1"))
     #expect(play.workspace.focus == .chart)
     _ = play.update(.enter)
@@ -201,10 +201,10 @@ import Wording
       Chart.Layer(name: "a", values: [50, 1, 0, nil]), Chart.Layer(name: "b", values: [50, 0, 0, nil]),
     ]
     #expect(chart.axisMax == 100)
-    #expect(chart.rows(at: 0, of: 4) == [0, 0, 1, 1] && chart.rows(at: 1, of: 4) == [0])
-    #expect(chart.rows(at: 2, of: 4) == [] && chart.rows(at: 3, of: 4) == [])
+    #expect(chart.layerByRow(at: 0, height: 4) == [0, 0, 1, 1] && chart.layerByRow(at: 1, height: 4) == [0])
+    #expect(chart.layerByRow(at: 2, height: 4) == [] && chart.layerByRow(at: 3, height: 4) == [])
     chart.isSystemDefined = true
-    #expect(chart.lastColumnWithData(3) == 2 && chart.legendValue(chart.layers[0], at: 3) == "-")
+    #expect(chart.lastColumnWithData(through: 3) == 2 && chart.legendValue(chart.layers[0], at: 3) == "-")
     #expect(chart.legendValue(chart.layers[0], at: 0) == "50")
     let rows = try Self.drawStackedCharts(
       Rect(Size(80, 13)), Theme(), cursor: Instant(microseconds: 5_000_000)

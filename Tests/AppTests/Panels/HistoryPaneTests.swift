@@ -19,7 +19,7 @@ import Wording
       "1s partition n1 west | n2 n3 east", "3s op west write cart book", "3500ms op east write cart lamp",
       "4s op east read cart", "5s op west read cart",
     ]
-    let script = try ScriptText.read(lines, text: CommandText(roster: roster, schema: schema))
+    let script = try ScriptText.read(lines, commandText: CommandText(roster: roster, schema: schema))
     let scenario = Scenario(
       system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1, roster: roster,
       script: script.commands)

@@ -52,7 +52,7 @@ import Testing
 
   private static func partitionedPlay(_ size: Size, at time: String = "2s") throws -> Play {
     let lesson = try lesson()
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
     play.size = size
     _ = play.run(line: "seek \(time)")
     return play

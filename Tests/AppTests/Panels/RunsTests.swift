@@ -60,7 +60,7 @@ import Wording
   /// Returns a lesson with two runs: the scripted `calm`, and the learner's `mine`, in which n2 crashes.
   static func scene(_ size: Size, panels: String = "runs history", show: String = "") throws -> Play {
     let lesson = try lesson(panels: panels, show: show)
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
     play.size = size
     for _ in 0..<2 { _ = play.run(line: "next") }
     for line in [
@@ -80,7 +80,7 @@ import Wording
     var play = try Self.scene(Size(80, 24))
     func rows() -> [[String]] {
       play[RunsPanel.self].pane(in: play.context, Theme()).rows.map {
-        [$0.name + ($0.isCurrent ? "*" : "")] + $0.values.map(RunGrid.cell)
+        [$0.name + ($0.isCurrent ? "*" : "")] + $0.values.map(RunGrid.cellText)
       }
     }
     #expect(rows() == [["calm", "2", "2 ms", "no"], ["mine*", "1", "2 ms", "yes"]])
@@ -117,7 +117,7 @@ import Wording
     let lesson = try Self.lesson()
     var play = try Self.scene(Size(80, 24))
     let bookmark = try #require(play.session.bookmark(named: "calm"))
-    var session = LessonRun.session(for: lesson)
+    var session = LessonRun.makeSession(for: lesson)
     session.addBookmark(bookmark)
     var table = RunTable()
     table.update(from: session, columns: lesson.steps[0].layout?.columns ?? [])
@@ -220,12 +220,12 @@ import Wording
     throws
   {
     var play = try Self.scene(Size(100, 30), panels: "space-time", show: "stamps: vector")
-    #expect(play.workspace.stage == .spaceTime && play[SpaceTimePanel.self].stamps == .vector)
+    #expect(play.workspace.stage == .spaceTime && play[SpaceTimePanel.self].timestampKind == .vector)
     #expect(play.layout[.spaceTime] != nil && play.context.homePanel == .spaceTime)
     _ = play.run(line: "view cluster")
     _ = play.run(line: "set stamps none")
     _ = play.update(.enter)
-    #expect(play.workspace.stage != .spaceTime && play[SpaceTimePanel.self].stamps == .none)
+    #expect(play.workspace.stage != .spaceTime && play[SpaceTimePanel.self].timestampKind == .none)
   }
 
   @Test func `a table that is too wide truncates text first, then drops columns`() throws {
@@ -237,7 +237,7 @@ import Wording
     #expect(grids[0].line(of: nil) == "run  told          count")
     #expect(grids[0].line(of: 0) == "one  a long story  12345")
     #expect(grids[1].line(of: 0) == "one  a long st…  12345")
-    #expect(grids[2].visibleCount == 1 && grids[3].visibleCount == 0)
+    #expect(grids[2].visibleColumnCount == 1 && grids[3].visibleColumnCount == 0)
     #expect(grids[3].line(of: 1) == "two")
   }
 
@@ -246,7 +246,7 @@ import Wording
       .bool(true), .number(2.5), .number(0.333), .number(-0.05), .none, .clock([2, 1, 0]), .time(.seconds(2)),
       .list([.int(1), .int(3)]),
     ]
-    #expect(values.map(RunGrid.cell) == ["yes", "2.5", "0.33", "-0.05", "-", "[2 1 0]", "2.0 s", "1 3"])
+    #expect(values.map(RunGrid.cellText) == ["yes", "2.5", "0.33", "-0.05", "-", "[2 1 0]", "2.0 s", "1 3"])
   }
 }
 

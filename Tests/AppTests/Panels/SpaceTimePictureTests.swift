@@ -109,7 +109,7 @@ import Wording
   private static func checkSymbols(
     _ pane: SpaceTimePane, _ rect: Rect, _ comment: Comment
   ) throws -> Set<Character> {
-    var stamps = VectorTimestamper(endpoints: pane.world.roster.count)
+    var stamps = VectorTimestamper(endpointCount: pane.world.roster.count)
     let vectors = (0..<pane.world.traceCount).map { stamps.timestamp(for: pane.world.traceEvent($0)) }
     let selectedEvent = try #require(pane.selectedEvent)
     let selectedVector = try #require(vectors[selectedEvent.index])
@@ -207,11 +207,11 @@ import Wording
     _ = play.run(line: "scale coarser")
     _ = play.run(line: "scale coarser")
     try SpaceTimeTests.press("left enter", &play)
-    #expect(play[SpaceTimePanel.self].causality.awaitsAnswer)
+    #expect(play[SpaceTimePanel.self].causalityExercise.awaitsAnswer)
     let text = try Self.rows(play).joined(separator: "\n")
     #expect(text.contains("AB") || (text.contains("A") && text.contains("B")), "\(text)")
     let scale = try Self.scale(play)
-    let picks = play[SpaceTimePanel.self].causality.picks
+    let picks = play[SpaceTimePanel.self].causalityExercise.picks
     #expect(
       scale.timePosition(picks[0].time) == scale.timePosition(picks[1].time),
       "this test needs both picks in one column")

@@ -54,11 +54,11 @@ import Workloads
     _ = play.run(line: "set stamps vector")
     try Self.press("t 1 up left left left", &play)
     let event = try #require(play[SpaceTimePanel.self].selected)
-    let stamp = try #require(play[SpaceTimePanel.self].pane(in: play.context, Theme()).stamp(event))
+    let stamp = try #require(play[SpaceTimePanel.self].pane(in: play.context, Theme()).timestampLabel(event))
     #expect(stamp.hasPrefix("[") && play.status.contains("vector \(stamp)"), "\(play.status)")
     #expect(Golden.text(play.renderScreen()).contains(stamp))
     _ = play.run(line: "set stamps none")
-    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).stamp(event) == nil)
+    #expect(play[SpaceTimePanel.self].pane(in: play.context, Theme()).timestampLabel(event) == nil)
   }
 
   @Test func `vector timestamps match the engine's, even after seeking back`() throws {
@@ -72,7 +72,8 @@ import Workloads
           .first { $0.ticksLogicalClock && $0.node == node.id }
         guard let lastEvent else { continue }
         #expect(
-          pane.stamp(lastEvent) == "[\(node.vector.map(String.init).joined(separator: " "))]", "\(node.name)")
+          pane.timestampLabel(lastEvent) == "[\(node.vector.map(String.init).joined(separator: " "))]",
+          "\(node.name)")
       }
     }
     try check()
@@ -202,7 +203,8 @@ import Workloads
     let first = try #require(play[SpaceTimePanel.self].selected)
     try Self.press("down down enter", &play)
     let second = try #require(play[SpaceTimePanel.self].selected)
-    #expect(first.node != second.node && play[SpaceTimePanel.self].causality.awaitsAnswer, "\(play.status)")
+    #expect(
+      first.node != second.node && play[SpaceTimePanel.self].causalityExercise.awaitsAnswer, "\(play.status)")
     let correctOrder = Causality(play.world, from: first.index, to: second.index).order(
       first.index, second.index)
     for order in CausalOrder.allCases {
@@ -210,14 +212,14 @@ import Workloads
       try Self.press("\(order.shortcutDigit)", &byKey)
       #expect(byKey.status.hasPrefix(order == correctOrder ? "Right: " : "No: "), "\(byKey.status)")
       #expect(
-        byKey[SpaceTimePanel.self].causality.awaitsAnswer == (order != correctOrder),
+        byKey[SpaceTimePanel.self].causalityExercise.awaitsAnswer == (order != correctOrder),
         "a wrong answer can be retried")
       var byCommand = play
       _ = byCommand.run(line: "label \(order.rawValue)")
       #expect(byCommand.status == byKey.status)
     }
     try Self.press("escape", &play)
-    #expect(play[SpaceTimePanel.self].causality.picks.isEmpty && play.workspace.stage == .spaceTime)
+    #expect(play[SpaceTimePanel.self].causalityExercise.picks.isEmpty && play.workspace.stage == .spaceTime)
     try Self.press("escape q", &play)
     #expect(play.workspace.stage != .spaceTime && play.workspace.focus == .diagram)
   }
@@ -256,7 +258,7 @@ import Workloads
       """
     let lesson = try #require(
       LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames).lesson)
-    var play = Play(LessonRun(lesson), LessonRun.session(for: lesson), step: nil)
+    var play = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: nil)
     play.size = size
     _ = play.run(line: "seek 500ms")
     return play
@@ -265,21 +267,22 @@ import Workloads
   @Test func `labels entered by key count toward a goal, and their feedback stays visible`() throws {
     var play = try Self.labelingLesson(Size(100, 30))
     try Self.press("t 1 right left enter left enter", &play)
-    #expect(play[SpaceTimePanel.self].causality.awaitsAnswer, "\(play.status)")
+    #expect(play[SpaceTimePanel.self].causalityExercise.awaitsAnswer, "\(play.status)")
     try Self.press("1", &play)
     #expect(play.status.hasPrefix("No: A is after B"))
     #expect(play.lesson?.learnerState.claims.map(\.isCorrect) == [false])
     _ = play.run(line: "label after")
     #expect(play.status.hasPrefix("Right: A is after B"))
     #expect(play.lesson?.learnerState.claims.map(\.isCorrect) == [true])
-    #expect(play.lesson?.stage == .open)
+    #expect(play.lesson?.taskState == .open)
     try Self.press("escape enter", &play)
-    let first = try #require(play[SpaceTimePanel.self].causality.picks.first.flatMap(play.world.name))
+    let first = try #require(play[SpaceTimePanel.self].causalityExercise.picks.first.flatMap(play.world.name))
     #expect(play.status.contains("That's A. Pick B"), "\(first)")
     try Self.press("left left enter 2", &play)
     #expect(play.status.hasPrefix("Right: "))
     #expect(play.status.hasSuffix("Goal reached. Press Enter to continue."))
-    #expect(play.lesson?.stage == .done && play.lesson?.learnerState.commandNames.contains("label") == true)
+    #expect(
+      play.lesson?.taskState == .done && play.lesson?.learnerState.commandNames.contains("label") == true)
     try Self.press("enter", &play)
     #expect(play.lesson?.isFinished == true, "Enter advances the lesson: \(play.status)")
   }
@@ -307,7 +310,7 @@ import Workloads
     _ = play.run(line: "label n1 3 n2 2 before")
     _ = play.run(line: "label n1 2 n1 3 before")
     #expect(play.lesson?.learnerState.claims.map(\.isCorrect) == [false, true, true])
-    #expect(play.lesson?.stage == .done)
+    #expect(play.lesson?.taskState == .done)
   }
 
   @Test func `an event from an abandoned future isn't shown as selected`() throws {
@@ -390,7 +393,7 @@ import Workloads
     for _ in 0..<40_000 {
       guard world.step() else { break }
     }
-    let limit = SpaceTimeEvents.limit
+    let limit = SpaceTimeEvents.maxEvents
     let window = SpaceTimeEvents(world, from: .zero, to: world.now)
     #expect(world.traceCount > 4 * limit)
     #expect(window.events.count <= limit)

@@ -113,7 +113,7 @@ import Testing
         """
       let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
       let parsed = try #require(lesson, "\(problems.map(\.message))")
-      var play = Play(LessonRun(parsed), LessonRun.session(for: parsed), step: nil)
+      var play = Play(LessonRun(parsed), LessonRun.makeSession(for: parsed), step: nil)
       play.size = Size(100, 30)
       _ = play.run(line: "seek 2s")
       return play

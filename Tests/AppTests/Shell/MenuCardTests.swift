@@ -12,7 +12,7 @@ import Testing
   private static func app(_ home: Home, done: [String]) -> App {
     var progress = CourseProgress()
     for id in done { progress.finish(id) }
-    _ = home.files.prepare()
+    _ = home.files.createFolders()
     _ = home.files.progressFile.apply([.merge(progress)], fallingBackTo: CourseProgress())
     var app = home.app()
     app.resize(to: Size(80, 24))

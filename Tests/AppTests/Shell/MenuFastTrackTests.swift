@@ -20,7 +20,7 @@ import Testing
     var progress = CourseProgress()
     let finishedID = FastTrack.ids[0]
     progress.finish(finishedID)
-    _ = home.files.prepare()
+    _ = home.files.createFolders()
     _ = home.files.progressFile.apply([.merge(progress)], fallingBackTo: CourseProgress())
     var menu = Self.menu(home)
     let allIDs = Self.lessons(menu)
@@ -67,7 +67,7 @@ import Testing
     #expect(try advice() == "Recommended first: \(title).")
     var progress = CourseProgress()
     progress.finish("what-is-a-distributed-system")
-    _ = home.files.prepare()
+    _ = home.files.createFolders()
     _ = home.files.progressFile.apply([.merge(progress)], fallingBackTo: CourseProgress())
     #expect(try advice() == "Builds on: \(title) (done).")
   }

@@ -68,7 +68,7 @@ import Testing
     var app = try openChatDesign()
     for line in ["set bet nothing", "next", "seek 115s", "play"] { run(line, &app) }
     for _ in 0..<200 { app.tick(.milliseconds(33)) }
-    #expect(app.play?.lesson?.stage == .done)
+    #expect(app.play?.lesson?.taskState == .done)
   }
 
   @Test(.long) func `Enter starts the test, and a second Enter runs it to its end`() throws {
@@ -78,7 +78,7 @@ import Testing
     #expect(app.play?.player.isPlaying == true)
     press("enter", &app)
     while app.isWorking { app.work() }
-    #expect(app.play?.lesson?.step.id == "test-1" && app.play?.lesson?.stage == .done)
+    #expect(app.play?.lesson?.step.id == "test-1" && app.play?.lesson?.taskState == .done)
   }
 
   @Test(.long) func `a design survives reopening the lesson`() throws {
@@ -95,11 +95,11 @@ import Testing
     playRound(&app)
     #expect(app.play?.lesson?.step.id == "trade-off")
     run("note too short", &app)
-    #expect(app.play?.lesson?.stage == .open)
+    #expect(app.play?.lesson?.taskState == .open)
     let note = #"In a cut it's "old" # posts | for Zoë, because silence is worse."#
     run("note \(note)", &app)
     let goals = try #require(app.play?.lesson?.goalCount(stretch: false))
-    #expect(app.play?.lesson?.stage == .done && goals.reached == goals.total)
+    #expect(app.play?.lesson?.taskState == .done && goals.reached == goals.total)
     let path = home.files.recordingsPath + "/given"
     let digest = app.play?.world.digest
     run("save-run \(path)", &app)

@@ -25,7 +25,7 @@ import Testing
 
   static func home(_ text: String = savedProgress) throws -> AppFlowTests.Home {
     let home = AppFlowTests.Home()
-    #expect(home.files.prepare())
+    #expect(home.files.createFolders())
     try text.write(toFile: home.files.progressPath, atomically: false, encoding: .utf8)
     return home
   }

@@ -133,6 +133,6 @@ import Testing
   @Test func `a date before 1970 is clamped to day zero`() {
     #expect(LocalTime(Date(timeIntervalSince1970: -400 * 86_400)).dayNumber == 0)
     let time = LocalTime(Date(timeIntervalSince1970: 1_800_000_000))
-    #expect(time.day.wholeMatch(of: #/20\d\d-\d\d-\d\d/#) != nil && time.hour.count == 2)
+    #expect(time.dateText.wholeMatch(of: #/20\d\d-\d\d-\d\d/#) != nil && time.hour.count == 2)
   }
 }

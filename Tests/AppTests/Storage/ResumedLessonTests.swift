@@ -46,7 +46,7 @@ import Testing
     #expect(play.lesson?.step.id == "label")
     #expect(play.lesson?.goalStatus(in: play.session).map(\.holds) == [true, true, false], "\(play.status)")
     _ = play.run(line: "label p 3 r 6 before")
-    #expect(play.lesson?.stage == .done)
+    #expect(play.lesson?.taskState == .done)
   }
 
   @Test(.long) func `labels and viewpoint use survive a rollover to a new recording file`() throws {

@@ -42,11 +42,12 @@ final class PlainLearner {
     case .await, .run: return ["play", "next", "next"]
     case .question(let question, _):
       return ["\(1 + (question.options.firstIndex(where: \.isCorrect) ?? 0))", "3", ""]
-    case .contrast(let contrast):
+    case .replay(let contrast):
       let command = play?.text.print(contrast.command) ?? ""
-      return ["replay \(contrast.original) as \(contrast.name) with \(command)", "", ""]
+      return ["replay \(contrast.originalName) as \(contrast.name) with \(command)", "", ""]
     case .goal(let goal, _):
-      guard run.stage == .open, let solutions = goal.id.map(run.lesson.solutions), !solutions.isEmpty else {
+      guard run.taskState == .open, let solutions = goal.id.map(run.lesson.solutions), !solutions.isEmpty
+      else {
         return ["", ""]
       }
       // A goal about several runs has a solution for each of them.

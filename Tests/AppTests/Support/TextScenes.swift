@@ -31,7 +31,7 @@ enum TextScenes {
   /// Returns named snapshots of the split-brain lesson, taken as a learner works through it.
   static func pages() throws -> [(name: String, view: LessonView)] {
     let lesson = try lesson("05-consensus/25-split-brain")
-    var session = LessonRun.session(for: lesson)
+    var session = LessonRun.makeSession(for: lesson)
     var run = LessonRun(lesson)
     var pages: [(String, LessonView)] = []
     func capture(_ name: String) { pages.append((name, LessonView(run, session: session))) }

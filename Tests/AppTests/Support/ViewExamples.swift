@@ -57,7 +57,7 @@ enum ViewExamples {
     private func makePlay() throws -> Play {
       if let lesson {
         let source = try TextScenes.lesson(lesson.path)
-        return Play(LessonRun(source), LessonRun.session(for: source), step: lesson.step)
+        return Play(LessonRun(source), LessonRun.makeSession(for: source), step: lesson.step)
       }
       let description = try Catalog.netsplit.entry(named: system).schema.description
       let roster = Roster(nodes: description.nodes, clients: description.clients)

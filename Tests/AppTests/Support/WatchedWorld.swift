@@ -98,8 +98,8 @@ struct WatchedWorld: World {
     inner.losses(since: oldest, inLast: limit)
   }
   var landmarkCount: Int { inner.landmarkCount }
-  func landmark(_ index: Int) -> Int { inner.landmark(index) }
-  var epochCount: Int { inner.epochCount }
+  func traceIndex(ofLandmark index: Int) -> Int { inner.traceIndex(ofLandmark: index) }
+  var epochChangeCount: Int { inner.epochChangeCount }
   func epochChange(_ index: Int) -> EpochChange { inner.epochChange(index) }
   func clockChanges(of id: NodeID) -> [ClockChange] { inner.clockChanges(of: id) }
   var operationCount: Int { inner.operationCount }

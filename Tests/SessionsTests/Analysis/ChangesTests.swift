@@ -89,7 +89,7 @@ import Wording
         let actual = session.lastChange(of: value)
         let expected = oracle.lastChanges[value]
         #expect(
-          actual?.instant == expected?.instant && actual?.records.upperBound == expected?.traceCount,
+          actual?.instant == expected?.instant && actual?.recordIndices.upperBound == expected?.traceCount,
           "\(value) at \(second) s of netsplit run \(system) --seed \(seed) --faults \(seed) --until 40s")
         comparisonCount += 1
       }
@@ -111,7 +111,7 @@ import Wording
     session.advance(by: .seconds(500))
     let change = try #require(session.lastChange(of: .condition(NodeID(0))))
     #expect(change.instant == Instant(microseconds: 2_000_000) && change.new == .condition(.up))
-    let record = try #require(change.record)
+    let record = try #require(change.causeIndex)
     #expect(session.world.traceView(record).text == "thaw n1")
     session.seek(toRecord: record)
     #expect(session.now == change.instant && session.world.condition(of: NodeID(0)) == .up)

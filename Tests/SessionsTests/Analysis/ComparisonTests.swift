@@ -115,7 +115,7 @@ import Wording
       let right = try run("heartbeat-failover", ["set rule majority"], seed: seed, name: "b")
       var comparison = Comparison(left, right)
       guard let first = comparison.firstDifference else { continue }
-      #expect(!first.nodes.isEmpty || !first.left.isEmpty || !first.right.isEmpty)
+      #expect(!first.nodeDifferences.isEmpty || !first.left.isEmpty || !first.right.isEmpty)
       comparison.seek(to: Instant(microseconds: first.instant.microseconds - 1))
       #expect(comparison.differences.isEmpty, "seed \(seed)")
       #expect(comparison.markerTimes.contains(first.instant))

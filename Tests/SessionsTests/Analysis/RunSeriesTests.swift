@@ -80,7 +80,7 @@ import Wording
     liveSeries.update(from: world, generation: 1)
     var batchSeries = RunSeries()
     while !batchSeries.isUpToDate(with: world, generation: 1) {
-      batchSeries.update(from: world, generation: 1, maxEvents: 7)
+      batchSeries.update(from: world, generation: 1, maxRecords: 7)
     }
     #expect(liveSeries.buckets == batchSeries.buckets, "\(name), seed \(seed)")
     #expect(liveSeries.buckets.contains { $0.successCount > 0 })

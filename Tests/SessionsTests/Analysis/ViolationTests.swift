@@ -23,7 +23,7 @@ import Wording
   ) throws -> [String] {
     let verdict = try verdict(system, lines, until: end, requiresProgress: requiresProgress)
     #expect(verdict.inconclusiveReasons == [])
-    return verdict.violations.map(\.sentence)
+    return verdict.violations.map(\.summary)
   }
 
   @Test func `an invariant violation names the event that caused it`() throws {

@@ -15,7 +15,7 @@ import Wording
 
   private func verdict(_ shrinker: Shrinker, _ lines: [String]) throws -> RunVerdict {
     let text = CommandText(roster: shrinker.chaos.roster, schema: shrinker.chaos.entry.schema)
-    let run = shrinker.chaos.run(try ScriptText.read(lines, text: text), seed: shrinker.seed)
+    let run = shrinker.chaos.run(try ScriptText.read(lines, commandText: text), seed: shrinker.seed)
     return RunVerdict(of: Playback(playing: run).world, requiresProgress: shrinker.requiresProgress)
   }
 
@@ -27,7 +27,7 @@ import Wording
       let shrinker = try #require(Shrinker(failure, of: chaos))
       #expect(shrinker.script.commands.count < 10 && shrinker.originalCommandCount == failure.commands.count)
       let text = CommandText(roster: chaos.roster)
-      let lines = ScriptText.print(shrinker.script, text: text)
+      let lines = ScriptText.print(shrinker.script, commandText: text)
       #expect(
         try verdict(shrinker, lines).violations.contains { $0.guarantee == failure.violation.guarantee },
         "seed \(failure.seed): \(lines)")
@@ -66,7 +66,7 @@ import Wording
     let failure = try #require(try failingSeeds(chaos, 0..<5).first)
     let shrinker = try #require(Shrinker(failure, of: chaos))
     #expect(shrinker.requiresProgress && shrinker.script.commands.count <= 4)
-    let lines = ScriptText.print(shrinker.script, text: CommandText(roster: chaos.roster))
+    let lines = ScriptText.print(shrinker.script, commandText: CommandText(roster: chaos.roster))
     #expect(try verdict(shrinker, lines).violations.map(\.guarantee).contains(failure.violation.guarantee))
     #expect(try verdict(shrinker, lines).inconclusiveReasons == [])
     let unhealedVerdict = try verdict(shrinker, lines.filter { !$0.contains("restart") })
@@ -81,7 +81,7 @@ import Wording
     let shrinker = try #require(Shrinker(failure, of: chaos, maxRuns: 7))
     #expect(shrinker.runCount == 7)
     let text = CommandText(roster: chaos.roster)
-    let verdict = try verdict(shrinker, ScriptText.print(shrinker.script, text: text))
+    let verdict = try verdict(shrinker, ScriptText.print(shrinker.script, commandText: text))
     #expect(verdict.violations.contains { $0.guarantee == failure.violation.guarantee })
     #expect(Shrinker(failure, of: chaos, while: { false }) == nil)
   }

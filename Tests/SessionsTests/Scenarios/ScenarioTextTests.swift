@@ -38,7 +38,7 @@ enum Example {
 }
 
 func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
-  Position(Instant(microseconds: milliseconds * 1_000), events: events)
+  Position(Instant(microseconds: milliseconds * 1_000), eventCount: events)
 }
 
 @Suite struct ScenarioTextTests {
@@ -194,7 +194,7 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
 
 @Suite struct ScriptTextTests {
   private func read(_ text: String) throws(Diagnostic) -> Script {
-    try ScriptText.read(text.split(separator: "\n").map(String.init), text: Example.commandText)
+    try ScriptText.read(text.split(separator: "\n").map(String.init), commandText: Example.commandText)
   }
 
   private func errorMessage(_ text: String) -> String {
@@ -205,7 +205,7 @@ func at(_ milliseconds: Int64, _ events: Int? = nil) -> Position {
     let script = try read("# a plan\nat 5s heal\n4s crash n1\nuntil 12s\n4s/2 thaw n2\n4s restart n1")
     #expect(script.until == at(12_000))
     let lines = ["4s/2 thaw n2", "4s crash n1", "4s restart n1", "5s heal", "until 12s"]
-    #expect(ScriptText.print(script, text: Example.commandText) == lines)
+    #expect(ScriptText.print(script, commandText: Example.commandText) == lines)
     #expect(try read(lines.joined(separator: "\n")) == script)
     #expect(try read("") == Script())
   }

@@ -218,7 +218,7 @@ struct RandomWalk {
   /// Replays the model's commands from the start up to the session's playhead.
   func freshPlayback() throws -> Playback {
     var playback = Playback(scenario, observer: CountingObserver())
-    playback.run(commands, to: Position(session.now, events: session.world.eventsAtNow))
+    playback.run(commands, to: Position(session.now, eventCount: session.world.eventsAtNow))
     return playback
   }
 

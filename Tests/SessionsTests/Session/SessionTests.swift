@@ -96,7 +96,7 @@ import Wording
     _ = session.step()
     while session.stepBack() {}
     #expect(stateDump(session.world) == initialState)
-    session.setObserver(CountingObserver())
+    session.observeFromStart(with: CountingObserver())
     while session.stepBack() {}
     #expect(stateDump(session.world) == initialState)
   }
@@ -212,7 +212,7 @@ import Wording
     session.seek(to: session.end)
     #expect(
       session.observer as? CountingObserver == observer, "seeking back and forth doesn't repeat any events")
-    session.setObserver(CountingObserver())
+    session.observeFromStart(with: CountingObserver())
     #expect(session.observer as? CountingObserver == observer, "an observer added later sees the whole run")
   }
 

@@ -58,7 +58,7 @@ import Testing
       settings: settings.map { .set(parameter: $0, to: .bool(true)) }, requiresLinearizability: true)
     let options = settings.map { "--set \($0)=on" }.joined(separator: " ")
     #expect(
-      try chaos.failure(of: seed)?.violation.sentence == nil,
+      try chaos.failure(of: seed)?.violation.summary == nil,
       "reproduce: netsplit chaos raft \(options) --seeds \(seed) --until 60s --linearizable")
   }
 }

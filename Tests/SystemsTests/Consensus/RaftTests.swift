@@ -422,7 +422,7 @@ extension Simulation<RaftWithLogs> {
   func `a heartbeat reply from an earlier term doesn't confirm a read`() throws {
     let failure = try chaos(kinds: [.duplicate, .reorder, .delay]).failure(of: 208)
     #expect(
-      failure?.violation.sentence == nil,
+      failure?.violation.summary == nil,
       "reproduce: netsplit run raft --seed 208 --faults 208 --kinds duplicate,reorder,delay --until 60s")
   }
 
@@ -430,7 +430,7 @@ extension Simulation<RaftWithLogs> {
   func `random faults violate no guarantee, and every history is linearizable`(_ seed: UInt64) throws {
     let failure = try chaos().failure(of: seed)
     #expect(
-      failure?.violation.sentence == nil,
+      failure?.violation.summary == nil,
       "reproduce: netsplit run raft --seed \(seed) --faults \(seed) --until 60s --linearizable")
   }
 
@@ -477,6 +477,6 @@ extension Simulation<RaftWithLogs> {
       firstFailure = try result.get()
     }
     let failure = try #require(firstFailure, "none of the 40 seeds exposed the bug")
-    #expect(rule.violatedGuarantees.contains(failure.violation.guarantee), "\(failure.violation.sentence)")
+    #expect(rule.violatedGuarantees.contains(failure.violation.guarantee), "\(failure.violation.summary)")
   }
 }

@@ -183,7 +183,7 @@ import Wording
       entry, until: Instant(microseconds: 40_000_000),
       settings: [.set(parameter: "queue_cap", to: .int(0))], kinds: [.freeze])
     let violation = try chaos.failure(of: 9)
-    #expect(violation?.violation.sentence.contains("most requests get a timely response again") == true)
+    #expect(violation?.violation.summary.contains("most requests get a timely response again") == true)
     let bounded = Chaos(entry, until: Instant(microseconds: 40_000_000), kinds: [.freeze])
     #expect(try bounded.failure(of: 9) == nil)
   }

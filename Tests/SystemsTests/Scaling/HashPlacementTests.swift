@@ -119,7 +119,7 @@ import Wording
     for seed in UInt64(0)..<8 {
       let verdict = RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, requiresProgress: true)
       let command = "netsplit run \(Self.system) --seed \(seed) --faults \(seed) --until 60s"
-      #expect(verdict.violations.map(\.sentence) == [], "\(command)")
+      #expect(verdict.violations.map(\.summary) == [], "\(command)")
     }
   }
 }

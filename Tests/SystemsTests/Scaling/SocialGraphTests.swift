@@ -112,7 +112,7 @@ import Wording
       let verdict = RunVerdict(of: chaos.play(try chaos.plan(seed), seed: seed).world, requiresProgress: true)
       let command =
         "netsplit run \(Self.system) --set fanout=write --seed \(seed) --faults \(seed) --until 30s"
-      #expect(verdict.violations.map(\.sentence) == [], "\(command)")
+      #expect(verdict.violations.map(\.summary) == [], "\(command)")
     }
   }
 }

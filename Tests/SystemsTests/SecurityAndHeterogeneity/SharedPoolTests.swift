@@ -47,8 +47,8 @@ import Wording
   @Test func `a tenant with three times the weight gets three times as many turns`() {
     var settings = SharedPool()
     var pool = SharedPool.Pool(tenants: 3)
-    settings.weight = 3
-    settings.servers = 1
+    settings.shopWeight = 3
+    settings.serverCount = 1
     for number in 0..<100 {
       for tenant in 0..<3 { pool.enqueue(number, from: NodeID(tenant)) }
     }
@@ -64,7 +64,7 @@ import Wording
   @Test func `an idle tenant doesn't accumulate credit`() {
     var settings = SharedPool()
     var pool = SharedPool.Pool(tenants: 2)
-    settings.servers = 1
+    settings.serverCount = 1
     func serveNextTenant() -> Int? { pool.startNextJob(settings).flatMap { pool.finish($0) }?.sender.index }
     for number in 0..<100 { pool.enqueue(number, from: NodeID(0)) }
     for _ in 0..<50 { #expect(serveNextTenant() == 0) }

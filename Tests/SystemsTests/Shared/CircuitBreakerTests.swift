@@ -47,6 +47,6 @@ import Testing
     call(&breaker, 1, ok: true, at: 9)
     #expect(breaker.state == .open)
     call(&breaker, 1, ok: true, at: 10)
-    #expect(breaker.state == .closed && breaker.calls == 0)
+    #expect(breaker.state == .closed && breaker.callCount == 0)
   }
 }

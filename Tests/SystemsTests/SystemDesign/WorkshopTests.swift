@@ -104,9 +104,9 @@ import Wording
         }
       }
     }
-    vary(\.servers, [1, 2, 3, 4])
-    vary(\.replicas, [1, 2, 3])
-    vary(\.shards, [1, 2])
+    vary(\.serverCount, [1, 2, 3, 4])
+    vary(\.replicaCount, [1, 2, 3])
+    vary(\.shardCount, [1, 2])
     vary(\.replication, Workshop.Replication.allCases)
     for part in [\Workshop.hasBalancer, \.hasCache, \.hasBreaker, \.hasQueue, \.hasAuth] {
       vary(part, [false, true])
@@ -119,7 +119,7 @@ import Wording
       ("balancer", design.hasBalancer), ("cache", design.hasCache), ("breaker", design.hasBreaker),
       ("queue", design.hasQueue), ("auth", design.hasAuth),
     ]
-    let counts = "servers \(design.servers), replicas \(design.replicas), shards \(design.shards)"
+    let counts = "servers \(design.serverCount), replicas \(design.replicaCount), shards \(design.shardCount)"
     return "\(counts), replication \(design.replication)" + parts.filter(\.1).map { ", \($0.0) on" }.joined()
   }
 
@@ -129,14 +129,14 @@ import Wording
     let designs = Self.affordableDesigns(for: brief)
     let passing = try designs.filter { try missedSLOs(name, Self.settings(of: $0)).isEmpty }
     let list = passing.map(Self.settings).joined(separator: "\n")
-    #expect(Set(passing.map { [$0.servers, $0.replicas, $0.shards] }).count >= 3, "\(list)")
+    #expect(Set(passing.map { [$0.serverCount, $0.replicaCount, $0.shardCount] }).count >= 3, "\(list)")
     #expect(passing.count >= 5 && passing.count * 10 <= designs.count, "\(list)")
-    #expect(passing.allSatisfy { $0.servers > 1 && $0.hasBalancer }, "\(list)")
+    #expect(passing.allSatisfy { $0.serverCount > 1 && $0.hasBalancer }, "\(list)")
     let makesTheTradeOff = passing.allSatisfy { design in
       switch brief {
       case .bank:
-        design.replication == .quorum && design.replicas == 3 && !design.hasCache && !design.hasQueue
-      case .chat: design.replication == .async && design.replicas > 1
+        design.replication == .quorum && design.replicaCount == 3 && !design.hasCache && !design.hasQueue
+      case .chat: design.replication == .async && design.replicaCount > 1
       case .video: design.hasCache
       case .sensors: design.hasQueue || design.replication == .async
       }

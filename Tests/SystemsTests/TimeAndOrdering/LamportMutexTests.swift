@@ -158,7 +158,7 @@ import Wording
       let run = chaos.play(try chaos.plan(seed), seed: seed)
       let violations = RunVerdict(of: run.world, requiresProgress: true).violations
       let reproduce = "reproduce: netsplit run gossip-trio --seed \(seed) --faults \(seed) --until 60s"
-      #expect(violations.map(\.sentence) == [], Comment(rawValue: reproduce))
+      #expect(violations.map(\.summary) == [], Comment(rawValue: reproduce))
       faults += run.world.rows(of: "faults")?.count ?? 0
       entryCount += run.world.history.count { $0.kind == "lock" && $0.status == .ok }
     }

@@ -147,7 +147,7 @@ import Wording
     for seed in UInt64(0)..<(isSweep ? 1_000 : 12) {
       let world = chaos.play(try chaos.plan(seed), seed: seed).world
       let violations = RunVerdict(of: world, requiresProgress: true).violations
-      #expect(violations.map(\.sentence) == [] && Self.violationCount(world) == 0, Self.reproduce(seed))
+      #expect(violations.map(\.summary) == [] && Self.violationCount(world) == 0, Self.reproduce(seed))
       let run = try #require(world as? Simulation<TrueTime>)
       var numbers: Set<Int> = []
       for replica in run.replicas {

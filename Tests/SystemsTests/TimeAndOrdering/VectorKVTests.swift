@@ -161,7 +161,7 @@ import Wording
       let versions = records.filter { $0.key == "plan" }.map(\.version)
       for rule in VectorKV.Rule.allCases {
         func merged(_ a: [VectorKV.Version], _ b: [VectorKV.Version]) -> [VectorKV.Version] {
-          VectorKV.Version.latest(of: a + b, by: rule)
+          VectorKV.Version.survivors(of: a + b, under: rule)
         }
         for _ in 0..<100 {
           let sets = (0..<3).map { _ in merged(versions.filter { _ in random.below(4) == 0 }, []) }
@@ -183,7 +183,7 @@ import Wording
         let world = chaos.play(try chaos.plan(seed), seed: seed).world
         let violations = RunVerdict(of: world, requiresProgress: true).violations
         let otherViolations = violations.filter { $0.guarantee != HistoryGuarantee.lostAcked.summary }
-        #expect(otherViolations.map(\.sentence) == [], Self.reproduce(seed, rule))
+        #expect(otherViolations.map(\.summary) == [], Self.reproduce(seed, rule))
         lostWrites += world.rows(of: "lost_acked")?.count ?? 0
         faults += world.rows(of: "faults")?.count ?? 0
       }

@@ -152,7 +152,7 @@ private struct ChaosShrink: LongTask {
     play.player.speed = .comfortable(for: play.world, until: script.until?.instant)
     let commands = quantity(script.commands.count, "command")
     return .finished(
-      .message("With \(commands), \(violation.sentence). Press Space to play, ] to jump there."))
+      .message("With \(commands), \(violation.summary). Press Space to play, ] to jump there."))
   }
 
   func outcomeIfStopped(in play: Play) -> CommandOutcome? { nil }

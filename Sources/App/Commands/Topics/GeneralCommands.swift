@@ -165,7 +165,7 @@ struct PreferenceCommand: NamedCommand {
 
   func run(in play: inout Play) -> CommandOutcome? {
     if case .speed(let speed) = setting { return SpeedCommand(speed: speed).run(in: &play) }
-    if case .stamps(let stamps) = setting { play.send(.stampsChanged(stamps), to: .spaceTime) }
+    if case .stamps(let stamps) = setting { play.send(.timestampKindChanged(stamps), to: .spaceTime) }
     return .request(.set(setting), confirmation: setting.confirmation)
   }
 }

@@ -44,7 +44,7 @@ struct ConfirmCommand: UserCommand {
 
   @Sendable private static func label(in play: Play) -> String? {
     // With an answer still missing, Enter would only say so.
-    guard let lesson = play.lesson, lesson.answerKeyHint == nil else { return nil }
+    guard let lesson = play.lesson, lesson.answerShortcut == nil else { return nil }
     let panelHasEnter = play.workspace.focus.info?.keys.contains { $0.key == .enter } == true
     if panelHasEnter, !play.advancesLessonOnEnter { return nil }
     if lesson.isFinished { return play.nextLesson == nil ? "lessons" : "next lesson" }
@@ -71,7 +71,8 @@ struct NextCommand: SimpleCommand {
       return .redirect(SubmitAnswerCommand())
     }
     if let reminder = play.player.changeLesson({ $0.nextPage(in: &$1) }) {
-      return play.lesson?.stage == .done ? play.player.pause(with: .reminder(reminder)) : .message(reminder)
+      return play.lesson?.taskState == .done
+        ? play.player.pause(with: .reminder(reminder)) : .message(reminder)
     }
     play.showPage()
     guard let finished = play.lesson, finished.isFinished else { return nil }
@@ -151,7 +152,7 @@ struct HintCommand: SimpleCommand {
     guard let lesson = play.lesson else {
       return .message("Only lessons have hints. Press L for the lessons.")
     }
-    if lesson.stage == .done, lesson.goal != nil {
+    if lesson.taskState == .done, lesson.goal != nil {
       return .message("You've already reached the goal. Press Enter to continue.")
     }
     let problem = play.player.mode.lesson?.revealHint()
@@ -177,7 +178,8 @@ struct SolutionLineCommand: UserCommand {
 
   func run(in play: inout Play) -> CommandOutcome? {
     if let request = play.perform(command).first { return .request(request) }
-    guard let lesson = play.lesson, lesson.isAtLastHintCommand, lesson.stage == .open, !play.isWorking else {
+    guard let lesson = play.lesson, lesson.isAtLastHintCommand, lesson.taskState == .open, !play.isWorking
+    else {
       return nil
     }
     return .message("\(play.status) That was the last line. Press Space to play.")

@@ -122,7 +122,7 @@ struct LabelCommand: ForwardedCommand {
     reader.offer(.endpoint)
     var lookahead = reader
     _ = lookahead.take()
-    if lookahead.isAtEnd { return Self(payload: .label(try reader.choice(of: CausalOrder.self))) }
+    if lookahead.isAtEnd { return Self(payload: .labelPicks(try reader.choice(of: CausalOrder.self))) }
     return Self(payload: .labelEvents(try EventLabel(&reader)))
   }
 }

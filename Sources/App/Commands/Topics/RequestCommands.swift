@@ -67,7 +67,7 @@ struct PickRequestCommand: UserCommand {
   /// Returns the clients. Without any, it returns the selected node or else every node that takes requests.
   private func senders(in play: Play) -> [Sender] {
     let roster = play.roster
-    guard roster.clients.isEmpty else { return roster.clients.map { ($0.name, "near \($0.near)") } }
+    guard roster.clients.isEmpty else { return roster.clients.map { ($0.name, "near \($0.nearestNode)") } }
     var nodes = roster.nodes.filter { !exampleRequests(from: $0, in: play).isEmpty }
     if let selected = play.selection?.node.map(roster.name), nodes.contains(selected) { nodes = [selected] }
     return nodes.map { ($0, "directly to the node") }

@@ -47,15 +47,15 @@ struct PickReplayCommand: UserCommand {
     .withLabel { $0.lesson?.awaitsReplay == true ? "replay" : nil }
     .refused { play in
       guard let lesson = play.lesson else { return play.world.schema.parameters.isEmpty ? .noSettings : nil }
-      if lesson.isContrast { return nil }
-      if lesson.hasPassedContrast { return .replayIsEarlier }
-      return lesson.hasContrastAhead ? .replayIsLater : .noReplay
+      if lesson.isReplayPage { return nil }
+      if lesson.hasReplayOnEarlierPage { return .replayIsEarlier }
+      return lesson.hasReplayAhead ? .replayIsLater : .noReplay
     }
   ]
   var traits: CommandTraits { .changesRun }
 
   func run(in play: inout Play) -> CommandOutcome? {
-    if play.lesson?.isContrast == true { return ReplayCommand.replayContrast(with: &play.player) }
+    if play.lesson?.isReplayPage == true { return ReplayCommand.replayContrast(with: &play.player) }
     let original = play.session.name
     var copy = "changed"
     for number in 2... {
@@ -130,7 +130,7 @@ struct ReplayCommand: NamedCommand {
     } catch {
       return .invalid(error.message)
     }
-    if case .contrast(let contrast) = play.lesson?.page.task, contrast.original == original,
+    if case .replay(let contrast) = play.lesson?.page.task, contrast.originalName == original,
       contrast.name == copy, contrast.command == command
     {
       return Self.replayContrast(with: &play.player)
@@ -147,7 +147,7 @@ struct ReplayCommand: NamedCommand {
 
   /// Starts playing the replay that the lesson's page asks for.
   static func replayContrast(with player: inout Player) -> CommandOutcome {
-    if let problem = player.changeLesson({ $0.replayContrast(in: &$1) }) { return .message(problem) }
+    if let problem = player.changeLesson({ $0.startReplay(in: &$1) }) { return .message(problem) }
     player.isPlaying = true
     player.speed = player.comfortableSpeed(until: player.session.end)
     return .message("Replaying the same faults with one setting changed, as run \(player.session.name).")

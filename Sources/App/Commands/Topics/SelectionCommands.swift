@@ -221,7 +221,7 @@ struct NextLinkCommand: UserCommand {
     let nodes = roster.ids.filter { !roster.isClient($0) }
     var links = nodes.flatMap { from in nodes.filter { $0 != from }.map { Direction(from, $0) } }
     for id in roster.ids {
-      guard let client = roster.client(id), let home = roster.id(named: client.near) else { continue }
+      guard let client = roster.client(id), let home = roster.id(named: client.nearestNode) else { continue }
       links += [Direction(id, home), Direction(home, id)]
     }
     guard let next = links.map(Selection.link).cycle(from: play.selection, by: 1) else {

@@ -28,7 +28,7 @@ struct PlayCommand: SimpleCommand {
 
   func run(in play: inout Play) -> CommandOutcome? {
     if play.lesson?.awaitsReplay == true { return ReplayCommand.replayContrast(with: &play.player) }
-    if play.lesson?.leadsToRun == true {
+    if play.lesson?.nextPageScoresPrediction == true {
       play.turnPage { _ = $0.nextPage(in: &$1) }
       return play.lesson?.awaitsReplay == true || play.player.isAtPlayEnd ? nil : play.player.play()
     }

@@ -273,7 +273,7 @@ struct Raft: System {
       },
       NodeField(
         "log", .list(.text), "its entries with their terms, such as 2:cart=book; a dash is a no-op"
-      ) { $0.disk.log.value },
+      ) { $0.disk.log.displayValue },
       NodeField("voted_for", .node, "who it voted for in this term") {
         $0.disk.votedFor.map(Value.node) ?? .none
       },
@@ -345,7 +345,7 @@ struct Raft: System {
         pendingWrites = [:]
         pendingReads = []
       }
-      while let (index, entry) = raft.nextCommitted() {
+      while let (index, entry) = raft.takeNextCommitted() {
         apply(entry, at: io.monotonic)
         if let call = pendingWrites.removeValue(forKey: index) { io.reply(.none, to: call) }
       }

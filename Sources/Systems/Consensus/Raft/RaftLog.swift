@@ -30,7 +30,7 @@ struct RaftLog<Command: CustomStringConvertible & Sendable>: Sendable {
   var count: Int { entries.count }
   var lastPosition: LogPosition { position(at: count) }
   /// The entries, formatted for display.
-  var value: Value { .list(entries.map { .text("\($0)") }) }
+  var displayValue: Value { .list(entries.map { .text("\($0)") }) }
 
   func position(at index: Int) -> LogPosition {
     LogPosition(term: index == 0 ? 0 : entries[index - 1].term, index: index)

@@ -47,7 +47,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
   /// When this server last heard from the leader of its term, on its monotonic clock.
   private var lastHeartbeat = Instant.zero
   /// On a leader: when each follower last replied.
-  private var lastReply: [NodeID: Instant] = [:]
+  private var lastReplyTimes: [NodeID: Instant] = [:]
   private(set) var observations = RaftObservations()
 
   init(id: NodeID, servers: [NodeID], config: RaftConfig, disk: RaftDisk<Host.Command>) {
@@ -114,7 +114,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
     case .appendEntries(let batch): handleAppendEntries(batch, from: sender, &io)
     case .appendReply(let term, let isMatch, let index, let round):
       guard role == .leader, term == disk.currentTerm else { return }
-      lastReply[sender] = io.monotonic
+      lastReplyTimes[sender] = io.monotonic
       ackedRounds[sender] = max(ackedRounds[sender, default: 0], round)
       // The follower's log can be longer than the leader's if the leader's disk was wiped.
       updateProgress(of: sender, index: min(index, disk.log.count), isMatch: isMatch, &io)
@@ -152,7 +152,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
 
   /// Whether a majority, including this leader, has replied within the minimum election timeout.
   private func hasActiveQuorum(at now: Instant) -> Bool {
-    1 + peers.count { now - lastReply[$0, default: .zero] < config.electionTimeout } >= majority
+    1 + peers.count { now - lastReplyTimes[$0, default: .zero] < config.electionTimeout } >= majority
   }
 
   /// Whether a log that ends at `lastLog` satisfies the election restriction (§5.4.1).
@@ -203,7 +203,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
     sendQueue = []
     for peer in peers {
       nextIndex[peer] = disk.log.count + 1
-      lastReply[peer] = io.monotonic
+      lastReplyTimes[peer] = io.monotonic
     }
     io.cancel(Host.timer(.election))
     io.note("wins the election for term \(disk.currentTerm) with \(votes.count) of \(peers.count + 1) votes")
@@ -367,7 +367,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
 
   /// Advances `lastApplied` and returns the entry for the host to apply to its state machine. Returns nil if
   /// every committed entry has been applied.
-  mutating func nextCommitted() -> (index: Int, entry: RaftEntry<Host.Command>)? {
+  mutating func takeNextCommitted() -> (index: Int, entry: RaftEntry<Host.Command>)? {
     guard lastApplied < commitIndex else { return nil }
     lastApplied += 1
     if lastApplied > observations.appliedPrefix.index {
@@ -398,7 +398,7 @@ struct RaftDisk<Command: CustomStringConvertible & Sendable>: Inspectable, Senda
     [
       Field(name: "term", value: .int(currentTerm)),
       Field(name: "voted for", value: votedFor.map(Value.node) ?? .none),
-      Field(name: "log", value: log.value),
+      Field(name: "log", value: log.displayValue),
     ]
   }
 }

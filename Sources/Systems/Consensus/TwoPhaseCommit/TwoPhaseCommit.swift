@@ -93,7 +93,7 @@ struct TwoPhaseCommit: System {
 
   static let eventualInvariants = [
     Invariant<Server>("no money is missing") { isMoneyConserved(in: $0) },
-    Invariant("no account is locked") { servers in servers.allSatisfy { $0.lock == nil } },
+    Invariant("no account is locked") { servers in servers.allSatisfy { $0.lockHolder == nil } },
     Invariant("no customer is left waiting") { servers in servers.allSatisfy(\.blockedReads.isEmpty) },
   ]
 

@@ -74,14 +74,14 @@ extension TwoPhaseCommit {
     private var branches: [NodeID] { Array(nodes.dropFirst().prefix(2)) }
 
     /// The prepared transfer that holds the lock on this branch's account, if any.
-    var lock: Transfer? { disk.log.last { $0.state == .prepared }?.transfer }
+    var lockHolder: Transfer? { disk.log.last { $0.state == .prepared }?.transfer }
 
     static let fields: [NodeField<Server>] = [
       NodeField("money", .int, "its account balance; nil on the coordinator") {
         $0.disk.balance.map(Value.int) ?? .none
       },
       NodeField("lock", .text, "the transfer holding its account's lock; nil if unlocked") { node in
-        node.lock.map { .text("\($0)") } ?? .none
+        node.lockHolder.map { .text("\($0)") } ?? .none
       },
       NodeField("log", .list(.text), "the transfers on its disk, oldest first, each with its state") { node in
         .list(node.disk.log.map { .text("\($0)") })
@@ -91,7 +91,7 @@ extension TwoPhaseCommit {
 
     var badge: Badge {
       let isUndecided = disk.log.contains(where: \.isOpen)
-      return Badge(lock.map { String("\($0)".prefix(5)) } ?? "", tone: isUndecided ? .waiting : .plain)
+      return Badge(lockHolder.map { String("\($0)".prefix(5)) } ?? "", tone: isUndecided ? .waiting : .plain)
     }
 
     mutating func start(_ io: inout Effects<Self>) {
@@ -282,7 +282,7 @@ extension TwoPhaseCommit {
     /// after a crash.
     private mutating func vote(on transfer: Transfer, _ io: inout Effects<Self>) {
       if state(of: transfer) == nil {
-        if let lock {
+        if let lock = lockHolder {
           io.note("votes no on \(transfer): the account is locked by \(lock)")
           log(.aborted, for: transfer)
         } else if (disk.balance ?? 0) + balanceChange(for: transfer) < 0 {
@@ -328,7 +328,7 @@ extension TwoPhaseCommit {
     }
 
     private mutating func serveBlockedReads(_ io: inout Effects<Self>) {
-      guard lock == nil, let balance = disk.balance else { return }
+      guard lockHolder == nil, let balance = disk.balance else { return }
       for call in blockedReads { io.reply(.int(balance), to: call) }
       blockedReads = []
     }

@@ -104,7 +104,7 @@ extension [Replica<Bigtable.Server>] {
 extension Bigtable {
   static let metrics: [Metric<Bigtable>] = [
     Metric("late_writes", .int, "writes that arrived after another server had opened the log") { run in
-      .int(run.replicas.disk(of: gfs).rejectedWrites)
+      .int(run.replicas.disk(of: gfs).rejectedWriteCount)
     }
   ]
 

@@ -69,7 +69,7 @@ extension Bigtable {
       var locks = servers.map { _ in Lock() }
       var logs = tablets.map { _ in Log() }
       /// The number of writes that GFS rejected for having a stale token.
-      var rejectedWrites = 0
+      var rejectedWriteCount = 0
 
       var fields: [Field] {
         let holders = locks.indices.filter { locks[$0].isHeld }.map { Value.node(servers[$0]) }
@@ -136,7 +136,7 @@ extension Bigtable {
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
-      checkLock(&io)
+      dropTabletsIfLeaseExpired(&io)
       if timer == .replay {
         finishReplay(&io)
         return
@@ -157,7 +157,7 @@ extension Bigtable {
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-      checkLock(&io)
+      dropTabletsIfLeaseExpired(&io)
       if servers.contains(id) {
         if !handleLocally(request, call, &io) { io.send(.find(request, call), to: master) }
       } else if call.attempt == 1 {
@@ -166,23 +166,26 @@ extension Bigtable {
     }
 
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
-      checkLock(&io)
+      dropTabletsIfLeaseExpired(&io)
       switch message {
-      case .renew(let lock, let time): renewLock(lock, of: sender, time, &io)
-      case .renewed(let lock, let time): acceptLease(lock: lock, time, &io)
+      case .renew(let lock, let time): renewLock(lock, of: sender, requestedAt: time, &io)
+      case .renewed(let lock, let time): acceptLease(lock: lock, requestedAt: time, &io)
       case .locks(let numbers, let time):
         guard time >= lockReportTimestamp else { return }
         reportedLocks = numbers
         lockReportTimestamp = time
         reassignTablets(&io)
-      case .serve(let rows, let token, let lock): openTablet(rows.tabletIndex, token, lock, &io)
+      case .serve(let rows, let token, let lock): openTablet(rows.tabletIndex, token: token, lock: lock, &io)
       case .open(let rows, let token):
         guard token >= disk.logs[rows.tabletIndex].token else { return }
         disk.logs[rows.tabletIndex].token = token
         io.send(.opened(rows, token: token, disk.logs[rows.tabletIndex].entries), to: sender)
-      case .opened(let rows, let token, let entries): startReplay(rows.tabletIndex, token, entries, &io)
-      case .log(let entry, let rows, let token): append(entry, rows.tabletIndex, token, from: sender, &io)
-      case .logged(let rows, let token, let call): applyNextWrite(of: rows.tabletIndex, token, call, &io)
+      case .opened(let rows, let token, let entries):
+        startReplay(of: rows.tabletIndex, token: token, entries: entries, &io)
+      case .log(let entry, let rows, let token):
+        append(entry, to: rows.tabletIndex, token: token, from: sender, &io)
+      case .logged(let rows, let token, let call):
+        applyNextWrite(of: rows.tabletIndex, token: token, call: call, &io)
       case .closed(let rows, let token):
         serving.removeAll { $0.index == rows.tabletIndex && $0.token == token }
       case .find(let request, let call):
@@ -198,7 +201,7 @@ extension Bigtable {
 
 extension Bigtable.Server {
   /// Drops all tablets once the lease has expired, because another server may own them by now.
-  private mutating func checkLock(_ io: inout Effects<Self>) {
+  private mutating func dropTabletsIfLeaseExpired(_ io: inout Effects<Self>) {
     guard settings.checksLock, io.monotonic >= leaseEnd, !(serving + opening + replaying).isEmpty else {
       return
     }
@@ -209,7 +212,7 @@ extension Bigtable.Server {
     lockNumber = 0
   }
 
-  private mutating func acceptLease(lock number: Int, _ time: Instant, _ io: inout Effects<Self>) {
+  private mutating func acceptLease(lock number: Int, requestedAt time: Instant, _ io: inout Effects<Self>) {
     guard number >= lockNumber else { return }
     // A higher number means that the old lock expired, so its tablets may have been reassigned.
     if number > lockNumber, settings.checksLock {
@@ -251,7 +254,7 @@ extension Bigtable.Server {
 
   /// Applies a logged write to the memtable and acknowledges it to the client (§5.3).
   private mutating func applyNextWrite(
-    of tabletIndex: Int, _ token: Int, _ call: Int, _ io: inout Effects<Self>
+    of tabletIndex: Int, token: Int, call: Int, _ io: inout Effects<Self>
   ) {
     guard let index = serving.firstIndex(where: { $0.index == tabletIndex && $0.token == token }),
       serving[index].pendingWrites.first?.call.number == call
@@ -263,7 +266,7 @@ extension Bigtable.Server {
   }
 
   private mutating func openTablet(
-    _ tabletIndex: Int, _ token: Int, _ assignedLock: Int, _ io: inout Effects<Self>
+    _ tabletIndex: Int, token: Int, lock assignedLock: Int, _ io: inout Effects<Self>
   ) {
     let isAlreadyOpen = (serving + replaying).contains { $0.index == tabletIndex && $0.token >= token }
     guard assignedLock == lockNumber, io.monotonic < leaseEnd, !isAlreadyOpen else { return }
@@ -273,7 +276,7 @@ extension Bigtable.Server {
   }
 
   private mutating func startReplay(
-    _ tabletIndex: Int, _ token: Int, _ entries: [Entry], _ io: inout Effects<Self>
+    of tabletIndex: Int, token: Int, entries: [Entry], _ io: inout Effects<Self>
   ) {
     guard let index = opening.firstIndex(where: { $0.index == tabletIndex && $0.token == token }) else {
       return
@@ -298,10 +301,10 @@ extension Bigtable.Server {
 
 extension Bigtable.Server {
   private mutating func append(
-    _ entry: Entry, _ tabletIndex: Int, _ token: Int, from server: NodeID, _ io: inout Effects<Self>
+    _ entry: Entry, to tabletIndex: Int, token: Int, from server: NodeID, _ io: inout Effects<Self>
   ) {
     guard token == disk.logs[tabletIndex].token, let call = entry.callNumber else {
-      disk.rejectedWrites += 1
+      disk.rejectedWriteCount += 1
       io.note("rejects \(entry.text) from \(server): another server has opened the log")
       io.send(.closed(Bigtable.RowRange(tabletIndex: tabletIndex), token: token), to: server)
       return
@@ -315,7 +318,7 @@ extension Bigtable.Server {
 
 extension Bigtable.Server {
   private mutating func renewLock(
-    _ number: Int, of server: NodeID, _ time: Instant, _ io: inout Effects<Self>
+    _ number: Int, of server: NodeID, requestedAt time: Instant, _ io: inout Effects<Self>
   ) {
     if let previous = renewalTimestamps[server.index], time <= previous { return }
     renewalTimestamps[server.index] = time

@@ -146,7 +146,7 @@ struct Durability: System {
     Site(id: id, nodes: nodes, self, power)
   }
 
-  func reconfigure(_ node: inout Site) { node.adjust(self) }
+  func reconfigure(_ node: inout Site) { node.reconfigure(with: self) }
 }
 
 extension Simulation<Durability> {
@@ -168,11 +168,11 @@ extension Durability {
   /// A set of photo copies, either on a data center's disks or in a message.
   struct CopySet: Sendable, Inspectable {
     /// The layout that the photos were stored with. Copies with different layouts can't be combined.
-    private let copies: Int
+    private let copiesPerPhoto: Int
     private let minFragments: Int
     private let dataCenterCount: Int
     /// For each copy number, the photos whose copy is in this set.
-    private var photos: [KeySet]
+    private var photosByCopy: [KeySet]
 
     /// Creates the set of copies that belongs in one data center.
     ///
@@ -182,49 +182,51 @@ extension Durability {
     ///   - settings: The layout to use.
     ///   - dataCenter: The data center's number, starting at 1, or nil for an empty set.
     init(_ settings: Durability, of dataCenter: Int? = nil) {
-      copies = settings.copies
+      copiesPerPhoto = settings.copies
       minFragments = settings.minFragments
       dataCenterCount = settings.dataCenterCount
-      photos = (0..<settings.copies).map { copy in
+      photosByCopy = (0..<settings.copies).map { copy in
         guard let dataCenter else { return KeySet() }
         let allPhotos = 0..<Durability.photos.count
         return KeySet(allPhotos.filter { ($0 + copy) % settings.dataCenterCount == dataCenter - 1 })
       }
     }
 
-    func isCompatible(_ other: CopySet) -> Bool {
-      (copies, minFragments, dataCenterCount) == (other.copies, other.minFragments, other.dataCenterCount)
+    func hasSameLayout(as other: CopySet) -> Bool {
+      (copiesPerPhoto, minFragments, dataCenterCount) == (
+        other.copiesPerPhoto, other.minFragments, other.dataCenterCount
+      )
     }
 
-    var count: Int { photos.reduce(0) { $0 + $1.count } }
-    var isEmpty: Bool { photos.allSatisfy(\.isEmpty) }
+    var count: Int { photosByCopy.reduce(0) { $0 + $1.count } }
+    var isEmpty: Bool { photosByCopy.allSatisfy(\.isEmpty) }
     /// The photos that can be reconstructed from these copies.
-    var recoverablePhotos: KeySet { KeySet.inAtLeast(minFragments, of: photos) }
+    var recoverablePhotos: KeySet { KeySet.inAtLeast(minFragments, of: photosByCopy) }
     /// The photos that have at least one copy in this set.
-    var allPhotos: KeySet { KeySet.inAtLeast(1, of: photos) }
+    var allPhotos: KeySet { KeySet.inAtLeast(1, of: photosByCopy) }
 
     /// Returns `.` if the photo has all its copies, `x` if it's lost, and otherwise the number remaining.
     func symbol(of photo: Int) -> String {
-      let remaining = photos.count { $0.contains(photo) }
+      let remaining = photosByCopy.count { $0.contains(photo) }
       if remaining < minFragments { return "x" }
-      return remaining == copies ? "." : "\(remaining)"
+      return remaining == copiesPerPhoto ? "." : "\(remaining)"
     }
 
     mutating func formUnion(_ other: CopySet) {
-      guard isCompatible(other) else { return }
-      for copy in photos.indices { photos[copy].formUnion(other.photos[copy]) }
+      guard hasSameLayout(as: other) else { return }
+      for copy in photosByCopy.indices { photosByCopy[copy].formUnion(other.photosByCopy[copy]) }
     }
 
     mutating func subtract(_ other: CopySet) {
-      for copy in photos.indices { photos[copy].subtract(other.photos[copy]) }
+      for copy in photosByCopy.indices { photosByCopy[copy].subtract(other.photosByCopy[copy]) }
     }
 
     /// Returns the copies of the selected photos, optionally restricted to one copy number.
     func intersection(_ selection: KeySet, copy: Int? = nil) -> CopySet {
       var result = self
-      for index in photos.indices {
+      for index in photosByCopy.indices {
         let isIncluded = copy == nil || copy == index
-        result.photos[index] = isIncluded ? photos[index].intersection(selection) : KeySet()
+        result.photosByCopy[index] = isIncluded ? photosByCopy[index].intersection(selection) : KeySet()
       }
       return result
     }
@@ -276,20 +278,20 @@ extension Durability {
       disk = CopySet(settings)
       overdueCopies = CopySet(settings)
       estimate = Estimate()
-      adjust(settings, isNew: true)
+      reconfigure(with: settings, isNewNode: true)
       switch power {
       case .first: break
-      case .restart(let savedDisk) where savedDisk.isCompatible(disk): disk = savedDisk
+      case .restart(let savedDisk) where savedDisk.hasSameLayout(as: disk): disk = savedDisk
       case .restart, .wiped: disk = CopySet(self.settings)
       }
     }
 
     /// Applies new settings, and starts over with a full set of copies if the node or the layout is new.
-    fileprivate mutating func adjust(_ settings: Durability, isNew: Bool = false) {
+    fileprivate mutating func reconfigure(with settings: Durability, isNewNode: Bool = false) {
       self.settings = settings
       self.settings.dataCenterCount = min(settings.dataCenterCount, nodes.count - 1)
       if isUserNode { estimate = Estimate(of: settings, dataCenters: nodes.count - 1) }
-      guard isNew || !disk.isCompatible(CopySet(self.settings)) else { return }
+      guard isNewNode || !disk.hasSameLayout(as: CopySet(self.settings)) else { return }
       disk = assignedCopies
       overdueCopies = CopySet(self.settings)
       fetchedCopies = nil
@@ -313,7 +315,7 @@ extension Durability {
         $0.isInUse ? .int($0.disk.count) : .none
       },
       NodeField("missing", .int, "on a data center: how many copies it has to rebuild") {
-        $0.isInUse ? .int($0.missingCopies) : .none
+        $0.isInUse ? .int($0.missingCopyCount) : .none
       },
       NodeField("reads", .int, "on users: how many photos they could read in the last week") {
         $0.readablePhotoCount.map(Value.int) ?? .none
@@ -321,14 +323,14 @@ extension Durability {
     ]
 
     var badge: Badge {
-      if isUserNode { return Badge(elapsedYears) }
+      if isUserNode { return Badge(elapsedYearsLabel) }
       return Badge(isInUse ? "" : "OFF")
     }
 
-    private var missingCopies: Int { losses.reduce(overdueCopies.count) { $0 + $1.copies.count } }
+    private var missingCopyCount: Int { losses.reduce(overdueCopies.count) { $0 + $1.copies.count } }
 
     /// The elapsed model time, such as `2.5 y`. It's empty once it no longer fits in a badge.
-    private var elapsedYears: String {
+    private var elapsedYearsLabel: String {
       let tenths = (now * 10 + Durability.year / 2) / Durability.year
       if tenths < 100 { return "\(tenths / 10).\(tenths % 10) y" }
       return tenths < 10_000 ? "\(tenths / 10) y" : ""

@@ -53,7 +53,7 @@ extension Durability {
       let microsecondsPerYear = 365.25 * 86_400e6
       let repairRate = microsecondsPerYear / Double(settings.repairDuration.inMicroseconds)
       let fireRate = settings.yearsBetweenFires == 0 ? 0 : 1 / Double(settings.yearsBetweenFires)
-      var chain = MarkovChain(states: states.count)
+      var chain = MarkovChain(stateCount: states.count)
       for (source, state) in states.enumerated() {
         for (dataCenter, missing) in state.enumerated() {
           let copies = copyCounts[dataCenter]
@@ -80,9 +80,9 @@ extension Durability {
     /// The rate from each state to the absorbing state.
     private var absorptionRates: [Double]
 
-    init(states: Int) {
-      absorptionRates = Array(repeating: 0, count: states)
-      rates = Array(repeating: absorptionRates, count: states)
+    init(stateCount: Int) {
+      absorptionRates = Array(repeating: 0, count: stateCount)
+      rates = Array(repeating: absorptionRates, count: stateCount)
     }
 
     /// Adds a transition. A nil `target` is the absorbing state.

@@ -131,7 +131,7 @@ struct GFS: System {
     .numbers(
       replicas.locations.flatMap { location -> [Int] in
         let copies = location.holders.compactMap { replicas.disk(of: $0)?[location.chunk] }
-        return copies.first?.records.map(\.call) ?? []
+        return copies.first?.records.map(\.callNumber) ?? []
       })
   }
 

@@ -4,7 +4,7 @@ extension GFS {
   /// An appended key-value pair. `call` is the number of the client's operation, which identifies retries.
   struct Record: Hashable, Sendable, CustomStringConvertible {
     let key: String
-    let call: Int
+    let callNumber: Int
     var value: String
     var description: String { "\(key)=\(value)" }
   }
@@ -181,7 +181,7 @@ extension GFS {
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       switch request {
-      case .flip(let chunk): flipBit(chunk, call, &io)
+      case .flip(let chunk): flipBit(in: chunk, call: call, &io)
       case .read, .append:
         if id == app {
           pendingRequests.append(PendingRequest(request: request, call: call))
@@ -198,21 +198,22 @@ extension GFS {
       case .heartbeat(let versions, let time): handleHeartbeat(versions, at: time, from: sender, &io)
       case .lease(let time): leaseEnd = max(leaseEnd, time + settings.lease)
       case .lead(let location):
-        if let records = becomePrimary(location, &io) { forward(location, records, nil, &io) }
+        if let records = becomePrimary(location, &io) { forward(location, records: records, call: nil, &io) }
       case .discard(let chunk, let version):
         if disk[chunk]?.version == version { disk[chunk] = nil }
       case .find(let chunk, let call, let isAppend):
         if isAppend { pruneChain(of: chunk, &io) }
         let location = disk.locations[chunk - 1]
         io.send(.found(location, readers: readers(of: location), call: call), to: sender)
-      case .found(let location, let readers, let call): dispatchRequest(for: call, at: location, readers, &io)
+      case .found(let location, let readers, let call):
+        dispatchRequest(for: call, at: location, readers: readers, &io)
       case .fetch(let chunk, let version, let call):
         let replica = verifiedReplica(chunk, &io)
         let isCurrent = (replica?.version ?? 0) >= version
         io.send(.data(isCurrent ? replica?.records : nil, call: call), to: sender)
       case .data(let records, let call): handleData(records, for: call, &io)
       case .add(let record, let location): append(record, location, &io)
-      case .store(let location, let records, let call): store(location, records, call, &io)
+      case .store(let location, let records, let call): store(location, records: records, call: call, &io)
       case .stored(let call):
         if id == app { complete(call, .none, &io) } else { io.send(.stored(call: call), to: app) }
       }
@@ -227,7 +228,7 @@ extension GFS.Server {
     io.send(.heartbeat(disk.versions, at: io.monotonic), to: GFS.master)
   }
 
-  private mutating func flipBit(_ chunk: Int, _ call: CallID, _ io: inout Effects<Self>) {
+  private mutating func flipBit(in chunk: Int, call: CallID, _ io: inout Effects<Self>) {
     guard var replica = disk[chunk] else {
       io.reply(.text("no replica here"), to: call, .refused)
       return
@@ -265,16 +266,16 @@ extension GFS.Server {
   {
     // It's safe to drop the append, because the app will retry.
     guard io.monotonic < leaseEnd, var records = becomePrimary(location, &io) else { return }
-    if !records.contains(where: { $0.call == record.call }) { records.append(record) }
+    if !records.contains(where: { $0.callNumber == record.callNumber }) { records.append(record) }
     disk[location.chunk]?.records = records
-    forward(location, records, record.call, &io)
+    forward(location, records: records, call: record.callNumber, &io)
   }
 
   private mutating func store(
-    _ location: GFS.ChunkLocation, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>
+    _ location: GFS.ChunkLocation, records: [GFS.Record], call: Int?, _ io: inout Effects<Self>
   ) {
     guard let replica = disk[location.chunk] else {
-      startTransfer(location, records, call, &io)
+      startTransfer(location, records: records, call: call, &io)
       return
     }
     if replica.version > location.version { return }
@@ -282,12 +283,12 @@ extension GFS.Server {
     if replica.version < location.version || replica.records.count < records.count {
       disk[location.chunk] = GFS.ChunkReplica(version: location.version, records: records)
     }
-    forward(location, records, call, &io)
+    forward(location, records: records, call: call, &io)
   }
 
   /// Forwards the records to the next server in the chain. The last server confirms the append instead.
   private func forward(
-    _ location: GFS.ChunkLocation, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>
+    _ location: GFS.ChunkLocation, records: [GFS.Record], call: Int?, _ io: inout Effects<Self>
   ) {
     let chain = location.chain
     let nextIndex = (chain.firstIndex(of: id) ?? 0) + 1
@@ -301,7 +302,7 @@ extension GFS.Server {
 
   /// Queues the transfer of a whole chunk, or updates the transfer that's already queued for it.
   private mutating func startTransfer(
-    _ location: GFS.ChunkLocation, _ records: [GFS.Record], _ call: Int?, _ io: inout Effects<Self>
+    _ location: GFS.ChunkLocation, records: [GFS.Record], call: Int?, _ io: inout Effects<Self>
   ) {
     guard let index = transfers.firstIndex(where: { $0.location.chunk == location.chunk }) else {
       transfers.append(Transfer(location: location, records: records, calls: [call]))
@@ -320,7 +321,7 @@ extension GFS.Server {
     let transfer = transfers.removeFirst()
     disk[transfer.location.chunk] = GFS.ChunkReplica(
       version: transfer.location.version, records: transfer.records)
-    for call in transfer.calls { forward(transfer.location, transfer.records, call, &io) }
+    for call in transfer.calls { forward(transfer.location, records: transfer.records, call: call, &io) }
     sendHeartbeat(&io)
     if !transfers.isEmpty { io.setTimer(.copy, after: settings.copyTime) }
   }
@@ -449,13 +450,13 @@ extension GFS.Server {
 
   /// Sends a pending request to a chunkserver, now that the master has said where its chunk is.
   private func dispatchRequest(
-    for call: Int, at location: GFS.ChunkLocation, _ readers: [NodeID], _ io: inout Effects<Self>
+    for call: Int, at location: GFS.ChunkLocation, readers: [NodeID], _ io: inout Effects<Self>
   ) {
     guard !readers.isEmpty, let pending = pendingRequests.first(where: { $0.call.number == call }) else {
       return
     }
     if case .append(let key, let value) = pending.request {
-      io.send(.add(GFS.Record(key: key, call: call, value: value), location), to: location.holders[0])
+      io.send(.add(GFS.Record(key: key, callNumber: call, value: value), location), to: location.holders[0])
     } else {
       let server = readers[pending.retryCount % readers.count]
       io.send(.fetch(chunk: location.chunk, version: location.version, call: call), to: server)

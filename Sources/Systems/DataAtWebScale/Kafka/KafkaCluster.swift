@@ -31,7 +31,7 @@ extension Kafka {
     /// Drops dead brokers from the ISR, and replaces the leader if it's one of them.
     ///
     /// - Returns: Whether the election was unclean, meaning that the new leader may lack committed records.
-    mutating func elect(among liveNodes: [NodeID], _ settings: Kafka) -> Bool {
+    mutating func electLeader(among liveNodes: [NodeID], settings: Kafka) -> Bool {
       setInSync(inSync.filter(liveNodes.contains), minimum: settings.minInSync)
       if let leader, inSync.contains(leader) { return false }
       let cleanCandidate = inSync.first ?? eligible.first(where: liveNodes.contains)

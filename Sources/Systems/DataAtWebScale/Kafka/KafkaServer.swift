@@ -165,7 +165,8 @@ extension Kafka {
       case .heartbeat(let change):
         lastHeard[sender.index] = io.monotonic
         if change < cluster.change { io.send(.metadata(cluster), to: sender) }
-      case .register(let incarnation, let isWiped): register(sender, incarnation, isWiped: isWiped, &io)
+      case .register(let incarnation, let isWiped):
+        register(sender, incarnation: incarnation, isWiped: isWiped, &io)
       case .metadata(let metadata):
         if metadata.change > cluster.change { applyMetadata(metadata, &io) }
       case .alterISR(let partition, let inSync, let version):
@@ -187,17 +188,17 @@ extension Kafka {
         } else if epoch == cluster.partitions[partition].epoch,
           brokerEpoch == cluster.registrations[sender.index].epoch  // KIP-903
         {
-          handleFollowerFetch(fetch, after: previousEpoch, partition, by: sender, &io)
+          handleFollowerFetch(fetch, previousEpoch: previousEpoch, partition: partition, from: sender, &io)
         }
       case .records(let records, let partition, let offset, let watermark, let epoch):
         if consumers.contains(id) {
           consumer.process(records[0], at: offset, of: partition, in: cluster, mode: settings.commit, &io)
         } else {
-          append(records, partition, offset, watermark, epoch, &io)
+          append(records, partition: partition, offset: offset, watermark: watermark, epoch: epoch, &io)
         }
       case .truncate(let newEnd, let partition, let oldEnd, let previousEpoch, let epoch):
         guard disk.logs[partition].records.last?.epoch == previousEpoch,
-          isResponseCurrent(partition, oldEnd, epoch)
+          isResponseCurrent(partition: partition, offset: oldEnd, epoch: epoch)
         else { return }
         io.note("truncates partition \(partition) to offset \(newEnd) to match \(sender)'s log")
         disk.logs[partition].records.removeLast(oldEnd - newEnd)
@@ -256,7 +257,7 @@ extension Kafka {
 
     /// Records a follower's progress, or tells it to truncate if its log has diverged.
     private mutating func handleFollowerFetch(
-      _ fetch: FetchState, after previousEpoch: Int, _ partition: Int, by follower: NodeID,
+      _ fetch: FetchState, previousEpoch: Int, partition: Int, from follower: NodeID,
       _ io: inout Effects<Self>
     ) {
       let records = disk.logs[partition].records
@@ -344,16 +345,16 @@ extension Kafka {
     }
 
     /// Returns whether a leader's response matches this follower's current epoch and log end.
-    private func isResponseCurrent(_ partition: Int, _ offset: Int, _ epoch: Int) -> Bool {
+    private func isResponseCurrent(partition: Int, offset: Int, epoch: Int) -> Bool {
       let state = cluster.partitions[partition]
       return state.leader != id && state.epoch == epoch && disk.logs[partition].records.count == offset
     }
 
     private mutating func append(
-      _ records: [Record], _ partition: Int, _ offset: Int, _ watermark: Int, _ epoch: Int,
+      _ records: [Record], partition: Int, offset: Int, watermark: Int, epoch: Int,
       _ io: inout Effects<Self>
     ) {
-      guard isResponseCurrent(partition, offset, epoch) else { return }
+      guard isResponseCurrent(partition: partition, offset: offset, epoch: epoch) else { return }
       disk.logs[partition].records += records
       let localWatermark = min(watermark, disk.logs[partition].records.count)
       disk.logs[partition].watermark = max(disk.logs[partition].watermark, localWatermark)
@@ -395,7 +396,7 @@ extension Kafka {
     }
 
     private mutating func register(
-      _ broker: NodeID, _ incarnation: Int, isWiped: Bool, _ io: inout Effects<Self>
+      _ broker: NodeID, incarnation: Int, isWiped: Bool, _ io: inout Effects<Self>
     ) {
       lastHeard[broker.index] = io.monotonic
       guard cluster.registrations[broker.index].incarnation != incarnation else {
@@ -415,7 +416,7 @@ extension Kafka {
       var needsBroadcast = forceBroadcast
       for partition in 0..<partitionCount {
         var state = cluster.partitions[partition]
-        let isUnclean = state.elect(among: liveNodes, settings)
+        let isUnclean = state.electLeader(among: liveNodes, settings: settings)
         if let leader = state.leader, state.epoch > cluster.partitions[partition].epoch {
           io.note("elects \(leader) leader of partition \(partition)\(isUnclean ? " (unclean)" : "")")
         }

@@ -95,7 +95,7 @@ struct MapReduce: System {
       "words", "the twenty most frequent words in the index",
       [FieldSchema("word", .text, "the word"), FieldSchema("count", .int, "how often it occurs")]
     ) { run in
-      let words = run.index?.words.sorted { ($1.count, $0.word) < ($0.count, $1.word) } ?? []
+      let words = run.index?.wordCounts.sorted { ($1.count, $0.word) < ($0.count, $1.word) } ?? []
       return words.prefix(20).map { [.text($0.word), .int($0.count)] }
     },
   ]
@@ -208,7 +208,7 @@ extension MapReduce {
       self.nodes = nodes
       self.settings = settings
       self.disk = disk
-      master = Master(workers: nodes.dropLast(2).count)
+      master = Master(workerCount: nodes.dropLast(2).count)
     }
 
     private var masterID: NodeID { nodes[max(0, nodes.count - 2)] }
@@ -281,7 +281,7 @@ extension MapReduce {
 
     private mutating func assignTasks(_ io: inout Effects<Self>) {
       let now = io.monotonic
-      for worker in master.removeDeadWorkers(at: now, after: settings.timeout) {
+      for worker in master.removeDeadWorkers(at: now, timeout: settings.timeout) {
         io.note("declares \(worker) dead: no heartbeat for \(settings.timeout)")
       }
       if now < schedulingStart { return }

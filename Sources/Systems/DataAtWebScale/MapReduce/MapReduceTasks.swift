@@ -106,7 +106,7 @@ extension MapReduce {
     /// The shortest task duration so far, or nil if no task has completed.
     private var shortestTaskDuration: Duration?
 
-    init(workers count: Int) { workers = Array(repeating: Worker(), count: count) }
+    init(workerCount count: Int) { workers = Array(repeating: Worker(), count: count) }
 
     mutating func record(_ report: Report, from worker: NodeID, at now: Instant) {
       let previous = workers[worker.index]
@@ -122,7 +122,7 @@ extension MapReduce {
     }
 
     /// Forgets the workers that haven't reported within `timeout`, and returns them.
-    mutating func removeDeadWorkers(at now: Instant, after timeout: Duration) -> [NodeID] {
+    mutating func removeDeadWorkers(at now: Instant, timeout: Duration) -> [NodeID] {
       let deadWorkers = workers.indices.filter { index in
         guard let lastHeard = workers[index].lastHeard else { return false }
         return now - lastHeard > timeout
@@ -149,7 +149,8 @@ extension MapReduce {
       var assignments: [(worker: NodeID, assignment: Assignment)] = []
       for index in workers.indices where workers[index].lastHeard != nil {
         guard workers[index].report.task == nil || workers[index].report.isWaiting,
-          let (task, isBackup) = nextTask(for: index, remainingMaps + remainingReduces, runnable)
+          let (task, isBackup) = nextTask(
+            for: index, incomplete: remainingMaps + remainingReduces, runnable: runnable)
             ?? (backup ? backupTask(of: runnable, at: now) : nil)
         else { continue }
         if workers[index].task != task { workers[index].assignmentTime = now }
@@ -170,7 +171,7 @@ extension MapReduce {
     ///   - incomplete: Every task that hasn't completed.
     ///   - runnable: The incomplete tasks that can start. Reduce tasks wait for all map tasks.
     private func nextTask(
-      for index: Int, _ incomplete: [TaskID], _ runnable: [TaskID]
+      for index: Int, incomplete: [TaskID], runnable: [TaskID]
     ) -> (TaskID, isBackup: Bool)? {
       let worker = workers[index]
       let unassignedTask = runnable.first { task in !workers.contains { $0.task == task } }
@@ -211,11 +212,11 @@ extension MapReduce {
       in: CoursePages.all.map(\.text).joined(separator: " "))
     static let expectedTotal = referenceCounts.reduce(0) { $0 + $1.count }
 
-    var words: [WordCount] { WordCount.sum(partitions.flatMap { $0 ?? [] }) }
+    var wordCounts: [WordCount] { WordCount.sum(partitions.flatMap { $0 ?? [] }) }
 
     mutating func commit(_ counts: [WordCount], as partition: Int, _ mode: OutputMode, at now: Instant) {
       partitions[partition] = mode == .append ? (partitions[partition] ?? []) + counts : counts
-      let words = words
+      let words = wordCounts
       totalCount = words.reduce(0) { $0 + $1.count }
       isCorrect = words == Self.referenceCounts
       if completionTime == nil, partitions.allSatisfy({ $0 != nil }) { completionTime = now }

@@ -111,7 +111,7 @@ struct ScatterGather: System {
     case ranker = 1, aggregator, queryProcessor, frontEnd, loadBalancer
 
     /// Returns the index of the node with this role, which is negative if there are too few nodes.
-    func index(among nodeCount: Int) -> Int { nodeCount - rawValue }
+    func index(nodeCount: Int) -> Int { nodeCount - rawValue }
   }
 
   /// Returns the servers that store a shard, in the order they're queried. Shards are numbered from 1.
@@ -122,11 +122,11 @@ struct ScatterGather: System {
 
   /// Returns the number of shards, which is one per index server in use.
   func shardCount(in nodes: [NodeID]) -> Int {
-    min(serverCount, max(0, Role.loadBalancer.index(among: nodes.count)))
+    min(serverCount, max(0, Role.loadBalancer.index(nodeCount: nodes.count)))
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Machine {
-    Machine(id, nodes, self)
+    Machine(id: id, nodes: nodes, settings: self)
   }
 
   func reconfigure(_ node: inout Machine) { node.settings = self }
@@ -135,7 +135,7 @@ struct ScatterGather: System {
 extension Simulation<ScatterGather> {
   /// The front end's state, as of its crash if it's down.
   fileprivate var frontEnd: ScatterGather.FrontEnd? {
-    let index = ScatterGather.Role.frontEnd.index(among: setup.roster.nodes.count)
+    let index = ScatterGather.Role.frontEnd.index(nodeCount: setup.roster.nodes.count)
     return index < 0 ? nil : latestProcess(at: NodeID(index))?.frontEnd
   }
 
@@ -192,7 +192,7 @@ extension ScatterGather {
     private let nodes: [NodeID]
     /// Nil on an index server.
     private let role: Role?
-    fileprivate(set) var settings: ScatterGather { didSet { loadShards(after: oldValue) } }
+    fileprivate(set) var settings: ScatterGather { didSet { loadShards(previousSettings: oldValue) } }
     /// On an index server, the shards that it stores.
     private var shards: [(number: Int, index: InvertedIndex, pageCount: Int)] = []
     private var jobs: [Job] = []
@@ -201,17 +201,17 @@ extension ScatterGather {
     private var partialResults: [SearchResults] = []
     private(set) var frontEnd: FrontEnd?
 
-    init(_ id: NodeID, _ nodes: [NodeID], _ settings: ScatterGather) {
+    init(id: NodeID, nodes: [NodeID], settings: ScatterGather) {
       self.id = id
       self.nodes = nodes
       self.settings = settings
       role = Role(rawValue: nodes.count - id.index)
       if role == .frontEnd { frontEnd = FrontEnd() }
-      loadShards(after: nil)
+      loadShards(previousSettings: nil)
     }
 
     /// Rebuilds an index server's shards, unless the sharding is the same as in the previous settings.
-    private mutating func loadShards(after previous: ScatterGather?) {
+    private mutating func loadShards(previousSettings previous: ScatterGather?) {
       let hasShardingChanged =
         previous?.replicationFactor != settings.replicationFactor
         || previous?.serverCount != settings.serverCount
@@ -269,8 +269,8 @@ extension ScatterGather {
       switch message {
       case .forward(let search):
         if role == .frontEnd { startSearch(search, &io) } else { scatter(search, &io) }
-      case .request(let shard, let search): startJob(search, shard, &io)
-      case .gather(let search, let shardCount): gather(SearchResults(search, shards: shardCount), &io)
+      case .request(let shard, let search): startJob(search, shard: shard, &io)
+      case .gather(let search, let shardCount): gather(SearchResults(search, shardCount: shardCount), &io)
       case .response(let shard, let search, let hits): add(hits, of: shard, to: search, &io)
       case .merged(let results): send(.ranked(results.ranked), to: .frontEnd, &io)
       case .ranked(let results): respond(results, &io)
@@ -285,13 +285,13 @@ extension ScatterGather {
         guard let index = partialResults.firstIndex(where: { $0.search.number == number }) else { return }
         let results = partialResults[index]
         io.note("times out on \(results.missingShards.count) of \(results.shardCount) shards")
-        finishGathering(index, &io)
-      case .timeout(let number): frontEnd?.timeOut(number, shards: settings.shardCount(in: nodes))
+        finishGathering(at: index, &io)
+      case .timeout(let number): frontEnd?.timeOut(number, shardCount: settings.shardCount(in: nodes))
       }
     }
 
     private func send(_ message: Message, to role: Role, _ io: inout Effects<Self>) {
-      let index = role.index(among: nodes.count)
+      let index = role.index(nodeCount: nodes.count)
       if index >= 0 { io.send(message, to: nodes[index]) }
     }
 
@@ -326,7 +326,7 @@ extension ScatterGather {
 
     // MARK: Index servers
 
-    private mutating func startJob(_ search: Search, _ shard: Int, _ io: inout Effects<Self>) {
+    private mutating func startJob(_ search: Search, shard: Int, _ io: inout Effects<Self>) {
       let isSlow = settings.slowOnceIn > 0 && io.random.below(Int64(settings.slowOnceIn)) == 0
       jobCount += 1
       jobs.append(Job(number: jobCount, search: search, shard: shard, isSlow: isSlow))
@@ -350,7 +350,7 @@ extension ScatterGather {
       guard !partialResults.contains(where: { $0.search.number == number }) else { return }
       partialResults.append(results)
       if results.shardCount == 0 {
-        finishGathering(partialResults.count - 1, &io)
+        finishGathering(at: partialResults.count - 1, &io)
         return
       }
       io.setTimer(.deadline(number), after: settings.deadline)
@@ -362,7 +362,7 @@ extension ScatterGather {
         return
       }
       partialResults[index].add(hits, of: shard, dedupe: settings.dedupe)
-      if partialResults[index].seemsComplete { finishGathering(index, &io) }
+      if partialResults[index].seemsComplete { finishGathering(at: index, &io) }
     }
 
     /// Sends a hedged request to the next replica of each shard that hasn't responded.
@@ -372,7 +372,7 @@ extension ScatterGather {
       for shard in partialResults[index].missingShards {
         let servers = settings.replicas(of: shard, in: nodes)
         guard replicaIndex < servers.count else { return }
-        partialResults[index].hedgedRequests += 1
+        partialResults[index].hedgeCount += 1
         io.send(.request(shard, partialResults[index].search), to: servers[replicaIndex])
       }
       partialResults[index].replicasTried += 1
@@ -381,7 +381,7 @@ extension ScatterGather {
       }
     }
 
-    private mutating func finishGathering(_ index: Int, _ io: inout Effects<Self>) {
+    private mutating func finishGathering(at index: Int, _ io: inout Effects<Self>) {
       let results = partialResults.remove(at: index)
       io.cancel(.hedge(results.search.number))
       io.cancel(.deadline(results.search.number))

@@ -30,9 +30,9 @@ extension ScatterGather {
     /// How many replicas have been tried for the shards that are still missing.
     var replicasTried = 1
     /// The number of hedged requests sent for this search.
-    var hedgedRequests = 0
+    var hedgeCount = 0
 
-    init(_ search: Search, shards shardCount: Int) {
+    init(_ search: Search, shardCount: Int) {
       self.search = search
       hasResponded = Array(repeating: false, count: shardCount)
     }
@@ -107,14 +107,14 @@ extension ScatterGather {
       log.add(
         .init(
           latency: now - start, responseCount: results.responseCount, shardCount: results.shardCount,
-          hedgedRequests: results.hedgedRequests))
+          hedgeCount: results.hedgeCount))
       return search.call
     }
 
-    mutating func timeOut(_ number: Int, shards shardCount: Int) {
+    mutating func timeOut(_ number: Int, shardCount: Int) {
       guard let index = pendingSearches.firstIndex(where: { $0.search.number == number }) else { return }
       pendingSearches.remove(at: index)
-      log.add(.init(latency: nil, responseCount: 0, shardCount: shardCount, hedgedRequests: 0))
+      log.add(.init(latency: nil, responseCount: 0, shardCount: shardCount, hedgeCount: 0))
     }
 
     mutating func inheritStatistics(from previous: FrontEnd) {
@@ -132,7 +132,7 @@ extension ScatterGather {
       let latency: Int64?
       let responseCount: Int
       let shardCount: Int
-      let hedgedRequests: Int
+      let hedgeCount: Int
 
       fileprivate var isSlow: Bool {
         guard let latency else { return true }
@@ -148,7 +148,7 @@ extension ScatterGather {
     private var slowCount = 0
     private var responseCount = 0
     private var shardCount = 0
-    private var hedgedRequests = 0
+    private var hedgeCount = 0
 
     mutating func add(_ entry: Entry) {
       entries.append(entry)
@@ -162,13 +162,13 @@ extension ScatterGather {
       slowCount += entry.isSlow ? sign : 0
       responseCount += sign * entry.responseCount
       shardCount += sign * entry.shardCount
-      hedgedRequests += sign * entry.hedgedRequests
+      hedgeCount += sign * entry.hedgeCount
     }
 
     var count: Int { entries.count }
     var slowShare: Value { Self.share(slowCount, of: count) }
     var coverage: Value { Self.share(responseCount, of: shardCount) }
-    var extraLoad: Value { Self.share(hedgedRequests, of: shardCount) }
+    var extraLoad: Value { Self.share(hedgeCount, of: shardCount) }
 
     /// Returns a percentage rounded to one decimal, or `.none` if `total` is 0.
     private static func share(_ count: Int, of total: Int) -> Value {

@@ -125,7 +125,8 @@ struct HeartbeatFD: System {
     let isMonitor = id == nodes.first
     let watchedNodes = isMonitor ? Array(nodes.dropFirst()) : []
     return Peer(
-      id: id, monitor: isMonitor ? nil : nodes.first, watchedNodes: watchedNodes, isLast: id == nodes.last,
+      id: id, monitor: isMonitor ? nil : nodes.first, watchedNodes: watchedNodes,
+      isLastNode: id == nodes.last,
       settings: self, disk: disk)
   }
 
@@ -182,7 +183,7 @@ extension Simulation<HeartbeatFD> {
   /// Every crash and restart in true time, which the monitor can't see.
   fileprivate var powerChanges: [(node: NodeID, at: Instant, isUp: Bool)] {
     (0..<landmarkCount).compactMap { index in
-      let event = traceView(landmark(index))
+      let event = traceView(traceIndex(ofLandmark: index))
       switch event.fault {
       case .crash(let node, _): return (node, event.time, false)
       case .restart(let node): return (node, event.time, true)
@@ -236,7 +237,7 @@ extension HeartbeatFD {
     let monitor: NodeID?
     private let watchedNodes: [NodeID]
     /// Whether this is the last node, the only one that sends heartbeats late.
-    private let isLast: Bool
+    private let isLastNode: Bool
     fileprivate(set) var settings: HeartbeatFD
     private(set) var disk: Disk
     fileprivate private(set) var watches: [Watch] = []
@@ -247,13 +248,13 @@ extension HeartbeatFD {
     private var lastEventTime = Instant.zero
 
     init(
-      id: NodeID, monitor: NodeID?, watchedNodes: [NodeID], isLast: Bool, settings: HeartbeatFD,
+      id: NodeID, monitor: NodeID?, watchedNodes: [NodeID], isLastNode: Bool, settings: HeartbeatFD,
       disk: Disk
     ) {
       self.id = id
       self.monitor = monitor
       self.watchedNodes = watchedNodes
-      self.isLast = isLast
+      self.isLastNode = isLastNode
       self.settings = settings
       self.disk = disk
     }
@@ -309,7 +310,7 @@ extension HeartbeatFD {
       for node in watchedNodes {
         let detector = PhiAccrual(capacity: settings.windowSize, expectedGap: expectedGap)
         watches.append(Watch(node: node, lastHeartbeat: io.clock, detector: detector))
-        resetTimeout(watches.count - 1, &io)
+        resetTimeout(watchIndex: watches.count - 1, &io)
       }
     }
 
@@ -318,7 +319,7 @@ extension HeartbeatFD {
       case .suspect(let node): suspect(node, &io)
       case .beat:
         let isLate =
-          isLast && settings.latePercentage > 0 && !isBusy
+          isLastNode && settings.latePercentage > 0 && !isBusy
           && io.random.chance(ppm: settings.latePercentage * 10_000)
         guard isLate else {
           sendHeartbeat(&io)
@@ -357,13 +358,13 @@ extension HeartbeatFD {
       watches[index].lastHeartbeat = io.clock
       if watches[index].isSuspected {
         guard settings.clearsSuspicions else { return }
-        clearSuspicion(index, &io)
+        clearSuspicion(watchIndex: index, &io)
       }
-      resetTimeout(index, &io)
+      resetTimeout(watchIndex: index, &io)
     }
 
     /// Restarts the timer that suspects a watched node unless another heartbeat arrives first.
-    private func resetTimeout(_ index: Int, _ io: inout Effects<Self>) {
+    private func resetTimeout(watchIndex index: Int, _ io: inout Effects<Self>) {
       let timeout =
         switch settings.detector {
         case .fixed: settings.timeout
@@ -386,7 +387,7 @@ extension HeartbeatFD {
       io.note("suspects \(node), silent for \(io.clock - watches[index].lastHeartbeat)")
     }
 
-    private mutating func clearSuspicion(_ index: Int, _ io: inout Effects<Self>) {
+    private mutating func clearSuspicion(watchIndex index: Int, _ io: inout Effects<Self>) {
       watches[index].isSuspected = false
       if let latestIndex = disk.suspicions.lastIndex(where: { $0.node == watches[index].node }) {
         disk.suspicions[latestIndex].end = io.clock

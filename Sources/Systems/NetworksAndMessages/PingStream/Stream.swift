@@ -38,7 +38,7 @@ struct StreamSender: Sendable {
   /// How many of the written numbers have been acknowledged.
   private(set) var acknowledgedCount = 0
   /// The index in `written` of this connection's first number.
-  private var base = 0
+  private var connectionStart = 0
   private var retransmitDelay = Duration.zero
   private var isAwaitingAck = false
   /// How long to wait before the first retransmission, and before giving up on the connection.
@@ -47,14 +47,14 @@ struct StreamSender: Sendable {
   init(timeouts: (retransmit: Duration, giveUp: Duration)) { self.timeouts = timeouts }
 
   /// The numbers that belong to the current connection.
-  var connectionData: ArraySlice<Int> { written[base...] }
+  var connectionData: ArraySlice<Int> { written[connectionStart...] }
 
   mutating func write(_ number: Int, _ random: inout Random) -> [Action] {
     written.append(number)
     switch state {
     case .closed: return open(&random)
     case .opening: return []
-    case .open: return [.send(segment(written.count - 1))] + startTimers()
+    case .open: return [.send(segment(at: written.count - 1))] + startTimers()
     }
   }
 
@@ -62,10 +62,10 @@ struct StreamSender: Sendable {
     switch message {
     case .synack(connection) where state == .opening:
       state = .open
-      base = acknowledgedCount
+      connectionStart = acknowledgedCount
       isAwaitingAck = false
-      return (acknowledgedCount..<written.count).map { .send(segment($0)) } + startTimers()
-    case .ack(let next, connection) where state == .open: return acknowledge(base + next - 1)
+      return (acknowledgedCount..<written.count).map { .send(segment(at: $0)) } + startTimers()
+    case .ack(let next, connection) where state == .open: return acknowledge(connectionStart + next - 1)
     case .reset(connection) where state != .closed:
       return [.note("gets a connection reset and reconnects")] + open(&random)
     // If the receiver still has a connection that the sender abandoned, reset that connection (3.5.1).
@@ -80,7 +80,7 @@ struct StreamSender: Sendable {
     switch timer {
     case .retransmit:
       retransmitDelay = retransmitDelay * 2  // RFC 6298, 5.5: back off the timer
-      let message = state == .opening ? .syn(connection: connection) : segment(acknowledgedCount)
+      let message = state == .opening ? .syn(connection: connection) : segment(at: acknowledgedCount)
       return [.send(message), .setTimer(.retransmit, retransmitDelay)]
     case .giveUp:
       let oldConnection = connection
@@ -91,8 +91,8 @@ struct StreamSender: Sendable {
     }
   }
 
-  private func segment(_ index: Int) -> StreamMessage {
-    .segment(number: written[index], sequence: index - base + 1, connection: connection)
+  private func segment(at index: Int) -> StreamMessage {
+    .segment(number: written[index], sequence: index - connectionStart + 1, connection: connection)
   }
 
   private mutating func open(_ random: inout Random) -> [Action] {

@@ -99,7 +99,7 @@ struct QueueServer: System {
 
   static let invariants = [
     Invariant<Participant>("every client has a response, has given up, or is still trying") { nodes in
-      nodes.compactMap(\.clients).allSatisfy { $0.callCount == $0.accountedFor }
+      nodes.compactMap(\.clients).allSatisfy { $0.callCount == $0.accountedCallCount }
     },
     Invariant("the server is idle only when its queue is empty") { nodes in
       nodes.compactMap(\.server).allSatisfy { $0.isBusy || $0.queue.isEmpty }
@@ -131,7 +131,7 @@ struct QueueServer: System {
   }
 
   func reconfigure(_ node: inout Participant) {
-    node.adjust(self)
+    node.reconfigure(with: self)
   }
 
   /// A node that runs either all the clients or the server.
@@ -165,7 +165,7 @@ struct QueueServer: System {
       self.server = server
     }
 
-    fileprivate mutating func adjust(_ settings: QueueServer) {
+    fileprivate mutating func reconfigure(with settings: QueueServer) {
       clients?.settings = settings
       server?.settings = settings
     }
@@ -202,8 +202,8 @@ struct QueueServer: System {
     }
 
     mutating func inheritStatistics(from previous: Participant) {
-      if let previousClients = previous.clients { clients?.copyMeasurements(of: previousClients) }
-      if let previousServer = previous.server { server?.copyMeasurements(of: previousServer) }
+      if let previousClients = previous.clients { clients?.inheritStatistics(from: previousClients) }
+      if let previousServer = previous.server { server?.inheritStatistics(from: previousServer) }
     }
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {

@@ -41,7 +41,7 @@ extension QueueServer {
       queueLengths.padWithZeros(until: io.clock.microseconds)
     }
 
-    mutating func copyMeasurements(of previous: Server) {
+    mutating func inheritStatistics(from previous: Server) {
       queueLengths = previous.queueLengths
       rejectedCount = previous.rejectedCount
     }
@@ -155,12 +155,12 @@ extension QueueServer {
 
     var responsesInLastSecond: Int { recentOnTimeResponses.count(at: clock) }
     /// The number of calls that have succeeded, been abandoned or are still in progress.
-    var accountedFor: Int { succeededCount + abandonedCount + pendingCount + scheduledRetries.count }
+    var accountedCallCount: Int { succeededCount + abandonedCount + pendingCount + scheduledRetries.count }
     /// Whether the clients got more than half as many on-time responses as they made new calls in the last
     /// second.
     var isWellServed: Bool { responsesInLastSecond * 2 > recentCalls.count(at: clock) }
 
-    mutating func copyMeasurements(of previous: Clients) {
+    mutating func inheritStatistics(from previous: Clients) {
       offered = previous.offered
       goodput = previous.goodput
       wasted = previous.wasted
@@ -187,7 +187,7 @@ extension QueueServer {
         callCount += 1
         recentCalls.record(clock)
         retryBudget.deposit()
-        send(1, &disk, &io)
+        sendAttempt(1, &disk, &io)
         scheduleArrival(&io)
       case .timeout:
         expireAttempts(&disk, &io)
@@ -195,7 +195,7 @@ extension QueueServer {
       case .retry:
         while let retry = scheduledRetries.first, retry.dueTime <= clock {
           scheduledRetries.removeFirst()
-          send(retry.ordinal, &disk, &io)
+          sendAttempt(retry.ordinal, &disk, &io)
         }
         setRetryTimer(&io)
       case .done: break
@@ -209,7 +209,7 @@ extension QueueServer {
       switch message {
       case .request: break
       case .response(let number):
-        guard close(number) != nil else {
+        guard closeAttempt(number) != nil else {
           lateResponseCount += 1
           wasted.increment(at: clock)
           return
@@ -219,7 +219,7 @@ extension QueueServer {
         goodput.increment(at: clock)
         rescheduleArrivalIfClosedLoop(&io)
       case .reject(let number):
-        if let ordinal = close(number) { retryOrGiveUp(after: ordinal, &disk, &io) }
+        if let ordinal = closeAttempt(number) { retryOrGiveUp(after: ordinal, &disk, &io) }
         rescheduleArrivalIfClosedLoop(&io)
       }
     }
@@ -241,7 +241,7 @@ extension QueueServer {
     }
 
     /// Sends a call's attempt number `ordinal`.
-    private mutating func send(
+    private mutating func sendAttempt(
       _ ordinal: Int, _ disk: inout Participant.Disk, _ io: inout Effects<Participant>
     ) {
       // Keep deadlines sorted, because `expireAttempts` checks only the first one.
@@ -256,7 +256,7 @@ extension QueueServer {
     }
 
     /// Closes the attempt with this request number and returns its ordinal, or nil if it has already ended.
-    private mutating func close(_ number: Int) -> Int? {
+    private mutating func closeAttempt(_ number: Int) -> Int? {
       let index = number - firstRequestNumber
       guard index >= 0, index < attempts.count, attempts[index].isOpen else { return nil }
       attempts[index].isOpen = false
@@ -293,7 +293,7 @@ extension QueueServer {
       }
       isOutOfTokens = false
       guard settings.backoff == .exponential else {
-        send(ordinal + 1, &disk, &io)
+        sendAttempt(ordinal + 1, &disk, &io)
         return
       }
       let maxDelay = Self.initialBackoff << Int64(min(ordinal - 1, 9))

@@ -237,7 +237,7 @@ struct Microservices: System {
     private var recentPages: Value {
       // Look back a little further than the 24 pages shown, because the newest visits may be unfinished.
       let pages = visits.outcomes.suffix(30).compactMap(\.self).suffix(24)
-      return pages.isEmpty ? .none : .list(pages.map { .percent(ppm: $0.completeness) })
+      return pages.isEmpty ? .none : .list(pages.map { .percent(ppm: $0.completenessPPM) })
     }
 
     /// The outcomes as they would be after a crash, which fails every page in progress.
@@ -361,7 +361,7 @@ struct Microservices: System {
 
 extension Microservices.Outcome {
   /// How complete the page is, in parts per million.
-  fileprivate var completeness: Int {
+  fileprivate var completenessPPM: Int {
     switch self {
     case .full: 1_000_000
     case .degraded: 500_000

@@ -90,7 +90,7 @@ extension Dynamo {
       NodeField("cart", .text, "the items under the key cart") { node in
         node.cartVersions.first.map { .text($0.itemsText) } ?? .none
       },
-      NodeField("siblings", .text, "the items in its sibling versions") { $0.siblingsText },
+      NodeField("siblings", .text, "the items in its sibling versions") { $0.siblingsValue },
       NodeField("hints", .list(.node), "the replicas it's holding hints for") { node in
         .list(node.disk.handoffs.filter(\.isHint).map { .node($0.home) })
       },
@@ -107,7 +107,7 @@ extension Dynamo {
     /// The versions under the key `cart`, which is the only cart that the fields display.
     private var cartVersions: [Version] { disk.versions(of: "cart") }
 
-    private var siblingsText: Value {
+    private var siblingsValue: Value {
       let others = cartVersions.dropFirst().map { "or \($0.itemsText)" }
       return others.isEmpty ? .none : .text(others.joined(separator: " "))
     }
@@ -156,14 +156,14 @@ extension Dynamo {
     private mutating func contactHomes(_ index: Int, _ io: inout Effects<Self>) {
       pending[index].contacts = []
       pending[index].responses = []
-      for home in homes(of: pending[index].request.cart) { contact(home, standingInFor: nil, index, &io) }
+      for home in homes(of: pending[index].request.cart) { contact(home, substitutingFor: nil, index, &io) }
       io.setTimer(.timeout(pending[index].call.number), after: settings.timeout)
     }
 
     /// Asks `node` to read or store the cart for the pending operation at `index`. If `node` is this node, it
     /// counts as having responded immediately.
     private mutating func contact(
-      _ node: NodeID, standingInFor home: NodeID?, _ index: Int, _ io: inout Effects<Self>
+      _ node: NodeID, substitutingFor home: NodeID?, _ index: Int, _ io: inout Effects<Self>
     ) {
       let operation = pending[index]
       let key = operation.request.cart
@@ -191,7 +191,7 @@ extension Dynamo {
         if settings.usesHandoff,
           let next = ring.nodes(after: key).first(where: { !contactedNodes.contains($0) })
         {
-          contact(next, standingInFor: home, index, &io)
+          contact(next, substitutingFor: home, index, &io)
         } else {
           isOutOfSubstitutes = true
           if !pending[index].isWriting { io.send(.get(key: key, op: callNumber), to: home) }
@@ -235,7 +235,7 @@ extension Dynamo {
     private mutating func write(_ items: [String], _ index: Int, _ io: inout Effects<Self>) {
       let operation = pending[index]
       let key = operation.request.cart
-      var context = CausalContext(nodes: nodes.count)
+      var context = CausalContext(nodeCount: nodes.count)
       if settings.sendsContext {
         for version in operation.versions { context.formUnion(version.clock.causalHistory) }
       }
@@ -271,7 +271,7 @@ extension Dynamo {
     // MARK: Storing carts
 
     private func causalHistory(of key: String) -> CausalContext {
-      disk.versions(of: key).reduce(into: CausalContext(nodes: nodes.count)) {
+      disk.versions(of: key).reduce(into: CausalContext(nodeCount: nodes.count)) {
         $0.formUnion($1.clock.causalHistory)
       }
     }

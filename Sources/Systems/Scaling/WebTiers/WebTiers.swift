@@ -24,13 +24,13 @@ struct WebTiers: System {
   enum Tier: Sendable { case users, balancers, web, databases }
 
   var rate = 60
-  var web = 4
+  var webServerCount = 4
   var workers = 1
   var databases = 2
   var cache = false
   var balancers = 0
   var policy = Policy.twoChoices
-  var slowWeb = 0
+  var slowServerNumber = 0
   var queueCap = 200
   var timeout = Duration.seconds(10)
 
@@ -59,14 +59,14 @@ struct WebTiers: System {
   static let latency = Duration.milliseconds(1)
 
   static let parameters: [Parameter<WebTiers>] = [
-    .count("web", \.web, 1...1_000, "how many web servers are in use"),
+    .count("web", \.webServerCount, 1...1_000, "how many web servers are in use"),
     .count("workers", \.workers, 1...100, "how many requests a web server handles at once"),
     .count("databases", \.databases, 0...2, "how many databases are in use; 0 if pages don't need one"),
     .flag("cache", \.cache, "whether web servers cache database results, with a 60% hit rate"),
     .choice("policy", \.policy, "which web server gets the next request"),
     .count(
       "balancers", \.balancers, 0...2, "how many load balancers are in use; with 0, users pick a web server"),
-    .count("slow_web", \.slowWeb, 0...1_000, "which web server is ten times slower; 0 for none"),
+    .count("slow_web", \.slowServerNumber, 0...1_000, "which web server is ten times slower; 0 for none"),
     .count("rate", \.rate, 1...10_000, "requests per second"),
     .count(
       "queue_cap", \.queueCap, 0...100_000,
@@ -95,7 +95,7 @@ struct WebTiers: System {
       $0.users?.failures.series(until: $0.now) ?? []
     },
     Series("p99", "p99 latency", unit: .milliseconds, chart: "Latency") {
-      $0.users?.latencies.series(until: $0.now) ?? []
+      $0.users?.p99Series.series(until: $0.now) ?? []
     },
   ]
 
@@ -104,7 +104,7 @@ struct WebTiers: System {
       machines.allSatisfy { $0.areUsersAccountedFor }
     },
     Invariant("no server is idle while requests are in its queue") { machines in
-      machines.allSatisfy { $0.station.busyWorkers > 0 || $0.station.queueLength == 0 }
+      machines.allSatisfy { $0.station.busyWorkerCount > 0 || $0.station.queueLength == 0 }
     },
   ]
 
@@ -123,7 +123,7 @@ struct WebTiers: System {
   /// The total cost at made-up prices, chosen so that one large web server costs more than two of half the
   /// size.
   var cost: Int {
-    let webCost = web * workers * (workers + 1) / 2
+    let webCost = webServerCount * workers * (workers + 1) / 2
     guard balancers == 0 else { return webCost + balancers }
     return webCost + 5 * databases + (cache ? 2 : 0)
   }
@@ -138,7 +138,8 @@ struct WebTiers: System {
     switch tier {
     case .users: return Array(nodes.prefix(1))
     case .balancers: return Array(servers.prefix(hasBalancers ? min(2, balancers) : 0))
-    case .web: return Array((hasBalancers ? servers.dropFirst(2) : servers.dropLast(2)).prefix(web))
+    case .web:
+      return Array((hasBalancers ? servers.dropFirst(2) : servers.dropLast(2)).prefix(webServerCount))
     case .databases: return Array(servers.suffix(2).prefix(hasBalancers ? 0 : databases))
     }
   }
@@ -152,7 +153,7 @@ struct WebTiers: System {
     return Machine(id: id, nodes: nodes, settings: self, forwardedCount: forwardedCount)
   }
 
-  func reconfigure(_ node: inout Machine) { node.adjust(self) }
+  func reconfigure(_ node: inout Machine) { node.reconfigure(with: self) }
 }
 
 extension Simulation<WebTiers> {
@@ -196,7 +197,7 @@ extension WebTiers {
       self.settings = settings
       dispatcher = Dispatcher(forwardedCount: forwardedCount, nodeCount: nodes.count)
       if id.index == 0 { users = Users() }
-      adjust(settings)
+      reconfigure(with: settings)
     }
 
     /// How many requests this node has forwarded. It's persisted so that request numbers are never reused,
@@ -227,7 +228,9 @@ extension WebTiers {
     private var isServer: Bool { tier == .web || tier == .databases }
 
     /// Whether a new request can expect to wait at least half a second.
-    private var isSaturated: Bool { Int64(station.queueLength) * meanServiceTime >= 500_000 * Int64(workers) }
+    private var isSaturated: Bool {
+      Int64(station.queueLength) * meanServiceTime >= 500_000 * Int64(workerCount)
+    }
 
     /// Whether every user who has arrived has either finished or is still waiting. True on other nodes.
     var areUsersAccountedFor: Bool {
@@ -235,17 +238,18 @@ extension WebTiers {
       return users.arrivedCount == users.finishedCount + dispatcher.outstandingCount
     }
 
-    private var workers: Int { tier == .web ? settings.workers : 1 }
+    private var workerCount: Int { tier == .web ? settings.workers : 1 }
 
     /// Applies new settings, which can change this node's tier and the servers that it forwards to.
-    mutating func adjust(_ settings: WebTiers) {
+    mutating func reconfigure(with settings: WebTiers) {
       self.settings = settings
       tier = [Tier.users, .balancers, .web, .databases].first {
         settings.nodes(of: $0, in: nodes).contains(id)
       }
       let balancers = settings.nodes(of: .balancers, in: nodes)
       let webServers = settings.nodes(of: .web, in: nodes)
-      let isSlow = settings.slowWeb > 0 && webServers.dropFirst(settings.slowWeb - 1).first == id
+      let isSlow =
+        settings.slowServerNumber > 0 && webServers.dropFirst(settings.slowServerNumber - 1).first == id
       let pageTime = WebTiers.pageServiceTime * (isSlow ? WebTiers.slowdownFactor : 1)
       meanServiceTime = tier == .databases ? WebTiers.queryServiceTime : pageTime
       switch tier {
@@ -257,7 +261,7 @@ extension WebTiers {
     }
 
     mutating func inheritStatistics(from previous: Machine) {
-      if let previousUsers = previous.users { users?.inheritMeasurements(from: previousUsers) }
+      if let previousUsers = previous.users { users?.inheritStatistics(from: previousUsers) }
     }
 
     mutating func start(_ io: inout Effects<Self>) {
@@ -277,7 +281,7 @@ extension WebTiers {
         scheduleNextArrival(&io)
       case .second:
         io.setTimer(.second, after: .seconds(1))
-        station.measure(at: now, workers: workers)
+        station.measure(at: now, workers: workerCount)
         let timeout = settings.timeout.inMicroseconds
         let expiredCount = dispatcher.expireRequests(sentBefore: now - timeout)
         users?.recordTimeouts(expiredCount, after: timeout, at: now)
@@ -321,7 +325,7 @@ extension WebTiers {
 
     /// Assigns queued requests to idle workers.
     private mutating func startQueuedJobs(_ io: inout Effects<Self>) {
-      while let worker = station.startNextJob(maxWorkers: workers, at: io.monotonic.microseconds) {
+      while let worker = station.startNextJob(maxWorkers: workerCount, at: io.monotonic.microseconds) {
         io.setTimer(.done(worker), after: io.random.exponential(mean: .microseconds(meanServiceTime)))
       }
     }

@@ -24,7 +24,7 @@ extension WebTiers {
     private(set) var throughput = 0
 
     var queueLength: Int { queue.count }
-    var busyWorkers: Int { workers.busyCount }
+    var busyWorkerCount: Int { workers.busyCount }
 
     /// Adds a job to the queue, or returns false if the queue is full. A capacity of 0 means no limit.
     mutating func enqueue(_ job: Job, capacity: Int) -> Bool {
@@ -36,7 +36,7 @@ extension WebTiers {
     /// Starts the oldest job and returns its worker's index, or nil if all workers are busy or the queue is
     /// empty.
     mutating func startNextJob(maxWorkers: Int, at now: Int64) -> Int? {
-      guard busyWorkers < maxWorkers, let job = queue.popFirst() else { return nil }
+      guard busyWorkerCount < maxWorkers, let job = queue.popFirst() else { return nil }
       accumulateBusyTime(until: now)
       return workers.start(job)
     }
@@ -50,7 +50,7 @@ extension WebTiers {
     }
 
     private mutating func accumulateBusyTime(until now: Int64) {
-      busyTime += Int64(busyWorkers) * (now - lastUpdate)
+      busyTime += Int64(busyWorkerCount) * (now - lastUpdate)
       lastUpdate = now
     }
 
@@ -182,7 +182,7 @@ extension WebTiers {
   /// An open-loop load generator: users arrive without waiting for earlier ones. Times are in microseconds.
   struct Users: Sendable {
     /// A separate random stream, so that other settings don't change when users arrive.
-    private var arrivals = Random(seed: 0, stream: "")
+    private var arrivalRandom = Random(seed: 0, stream: "")
     /// How many users have arrived.
     private(set) var arrivedCount = 0
     /// How many users have been served, been rejected or timed out.
@@ -201,23 +201,23 @@ extension WebTiers {
     private(set) var successes = PerSecondSeries()
     private(set) var failures = PerSecondSeries()
     /// The 99th-percentile latency in each second, in milliseconds.
-    private(set) var latencies = PerSecondSeries()
+    private(set) var p99Series = PerSecondSeries()
 
     /// Seeds the arrival stream.
     mutating func start(_ random: inout Random) {
-      arrivals = Random(state: (random.next(), random.next(), random.next(), random.next()))
+      arrivalRandom = Random(state: (random.next(), random.next(), random.next(), random.next()))
     }
 
     /// Carries the chart data over from the process that ran here before a crash.
-    mutating func inheritMeasurements(from previous: Users) {
+    mutating func inheritStatistics(from previous: Users) {
       successes = previous.successes
       failures = previous.failures
-      latencies = previous.latencies
+      p99Series = previous.p99Series
     }
 
     /// Returns the time until the next arrival, for a Poisson process with `rate` arrivals per second.
     mutating func nextArrivalDelay(rate: Int) -> Duration {
-      arrivals.exponential(mean: .microseconds(1_000_000 / Int64(rate)))
+      arrivalRandom.exponential(mean: .microseconds(1_000_000 / Int64(rate)))
     }
 
     mutating func recordArrival() { arrivedCount += 1 }
@@ -252,7 +252,7 @@ extension WebTiers {
       pagesLastSecond = lastSecond.pageCount
       averagePagesPerSecond =
         (recentSeconds.reduce(0) { $0 + $1.pageCount } + recentSeconds.count / 2) / recentSeconds.count
-      latencies.setLevel(Int((percentile(99, of: lastSecond.latencies.sorted()) ?? 0) / 1_000), at: now - 1)
+      p99Series.setLevel(Int((percentile(99, of: lastSecond.latencies.sorted()) ?? 0) / 1_000), at: now - 1)
       if recentSeconds.count == 5 { recentSeconds.removeFirst() }
       recentSeconds.append((latencies: [], pageCount: 0))
     }

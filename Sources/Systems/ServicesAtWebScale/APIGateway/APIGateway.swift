@@ -17,10 +17,10 @@ struct APIGateway: System {
   var usesBreakers = true
   var usesFallback = true
   var sleepWindow = Duration.seconds(5)
-  var window = Duration.seconds(10)
+  var rollingWindow = Duration.seconds(10)
   var errorThreshold = 50
   var volumeThreshold = 20
-  var threads = 10
+  var threadCount = 10
   var recsLatency = Duration.milliseconds(50)
   var recsErrorPercent = 0
 
@@ -45,11 +45,12 @@ struct APIGateway: System {
     .time(
       "sleep", \.sleepWindow, .milliseconds(100)...(.seconds(30)),
       "how long a breaker stays open before a trial request"),
-    .time("window", \.window, .seconds(1)...(.seconds(30)), "the length of a breaker's rolling window"),
+    .time(
+      "window", \.rollingWindow, .seconds(1)...(.seconds(30)), "the length of a breaker's rolling window"),
     .count("threshold", \.errorThreshold, 1...100, "the failure percentage that opens a breaker"),
     .count(
       "volume", \.volumeThreshold, 1...1_000, "the minimum requests in the window before a breaker can open"),
-    .count("threads", \.threads, 2...400, "how many threads the gateway has"),
+    .count("threads", \.threadCount, 2...400, "how many threads the gateway has"),
     .time("recs_latency", \.recsLatency, .milliseconds(1)...(.seconds(10)), "how long recs takes on average"),
     .count(
       "recs_errors", \.recsErrorPercent, 0...100, "the percentage of calls to recs that return an error"),
@@ -95,7 +96,7 @@ struct APIGateway: System {
   /// the window.
   var recoveryTime: Duration {
     let drainTime: Duration = max(timeout, recsLatency) * 3
-    return drainTime + window + sleepWindow + Duration.seconds(2)
+    return drainTime + rollingWindow + sleepWindow + Duration.seconds(2)
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Server {
@@ -103,7 +104,7 @@ struct APIGateway: System {
     return Server(id, nodes.count, self, calls: callCount)
   }
 
-  func reconfigure(_ node: inout Server) { node.apply(self) }
+  func reconfigure(_ node: inout Server) { node.reconfigure(self) }
 }
 
 extension Simulation<APIGateway> {
@@ -136,7 +137,7 @@ extension APIGateway {
 
   private var breakerSettings: CircuitBreaker.Settings {
     CircuitBreaker.Settings(
-      window: window.inMicroseconds, volumeThreshold: volumeThreshold, errorThreshold: errorThreshold,
+      window: rollingWindow.inMicroseconds, volumeThreshold: volumeThreshold, errorThreshold: errorThreshold,
       sleepWindow: sleepWindow.inMicroseconds)
   }
 
@@ -157,7 +158,7 @@ extension APIGateway {
     if service == Self.recs, recsErrorPercent > 0 { return false }
     if timeout > .zero, timeout.inMicroseconds <= maxCallDuration(to: service) { return false }
     let maxDuration = max(maxCallDuration(to: service), usesBulkheads ? 0 : maxCallDuration(to: Self.recs))
-    return Int(maxDuration / Self.arrivalInterval.lowerBound) < threads / 2
+    return Int(maxDuration / Self.arrivalInterval.lowerBound) < threadCount / 2
   }
 
   /// The gateway or one of its two services. Any additional nodes are idle.
@@ -205,7 +206,7 @@ extension APIGateway {
       dependencies = services.map { Dependency(node: $0) }
     }
 
-    fileprivate mutating func apply(_ settings: APIGateway) {
+    fileprivate mutating func reconfigure(_ settings: APIGateway) {
       self.settings = settings
       guard !settings.usesBreakers else { return }
       for index in dependencies.indices { dependencies[index].breaker = CircuitBreaker() }
@@ -213,7 +214,7 @@ extension APIGateway {
 
     mutating func inheritStatistics(from previous: Server) { tallies = previous.tallies }
 
-    private var busyThreads: Int { dependencies.reduce(0) { $0 + $1.calls.count } }
+    private var busyThreadCount: Int { dependencies.reduce(0) { $0 + $1.calls.count } }
 
     fileprivate var hasLeakedThread: Bool {
       let maxAge = settings.recoveryTime.inMicroseconds - 1_000_000
@@ -228,9 +229,9 @@ extension APIGateway {
     /// playback from the right.
     private var poolDiagram: String {
       let recsCount = dependencies[0].calls.count
-      let idleThreads = String(repeating: ".", count: max(0, settings.threads - busyThreads))
+      let idleThreads = String(repeating: ".", count: max(0, settings.threadCount - busyThreadCount))
       return String(repeating: "r", count: recsCount) + idleThreads
-        + String(repeating: "p", count: busyThreads - recsCount)
+        + String(repeating: "p", count: busyThreadCount - recsCount)
     }
 
     static let fields: [NodeField<Server>] = [
@@ -311,7 +312,7 @@ extension APIGateway {
       }
       let hasFreeThread =
         settings.usesBulkheads
-        ? dependencies[index].calls.count < settings.threads / 2 : busyThreads < settings.threads
+        ? dependencies[index].calls.count < settings.threadCount / 2 : busyThreadCount < settings.threadCount
       guard hasFreeThread else {
         recordOutcome(index, permit, succeeded: false, &io)
         return

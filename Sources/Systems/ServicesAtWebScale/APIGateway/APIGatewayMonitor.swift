@@ -4,16 +4,17 @@ extension APIGateway {
   /// Checks that no request arrives to find every thread held by calls to the other service.
   struct StarvationMonitor: Monitor {
     /// The service that each unfinished call went to, by call number.
-    private var calls: [Int: NodeID] = [:]
+    private var serviceByCall: [Int: NodeID] = [:]
 
     mutating func accepts(_ step: Step<Server>) -> Bool {
       guard step.node == gateway else { return true }
-      for case (.request(let number), let service) in step.sentMessages { calls[number] = service }
+      for case (.request(let number), let service) in step.sentMessages { serviceByCall[number] = service }
       switch step.trigger {
-      case .start: calls = [:]
-      case .message(.response(let number, _), _), .timer(.timeout(let number)): calls[number] = nil
+      case .start: serviceByCall = [:]
+      case .message(.response(let number, _), _), .timer(.timeout(let number)): serviceByCall[number] = nil
       case .timer(.arrive(let service)):
-        return calls.count < step.process.settings.threads || calls.values.contains(service)
+        return serviceByCall.count < step.process.settings.threadCount
+          || serviceByCall.values.contains(service)
       default: break
       }
       return true

@@ -13,7 +13,7 @@ import Engine
 /// invalidation. With `expire off` (the classic mistake), the edges rely on that message alone.
 struct CDN: System {
   var cacheCapacity = 50
-  var premiere = Duration.seconds(6)
+  var premiereTime = Duration.seconds(6)
   var prefetchLeadTime = Duration.seconds(5)
   var collapsesRequests = true
   var ttl = Duration.seconds(10)
@@ -45,12 +45,12 @@ struct CDN: System {
     .flag("purge", \.sendsPurges, "whether the origin purges caches when a video changes"),
     .flag("expire", \.honorsTTL, "whether edges honor the TTL"),
     .count("bandwidth", \.bandwidth, 5...1_000, "how many videos the origin can send per second"),
-    .time("premiere", \.premiere, .zero...(.seconds(60)), "when the series comes out"),
+    .time("premiere", \.premiereTime, .zero...(.seconds(60)), "when the series comes out"),
   ]
 
   static let metrics: [Metric<Self>] = [
     Metric("hit_ratio", .percent, "the share of viewers served from a cache") { run in
-      .percent(ppm: run.total(\.hits) * 100 / max(1, run.total(\.viewerCount)) * 10_000)
+      .percent(ppm: run.total(\.hitCount) * 100 / max(1, run.total(\.viewerCount)) * 10_000)
     },
     Metric("worst_wait", .time, "the longest wait for an episode") { run in
       .time(run.audiences.map(\.worstWait).max() ?? .zero)
@@ -62,10 +62,10 @@ struct CDN: System {
 
   static let series: [Series<Self>] = [
     Series("hits", "served from a cache", unit: .perSecond, chart: "Viewers") {
-      $0.totalsPerSecond(\.hitsBySecond)
+      $0.totalsPerSecond(\.hitsPerSecond)
     },
     Series("misses", "had to wait", unit: .perSecond, chart: "Viewers") {
-      $0.totalsPerSecond(\.missesBySecond)
+      $0.totalsPerSecond(\.missesPerSecond)
     },
   ]
 
@@ -93,10 +93,10 @@ struct CDN: System {
     return Site(id, nodes, self, disk: [])
   }
 
-  func reconfigure(_ node: inout Site) { node.adjust(to: self) }
+  func reconfigure(_ node: inout Site) { node.reconfigure(with: self) }
 
   /// The round-trip time between a viewer and the local edge.
-  static let lastMile = Duration.milliseconds(10)
+  static let lastMileRoundTrip = Duration.milliseconds(10)
   /// How long a viewer waits before giving up.
   static let viewerTimeout = Duration.seconds(3)
 }
@@ -178,7 +178,7 @@ extension CDN {
       self.disk = disk
     }
 
-    fileprivate mutating func adjust(to settings: CDN) {
+    fileprivate mutating func reconfigure(with settings: CDN) {
       self.settings = settings
       cache.trim(to: settings.cacheCapacity)
     }
@@ -286,7 +286,9 @@ extension CDN {
 
     // MARK: Edge
 
-    private func timeUntilPremiere(at now: Instant) -> Duration { settings.premiere - (now - Instant.zero) }
+    private func timeUntilPremiere(at now: Instant) -> Duration {
+      settings.premiereTime - (now - Instant.zero)
+    }
 
     private func scheduleViewer(_ timer: Timer, perSecond rate: Int, _ io: inout Effects<Self>) {
       let delay = io.random.exponential(mean: .microseconds(1_000_000 / rate))
@@ -304,7 +306,7 @@ extension CDN {
         cache.use(copy, capacity: settings.cacheCapacity)
         audience.recordArrival(isHit: true, at: now)
         if video == .pilot { lastHit = (copy.version, now - settings.ttl) }
-        play(copy, after: .zero)
+        play(copy, wait: .zero)
         return
       }
       audience.recordArrival(isHit: false, at: now)
@@ -329,13 +331,13 @@ extension CDN {
       func isServed(_ viewer: Viewer) -> Bool {
         viewer.video == copy.video && (viewer.sharesFetch || viewer.arrivalTime == copy.requestTime)
       }
-      for viewer in waitingViewers where isServed(viewer) { play(copy, after: now - viewer.arrivalTime) }
+      for viewer in waitingViewers where isServed(viewer) { play(copy, wait: now - viewer.arrivalTime) }
       waitingViewers.removeAll(where: isServed)
     }
 
-    private mutating func play(_ copy: Copy, after wait: Duration) {
+    private mutating func play(_ copy: Copy, wait: Duration) {
       if copy.video == .pilot { lastServedVersion = copy.version }
-      audience.recordPlayback(copy.video, after: wait + CDN.lastMile)
+      audience.recordPlayback(copy.video, wait: wait + CDN.lastMileRoundTrip)
     }
 
     /// Times out waiting viewers, then either releases the series or prefetches its next episode.

@@ -72,10 +72,10 @@ extension CDN {
   /// Statistics about one edge's viewers.
   struct Audience: Sendable {
     private(set) var viewerCount = 0
-    private(set) var hits = 0
+    private(set) var hitCount = 0
     private(set) var servedCount = 0
-    private(set) var hitsBySecond = PerSecondSeries()
-    private(set) var missesBySecond = PerSecondSeries()
+    private(set) var hitsPerSecond = PerSecondSeries()
+    private(set) var missesPerSecond = PerSecondSeries()
     /// The number of viewers who gave up waiting for an episode.
     private(set) var abandonedCount = 0
     /// The longest wait for an episode.
@@ -86,7 +86,7 @@ extension CDN {
     private var sortedWaits: [Int64] = []
     /// One bit for each of the last 20 viewers, set for a cache hit.
     private var hitBits = 0
-    private static let window = 20
+    private static let windowSize = 20
 
     var medianWait: Value {
       sortedWaits.isEmpty ? .none : .time(.milliseconds(sortedWaits[sortedWaits.count / 2]))
@@ -94,22 +94,22 @@ extension CDN {
 
     var recentHitRatio: Value {
       guard viewerCount > 0 else { return .none }
-      return .percent(ppm: hitBits.nonzeroBitCount * 100 / min(viewerCount, Self.window) * 10_000)
+      return .percent(ppm: hitBits.nonzeroBitCount * 100 / min(viewerCount, Self.windowSize) * 10_000)
     }
 
     mutating func recordArrival(isHit: Bool, at now: Instant) {
       viewerCount += 1
-      hitBits = hitBits * 2 % (1 << Self.window)
+      hitBits = hitBits * 2 % (1 << Self.windowSize)
       if isHit {
-        hits += 1
+        hitCount += 1
         hitBits += 1
-        hitsBySecond.increment(at: now.microseconds)
+        hitsPerSecond.increment(at: now.microseconds)
       } else {
-        missesBySecond.increment(at: now.microseconds)
+        missesPerSecond.increment(at: now.microseconds)
       }
     }
 
-    mutating func recordPlayback(_ video: Video, after wait: Duration) {
+    mutating func recordPlayback(_ video: Video, wait: Duration) {
       servedCount += 1
       recordWait(wait, for: video)
     }
@@ -124,7 +124,7 @@ extension CDN {
       if video.isEpisode { worstWait = max(worstWait, .milliseconds(milliseconds)) }
       waits.append(milliseconds)
       sortedWaits.insert(milliseconds, at: sortedWaits.firstIndex { $0 >= milliseconds } ?? sortedWaits.count)
-      guard waits.count > Self.window else { return }
+      guard waits.count > Self.windowSize else { return }
       let oldest = waits.removeFirst()
       if let index = sortedWaits.firstIndex(of: oldest) { sortedWaits.remove(at: index) }
     }

@@ -19,15 +19,15 @@ import Engine
 /// 85% threshold is meant for hundreds of instances. The default here is lower, because losing one of three
 /// instances would already cross 85%.
 struct ServiceRegistry: System {
-  var retries = 2
+  var maxRetries = 2
   var heartbeatInterval = Duration.seconds(3)
   var refreshInterval = Duration.seconds(3)
   var drainTime = Duration.seconds(4)
   var avoidanceTime = Duration.zero
-  var version = 1
+  var targetVersion = 1
   var usesSelfPreservation = true
   var renewalThreshold = 60
-  var lease: Duration { heartbeatInterval * 3 }
+  var leaseDuration: Duration { heartbeatInterval * 3 }
   static let timeout = Duration.milliseconds(80)
   static let bootTime = Duration.seconds(2)
 
@@ -47,12 +47,13 @@ struct ServiceRegistry: System {
       "heartbeat", \.heartbeatInterval, intervalRange,
       "how often an instance sends a heartbeat; it's evicted after missing three"),
     .time("refresh", \.refreshInterval, intervalRange, "how often the gateway fetches the list"),
-    .count("retries", \.retries, 0...5, "how many other instances the gateway tries after a timeout"),
+    .count("retries", \.maxRetries, 0...5, "how many other instances the gateway tries after a timeout"),
     .time("avoid", \.avoidanceTime, delayRange, "how long the gateway avoids an instance that timed out"),
     .time(
       "drain", \.drainTime, delayRange,
       "during a deploy: how long an instance keeps serving after it deregisters"),
-    .count("version", \.version, 1...9, "the version every instance should run; changing it starts a deploy"),
+    .count(
+      "version", \.targetVersion, 1...9, "the version every instance should run; changing it starts a deploy"),
     .flag(
       "preserve", \.usesSelfPreservation,
       "whether evictions stop when too few instances report (Eureka's self-preservation)"),
@@ -65,7 +66,7 @@ struct ServiceRegistry: System {
 
   static let metrics: [Metric<ServiceRegistry>] = [
     Metric("failed", .int, "how many visitors got an error from the gateway") {
-      .int($0.gateway?.outcomes.failed ?? 0)
+      .int($0.gateway?.outcomes.failedCount ?? 0)
     },
     Metric("missed", .int, "how many of the gateway's calls to instances went unanswered") {
       .int($0.gateway?.timeoutCount ?? 0)
@@ -105,7 +106,7 @@ struct ServiceRegistry: System {
       return gateway.list.count == instanceCount && gateway.outcomes.recent.last == true
     },
     Invariant("all instances run the target version") { servers in
-      servers.allSatisfy { $0.instance == nil || $0.instance?.version == $0.settings.version }
+      servers.allSatisfy { $0.instance == nil || $0.instance?.version == $0.settings.targetVersion }
     },
   ]
 
@@ -113,12 +114,12 @@ struct ServiceRegistry: System {
 
   var recoveryTime: Duration {
     let deployTimePerInstance: Duration = drainTime + Self.bootTime + .seconds(1)
-    let discoveryTime: Duration = lease + refreshInterval * 2 + .seconds(5)
-    return version == 1 ? discoveryTime : discoveryTime + deployTimePerInstance * 3
+    let discoveryTime: Duration = leaseDuration + refreshInterval * 2 + .seconds(5)
+    return targetVersion == 1 ? discoveryTime : discoveryTime + deployTimePerInstance * 3
   }
 
   var unmetAssumption: String? {
-    retries > 0 ? nil : "without a retry, every request sent to a dead instance fails"
+    maxRetries > 0 ? nil : "without a retry, every request sent to a dead instance fails"
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Int>) -> Server {
@@ -166,7 +167,7 @@ struct ServiceRegistry: System {
 
     static let fields: [NodeField<Server>] = [
       NodeField("pages", .list(.percent), "on the gateway: whether its last 20 visitors got their pages") {
-        $0.gateway?.outcomes.strip ?? .none
+        $0.gateway?.outcomes.stripChart ?? .none
       },
       NodeField("cached", .list(.int), "on the gateway: its cached instance list, also shown in its badge") {
         Self.listValue($0.gateway?.list.map(\.index))
@@ -186,7 +187,7 @@ struct ServiceRegistry: System {
 
     var badge: Badge {
       if registry?.isPreserving == true { return Badge("PRSRV", tone: .waiting) }
-      let text: String? = gateway?.badge ?? instance?.badge
+      let text: String? = gateway?.badgeText ?? instance?.badgeText
       return Badge(text ?? "", tone: instance?.isServing == false ? .waiting : .plain)
     }
 

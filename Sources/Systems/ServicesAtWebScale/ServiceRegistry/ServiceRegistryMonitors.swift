@@ -26,12 +26,12 @@ extension ServiceRegistry {
     private var latestList: [NodeID] = []
     /// The instances tried so far for each waiting visitor.
     private var attempts: [Int: [NodeID]] = [:]
-    private var errorCount = 0
+    private var failureCount = 0
 
     mutating func accepts(_ step: Step<Server>) -> Bool {
       guard let outcomes = step.process.gateway?.outcomes else { return true }
-      let hasNewFailure = outcomes.failed > errorCount
-      errorCount = outcomes.failed
+      let hasNewFailure = outcomes.failedCount > failureCount
+      failureCount = outcomes.failedCount
       for case (.request(let visitor), let instance) in step.sentMessages {
         attempts[visitor, default: []].append(instance)
       }

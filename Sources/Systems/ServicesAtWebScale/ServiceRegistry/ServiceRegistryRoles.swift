@@ -19,7 +19,7 @@ extension ServiceRegistry {
 
     /// The listed instances' numbers, such as `13` for instances 1 and 3. Empty if any number is above 5,
     /// because the text might not fit in a badge.
-    var badge: String {
+    var badgeText: String {
       if list.isEmpty { return "-" }
       return list.allSatisfy { $0.index <= 5 } ? list.map { String($0.index) }.joined() : ""
     }
@@ -47,7 +47,7 @@ extension ServiceRegistry {
 
     mutating func admitVisitor(_ io: inout Effects<Server>) {
       visitorCount += 1
-      sendRequest(for: visitorCount, after: [], &io)
+      sendRequest(for: visitorCount, excluding: [], &io)
       io.setTimer(.visit, after: Self.visitorInterval)
     }
 
@@ -64,15 +64,15 @@ extension ServiceRegistry {
       }
       timeoutCount += 1
       avoidedUntil[instance] = io.monotonic + settings.avoidanceTime
-      if triedInstances.count <= settings.retries {
-        sendRequest(for: visitor, after: triedInstances, &io)
+      if triedInstances.count <= settings.maxRetries {
+        sendRequest(for: visitor, excluding: triedInstances, &io)
         return
       }
       outcomes.record(succeeded: false, at: io.monotonic)
     }
 
     private mutating func sendRequest(
-      for visitor: Int, after triedInstances: [NodeID], _ io: inout Effects<Server>
+      for visitor: Int, excluding triedInstances: [NodeID], _ io: inout Effects<Server>
     ) {
       let now = io.monotonic
       let untriedInstances = list.filter { !triedInstances.contains($0) }
@@ -104,7 +104,7 @@ extension ServiceRegistry {
 
     var isServing: Bool { status != .booting }
 
-    var badge: String {
+    var badgeText: String {
       switch status {
       case .up: "v\(version)"
       case .draining: "DRAIN"
@@ -124,7 +124,7 @@ extension ServiceRegistry {
     }
 
     mutating func upgrade(_ settings: ServiceRegistry, _ io: inout Effects<Server>) {
-      if status == .up, version != settings.version { advanceDeploy(settings, &io) }
+      if status == .up, version != settings.targetVersion { advanceDeploy(settings, &io) }
     }
 
     /// Moves to the next stage of a deploy, and notifies the registry immediately.
@@ -136,7 +136,7 @@ extension ServiceRegistry {
         io.setTimer(.deploy, after: settings.drainTime)
       case .draining:
         status = .booting
-        version = settings.version
+        version = settings.targetVersion
         handledCount = 0
         io.note("stops serving and boots version \(version)")
         io.setTimer(.deploy, after: ServiceRegistry.bootTime)
@@ -195,7 +195,7 @@ extension ServiceRegistry {
     /// Updates self-preservation, evicts expired leases, and tells the next outdated instance to upgrade.
     mutating func sweep(_ settings: ServiceRegistry, _ io: inout Effects<Server>) {
       now = io.monotonic
-      if now - startTime >= settings.lease { isWarm = true }
+      if now - startTime >= settings.leaseDuration { isWarm = true }
       let cutoff: Instant = now - settings.heartbeatInterval * 2
       let renewalCount = leases.count { $0.renewalTime > cutoff }
       let wasPreserving = isPreserving
@@ -204,16 +204,16 @@ extension ServiceRegistry {
       if isPreserving, !wasPreserving {
         io.note("suspends evictions: \(renewalCount) of \(leases.count) renewed")
       }
-      if !isPreserving { evict(before: now - settings.lease, &io) }
+      if !isPreserving { evictLeases(renewedBefore: now - settings.leaseDuration, &io) }
       if isWarm, leases.allSatisfy({ $0.status == .up }),
-        let next = leases.first(where: { $0.version != settings.version })
+        let next = leases.first(where: { $0.version != settings.targetVersion })
       {
         io.send(.ack(upgrade: true), to: next.node)
       }
       io.setTimer(.sweep, after: Self.sweepInterval)
     }
 
-    private mutating func evict(before cutoff: Instant, _ io: inout Effects<Server>) {
+    private mutating func evictLeases(renewedBefore cutoff: Instant, _ io: inout Effects<Server>) {
       for lease in leases where lease.renewalTime <= cutoff {
         io.note("evicts \(lease.node): no heartbeat for \(now - lease.renewalTime)")
         leases.removeAll { $0.node == lease.node }

@@ -27,7 +27,7 @@ extension StreamingService {
       /// Nil if the viewer isn't in the experiment.
       let injection: Injection?
       var awaitedNode = StreamingService.recs
-      var videoTimeouts = 0
+      var videoTimeoutCount = 0
       /// The viewer's index into `caches`.
       var cacheIndex: Int { injection?.victim == nil ? 0 : 1 }
     }
@@ -41,9 +41,9 @@ extension StreamingService {
     private var lastProbeTime = Instant.zero
     private var viewerCount = 0
     /// The experiment's successful playback requests since the previous report.
-    private var started = 0
+    private var startedCount = 0
     /// The experiment's failed playback requests since the previous report.
-    private var failed = 0
+    private var failedCount = 0
     private(set) var outcomes = OutcomeCounter()
     private static let viewerInterval = Duration.milliseconds(50)
     private static let timeout = Duration.milliseconds(45)
@@ -63,8 +63,8 @@ extension StreamingService {
       // Stop injecting the fault if the monkey is no longer supervising it.
       if injection.number > 0, io.monotonic - lastProbeTime > .seconds(1) {
         injection = Injection()
-        started = 0
-        failed = 0
+        startedCount = 0
+        failedCount = 0
       }
       send(.request(0, without: nil), to: config, &io)
       if let victim = injection.victim { send(.request(1, without: victim), to: config, &io) }
@@ -73,12 +73,12 @@ extension StreamingService {
 
     /// Sends the latest outcomes to the monkey, and switches to the injection that the monkey asked for.
     mutating func handleProbe(_ next: Injection, _ io: inout Effects<Server>) {
-      send(.report(injection.number, started: started, failed: failed), to: monkey, &io)
+      send(.report(injection.number, started: startedCount, failed: failedCount), to: monkey, &io)
       if next.number != injection.number { caches[1] = caches[0] }
       injection = next
       lastProbeTime = io.monotonic
-      started = 0
-      failed = 0
+      startedCount = 0
+      failedCount = 0
     }
 
     mutating func admitViewer(_ settings: StreamingService, _ io: inout Effects<Server>) {
@@ -121,8 +121,8 @@ extension StreamingService {
         finish(viewer, error: "the fallback needs \(profile)", &io)
         return
       }
-      viewer.videoTimeouts += 1
-      if viewer.videoTimeouts == 2 {
+      viewer.videoTimeoutCount += 1
+      if viewer.videoTimeoutCount == 2 {
         finish(viewer, error: "no video server responds", &io)
         return
       }
@@ -163,7 +163,7 @@ extension StreamingService {
       }
       outcomes.record(succeeded: error == nil, at: io.monotonic)
       guard viewer.injection?.number == injection.number else { return }
-      if error == nil { started += 1 } else { failed += 1 }
+      if error == nil { startedCount += 1 } else { failedCount += 1 }
     }
   }
 
@@ -177,14 +177,14 @@ extension StreamingService {
     let percent: Int
     let start: Instant
     let end: Instant
-    var viewers = 0
-    var errors = 0
+    var viewerCount = 0
+    var errorCount = 0
     var verdict = Verdict.running
     /// Whether the victim is really crashed, instead of ignoring a share of the requests.
     var isCrash: Bool { percent == 100 }
 
-    var row: [Value] {
-      [.node(victim), .time(start - .zero), .int(viewers), .int(errors), .text(verdict.rawValue)]
+    var tableRow: [Value] {
+      [.node(victim), .time(start - .zero), .int(viewerCount), .int(errorCount), .text(verdict.rawValue)]
     }
   }
 
@@ -252,8 +252,8 @@ extension StreamingService {
       }
       guard number == schedule.begun else { return }
       lastReportTime = now
-      experiment.viewers += started + failed
-      experiment.errors += failed
+      experiment.viewerCount += started + failed
+      experiment.errorCount += failed
       if !isSteady, experiment.verdict == .running {
         experiment.verdict = .refuted
         io.note("finds a weakness: playback fails without \(experiment.victim)")
@@ -263,7 +263,7 @@ extension StreamingService {
       let isAborted = settings.abortsOnFailure && !isSteady && !experiment.isCrash
       guard isAborted || now >= experiment.end else { return }
       io.note("\(isAborted ? "aborts" : "ends") the experiment on \(experiment.victim)")
-      endExperiment(as: experiment.viewers > 0 ? .passed : .unclear)
+      endExperiment(as: experiment.viewerCount > 0 ? .passed : .unclear)
       cooldownEnd = now + Self.cooldown
       probe(&io)
     }

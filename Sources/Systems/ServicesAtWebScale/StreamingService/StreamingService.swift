@@ -74,7 +74,7 @@ struct StreamingService: System, Equatable {
 
   static let metrics: [Metric<StreamingService>] = [
     Metric("failed", .int, "how many viewers got an error instead of a movie") {
-      .int($0.outcomes?.failed ?? 0)
+      .int($0.outcomes?.failedCount ?? 0)
     },
     Metric("survived", .int, "how many different services the monkey crashed without harm") { run in
       let passedCrashes = run.experiments.filter { $0.isCrash && $0.verdict == .passed }
@@ -92,7 +92,7 @@ struct StreamingService: System, Equatable {
         FieldSchema("errors", .int, "how many of them got an error"),
         FieldSchema("result", verdictType, "whether the hypothesis held"),
       ]
-    ) { $0.experiments.map(\.row) }
+    ) { $0.experiments.map(\.tableRow) }
   ]
 
   static let series: [Series<StreamingService>] = [
@@ -107,7 +107,7 @@ struct StreamingService: System, Equatable {
 
   static let progressProperties = [
     ProgressProperty<Server>("a movie starts", atLeastEvery: .seconds(1)) {
-      $0.first?.frontEnd?.outcomes.served ?? 0
+      $0.first?.frontEnd?.outcomes.servedCount ?? 0
     }
   ]
 
@@ -159,10 +159,10 @@ struct StreamingService: System, Equatable {
 
     static let fields: [NodeField<Server>] = [
       NodeField("plays", .list(.percent), "on api: whether playback started for its last 20 viewers") {
-        $0.frontEnd?.outcomes.strip ?? .none
+        $0.frontEnd?.outcomes.stripChart ?? .none
       },
       NodeField("errors", .int, "on api: how many viewers got an error instead of a movie") { node in
-        node.frontEnd.map { Value.int($0.outcomes.failed) } ?? .none
+        node.frontEnd.map { Value.int($0.outcomes.failedCount) } ?? .none
       },
       NodeField("handled", .int, "on a service: requests served since it started") {
         StreamingService.services.contains($0.id) ? .int($0.handledCount) : .none

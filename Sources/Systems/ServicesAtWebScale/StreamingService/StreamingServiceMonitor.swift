@@ -6,12 +6,12 @@ extension StreamingService {
     private static let videoServers = [east, west]
     /// The video servers tried so far for each waiting viewer, in order.
     private var attempts: [Int: [NodeID]] = [:]
-    private var errorCount = 0
+    private var failureCount = 0
 
     mutating func accepts(_ step: Step<Server>) -> Bool {
       guard let outcomes = step.process.frontEnd?.outcomes else { return true }
-      let hasNewFailure = outcomes.failed > errorCount
-      errorCount = outcomes.failed
+      let hasNewFailure = outcomes.failedCount > failureCount
+      failureCount = outcomes.failedCount
       for case (.request(let viewer, _), let server) in step.sentMessages
       where Self.videoServers.contains(server) {
         attempts[viewer, default: []].append(server)

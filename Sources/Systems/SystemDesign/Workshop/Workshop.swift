@@ -17,9 +17,9 @@ struct Workshop: System {
   }
 
   var brief = Brief.bank
-  var servers = 1
-  var replicas = 1
-  var shards = 1
+  var serverCount = 1
+  var replicaCount = 1
+  var shardCount = 1
   var replication = Replication.quorum
   var hasBalancer = false
   var hasCache = false
@@ -59,13 +59,13 @@ struct Workshop: System {
 
   private static let designParameters: [Parameter<Workshop>] = [
     .choice("brief", \.brief, "what you're building, with its SLOs and budget"),
-    .count("servers", \.servers, 1...4, "web servers, alternating between west and east; 2 coins each"),
+    .count("servers", \.serverCount, 1...4, "web servers, alternating between west and east; 2 coins each"),
     .flag("balancer", \.hasBalancer, "users fail over if a web server is silent for 0.1 s; 1 coin"),
-    .count("replicas", \.replicas, 1...3, "stores with the same data: west, east, west; 2 coins each"),
+    .count("replicas", \.replicaCount, 1...3, "stores with the same data: west, east, west; 2 coins each"),
     .choice(
       "replication", \.replication, "async uses one replica and syncs later; quorum waits for a majority"),
     .count(
-      "shards", \.shards, 1...2, "2 splits data and load between stores a and b; twice the stores"),
+      "shards", \.shardCount, 1...2, "2 splits data and load between stores a and b; twice the stores"),
     .flag("cache", \.hasCache, "web servers cache responses for 10 s, or while stores are down; 1 coin"),
     .flag("breaker", \.hasBreaker, "while stores are down, requests fail fast, not after 1 s; 1 coin"),
     .flag("queue", \.hasQueue, "web servers log a write, acknowledge it, and forward it later; 1 coin"),
@@ -102,7 +102,8 @@ struct Workshop: System {
 
   /// The total cost of the design, in coins.
   var cost: Int {
-    2 * (servers + replicas * shards) + [hasBalancer, hasCache, hasBreaker, hasQueue, hasAuth].count { $0 }
+    2 * (serverCount + replicaCount * shardCount)
+      + [hasBalancer, hasCache, hasBreaker, hasQueue, hasAuth].count { $0 }
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Machine.Disk>) -> Machine {
@@ -134,20 +135,20 @@ extension Workshop {
     switch role {
     case .users: true
     case .monkey: false
-    case .server(let index): index < servers
-    case .store(let shard, let replica): shard < shards && replica < replicas
+    case .server(let index): index < serverCount
+    case .store(let shard, let replica): shard < shardCount && replica < replicaCount
     }
   }
 
   /// Returns the web servers, with those in `region` (0 for west, 1 for east) first. The local servers are
   /// reversed when `turn` is odd, which spreads the load.
   func webServers(near region: Int, turn: Int = 0) -> [NodeID] {
-    Self.nearestFirst(servers, region, turn).map { NodeID(2 + $0) }
+    Self.nearestFirst(serverCount, region, turn).map { NodeID(2 + $0) }
   }
 
   /// Returns a shard's stores, with those in `region` first.
   func stores(of shard: Int, near region: Int = 0) -> [NodeID] {
-    Self.nearestFirst(replicas, region, 0).map { NodeID(6 + 3 * shard + $0) }
+    Self.nearestFirst(replicaCount, region, 0).map { NodeID(6 + 3 * shard + $0) }
   }
 
   /// Returns the indices below `count`, with those in `region` first.

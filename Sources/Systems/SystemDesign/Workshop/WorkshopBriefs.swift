@@ -88,7 +88,7 @@ extension Workshop {
 
   /// The result of evaluating an objective, with the requests that count against it.
   struct Finding {
-    let measured: Value
+    let measurement: Value
     let isMet: Bool
     let offenders: [RequestRecord]
 
@@ -168,21 +168,21 @@ extension Workshop {
     }
 
     private func successRateFinding(failures: [RequestRecord], percent: Int) -> Finding {
-      guard !records.isEmpty else { return Finding(measured: .none, isMet: true, offenders: []) }
+      guard !records.isEmpty else { return Finding(measurement: .none, isMet: true, offenders: []) }
       let permille = (records.count - failures.count) * 1_000 / records.count
       return Finding(
-        measured: .percent(ppm: permille * 1_000), isMet: permille >= percent * 10, offenders: failures)
+        measurement: .percent(ppm: permille * 1_000), isMet: permille >= percent * 10, offenders: failures)
     }
 
     private func latencyFinding(_ microseconds: Int64?, limit: Int64, offenders: [RequestRecord]) -> Finding {
       Finding(
-        measured: microseconds.map { .time(.microseconds($0)) } ?? .none,
+        measurement: microseconds.map { .time(.microseconds($0)) } ?? .none,
         isMet: microseconds ?? 0 <= limit * 1_000, offenders: offenders)
     }
 
     private func countFinding(of offenders: [RequestRecord], label: String) -> Finding {
       Finding(
-        measured: .text("\(offenders.count) \(label)"), isMet: offenders.isEmpty, offenders: offenders)
+        measurement: .text("\(offenders.count) \(label)"), isMet: offenders.isEmpty, offenders: offenders)
     }
   }
 
@@ -264,7 +264,7 @@ extension Simulation<Workshop> {
       let verdict = finding.isMet ? "met" : "missed"
       let result = isTestOver ? verdict : "pending"
       let row: [Value] = [
-        .text(objective.topic.rawValue), .text(objective.summary), finding.measured, .text(result),
+        .text(objective.topic.rawValue), .text(objective.summary), finding.measurement, .text(result),
       ]
       return [row] + causes.map { [blank, .text("  " + $0), blank, blank] }
     }

@@ -6,9 +6,9 @@ extension Workshop {
   /// Orders the writes to one key. The request ID breaks ties between equal counters.
   struct Version: Comparable, Sendable {
     let counter: Int
-    let request: Int
-    static let zero = Version(counter: 0, request: 0)
-    static func < (a: Version, b: Version) -> Bool { (a.counter, a.request) < (b.counter, b.request) }
+    let requestID: Int
+    static let zero = Version(counter: 0, requestID: 0)
+    static func < (a: Version, b: Version) -> Bool { (a.counter, a.requestID) < (b.counter, b.requestID) }
   }
 
   /// A write's causal dependency: the last write that its author read, such as the post it replies to.
@@ -26,7 +26,7 @@ extension Workshop {
 
     func overwritten(by request: UserRequest) -> Entry {
       Entry(
-        key: key, version: Version(counter: version.counter + 1, request: request.id), cause: request.cause)
+        key: key, version: Version(counter: version.counter + 1, requestID: request.id), cause: request.cause)
     }
   }
 
@@ -124,11 +124,11 @@ extension Workshop {
     mutating func inheritStatistics(from previous: Machine) { users.inheritStatistics(from: previous.users) }
 
     static let fields: [NodeField<Machine>] = [
-      NodeField("served", .int, "requests served") { $0.served },
+      NodeField("served", .int, "requests served") { $0.servedValue },
       NodeField("failed", .int, "on users: requests that got no response") {
-        if case .users = $0.role { .int($0.users.failed) } else { .none }
+        if case .users = $0.role { .int($0.users.failedCount) } else { .none }
       },
-      NodeField("load", .int, "requests in progress, plus writes still in a queue") { $0.load },
+      NodeField("load", .int, "requests in progress, plus writes still in a queue") { $0.loadValue },
     ]
 
     var badge: Badge {
@@ -142,16 +142,16 @@ extension Workshop {
       return Badge(text, tone: text.isEmpty ? .plain : .bad, isSpare: isUnused)
     }
 
-    private var served: Value {
+    private var servedValue: Value {
       switch role {
-      case .users: .int(users.served)
-      case .server: .int(server.served)
-      case .store: .int(store.served)
+      case .users: .int(users.servedCount)
+      case .server: .int(server.servedCount)
+      case .store: .int(store.servedCount)
       case .monkey, nil: .none
       }
     }
 
-    private var load: Value {
+    private var loadValue: Value {
       switch role {
       case .server: .int(server.busyThreadCount + outbox.backlog(design))
       case .store: .int(store.queueLength)
@@ -172,11 +172,11 @@ extension Workshop {
 
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
       switch (role, timer) {
-      case (.users(let region), .arrive): users.arrive(in: region, design, &io)
+      case (.users(let region), .arrive): users.startRequest(in: region, design, &io)
       case (.users, .timeout(let id)): users.tryNextServer(id, &io)
       case (.server, .timeout(let id)): server.tryNextStores(id, design, &io)
       case (.server, .flush): outbox.flush(to: design.allStores, &io)
-      case (.store, .done): store.finish(design, &outbox, &io)
+      case (.store, .done): store.finishLookup(design, &outbox, &io)
       case (.store(let shard, _), .flush):
         let peers = design.stores(of: shard).filter { $0 != io.id }
         outbox.flush(to: peers, &io)
@@ -215,5 +215,5 @@ extension Workshop {
     }
   }
 
-  var allStores: [NodeID] { (0..<shards).flatMap { stores(of: $0) } }
+  var allStores: [NodeID] { (0..<shardCount).flatMap { stores(of: $0) } }
 }

@@ -34,22 +34,22 @@ extension Workshop {
 
     var requestCount = 0
     private(set) var records: [RequestRecord] = []
-    private(set) var served = 0
-    private(set) var failed = 0
+    private(set) var servedCount = 0
+    private(set) var failedCount = 0
     /// Whether the latest legitimate request failed.
     private(set) var isFailing = false
     private var calls: [Int: Call] = [:]
     private var lastRead: Cause?
     /// For each key, the newest post to which these users have seen a reply.
-    private var causes: [Int: Version] = [:]
+    private var minVersions: [Int: Version] = [:]
     /// For each key, when these users first saw each successively newer version.
     private var versionHistory: [Int: [(time: Int64, version: Version)]] = [:]
 
     mutating func inheritStatistics(from previous: Users) {
       records = previous.records
       versionHistory = previous.versionHistory
-      served = previous.served
-      failed = previous.failed
+      servedCount = previous.servedCount
+      failedCount = previous.failedCount
     }
 
     /// Returns whether these users had already seen a newer version than the record's when its request
@@ -75,7 +75,7 @@ extension Workshop {
       )
     }
 
-    mutating func arrive(in region: Int, _ design: Workshop, _ io: inout Effects<Machine>) {
+    mutating func startRequest(in region: Int, _ design: Workshop, _ io: inout Effects<Machine>) {
       requestCount += 1
       let id = 2 * requestCount + region
       let isForged = requestCount % Self.forgeryPeriod == 0
@@ -86,7 +86,7 @@ extension Workshop {
       calls[id] = Call(
         request: UserRequest(
           id: id, key: key, isWrite: isWrite, isForged: isForged, cause: lastRead,
-          minVersion: causes[key] ?? .zero),
+          minVersion: minVersions[key] ?? .zero),
         start: io.monotonic.microseconds,
         untriedServers: design.hasBalancer ? servers : [servers[0]])
       tryNextServer(id, &io)
@@ -131,10 +131,12 @@ extension Workshop {
       guard !call.request.isForged else { return }
       if !outcome.isSuccess, !isFailing { io.note("sees a request fail: \(outcome.summary)") }
       isFailing = !outcome.isSuccess
-      if isFailing { failed += 1 } else { served += 1 }
+      if isFailing { failedCount += 1 } else { servedCount += 1 }
       guard isSuccessfulRead else { return }
       lastRead = Cause(key: entry.key, version: entry.version)
-      if let cause = entry.cause { causes[cause.key] = max(cause.version, causes[cause.key] ?? .zero) }
+      if let cause = entry.cause {
+        minVersions[cause.key] = max(cause.version, minVersions[cause.key] ?? .zero)
+      }
     }
   }
 
@@ -149,13 +151,13 @@ extension Workshop {
       /// The stores that have responded in this phase.
       var responders: [NodeID] = []
       /// The newest entry among the responses, or the entry being stored once `isPutting` is set.
-      var newest: Entry
+      var newestEntry: Entry
       /// Whether all the responses so far had the same version.
       var isUnanimous = true
       /// Whether the job is in its second phase, storing `newestEntry` on a majority.
       var isPutting = false
       /// The outcome to report if the request times out.
-      var failure = Outcome.noStore
+      var timeoutOutcome = Outcome.noStore
     }
 
     private static let threadCount = 8
@@ -165,7 +167,7 @@ extension Workshop {
     /// traffic.
     private static let breakerSettings = CircuitBreaker.Settings(window: 2_000_000, volumeThreshold: 2)
 
-    private(set) var served = 0
+    private(set) var servedCount = 0
     private var jobs: [Int: Job] = [:]
     /// The last entry seen for each key, and when it was seen.
     private var cache: [Int: (entry: Entry, time: Int64)] = [:]
@@ -179,7 +181,7 @@ extension Workshop {
     ) {
       guard jobs[request.id] == nil else { return }
       let now = io.monotonic.microseconds
-      let shard = request.key % design.shards
+      let shard = request.key % design.shardCount
       let cachedCopy = cache[request.key]
       let emptyEntry = Entry(key: request.key)
       if design.hasAuth, request.isForged {
@@ -203,7 +205,7 @@ extension Workshop {
       let permit = design.hasBreaker ? breakers[shard].admit(at: now, Self.breakerSettings) : nil
       let stores = design.stores(of: shard, near: region)
       jobs[request.id] = Job(
-        request: request, user: user, permit: permit, untriedStores: stores, newest: emptyEntry)
+        request: request, user: user, permit: permit, untriedStores: stores, newestEntry: emptyEntry)
       if design.hasBreaker, permit == nil {
         finish(request.id, .noStore, design, &io)
         return
@@ -216,7 +218,7 @@ extension Workshop {
     mutating func tryNextStores(_ id: Int, _ design: Workshop, _ io: inout Effects<Machine>) {
       guard let job = jobs[id] else { return }
       guard !job.untriedStores.isEmpty else {
-        finish(id, job.failure, design, &io)
+        finish(id, job.timeoutOutcome, design, &io)
         return
       }
       let fanout = design.replication == .quorum ? job.untriedStores.count : 1
@@ -229,7 +231,7 @@ extension Workshop {
       _ message: Machine.Message, from store: NodeID, _ design: Workshop, _ io: inout Effects<Machine>
     ) {
       switch message {
-      case .busy(let id): jobs[id]?.failure = .storeFull
+      case .busy(let id): jobs[id]?.timeoutOutcome = .storeFull
       case .found(let id, let entry) where design.replication == .async:
         // If this replica doesn't have a post that the user has seen a reply to, try the next replica. Reads
         // from the cache skip this check.
@@ -237,12 +239,12 @@ extension Workshop {
           tryNextStores(id, design, &io)
           return
         }
-        jobs[id]?.newest = entry
+        jobs[id]?.newestEntry = entry
         finish(id, .replica, design, &io)
       case .found(let id, let entry) where jobs[id]?.isPutting == false:
         countTowardQuorum(entry, from: store, id, design, &io)
       case .putAck(let id, let entry) where jobs[id]?.isPutting == true:
-        if entry.version == jobs[id]?.newest.version {
+        if entry.version == jobs[id]?.newestEntry.version {
           countTowardQuorum(entry, from: store, id, design, &io)
         }
       default: break
@@ -256,21 +258,21 @@ extension Workshop {
       _ entry: Entry, from store: NodeID, _ id: Int, _ design: Workshop, _ io: inout Effects<Machine>
     ) {
       guard var job = jobs[id], !job.responders.contains(store) else { return }
-      if !job.responders.isEmpty, entry.version != job.newest.version { job.isUnanimous = false }
-      if entry.version > job.newest.version { job.newest = entry }
+      if !job.responders.isEmpty, entry.version != job.newestEntry.version { job.isUnanimous = false }
+      if entry.version > job.newestEntry.version { job.newestEntry = entry }
       job.responders.append(store)
       jobs[id] = job
-      guard job.responders.count > design.replicas / 2 else { return }
+      guard job.responders.count > design.replicaCount / 2 else { return }
       // A read can skip the write-back if the whole majority returned the same version.
       if job.isPutting || (job.isUnanimous && !job.request.isWrite) {
         finish(id, .quorum, design, &io)
         return
       }
-      if job.request.isWrite { job.newest = job.newest.overwritten(by: job.request) }
+      if job.request.isWrite { job.newestEntry = job.newestEntry.overwritten(by: job.request) }
       job.responders = []
       job.isPutting = true
       jobs[id] = job
-      io.broadcast(.put(id, job.newest), to: design.stores(of: entry.key % design.shards))
+      io.broadcast(.put(id, job.newestEntry), to: design.stores(of: entry.key % design.shardCount))
     }
 
     private mutating func finish(
@@ -280,14 +282,14 @@ extension Workshop {
       let request = job.request
       io.cancel(.timeout(id))
       if let permit = job.permit {
-        breakers[request.key % design.shards]
+        breakers[request.key % design.shardCount]
           .record(permit, succeeded: outcome.isSuccess, at: io.monotonic.microseconds, Self.breakerSettings)
       }
       if !outcome.isSuccess, design.hasCache, !request.isWrite, let staleCopy = cache[request.key] {
         respond(request, .cached, staleCopy.entry, to: job.user, &io)
         return
       }
-      respond(request, outcome, job.newest, to: job.user, &io)
+      respond(request, outcome, job.newestEntry, to: job.user, &io)
     }
 
     private mutating func respond(
@@ -296,7 +298,7 @@ extension Workshop {
     ) {
       io.send(.response(request.id, outcome, entry), to: user)
       guard outcome.isSuccess else { return }
-      served += 1
+      servedCount += 1
       if outcome != .cached { cache[request.key] = (entry, io.monotonic.microseconds) }
     }
   }
@@ -307,7 +309,7 @@ extension Workshop {
     /// The maximum number of lookups that can be queued or running.
     static let capacity = 5
     var entries: [Int: Entry] = [:]
-    private(set) var served = 0
+    private(set) var servedCount = 0
     private var lookups = Deque<(request: UserRequest, server: NodeID)>()
     var queueLength: Int { lookups.count }
 
@@ -327,14 +329,14 @@ extension Workshop {
         merge(entry)
         io.send(.putAck(id, entry), to: sender)
       case .replicate(let startIndex, let batch):
-        for entry in batch where entry.key % design.shards == shard { merge(entry) }
+        for entry in batch where entry.key % design.shardCount == shard { merge(entry) }
         io.send(.ack(startIndex + batch.count), to: sender)
       default: break
       }
     }
 
     /// Completes the lookup at the head of the queue and starts the next one.
-    mutating func finish(_ design: Workshop, _ outbox: inout Outbox, _ io: inout Effects<Machine>) {
+    mutating func finishLookup(_ design: Workshop, _ outbox: inout Outbox, _ io: inout Effects<Machine>) {
       guard let (request, server) = lookups.popFirst() else { return }
       var entry = entries[request.key] ?? Entry(key: request.key)
       if design.replication == .async, request.isWrite {
@@ -342,7 +344,7 @@ extension Workshop {
         merge(entry)
         outbox.append(entry, &io)
       }
-      served += 1
+      servedCount += 1
       io.send(.found(request.id, entry), to: server)
       if !lookups.isEmpty { io.setTimer(.done, after: design.brief.lookupTime) }
     }
@@ -356,7 +358,7 @@ extension Workshop {
   struct Outbox: Sendable {
     private(set) var log: [Entry] = []
     private var ackedCounts: [NodeID: Int] = [:]
-    private var isFlushing = false
+    private var isFlushScheduled = false
     /// The largest number of unacknowledged writes that any one store has had.
     private(set) var maxLag = 0
 
@@ -367,12 +369,12 @@ extension Workshop {
 
     mutating func append(_ entry: Entry, _ io: inout Effects<Machine>) {
       log.append(entry)
-      if !isFlushing { scheduleFlush(&io) }
+      if !isFlushScheduled { scheduleFlush(&io) }
     }
 
     mutating func scheduleFlush(_ io: inout Effects<Machine>) {
-      isFlushing = !log.isEmpty
-      if isFlushing { io.setTimer(.flush, after: .milliseconds(500)) }
+      isFlushScheduled = !log.isEmpty
+      if isFlushScheduled { io.setTimer(.flush, after: .milliseconds(500)) }
     }
 
     mutating func recordAck(_ count: Int, by store: NodeID) {
@@ -380,7 +382,7 @@ extension Workshop {
     }
 
     mutating func flush(to stores: [NodeID], _ io: inout Effects<Machine>) {
-      isFlushing = false
+      isFlushScheduled = false
       for store in stores {
         let startIndex = ackedCounts[store] ?? 0
         guard startIndex < log.count else { continue }

@@ -54,18 +54,19 @@ struct GossipTrio: System {
 
   static let invariants = [
     Invariant<Member>("at most one node is in the critical section") { members in
-      members.count(where: \.mutex.isInside) <= 1
+      members.count(where: \.mutex.isInCriticalSection) <= 1
     },
     Invariant<Member>("the lock is granted in timestamp order") { members in
-      let grantedRequests = members.filter(\.mutex.isInside).compactMap(\.mutex.ownRequest)
-      let waitingRequests = members.filter { !$0.mutex.isInside }.compactMap(\.mutex.ownRequest)
+      let grantedRequests = members.filter(\.mutex.isInCriticalSection).compactMap(\.mutex.ownRequest)
+      let waitingRequests = members.filter { !$0.mutex.isInCriticalSection }.compactMap(\.mutex.ownRequest)
       return grantedRequests.allSatisfy { request in waitingRequests.allSatisfy { request < $0 } }
     },
   ]
 
   static let eventualInvariants = [
     Invariant<Member>("the lock is never free while a node waits for it") { members in
-      members.contains(where: \.mutex.isInside) || members.allSatisfy { $0.mutex.ownRequest == nil }
+      members.contains(where: \.mutex.isInCriticalSection)
+        || members.allSatisfy { $0.mutex.ownRequest == nil }
     }
   ]
 
@@ -140,7 +141,7 @@ struct GossipTrio: System {
     private let isFirstBoot: Bool
     private var isChatScheduled = false
     /// The client's `lock` request that's waiting for the lock, if any.
-    private var call: CallID?
+    private var waitingCall: CallID?
 
     init(id: NodeID, nodes: [NodeID], settings: GossipTrio, disk: Disk, isFirstBoot: Bool) {
       self.settings = settings
@@ -159,7 +160,7 @@ struct GossipTrio: System {
       NodeField(
         "state", .symbol(["idle", "waiting", "inside"]), "its status with respect to the critical section"
       ) { node in
-        if node.mutex.isInside { return .text("inside") }
+        if node.mutex.isInCriticalSection { return .text("inside") }
         return .text(node.mutex.ownRequest != nil ? "waiting" : "idle")
       },
       NodeField(
@@ -168,7 +169,7 @@ struct GossipTrio: System {
     ]
 
     var badge: Badge {
-      if mutex.isInside { return Badge("IN", tone: .strong) }
+      if mutex.isInCriticalSection { return Badge("IN", tone: .strong) }
       if mutex.ownRequest != nil { return Badge("WAIT", tone: .waiting) }
       return Badge(isSender ? "TALK" : "QUIET")
     }
@@ -190,7 +191,7 @@ struct GossipTrio: System {
         send(Message.chat, to: peers[Int(io.random.below(Int64(peers.count)))], &io)
         scheduleChat(&io)
       case .retry:
-        guard mutex.ownRequest != nil, !mutex.isInside else { return }
+        guard mutex.ownRequest != nil, !mutex.isInCriticalSection else { return }
         io.note("resends its request to the nodes it's waiting for")
         for peer in mutex.blockingPeers { send(Message.request, to: peer, &io) }
         io.setTimer(.retry, after: settings.retryInterval)
@@ -250,11 +251,11 @@ struct GossipTrio: System {
 
     private mutating func requestLock(_ call: CallID, _ io: inout Effects<Self>) {
       guard mutex.ownRequest == nil else {
-        io.reply(.text(mutex.isInside ? "already inside" : "already waiting"), to: call, .refused)
+        io.reply(.text(mutex.isInCriticalSection ? "already inside" : "already waiting"), to: call, .refused)
         return
       }
       mutex.requestLock(at: disk.time)
-      self.call = call
+      self.waitingCall = call
       io.note("requests the lock with timestamp \(disk.time)")
       broadcast(Message.request, &io)
       io.setTimer(.retry, after: settings.retryInterval)
@@ -263,9 +264,10 @@ struct GossipTrio: System {
 
     private mutating func enterIfPossible(_ io: inout Effects<Self>) {
       let mayEnter = settings.entryRule == .whenHeard ? mutex.mayEnter : mutex.isFirstInQueue
-      guard mayEnter, !mutex.isInside, let request = mutex.ownRequest, let call else { return }
+      guard mayEnter, !mutex.isInCriticalSection, let request = mutex.ownRequest, let call = waitingCall
+      else { return }
       mutex.enter()
-      self.call = nil
+      self.waitingCall = nil
       io.cancel(.retry)
       io.setTimer(.leave, after: settings.holdTime)
       io.note("enters the critical section")
@@ -273,7 +275,7 @@ struct GossipTrio: System {
     }
 
     private mutating func leave(_ io: inout Effects<Self>) {
-      guard mutex.isInside else { return }
+      guard mutex.isInCriticalSection else { return }
       mutex.leave()
       io.note("leaves the critical section")
       broadcast(Message.release, &io)

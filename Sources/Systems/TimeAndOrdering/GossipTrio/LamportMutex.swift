@@ -31,7 +31,7 @@ struct LamportMutex: Sendable {
   private var peerStates: [PeerState]
   /// This node's outstanding request, if any.
   private(set) var ownRequest: LamportStamp?
-  private(set) var isInside = false
+  private(set) var isInCriticalSection = false
 
   /// - Parameter nodes: Every node, ordered by ID.
   init(id: NodeID, nodes: [NodeID]) {
@@ -41,12 +41,12 @@ struct LamportMutex: Sendable {
   }
 
   mutating func requestLock(at time: Int) { ownRequest = LamportStamp(time: time, node: id) }  // rule 1
-  mutating func enter() { isInside = true }
+  mutating func enter() { isInCriticalSection = true }
 
   /// Leaves the critical section and withdraws the request (rule 3).
   mutating func leave() {
     ownRequest = nil
-    isInside = false
+    isInCriticalSection = false
   }
 
   /// Records the sender's outstanding request, unless a later message has already arrived (rules 2 and 4).

@@ -34,7 +34,7 @@ extension TrueTime {
     fileprivate struct Call: Sendable {
       let id: CallID
       let startTime: Instant
-      let count: Int
+      let transactionCount: Int
       /// The keys of the chained transactions that haven't started. Each starts when the previous one
       /// returns.
       var remainingKeys: [String]
@@ -50,7 +50,7 @@ extension TrueTime {
 
     fileprivate var fields: [Field] {
       let stamps = returned.suffix(8).map {
-        [Value.text("T\($0.number)"), .text("\(milliseconds($0.stamp)) ms")]
+        [Value.text("T\($0.number)"), .text("\(millisecondsText($0.stamp)) ms")]
       }
       let violationRows = violations.suffix(8).map {
         [Value.text("T\($0.second)"), .text("not after T\($0.first)")]
@@ -86,9 +86,9 @@ extension TrueTime {
 
       private var logFields: [Field] {
         let rows = log.suffix(8).map { entry -> [Value] in
-          [.text("T\(entry.number)"), .text(entry.key), .text("\(milliseconds(entry.stamp)) ms")]
+          [.text("T\(entry.number)"), .text(entry.key), .text("\(millisecondsText(entry.stamp)) ms")]
         }
-        let lastStampValue = lastStamp == .zero ? Value.none : .text("\(milliseconds(lastStamp)) ms")
+        let lastStampValue = lastStamp == .zero ? Value.none : .text("\(millisecondsText(lastStamp)) ms")
         return [
           Field(name: "committed", value: .int(log.count)), Field(name: "log", value: .table(rows)),
           Field(name: "last stamp", value: lastStampValue),
@@ -115,7 +115,7 @@ extension TrueTime {
     /// The clock reading at the last sync.
     private var lastSync = Instant.zero
     /// The interval that `TT.now()` returned when this shard last assigned a timestamp.
-    private var interval: (earliest: Instant, latest: Instant)?
+    private var lastInterval: (earliest: Instant, latest: Instant)?
     private var currentEpsilon: Duration
 
     init(id: NodeID, nodes: [NodeID], settings: TrueTime, disk: Disk) {
@@ -130,7 +130,9 @@ extension TrueTime {
 
     static let fields: [NodeField<SpannerServer>] = [
       NodeField("interval", .text, "a shard's TT.now() when it last assigned a timestamp, in ms") { node in
-        node.interval.map { .text("\(shortMilliseconds($0.earliest))..\(shortMilliseconds($0.latest))") }
+        node.lastInterval.map {
+          .text("\(shortMillisecondsText($0.earliest))..\(shortMillisecondsText($0.latest))")
+        }
           ?? .none
       },
       NodeField("epsilon", .time, "half the width of TT.now() at the last event") {
@@ -145,7 +147,7 @@ extension TrueTime {
       NodeField(
         "stamps", .list(.text),
         "on the app: the timestamps it received, in order; on a shard: its latest (in ms)"
-      ) { node in .list(node.lastStamps.map { .text(shortMilliseconds($0)) }) },
+      ) { node in .list(node.lastStamps.map { .text(shortMillisecondsText($0)) }) },
     ]
 
     var badge: Badge {
@@ -188,13 +190,15 @@ extension TrueTime {
       case .commit(let keys):
         disk.history.calls.append(
           AppHistory.Call(
-            id: call, startTime: io.clock, count: keys.count, remainingKeys: Array(keys.dropFirst()),
+            id: call, startTime: io.clock, transactionCount: keys.count,
+            remainingKeys: Array(keys.dropFirst()),
             unfinishedCount: keys.count))
         startTransaction(keys[0], for: disk.history.calls.count - 1, &io)
       case .burst(let key, let count):
         disk.history.calls.append(
           AppHistory.Call(
-            id: call, startTime: io.clock, count: count, remainingKeys: [], unfinishedCount: count))
+            id: call, startTime: io.clock, transactionCount: count, remainingKeys: [], unfinishedCount: count)
+        )
         for _ in 0..<count { startTransaction(key, for: disk.history.calls.count - 1, &io) }
       }
     }
@@ -259,7 +263,7 @@ extension TrueTime.SpannerServer {
       startTransaction(nextKey, for: transaction.callIndex, &io)
     } else if call.unfinishedCount == 0 {
       let elapsed = max((io.clock - call.startTime).inMicroseconds, 1)
-      io.reply(.text("\(Int64(call.count) * 1_000_000 / elapsed) a second"), to: call.id)
+      io.reply(.text("\(Int64(call.transactionCount) * 1_000_000 / elapsed) a second"), to: call.id)
     }
   }
 }
@@ -291,7 +295,8 @@ extension TrueTime.SpannerServer {
     currentEpsilon = epsilon(at: io.clock)
     let now = (earliest: io.clock - currentEpsilon, latest: io.clock + currentEpsilon)
     assignTimestamps(now, &io)
-    while let index = jobs.indices.filter({ isReady(jobs[$0], now.earliest) }).min(by: isEarlier) {
+    while let index = jobs.indices.filter({ canCommit(jobs[$0], earliest: now.earliest) }).min(by: isEarlier)
+    {
       commit(jobs.remove(at: index), &io)
       assignTimestamps(now, &io)
     }
@@ -302,7 +307,7 @@ extension TrueTime.SpannerServer {
   }
 
   /// Returns whether the job can commit, given the lower bound of `TT.now()`.
-  private func isReady(_ job: Job, _ earliest: Instant) -> Bool {
+  private func canCommit(_ job: Job, earliest: Instant) -> Bool {
     guard let stamp = job.stamp else { return false }
     return !settings.usesCommitWait || earliest > stamp  // Spanner, 4.1.2: Commit Wait
   }
@@ -320,11 +325,12 @@ extension TrueTime.SpannerServer {
       guard holdsLock, jobs[index].stamp == nil else { continue }
       let stamp = max(now.latest, disk.lastStamp + .microseconds(1))  // Spanner, 4.1.2: Start
       disk.lastStamp = stamp
-      interval = now
+      lastInterval = now
       jobs[index].stamp = stamp
       jobs[index].stampedAt = io.clock
       jobs[index].epsilon = currentEpsilon
-      io.note("gives T\(jobs[index].number) the timestamp \(milliseconds(stamp)) ms, from TT.now().latest")
+      io.note(
+        "gives T\(jobs[index].number) the timestamp \(millisecondsText(stamp)) ms, from TT.now().latest")
     }
   }
 
@@ -340,12 +346,12 @@ extension TrueTime.SpannerServer {
 }
 
 /// Formats a time in milliseconds with at most one decimal, so that it fits on a node's card.
-private func shortMilliseconds(_ time: Instant) -> String {
-  milliseconds(Instant(microseconds: time.microseconds / 100 * 100))
+private func shortMillisecondsText(_ time: Instant) -> String {
+  millisecondsText(Instant(microseconds: time.microseconds / 100 * 100))
 }
 
 /// Formats a time in milliseconds with as many decimals as needed, such as `1014` or `1014.5`.
-private func milliseconds(_ time: Instant) -> String {
+private func millisecondsText(_ time: Instant) -> String {
   let (whole, fraction) = abs(time.microseconds).quotientAndRemainder(dividingBy: 1_000)
   var text = (time.microseconds < 0 ? "-" : "") + String(whole)
   guard fraction > 0 else { return text }

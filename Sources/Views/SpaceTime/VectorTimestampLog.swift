@@ -3,8 +3,8 @@ import Engine
 /// The vector timestamp of every event in a run, computed incrementally from the trace.
 ///
 /// Rewinding keeps the timestamps, because replaying the same run produces the same ones.
-package struct StampLog: Sendable {
-  private var clocks = VectorTimestamper(endpoints: 0)
+package struct VectorTimestampLog: Sendable {
+  private var clocks = VectorTimestamper(endpointCount: 0)
   /// All timestamps, concatenated in trace order. Events without a timestamp are stored as zeros.
   private var entries: [UInt32] = []
   private var processedCount = 0
@@ -16,10 +16,10 @@ package struct StampLog: Sendable {
   /// Processes any new events, or starts over if the generation has changed.
   package mutating func update(from world: any World, generation: Int) {
     if generation != self.generation {
-      self = StampLog()
+      self = VectorTimestampLog()
       self.generation = generation
       endpointCount = world.roster.count
-      clocks = VectorTimestamper(endpoints: endpointCount)
+      clocks = VectorTimestamper(endpointCount: endpointCount)
     }
     while processedCount < world.traceCount {
       let stamp = clocks.timestamp(for: world.traceEvent(processedCount)) ?? []
