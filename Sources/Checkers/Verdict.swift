@@ -49,6 +49,8 @@ package struct Report: Equatable, Sendable {
 /// A violation, or an anomaly that's worth reporting even though the model or isolation level being checked
 /// allows it.
 package struct Finding: Equatable, Sendable {
+  package static let thinAirReadName = "thin-air read"
+
   /// The standard name of the anomaly, such as `not linearizable`, `G1c` or `monotonic reads`.
   package var name: String
 
@@ -68,6 +70,9 @@ package struct Finding: Equatable, Sendable {
 
   /// Whether the model or isolation level allows this anomaly, in which case it doesn't affect the verdict.
   package var isAllowed = false
+
+  /// Whether the anomaly is a read of a value that no write could have stored.
+  package var isThinAirRead: Bool { name == Self.thinAirReadName }
 
   package init(
     _ name: String, key: Value? = nil, calls: [Int], _ explanation: String,

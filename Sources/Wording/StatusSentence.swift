@@ -37,8 +37,8 @@ package enum StatusSentence {
       case .restore(let links, let kind):
         return "\(kind.map { "Every \($0)" } ?? "Everything") gets through \(linksText(links, roster)) again."
       case .clog(let links, let duration):
-        return
-          "Messages on \(linksText(links, roster)) queue up for \(abbreviated(duration)). Press P to clear the clog."
+        return "Messages on \(linksText(links, roster)) queue up for \(abbreviated(duration)). "
+          + "Press P to clear the clog."
       case .heal:
         return "The network is healed and all links are back to normal. Nodes are unchanged."
       case .link(let links, let change):

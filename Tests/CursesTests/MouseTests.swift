@@ -98,7 +98,8 @@ import Testing
     probe.send("\u{1B}[<0;1;7M" + drags + "\u{1B}[<0;250;7mx")
     probe.signal(SIGCONT)
     try probe.wait(forText: "key x")
-    #expect(probe.screen.row(1).contains(" 5 keys"), "\(probe.screenshot)")  // resuming also counts as an event
+    // Resuming also counts as an event.
+    #expect(probe.screen.row(1).contains(" 5 keys"), "\(probe.screenshot)")
   }
 
   @Test(arguments: [("xterm-256color", true), ("tmux-256color", true), ("linux", false), ("vt100", false)])

@@ -136,7 +136,8 @@ import Testing
     let isLight: Bool
 
     var testDescription: String {
-      "flag \(flag ?? "-"), config \(configuration ?? "-"), terminal \(background ?? "-"), \(environment ?? "-")"
+      let settings = "flag \(flag ?? "-"), config \(configuration ?? "-")"
+      return "\(settings), terminal \(background ?? "-"), \(environment ?? "-")"
     }
   }
 

@@ -39,7 +39,8 @@ import Testing
       environment: utf8, colorCount: 8, overrides: Overrides(colors: .palette256), colors: .eight,
       glyphs: .braille),
     Row(
-      environment: utf8, colorCount: 0, overrides: Overrides(colors: .eight), colors: .none, glyphs: .braille),
+      environment: utf8, colorCount: 0, overrides: Overrides(colors: .eight), colors: .none,
+      glyphs: .braille),
     // LC_ALL takes precedence over LC_CTYPE, and then LANG. Empty values are skipped.
     Row(
       environment: ["LC_ALL": "C", "LANG": "C.UTF-8"], colorCount: 256, colors: .palette256, glyphs: .ascii),

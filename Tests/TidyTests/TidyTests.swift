@@ -35,6 +35,16 @@ import Testing
     #expect(count > 500)
   }
 
+  @Test func `nothing is assigned through a tuple`() throws {
+    // The formatter only catches declarations. The regex is slow, so it only runs on likely lines.
+    let assignment = #/(?:^ *|[{;] )\([^=]+,[^=]+\) = /#
+    for file in try SourceTree.swiftFiles() {
+      for (index, line) in file.code.enumerated() where line.contains(") = ") && line.contains(assignment) {
+        Issue.record("\(file.path):\(index + 1): \(line)")
+      }
+    }
+  }
+
   /// Modules that ship with the toolchain, so the manifest doesn't list them.
   private static let toolchainModules: Set = [
     "Foundation", "Dispatch", "Synchronization", "Testing", "PackagePlugin",

@@ -4,7 +4,7 @@ import Wording
 
 /// The rest of a command that's too slow for one update, such as a long seek.
 ///
-/// `App` runs each slice as a `Job`. Canceling that job loses only one slice, so Esc keeps the work so far.
+/// `App` runs each slice as a job. Canceling that job loses only one slice, so Esc keeps the work so far.
 protocol LongTask: Sendable {
   func progress(in play: Play) -> LongTaskProgress
 

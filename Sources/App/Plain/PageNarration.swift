@@ -51,8 +51,8 @@ struct PageNarration: Sendable {
     if let run = view.run {
       if view.isTaskDone { return [runOverMessage(run.name)] }
       return [
-        "Watch the run \(run.name), which ends at \(run.durationText). Type play to run to the next key event, "
-          + "step to advance one event, or press Enter to run to the end."
+        "Watch the run \(run.name), which ends at \(run.durationText). Type play to run to the next key "
+          + "event, step to advance one event, or press Enter to run to the end."
       ]
     }
     if let replay = view.replay {

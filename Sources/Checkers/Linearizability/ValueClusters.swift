@@ -193,7 +193,8 @@ struct ValueClusters: Sendable {
     let isFirstOlder =
       second.firstCompleted != nil
       && (first.firstCompleted == nil || first.latestInvocation > second.latestInvocation)
-    let (oldCluster, newCluster) = isFirstOlder ? (first, second) : (second, first)
+    let oldCluster = isFirstOlder ? first : second
+    let newCluster = isFirstOlder ? second : first
     // The fallbacks to 0 are never used, because the contradiction implies that these accesses exist.
     let staleRead = accesses[oldCluster.lastInvoked ?? 0]
     var predecessor = accesses[newCluster.firstCompleted ?? 0]
@@ -261,7 +262,7 @@ enum DirectViolation {
     case .thinAirRead(let read):
       let (origin, failedWrites) = history.explainThinAirRead(read)
       return finding(
-        "thin-air read", key, failedWrites + [read], "\(summary(read)) saw a value that \(origin)")
+        Finding.thinAirReadName, key, failedWrites + [read], "\(summary(read)) saw a value that \(origin)")
     case .futureRead(let read, let write):
       return finding(
         "future read", key, [write, read], "\(summary(read)) had ended before \(summary(write)) began")

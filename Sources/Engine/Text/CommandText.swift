@@ -112,15 +112,6 @@ public struct CommandText: Sendable {
     guard messages.count == 1 else { throw reader.diagnostic("expected the name of one message", at: start) }
     return messages[0]
   }
-
-  /// Parses the name of one node or client.
-  public func parseNode(_ text: String, at lineNumber: Int = 1, column: Int = 1) throws(Diagnostic) -> NodeID
-  {
-    var reader = try TokenReader(text, line: lineNumber, column: column)
-    let id = try node(&reader)
-    try reader.expectEnd()
-    return id
-  }
 }
 
 // MARK: - Names

@@ -102,7 +102,7 @@ extension Consistency.Accesses {
       let access = all[read]
       let (origin, failedWrites) = history.explainThinAirRead(access.call)
       return Finding(
-        "thin-air read", key: keys[access.key], calls: [access.call] + failedWrites,
+        Finding.thinAirReadName, key: keys[access.key], calls: [access.call] + failedWrites,
         "\(describe(read)) saw a value that \(origin)")
     }
   }

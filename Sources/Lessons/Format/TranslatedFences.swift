@@ -89,8 +89,10 @@ extension TranslationReader {
 
   // MARK: Questions
 
-  private mutating func question(_ fence: LessonSource.Fence, _ original: Question) -> Question {
-    var translation = original
+  /// Splits a question's fence into the lines of its prompt, and of each option's text and reason.
+  private mutating func questionLines(
+    in fence: LessonSource.Fence, _ original: Question
+  ) -> (prompt: [String], texts: [[String]], reasons: [[String]]) {
     var prompt: [String] = []
     var texts: [[String]] = []
     var reasons: [[String]] = []
@@ -124,6 +126,12 @@ extension TranslationReader {
         texts[texts.count - 1].append(text)
       }
     }
+    return (prompt, texts, reasons)
+  }
+
+  private mutating func question(_ fence: LessonSource.Fence, _ original: Question) -> Question {
+    var translation = original
+    let (prompt, texts, reasons) = questionLines(in: fence, original)
     let name = "\"\(fence.kind) \(original.id)\""
     if prompt.isEmpty {
       reportMissing(fence.line, "the question of \(name) is not translated")

@@ -65,7 +65,7 @@ struct LessonObserver: Observer {
     crossRunResults[part] ?? parts[part].holds(in: world, learnerState: learnerState)
   }
 
-  /// Sets `isReached` if all parts of the goal hold now.
+  /// Sets `isGoalReached` if all parts of the goal hold now.
   mutating func checkGoal(in world: any World) {
     guard !isGoalReached, !parts.isEmpty else { return }
     isGoalReached = parts.indices.allSatisfy { holds($0, in: world) }

@@ -52,8 +52,8 @@ extension LessonRun {
   package func refusalMessage(for commandName: String) -> String? {
     if awaitsPrediction { return "Make your prediction first: press an option's number." }
     guard let activity = page.activity, !activity.permits(commandName) else { return nil }
-    return
-      "This step uses \(activity.allowedCommands.joined(separator: ", ")), so \(commandName) isn't available yet."
+    let allowed = activity.allowedCommands.joined(separator: ", ")
+    return "This step uses \(allowed), so \(commandName) isn't available yet."
   }
 
   /// Returns each part of the page's goal and whether it holds. Once the goal is reached, every part is

@@ -4,8 +4,8 @@ import Engine
 /// run, including the part ahead of the playhead.
 package struct TimelineMarkers: Sendable {
   package enum Kind: Hashable, Sendable {
-    /// A fault or a change of setting, with the name of the command.
-    case command(String)
+    /// A fault or a change of setting.
+    case command(Command)
     /// A client operation, with the first word of the request.
     case operation(String)
     case violation
@@ -62,7 +62,7 @@ package struct TimelineMarkers: Sendable {
   private static func kind(of record: TraceView) -> Kind? {
     switch record.content {
     case .command(.call(_, let words)): .operation(words.first?.text ?? "")
-    case .command(let command): .command(command.name)
+    case .command(let command): .command(command)
     case .violation: .violation
     default: nil
     }

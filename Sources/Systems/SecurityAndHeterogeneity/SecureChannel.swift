@@ -292,9 +292,8 @@ extension SecureChannel {
       }
       if settings.protection == .numbered, order.sequenceNumber <= highestSequenceNumber {
         verdict = .replayed
-        io.note(
-          "rejects order \(order.sequenceNumber) as a replay: it has already paid order \(highestSequenceNumber)"
-        )
+        let number = order.sequenceNumber
+        io.note("rejects order \(number) as a replay: it has already paid order \(highestSequenceNumber)")
         return
       }
       self.lastAmount = amount

@@ -437,17 +437,14 @@ extension VectorKV {
         !newVersions.contains { version.clock.isKnown(to: $0.clock) }
       }
       if let loser = lostVersions.first, let winner = newVersions.first {
-        io.note(
-          "drops \(loser.description(under: rule)): \(winner.description(under: rule)) has the higher timestamp"
-        )
+        let winnerText = winner.description(under: rule)
+        io.note("drops \(loser.description(under: rule)): \(winnerText) has the higher timestamp")
       } else if newVersions != oldVersions, newVersions.count > 1 {
-        io.note(
-          "keeps \(newVersions.map { $0.description(under: rule) }.joined(separator: " and ")): they're concurrent"
-        )
+        let siblings = newVersions.map { $0.description(under: rule) }.joined(separator: " and ")
+        io.note("keeps \(siblings): they're concurrent")
       } else if newVersions != oldVersions, let version = newVersions.first {
-        io.note(
-          "applies \(version.description(under: rule))\(oldVersions.isEmpty ? "" : ", which supersedes the stored value")"
-        )
+        let effect = oldVersions.isEmpty ? "" : ", which supersedes the stored value"
+        io.note("applies \(version.description(under: rule))\(effect)")
       }
     }
 

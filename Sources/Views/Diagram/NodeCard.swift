@@ -58,7 +58,7 @@ struct NodeCard {
       return
     }
     for (row, spans) in lines.enumerated() {
-      canvas.write(spans, at: Point(origin.x, origin.y + row), width: width)
+      canvas.write(spans.map(\.span), at: Point(origin.x, origin.y + row), width: width)
     }
   }
 
@@ -127,10 +127,10 @@ struct NodeCard {
   // MARK: - The content
 
   /// Returns up to `count` rows of content, and the number of requested fields that didn't fit.
-  private func lines(width: Int, count: Int) -> (lines: [[Span]], hiddenCount: Int) {
-    if node.isClient { return ([[Span(lastOperationText(width: width), operationStyle)]], 0) }
+  private func lines(width: Int, count: Int) -> (lines: [[CardSpan]], hiddenCount: Int) {
+    if node.isClient { return ([[CardSpan(lastOperationText(width: width), operationStyle)]], 0) }
     if count == 1 { return singleLine(width: width) }
-    var lines: [[Span]] = []
+    var lines: [[CardSpan]] = []
     let header = header(width: width)
     let strip = strip(width: width)
     let allFields = nodeFields
@@ -145,7 +145,7 @@ struct NodeCard {
     if let strip, !dropsStrip { lines.append([strip]) }
     // A crashed node has lost its in-memory state, so it has no fields to show.
     if node.condition == .down {
-      if let damage = node.diskDamageText { lines.append([Span(damage, mutedStyle)]) }
+      if let damage = node.diskDamageText { lines.append([CardSpan(damage, mutedStyle)]) }
       return (Array(lines.prefix(count)), 0)
     }
     let freeRows = max(0, count - lines.count)
@@ -165,12 +165,12 @@ struct NodeCard {
     return (Array((lines + timerRows(width: width, count: count - lines.count)).prefix(count)), 0)
   }
 
-  private func packed(_ fields: [Field], width: Int, spareRows: Int = 0) -> [[Span]] {
+  private func packed(_ fields: [Field], width: Int, spareRows: Int = 0) -> [[CardSpan]] {
     CardFields.packed(fields, width: width, spareRows: spareRows, labelStyle: mutedStyle)
   }
 
   /// Returns a blank row followed by a labeled bar for each timer, if the card is large enough.
-  private func timerRows(width: Int, count: Int) -> [[Span]] {
+  private func timerRows(width: Int, count: Int) -> [[CardSpan]] {
     guard !hasRequestedFields, width >= 28, count > node.timers.count, node.timers.count > 1 else {
       return []
     }
@@ -179,29 +179,31 @@ struct NodeCard {
       + node.timers.sorted { ($0.due, $0.name) < ($1.due, $1.name) }.map { timer in
         let label = timer.name.padded(to: nameWidth) + " "
         return [
-          Span(label, mutedStyle),
-          Span(progressBar(remainingFraction(of: timer), width: max(0, width - label.columns)), color),
+          CardSpan(label, mutedStyle),
+          CardSpan(progressBar(remainingFraction(of: timer), width: max(0, width - label.columns)), color),
         ]
       }
   }
 
   /// Returns the header row, which has the epoch and the time left on the next timer: `T3 ██████░░░`.
-  private func header(width: Int) -> [Span] {
-    var spans: [Span] = []
-    if let label = scene.epochLabel(node) { spans.append(Span(label, color.adding(.bold))) }
+  private func header(width: Int) -> [CardSpan] {
+    var spans: [CardSpan] = []
+    if let label = scene.epochLabel(node) { spans.append(CardSpan(label, color.adding(.bold))) }
     let usedWidth = spans.isEmpty ? 0 : (spans[0].text.columns + 1)
     let freeWidth = width - usedWidth
     guard freeWidth >= 3 else { return spans }
     if node.condition == .down {
-      spans.append(Span((spans.isEmpty ? "" : " ") + String(repeating: "·", count: freeWidth), mutedStyle))
+      spans.append(
+        CardSpan((spans.isEmpty ? "" : " ") + String(repeating: "·", count: freeWidth), mutedStyle))
     } else if let timer = nextTimer, !hasRequestedFields || isRequested(scene.epochField) {
       // If the lesson chooses the fields, show the timer bar only when the epoch is one of them. Other
       // lessons don't explain what the bar means.
       let showsName = spans.isEmpty && timer.name.columns + 5 <= freeWidth
-      if showsName { spans.append(Span(timer.name, mutedStyle)) }
+      if showsName { spans.append(CardSpan(timer.name, mutedStyle)) }
       let length = showsName ? freeWidth - timer.name.columns - 1 : freeWidth
       spans.append(
-        Span((spans.isEmpty ? "" : " ") + progressBar(remainingFraction(of: timer), width: length), color))
+        CardSpan((spans.isEmpty ? "" : " ") + progressBar(remainingFraction(of: timer), width: length), color)
+      )
     }
     return spans
   }
@@ -221,35 +223,37 @@ struct NodeCard {
 
   /// Fits the content into one row, with the header on the left and the strip or the first field on the
   /// right. Requested fields take priority over the timer bar.
-  private func singleLine(width: Int) -> (lines: [[Span]], hiddenCount: Int) {
+  private func singleLine(width: Int) -> (lines: [[CardSpan]], hiddenCount: Int) {
     var header = self.header(width: max(6, width / 2))
     let nonEmptyFields = nodeFields.filter { !$0.isEmpty }
     var freeWidth: Int { width - header.reduce(0) { $0 + $1.text.columns } - (header.isEmpty ? 0 : 1) }
-    func isTruncated(_ lines: [[Span]]) -> Bool {
-      lines.count > 1 || lines.joined().contains { $0.text.hasSuffix("…") || $0.text.hasSuffix("… ") }
+    func isTruncated(_ lines: [[CardSpan]]) -> Bool {
+      lines.count > 1 || lines.joined().contains(where: \.isTruncated)
     }
     if hasRequestedFields, !nonEmptyFields.isEmpty, isTruncated(packed(nonEmptyFields, width: freeWidth)) {
       header = isRequested(scene.epochField) && scene.epochLabel(node) != nil ? Array(header.prefix(1)) : []
       let fields = CardFields(nonEmptyFields, width: freeWidth, rows: 1, labelStyle: mutedStyle)
-      return ([header + (header.isEmpty ? [] : [Span(" ")]) + (fields.lines.first ?? [])], fields.hiddenCount)
+      return (
+        [header + (header.isEmpty ? [] : [CardSpan(" ")]) + (fields.lines.first ?? [])], fields.hiddenCount
+      )
     }
     if isRequested(scene.stripField), nonEmptyFields.isEmpty, hasPercentageStrip {
       guard let strip = strip(width: width) else { return ([], 0) }
       return ([[strip]], 0)
     }
-    func makeDetail() -> [Span]? {
+    func makeDetail() -> [CardSpan]? {
       let strip = strip(width: freeWidth).map { [$0] }
       let first = packed(nonEmptyFields, width: freeWidth).first
       return hasRequestedFields ? first ?? strip : strip ?? first
     }
     var detail = makeDetail()
-    if detail?.contains(where: { $0.text.hasSuffix("…") }) == true, header.count > 1 {
+    if detail?.last?.isTruncated == true, header.count > 1 {
       // Drop the timer bar rather than truncate the text next to it.
       header.removeLast()
       detail = makeDetail()
     }
     guard let detail else { return ([self.header(width: width)], 0) }
-    return ([header + (header.isEmpty ? [] : [Span(" ")]) + detail], 0)
+    return ([header + (header.isEmpty ? [] : [CardSpan(" ")]) + detail], 0)
   }
 
   private var hasPercentageStrip: Bool {
@@ -257,15 +261,15 @@ struct NodeCard {
     return Strip(items).isPercentages
   }
 
-  private func strip(width: Int) -> Span? {
+  private func strip(width: Int) -> CardSpan? {
     guard let name = scene.stripField, let value = node.inspection?[name], value != .none else { return nil }
     // After a crash, show the strip only if it's stored on disk and the disk is intact.
     let isDown = node.condition == .down
     if isDown, node.diskDamageText != nil || !scene.nodesWithDurableStrip.contains(node.id) { return nil }
-    guard case .list(let items) = value else { return Span(abbreviated(value).truncated(to: width), .plain) }
+    guard case .list(let items) = value else { return CardSpan(abbreviated(value), width: width) }
     // Label an empty list, because a lone dot would be cryptic.
-    if items.isEmpty { return Span("\(name) ·".columns <= width ? "\(name) ·" : "·", mutedStyle) }
-    return Span(Strip(items).text(width: width), isDown ? mutedStyle : color)
+    if items.isEmpty { return CardSpan("\(name) ·".columns <= width ? "\(name) ·" : "·", mutedStyle) }
+    return Strip(items).span(width: width, style: isDown ? mutedStyle : color)
   }
 
   /// This node's values for the fields that the cards show.
@@ -371,9 +375,10 @@ struct NodeCard {
       let percentageStrip = hasPercentageStrip ? strip(width: freeWidth) : nil
       let content = percentageStrip.map { [$0] } ?? singleLine(width: freeWidth).lines.first ?? []
       // Never show a truncated number, since `10…` could be 10 or 100.
-      let ending = content.last?.text.suffix(2) ?? ""
-      let isTruncatedNumber = ending.last == "…" && ending.first?.isNumber == true
-      if !content.isEmpty, node.condition == .up, !isTruncatedNumber { spans += [Span(" ")] + content }
+      let isTruncatedNumber = content.last?.isTruncatedAfterDigit == true
+      if !content.isEmpty, node.condition == .up, !isTruncatedNumber {
+        spans += [Span(" ")] + content.map(\.span)
+      }
     }
     canvas.fill(rect)
     // Center a client's text, so that links end equally close to it on both sides.

@@ -228,25 +228,48 @@ package struct Explainer {
     if let viewpoint, event.node != viewpoint { return hiddenFromViewpoint }
     let summary = world.traceView(event.index).sentence
     switch event.kind {
-    case .send:
-      guard let handler = handler(of: event.index) else { break }
-      return Explanation(text: "\(summary) That happened \(cause(at: handler)).", origin: .event(handler))
-    case .receive:
-      // A node can't know why a message was sent to it.
-      guard viewpoint == nil, let name = event.message?.original else { break }
-      let first = max(0, event.index - Self.scanLimit)
-      for index in stride(from: event.index - 1, through: first, by: -1) {
-        let candidate = world.traceEvent(index)
-        guard candidate.kind == .send, candidate.message == name else { continue }
-        let time = timestampText(candidate.time)
-        return Explanation(
-          text: "\(summary) \(roster.name(name.from)) sent it at \(time) s.", origin: .event(index))
-      }
+    case .command, .boot, .serve:
+      return Explanation(text: "\(summary) Nothing in the run caused it: it came from outside.")
+    case .receive: return explainArrival(event, summary)
     case .timer: return explainTimer(event, summary)
     case .lost: return explainLoss(event, summary)
-    default: break
+    case .send, .reply, .note, .outcome, .violation: return explainEffect(event, summary)
     }
-    return Explanation(text: "\(summary) Nothing in the run caused it: it came from outside.")
+  }
+
+  /// Finds the handler or command that produced an event.
+  private func explainEffect(_ event: TraceEvent, _ summary: String) -> Explanation {
+    switch world.traceView(event.index).content {
+    case .retry, .outcome(_, .timeout, _, _):
+      return Explanation(text: "\(summary) No reply arrived before the client's timeout.")
+    default:
+      guard let index = precedingCommand(of: event) ?? handler(of: event.index) else {
+        return Explanation(text: "\(summary) The trace doesn't show what caused it.")
+      }
+      return Explanation(text: "\(summary) That happened \(cause(at: index)).", origin: .event(index))
+    }
+  }
+
+  /// Returns the trace index of the command that an event directly follows. Nodes can't see commands.
+  private func precedingCommand(of event: TraceEvent) -> Int? {
+    guard viewpoint == nil, event.index > 0 else { return nil }
+    let previous = world.traceEvent(event.index - 1)
+    return previous.kind == .command && previous.time == event.time ? previous.index : nil
+  }
+
+  /// Finds the event that sent a message.
+  private func explainArrival(_ event: TraceEvent, _ summary: String) -> Explanation {
+    guard let name = event.message?.original else { return Explanation(text: summary) }
+    let prefix = "\(summary) \(roster.name(name.from)) sent it"
+    if let viewpoint {
+      return Explanation(text: "\(prefix), but \(roster.name(viewpoint)) can't know when or why.")
+    }
+    for index in stride(from: event.index - 1, through: max(0, event.index - Self.scanLimit), by: -1) {
+      let candidate = world.traceEvent(index)
+      guard candidate.kind == .send, candidate.message == name else { continue }
+      return Explanation(text: "\(prefix) at \(timestampText(candidate.time)) s.", origin: .event(index))
+    }
+    return Explanation(text: "\(prefix).")
   }
 
   /// Finds the event that set a timer.
@@ -353,10 +376,11 @@ package struct Explainer {
   /// Describes the event that made a node send a message, given the trace index of the send.
   private func handlerCause(of send: Int) -> String? { handler(of: send).map(cause(at:)) }
 
-  /// Returns the trace index of the event that a node was handling when it sent a message.
-  private func handler(of send: Int) -> Int? {
-    let event = world.traceEvent(send)
-    for index in stride(from: send - 1, through: max(0, send - Self.scanLimit), by: -1) {
+  /// Returns the trace index of the event that a node was handling when it produced an effect, such as a
+  /// send or a note.
+  private func handler(of effect: Int) -> Int? {
+    let event = world.traceEvent(effect)
+    for index in stride(from: effect - 1, through: max(0, effect - Self.scanLimit), by: -1) {
       let candidate = world.traceEvent(index)
       if candidate.time < event.time { return nil }
       switch candidate.kind {

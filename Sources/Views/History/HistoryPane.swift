@@ -122,18 +122,25 @@ package struct HistoryPane: Pane {
       list = area
       if area.width >= 30 {
         lanes = pane.lanes(maxCount: max(1, area.height / 2))
-        (bars, list) = list.split(top: lanes.count)
-        (axis, list) = list.split(top: 1)
+        bars = takeRows(lanes.count)
+        axis = takeRows(1)
         if list.height < 2 { list = empty }
       }
       guard let counterexample = pane.counterexample, !list.isEmpty else { return }
-      (culprit, list) = list.split(top: 1)
+      culprit = takeRows(1)
       let lines = TextFlow(counterexample.explanation, width: area.width).lines.map(\.text)
       // Drop the explanation if it would push the cursor's operation out of view.
       let isCursorInList = pane.isFocused && pane.cursor != nil && pane.cursor != counterexample.culprit
       guard lines.count + (isCursorInList ? 1 : 0) <= list.height else { return }
       reasonLines = lines
-      (reason, list) = list.split(top: lines.count)
+      reason = takeRows(lines.count)
+    }
+
+    /// Removes rows from the top of the list's area, and returns them.
+    private mutating func takeRows(_ count: Int) -> Rect {
+      let (top, rest) = list.split(top: count)
+      list = rest
+      return top
     }
   }
 

@@ -98,7 +98,8 @@ struct CausalityExercise: Sendable {
       let caveat = isMisleading ? ", although \(a) \(a < b ? "<" : ">") \(b) in Lamport time" : ""
       return "A and B are concurrent: no chain of messages leads from one to the other\(caveat)."
     }
-    let (first, second) = order == .before ? (picks[0], picks[1]) : (picks[1], picks[0])
+    let first = order == .before ? picks[0] : picks[1]
+    let second = order == .before ? picks[1] : picks[0]
     let conclusion = order == .before ? "A is before B" : "A is after B"
     let chain = causality.chain(from: first.index, to: second.index) ?? []
     guard !chain.isEmpty else {
@@ -107,7 +108,8 @@ struct CausalityExercise: Sendable {
     }
     let messages = chain.prefix(3).map(context.commandText.print).joined(separator: ", then ")
     let more = chain.count > 3 ? " and \(chain.count - 3) more" : ""
-    let (from, to) = order == .before ? ("A", "B") : ("B", "A")
+    let from = order == .before ? "A" : "B"
+    let to = order == .before ? "B" : "A"
     return
       "\(conclusion): \(messages)\(more) \(chain.count == 1 ? "carries" : "carry") what \(from) did to \(to)."
   }

@@ -10,25 +10,25 @@ struct Strip {
   let items: [Value]
   init(_ items: [Value]) { self.items = items }
 
-  func text(width: Int) -> String {
-    guard !items.isEmpty else { return "·".truncated(to: width) }
+  func span(width: Int, style: Style) -> CardSpan {
+    guard !items.isEmpty else { return CardSpan("·", style, width: width) }
     let flags = items.compactMap { item in
       if case .bool(let isSet) = item { isSet } else { nil }
     }
-    if flags.count == items.count { return blocks(for: flags, width: width) }
-    if isPercentages { return items.suffix(width).map(Self.block).joined() }
+    if flags.count == items.count { return CardSpan(blocks(for: flags, width: width), style) }
+    if isPercentages { return CardSpan(items.suffix(width).map(Self.block).joined(), style) }
     let itemTexts = items.map(abbreviated)
     let fullText = itemTexts.joined(separator: " ")
-    if fullText.columns <= width { return fullText }
+    if fullText.columns <= width { return CardSpan(fullText, style) }
     let count = items.count
     if let last = itemTexts.last, count + last.columns <= width {
-      return String(repeating: "■", count: count - 1) + " " + last
+      return CardSpan(String(repeating: "■", count: count - 1) + " " + last, style)
     }
     if let last = itemTexts.last, count + 4 <= width {
       let prefix = count > 1 ? String(repeating: "■", count: count - 1) + " " : ""
-      return prefix + last.truncated(to: width - prefix.columns)
+      return CardSpan(prefix + last, style, width: width)
     }
-    return blocks(for: Array(repeating: true, count: count), width: width)
+    return CardSpan(blocks(for: Array(repeating: true, count: count), width: width), style)
   }
 
   /// Whether every item is a percentage. Such a list gets one shaded block per item, and keeps only the

@@ -51,19 +51,26 @@ struct TimelinePanel: Panel {
     case .operation(let request): .operation(request.unicodeScalars.first ?? "·")
     case .epoch: .newEpoch
     case .violation: .violation
-    case .command("crash"): .crash
-    case .command("freeze"): .freeze
-    case .command("restart"), .command("thaw"): .restart
-    case .command("partition"), .command("isolate"), .command("cut"): .partition
-    case .command("heal"), .command("restore"): .heal
-    case .command("drop"): .action("d")
-    case .command("duplicate"): .action("u")
-    case .command("hold"): .action("o")
-    case .command("set"): .action("a")
-    case .command("clock"): .action("J")
-    case .command("slow"), .command("link"): .action("~")
-    case .command("clog"): .action("▒")
-    case .command: .action("·")
+    case .command(.fault(let fault)): markerKind(of: fault)
+    case .command(.set): .action("a")
+    case .command(.call): .action("·")
+    }
+  }
+
+  private static func markerKind(of fault: Fault) -> TimelinePane.MarkerKind {
+    switch fault {
+    case .crash: .crash
+    case .freeze: .freeze
+    case .restart, .thaw: .restart
+    case .partition, .isolate, .cut: .partition
+    case .heal, .restore: .heal
+    case .drop: .action("d")
+    case .duplicate: .action("u")
+    case .hold: .action("o")
+    case .clock: .action("J")
+    case .slow, .link: .action("~")
+    case .clog: .action("▒")
+    case .fire, .release, .deliver, .corrupt: .action("·")
     }
   }
 }

@@ -90,7 +90,7 @@ struct HistoryCheck {
 
   /// Suggests `--initial` if a client read a value that nobody wrote, since it may have been there all along.
   private mutating func suggestInitialValue(_ specification: HistorySpecification) {
-    guard let finding = report.findings.first(where: { $0.name == "thin-air read" }),
+    guard let finding = report.findings.first(where: \.isThinAirRead),
       let index = finding.calls.first(where: { history.calls[$0].outcome == .ok })
     else { return }
     let value = history.calls[index].observedValue

@@ -54,10 +54,13 @@ import Testing
     }
   }
 
-  @Test func `the help explains every command symbol on the timeline`() {
+  @Test func `the help explains every command symbol on the timeline`() throws {
     let documentedSymbols = TimelinePane.markerHelp.map(\.symbol).joined(separator: " ").split(separator: " ")
+    let examples = CommandTable.bindings.compactMap { try? Self.exampleParser.parse($0.example) }
+    let commands = examples + [.set(parameter: "scheduling", to: .text("manual"))]
     for name in CommandText.commandNames where name != "op" {
-      let symbol = TimelinePanel.markerKind(of: .command(name)).symbol
+      let command = try #require(commands.first { $0.name == name }, "\(name) has no example")
+      let symbol = TimelinePanel.markerKind(of: .command(command)).symbol
       #expect(
         documentedSymbols.contains(Substring(String(Character(symbol)))), "\(name) is drawn as \(symbol)")
     }

@@ -55,6 +55,29 @@ import Wording
     #expect(play.world.traceCount == count)
   }
 
+  @Test func `notes and outcomes are traced to events in the run`() throws {
+    let play = try Self.failover([(500, "op west write x 1"), (1_000, "crash n1")], until: 4_000)
+    let events = (0..<play.world.traceCount).map(play.world.traceEvent)
+    for kind in [TraceView.Kind.note, .outcome] {
+      let event = try #require(events.last { $0.kind == kind }, "\(kind)")
+      let explanation = Explainer(play.context).explain(event)
+      #expect(explanation.text.contains("That happened when") && explanation.origin != nil, "\(explanation)")
+    }
+    let command = try #require(events.last { $0.kind == .command })
+    #expect(Explainer(play.context).explain(command).text.hasSuffix("it came from outside."))
+  }
+
+  @Test func `a node knows who sent a message, but not when or why`() throws {
+    let play = try Self.failover([], until: 1_000)
+    let events = (0..<play.world.traceCount).map(play.world.traceEvent)
+    let arrival = try #require(events.last { $0.kind == .receive && $0.node == NodeID(1) })
+    var context = play.context
+    context.viewpoint = NodeID(1)
+    let explanation = Explainer(context).explain(arrival)
+    #expect(explanation.text.hasSuffix("sent it, but n2 can't know when or why."), "\(explanation)")
+    #expect(explanation.origin == nil)
+  }
+
   @Test func `alternating y and Enter follows the chain of causes backward`() throws {
     var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
     _ = play.update(.character("2"))

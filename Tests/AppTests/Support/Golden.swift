@@ -30,7 +30,7 @@ enum Golden {
     for size in sizes {
       snapshot += "== \(size.width)x\(size.height)\n" + text(try draw(size, Theme()))
     }
-    snapshot += "== colours\n" + styles(try draw(sizes[0], Theme()))
+    snapshot += "== colors\n" + styles(try draw(sizes[0], Theme()))
     try check(snapshot, "\(name).txt", sourceLocation: sourceLocation)
     for size in sizes + (sizes[0] == Size(80, 24) ? [Size(200, 60)] : []) {
       let asciiCanvas = try draw(size, Theme(.mono, glyphs: .ascii))

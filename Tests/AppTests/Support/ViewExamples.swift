@@ -94,7 +94,8 @@ enum ViewExamples {
     "found": Recipe(steps: partitionSteps + ["e", ":find promote"]),
     "verdict": Recipe(steps: staleReadSteps + [":focus history"]),
     "branches": Recipe(
-      steps: partitionSteps + [":seek 3s", ":crash n3", ":seek 5s", ":seek 2500ms", ":freeze n2", ":seek 4s"]),
+      steps: partitionSteps + [":seek 3s", ":crash n3", ":seek 5s", ":seek 2500ms", ":freeze n2", ":seek 4s"]
+    ),
     "fog": Recipe(steps: partitionSteps + ["3 V"]),
     "why": Recipe(steps: [":seek 1s", ":crash n1", ":seek 3s", "2 y"]),
     "faults": Recipe(

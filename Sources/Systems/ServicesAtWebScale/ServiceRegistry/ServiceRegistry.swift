@@ -53,12 +53,14 @@ struct ServiceRegistry: System {
       "drain", \.drainTime, delayRange,
       "during a deploy: how long an instance keeps serving after it deregisters"),
     .count(
-      "version", \.targetVersion, 1...9, "the version every instance should run; changing it starts a deploy"),
+      "version", \.targetVersion, 1...9,
+      "the version every instance should run; changing it starts a deploy"),
     .flag(
       "preserve", \.usesSelfPreservation,
       "whether evictions stop when too few instances report (Eureka's self-preservation)"),
     .count(
-      "threshold", \.renewalThreshold, 1...100, "with preserve: the percentage of instances that must report"),
+      "threshold", \.renewalThreshold, 1...100,
+      "with preserve: the percentage of instances that must report"),
   ]
 
   private static let intervalRange = Duration.milliseconds(200)...Duration.seconds(30)
