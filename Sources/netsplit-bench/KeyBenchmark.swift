@@ -46,12 +46,12 @@ struct KeyBenchmark: ParsableCommand {
   static func printSlowestKeys(afterSeconds length: Int) throws {
     var app = App(
       files: UserFiles(environment: [:]),
-      shelf: LessonLibrary(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
+      library: LessonLibrary(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
       theme: Theme())
     app.resize(to: Self.size)
     try app.open(system: "heartbeat-failover")
     Self.enterCommand("seek \(length)s", into: &app)
-    while app.isWorking { app.work() }
+    while app.hasPendingWork { app.doPendingWork() }
     var timings: [Timing] = []
     for panel in PanelID.allCases where !PanelID.bars.contains(panel) {
       var focusedApp = app

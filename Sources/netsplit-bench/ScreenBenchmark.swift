@@ -118,7 +118,7 @@ struct ScreenBenchmarkChild: ParsableCommand {
     let files = UserFiles(environment: environment)
     var app = App(
       files: files,
-      shelf: LessonLibrary(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
+      library: LessonLibrary(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
       theme: Theme())
     let system = try Catalog.netsplit.entry(named: "heartbeat-failover")
     app.open(Self.scenario(system), named: "bench")

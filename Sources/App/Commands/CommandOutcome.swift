@@ -2,15 +2,15 @@ import Lessons
 import TUI
 import Views
 
-/// What came of a command. The screen and plain mode each put it into words.
+/// The result of a command. The screen and plain mode each describe it in their own wording.
 enum CommandOutcome: Sendable {
-  /// An informational message that nothing needs to tell apart from any other.
+  /// A purely informational message. If code has to recognize an outcome, give it its own case instead.
   case status(StatusLine)
   /// The command had nothing to act on, and any explanation has already been shown.
   case ignored
   /// The command's syntax or arguments were wrong.
   case invalid(String)
-  /// The mode rules out a command.
+  /// The current mode doesn't allow the named command.
   case refused(Refusal, command: String)
   /// A key or a help entry can't be used right now.
   case unavailable(Refusal, key: Key?)
@@ -18,22 +18,23 @@ enum CommandOutcome: Sendable {
   /// The playhead is at an event, which should be described.
   case lastEvent
   /// A seek has finished.
-  case arrival
-  /// No more events can happen. The message applies unless the simulation has a reason of its own.
+  case seekFinished
+  /// No more events can happen. The text is shown unless the simulation reports its own `stopReason`.
   case stalled(String)
-  /// One of the lesson's watches paused the run.
+  /// The run paused because a condition that the lesson watches for came true.
   case alert(String)
-  /// The lesson's goal was reached, by a change to the run or by a claim about it.
+  /// The lesson's goal was reached. `byClaim` is true if the learner reached it by answering an exercise,
+  /// such as ordering two events, and false if the run itself changed.
   case goalReached(byClaim: Bool)
   /// The parts of a goal, and what last changed each of them.
   case goalBreakdown(GoalBreakdown)
   case focusChanged
 
-  /// The command needs more input or more time.
+  /// The command opens an overlay, to ask for more input or to show a long task's progress.
   case present(Overlay, message: String? = nil)
   /// The command needs something that only `App` can do.
   case request(Request, confirmation: String? = nil)
-  /// The command stands for another one, which runs in its place.
+  /// The command delegates to another command, which runs in its place.
   case redirect(any UserCommand)
 
   /// An informational message. The hint is dropped first when space is short.
@@ -68,7 +69,7 @@ enum CommandOutcome: Sendable {
 
   /// Returns the screen's wording, or nil to leave the status line as it is.
   func statusLine(in play: Play) -> StatusLine? {
-    let goalReached = "Goal reached. Press Enter to continue."
+    let goalMessage = "Goal reached. Press Enter to continue."
     switch self {
     case .status(let line): return line
     case .invalid(let text), .alert(let text): return StatusLine(text: text)
@@ -76,11 +77,11 @@ enum CommandOutcome: Sendable {
     case .unavailable(let refusal, let key):
       return StatusLine(text: "\(key?.description ?? "That") \(refusal.reason).")
     case .lastEvent: return StatusLine(text: play.playhead.lastEvent)
-    case .arrival: return StatusLine(text: play.playhead.seekMessage)
+    case .seekFinished: return StatusLine(text: play.playhead.seekMessage)
     case .stalled(let text): return StatusLine(text: play.playhead.stopReason ?? text)
-    // Keep the explanation of why the claim is right.
-    case .goalReached(byClaim: true): return StatusLine(text: "\(play.status) \(goalReached)")
-    case .goalReached(byClaim: false): return StatusLine(text: goalReached, repeatsPage: true)
+    // The status line explains why the learner's answer is right, so append to it.
+    case .goalReached(byClaim: true): return StatusLine(text: "\(play.status) \(goalMessage)")
+    case .goalReached(byClaim: false): return StatusLine(text: goalMessage, repeatsPage: true)
     case .goalBreakdown: return StatusLine(text: "Press Enter to jump to the event that last changed it.")
     case .focusChanged:
       let focus = play.workspace.focus

@@ -7,8 +7,8 @@ struct CommandParser {
   enum Target {
     case node, link, message
 
-    init?(verb: Substring) {
-      switch verb {
+    init?(commandName: Substring) {
+      switch commandName {
       case "crash", "restart", "freeze", "thaw", "isolate", "slow", "clock", "fire": self = .node
       case "cut", "restore", "clog", "link": self = .link
       case "drop", "duplicate", "hold", "release", "deliver", "corrupt": self = .message
@@ -17,23 +17,25 @@ struct CommandParser {
     }
   }
 
-  private let text: CommandText
+  private let commandText: CommandText
   private let selection: Selection?
-  private let isDeliveryManual: Bool
+  private let isManualScheduling: Bool
 
   init(_ play: Play) {
-    text = play.text
+    commandText = play.commandText
     selection = play.selection
-    isDeliveryManual = play.world.isManualScheduling
+    isManualScheduling = play.world.isManualScheduling
   }
 
   /// Parses a line. The column of an error refers to `insertingSelection(into: line)`.
   func parse(_ line: String) throws(Diagnostic) -> any UserCommand {
     if let command = try Self.parseNamed(line) { return command }
     let line = insertingSelection(into: line)
-    guard isDeliveryManual, line.hasPrefix("deliver ") else { return SubmitCommand(try text.parse(line)) }
-    // A line that names a group delivers several messages.
-    let messages = try text.parseAll(line).compactMap { command in
+    guard isManualScheduling, line.hasPrefix("deliver ") else {
+      return SubmitCommand(try commandText.parse(line))
+    }
+    // One line can match several messages, and then it delivers all of them.
+    let messages = try commandText.parseAll(line).compactMap { command in
       if case .fault(.deliver(let message)) = command { message } else { nil }
     }
     return DeliverCommand(messages: messages)
@@ -42,27 +44,29 @@ struct CommandParser {
   /// Inserts the selected node, link or message into a command that needs one but doesn't name any.
   func insertingSelection(into line: String) -> String {
     let parts = line.split(separator: " ", maxSplits: 1)
-    guard let verb = parts.first else { return line }
+    guard let commandName = parts.first else { return line }
     let arguments = parts.dropFirst()
     let firstArgument = arguments.first?.split(separator: " ").first.map(String.init)
-    guard let name = implicitTarget(of: verb, firstArgument: firstArgument) else { return line }
-    return ([verb, name[...]] + arguments).joined(separator: " ")
+    guard let target = implicitTarget(of: commandName, firstArgument: firstArgument) else { return line }
+    return ([commandName, target[...]] + arguments).joined(separator: " ")
   }
 
-  private func implicitTarget(of verb: Substring, firstArgument: String?) -> String? {
-    /// Returns whether the first argument is one that would follow the target, so that none is named.
+  private func implicitTarget(of commandName: Substring, firstArgument: String?) -> String? {
+    /// Returns whether the line leaves out the target. That's the case if it has no arguments, or if they
+    /// start with a keyword or a number.
     func omitsTarget(keywords: [String]) -> Bool {
       guard let firstArgument, let first = firstArgument.first else { return true }
       return keywords.contains(firstArgument) || first.isNumber || first == "+" || first == "-"
     }
-    switch (Target(verb: verb), selection) {
+    switch (Target(commandName: commandName), selection) {
     case (.node, .node(let id)):
       let keywords =
-        verb == "fire" ? text.schema?.timers ?? [] : CrashKind.allCases.map(\.rawValue) + ["for", "drift"]
-      return omitsTarget(keywords: keywords) ? text.print(id) : nil
+        commandName == "fire"
+        ? commandText.schema?.timers ?? [] : CrashKind.allCases.map(\.rawValue) + ["for", "drift"]
+      return omitsTarget(keywords: keywords) ? commandText.print(id) : nil
     case (.link, .link(let link)):
-      return omitsTarget(keywords: CommandText.linkWords) ? text.print(link.oneWay) : nil
-    case (.message, .message(let name)): return firstArgument == nil ? text.print(name) : nil
+      return omitsTarget(keywords: CommandText.linkWords) ? commandText.print(link.oneWay) : nil
+    case (.message, .message(let name)): return firstArgument == nil ? commandText.print(name) : nil
     default: return nil
     }
   }

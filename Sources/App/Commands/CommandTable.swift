@@ -20,19 +20,21 @@ package enum CommandTable {
   ]
 
   /// Every binding in help order: the global keys, each panel's entries, and then the commands without a key.
-  package static let bindings: [Binding] = {
+  /// The global keys and the keyless commands are each in topic order.
+  package static let bindings: [KeyBinding] = {
     let all = topics.flatMap { topic in
       topic.definitions.flatMap { $0.bindings }.map { $0.modified { $0.topic = topic.title } }
     }
-    let keyless = all.filter(\.keys.isEmpty).sorted { keylessRank(of: $0) < keylessRank(of: $1) }
-    return all.filter { !$0.keys.isEmpty } + PanelInfo.all.flatMap(PanelBindings.all) + keyless
+    return all.filter { !$0.keys.isEmpty } + PanelInfo.all.flatMap(PanelBindings.all)
+      + all.filter(\.keys.isEmpty)
   }()
 
-  /// The first words of the commands that don't go to the simulation. `set` is left out, since it can.
+  /// The names of the commands that the app handles itself. `set` is left out, because it's also a
+  /// simulation command.
   package static let names: [String] = {
-    let verbs = ViewCommandName.allCases.map(\.rawValue).filter { namedCommands[$0] != nil }
+    let knownToLessons = ViewCommandName.allCases.map(\.rawValue).filter { namedCommands[$0] != nil }
     let others = namedCommands.keys.filter { ViewCommandName(rawValue: $0) == nil }.sorted()
-    return (verbs + others).filter { $0 != PreferenceCommand.name }
+    return (knownToLessons + others).filter { $0 != PreferenceCommand.name }
   }()
 
   static let namedCommands: [String: any NamedCommand.Type] = {
@@ -41,24 +43,13 @@ package enum CommandTable {
   }()
 
   /// Returns what a key does while a panel has focus. The panel's own keys take precedence.
-  static func binding(for key: Key, in panel: PanelID?) -> Binding? {
+  static func binding(for key: Key, in panel: PanelID?) -> KeyBinding? {
     if let digit = key.digit, digit > 1 { return DigitCommand.binding(for: digit) }
     let candidates = bindingsByKey[key] ?? []
     return candidates.first { $0.panel == panel } ?? candidates.first { $0.panel == nil }
   }
 
-  private static let bindingsByKey: [Key: [Binding]] = bindings.reduce(into: [:]) { index, binding in
+  private static let bindingsByKey: [Key: [KeyBinding]] = bindings.reduce(into: [:]) { index, binding in
     for key in binding.keys { index[key, default: []].append(binding) }
-  }
-
-  /// The order of the commands without a key, by how their examples start. Any others follow, by topic.
-  private static let keylessOrder = [
-    "restart", "thaw", "restore", "release", "isolate", "cut", "clog", "link", "corrupt", "deliver",
-    "set scheduling", "fire", "crash", "label", "scale", "pause", "why", "save-", "note", "answer", "seek",
-    "speed", "compare", "reset", "chaos",
-  ]
-
-  private static func keylessRank(of binding: Binding) -> Int {
-    keylessOrder.firstIndex(where: binding.example.hasPrefix) ?? keylessOrder.count
   }
 }

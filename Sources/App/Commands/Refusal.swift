@@ -2,21 +2,22 @@ import Engine
 
 /// Why a command or a key can't be used right now.
 enum Refusal: Equatable, Sendable {
-  // The mode rules it out.
+  // The current mode doesn't allow the command.
   case comparing
   case readOnly
-  /// It would reveal more than the node with this name knows.
+  /// The screen shows only what the named node knows, and the command would reveal more.
   case hidden(from: String)
-  /// The associated text in these two cases is the lesson's own explanation.
+  /// The learner has to make a prediction first. The text is the lesson's explanation.
   case awaitingPrediction(String)
+  /// The step only allows other commands. The text is the lesson's explanation.
   case notInThisStep(String, allowed: [String])
 
-  // There's nothing for it to act on.
+  // The command has nothing to act on.
   case needsNode, needsNonClient, needsLink, needsMessage, needsMessageInFlight
   case needsLesson, needsSpaceTime
   case noRequests, noSettings, noHint, nothingToUndo, nothingToRedo
   case replayIsEarlier, replayIsLater, noReplay
-  /// A panel's own requirement for one of its keys.
+  /// A panel can't handle one of its keys right now. The text is used as the `reason`.
   case panelRequirement(String)
 
   /// The rest of a sentence that starts with the key or the command.
@@ -27,8 +28,8 @@ enum Refusal: Equatable, Sendable {
     case .hidden(let node): return "is off: \(node) can't see links, messages or markers. Press V to exit"
     case .awaitingPrediction: return "isn't available yet: press a number to make your prediction"
     case .notInThisStep(_, let allowed):
-      let verbs = allowed.filter(CommandText.commandNames.contains)
-      let list = verbs.isEmpty ? "playback only" : verbs.joined(separator: ", ")
+      let names = allowed.filter(CommandText.commandNames.contains)
+      let list = names.isEmpty ? "playback only" : names.joined(separator: ", ")
       return "isn't available yet: this step uses \(list)"
     case .needsNode: return "needs a selected node: press its number"
     case .needsNonClient: return "needs a node, not a client"

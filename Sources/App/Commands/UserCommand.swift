@@ -4,7 +4,7 @@ import Engine
 /// Something that a topic lists in `CommandTable`: a command, or a group of keys for other commands.
 protocol CommandDefinition: Sendable {
   /// The keys and help entries, in the order in which the help lists them.
-  static var bindings: [Binding] { get }
+  static var bindings: [KeyBinding] { get }
 }
 
 /// Something that the learner can do during a run. Keys, clicks, pickers and the prompt all produce these.
@@ -13,11 +13,13 @@ protocol CommandDefinition: Sendable {
 protocol UserCommand: CommandDefinition {
   var traits: CommandTraits { get }
 
-  /// The name under which a lesson's `did(...)` sees the command; nil if lessons can't refer to it.
-  var verb: ViewCommandName? { get }
+  /// The name that lessons use for this command in `did(...)`, if it only affects the view or playback.
+  /// It's nil for a simulation command, and for a command that lessons can't refer to.
+  var viewCommandName: ViewCommandName? { get }
 
-  /// The name of the simulation command that this submits, which a lesson's `allow:` may rule out.
-  var worldVerb: String? { get }
+  /// The name that lessons use in `allow:` for the simulation command that this submits, such as `crash`.
+  /// It's nil if the command doesn't submit one.
+  var simulationCommandName: String? { get }
 
   /// Returns the command line that does the same thing right now; nil if there is none.
   func line(in play: Play) -> String?
@@ -52,34 +54,35 @@ protocol SimpleCommand: NamedCommand {
 struct CommandTraits: OptionSet, Sendable {
   let rawValue: Int
 
-  /// It moves both runs of a comparison, or leaves them alone. Anything else is refused while comparing.
+  /// The command is allowed during a comparison, because it affects both runs or neither.
   static let worksWhileComparing = CommandTraits(rawValue: 1 << 0)
-  /// It changes the run or its recording, so a replay refuses it. A `worldVerb` implies this.
+  /// The command changes the run or its recording, so it's refused while a recording is being replayed.
+  /// Having a `simulationCommandName` implies this trait.
   static let changesRun = CommandTraits(rawValue: 1 << 1)
-  /// It would reveal something that no node can know, so a node's view refuses it.
+  /// The command would reveal something that no node can know, so it's refused in a node's view.
   static let hiddenInNodeView = CommandTraits(rawValue: 1 << 2)
-  /// It only affects the screen, so plain mode has nothing to report.
+  /// The command only affects the screen, so plain mode has nothing to report.
   static let needsScreen = CommandTraits(rawValue: 1 << 3)
-  /// It works in plain mode, but isn't worth a line in the help there.
+  /// The command works in plain mode, but isn't worth a line in the help there.
   static let omittedFromPlainHelp = CommandTraits(rawValue: 1 << 4)
-  /// It continues a chain of "why?" questions. Any other command ends the chain.
+  /// The command continues a chain of "why?" questions. Any other command ends the chain.
   static let continuesInquiry = CommandTraits(rawValue: 1 << 5)
 }
 
 extension UserCommand {
-  static var bindings: [Binding] { [] }
+  static var bindings: [KeyBinding] { [] }
   var traits: CommandTraits { [] }
-  var verb: ViewCommandName? { nil }
-  var worldVerb: String? { nil }
+  var viewCommandName: ViewCommandName? { nil }
+  var simulationCommandName: String? { nil }
   func line(in play: Play) -> String? { nil }
 
   /// Returns what to call the command in a message about it.
-  func name(in play: Play) -> String { verb?.rawValue ?? line(in: play) ?? "That" }
+  func name(in play: Play) -> String { viewCommandName?.rawValue ?? line(in: play) ?? "That" }
 }
 
 extension NamedCommand {
   static func parse(rawLine line: String) throws(Diagnostic) -> Self? { nil }
-  var verb: ViewCommandName? { ViewCommandName(rawValue: Self.name) }
+  var viewCommandName: ViewCommandName? { ViewCommandName(rawValue: Self.name) }
   var text: String { arguments.isEmpty ? Self.name : "\(Self.name) \(arguments)" }
   func line(in play: Play) -> String? { text }
 

@@ -6,37 +6,39 @@ import Views
 /// Cancelable work on its own thread, so that the screen stays responsive.
 ///
 /// A job works on copies, so canceling it leaves everything as it was.
-final class Job<Product: Sendable>: Sendable {
+final class Job<Output: Sendable>: Sendable {
   let progress = JobProgress()
-  private let finished = DispatchSemaphore(value: 0)
-  private let product = Mutex<Product?>(nil)
+  private let didFinish = DispatchSemaphore(value: 0)
+  private let output = Mutex<Output?>(nil)
 
-  init(_ work: @escaping @Sendable (JobProgress) -> Product) {
-    // Canceled jobs can keep running for a while, and could exhaust a thread pool.
+  init(_ work: @escaping @Sendable (JobProgress) -> Output) {
+    // Canceled jobs can keep running for a while, and could exhaust a thread pool, so each job gets
+    // its own thread.
     detachThread { [self] in
       let result = work(progress)
-      product.withLock { $0 = result }
-      finished.signal()
+      output.withLock { $0 = result }
+      didFinish.signal()
     }
   }
 
-  /// Waits for the job and hands over its product. Returns nil if it isn't ready within `timeout`.
-  func takeProduct(within timeout: Duration) -> Product? {
+  /// Waits for the job and returns its output, or nil if that isn't ready within `timeout`.
+  func takeOutput(within timeout: Duration) -> Output? {
     let (seconds, attoseconds) = timeout.components
     let nanoseconds = Int(seconds) * 1_000_000_000 + Int(attoseconds / 1_000_000_000)
-    guard finished.wait(timeout: .now() + .nanoseconds(nanoseconds)) == .success else { return nil }
-    return product.withLock { $0.take() }
+    guard didFinish.wait(timeout: .now() + .nanoseconds(nanoseconds)) == .success else { return nil }
+    return output.withLock { $0.take() }
   }
 }
 
-/// The link between a job's thread and the screen. Progress goes one way, and cancellation the other.
+/// The link between a job's thread and the screen. The job reports its progress here, and checks whether
+/// the learner has canceled it.
 final class JobProgress: ProgressReporting {
   private let state = Mutex<(title: String, fraction: Double?)>(("Working", nil))
-  private let canceled = Atomic(false)
+  private let cancelFlag = Atomic(false)
 
   /// What the job is doing, and the completed fraction from 0 to 1 if that's known.
   var current: (title: String, fraction: Double?) { state.withLock { $0 } }
-  var isCanceled: Bool { canceled.load(ordering: .relaxed) }
+  var isCanceled: Bool { cancelFlag.load(ordering: .relaxed) }
 
   func start(_ title: String) { state.withLock { $0 = (title, 0) } }
 
@@ -45,5 +47,5 @@ final class JobProgress: ProgressReporting {
     return !isCanceled
   }
 
-  func cancel() { canceled.store(true, ordering: .relaxed) }
+  func cancel() { cancelFlag.store(true, ordering: .relaxed) }
 }

@@ -7,7 +7,7 @@ struct JobRunner {
   /// Applies a job's result on the event loop's thread.
   typealias Completion = (inout App) -> App.Outcome
 
-  /// A job whose product type has been erased.
+  /// A job whose output type has been erased.
   private struct RunningJob {
     let progress: JobProgress
     /// Waits at most this long for the result, and returns nil if it isn't ready.
@@ -15,30 +15,31 @@ struct JobRunner {
     var elapsed = Duration.zero
   }
 
-  /// Quicker jobs show no progress, since it would only flicker.
+  /// How long a job runs before its progress bar appears. For a quick job, the bar would only flicker.
   private static let progressDelay = Duration.milliseconds(200)
   private static let progressInterval = Duration.milliseconds(100)
 
-  /// How long the screen waits for a job before carrying on without it; nil if there's no event loop.
-  var longestWait: Duration?
+  /// How long to block on a new job before leaving it to finish in the background. It's nil if there's no
+  /// event loop, and then `App` runs jobs synchronously.
+  var maxWait: Duration?
   /// The keys that were pressed while the program was busy, oldest first.
   var queuedKeys: [Key] = []
   private var job: RunningJob?
 
   var isRunning: Bool { job != nil }
 
-  mutating func start<Product: Sendable>(
-    _ work: @escaping @Sendable (JobProgress) -> Product,
-    then completion: @escaping (inout App, Product) -> App.Outcome
+  mutating func start<Output: Sendable>(
+    _ work: @escaping @Sendable (JobProgress) -> Output,
+    then completion: @escaping (inout App, Output) -> App.Outcome
   ) {
     let newJob = Job(work)
     job = RunningJob(progress: newJob.progress) { timeout in
-      guard let product = newJob.takeProduct(within: timeout) else { return nil }
-      return { app in completion(&app, product) }
+      guard let output = newJob.takeOutput(within: timeout) else { return nil }
+      return { app in completion(&app, output) }
     }
   }
 
-  /// Ends the job if it finishes within `timeout`, and returns its completion. Otherwise it returns nil.
+  /// Waits for the job to finish, removes it and returns its completion. Returns nil after `timeout`.
   mutating func takeCompletion(within timeout: Duration) -> Completion? {
     guard let completion = job?.poll(timeout) else { return nil }
     job = nil
@@ -51,11 +52,11 @@ struct JobRunner {
     job = nil
   }
 
-  /// Adds real time to the job's clock. Returns whether its progress should be redrawn.
+  /// Adds wall-clock time to the job's running time. Returns whether its progress should be redrawn.
   mutating func addElapsed(_ time: Duration) -> Bool {
-    guard let before = job?.elapsed else { return false }
+    guard let previous = job?.elapsed else { return false }
     job?.elapsed += time
-    return Int((before + time) / Self.progressInterval) > Int(before / Self.progressInterval)
+    return Int((previous + time) / Self.progressInterval) > Int(previous / Self.progressInterval)
   }
 
   /// Returns the job's progress bar; nil if there's no job, or it has only just started.

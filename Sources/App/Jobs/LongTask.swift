@@ -2,7 +2,7 @@ import Engine
 import Sessions
 import Wording
 
-/// The rest of a command that's too slow for one update, such as a long seek.
+/// Work that's too slow for one update, such as a long seek, and is therefore done in slices.
 ///
 /// `App` runs each slice as a job. Canceling that job loses only one slice, so Esc keeps the work so far.
 protocol LongTask: Sendable {
@@ -15,6 +15,7 @@ protocol LongTask: Sendable {
   func outcomeIfStopped(in play: Play) -> CommandOutcome?
 }
 
+/// Whether a long task has more slices to do.
 enum LongTaskState {
   case unfinished
   case finished(CommandOutcome?)
@@ -54,7 +55,7 @@ struct LongSeek: LongTask {
   func advance(in play: inout Play) -> LongTaskState {
     switch play.player.session.advance(to: end, maxEvents: Self.eventsPerSlice) {
     case .inProgress: .unfinished
-    case .reached: .finished(.arrival)
+    case .reached: .finished(.seekFinished)
     case .paused: .finished(play.player.takeAlert())
     }
   }

@@ -4,7 +4,7 @@ import TUI
 import Views
 import Wording
 
-/// The help dialog: the list of keys, the facts about nodes, or the palette of all commands.
+/// The help dialog: the list of keys, the system model ("The machine"), or the palette of all commands.
 struct Help: Sendable {
   private static let rowsPerPage = 10
 
@@ -42,7 +42,7 @@ struct Help: Sendable {
     case .end: selectedIndex = entries.count - 1
     case .control("p"): self = Help(.palette)
     case .character("m") where acceptsShortcuts: page = page == .keys ? .machine : .keys
-    // Typing already searches, so ignore a habitual slash.
+    // People type a slash out of habit to start a search, but any typing already searches here.
     case .character("/") where acceptsShortcuts: break
     case .character(let scalar):
       filter.append(Character(scalar))
@@ -58,7 +58,7 @@ struct Help: Sendable {
 
   // MARK: Entries
 
-  private func entries(in play: Play) -> [Binding] {
+  private func entries(in play: Play) -> [KeyBinding] {
     switch page {
     case .machine: []
     case .keys: matchingKeys(focus: play.workspace.focus) + matchingTerms
@@ -67,8 +67,8 @@ struct Help: Sendable {
   }
 
   /// Returns the focused panel's keys, the global keys, other panels' keys, and then commands without a key.
-  private func matchingKeys(focus: PanelID) -> [Binding] {
-    func section(of binding: Binding) -> Int {
+  private func matchingKeys(focus: PanelID) -> [KeyBinding] {
+    func section(of binding: KeyBinding) -> Int {
       if let panel = binding.panel { return panel == focus ? 0 : 2 }
       return binding.keys.isEmpty ? 3 : 1
     }
@@ -80,27 +80,29 @@ struct Help: Sendable {
     return matches.sorted { section(of: $0) < section(of: $1) }
   }
 
-  private var matchingTerms: [Binding] {
+  private var matchingTerms: [KeyBinding] {
     let entries = filter.isEmpty ? Glossary.all : Glossary.entries(for: filter.lowercased())
-    return entries.map(DefineTermCommand.init).map { Binding("", $0.definition, $0) }
+    return entries.map(DefineTermCommand.init).map { KeyBinding("", $0.definition, $0) }
   }
 
   /// Returns every binding, setting and node that matches the filter, best match first.
-  private func paletteEntries(in play: Play) -> [Binding] {
-    let nodes = play.roster.names.map(SelectCommand.named).map { Binding.keyless($0.text, $0) }
+  private func paletteEntries(in play: Play) -> [KeyBinding] {
+    let nodes = play.roster.names.map(SelectCommand.named).map { KeyBinding.keyless($0.text, $0) }
     let all = CommandTable.bindings + play.world.parameters.flatMap(Self.bindings) + nodes
-    let matches = all.compactMap { binding -> (binding: Binding, score: Int)? in
+    let matches = all.compactMap { binding -> (binding: KeyBinding, score: Int)? in
       let scores = [binding.help, binding.example].compactMap { FuzzyMatch.score(filter, in: $0) }
       return scores.max().map { (binding, $0) }
     }
     return matches.sorted { $0.score > $1.score }.map(\.binding)
   }
 
-  private static func bindings(for parameter: ParameterSchema) -> [Binding] {
+  private static func bindings(for parameter: ParameterSchema) -> [KeyBinding] {
     let help = "setting: \(parameter.summary)"
     let prefix = "set \(parameter.name) "
     guard !parameter.choices.isEmpty else { return [.prompt(prefix, help, example: prefix)] }
-    return parameter.choices.map { Binding("", help, example: prefix + $0.text, SubmitCommand($0.setting)) }
+    return parameter.choices.map {
+      KeyBinding("", help, example: prefix + $0.text, SubmitCommand($0.setting))
+    }
   }
 
   // MARK: Drawing
@@ -131,7 +133,7 @@ struct Help: Sendable {
     }
   }
 
-  private static func heading(of binding: Binding, focus: PanelID) -> String {
+  private static func heading(of binding: KeyBinding, focus: PanelID) -> String {
     if let panel = binding.panel {
       return panel == focus ? "In this panel" : "In the \(panel.rawValue) panel"
     }

@@ -10,10 +10,10 @@ indirect enum Overlay: Sendable {
   case picker(Picker)
   case help(Help)
   case partitionEditor(PartitionEditor)
-  /// A long task, with the real time spent on it so far.
+  /// A long task, with the wall-clock time spent on it so far.
   case task(any LongTask, elapsed: Duration = .zero)
 
-  /// Whether it's drawn on top of the panels. The partition editor works in the cluster itself.
+  /// Whether the overlay is drawn on top of the panels. The partition editor uses the diagram instead.
   var isDialog: Bool { partitionEditor == nil }
 
   var partitionEditor: PartitionEditor? {
@@ -112,7 +112,7 @@ enum OverlayIntent {
   case highlight(NodeID)
   case run(any UserCommand)
   /// Does what the binding's key would do.
-  case activate(Binding)
+  case activate(KeyBinding)
   case addToHistory(String)
   case discardPastedLines
 }

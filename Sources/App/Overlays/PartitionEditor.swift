@@ -4,10 +4,10 @@ import Views
 
 /// Lets the learner sort nodes and clients into two sides, and then partitions the network between them.
 struct PartitionEditor: Sendable {
-  /// Each endpoint's side, 0 or 1. They all start on side 0.
+  /// The side of each node and client, 0 or 1. They all start on side 0.
   private(set) var sides: [NodeID: Int]
-  /// The panel that was on the stage before the cluster replaced it, and that returns afterward.
-  var coveredStage: PanelID?
+  /// The panel that the cluster diagram replaced when the editor opened. Closing the editor restores it.
+  var replacedPanel: PanelID?
   private let roster: Roster
   private var digits = NodeNumberEntry()
 
@@ -28,7 +28,7 @@ struct PartitionEditor: Sendable {
 
   mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
     if let digit = key.digit, let number = digits.number(appending: digit, in: roster) {
-      return enter(number)
+      return handleNumber(number)
     }
     if key.digit == nil { digits = NodeNumberEntry() }
     func select(_ move: Move) -> [OverlayIntent] {
@@ -48,19 +48,19 @@ struct PartitionEditor: Sendable {
     }
   }
 
-  /// Moves an endpoint to the other side and selects it. The clients near a node move with it.
+  /// Moves a node or client to the other side and selects it. The clients near a node move with it.
   mutating func switchSide(of node: NodeID) -> [OverlayIntent] {
     guard let oldSide = sides[node] else { return [] }
     let name = roster.name(node)
     let clients = roster.ids.filter { roster.client($0)?.nearestNode == name }
     for id in [node] + clients { sides[id] = 1 - oldSide }
-    // Name the clients, or the learner presses their numbers too and moves them back.
-    let company = clients.isEmpty ? "" : " along with " + clients.map(roster.name).joined(separator: ", ")
-    let message = "Moved \(name) \(oldSide == 0 ? "across" : "back")\(company). Press Enter to partition."
+    // Mention the clients. Otherwise the learner would press their numbers too, and move them back.
+    let clientsText = clients.isEmpty ? "" : " along with " + clients.map(roster.name).joined(separator: ", ")
+    let message = "Moved \(name) \(oldSide == 0 ? "across" : "back")\(clientsText). Press Enter to partition."
     return [.highlight(node), .show(.message(message))]
   }
 
-  private mutating func enter(_ number: Int) -> [OverlayIntent] {
+  private mutating func handleNumber(_ number: Int) -> [OverlayIntent] {
     guard number <= roster.count else { return [] }
     // The previous digit turned out to be the start of a longer number, so undo its move.
     if let previous = digits.number, number >= 10 { _ = switchSide(of: NodeID(previous - 1)) }

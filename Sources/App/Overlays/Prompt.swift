@@ -11,6 +11,7 @@ struct Prompt: Sendable {
   /// Where the initial text came from.
   enum Source: Equatable {
     case learner
+    /// A line of the lesson's solution, which the hint key offers.
     case solution
     case pasted(line: String)
   }
@@ -61,8 +62,8 @@ struct Prompt: Sendable {
     case .home, .control("a"): cursor = 0
     case .end, .control("e"): cursor = text.count
     case .tab: complete(in: play)
-    case .up: recall(step: -1, from: play.promptHistory.lines)
-    case .down: recall(step: 1, from: play.promptHistory.lines)
+    case .up: recallHistory(step: -1, from: play.promptHistory.lines)
+    case .down: recallHistory(step: 1, from: play.promptHistory.lines)
     default: break
     }
     return []
@@ -134,7 +135,7 @@ struct Prompt: Sendable {
   }
 
   /// Moves through the history. Moving past the newest entry clears the line.
-  private mutating func recall(step: Int, from history: [String]) {
+  private mutating func recallHistory(step: Int, from history: [String]) {
     let index = (historyIndex ?? history.count) + step
     guard index >= 0 else { return }
     replaceText(with: history[ifPresent: index] ?? "")
@@ -150,22 +151,23 @@ struct Prompt: Sendable {
 
   /// Returns the words that could complete the last one, according to the parsers.
   func completions(in play: Play) -> [String] {
-    // A replay ends in a command of its own.
+    // In `replay a as b with ...`, the text after `with` is a command itself.
     if text.hasPrefix("replay "), let separator = text.firstRange(of: " with ") {
       return Prompt(String(text[separator.upperBound...])).completions(in: play)
     }
     let prefix = String(text.dropLast(partialWord.count))
-    let continuations = play.text.continuations(after: prefix) + CommandParser.continuations(after: prefix)
-    var seen: Set<String> = []
+    let continuations =
+      play.commandText.continuations(after: prefix) + CommandParser.continuations(after: prefix)
+    var seenWords: Set<String> = []
     return continuations.flatMap { Self.words(for: $0, after: prefix, in: play) }
-      .filter { $0.hasPrefix(partialWord) && $0 != partialWord && seen.insert($0).inserted }
+      .filter { $0.hasPrefix(partialWord) && $0 != partialWord && seenWords.insert($0).inserted }
   }
 
   private static func words(for continuation: Continuation, after prefix: String, in play: Play) -> [String] {
     switch continuation {
     case .word(let word): [word]
     case .endpoint: play.roster.names
-    case .messageInFlight: play.world.inFlightMessages.map { play.text.print($0.name) }
+    case .messageInFlight: play.world.inFlightMessages.map { play.commandText.print($0.name) }
     case .operation:
       OrderChecker(play.world).operations.indices.map(OrderClaim.letter).filter { letter in
         !prefix.split(separator: " ").contains { $0 == letter }
@@ -178,7 +180,8 @@ struct Prompt: Sendable {
     }
   }
 
-  /// Extends the last word to the candidates' common prefix, or if that adds nothing, to the first candidate.
+  /// Extends the last word to the candidates' common prefix. If that adds nothing, it uses the first
+  /// candidate.
   private mutating func complete(in play: Play) {
     let candidates = completions(in: play)
     guard let first = candidates.first else { return }
@@ -194,11 +197,12 @@ struct Prompt: Sendable {
     var pane = PromptPane(text, cursor: cursor, problem: problem, theme: theme)
     if source == .pasted(line: text) {
       // Show what the previous line did, and the lines still to come.
-      let queued = play.promptHistory.pastedLines
+      let queuedLines = play.promptHistory.pastedLines
       pane.completions =
-        [PromptPane.Completion("", play.status)] + queued.map { PromptPane.Completion("then", $0) }
+        [PromptPane.Completion("", play.status)] + queuedLines.map { PromptPane.Completion("then", $0) }
       pane.keyHints = [
-        "Enter runs it", queued.isEmpty ? "Esc discards it" : "Esc discards all \(queued.count + 1)",
+        "Enter runs it",
+        queuedLines.isEmpty ? "Esc discards it" : "Esc discards all \(queuedLines.count + 1)",
       ]
       return pane
     }
@@ -214,8 +218,8 @@ struct Prompt: Sendable {
 
   private func visibleCompletions(in play: Play) -> [PromptPane.Completion] {
     // A node can't know which messages are in flight.
-    let verb = text.split(separator: " ").first ?? ""
-    if play.player.viewpoint != nil, CommandParser.Target(verb: verb) == .message { return [] }
+    let commandName = text.split(separator: " ").first ?? ""
+    if play.player.viewpoint != nil, CommandParser.Target(commandName: commandName) == .message { return [] }
     return completions(in: play).prefix(Self.maxVisibleCompletions).map { word in
       PromptPane.Completion(word, text.contains(" ") ? "" : Self.summary(ofCommand: word))
     }

@@ -4,10 +4,10 @@ import Sessions
 import Views
 import Wording
 
-/// Puts a lesson's page, or what has changed on it, into paragraphs for plain mode.
+/// Describes a lesson's page, or what has changed on it, as paragraphs for plain mode.
 struct PageNarration: Sendable {
-  private static let afterRun = "Press Enter to continue, or rewind with seek -1s or step back."
-  private static let goalReached = "Goal reached. Press Enter to continue."
+  private static let afterRunInstructions = "Press Enter to continue, or rewind with seek -1s or step back."
+  private static let goalReachedMessage = "Goal reached. Press Enter to continue."
 
   let view: LessonView
   private var stepIndex = 0
@@ -16,7 +16,7 @@ struct PageNarration: Sendable {
   /// Narrates a page that isn't part of a lesson, such as a review question.
   init(_ view: LessonView) { self.view = view }
 
-  /// - Parameter next: How to get to whatever follows the lesson.
+  /// - Parameter next: The title of whatever follows the lesson, and the command that opens it.
   init(_ run: LessonRun, session: Session, next: String?) {
     view = LessonView(run, session: session, next: next)
     stepIndex = run.stepIndex
@@ -73,7 +73,9 @@ struct PageNarration: Sendable {
     }
   }
 
-  private func runOverMessage(_ name: String) -> String { "The run \(name) is over. \(Self.afterRun)" }
+  private func runOverMessage(_ name: String) -> String {
+    "The run \(name) is over. \(Self.afterRunInstructions)"
+  }
 
   private func question(_ quiz: LessonView.Quiz) -> [String] {
     switch quiz.state {
@@ -90,7 +92,7 @@ struct PageNarration: Sendable {
     "You said: \(quiz.pickedText) Let's find out."
   }
 
-  /// Explains every option of a check, or only the picked and the correct options of a prediction.
+  /// Explains the options of a question. For a prediction, it only covers the picked and the correct ones.
   private func feedback(on quiz: LessonView.Quiz) -> [String] {
     var output = [quiz.verdict, quiz.prompt]
     for (number, option) in zip(1..., quiz.options) {
@@ -104,7 +106,7 @@ struct PageNarration: Sendable {
   }
 
   private func goal(isStretch: Bool) -> [String] {
-    if view.isTaskDone { return [Self.goalReached] }
+    if view.isTaskDone { return [Self.goalReachedMessage] }
     let heading = isStretch ? "Stretch goal (optional):" : "Goal:"
     let parts = view.goalParts.map { "- \($0.holds ? "done" : "open"): \($0.label)" }
     let instructions =
@@ -125,30 +127,30 @@ struct PageNarration: Sendable {
 
   /// Returns what has changed since an earlier state of the same page.
   func changes(since earlier: PageNarration) -> [String] {
-    let old = earlier.view
-    let justFinished = view.isTaskDone && !old.isTaskDone
+    let oldView = earlier.view
+    let justFinished = view.isTaskDone && !oldView.isTaskDone
     var output: [String] = []
-    if let quiz = view.quiz, let oldQuiz = old.quiz, quiz.state != oldQuiz.state {
+    if let quiz = view.quiz, let oldQuiz = oldView.quiz, quiz.state != oldQuiz.state {
       output += quiz.state == .committed ? [prediction(quiz)] : feedback(on: quiz)
       output.append("Press Enter to continue.")
     }
     if case .goal = view.task {
-      for (part, oldPart) in zip(view.goalParts, old.goalParts) where part.holds != oldPart.holds {
+      for (part, oldPart) in zip(view.goalParts, oldView.goalParts) where part.holds != oldPart.holds {
         output.append(part.holds ? "Done: \(part.label)." : "No longer met: \(part.label).")
       }
-      if justFinished { output.append(Self.goalReached) }
+      if justFinished { output.append(Self.goalReachedMessage) }
     }
     if justFinished, let run = view.run {
       output.append(runOverMessage(run.name))
     } else if justFinished, let replay = view.replay {
-      output.append("That was the replay with \(replay.command). \(Self.afterRun)")
+      output.append("That was the replay with \(replay.command). \(Self.afterRunInstructions)")
     }
-    for quiz in view.scoredPredictions where !old.scoredPredictions.contains(quiz) {
+    for quiz in view.scoredPredictions where !oldView.scoredPredictions.contains(quiz) {
       output += [""] + feedback(on: quiz)
     }
-    output += view.hints.indices.dropFirst(old.hints.count).map(hint)
-    if view.hints.count > old.hints.count, view.hasMoreHints { output.append("Type hint for another.") }
-    if view.offersHint, !old.offersHint { output.append("Stuck? Type hint. There's no penalty.") }
+    output += view.hints.indices.dropFirst(oldView.hints.count).map(hint)
+    if view.hints.count > oldView.hints.count, view.hasMoreHints { output.append("Type hint for another.") }
+    if view.offersHint, !oldView.offersHint { output.append("Stuck? Type hint. There's no penalty.") }
     return output
   }
 }

@@ -9,7 +9,7 @@ package protocol PlainDialogue {
   /// Returns a line of input in a form that's safe to print.
   func echo(_ line: String) -> String
 
-  /// Whether the learner has left.
+  /// Whether the dialogue has ended, usually because the learner quit.
   var isOver: Bool { get }
 
   /// Ends the dialogue. Returns a message if something couldn't be saved.

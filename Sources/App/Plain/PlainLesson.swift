@@ -16,13 +16,13 @@ package struct PlainLesson: PlainDialogue {
   package init(_ app: App, width: Int = PlainText.comfortableWidth) {
     self.app = app
     self.width = width
-    transcript = Transcript(course: app.shelf.course)
+    transcript = Transcript(course: app.library.course)
   }
 
-  private var text: PlainText { PlainText(width: width, isASCII: app.theme.glyphs == .ascii) }
+  private var formatter: PlainText { PlainText(width: width, isASCII: app.theme.glyphs == .ascii) }
 
   package mutating func start(notice: String? = nil) -> [String] {
-    let notices = text.lines(of: [notice, app.notice].compactMap { $0 })
+    let notices = formatter.lines(of: [notice, app.notice].compactMap { $0 })
     let opening = update { transcript, play in
       transcript.start(&play)
       return []
@@ -32,17 +32,17 @@ package struct PlainLesson: PlainDialogue {
 
   package mutating func respond(to line: String) -> [String] { update { $0.handle(line, in: &$1) } }
 
-  package func echo(_ line: String) -> String { text.sanitized(line) }
+  package func echo(_ line: String) -> String { formatter.sanitized(line) }
 
   @discardableResult
   package mutating func close() -> String? {
     app.close()
-    return app.finish()
+    return app.finishSaving()
   }
 
   package var farewell: [String] {
     guard let resumePoint else { return [] }
-    return text.lines(of: [resumePoint.instructions(isSaved: app.tracker.failure == nil)])
+    return formatter.lines(of: [resumePoint.instructions(isSaved: app.autosaver.tracker.failure == nil)])
   }
 
   /// Applies a change to the run, and returns the lines that it added to the transcript.
@@ -62,10 +62,10 @@ package struct PlainLesson: PlainDialogue {
     if requests.contains(.resetProgress) {
       paragraphs.append(app.menu.status)
       self.resumePoint = nil
-    } else if requests.contains(.lessons) {
+    } else if requests.contains(.openMenu) {
       paragraphs.append("Run netsplit lessons to list the lessons, and netsplit learn NAME to open one.")
     }
-    return text.lines(of: paragraphs)
+    return formatter.lines(of: paragraphs)
   }
 }
 

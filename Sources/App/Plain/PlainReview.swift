@@ -6,53 +6,55 @@ import Views
 package struct PlainReview: PlainDialogue {
   package private(set) var isOver = false
   private var app: App
-  private let text: PlainText
+  private let formatter: PlainText
 
   package init(_ app: App, width: Int = PlainText.comfortableWidth) {
     self.app = app
-    text = PlainText(width: width, isASCII: app.theme.glyphs == .ascii)
+    formatter = PlainText(width: width, isASCII: app.theme.glyphs == .ascii)
   }
 
   package mutating func start(notice: String?) -> [String] {
     let notices = [notice, app.notice].compactMap { $0 }
-    if app.review == nil, let nothingDue = app.openReview() {
+    if app.review == nil, let nothingDueMessage = app.openReview() {
       isOver = true
-      return text.lines(of: notices + [nothingDue])
+      return formatter.lines(of: notices + [nothingDueMessage])
     }
     let instructions = "Review. Type an option's number, then how sure you are. Type quit to stop."
-    return text.lines(of: notices + [instructions] + page)
+    return formatter.lines(of: notices + [instructions] + page)
   }
 
   package mutating func respond(to line: String) -> [String] {
-    guard let before = app.review else { return [] }
+    guard let oldReview = app.review else { return [] }
     let words = line.split { $0 == " " || $0 == "\t" || $0 == "\r" || $0 == ":" }.map(String.init)
     if words.first?.hasPrefix("#") == true { return [] }
     guard let keys = Self.keys(for: words) else {
-      return text.lines(of: ["Type an option's number, then how sure you are (1 to 3), or: answer 2 sure 3."])
+      return formatter.lines(of: [
+        "Type an option's number, then how sure you are (1 to 3), or: answer 2 sure 3."
+      ])
     }
     // An option together with a confidence replaces any earlier pick.
-    if keys.count == 2, before.selectedOption != nil, !before.isScored { press(.escape) }
+    if keys.count == 2, oldReview.selectedOption != nil, !oldReview.isScored { press(.escape) }
     for key in keys { press(key) }
     if let review = app.review, review.selectedOption != nil, review.confidence != nil, !review.isScored {
       press(.enter)
     }
-    guard let after = app.review else {
+    guard let newReview = app.review else {
       isOver = true
       return []
     }
-    if after.index != before.index { return text.lines(of: page) }
-    if after.isScored, !before.isScored {
-      return text.lines(of: PageNarration(after.view).changes(since: PageNarration(before.view)))
+    if newReview.index != oldReview.index { return formatter.lines(of: page) }
+    if newReview.isScored, !oldReview.isScored {
+      return formatter.lines(of: PageNarration(newReview.view).changes(since: PageNarration(oldReview.view)))
     }
-    return text.lines(of: [after.status])
+    return formatter.lines(of: [newReview.status])
   }
 
-  package func echo(_ line: String) -> String { text.sanitized(line) }
+  package func echo(_ line: String) -> String { formatter.sanitized(line) }
 
   @discardableResult
   package mutating func close() -> String? {
     app.close()
-    return app.finish()
+    return app.finishSaving()
   }
 
   package var farewell: [String] { [] }

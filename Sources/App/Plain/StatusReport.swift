@@ -20,9 +20,9 @@ struct StatusReport {
   /// The time, the nodes, the network, the panels and the goal.
   var overview: [String] {
     let session = play.session
-    let rewind = session.now < session.end ? ", rewound from \(stopwatchText(session.end))" : ""
+    let rewindNote = session.now < session.end ? ", rewound from \(stopwatchText(session.end))" : ""
     var output = [
-      "At \(stopwatchText(session.now)) of the run \(session.name), seed \(world.setup.seed)\(rewind)."
+      "At \(stopwatchText(session.now)) of the run \(session.name), seed \(world.setup.seed)\(rewindNote)."
     ]
     if let viewpoint {
       output.append("Showing only what \(roster.name(viewpoint)) knows. Type node-view off to exit.")
@@ -43,7 +43,7 @@ struct StatusReport {
 
   var recentEvents: [String] { Narrator.latestSentences(Self.eventLimit, in: world, viewpoint: viewpoint) }
 
-  /// Returns one node's recent events, with the numbers that `label` refers to them by.
+  /// Returns one node's recent events, numbered the way the `label` command expects.
   func recentEvents(of name: String) -> [String] {
     guard let node = roster.id(named: name) else {
       return [unknownNameMessage("No node or client named", name, among: roster.names)]
@@ -52,9 +52,9 @@ struct StatusReport {
     let events = (0..<world.traceCount).lazy.map(world.traceEvent).filter {
       $0.ticksLogicalClock && $0.node == node
     }
-    let recent = zip(1..., events).suffix(Self.eventLimit)
-    guard !recent.isEmpty else { return ["Nothing has happened on \(name) yet."] }
-    return recent.map { number, event in
+    let numberedEvents = zip(1..., events).suffix(Self.eventLimit)
+    guard !numberedEvents.isEmpty else { return ["Nothing has happened on \(name) yet."] }
+    return numberedEvents.map { number, event in
       "\(name) \(number), at \(timestampText(event.time))s: \(world.traceView(event.index).sentence)"
     }
   }
@@ -105,7 +105,7 @@ struct StatusReport {
     }
     let lines = messages.map { message in
       let state = message.deliveryState(at: world.now) + (message.willBeBlocked ? ", its link is cut" : "")
-      return "- \(play.text.print(message.name)) \(state), says: \(message.payload.roundedText)"
+      return "- \(play.commandText.print(message.name)) \(state), says: \(message.payload.roundedText)"
     }
     return ["In flight:"] + lines
   }
@@ -113,14 +113,14 @@ struct StatusReport {
   /// The system's own series for the last second, one sentence per chart.
   private var series: [String] {
     let allSeries = SystemSeries.all(of: world).filter { !$0.values.isEmpty }
-    guard let second = allSeries.map(\.values.count).max() else { return [] }
+    guard let latestSecond = allSeries.map(\.values.count).max() else { return [] }
     var charts: [String] = []
     for series in allSeries where !charts.contains(series.schema.chart) { charts.append(series.schema.chart) }
     return charts.map { chart in
       let values = allSeries.filter { $0.schema.chart == chart }.map { series in
         "\(series.schema.name) \(series.values.last ?? 0)\(series.schema.unit == .milliseconds ? "ms" : "")"
       }
-      return "\(chart) in second \(second): \(values.joined(separator: ", "))."
+      return "\(chart) in second \(latestSecond): \(values.joined(separator: ", "))."
     }
   }
 

@@ -5,7 +5,7 @@ import TUI
 import Views
 import Wording
 
-/// Runs the learner's lines in plain mode and puts the results into words. It remembers what it has already
+/// Runs the learner's input lines in plain mode and describes the results. It remembers what it has already
 /// printed, so that it only adds what's new.
 struct Transcript: Sendable {
   /// The lessons in course order.
@@ -66,7 +66,7 @@ struct Transcript: Sendable {
       play.world, viewpoint: play.player.viewpoint, collapsingRepeats: !isStep, omittingCommand: didSubmit)
     if play.player.isPlaying {
       play.clearOutcome()
-      play.perform(PlayUntilNewsCommand())
+      play.perform(PlayUntilNotableEventCommand())
       output += narrator.narrate(
         play.world, viewpoint: play.player.viewpoint, collapsingRepeats: true, omittingCommand: false)
     }
@@ -74,7 +74,7 @@ struct Transcript: Sendable {
     // Plain mode covers one lesson at a time, and its last page says how to open the next.
     return requests.map { request in
       switch request {
-      case .openLesson, .finalReview: .lessons
+      case .openLesson, .finalReview: .openMenu
       default: request
       }
     }
@@ -104,7 +104,7 @@ struct Transcript: Sendable {
       ? .deliveries : .diagram
   }
 
-  /// Pauses a page that starts playing by itself. Here it waits until the learner types `play`.
+  /// Pauses a page that starts playing by itself. In plain mode, it waits until the learner types `play`.
   private static func cancelAutoplay(in play: inout Play) {
     if play.lesson?.page.activity?.startsPlaying == true { play.player.isPlaying = false }
   }
@@ -123,7 +123,7 @@ struct Transcript: Sendable {
       }
       if ["", "enter", "esc"].contains(line) { return [] }
     }
-    // With no clock to follow, a run that Enter would start is played straight to its end.
+    // Plain mode has no real-time playback, so instead of starting a run, Enter plays it to its end.
     if line.isEmpty {
       return play.player.startsRunOnEnter ? play.perform(NextCommand()) : press(.enter, in: &play)
     }
@@ -163,16 +163,15 @@ struct Transcript: Sendable {
     case (.status, let name?):
       let target = name == "message" ? SelectCommand.nextMessage : .named(name)
       _ = play.run(target)
-      guard target == .nextMessage ? play.world.hasInFlightMessages : play.lastOutcome?.isFailure == false
-      else {
-        return
-      }
+      let didSelect =
+        target == .nextMessage ? play.world.hasInFlightMessages : play.lastOutcome?.isFailure == false
+      guard didSelect else { return }
       play.clearOutcome()
       output += StatusReport(play).selectionDetails
     }
   }
 
-  /// Presses a key. If it asks for more input, the learner is told how to give that in one line.
+  /// Presses a key. If the key opens an overlay, this explains how to give the same input as a line of text.
   private mutating func press(_ key: Key, in play: inout Play) -> [Request] {
     let requests = play.update(key)
     switch play.overlay {
@@ -209,7 +208,7 @@ struct Transcript: Sendable {
     case (.help, _):
       play.closeOverlay()
       output += PlainCommand.helpText(for: play.world)
-    case (.task, _): play.finishWork()
+    case (.task, _): play.finishLongTask()
     default: break
     }
   }
@@ -217,18 +216,19 @@ struct Transcript: Sendable {
   /// Prints a new page in full. On the same page, it prints the last outcome and whatever has changed.
   private mutating func describePage(in play: Play) {
     guard let lesson = play.lesson else { return }
-    let current = PageNarration(lesson, session: play.session, next: sequel(of: lesson.lesson.header.id))
-    let isAboutSettings = play.workspace.actionPanel(in: play.context) == .settings
+    let current = PageNarration(
+      lesson, session: play.session, next: nextLessonDescription(after: lesson.lesson.header.id))
+    let usesSettingsPanel = play.workspace.actionPanel(in: play.context) == .settings
     if let page, current.isSamePage(as: page) {
       let changes = current.changes(since: page)
       if let text = describeOutcome(in: play, pageHasChanged: !changes.isEmpty) { output.append(text) }
       output += changes
-      // A setting can change the live values in the prose.
-      if isAboutSettings { output += current.view.prose.filter { !page.view.prose.contains($0) } }
+      // The prose can contain computed values, so print any paragraph that a new setting has changed.
+      if usesSettingsPanel { output += current.view.prose.filter { !page.view.prose.contains($0) } }
     } else {
       output += current.paragraphs(after: page)
-      // Such a step makes no sense without its panel.
-      if !lesson.isFinished, lesson.pageIndex == 0, lesson.layout.showsCluster == false || isAboutSettings {
+      // A step that hides the cluster or uses the settings panel makes no sense without its panels.
+      if !lesson.isFinished, lesson.pageIndex == 0, lesson.layout.showsCluster == false || usesSettingsPanel {
         output += play.workspace.describe(in: play.context)
       }
     }
@@ -246,7 +246,7 @@ struct Transcript: Sendable {
   }
 
   /// Returns the title of what follows a lesson, and the command that opens it.
-  private func sequel(of id: String) -> String? {
+  private func nextLessonDescription(after id: String) -> String? {
     if id == FinalReview.lastLesson { return "\(Review.finalTitle) (netsplit review --final --plain)" }
     guard let index = course.firstIndex(where: { $0.id == id }), let next = course[ifPresent: index + 1]
     else {

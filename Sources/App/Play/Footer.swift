@@ -14,7 +14,7 @@ struct Footer {
 
     static let digits = Slot.key(.character("1"))
     static let enter = Slot.key(.enter)
-    static let marker = Slot.key(.character("["))
+    static let previousMarker = Slot.key(.character("["))
     static let tab = Slot.key(.tab)
 
     static func keys(_ names: String) -> [Slot] { Key.list(names).map(Slot.key) }
@@ -26,7 +26,7 @@ struct Footer {
   private static let trailingSlots = Slot.keys("p P m d u o i a y t / V z H enter tab :")
   /// Help and quit, which stay visible when the other keys don't fit.
   private static let pinnedSlots = Slot.keys("? q")
-  /// Keys with a label that aren't ranked above. They come last.
+  /// The remaining global keys that have a label. They come just before the pinned keys.
   private static let unrankedSlots = CommandTable.bindings
     .filter { $0.panel == nil && $0.label != nil }
     .compactMap { $0.keys.first.map(Slot.key) }
@@ -45,16 +45,16 @@ struct Footer {
     let context = play.context
     let focus = play.workspace.focus
     if let panelItems = play.workspace.status(of: focus, in: context).footer { return panelItems }
-    let offscreenPath =
+    let offscreenPanelLabel =
       play.player.mode.isComparing ? nil : play.workspace.tabStopsToOffscreenPanel(in: context)
-    return slots(hasOffscreenPanel: offscreenPath != nil).flatMap { slot -> [Item] in
+    return slots(hasOffscreenPanel: offscreenPanelLabel != nil).flatMap { slot -> [Item] in
       guard case .key(let key) = slot else {
         return (focus.info?.keys ?? []).compactMap { item(for: $0.key, in: focus) }
       }
       guard let item = item(for: key, in: nil) else { return [] }
       switch slot {
       case .digits: return [digitsItem(label: item.label)].compactMap { $0 }
-      case .tab: return [(item.key, offscreenPath ?? item.label)]
+      case .tab: return [(item.key, offscreenPanelLabel ?? item.label)]
       default: return [item]
       }
     }
@@ -67,7 +67,7 @@ struct Footer {
     return (key.description, label)
   }
 
-  /// While a question is open, digits answer it instead of selecting a node.
+  /// Returns the item for the number keys. While a question is open, they pick an answer instead of a node.
   private func digitsItem(label: String) -> Item? {
     if let lesson = play.lesson, lesson.answerShortcut != nil || lesson.isQuestionOpen {
       return lesson.answerShortcut
@@ -82,14 +82,14 @@ struct Footer {
     var slots =
       isQuestionOpen && play.workspace.focus == .lesson ? Slot.keys("H tab") + Self.pinnedSlots : defaultSlots
 
-    /// Moves slots in front of the marker key, or to `fallback` if that isn't listed.
-    func moveUp(_ moved: [Slot], fallback: Int) {
-      slots.removeAll(where: moved.contains)
-      slots.insert(contentsOf: moved, at: slots.firstIndex(of: .marker) ?? fallback)
+    /// Moves slots in front of the `[` key, or to `fallbackIndex` if that key isn't listed.
+    func moveUp(_ movedSlots: [Slot], fallbackIndex: Int) {
+      slots.removeAll(where: movedSlots.contains)
+      slots.insert(contentsOf: movedSlots, at: slots.firstIndex(of: .previousMarker) ?? fallbackIndex)
     }
     func moveToFront(_ slot: Slot) { slots = [slot] + slots.filter { $0 != slot } }
 
-    if case .message = play.selection { moveUp(Self.messageSlots, fallback: 0) }
+    if case .message = play.selection { moveUp(Self.messageSlots, fallbackIndex: 0) }
     if hasNothingToPlay { slots.removeAll(where: Self.playbackSlots.contains) }
     if isQuestionOpen {
       moveToFront(lesson?.answerShortcut == nil ? .enter : .digits)
@@ -99,7 +99,7 @@ struct Footer {
       moveToFront(.enter)
     }
     // Tab is the only way to reach a panel that the lesson mentions but that doesn't fit.
-    if hasOffscreenPanel, let index = slots.firstIndex(of: .tab) { moveUp([.tab], fallback: index) }
+    if hasOffscreenPanel, let index = slots.firstIndex(of: .tab) { moveUp([.tab], fallbackIndex: index) }
     return slots
   }
 

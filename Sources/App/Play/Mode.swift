@@ -1,11 +1,11 @@
 import Lessons
 import Sessions
 
-/// What a run is open for, which determines what the learner may do with it.
+/// How a run is being used, which determines what the learner may do with it.
 enum Mode: Sendable {
   case free
   case lesson(LessonRun)
-  /// A read-only recording. `mismatch` says how it differs from the run that was recorded, if it does.
+  /// A read-only recording. `mismatch` is set if replaying it doesn't reproduce the original run.
   case replay(mismatch: ReplayMismatch?)
   /// Two runs side by side. The suspended mode resumes when the comparison ends.
   indirect case compare(RunComparison, suspended: Mode)

@@ -13,6 +13,7 @@ package struct Play: Sendable {
   var workspace = Workspace()
   var overlay: Overlay?
   var search = Search()
+  /// The current chain of "why?" questions.
   var inquiry = Inquiry()
   var promptHistory = PromptHistory()
 
@@ -28,7 +29,7 @@ package struct Play: Sendable {
   var nextLesson: (request: Request, title: String)?
   /// Set while an author is previewing the lesson's file.
   var authoring: Authoring?
-  /// What had changed since the recording was made, if this run was resumed from an outdated one.
+  /// If this run was resumed from an outdated recording, a message that says what has changed since then.
   var resumeNotice: String?
 
   /// The outcome that the status line describes.
@@ -61,7 +62,8 @@ package struct Play: Sendable {
     turnPage { $0.open(step: step, in: &$1) }
   }
 
-  /// Opens only a lesson's stretch goal, as the test for its chapter. Fails if the lesson has none.
+  /// Opens a test-out, which lets the learner skip a chapter by solving the optional stretch goal of its last
+  /// lesson. Fails if the lesson has no stretch goal.
   init?(testOutOf source: Lesson) {
     var lesson = LessonRun(source)
     var session = LessonRun.makeSession(for: source)
@@ -71,7 +73,7 @@ package struct Play: Sendable {
     status = "Test-out: solve this without a hint to complete the whole chapter."
   }
 
-  /// Continues the recorded run that `session` has replayed, in its lesson or else in free play.
+  /// Continues a recording that `session` has already replayed. Without a lesson, it continues in free play.
   init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?) {
     self.init(session)
     if let lesson, let step = recording.lesson?.step {
@@ -102,6 +104,14 @@ package struct Play: Sendable {
     }
   }
 
+  /// Applies the user's preferred speed and timestamps. A lesson's choice of timestamps takes precedence.
+  mutating func applyDefaults(from settings: Settings) {
+    if let speed = settings.speed { player.speed = speed }
+    if let kind = settings.timestampKind, lesson?.layout.timestamps == nil {
+      send(.timestampKindChanged(kind), to: .spaceTime)
+    }
+  }
+
   /// Plays the scenario's script, so that its markers are in place, and then rewinds to the start.
   mutating func preloadScript(until end: Instant) {
     // Without a limit, a script that causes a message storm would never finish.
@@ -117,10 +127,11 @@ package struct Play: Sendable {
 
   /// Switches to an edited version of the lesson. It stays on the same page if that still exists, restarts
   /// the page's run, and forgets all answers and goals.
-  mutating func reload(_ edited: Lesson) {
+  mutating func reload(_ editedLesson: Lesson) {
     let step = lesson?.step.id
     let page = lesson?.pageIndex ?? 0
-    var play = Play(LessonRun(edited, isPreview: true), LessonRun.makeSession(for: edited), step: step)
+    var play = Play(
+      LessonRun(editedLesson, isPreview: true), LessonRun.makeSession(for: editedLesson), step: step)
     if let reloaded = play.lesson, reloaded.step.id == step, page > 0, page < reloaded.pages.count {
       play.turnPage { $0.open(page: page, in: &$1) }
     }
@@ -140,7 +151,7 @@ package struct Play: Sendable {
   var world: any World { player.session.world }
   var roster: Roster { player.session.world.roster }
   /// Parses and prints simulation commands with this run's names.
-  var text: CommandText { player.session.commandText }
+  var commandText: CommandText { player.session.commandText }
   var lesson: LessonRun? { player.mode.lesson }
 
   var selection: Selection? {
@@ -154,10 +165,10 @@ package struct Play: Sendable {
     set { show(.message(newValue)) }
   }
 
-  /// Whether time is passing, so that frames follow without input.
-  var isMoving: Bool { player.isPlaying && overlay == nil }
+  /// Whether simulated time is advancing, so that frames have to be drawn even without input.
+  var isAnimating: Bool { player.isPlaying && overlay == nil }
   /// Whether a long task is in progress.
-  var isWorking: Bool { if case .task = overlay { true } else { false } }
+  var hasLongTask: Bool { if case .task = overlay { true } else { false } }
   /// Whether a panel is still catching up with a long run.
   var isLoadingPanels: Bool { !player.mode.isComparing && workspace.isLoading(in: context) }
   /// Whether the page would offer a hint if the learner stayed idle.
@@ -167,7 +178,7 @@ package struct Play: Sendable {
     lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
   }
 
-  /// What the panels may read. Don't keep it in a variable across a change to the session.
+  /// The read-only state that panels see. Holding it while the session is mutated triggers a copy-on-write.
   var context: ViewContext {
     var context = ViewContext(
       session: player.session, lesson: lesson, workspace: workspace, size: size, progress: progress)
@@ -193,7 +204,9 @@ package struct Play: Sendable {
   /// Runs a command unless the mode rules it out, shows its outcome, and updates the lesson and the panels.
   @discardableResult
   mutating func perform(_ command: any UserCommand) -> [Request] {
-    if let refusal = player.refusal(traits: command.traits, worldVerb: command.worldVerb) {
+    if let refusal = player.refusal(
+      traits: command.traits, simulationCommandName: command.simulationCommandName)
+    {
       show(.refused(refusal, command: command.name(in: self)))
       return []
     }
@@ -201,15 +214,15 @@ package struct Play: Sendable {
     if case .redirect(let other) = outcome { return perform(other) }
     if outcome?.overlay == nil { previousCommand = command }
     show(outcome)
-    if let verb = command.verb, verb.isTracked, outcome?.countsAsDone != false {
-      refresh(noting: verb.name)
+    if let commandName = command.viewCommandName, commandName.isTracked, outcome?.countsAsDone != false {
+      refresh(afterCommand: commandName.name)
     } else {
       refresh()
     }
     return if case .request(let request, _) = outcome { [request] } else { [] }
   }
 
-  /// Puts an outcome on the screen. Nothing else gives the status line a new message.
+  /// Shows an outcome's message and opens its overlay. Every status message goes through this method.
   mutating func show(_ outcome: CommandOutcome?) {
     guard let outcome else { return }
     if let line = outcome.statusLine(in: self) {
@@ -225,15 +238,17 @@ package struct Play: Sendable {
     }
   }
 
-  /// Forgets the last outcome, once plain mode has put it into words.
+  /// Forgets the last outcome, so that plain mode doesn't print it twice.
   mutating func clearOutcome() {
     lastOutcome = nil
     statusLine = StatusLine(text: "")
   }
 
   /// Updates the lesson, the selection and the panels after the run has changed.
-  mutating func refresh(noting verb: String? = nil) {
-    show(player.updateLesson(noting: verb))
+  ///
+  /// - Parameter commandName: The command that caused the change, for `did(...)` conditions.
+  mutating func refresh(afterCommand commandName: String? = nil) {
+    show(player.updateLesson(afterCommand: commandName))
     refreshSelectionAndPanels()
   }
 
@@ -247,9 +262,9 @@ package struct Play: Sendable {
 
   // MARK: Time
 
-  /// Advances a playing run by some real time.
+  /// Advances a playing run by the given wall-clock time.
   mutating func tick(_ elapsed: Duration) {
-    guard isMoving, let span = player.simulatedTime(for: elapsed) else { return }
+    guard isAnimating, let span = player.simulatedTime(for: elapsed) else { return }
     advance(by: span, maxEvents: Player.maxEventsPerUpdate)
   }
 
@@ -260,15 +275,15 @@ package struct Play: Sendable {
   }
 
   /// Reports how long it's been since the last key, so that the lesson can offer a hint.
-  mutating func note(idle: Duration) {
-    player.mode.lesson?.record(idleTime: idle)
+  mutating func record(idleTime: Duration) {
+    player.mode.lesson?.record(idleTime: idleTime)
     if lesson?.shouldSuggestHint(in: session) == true {
       status = "Stuck? Press H for a hint. There's no penalty."
     }
   }
 
   /// Does one slice of the long task.
-  mutating func work() {
+  mutating func advanceLongTask() {
     guard case .task(var task, let elapsed) = overlay else { return }
     switch task.advance(in: &self) {
     case .unfinished: overlay = .task(task, elapsed: elapsed)
@@ -280,12 +295,12 @@ package struct Play: Sendable {
   }
 
   /// Runs the long task to its end, with no chance to stop it.
-  mutating func finishWork() {
-    while isWorking { work() }
+  mutating func finishLongTask() {
+    while hasLongTask { advanceLongTask() }
   }
 
-  /// Adds real time to the long task's clock.
-  mutating func note(workTime: Duration) {
+  /// Adds wall-clock time to the long task's running time.
+  mutating func record(workTime: Duration) {
     if case .task(let task, let elapsed) = overlay { overlay = .task(task, elapsed: elapsed + workTime) }
   }
 
@@ -312,10 +327,10 @@ package struct Play: Sendable {
     case .run, .await: if actionPanel == .deliveries { workspace.focus = actionPanel }
     case .question, .replay, .read, .goal: workspace.focus = .lesson
     }
-    let invitation = PageInvitation(
-      lesson: lesson, session: session, picture: context.homePanel,
+    let instructions = PageInstructions(
+      lesson: lesson, session: session, mainPanel: context.homePanel,
       panelInstructions: workspace.status(of: actionPanel, in: context).actionPrompt)
-    if let text = invitation.text { status = text }
+    if let text = instructions.text { status = text }
     selectionState.returnToNode(in: roster)
     refreshPanels()
   }
@@ -323,17 +338,17 @@ package struct Play: Sendable {
   /// Opens the panels that a new step asks for. If it names none, the learner's own choice stays.
   private mutating func stagePanels(of lesson: LessonRun) {
     guard lesson.stepIndex != stagedStep else { return }
-    let namesPanels = stagedStep == nil || lesson.step.layout?.panels.isEmpty == false
+    let shouldReplacePanels = stagedStep == nil || lesson.step.layout?.panels.isEmpty == false
     stagedStep = lesson.stepIndex
-    guard namesPanels else { return }
-    if let stamps = lesson.layout.timestamps { send(.timestampKindChanged(stamps), to: .spaceTime) }
+    guard shouldReplacePanels else { return }
+    if let kind = lesson.layout.timestamps { send(.timestampKindChanged(kind), to: .spaceTime) }
     restoreLessonStage()
   }
 
   private mutating func restoreLessonStage() {
     workspace.stage = workspace.lessonStage(for: size, in: context)
     workspace.isSpaceTimeDismissed = false
-    overlay?.partitionEditor?.coveredStage = nil
+    overlay?.partitionEditor?.replacedPanel = nil
   }
 
   /// Moves the lesson's panel on or off the stage, depending on whether it now fits next to the cluster.
@@ -346,8 +361,8 @@ package struct Play: Sendable {
     refreshPanels()
   }
 
-  /// Puts a view on the stage.
-  mutating func stage(_ view: StagedView) {
+  /// Shows a view on the stage, which is the large area that normally shows the cluster.
+  mutating func putOnStage(_ view: StagedView) {
     workspace.show(view, in: context)
     if send(.show(argument: view.argument), to: view.panel) == nil {
       status = "\(workspace.title(of: view.panel, in: context))."

@@ -25,7 +25,7 @@ extension Play {
     return activate(binding)
   }
 
-  private func binding(for key: Key) -> Binding? {
+  private func binding(for key: Key) -> KeyBinding? {
     // On its own, 0 restarts the step. After another digit, it's part of a node's number.
     if key.digit == 0, selectionState.digits.number(appending: 0, in: roster) != nil {
       return DigitCommand.binding(for: 0)
@@ -33,7 +33,7 @@ extension Play {
     return CommandTable.binding(for: key, in: key == .enter && advancesLessonOnEnter ? nil : workspace.focus)
   }
 
-  private mutating func activate(_ binding: Binding) -> [Request] {
+  private mutating func activate(_ binding: KeyBinding) -> [Request] {
     if let refusal = binding.refusal(in: self) {
       inquiry = Inquiry()
       show(.unavailable(refusal, key: binding.keys.first))
@@ -81,13 +81,13 @@ extension Play {
   /// - Parameters:
   ///   - target: The node, link or message that the cluster has drawn under the pointer.
   ///   - loss: The lost message that's drawn there.
-  mutating func update(_ mouse: Mouse, on target: Selection?, _ loss: Loss? = nil) -> [Request] {
+  mutating func update(_ mouse: Mouse, on target: Selection?, loss: Loss? = nil) -> [Request] {
     if mouse.action == .press { inquiry = Inquiry() }
     let layout = layout
-    if let dragged = workspace.draggedPanel, layout[dragged] != nil {
+    if let draggedPanel = workspace.draggedPanel, layout[draggedPanel] != nil {
       if mouse.action == .release { workspace.draggedPanel = nil }
       if mouse.action == .drag {
-        send(.click(Click(at: mouse.point)), to: dragged)
+        send(.click(Click(at: mouse.point)), to: draggedPanel)
         return []
       }
     }
@@ -151,7 +151,7 @@ extension Play {
     case .status(let line): show(.status(line))
     case .focus(let panel): workspace.focus = panel
     case .closeView:
-      stage(.cluster)
+      putOnStage(.cluster)
       workspace.isSpaceTimeDismissed = false
     case .prompt(let text): overlay = .prompt(Prompt(text))
     case .run(let command): perform(ForwardToPanelCommand(payload: command))
@@ -170,7 +170,7 @@ extension Play {
       if world.global(parameter) == value { status = confirmation }
     case .deliver(let messages): perform(DeliverCommand(messages: messages))
     case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])
-    case .record(let claim): player.note(claim)
+    case .record(let claim): player.record(claim)
     case .pick(let option): player.mode.lesson?.selectOption(option)
     case .rate(let confidence): player.mode.lesson?.setConfidence(confidence)
     }
@@ -192,13 +192,14 @@ extension Play {
     return requests
   }
 
+  /// Closes the overlay, and brings back any panel that the partition editor had replaced.
   mutating func closeOverlay() {
-    let wasWorking = isWorking
-    if let stage = overlay?.partitionEditor?.coveredStage {
+    let hadLongTask = hasLongTask
+    if let stage = overlay?.partitionEditor?.replacedPanel {
       workspace.stage = stage
       workspace.focus = context.homePanel
     }
     overlay = nil
-    if wasWorking { refresh() }
+    if hadLongTask { refresh() }
   }
 }

@@ -4,7 +4,7 @@ import Sessions
 import TUI
 import Views
 
-/// Draws a run: its panels or a comparison, the three bars, and any overlay.
+/// Draws a run: its panels or a comparison, the title, status and footer bars, and any overlay.
 struct PlayScreen {
   private let play: Play
   private let context: ViewContext
@@ -20,8 +20,8 @@ struct PlayScreen {
 
   func draw(on canvas: inout Canvas) {
     let layout = play.workspace.layout(for: canvas.size, in: context)
-    if let complaint = layout.tooSmallMessage {
-      canvas.write(complaint, at: Point(0, 0))
+    if let message = layout.tooSmallMessage {
+      canvas.write(message, at: Point(0, 0))
       return
     }
     let comparison = play.player.mode.comparison

@@ -10,7 +10,7 @@ import Wording
 struct Player: Sendable {
   /// The most events that one frame or one command simulates before it lets the screen catch up.
   static let maxEventsPerUpdate = 40_000
-  /// How many times faster a quiet stretch plays.
+  /// How many times faster playback runs while nothing is happening.
   private static let fastForwardFactor = 6
   /// How far ahead a step looks for a node's next event. A node that's down may never have one.
   private static let stepHorizon = Duration.seconds(10)
@@ -27,7 +27,7 @@ struct Player: Sendable {
   private(set) var lastRequest: Command?
   /// What a restart replaced, so that undo can bring it back.
   private var beforeRestart: (run: Run, lesson: LessonRun?)?
-  /// Real time that was too short to amount to a microsecond of simulated time.
+  /// Wall-clock time that's carried over until it adds up to a microsecond of simulated time.
   private var unplayedTime = Duration.zero
 
   init(_ session: Session, mode: Mode) {
@@ -41,14 +41,16 @@ struct Player: Sendable {
 
   /// Returns why the mode rules out a command, or nil if it doesn't.
   ///
-  /// - Parameter worldVerb: The name of the simulation command that it would submit, such as `crash`.
-  func refusal(traits: CommandTraits, worldVerb: String?) -> Refusal? {
+  /// - Parameter simulationCommandName: The simulation command to be submitted, if any, such as `crash`.
+  func refusal(traits: CommandTraits, simulationCommandName: String?) -> Refusal? {
     if mode.isComparing, !traits.contains(.worksWhileComparing) { return .comparing }
-    if mode.isReplay, worldVerb != nil || traits.contains(.changesRun) { return .readOnly }
+    if mode.isReplay, simulationCommandName != nil || traits.contains(.changesRun) { return .readOnly }
     if let viewpoint, traits.contains(.hiddenInNodeView) {
       return .hidden(from: world.roster.name(viewpoint))
     }
-    guard let worldVerb, let lesson, let explanation = lesson.refusalMessage(for: worldVerb) else {
+    guard let simulationCommandName, let lesson,
+      let explanation = lesson.refusalMessage(for: simulationCommandName)
+    else {
       return nil
     }
     return lesson.awaitsPrediction
@@ -69,19 +71,21 @@ struct Player: Sendable {
     return reason
   }
 
-  /// Converts elapsed real time to the simulated time to play; nil while that's under a microsecond.
+  /// Converts elapsed wall-clock time to the simulated time to play; nil while that's under a microsecond.
   mutating func simulatedTime(for elapsed: Duration) -> Duration? {
     unplayedTime += elapsed
     let span = speed.simulatedTime(in: unplayedTime)
     guard span >= .microseconds(1) else { return nil }
     unplayedTime = .zero
-    guard let end = quietStretchEnd else { return span }
+    guard let end = fastForwardEnd else { return span }
     return min(span * Self.fastForwardFactor, end - session.now)
   }
 
-  /// The time of the next event, if nothing is in flight and waiting for it would take over a second of real
-  /// time. While a client is waiting, the threshold is five seconds, so that the learner feels the wait.
-  var quietStretchEnd: Instant? {
+  /// The time of the next event if playback should fast-forward to it, and otherwise nil.
+  ///
+  /// Playback fast-forwards when no messages are in flight and the event is over a second of wall-clock time
+  /// away. While a client is waiting, the threshold is five seconds, so that the learner feels the wait.
+  var fastForwardEnd: Instant? {
     guard !mode.isComparing, let next = session.nextTime,
       next - session.now > speed.simulatedTime(in: .seconds(1)), !world.hasInFlightMessages
     else { return nil }
@@ -108,9 +112,9 @@ struct Player: Sendable {
     if session.advance(to: session.now + span, maxEvents: maxEvents) == .paused {
       outcome = pause(with: takeAlert())
     }
-    let wasOpen = lesson?.taskState == .open
+    let wasTaskOpen = lesson?.taskState == .open
     outcome = updateLesson() ?? outcome
-    if wasOpen, let lesson, lesson.taskState == .done {
+    if wasTaskOpen, let lesson, lesson.taskState == .done {
       let runOver = CommandOutcome.reminder("The run is over. Press Enter to continue, or < to rewind.")
       return pause(with: lesson.runEnd == nil ? outcome : runOver)
     }
@@ -119,7 +123,7 @@ struct Player: Sendable {
   }
 
   private var reasonToStop: CommandOutcome? {
-    if isAtPlayEnd { return endOfRun }
+    if isAtPlayEnd { return endOfRunOutcome }
     if mode.isReplay { return session.now >= session.end ? .message("End of the recording.") : nil }
     guard session.isAtLatest, session.nextTime == nil, lesson?.runEnd == nil || lesson?.taskState == .done
     else {
@@ -130,7 +134,8 @@ struct Player: Sendable {
       : .stalled("Nothing else is scheduled. Make a move, or press > to skip ahead 1 s.")
   }
 
-  /// Returns a speed that suits the run. A Gantt chart shows tasks, not messages, so it's never slowed down.
+  /// Returns a speed that suits the run. A lesson with a Gantt chart plays at least in real time, because the
+  /// learner watches tasks there, not individual messages.
   func comfortableSpeed(until end: Instant?) -> Speed {
     let speed = Speed.comfortable(for: world, until: end)
     let showsGantt = lesson?.layout.panels.contains { PanelID(named: $0) == .gantt } == true
@@ -142,7 +147,7 @@ struct Player: Sendable {
   /// Advances to the next event or command.
   mutating func step() -> CommandOutcome {
     isPlaying = false
-    if isAtPlayEnd { return endOfRun }
+    if isAtPlayEnd { return endOfRunOutcome }
     if let viewpoint { return step(toEventKnownTo: viewpoint) }
     let traceCount = world.traceCount
     let queueLengths = world.nodes.map(\.queueLength)
@@ -161,7 +166,8 @@ struct Player: Sendable {
     return .message("\(node.name) is still busy, so a message or timer is waiting in its queue.")
   }
 
-  /// Advances to the node's next event, since stopping at any other would reveal that it happened.
+  /// Advances to the next event that the node knows about. Stopping earlier would reveal that something
+  /// happened elsewhere.
   private mutating func step(toEventKnownTo node: NodeID) -> CommandOutcome {
     let horizon = session.now + Self.stepHorizon
     let limit = min(horizon, (mode.isReplay ? session.end : lesson?.playbackEnd) ?? horizon)
@@ -193,15 +199,15 @@ struct Player: Sendable {
   mutating func seek(to time: Instant) -> CommandOutcome? {
     guard time > session.end, !mode.isReplay else {
       session.seek(to: time)
-      return .arrival
+      return .seekFinished
     }
-    if isAtPlayEnd { return pause(with: endOfRun) }
+    if isAtPlayEnd { return pause(with: endOfRunOutcome) }
     let start = session.now
     let end = min(lesson?.playbackEnd ?? time, time)
-    guard end > start else { return .arrival }
+    guard end > start else { return .seekFinished }
     switch session.advance(to: end, maxEvents: Self.maxEventsPerUpdate) {
-    case .reached: return .arrival
-    case .paused: return takeAlert() ?? .arrival
+    case .reached: return .seekFinished
+    case .paused: return takeAlert() ?? .seekFinished
     case .inProgress: return .present(.task(LongSeek(start: start, end: end)), message: "Seeking.")
     }
   }
@@ -227,28 +233,28 @@ struct Player: Sendable {
     }
     if case .call = command { lastRequest = command }
     let description = prefix + StatusSentence.describe(command, in: world)
-    return updateLesson(noting: command.name) ?? .message(description)
+    return updateLesson(afterCommand: command.name) ?? .message(description)
   }
 
   /// Delivers messages in order and lets their receivers respond. One undo reverts all of them.
   mutating func deliver(_ messages: [MessageName]) -> CommandOutcome {
-    var goalReached: CommandOutcome?
+    var goalOutcome: CommandOutcome?
     for message in messages {
       let outcome = submit(.fault(.deliver(message)))
       if case .invalid = outcome { return outcome }
-      if case .goalReached = outcome { goalReached = outcome }
+      if case .goalReached = outcome { goalOutcome = outcome }
     }
     isPlaying = false
     let alert = session.advance(by: .zero) ? nil : takeAlert()
-    return updateLesson() ?? goalReached ?? alert ?? .lastEvent
+    return updateLesson() ?? goalOutcome ?? alert ?? .lastEvent
   }
 
   var canUndo: Bool { session.branches.canUndo || beforeRestart != nil }
 
-  /// Undoes the last command, or else the last restart.
+  /// Undoes the last command. If there is none, it undoes the last restart.
   mutating func undo() -> CommandOutcome {
-    if let undone = session.branches.commands.last, session.undo() {
-      while session.branches.commands.last?.isDelivered(with: undone) == true, session.undo() {}
+    if let undoneCommand = session.branches.commands.last, session.undo() {
+      while session.branches.commands.last?.isDelivered(with: undoneCommand) == true, session.undo() {}
       return .message("Undone. You're back at the moment before that action.")
     }
     guard let (run, earlierLesson) = beforeRestart else { return .message("Nothing to undo.") }
@@ -260,8 +266,8 @@ struct Player: Sendable {
 
   mutating func redo() -> CommandOutcome {
     guard session.redo() else { return .message("Nothing to redo.") }
-    if let redone = session.branches.commands.last, redone.isDelivery {
-      while session.branches.nextRedoCommand?.isDelivered(with: redone) == true, session.redo() {}
+    if let redoneCommand = session.branches.commands.last, redoneCommand.isDelivery {
+      while session.branches.nextRedoCommand?.isDelivered(with: redoneCommand) == true, session.redo() {}
       // Let the receivers respond again.
       session.advance(by: .zero)
     }
@@ -288,7 +294,7 @@ struct Player: Sendable {
     } else {
       mode.lesson?.restart(with: setting, in: &session)
     }
-    return updateLesson(noting: setting.name)
+    return updateLesson(afterCommand: setting.name)
       ?? .message("Started a new run with \(nodeCount) nodes. Press z to undo.")
   }
 
@@ -310,16 +316,21 @@ struct Player: Sendable {
 
   // MARK: The lesson
 
-  /// Re-evaluates the lesson's task after the run has changed. Returns an outcome if that reached its goal.
+  /// Re-evaluates the lesson's task after the run has changed.
   ///
-  /// - Parameter verb: The name of the command that caused the change, for `did(...)` conditions.
-  mutating func updateLesson(noting verb: String? = nil) -> CommandOutcome? {
+  /// - Parameter commandName: The command that caused the change, for `did(...)` conditions.
+  /// - Returns: `.goalReached` if the change completed the page's goal, and otherwise nil.
+  mutating func updateLesson(afterCommand commandName: String? = nil) -> CommandOutcome? {
     guard var lesson else { return nil }
-    let wasOpen = lesson.taskState == .open
-    if let verb { lesson.record(commandName: verb, in: &session) } else { lesson.refresh(&session) }
+    let wasTaskOpen = lesson.taskState == .open
+    if let commandName {
+      lesson.record(commandName: commandName, in: &session)
+    } else {
+      lesson.refresh(&session)
+    }
     mode.lesson = lesson
-    guard wasOpen, lesson.taskState == .done, lesson.goal != nil else { return nil }
-    return .goalReached(byClaim: verb.map(Claim.commandNames.contains) == true)
+    guard wasTaskOpen, lesson.taskState == .done, lesson.goal != nil else { return nil }
+    return .goalReached(byClaim: commandName.map(Claim.commandNames.contains) == true)
   }
 
   /// Returns the alert that paused the run, and clears it.
@@ -327,13 +338,13 @@ struct Player: Sendable {
     mode.lesson?.takeAlert(in: &session).map(CommandOutcome.alert)
   }
 
-  /// Checks the learner's claim about the run, and records it.
-  mutating func note(_ claim: Claim) {
-    if let judged = claim.checked(in: world) { mode.lesson?.record(judged) }
+  /// Records a claim, which is a note or the learner's answer to an exercise, and has the lesson check it.
+  mutating func record(_ claim: Claim) {
+    if let checkedClaim = claim.checked(in: world) { mode.lesson?.record(checkedClaim) }
     session.record(claim)
   }
 
-  /// Lets `change` move through the lesson, which may replace the run. Returns nil outside a lesson.
+  /// Calls `change` with the lesson and the session, and returns its result. Returns nil outside a lesson.
   @discardableResult
   mutating func changeLesson<Result>(_ change: (inout LessonRun, inout Session) -> Result?) -> Result? {
     guard var lesson else { return nil }
@@ -364,12 +375,13 @@ struct Player: Sendable {
   /// Whether the page has a scripted run that hasn't started.
   var isBeforeRun: Bool { session.now == .zero && !isPlaying && !mode.isComparing && isWatchingRun }
 
-  /// Whether Enter starts the page's run or replay, so that one press too many doesn't skip it.
+  /// Whether Enter starts the page's run or replay instead of turning the page. This keeps an accidental
+  /// extra press from skipping the run.
   var startsRunOnEnter: Bool {
-    guard let lesson, lesson.awaitsReplay, case .replay(let contrast) = lesson.page.task else {
+    guard let lesson, lesson.awaitsReplay, case .replay(let replay) = lesson.page.task else {
       return isBeforeRun
     }
-    return session.bookmark(named: contrast.originalName) != nil
+    return session.bookmark(named: replay.originalName) != nil
   }
 
   /// Whether the page's run has reached its end and can't be played any further.
@@ -378,13 +390,13 @@ struct Player: Sendable {
     return session.now >= end && !isWatchingRun
   }
 
-  /// Whether there has been no run yet, and the next page doesn't start one.
+  /// Whether Space would have no effect: the lesson has no run yet, and the next page doesn't start one.
   var hasNothingToPlay: Bool {
     isAtPlayEnd && lesson?.playbackEnd == .zero && lesson?.nextPageScoresPrediction == false
   }
 
   /// The response to an attempt to play past the end of the page's run.
-  var endOfRun: CommandOutcome {
+  var endOfRunOutcome: CommandOutcome {
     guard let lesson, lesson.playbackEnd == .zero else {
       return .message("This run ends here. Press Enter to continue, or < to rewind.")
     }
@@ -408,7 +420,7 @@ struct Player: Sendable {
   /// claims, and whether they looked at a node's view.
   func fullRecording() -> [String] {
     var session = session
-    for judged in lesson?.learnerState.claims ?? [] { session.record(judged.claim) }
+    for checkedClaim in lesson?.learnerState.claims ?? [] { session.record(checkedClaim.claim) }
     if let viewpoint {
       session.record(viewpoint: viewpoint)
     } else if lesson?.learnerState.commandNames.contains("node_view") == true,

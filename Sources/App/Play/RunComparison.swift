@@ -39,21 +39,21 @@ struct RunComparison: Sendable {
     } else if !runs.step() {
       runs.seek(to: runs.end)
     }
-    return arrival
+    return positionReport
   }
 
   mutating func seek(to time: Instant) -> CommandOutcome {
     runs.seek(to: time)
-    return arrival
+    return positionReport
   }
 
-  private var arrival: CommandOutcome {
+  private var positionReport: CommandOutcome {
     let time = "Both at \(stopwatchText(runs.now))."
     if runs.now == runs.firstDifference?.instant { return .message("\(time) The runs diverge here.") }
     return .message(runs.now == runs.end ? "\(time) The comparison ends here." : time)
   }
 
-  /// Points out a marker that's out of reach because the other run ends before it; nil if there's none.
+  /// A message about the first marker that lies beyond the end of the shorter run; nil if there's none.
   var unreachableMarkerMessage: String? {
     let markers = [runs.left, runs.right].flatMap { run in
       run.markers.all.filter { $0.instant > runs.end }.map { (time: $0.instant, run: run.name) }
@@ -65,7 +65,7 @@ struct RunComparison: Sendable {
 
   // MARK: Describing
 
-  /// The divergence and the current differences, for plain mode.
+  /// A description for plain mode of where the runs diverge and how they differ now.
   var paragraphs: [String] {
     let differences = runs.differences.map { difference in
       "\(difference.label(in: runs.left.world.roster)): \(difference.left) | \(difference.right)."
@@ -117,8 +117,8 @@ struct RunComparison: Sendable {
       + divergence.right.map { (event: $0, run: runs.right.name) }
     let headline = events.min { Self.rank(of: $0.event) < Self.rank(of: $1.event) }
     // A difference in a node's state says more than a routine event does.
-    if headline.map({ Self.rank(of: $0.event) }) ?? .max >= Self.firstRoutineRank,
-      let difference = divergence.nodeDifferences.first(where: { $0.node != nil }),
+    let isRoutine = events.allSatisfy { Self.rank(of: $0.event) >= Self.firstRoutineRank }
+    if isRoutine, let difference = divergence.nodeDifferences.first(where: { $0.node != nil }),
       case .node(let id, let field) = difference.subject
     {
       let values = "\(difference.left) in \(runs.left.name), \(difference.right) in \(runs.right.name)"
@@ -128,6 +128,7 @@ struct RunComparison: Sendable {
     return "\(opening); then only in \(headline.run): \(headline.event.sentence)"
   }
 
+  /// Events with this rank or higher, such as timers, happen all the time and explain little.
   private static let firstRoutineRank = 3
 
   /// Ranks an event by how much it tells the learner. Lower is more informative.

@@ -3,18 +3,18 @@ import Lessons
 import Sessions
 import Views
 
-/// Works out what the title bar says about a run.
+/// Builds the title bar for a run.
 struct RunTitle {
   let player: Player
   let scene: Scene
 
   private var world: any World { player.session.world }
 
-  /// - Parameter now: The time on the viewpoint's clock.
+  /// - Parameter now: The time to show. In a node's view, that's the time on the node's own clock.
   func bar(now: Instant, theme: Theme) -> TitleBar {
     let comparison = player.mode.comparison
     let runFacts = comparison.map { [$0.title] } ?? leaderFacts + ["run \(player.session.name)"]
-    let isFastForwarding = player.isPlaying && player.viewpoint == nil && player.quietStretchEnd != nil
+    let isFastForwarding = player.isPlaying && player.viewpoint == nil && player.fastForwardEnd != nil
     return TitleBar(
       breadcrumbs: breadcrumbs, isPlaying: player.isPlaying, now: comparison?.runs.now ?? now,
       speed: player.speed.text + (isFastForwarding ? " >>" : ""),
@@ -32,7 +32,8 @@ struct RunTitle {
     }
   }
 
-  /// The current leader and epoch, such as `primary n2` and `epoch 2`. No single node can know these.
+  /// The current leader and epoch, such as `primary n2` and `epoch 2`. It's empty in a node's view,
+  /// because no single node can know them.
   private var leaderFacts: [String] {
     let system = world.schema.description
     guard player.viewpoint == nil, let epochName = system.epochField, let epoch = world.epoch else {

@@ -6,7 +6,7 @@ struct SelectionState: Sendable {
   var selection: Selection? {
     didSet { if case .node(let id) = selection { lastNode = id } }
   }
-  /// The digits that selected the node, until another key is pressed.
+  /// The node number that's being typed. Any key other than a digit resets it.
   var digits = NodeNumberEntry()
   /// The most recently selected node, which is selected again once a selected message has arrived.
   private var lastNode: NodeID?
@@ -27,7 +27,7 @@ struct SelectionState: Sendable {
     }
   }
 
-  /// Selects one of the system's nodes, unless one is already selected. Clients don't count.
+  /// Moves the selection from a client, link or message back to a node.
   mutating func returnToNode(in roster: Roster) {
     if case .node(let id) = selection, !roster.isClient(id) { return }
     select(lastNode.flatMap { roster.isClient($0) ? nil : $0 }, in: roster)
@@ -39,9 +39,10 @@ struct SelectionState: Sendable {
   }
 }
 
-/// A node's number as it's typed digit by digit: 1 selects the first node, and a 2 after it the twelfth.
+/// A node's number as it's typed digit by digit. Typing 1 selects the first node, and following it with 2
+/// selects the twelfth.
 struct NodeNumberEntry: Sendable {
-  /// The number that the digits so far make, counting from 1.
+  /// The number typed so far, or nil if there is none. Nodes are numbered from 1.
   var number: Int?
 
   /// Returns the number after one more digit, starting over if there aren't that many nodes and clients.

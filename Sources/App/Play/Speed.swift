@@ -60,7 +60,8 @@ package struct Speed: Hashable, Sendable {
     }
     let millisecond = Duration.milliseconds(1)
     var speed = Speed.realTime
-    // A model whose messages all take under 1 ms is about hours or months, so nobody follows its messages.
+    // Models in which every message takes under 1 ms simulate hours or months. Nobody follows individual
+    // messages there, so don't slow them down.
     if delays.max() ?? millisecond >= millisecond {
       let shortestDelay = max(millisecond, delays.min() ?? millisecond)
       let timeOnScreen = Duration.milliseconds(isSingleNode ? 500 : 200)

@@ -47,9 +47,9 @@ package struct Review: Sendable {
     if let request = Request(terminalKey: key) { return [request] }
     switch key {
     case .f(12): return [.toggleMouse]
-    case .character("q"), .character("L"): return [.lessons]
+    case .character("q"), .character("L"): return [.openMenu]
     case .escape:
-      guard selectedOption != nil, !isScored else { return [.lessons] }
+      guard selectedOption != nil, !isScored else { return [.openMenu] }
       selectedOption = nil
       confidence = nil
       status = Review.instructions
@@ -119,7 +119,7 @@ package struct Review: Sendable {
 
   /// Handles Enter: submits the answer, scrolls through the explanation, or moves to the next question.
   private mutating func proceed() -> [Request] {
-    guard let question else { return [.lessons] }
+    guard let question else { return [.openMenu] }
     if isScored {
       if offset < maxOffset {
         scroll(by: max(1, ReviewPane.page(in: size).height - 3))

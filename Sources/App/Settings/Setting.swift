@@ -39,7 +39,7 @@ package enum Setting: Hashable, Sendable {
     case .motion(let isOn): "motion \(isOn ? "on" : "off")"
     case .mouse(let isOn): "mouse \(isOn ? "on" : "off")"
     case .lang(let languages): "lang \(languages.text)"
-    case .stamps(let stamps): "stamps \(stamps.rawValue)"
+    case .stamps(let kind): "stamps \(kind.rawValue)"
     }
   }
 
@@ -92,16 +92,16 @@ package enum Setting: Hashable, Sendable {
     case .motion(true): "Messages move smoothly."
     case .motion(false): "Messages jump from the sender to the midpoint to the receiver."
     case .mouse(true): "Mouse on. Shift-drag to select text, or press F12 to turn it off."
+    case .mouse(false): "Mouse off, so you can select and copy text. Press F12 to turn it back on."
     case .lang(let languages): "Lessons will now open in \(languages.text) if a translation exists."
     case .stamps(.none): "The space-time diagram shows no timestamps."
     case .stamps(.lamport): "The space-time diagram shows each event's Lamport timestamp."
     case .stamps(.vector): "The space-time diagram shows each event's vector clock, in node order."
-    case .mouse(false): "Mouse off, so you can select and copy text. Press F12 to turn it back on."
     }
   }
 }
 
-/// The user's preferences: the configuration file, overridden by flags and `:set`.
+/// The user's preferences: the configuration file, overridden by command-line flags and `:set`.
 ///
 /// The file is `$XDG_CONFIG_HOME/netsplit/config`. Each line has the form `name value`, and `#` starts a
 /// comment.
@@ -109,11 +109,13 @@ package struct Settings: Equatable, Sendable {
   package var speed: Speed?
   package var glyphs: GlyphLevel?
   package var theme: Palette.Name?
-  package var motion = true
-  package var mouse = true
+  /// Whether messages glide along their links instead of jumping.
+  package var isMotionSmooth = true
+  package var isMouseEnabled = true
   /// The preferred lesson languages, or nil to take them from the environment.
   package var languages: Languages?
-  package var stamps: TimestampKind?
+  package var timestampKind: TimestampKind?
+
   package init() {}
 
   package mutating func apply(_ setting: Setting) {
@@ -121,10 +123,10 @@ package struct Settings: Equatable, Sendable {
     case .speed(let speed): self.speed = speed
     case .glyphs(let level): glyphs = level
     case .theme(let theme): self.theme = theme
-    case .motion(let isOn): motion = isOn
-    case .mouse(let isOn): mouse = isOn
+    case .motion(let isOn): isMotionSmooth = isOn
+    case .mouse(let isOn): isMouseEnabled = isOn
     case .lang(let languages): self.languages = languages
-    case .stamps(let stamps): self.stamps = stamps
+    case .stamps(let kind): timestampKind = kind
     }
   }
 
@@ -160,7 +162,7 @@ extension Theme {
   /// Returns the terminal's theme with the user's preferences applied.
   package func applying(_ settings: Settings) -> Theme {
     let isEightColor = palette.variant == .eightColor || palette.variant == .eightColorLight
-    let column: Palette.Variant =
+    let variant: Palette.Variant =
       switch settings.theme {
       case .mono: .mono
       case .dark where palette.variant != .mono: isEightColor ? .eightColor : .dark
@@ -168,6 +170,6 @@ extension Theme {
       default: palette.variant
       }
     return Theme(
-      column, glyphs: settings.glyphs ?? glyphs, motion: settings.motion ? .smooth : .stepped)
+      variant, glyphs: settings.glyphs ?? glyphs, motion: settings.isMotionSmooth ? .smooth : .stepped)
   }
 }

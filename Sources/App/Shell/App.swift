@@ -15,15 +15,14 @@ package struct App {
   package private(set) var settings: Settings
   /// A warning about the learner's files: that nothing can be saved, or that something couldn't be read.
   package let notice: String?
-  private(set) var shelf: LessonLibrary
-  var tracker: ProgressTracker
+  private(set) var library: LessonLibrary
+  var autosaver: Autosaver
   var jobs = JobRunner()
 
   private var screen = Screen.menu
   private let files: UserFiles
-  private var recorder: Recorder
   private var frameCache = FrameCache()
-  /// The theme that suits the terminal, before the settings are applied.
+  /// The theme that was detected for the terminal, before the settings are applied.
   private var terminalTheme: Theme
   private var size = Size(80, 24)
   private var keyboard = Keyboard()
@@ -32,22 +31,18 @@ package struct App {
 
   /// - Parameter problem: A problem with the configuration file, to show in the status line.
   package init(
-    files: UserFiles, shelf: LessonLibrary, theme: Theme, settings: Settings = Settings(),
+    files: UserFiles, library: LessonLibrary, theme: Theme, settings: Settings = Settings(),
     problem: String? = nil
   ) {
     self.files = files
-    self.shelf = shelf
+    self.library = library
     self.settings = settings
     terminalTheme = theme
-    let storageProblem =
-      files.createFolders() ? nil : "Nothing from this session will be saved: \(files.unavailableReason)."
-    let outcome = files.progressFile.read(renaming: shelf.renamedIDs)
-    notice = storageProblem ?? outcome.problem ?? problem
-    recorder = Recorder(files: files, storageProblem: storageProblem)
-    tracker = ProgressTracker(outcome.progress, files: files, storageProblem: storageProblem)
-    menu = Menu(library: shelf, progress: outcome.progress, files: files)
+    autosaver = Autosaver(files: files, library: library)
+    notice = autosaver.startupProblem ?? problem
+    menu = Menu(library: library, progress: autosaver.progress, files: files)
     if let newest = files.listRecordings().first {
-      menu.offerResume(newest, library: shelf, progress: outcome.progress)
+      menu.offerResume(newest, library: library, progress: autosaver.progress)
     }
     if let notice { menu.status = notice }
   }
@@ -58,14 +53,14 @@ package struct App {
   package var isInMenu: Bool { if case .menu = screen { true } else { false } }
   package var theme: Theme { terminalTheme.applying(settings) }
   /// Whether a run is playing, which means that frames have to be drawn even without input.
-  package var isMoving: Bool { !jobs.isRunning && play?.isMoving == true }
-  /// Whether the run has work left for `work()`.
-  package var isWorking: Bool {
-    !jobs.isRunning && (play?.isWorking == true || play?.isLoadingPanels == true)
+  package var isAnimating: Bool { !jobs.isRunning && play?.isAnimating == true }
+  /// Whether `doPendingWork()` has anything to do: a long task, or panels that are still loading.
+  package var hasPendingWork: Bool {
+    !jobs.isRunning && (play?.hasLongTask == true || play?.isLoadingPanels == true)
   }
   var isAuthoring: Bool { authoredFile != nil }
   /// Whether keys are queued instead of handled.
-  private var isBusy: Bool { jobs.isRunning || play?.isWorking == true }
+  private var isBusy: Bool { jobs.isRunning || play?.hasLongTask == true }
 
   // MARK: Opening and closing
 
@@ -94,13 +89,13 @@ package struct App {
   }
 
   /// Previews a lesson file while it's being written. Neither runs nor progress are saved.
-  package mutating func author(_ path: String) throws {
+  package mutating func previewLesson(at path: String) throws {
     let file = AuthoredFile(path)
     show(try launcher.preview(of: path))
     authoredFile = file
   }
 
-  /// Continues a recording where it stopped. If its text has errors, the menu reports them.
+  /// Continues a recording where it stopped. If the file is malformed, the menu reports the error.
   ///
   /// - Throws: `StoreError` if the file can't be read.
   package mutating func resume(_ path: String) throws {
@@ -114,7 +109,7 @@ package struct App {
 
   /// Opens the questions that are due, or the final review. Returns an explanation if there's nothing to ask.
   package mutating func openReview(isFinal: Bool = false) -> String? {
-    let schedule = ReviewSchedule(progress: tracker.progress, library: shelf, today: files.today)
+    let schedule = ReviewSchedule(progress: autosaver.progress, library: library, today: files.today)
     let review = isFinal ? schedule.finalReview() : schedule.dueReview()
     guard !review.items.isEmpty else { return schedule.nothingDueMessage }
     close()
@@ -126,20 +121,19 @@ package struct App {
   /// Cancels any job, and ends the recording of the run on the screen.
   package mutating func close() {
     jobs.cancel()
-    screen.updatePlay { if !$0.player.mode.isReplay, $0.player.hasActivity { $0.player.session.finish() } }
+    screen.updatePlay { play in
+      if !play.player.mode.isReplay, play.player.hasActivity { play.player.session.finish() }
+    }
     save()
-    recorder.close()
+    autosaver.recorder.close()
   }
 
   /// Retries any failed writes after `close()`. Returns a message if part of this session wasn't saved.
-  package mutating func finish() -> String? {
-    tracker.retryWrites()
-    return tracker.failure ?? recorder.failure
-  }
+  package mutating func finishSaving() -> String? { autosaver.finish() }
 
-  private var launcher: Launcher { Launcher(files: files, shelf: shelf, progress: tracker.progress) }
+  private var launcher: Launcher { Launcher(files: files, library: library, progress: autosaver.progress) }
 
-  private mutating func load(_ job: @escaping Launcher.Loading) {
+  private mutating func load(_ job: @escaping Launcher.Loader) {
     _ = startJob(job) { app, result in
       switch result {
       case .success(let launch): app.show(launch)
@@ -153,17 +147,13 @@ package struct App {
     close()
     var play = launch.play
     if let notice, case .newFile? = launch.destination { play.status = notice }
-    if let speed = settings.speed { play.player.speed = speed }
-    if let stamps = settings.stamps, play.lesson?.layout.timestamps == nil {
-      play.send(.timestampKindChanged(stamps), to: .spaceTime)
-    }
+    play.applyDefaults(from: settings)
     // A preview doesn't lead on to another lesson.
     if play.authoring == nil, let id = play.lesson?.lesson.header.id {
-      play.nextLesson = shelf.nextOffer(
-        after: id, progress: tracker.progress, onFastTrack: menu.showsFastTrackOnly)
+      play.nextLesson = library.nextOffer(
+        after: id, progress: autosaver.progress, onFastTrack: menu.showsFastTrackOnly)
     }
-    tracker.startTracking(play.lesson)
-    if let destination = launch.destination { recorder.start(destination, for: &play) }
+    autosaver.start(&play, recordingTo: launch.destination)
     screen = .play(play)
     if launch.destination != nil { save() }
   }
@@ -171,11 +161,11 @@ package struct App {
   private mutating func showMenu(status: String?) {
     close()
     var item = menu.selectedItem
-    // The lesson may have been opened from the command line, or from the lesson before it.
+    // Select the lesson that was open. It may not be the selected one, if it wasn't opened from the menu.
     if let run = play?.lesson, !run.isTestingOut { item = .lesson(id: run.lesson.header.id) }
-    let isTrackOnly = menu.showsFastTrackOnly
-    menu = Menu(library: shelf, progress: tracker.progress, files: files)
-    if isTrackOnly { menu.showFastTrack(true) }
+    let showedFastTrackOnly = menu.showsFastTrackOnly
+    menu = Menu(library: library, progress: autosaver.progress, files: files)
+    if showedFastTrackOnly { menu.showFastTrack(true) }
     if let index = menu.rows.firstIndex(where: { $0.item == item }) { menu.select(index) }
     if let status { menu.status = status }
     screen = .menu
@@ -206,13 +196,13 @@ package struct App {
   }
 
   private mutating func update(_ mouse: Mouse) -> Outcome {
-    guard settings.mouse else { return .proceed }
+    guard settings.isMouseEnabled else { return .proceed }
     if isInMenu { return perform(menu.update(mouse, on: size, theme: theme)) }
     screen.updateReview { $0.update(mouse) }
     let target = play.flatMap { frameCache.diagram.target(at: mouse.point, in: $0.world) }
     let loss = frameCache.diagram.loss(at: mouse.point)
     return startPlayJob {
-      $0.update(mouse, on: target, loss)
+      $0.update(mouse, on: target, loss: loss)
     } then: {
       $0.finishUpdate($1, previousEnd: $2)
     }
@@ -237,7 +227,7 @@ package struct App {
       let wasRunning = jobs.isRunning
       jobs.queuedKeys = []
       jobs.cancel()
-      if play?.isWorking == true { return updatePlay { $0.update(key) } }
+      if play?.hasLongTask == true { return updatePlay { $0.update(key) } }
       screen.updatePlay { $0.player.isPlaying = false }
       if wasRunning { report("Canceled. Nothing was changed.") }
     case .mouse, .resize, .terminated: break
@@ -246,7 +236,7 @@ package struct App {
     return .proceed
   }
 
-  /// Returns the next key that was pressed while the program was busy; nil if it still is.
+  /// Returns the next key that was pressed while the program was busy; nil if it's still busy.
   mutating func dequeueKey() -> Key? {
     jobs.queuedKeys.isEmpty || isBusy ? nil : jobs.queuedKeys.removeFirst()
   }
@@ -262,7 +252,7 @@ package struct App {
   private mutating func finishUpdate(_ requests: [Request], previousEnd: Instant) -> Outcome {
     screen.updatePlay { play in
       play.openNextPastedLine()
-      // Playback records its position periodically, but no frame follows a step, so record it now.
+      // Only playback records the position periodically, so a step or a seek has to record it here.
       if play.session.end > previousEnd { play.player.recordPosition() }
     }
     save()
@@ -271,7 +261,7 @@ package struct App {
 
   /// Advances a playing run by the given wall-clock time.
   package mutating func tick(_ elapsed: Duration) {
-    guard isMoving else { return }
+    guard isAnimating else { return }
     guard play?.lesson != nil else {
       screen.updatePlay { $0.tick(elapsed) }
       finishTick(elapsed)
@@ -288,20 +278,20 @@ package struct App {
 
   private mutating func finishTick(_ elapsed: Duration) {
     frameCache.age(by: elapsed)
-    screen.updatePlay { recorder.recordPlayback(of: &$0, for: elapsed) }
+    screen.updatePlay { autosaver.recorder.recordPlayback(of: &$0, for: elapsed) }
     save()
   }
 
   /// Does one slice of the run's pending work, such as a long seek.
-  package mutating func work() {
-    guard isWorking, let isLongTask = play?.isWorking else { return }
+  package mutating func doPendingWork() {
+    guard hasPendingWork, let hasLongTask = play?.hasLongTask else { return }
     _ = startPlayJob { play in
-      if isLongTask { play.work() } else { play.refreshPanels() }
+      if hasLongTask { play.advanceLongTask() } else { play.refreshPanels() }
     } then: { app, _, _ in
-      if isLongTask {
+      if hasLongTask {
         app.screen.updatePlay { play in
           play.openNextPastedLine()
-          if !play.isWorking { play.player.recordPosition() }
+          if !play.hasLongTask { play.player.recordPosition() }
         }
       }
       app.invalidateFrame()
@@ -310,11 +300,11 @@ package struct App {
     }
   }
 
-  /// Tells the run how much wall-clock time the last slices of `work()` took.
-  mutating func record(workTime: Duration) { screen.updatePlay { $0.note(workTime: workTime) } }
+  /// Tells the run how much wall-clock time the last calls to `doPendingWork()` took.
+  mutating func record(workTime: Duration) { screen.updatePlay { $0.record(workTime: workTime) } }
 
   /// Tells the run how long it's been since the last key.
-  mutating func record(idleTime: Duration) { screen.updatePlay { $0.note(idle: idleTime) } }
+  mutating func record(idleTime: Duration) { screen.updatePlay { $0.record(idleTime: idleTime) } }
 
   /// Reloads the author's lesson if its file was saved. Returns whether it was.
   mutating func reloadAuthoredFile() -> Bool {
@@ -323,7 +313,7 @@ package struct App {
     }
     invalidateFrame()
     do {
-      let lesson = try LessonFile.read(path, systems: shelf.systems, panels: shelf.panels)
+      let lesson = try LessonFile.read(path, systems: library.systems, panels: library.panels)
       _ = startPlayJob {
         $0.reload(lesson)
       } then: { _, _, _ in
@@ -339,50 +329,45 @@ package struct App {
   /// Saves the new lines of the recording, and the learner's progress in the lesson.
   private mutating func save() {
     let isPreview = isAuthoring
-    screen.updatePlay { play in
-      let lines = play.player.session.takeLines()
-      guard !isPreview else { return }
-      if !play.player.mode.isReplay { recorder.append(lines, of: &play) }
-      if let lesson = play.lesson, let message = tracker.record(lesson, in: shelf) { play.status = message }
-    }
+    screen.updatePlay { autosaver.save(&$0, isPreview: isPreview, library: library) }
   }
 
   // MARK: Jobs
 
   /// Runs `work` in the background if there's an event loop to keep responsive, and otherwise synchronously.
-  private mutating func startJob<Product: Sendable>(
-    _ work: @escaping @Sendable (JobProgress) -> Product,
-    then completion: @escaping (inout App, Product) -> Outcome
+  private mutating func startJob<Output: Sendable>(
+    _ work: @escaping @Sendable (JobProgress) -> Output,
+    then completion: @escaping (inout App, Output) -> Outcome
   ) -> Outcome {
-    guard let longestWait = jobs.longestWait else { return completion(&self, work(JobProgress())) }
+    guard let maxWait = jobs.maxWait else { return completion(&self, work(JobProgress())) }
     jobs.start(work, then: completion)
-    return finishJob(within: longestWait) ?? .proceed
+    return finishJob(within: maxWait) ?? .proceed
   }
 
   /// Changes the run in a job. In the background it works on a copy, so that canceling leaves no trace.
   ///
   /// - Parameter completion: Receives what `change` returned, and the run's latest moment before the change.
-  private mutating func startPlayJob<Product: Sendable>(
-    _ change: @escaping @Sendable (inout Play) -> Product,
-    then completion: @escaping (inout App, Product, Instant) -> Outcome
+  private mutating func startPlayJob<Output: Sendable>(
+    _ change: @escaping @Sendable (inout Play) -> Output,
+    then completion: @escaping (inout App, Output, Instant) -> Outcome
   ) -> Outcome {
     guard let end = play?.session.end else { return .proceed }
-    guard jobs.longestWait != nil, let original = play else {
-      guard let product = screen.updatePlay(change) else { return .proceed }
-      return completion(&self, product, end)
+    guard jobs.maxWait != nil, let original = play else {
+      guard let output = screen.updatePlay(change) else { return .proceed }
+      return completion(&self, output, end)
     }
-    return startJob { progress -> (play: Play, product: Product) in
+    return startJob { progress -> (play: Play, output: Output) in
       var play = original
       play.progress = progress
-      let product = change(&play)
-      // Evaluate these now, so the next frame doesn't stall.
+      let output = change(&play)
+      // Evaluate the expressions in the lesson's prose now, so the next frame doesn't stall.
       play.player.changeLesson { $0.cacheLiveValues(in: $1) }
-      return (play, product)
+      return (play, output)
     } then: { app, result in
       var play = result.play
       play.size = app.size
       app.screen = .play(play)
-      return completion(&app, result.product, end)
+      return completion(&app, result.output, end)
     }
   }
 
@@ -401,7 +386,7 @@ package struct App {
     for request in requests {
       do {
         outcome = try perform(request) ?? outcome
-      } catch let error as Launcher.NoTestOut {
+      } catch let error as Launcher.NoTestOutError {
         report(error.message)
       } catch let error as LessonFileError {
         showMenu(status: error.lines.first)
@@ -417,12 +402,12 @@ package struct App {
     case .quit: return .quit
     case .repaint: return .repaint
     case .suspend: return .suspend
-    case .lessons:
+    case .openMenu:
       if isInMenu || isAuthoring { return .quit }
       showMenu(status: nil)
     case .openLesson(let id, let step): try open(lesson: id, step: step)
     case .openCard(let id):
-      menu.show(ReferenceCard(try shelf.lesson(id)), of: id)
+      menu.show(ReferenceCard(try library.lesson(id)), of: id)
       menu.resize(to: size, theme: theme)
     case .openTestOut(let id): if let launch = try launcher.testOut(ofChapterOf: id) { show(launch) }
     case .openSystem(let name): try open(system: name)
@@ -431,22 +416,23 @@ package struct App {
       // Leave the lesson first, or it would save its position again.
       close()
       screen = .menu
-      showMenu(status: tracker.reset())
+      showMenu(status: autosaver.tracker.reset())
     case .review, .finalReview:
       if let message = openReview(isFinal: request == .finalReview) { report(message) }
-    case .reviewed(let answer): if let message = tracker.record(reviewed: answer) { report(message) }
+    case .reviewed(let answer):
+      if let message = autosaver.tracker.record(reviewed: answer) { report(message) }
     case .set(let setting):
       settings.apply(setting)
-      if case .lang(let languages) = setting { shelf = shelf.localized(to: languages) }
+      if case .lang(let languages) = setting { library = library.localized(to: languages) }
     case .toggleMouse:
-      settings.mouse.toggle()
-      report(Setting.mouse(settings.mouse).confirmation)
+      settings.isMouseEnabled.toggle()
+      report(Setting.mouse(settings.isMouseEnabled).confirmation)
     case .copy(let panel):
       guard let copy = play.flatMap({ PanelCopy(of: panel, in: $0, size: size, theme: theme) }) else { break }
-      let isSaved = recorder.isEnabled && files.saveCopiedText(copy.text)
+      let isSaved = autosaver.recorder.isEnabled && files.saveCopiedText(copy.text)
       report(copy.confirmation(savedTo: isSaved ? files.copiedTextPath : nil))
       return .copy(copy.text)
-    case .write(let path, let text, let summary):
+    case .writeFile(let path, let text, let summary):
       report(files.createFile(path, containing: text, describedAs: summary))
     }
     return nil
@@ -468,7 +454,7 @@ package struct App {
     if isInMenu { menu.resize(to: size, theme: theme) }
   }
 
-  /// Sets the theme that suits the terminal. The settings still override it.
+  /// Sets the theme that was detected for the terminal. The settings still override it.
   package mutating func setTerminalTheme(_ theme: Theme) {
     terminalTheme = theme
     invalidateFrame()
@@ -479,7 +465,7 @@ package struct App {
 
   /// Returns the next frame, reusing as much of the previous one as possible.
   package mutating func frame(_ size: Size) -> Canvas {
-    if !jobs.isRunning, let play, let frame = frameCache.advance(play, size: size, theme: theme) {
+    if !jobs.isRunning, let play, let frame = frameCache.updatedFrame(of: play, size: size, theme: theme) {
       return frame
     }
     var canvas = Canvas(size)
@@ -497,7 +483,7 @@ package struct App {
     case .review(let review): ReviewPane(review, theme: theme).draw(on: &canvas, in: rect)
     }
     // A long task shows its own progress.
-    if let pane = jobs.progressPane(theme: theme), play?.isWorking != true {
+    if let pane = jobs.progressPane(theme: theme), play?.hasLongTask != true {
       pane.draw(on: &canvas, in: rect)
     }
   }

@@ -8,7 +8,7 @@ package struct EventLoop {
   private static let jobPollInterval = Duration.milliseconds(5)
   /// How often a lesson gets the chance to offer a hint to an idle learner.
   private static let idlePollInterval = Duration.seconds(30)
-  /// The idle time after which the loop stops polling.
+  /// The idle time after which the loop stops waking up to offer hints.
   private static let maxIdleTime = Duration.seconds(120)
 
   private enum Exit {
@@ -30,8 +30,8 @@ package struct EventLoop {
     _ app: inout App, on terminal: inout some Terminal, frameInterval: Duration = .milliseconds(33),
     maxWait: Duration = .milliseconds(50)
   ) -> Int32? {
-    app.jobs.longestWait = maxWait
-    defer { app.jobs.longestWait = nil }
+    app.jobs.maxWait = maxWait
+    defer { app.jobs.maxWait = nil }
     var loop = EventLoop(frameInterval: frameInterval)
     while true {
       guard let exit = loop.iterate(&app, on: &terminal) else { continue }
@@ -47,7 +47,7 @@ package struct EventLoop {
   /// Draws a frame if one is needed, waits for a key, advances the run, and handles the keys.
   private mutating func iterate(_ app: inout App, on terminal: inout some Terminal) -> Exit? {
     if needsFrame {
-      terminal.setMouseReporting(app.settings.mouse)
+      terminal.setMouseReporting(app.settings.isMouseEnabled)
       needsFrame = !terminal.show(app.frame(terminal.size))
     }
     let key = terminal.nextKey(within: timeout(for: app))
@@ -57,7 +57,7 @@ package struct EventLoop {
 
     if key != nil {
       idleTime = .zero
-    } else if !needsFrame, !app.isMoving, !app.isWorking, !app.jobs.isRunning {
+    } else if !needsFrame, !app.isAnimating, !app.hasPendingWork, !app.jobs.isRunning {
       idleTime += elapsed
       app.record(idleTime: idleTime)
       redrawEverything(&app)
@@ -69,13 +69,13 @@ package struct EventLoop {
     if app.jobs.isRunning {
       if app.jobs.addElapsed(elapsed) { redrawEverything(&app) }
       if let outcome = app.finishJob(within: .zero), let exit = apply(outcome, to: &terminal) { return exit }
-    } else if app.isMoving {
+    } else if app.isAnimating {
       app.tick(min(elapsed, Self.maxTick))
       needsFrame = true
     }
-    if app.isWorking {
-      // Stop after one frame's time, so that the progress bar moves and Esc is noticed.
-      repeat { app.work() } while app.isWorking && .now - now < frameInterval
+    if app.hasPendingWork {
+      // Work for at most one frame interval, so that the progress bar moves and Esc is noticed.
+      repeat { app.doPendingWork() } while app.hasPendingWork && .now - now < frameInterval
       app.record(workTime: .now - now)
       needsFrame = true
     }
@@ -85,8 +85,8 @@ package struct EventLoop {
   /// Returns how long to wait for a key; nil waits indefinitely.
   private func timeout(for app: App) -> Duration? {
     if app.jobs.isRunning { return Self.jobPollInterval }
-    if app.isWorking || !app.jobs.queuedKeys.isEmpty { return .zero }
-    if app.isMoving { return max(.zero, frameInterval - (.now - lastIteration)) }
+    if app.hasPendingWork || !app.jobs.queuedKeys.isEmpty { return .zero }
+    if app.isAnimating { return max(.zero, frameInterval - (.now - lastIteration)) }
     if needsFrame { return frameInterval }
     if app.isAuthoring { return Self.filePollInterval }
     return app.play?.mayOfferHint == true && idleTime < Self.maxIdleTime ? Self.idlePollInterval : nil

@@ -4,9 +4,9 @@ import TUI
 /// Caches the last frame, so that a playing run only redraws what moves.
 ///
 /// Messages are redrawn in every frame, the cluster ten times a second, and text three times a second. Nobody
-/// reads faster than that, and it keeps digits from flickering.
+/// reads faster than that, and the lower rates keep digits from flickering.
 struct FrameCache {
-  // Both are slightly less than a whole number of frames.
+  // Each interval is slightly shorter than a whole number of 33 ms frames.
   private static let clusterInterval = Duration.milliseconds(95)
   private static let textInterval = Duration.milliseconds(280)
 
@@ -32,8 +32,8 @@ struct FrameCache {
   }
 
   /// Returns the last frame with its moving parts redrawn; nil if the whole frame has to be drawn.
-  mutating func advance(_ play: Play, size: Size, theme: Theme) -> Canvas? {
-    guard play.isMoving, textAge < Self.textInterval, canvas.size == size, diagram.hasBackdrop else {
+  mutating func updatedFrame(of play: Play, size: Size, theme: Theme) -> Canvas? {
+    guard play.isAnimating, textAge < Self.textInterval, canvas.size == size, diagram.hasBackdrop else {
       return nil
     }
     // Other views also animate, but don't support partial redraws.

@@ -12,23 +12,23 @@ struct Launch: Sendable {
 /// Prepares runs from lessons, systems and recordings. It reads files, but changes nothing.
 struct Launcher {
   /// The slow part of a launch, which can run in the background.
-  typealias Loading = @Sendable (JobProgress) -> Result<Launch, StoreError>
+  typealias Loader = @Sendable (JobProgress) -> Result<Launch, StoreError>
 
-  /// Thrown if a chapter has no test-out.
-  struct NoTestOut: Error {
+  /// Thrown if a chapter has no test-out, which is a test that lets the learner skip the chapter.
+  struct NoTestOutError: Error {
     let message: String
   }
 
   let files: UserFiles
-  let shelf: LessonLibrary
+  let library: LessonLibrary
   let progress: CourseProgress
 
   /// Prepares a lesson at a step. The default is the step where the learner left off, or else the first.
-  func lesson(_ name: String, step: String?) throws -> Loading {
-    let lesson = try shelf.lesson(name)
+  func lesson(_ name: String, step: String?) throws -> Loader {
+    let lesson = try library.lesson(name)
     let id = lesson.header.id
     let savedStep = progress.currentStep(in: id)
-    // Only the recording knows what the learner has built so far.
+    // This lesson carries settings over from step to step, and only its recording has their values.
     if step == nil, lesson.inheritsSettings, let savedStep, let path = newestRecording(of: id, in: savedStep)
     {
       return try recording(at: path)
@@ -37,26 +37,26 @@ struct Launcher {
     var run = LessonRun(lesson)
     // A finished lesson has no saved step, and starts over.
     if savedStep != nil { run.restore(progress) }
-    return { [run] task in
-      task.start("Opening \(lesson.header.title)")
+    return { [run] jobProgress in
+      jobProgress.start("Opening \(lesson.header.title)")
       let play = Play(run, LessonRun.makeSession(for: lesson), step: startStep)
       return .success(Launch(play: play, destination: .newFile(named: id)))
     }
   }
 
-  /// Prepares to continue a recording where it stopped. The job fails if the text has errors.
+  /// Prepares to continue a recording where it stopped. The returned job fails if the file is malformed.
   ///
   /// - Throws: `StoreError` if the file can't be read.
-  func recording(at path: String) throws -> Loading {
-    let text = try files.text(ofRecording: path)
-    return { [shelf, progress] task in
-      task.start("Replaying the run to where you left off")
+  func recording(at path: String) throws -> Loader {
+    let file = try files.text(ofRecording: path)
+    return { [library, progress] jobProgress in
+      jobProgress.start("Replaying the run to where you left off")
       return Result { () throws(StoreError) in
-        let resumption = try Resumption(of: text, library: shelf, progress: progress)
+        let resumption = try Resumption(of: file, library: library, progress: progress)
         let destination: Recorder.Destination =
           switch resumption.continuation {
-          case .sameFile: .sameFile(text)
-          case .copy: .copy(of: text.path)
+          case .sameFile: .sameFile(file)
+          case .copy: .copy(of: file.path)
           case .restart(let lesson): .newFile(named: lesson)
           }
         return Launch(play: resumption.play, destination: destination)
@@ -66,15 +66,16 @@ struct Launcher {
 
   /// Prepares the test-out for the chapter that contains a lesson; nil if the lesson is unknown.
   ///
-  /// - Throws: `NoTestOut` if the chapter has no test, or the error from loading its last lesson.
+  /// - Throws: `NoTestOutError` if the chapter has no test, or the error from loading its last lesson.
   func testOut(ofChapterOf id: String) throws -> Launch? {
-    guard let lastEntry = shelf.chapter(of: id).last else { return nil }
-    let lesson = try shelf.lesson(lastEntry.id)
+    guard let lastEntry = library.chapter(of: id).last else { return nil }
+    let lesson = try library.lesson(lastEntry.id)
     guard lesson.scorecard == nil else {
-      throw NoTestOut(message: "This chapter has no test-out: pass \"\(lastEntry.title)\" to complete it.")
+      throw NoTestOutError(
+        message: "This chapter has no test-out: pass \"\(lastEntry.title)\" to complete it.")
     }
     guard let play = Play(testOutOf: lesson) else {
-      throw NoTestOut(
+      throw NoTestOutError(
         message: "This chapter has no test-out: its last lesson, \(lastEntry.title), has no stretch goal.")
     }
     return Launch(play: play, destination: .newFile(named: lastEntry.id))
@@ -82,7 +83,7 @@ struct Launcher {
 
   /// Prepares an author's preview of a lesson file.
   func preview(of path: String) throws -> Launch {
-    let lesson = try LessonFile.read(path, systems: shelf.systems, panels: shelf.panels)
+    let lesson = try LessonFile.read(path, systems: library.systems, panels: library.panels)
     var play = Play(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: nil)
     play.authoring = Authoring()
     return Launch(play: play)
@@ -90,7 +91,7 @@ struct Launcher {
 
   /// Returns a scenario with a system's default nodes and settings.
   func scenario(ofSystem name: String, seed: UInt64) throws -> Scenario {
-    let system = try shelf.systems.entry(named: name)
+    let system = try library.systems.entry(named: name)
     let description = system.schema.description
     let roster = Roster(nodes: description.nodes, clients: description.clients)
     return Scenario(system: system, version: description.version, seed: seed, roster: roster)
@@ -99,7 +100,7 @@ struct Launcher {
   /// Returns the path of a lesson's newest recording, provided that it ends in the given step.
   private func newestRecording(of lesson: String, in step: String) -> String? {
     guard let newest = files.listRecordings().first(where: { $0.name.hasPrefix(lesson) }),
-      let position = try? files.readRecording(newest.path, systems: shelf.systems).recording.lesson
+      let position = try? files.readRecording(newest.path, systems: library.systems).recording.lesson
     else { return nil }
     return position.lesson == lesson && position.step == step ? newest.path : nil
   }

@@ -6,13 +6,13 @@ import TUI
 package enum Request: Equatable, Sendable {
   case quit
   /// Go back to the course menu.
-  case lessons
+  case openMenu
   case repaint
   case suspend
   case openLesson(String, step: String?)
   /// Show the reference card of the lesson with this ID.
   case openCard(String)
-  /// Open the test-out for the chapter that contains the lesson with this ID.
+  /// Open the test that lets the learner skip a chapter. The ID is that of any lesson in the chapter.
   case openTestOut(String)
   case openSystem(String)
   case openRecording(String)
@@ -25,8 +25,8 @@ package enum Request: Equatable, Sendable {
   case reviewed(CourseProgress.Answer)
   case set(Setting)
   case toggleMouse
-  /// Create a file at a path with some text. The last value describes the text for the status line.
-  case write(String, String, what: String)
+  /// Create a text file. The summary describes its contents in the status line.
+  case writeFile(path: String, text: String, summary: String)
   /// Copy a panel's text to the terminal's clipboard.
   case copy(PanelID)
 

@@ -1,4 +1,4 @@
-/// What fills the terminal.
+/// The screen that currently fills the terminal.
 enum Screen {
   case menu
   case play(Play)
@@ -7,7 +7,7 @@ enum Screen {
   var play: Play? { if case .play(let play) = self { play } else { nil } }
   var review: Review? { if case .review(let review) = self { review } else { nil } }
 
-  /// Whether letters are text, as opposed to shortcuts.
+  /// Whether typed letters are entered as text instead of acting as shortcuts.
   var isEditingText: Bool { if case .prompt? = play?.overlay { true } else { false } }
 
   /// Changes the run in place. Returns nil on any other screen.

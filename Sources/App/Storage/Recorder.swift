@@ -86,7 +86,7 @@ struct Recorder {
   /// Records the time that playback has reached, once a second and whenever it stops.
   mutating func recordPlayback(of play: inout Play, for elapsed: Duration) {
     timeSinceCheckpoint += elapsed
-    guard timeSinceCheckpoint >= Self.checkpointInterval || !play.isMoving else { return }
+    guard timeSinceCheckpoint >= Self.checkpointInterval || !play.isAnimating else { return }
     timeSinceCheckpoint = .zero
     play.player.recordPosition()
   }

@@ -8,8 +8,9 @@ package struct HelpPane: Pane {
     package var title: String
     /// The command line that does the same thing right now, or else a typical one.
     package var command: String
+    /// Whether `command` is only a typical line, as opposed to an exact equivalent.
     package var isExample: Bool
-    /// Why it can't be used right now; nil if it can.
+    /// Why the key or command can't be used right now; nil if it can.
     package var refusal: String?
     /// For a glossary term, the lesson that teaches it.
     package var teachingLesson: String?
@@ -38,7 +39,7 @@ package struct HelpPane: Pane {
   /// What the dialog shows.
   package enum Page: Hashable, Sendable {
     case keys
-    /// The facts that hold for every node.
+    /// The system model, titled "The machine": the facts that hold for every node.
     case machine
     /// All commands, ranked by how well they match the filter.
     case palette
@@ -71,7 +72,7 @@ package struct HelpPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.withClip(to: rect) { canvas in
-      // The long list grows with the screen, but the six facts read best in short lines.
+      // A list grows with the screen, but the system model is prose and reads best in short lines.
       let isList = page != .machine
       // On a small screen, a margin would only show unreadable slivers of the panels.
       let width = rect.width < 100 ? rect.width : min(124, max(90, rect.width - 30))
@@ -100,7 +101,7 @@ package struct HelpPane: Pane {
       let (list, bottom) = rest.split(bottom: inside.height > 8 ? 3 : 0)
       drawFilter(on: &canvas, in: top)
       drawList(on: &canvas, in: list)
-      drawFooter(on: &canvas, in: bottom)
+      drawNoteAndLegend(on: &canvas, in: bottom)
     }
   }
 
@@ -172,7 +173,7 @@ package struct HelpPane: Pane {
   }
 
   /// Draws a note about the selected row, and the legend for the screen's symbols.
-  private func drawFooter(on canvas: inout Canvas, in rect: Rect) {
+  private func drawNoteAndLegend(on canvas: inout Canvas, in rect: Rect) {
     guard rect.height >= 3, rect.width > 4 else { return }
     for x in rect.x..<rect.maxX { canvas[Point(x, rect.y)] = Cell("─", theme.style(.frame)) }
     if let row = rows[ifPresent: selectedIndex] {
@@ -193,12 +194,12 @@ package struct HelpPane: Pane {
   }
 
   private func note(about row: Row) -> [Span] {
-    let muted = theme.style(.muted)
+    let mutedStyle = theme.style(.muted)
     if let refusal = row.refusal { return [Span("not now: ", theme.style(.waiting)), Span(refusal)] }
-    if let lesson = row.teachingLesson { return [Span("The lesson \(lesson) covers this term.", muted)] }
-    if row.command.isEmpty { return [Span("Press Enter to run it.", muted)] }
+    if let lesson = row.teachingLesson { return [Span("The lesson \(lesson) covers this term.", mutedStyle)] }
+    if row.command.isEmpty { return [Span("Press Enter to run it.", mutedStyle)] }
     let alternative = row.isExample ? "or type something like" : "or type"
-    return [Span("Press Enter to run it, \(alternative) ", muted), Span(":" + row.command)]
+    return [Span("Press Enter to run it, \(alternative) ", mutedStyle), Span(":" + row.command)]
   }
 
   // MARK: The machine
@@ -213,8 +214,8 @@ package struct HelpPane: Pane {
       }
       return text
     }
-    let spaced = typeset(isSpaced: true)
-    let text = spaced.rows.count + 2 <= box.height ? spaced : typeset(isSpaced: false)
+    let spacedText = typeset(isSpaced: true)
+    let text = spacedText.rows.count + 2 <= box.height ? spacedText : typeset(isSpaced: false)
     let box = box.centered(Size(box.width, text.rows.count + 2))
     let frame = theme.dialogFrame(
       "The machine", note: joinedToFit(["Esc closes", "m keys"], width: box.width - 6))

@@ -26,7 +26,7 @@ package struct PickerPane: Pane {
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.withClip(to: rect) { canvas in
-      let box = box(in: rect)
+      let box = dialogRect(in: rect)
       let keys = rows.isEmpty ? ["Esc closes"] : ["Enter chooses", "Esc cancels", "1-\(min(9, rows.count))"]
       let top = firstVisibleIndex(in: box)
       let countBelow = rows.count - top - (box.height - 4)
@@ -34,7 +34,7 @@ package struct PickerPane: Pane {
         title, note: joinedToFit(keys, width: box.width - 6 - 12),
         rightNote: countBelow > 0 ? "▼ \(countBelow) more" : "")
       frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
-      let list = list(in: box)
+      let list = listRect(in: box)
       canvas.withClip(to: list) { canvas in drawList(from: top, on: &canvas, in: list) }
       theme.applyASCIIFallback(&canvas, in: box)
     }
@@ -42,23 +42,23 @@ package struct PickerPane: Pane {
 
   /// Returns the index of the row at a point, or nil if there is none.
   package func row(at point: Point, in rect: Rect) -> Int? {
-    let box = box(in: rect)
-    let list = list(in: box)
+    let box = dialogRect(in: rect)
+    let list = listRect(in: box)
     let row = firstVisibleIndex(in: box) + point.y - list.y
     return list.contains(point) && rows.indices.contains(row) ? row : nil
   }
 
   /// Returns the dialog's bounds. It's as wide as its rows, within 60 to 100 columns.
-  private func box(in rect: Rect) -> Rect {
+  private func dialogRect(in rect: Rect) -> Rect {
     let detailWidth = rows.map(\.detail.columns).max() ?? 0
     let width = (rows.map(\.title.columns).max() ?? 0) + 2 + detailWidth + 8
     return rect.centered(Size(min(100, max(60, width)), min(16, max(1, rows.count) + 4)))
   }
 
-  /// Returns whether the dialog is too short to leave a blank line above and countBelow the list.
+  /// Returns whether the dialog is too short to leave a blank line above and below the list.
   private func isCramped(_ box: Rect) -> Bool { box.height - 2 < 4 }
 
-  private func list(in box: Rect) -> Rect {
+  private func listRect(in box: Rect) -> Rect {
     let inside = box.inset(by: 1)
     return isCramped(box)
       ? inside : Rect(x: inside.x, y: inside.y + 1, width: inside.width, height: inside.height - 2)

@@ -31,7 +31,7 @@ package struct PromptPane: Pane {
   package var selectedIndex: Int?
   package var problem: Problem?
   package var theme: Theme
-  /// The keys that are listed in the list's bottom border.
+  /// The key hints in the bottom border of the completion list.
   package var keyHints = ["Tab completes", "Esc closes"]
 
   package init(
@@ -48,12 +48,12 @@ package struct PromptPane: Pane {
 
   /// Returns the number of rows that the pane needs at a given width.
   package func height(width: Int) -> Int {
-    1 + (problem.map { message($0, width: width).rows.count + 2 } ?? listHeight)
+    1 + (problem.map { wrappedMessage(of: $0, width: width).rows.count + 2 } ?? listHeight)
   }
 
   private var listHeight: Int { completions.isEmpty ? 0 : min(6, completions.count) + 2 }
 
-  private func message(_ problem: Problem, width: Int) -> TextRows {
+  private func wrappedMessage(of problem: Problem, width: Int) -> TextRows {
     var text = TextRows(width: max(1, width - 4), theme: theme)
     text.add(problem.message.replacing("`", with: "'"), style: theme.style(.bad))
     return text
@@ -62,7 +62,8 @@ package struct PromptPane: Pane {
   /// Returns how many characters of a long line have scrolled off to the left.
   private func scrollOffset(width: Int) -> Int { max(0, cursor - max(0, width - 4)) }
 
-  private func column(_ problem: Problem, width: Int) -> Int {
+  /// Returns the pane's column in which the error starts, after scrolling.
+  private func column(of problem: Problem, width: Int) -> Int {
     2 + min(max(0, problem.offset - scrollOffset(width: width)), max(0, width - 4))
   }
 
@@ -87,12 +88,12 @@ package struct PromptPane: Pane {
 
   /// Draws the error in a box above the line, with an arrow in its bottom border pointing at the error.
   private func draw(_ problem: Problem, on canvas: inout Canvas, above y: Int, in rect: Rect) {
-    let message = message(problem, width: rect.width)
+    let message = wrappedMessage(of: problem, width: rect.width)
     let height = min(message.rows.count + 2, y - rect.y)
     guard height >= 3 else { return }
     let preferredWidth = message.rows.count > 1 ? rect.width : problem.message.columns + 4
     let width = min(rect.width, max(20, preferredWidth))
-    let errorColumn = column(problem, width: rect.width)
+    let errorColumn = column(of: problem, width: rect.width)
     let left = min(max(0, errorColumn - width / 2), rect.width - width)
     let box = Rect(x: rect.x + left, y: y - height, width: width, height: height)
     var frame = theme.dialogFrame("")

@@ -17,7 +17,7 @@ struct AuthorCommand: ParsableCommand {
   func run() throws {
     try screen.run { app in
       do {
-        try app.author(file)
+        try app.previewLesson(at: file)
       } catch let error as LessonFileError { throw ExitCode(error.report().rawValue) }
     }
   }

@@ -24,8 +24,8 @@ enum KeysHelp {
   }
 
   /// The global keys, grouped by topic, followed by each panel's own keys.
-  private static var sections: [(title: String, bindings: [Binding])] {
-    var sections: [(title: String, bindings: [Binding])] = []
+  private static var sections: [(title: String, bindings: [KeyBinding])] {
+    var sections: [(title: String, bindings: [KeyBinding])] = []
     for binding in CommandTable.bindings where !binding.keys.isEmpty {
       let title =
         binding.panel.map { "In the \($0.rawValue) panel" }

@@ -60,7 +60,7 @@ struct ScreenOptions: ParsableArguments {
     let signal = EventLoop.run(&app, on: &terminal, frameInterval: frameInterval)
     let notice = terminal.notice
     terminal.close()
-    let saveError = app.finish().map { ExitStatus.cannotOpen.error($0) }
+    let saveError = app.finishSaving().map { ExitStatus.cannotOpen.error($0) }
     if let signal { CurrentProcess.exit(by: Signal(rawValue: signal)) }
     if let saveError { throw saveError }
     if let notice { printError("netsplit: \(notice)") }
@@ -78,7 +78,7 @@ struct ScreenOptions: ParsableArguments {
     let background = Background(reportedColor: nil, environment: environment)
     return App(
       files: files,
-      shelf: LessonLibrary(
+      library: LessonLibrary(
         .current(folder: lessons), systems: .netsplit, panels: PanelInfo.lessonNames,
         languages: language.languages(settings)),
       theme: Theme(capabilities, isLight: background == .light), settings: settings, problem: problems.first)

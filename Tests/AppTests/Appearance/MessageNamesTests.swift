@@ -31,7 +31,7 @@ import Testing
 
   @Test func `the sequence number follows a hash sign and is shown separately from the payload`() throws {
     var (play, message) = try Self.scene()
-    let name = play.text.print(message.name)
+    let name = play.commandText.print(message.name)
     let shortName = "chat#\(message.name.number)"
     #expect(name.hasSuffix(" " + shortName))
     _ = play.run(line: "select message")
@@ -49,7 +49,7 @@ import Testing
     _ = play.run(line: "release \(name.replacing("#", with: " "))")
     #expect(play.world.inFlightMessages.first?.isHeld == false, "\(play.status)")
     #expect(
-      play.session.branches.commands.map { play.text.print($0.content) } == [
+      play.session.branches.commands.map { play.commandText.print($0.content) } == [
         "hold \(name)", "release \(name)",
       ])
   }
@@ -78,7 +78,7 @@ import Testing
 
   @Test func `a condition matches a message name with or without the hash sign`() throws {
     let (play, message) = try Self.scene()
-    let name = play.text.print(message.name)
+    let name = play.commandText.print(message.name)
     let scope = ConditionScope(play.world.schema, roster: play.roster)
     for form in [name, name.replacing("#", with: " ")] {
       let text = "any(events where message == \"\(form)\")"

@@ -136,7 +136,7 @@ import Testing
       "R": "replay alone as majority with set rule majority", "enter": "next", "backspace": "previous",
       "H": "hint", "L": "lessons", "?": "help", "ctrl-c": "quit",
     ]
-    func binding(_ name: String) throws -> Binding {
+    func binding(_ name: String) throws -> KeyBinding {
       try #require(Key(name).flatMap { CommandTable.binding(for: $0, in: .diagram) }, "\(name)")
     }
     for (name, example) in examples { #expect(try binding(name).example == example, "\(name)") }
@@ -145,14 +145,14 @@ import Testing
       #expect(try (binding(name).command(play) as? MoveCommand)?.move == move, "\(name)")
     }
     #expect(try (binding(":").command(play) as? OpenPromptCommand)?.text == "")
-    #expect(try (binding("esc").command(play) as? CloseCommand)?.mayLeave == false)
-    #expect(try (binding("q").command(play) as? CloseCommand)?.mayLeave == true)
+    #expect(try (binding("esc").command(play) as? CloseCommand)?.fallsBackToMenu == false)
+    #expect(try (binding("q").command(play) as? CloseCommand)?.fallsBackToMenu == true)
   }
 
   @Test func `every command that a lesson can name is defined`() {
-    for verb in ViewCommandName.allCases {
-      let name = String(verb.rawValue.prefix { $0 != " " })
-      #expect(CommandTable.namedCommands[name] != nil, "\(verb)")
+    for command in ViewCommandName.allCases {
+      let name = String(command.rawValue.prefix { $0 != " " })
+      #expect(CommandTable.namedCommands[name] != nil, "\(command)")
     }
   }
 

@@ -169,11 +169,11 @@ import Wording
   @Test func `F12 turns the mouse off, and the mouse setting turns it back on`() throws {
     var app = try app()
     _ = app.update(.f(12))
-    #expect(!app.settings.mouse)
+    #expect(!app.settings.isMouseEnabled)
     sendMouse(&app, .press, try position(of: "c crash", in: &app))
     #expect(try play(app).world.node(NodeID(0)).condition == .up, "clicks are now ignored")
     _ = app.updatePlay { $0.run(line: "set mouse on") }
-    #expect(app.settings.mouse)
+    #expect(app.settings.isMouseEnabled)
   }
 
   @Test func `Y copies what the panel shows`() throws {

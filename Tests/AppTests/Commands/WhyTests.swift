@@ -146,7 +146,7 @@ import Wording
     play.selection = .message(message.name)
     _ = play.update(.character("y"))
     #expect(play.status.contains("was sent at \(timestampText(message.sentAt)) s, when"), "\(play.status)")
-    _ = play.run(line: "hold \(play.text.print(message.name))")
+    _ = play.run(line: "hold \(play.commandText.print(message.name))")
     _ = play.update(.character("y"))
     #expect(play.status.contains("has been held since 1.005 s"), "\(play.status)")
   }

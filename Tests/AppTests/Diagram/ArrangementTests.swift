@@ -175,8 +175,8 @@ import Wording
   @Test(.long)
   func `every lesson's cluster keeps its layout as the available height changes`() throws {
     let app = AppFlowTests.Home().app()
-    for (id, _) in app.shelf.course {
-      let scenario = try app.shelf.lesson(id).scenario
+    for (id, _) in app.library.course {
+      let scenario = try app.library.lesson(id).scenario
       let members = Topology(scenario.system.makeWorld(scenario.setup))
       let defaultLayout = Arrangement(
         members, in: Rect(x: 2, y: 2, width: 76, height: Arrangement.referenceHeight))

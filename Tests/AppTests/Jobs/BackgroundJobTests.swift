@@ -91,10 +91,10 @@ import Testing
     for key in [.character(":")] + "seek 1h".unicodeScalars.map(Key.character) + [.enter] {
       _ = app.update(key)
     }
-    #expect(app.isWorking)
+    #expect(app.hasPendingWork)
     _ = app.update(.character("c"))
     #expect(app.jobs.queuedKeys == [.character("c")] && app.dequeueKey() == nil)
-    while app.isWorking { app.work() }
+    while app.hasPendingWork { app.doPendingWork() }
     #expect(app.dequeueKey() == .character("c"))
   }
 
@@ -110,7 +110,7 @@ import Testing
     for panel in PanelID.allCases where !PanelID.bars.contains(panel) {
       _ = app.updatePlay { $0.run(line: "view \(panel.rawValue)") }
       _ = app.updatePlay { $0.run(line: "focus \(panel.rawValue)") }
-      while app.isWorking { app.work() }
+      while app.hasPendingWork { app.doPendingWork() }
       let readsBefore = watch.readCount
       _ = app.frame(Size(120, 36))
       reads[panel.rawValue] = watch.readCount - readsBefore

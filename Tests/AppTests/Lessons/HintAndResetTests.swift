@@ -58,7 +58,8 @@ import Testing
       play.overlay = nil
       if line == commands.first { break }
       commands.append(line)
-      #expect(try CommandParser.parseNamed(line) != nil || (try? play.text.parse(line)) != nil, "\(line)")
+      #expect(
+        try CommandParser.parseNamed(line) != nil || (try? play.commandText.parse(line)) != nil, "\(line)")
     }
     let lastHint = try #require(play.lesson?.revealedHints.last)
     #expect(":" + commands.joined(separator: ", then :") == lastHint)

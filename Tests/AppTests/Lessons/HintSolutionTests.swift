@@ -66,7 +66,7 @@ import Testing
     let maxEvents = isSweep ? .max : play.world.eventCount + 2_000
     for _ in 0..<(attempt == .late ? 2 : Self.timeoutSeconds) where play.world.eventCount < maxEvents {
       _ = play.run(line: "seek +1s")
-      play.finishWork()
+      play.finishLongTask()
     }
   }
 
@@ -84,11 +84,11 @@ import Testing
       commands.append(prompt.text)
       _ = play.update(.enter)
       #expect(play.overlay == nil, "\(prompt.text) was rejected")
-      play.finishWork()
+      play.finishLongTask()
     }
     for _ in 0..<Self.timeoutSeconds where play.lesson?.taskState == .open {
       _ = play.run(line: "seek +1s")
-      play.finishWork()
+      play.finishLongTask()
     }
     return commands
   }

@@ -131,14 +131,14 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
     func advance(to time: Instant) {
       for _ in 0..<10 where play.session.now < time {
         _ = play.run(line: "seek \((time - .zero).text)")
-        play.finishWork()
+        play.finishLongTask()
       }
     }
     if play.session.now > target { _ = play.run(line: "seek \(time)") }
     let script = play.lesson?.goal?.id.flatMap(lesson.solution)?.script.commands ?? []
     for command in script where command.position.instant <= target {
       advance(to: command.position.instant)
-      _ = play.run(line: play.text.print(command.content))
+      _ = play.run(line: play.commandText.print(command.content))
     }
     advance(to: target)
     #expect(play.session.now == target, "\(testDescription): the run ends at \(play.session.now)")

@@ -19,7 +19,7 @@ import Testing
         play.run(line: play.lesson?.isQuestionOpen == true ? "answer 1 sure 1" : "next")
       }
     }
-    let title = try #require(app.shelf.title(of: "timeouts"))
+    let title = try #require(app.library.title(of: "timeouts"))
     #expect(app.play?.status.contains("Press Enter for \(title)") == true)
     let screen = app.frame(Size(80, 24)).rows
     #expect(screen.contains { $0.contains("NEXT") && $0.contains(title) })
@@ -30,9 +30,9 @@ import Testing
   @Test func `if all later lessons are done, Enter opens the first unfinished one`() throws {
     var app = AppFlowTests.Home().app()
     // Lessons for newer systems come after the course's final lesson.
-    let ids = app.shelf.course.map(\.id)
+    let ids = app.library.course.map(\.id)
     let finalIndex = try #require(ids.firstIndex(of: FinalReview.lastLesson))
-    for id in ids[finalIndex...] { _ = app.tracker.apply([.finish(id)]) }
+    for id in ids[finalIndex...] { _ = app.autosaver.tracker.apply([.finish(id)]) }
     try app.open(lesson: ids[finalIndex - 1])
     #expect(app.play?.nextLesson?.request == .openLesson("what-is-a-distributed-system", step: nil))
   }
@@ -46,8 +46,8 @@ import Testing
 
   @Test func `an author's preview doesn't lead to another lesson`() throws {
     var app = AppFlowTests.Home().app()
-    let first = try #require(app.shelf.entries.first)
-    try app.author(first.path)
+    let first = try #require(app.library.entries.first)
+    try app.previewLesson(at: first.path)
     #expect(app.play?.lesson != nil && app.play?.nextLesson == nil)
   }
 }

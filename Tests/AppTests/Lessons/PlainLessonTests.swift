@@ -15,7 +15,7 @@ import Testing
   typealias Home = AppFlowTests.Home
 
   /// The ID of every lesson in the course.
-  static let lessonIDs: [String] = Home().app().shelf.course.map(\.id)
+  static let lessonIDs: [String] = Home().app().library.course.map(\.id)
 
   static func learner(_ home: Home, _ id: String, step: String? = nil, width: Int = 72) throws -> PlainLearner
   {

@@ -108,7 +108,7 @@ import Wording
     let path = home.folder + "/an-hour.lesson.md"
     try Self.heartbeatLesson().text.write(toFile: path, atomically: true, encoding: .utf8)
     var app = home.app()
-    try app.author(path)
+    try app.previewLesson(at: path)
     app.resize(to: size)
     // The first Enter plays the run, and the second skips to its end.
     for _ in 0..<2 { _ = app.update(.enter) }
@@ -119,12 +119,12 @@ import Wording
     }
     let now = try play().world.now.microseconds
     #expect(try now == 3_600_000_000 && play().world.traceCount > 3 * ChartsPanel.eventsPerRefresh)
-    #expect(try app.isWorking && chartEnd() < now, "the rest is processed in the background")
-    while app.isWorking { app.work() }
+    #expect(try app.hasPendingWork && chartEnd() < now, "the rest is processed in the background")
+    while app.hasPendingWork { app.doPendingWork() }
     #expect(try chartEnd() > now)
     // Seeking backward rebuilds the series.
     _ = app.update(.character("g"))
-    while app.isWorking { app.work() }
+    while app.hasPendingWork { app.doPendingWork() }
     #expect(try play().world.now == .zero && play()[ChartsPanel.self].series.buckets.count <= 1)
   }
 

@@ -71,7 +71,7 @@ import TUI
     var play = try Play.free("register-3")
     for line in ["op west write x 1", "seek 1s", "op east read x", "seek 2s", "view history"] {
       _ = play.run(line: line)
-      play.finishWork()
+      play.finishLongTask()
     }
     #expect(Golden.text(play.renderScreen()).contains("linearizable so far"))
     press([.character("O"), .down, .enter, .down, .enter], &play)

@@ -183,7 +183,7 @@ import Testing
       _ = play.run(line: "seek 1s")
       for row in Help(.palette).rows(in: play) where !row.command.isEmpty && !row.isExample {
         if try CommandParser.parseNamed(row.command) == nil {
-          #expect(throws: Never.self, "\(row.command)") { try play.text.parse(row.command) }
+          #expect(throws: Never.self, "\(row.command)") { try play.commandText.parse(row.command) }
         }
       }
     }
@@ -263,7 +263,7 @@ import Testing
   {
     var play = try Play.free("replicated-kv")
     for line in ["set ack at_once", "chaos 40"] { _ = play.run(line: line) }
-    for _ in 0..<12 { play.work() }
+    for _ in 0..<12 { play.advanceLongTask() }
     _ = play.update(.escape)
     guard case .picker(let picker) = play.overlay else {
       Issue.record("\(play.status)")

@@ -146,7 +146,7 @@ import Wording
     // Give both runs a command, because the screen shows whether there's something to undo.
     let baseline = try play("clock n1 +1ms")
     let name = try #require(baseline.world.inFlightMessages.first?.name)
-    let variant = try play("drop \(baseline.text.print(name))")
+    let variant = try play("drop \(baseline.commandText.print(name))")
     #expect(variant.world.inFlightMessages.isEmpty && !baseline.world.inFlightMessages.isEmpty)
     for size in Self.sizes { Self.expectSameScreen(baseline, variant, size, "drop") }
   }

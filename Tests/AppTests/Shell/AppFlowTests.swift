@@ -18,12 +18,12 @@ import Testing
     deinit { try? FileManager.default.removeItem(atPath: folder) }
 
     func app(systems: Catalog? = nil) -> App {
-      App(files: files, shelf: systems.map(Self.shelf) ?? Self.course, theme: Theme())
+      App(files: files, library: systems.map(Self.library) ?? Self.course, theme: Theme())
     }
 
-    private static let course = shelf(.netsplit)
+    private static let course = library(.netsplit)
 
-    private static func shelf(_ systems: Catalog) -> LessonLibrary {
+    private static func library(_ systems: Catalog) -> LessonLibrary {
       let root = projectRoot.path
       return LessonLibrary(
         LessonSearchPaths(folder: root + "/lessons", environment: [:], workingFolder: root), systems: systems,
@@ -100,8 +100,8 @@ import Testing
       } else {
         _ = app.update(key)
       }
-      for _ in 0..<3 where app.isWorking { app.work() }
-      if app.isMoving { app.tick(.milliseconds(Int64(random.next(200)))) }
+      for _ in 0..<3 where app.hasPendingWork { app.doPendingWork() }
+      if app.isAnimating { app.tick(.milliseconds(Int64(random.next(200)))) }
       #expect(!Self.status(of: app).isEmpty, "seed \(seed), key \(index): \(key)")
       guard index % 10 == 0 else { continue }
       let canvas = app.frame(size)

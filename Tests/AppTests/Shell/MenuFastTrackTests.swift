@@ -59,7 +59,7 @@ import Testing
 
   @Test func `the advice about prerequisites reflects the learner's progress`() throws {
     let home = Home()
-    let title = try #require(home.app().shelf.title(of: "what-is-a-distributed-system"))
+    let title = try #require(home.app().library.title(of: "what-is-a-distributed-system"))
     func advice() throws -> String {
       let row = try #require(Self.menu(home).rows.first { $0.item == .lesson(id: "unreliable-networks") })
       return try #require(row.view.details.first { $0.contains(title) })

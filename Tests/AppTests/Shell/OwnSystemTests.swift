@@ -18,7 +18,7 @@ import Testing
 
   private func run(_ line: String, _ app: inout App) {
     _ = app.updatePlay { $0.run(line: line) }
-    while app.isWorking { app.work() }
+    while app.hasPendingWork { app.doPendingWork() }
   }
 
   private func screen(_ app: inout App) -> String { app.frame(Size(80, 24)).rows.joined(separator: "\n") }
@@ -77,7 +77,7 @@ import Testing
     press("enter", &app)
     #expect(app.play?.player.isPlaying == true)
     press("enter", &app)
-    while app.isWorking { app.work() }
+    while app.hasPendingWork { app.doPendingWork() }
     #expect(app.play?.lesson?.step.id == "test-1" && app.play?.lesson?.taskState == .done)
   }
 
@@ -103,7 +103,7 @@ import Testing
     let path = home.files.recordingsPath + "/given"
     let digest = app.play?.world.digest
     run("save-run \(path)", &app)
-    let recording = try home.files.readRecording(path, systems: app.shelf.systems).recording
+    let recording = try home.files.readRecording(path, systems: app.library.systems).recording
     app.replay(try #require(recording.runs.last), of: recording)
     #expect(app.play?.status == "Note: \(note)")
     run("seek end", &app)
@@ -187,7 +187,7 @@ import Testing
 
         """)
     #expect(
-      ProgressCard(progress, of: home.app().shelf).lines.dropFirst(2) == [
+      ProgressCard(progress, of: home.app().library).lines.dropFirst(2) == [
         "- 1 Networks and messages: 2 of 7 done (1 by test), 2 hints, 2024-10-04 to 2024-10-06",
         "First answers: 0 of 1 right", "Review answers: 1 of 1 right",
       ])

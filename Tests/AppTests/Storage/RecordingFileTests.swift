@@ -12,7 +12,7 @@ import Testing
 @Suite struct RecordingFileTests {
   private static func type(_ line: String, _ app: inout App) {
     for key in (":" + line).unicodeScalars.map(Key.init(typed:)) + [.enter] { _ = app.update(key) }
-    while app.isWorking { app.work() }
+    while app.hasPendingWork { app.doPendingWork() }
   }
 
   /// Appends 9 MB of blank lines to simulate a long session.
@@ -65,7 +65,7 @@ import Testing
     let probe = WorldProbe()
     let system = try Catalog.netsplit.entry(named: "heartbeat-failover")
     var second = home.app(systems: Catalog([WatchedWorld.entry(system, probe)]))
-    second.jobs.longestWait = .zero
+    second.jobs.maxWait = .zero
     probe.block()
     defer { probe.unblock() }
     try second.resume(path)
@@ -73,7 +73,7 @@ import Testing
     if hasQuit { first.close() }
     probe.unblock()
     _ = second.finishJob(within: .seconds(600))
-    second.jobs.longestWait = nil
+    second.jobs.maxWait = nil
 
     Self.type("crash n2", &second)
     let commands = try home.files.listRecordings().map { entry in

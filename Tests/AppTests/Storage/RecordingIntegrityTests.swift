@@ -18,7 +18,7 @@ import Testing
   private func type(_ lines: String..., in app: inout App) {
     for line in lines {
       for key in (":" + line).unicodeScalars.map(Key.init(typed:)) + [.enter] { _ = app.update(key) }
-      while app.isWorking { app.work() }
+      while app.hasPendingWork { app.doPendingWork() }
     }
   }
 
@@ -186,7 +186,7 @@ import Testing
     let places = LessonSearchPaths(
       folder: home.folder + "/lessons", environment: [:], workingFolder: home.folder)
     return App(
-      files: home.files, shelf: LessonLibrary(places, systems: .netsplit, panels: PanelInfo.lessonNames),
+      files: home.files, library: LessonLibrary(places, systems: .netsplit, panels: PanelInfo.lessonNames),
       theme: Theme())
   }
 

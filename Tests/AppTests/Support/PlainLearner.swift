@@ -43,7 +43,7 @@ final class PlainLearner {
     case .question(let question, _):
       return ["\(1 + (question.options.firstIndex(where: \.isCorrect) ?? 0))", "3", ""]
     case .replay(let contrast):
-      let command = play?.text.print(contrast.command) ?? ""
+      let command = play?.commandText.print(contrast.command) ?? ""
       return ["replay \(contrast.originalName) as \(contrast.name) with \(command)", "", ""]
     case .goal(let goal, _):
       guard run.taskState == .open, let solutions = goal.id.map(run.lesson.solutions), !solutions.isEmpty
@@ -58,7 +58,7 @@ final class PlainLearner {
   /// Returns the input that plays a solution: a seek before each command, and a final seek to its end.
   private func input(_ solution: Solution) -> [String] {
     guard let play else { return [] }
-    let commands = solution.script.commands.map { ($0.position.instant, play.text.print($0.content)) }
+    let commands = solution.script.commands.map { ($0.position.instant, play.commandText.print($0.content)) }
     // Solutions record view commands by name only, so supply a node for `node-view`.
     let node = play.world.roster.nodes.last ?? ""
     let views = solution.viewCommands.map { view in

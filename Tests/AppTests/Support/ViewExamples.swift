@@ -159,9 +159,9 @@ enum ViewExamples {
       var play = try #require(recipes[name]).play(size)
       // Stop partway, so that the progress bar is visible.
       if name == "work" {
-        for _ in 0..<20 { play.work() }
+        for _ in 0..<20 { play.advanceLongTask() }
       }
-      if name == "chaos" { play.finishWork() }
+      if name == "chaos" { play.finishLongTask() }
       return .play(play)
     }
   }

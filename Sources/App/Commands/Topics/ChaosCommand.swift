@@ -4,9 +4,9 @@ import Sessions
 import Views
 import Wording
 
-/// Runs random fault plans against the system with its current settings. The Runs topic lists it.
+/// Runs random fault plans against the system with its current settings. `CommandTopic.runs` lists it.
 enum ChaosCommand: NamedCommand {
-  /// Tries the plan of each seed below `planCount`.
+  /// Tries one fault plan for each seed in `0..<planCount`.
   case search(planCount: Int)
   /// Shrinks one seed's failing plan, and opens that run.
   case open(seed: UInt64)
@@ -15,7 +15,7 @@ enum ChaosCommand: NamedCommand {
 
   static let name = "chaos"
   static let bindings = [
-    Binding.keyless(
+    KeyBinding.keyless(
       "inject random faults to find a minimal violation", ChaosCommand.search(planCount: defaultPlanCount))
   ]
 
@@ -91,12 +91,13 @@ private struct ChaosSearch: LongTask {
   func outcomeIfStopped(in play: Play) -> CommandOutcome? { findings }
 
   private var findings: CommandOutcome {
-    let plans = quantity(finishedCount, "fault plan")
+    let plansText = quantity(finishedCount, "fault plan")
     guard !failures.isEmpty else {
-      return .message("\(plans) of one minute each: no guarantee was violated.")
+      return .message("\(plansText) of one minute each: no guarantee was violated.")
     }
     var title =
-      (failures.count == finishedCount ? plans : "\(failures.count) of \(plans)") + " violated a guarantee"
+      (failures.count == finishedCount ? plansText : "\(failures.count) of \(plansText)")
+      + " violated a guarantee"
     if finishedCount < planCount { title += "; stopped at \(finishedCount) of \(planCount)" }
     let instruction = "Press Enter to shrink a failing run and open it."
     let picker = Picker(title: title, rows: rows, hint: "\(instruction) Smallest plans are first.")
@@ -134,17 +135,17 @@ private struct ChaosShrink: LongTask {
   }
 
   func advance(in play: inout Play) -> LongTaskState {
-    let shrinking = Shrinker(failure, of: chaos, maxRuns: Self.maxRuns) { [progress = play.progress] in
+    let shrinker = Shrinker(failure, of: chaos, maxRuns: Self.maxRuns) { [progress = play.progress] in
       !progress.isCanceled
     }
     let script =
-      shrinking?.script ?? Script(commands: failure.commands, until: Position(failure.violation.time))
+      shrinker?.script ?? Script(commands: failure.commands, until: Position(failure.violation.time))
     var run = chaos.run(script, seed: failure.seed)
     run.name = "chaos-\(failure.seed)"
     play.player.open(run)
     // Removing faults may have changed when the guarantee is violated.
     let verdict = RunVerdict(
-      of: play.world, requiresProgress: shrinking?.requiresProgress ?? true,
+      of: play.world, requiresProgress: shrinker?.requiresProgress ?? true,
       requiresLinearizability: chaos.requiresLinearizability)
     let violation =
       verdict.violations.first { $0.guarantee == failure.violation.guarantee } ?? failure.violation
@@ -166,6 +167,6 @@ extension Chaos.FailingSeed {
 }
 
 extension JobProgress {
-  /// The checkers' usual limits, which also stop a check once the job is canceled.
+  /// The checkers' default limits, extended to stop a check as soon as the job is canceled.
   fileprivate var checkerBounds: Bounds { .standard { [self] in !isCanceled } }
 }

@@ -12,11 +12,11 @@ extension CommandTopic {
 /// Applies a command to the simulation: a fault, a client's request or a setting.
 struct SubmitCommand: UserCommand {
   let command: Command
-  var worldVerb: String? { command.name }
+  var simulationCommandName: String? { command.name }
 
   init(_ command: Command) { self.command = command }
 
-  func line(in play: Play) -> String? { play.text.print(command) }
+  func line(in play: Play) -> String? { play.commandText.print(command) }
   func run(in play: inout Play) -> CommandOutcome? { play.player.submit(command) }
 }
 
@@ -25,9 +25,9 @@ struct DeliverCommand: UserCommand {
   let messages: [MessageName]
   /// Whether to select the next waiting message afterward, so that Enter can deliver that one too.
   var selectsNext = false
-  var worldVerb: String? { "deliver" }
+  var simulationCommandName: String? { "deliver" }
 
-  func line(in play: Play) -> String? { messages.first.map { play.text.print(.fault(.deliver($0))) } }
+  func line(in play: Play) -> String? { messages.first.map { play.commandText.print(.fault(.deliver($0))) } }
 
   func run(in play: inout Play) -> CommandOutcome? {
     let outcome = play.player.deliver(messages)
@@ -62,22 +62,23 @@ enum NodeFaultKeys: CommandDefinition {
       .slow(node, times: world.node(node).slowdown == 1 ? 10 : 1)
     }
     .refused(unlessServerIsSelected),
-    Binding("J", "jump the node's clock, or change its rate", example: "clock n2 +400ms drift 50ppm") {
+    KeyBinding("J", "jump the node's clock, or change its rate", example: "clock n2 +400ms drift 50ppm") {
       play in
       play.selection?.node.map { OpenPromptCommand(text: "clock \(play.roster.name($0)) ") }
     }
     .refused(unlessServerIsSelected),
-    Binding.prompt("restart ", "boot the node from its disk", example: "restart n2"),
-    Binding.prompt("thaw ", "let a frozen node run again", example: "thaw n2"),
-    Binding.prompt("isolate ", "cut the selected node off from all others", example: "isolate n3"),
-    Binding.prompt("fire ", "fire one of the node's timers now", example: "fire n2 election"),
-    Binding.prompt("crash ", "crash the node before its last write is synced", example: "crash n2 unsynced"),
+    KeyBinding.prompt("restart ", "boot the node from its disk", example: "restart n2"),
+    KeyBinding.prompt("thaw ", "let a frozen node run again", example: "thaw n2"),
+    KeyBinding.prompt("isolate ", "cut the selected node off from all others", example: "isolate n3"),
+    KeyBinding.prompt("fire ", "fire one of the node's timers now", example: "fire n2 election"),
+    KeyBinding.prompt(
+      "crash ", "crash the node before its last write is synced", example: "crash n2 unsynced"),
   ]
 
   private static func onNode(
     _ key: String, _ help: String, example: String, fault: @escaping @Sendable (NodeID, any World) -> Fault
-  ) -> Binding {
-    Binding(key, help, example: example) { play in
+  ) -> KeyBinding {
+    KeyBinding(key, help, example: example) { play in
       play.selection?.node.map { SubmitCommand(.fault(fault($0, play.world))) }
     }
     .refused { $0.selection?.node == nil ? .needsNode : nil }
@@ -92,7 +93,7 @@ enum NodeFaultKeys: CommandDefinition {
 /// Opens the partition editor on the cluster.
 struct EditPartitionCommand: UserCommand {
   static let bindings = [
-    Binding(
+    KeyBinding(
       "p", "partition the network: pick sides, then Enter", label: "partition",
       example: "partition n1 n2 | n3",
       EditPartitionCommand()
@@ -105,7 +106,7 @@ struct EditPartitionCommand: UserCommand {
     let stage = play.workspace.stage
     let showsCluster = stage == .diagram || stage == .spaceTime && play.context.fitsBothDiagrams
     if !showsCluster {
-      editor.coveredStage = stage
+      editor.replacedPanel = stage
       play.workspace.stage = .diagram
     }
     play.workspace.focus = .diagram
@@ -115,11 +116,11 @@ struct EditPartitionCommand: UserCommand {
 
 /// The faults that act on the whole network or on the selected link.
 enum NetworkFaultKeys: CommandDefinition {
-  /// A slowed link has ten times its usual delay, and at least this many microseconds.
+  /// A slowed link has ten times its default delay, but at least this many microseconds.
   private static let minSlowDelay: Int64 = 200_000
 
   static let bindings = [
-    Binding("P", "heal everything", label: "heal", example: "heal", SubmitCommand(.fault(.heal))),
+    KeyBinding("P", "heal everything", label: "heal", example: "heal", SubmitCommand(.fault(.heal))),
     onLink("x", "cut or restore one direction of the selected link", example: "cut n1>n2") {
       direction, link in
       link.isCut ? .restore(direction.oneWay) : .cut(direction.oneWay)
@@ -128,17 +129,17 @@ enum NetworkFaultKeys: CommandDefinition {
       let delay = link.isChanged ? link.defaultDelay : .constant(max(minSlowDelay, link.delay.typical * 10))
       return .link(.both(direction.from, direction.to), LinkChange(delay: delay))
     },
-    Binding.prompt("restore ", "restore a cut link", example: "restore n1>n2"),
-    Binding.prompt("cut ", "block one kind of message on a link", example: "cut n1-n2 kind vote"),
-    Binding.prompt("clog ", "hold up traffic on the selected link", example: "clog n1>n2 for 3s"),
-    Binding.prompt(
+    KeyBinding.prompt("restore ", "restore a cut link", example: "restore n1>n2"),
+    KeyBinding.prompt("cut ", "block one kind of message on a link", example: "cut n1-n2 kind vote"),
+    KeyBinding.prompt("clog ", "hold up traffic on the selected link", example: "clog n1>n2 for 3s"),
+    KeyBinding.prompt(
       "link ", "change a link's delay, loss or ordering", example: "link n1>n2 pareto 1ms alpha 2.5 loss 1%"),
   ]
 
   private static func onLink(
     _ key: String, _ help: String, example: String, fault: @escaping @Sendable (Direction, LinkView) -> Fault
-  ) -> Binding {
-    Binding(key, help, example: example) { play in
+  ) -> KeyBinding {
+    KeyBinding(key, help, example: example) { play in
       guard case .link(let direction) = play.selection else { return nil }
       return SubmitCommand(.fault(fault(direction, play.world.link(from: direction.from, to: direction.to))))
     }
@@ -150,24 +151,24 @@ enum NetworkFaultKeys: CommandDefinition {
 /// The faults that act on the selected message.
 enum MessageFaultKeys: CommandDefinition {
   static let bindings = [
-    onMessage("d", "drop the selected message", label: "drop", verb: "drop") { .drop($0.name) },
-    onMessage("u", "duplicate the selected message", label: "dup", verb: "duplicate") { .duplicate($0.name) },
-    onMessage("o", "hold or release the selected message", verb: "hold") { message in
+    onMessage("d", "drop the selected message", label: "drop", name: "drop") { .drop($0.name) },
+    onMessage("u", "duplicate the selected message", label: "dup", name: "duplicate") { .duplicate($0.name) },
+    onMessage("o", "hold or release the selected message", name: "hold") { message in
       message.isHeld ? .release(message.name) : .hold(message.name)
     }
     .withLabel { selectedMessage(in: $0)?.isHeld == true ? "release" : "hold" },
-    Binding.prompt("release ", "release a held message", example: "release \(exampleMessage)"),
-    Binding.prompt("corrupt ", "corrupt the selected message", example: "corrupt \(exampleMessage)"),
-    Binding.prompt("deliver ", "deliver the selected message now", example: "deliver \(exampleMessage)"),
+    KeyBinding.prompt("release ", "release a held message", example: "release \(exampleMessage)"),
+    KeyBinding.prompt("corrupt ", "corrupt the selected message", example: "corrupt \(exampleMessage)"),
+    KeyBinding.prompt("deliver ", "deliver the selected message now", example: "deliver \(exampleMessage)"),
   ]
 
   private static let exampleMessage = "n1>n2 replicate#1"
 
   private static func onMessage(
-    _ key: String, _ help: String, label: String? = nil, verb: String,
+    _ key: String, _ help: String, label: String? = nil, name: String,
     fault: @escaping @Sendable (MessageView) -> Fault
-  ) -> Binding {
-    Binding(key, help, label: label, example: "\(verb) \(exampleMessage)") { play in
+  ) -> KeyBinding {
+    KeyBinding(key, help, label: label, example: "\(name) \(exampleMessage)") { play in
       selectedMessage(in: play).map { SubmitCommand(.fault(fault($0))) }
     }
     .adding(.hiddenInNodeView)

@@ -3,7 +3,7 @@ import Lessons
 import Views
 
 extension CommandTopic {
-  /// The prompt, the help, preferences, and leaving.
+  /// The prompt, the help, preferences, and quitting.
   static let general = CommandTopic(
     "General",
     [
@@ -16,7 +16,7 @@ extension CommandTopic {
 /// Opens the prompt, optionally with the start of a command.
 struct OpenPromptCommand: UserCommand {
   static let bindings = [
-    Binding(":", "command line with completion and history", label: "command", OpenPromptCommand(text: ""))
+    KeyBinding(":", "command line with completion and history", label: "command", OpenPromptCommand(text: ""))
   ]
 
   let text: String
@@ -27,7 +27,7 @@ struct OpenPromptCommand: UserCommand {
 
 /// Opens the searchable list of all commands.
 struct PaletteCommand: UserCommand {
-  static let bindings = [Binding("ctrl-p", "search all commands", PaletteCommand())]
+  static let bindings = [KeyBinding("ctrl-p", "search all commands", PaletteCommand())]
   var traits: CommandTraits { .worksWhileComparing }
 
   func run(in play: inout Play) -> CommandOutcome? { .present(.help(Help(.palette))) }
@@ -37,7 +37,7 @@ struct PaletteCommand: UserCommand {
 struct HelpCommand: SimpleCommand {
   static let name = "help"
   static let bindings = [
-    Binding("? f1", "this help; Enter runs the selected row", label: "help", HelpCommand())
+    KeyBinding("? f1", "this help; Enter runs the selected row", label: "help", HelpCommand())
   ]
   var traits: CommandTraits { .worksWhileComparing }
 
@@ -55,7 +55,7 @@ struct DefineTermCommand: UserCommand {
 /// Copies the focused panel to the clipboard.
 struct CopyCommand: SimpleCommand {
   static let name = "copy"
-  static let bindings = [Binding("Y", "copy the focused panel as text", CopyCommand())]
+  static let bindings = [KeyBinding("Y", "copy the focused panel as text", CopyCommand())]
 
   func run(in play: inout Play) -> CommandOutcome? {
     play.hasScreen ? .request(.copy(play.workspace.focus)) : nil
@@ -65,7 +65,7 @@ struct CopyCommand: SimpleCommand {
 /// Turns mouse input on or off.
 struct ToggleMouseCommand: UserCommand {
   static let bindings = [
-    Binding(
+    KeyBinding(
       "f12", "mouse on / off (off: the terminal selects text)", example: "set mouse off", ToggleMouseCommand()
     )
   ]
@@ -74,16 +74,17 @@ struct ToggleMouseCommand: UserCommand {
   func run(in play: inout Play) -> CommandOutcome? { .request(.toggleMouse) }
 }
 
-/// Closes the innermost thing that's open.
+/// Backs out of one thing, such as a comparison, a view, a node's view, the zoom or a picked answer.
 struct CloseCommand: UserCommand {
   static let bindings = [
-    Binding("esc", "close or cancel; never quits", CloseCommand(mayLeave: false)),
-    Binding(
-      "q", "close whatever is open, or quit", label: "quit", example: "quit", CloseCommand(mayLeave: true)),
+    KeyBinding("esc", "close or cancel; never quits", CloseCommand(fallsBackToMenu: false)),
+    KeyBinding(
+      "q", "close whatever is open, or quit", label: "quit", example: "quit",
+      CloseCommand(fallsBackToMenu: true)),
   ]
 
   /// Whether to return to the menu if nothing is open.
-  let mayLeave: Bool
+  let fallsBackToMenu: Bool
   var traits: CommandTraits { [.worksWhileComparing, .omittedFromPlainHelp] }
 
   func run(in play: inout Play) -> CommandOutcome? {
@@ -108,7 +109,7 @@ struct CloseCommand: UserCommand {
       play.player.mode.lesson?.clearSelection()
       return .message("Selection cleared.")
     }
-    if mayLeave { return .request(.lessons) }
+    if fallsBackToMenu { return .request(.openMenu) }
     guard focus != play.context.homePanel else { return .message("Nothing to close. Press q to quit.") }
     play.workspace.focus = play.context.homePanel
     return .message("Focus is back on the diagram.\(play.lesson?.pendingQuestionReminder ?? "")")
@@ -118,8 +119,8 @@ struct CloseCommand: UserCommand {
 /// Repaints or suspends the terminal.
 struct TerminalCommand: UserCommand {
   static let bindings = [
-    Binding("ctrl-l", "repaint the screen", TerminalCommand(request: .repaint)),
-    Binding("ctrl-z", "suspend", TerminalCommand(request: .suspend)),
+    KeyBinding("ctrl-l", "repaint the screen", TerminalCommand(request: .repaint)),
+    KeyBinding("ctrl-z", "suspend", TerminalCommand(request: .suspend)),
   ]
 
   let request: Request
@@ -131,7 +132,9 @@ struct TerminalCommand: UserCommand {
 /// Quits the program.
 struct QuitCommand: SimpleCommand {
   static let name = "quit"
-  static let bindings = [Binding("ctrl-c", "quit immediately", QuitCommand()).adding(.omittedFromPlainHelp)]
+  static let bindings = [
+    KeyBinding("ctrl-c", "quit immediately", QuitCommand()).adding(.omittedFromPlainHelp)
+  ]
   var traits: CommandTraits { .worksWhileComparing }
 
   func run(in play: inout Play) -> CommandOutcome? { .request(.quit) }
@@ -141,13 +144,13 @@ struct QuitCommand: SimpleCommand {
 struct PreferenceCommand: NamedCommand {
   static let name = "set"
   static let bindings = [
-    Binding.prompt("set theme ", "colors: dark, light or none", example: "set theme light"),
-    Binding.prompt("set glyphs ", "characters: braille, plain or ascii", example: "set glyphs ascii"),
-    Binding.prompt("set lang ", "the lesson language, if a translation exists", example: "set lang de"),
-    Binding.prompt(
+    KeyBinding.prompt("set theme ", "colors: dark, light or mono", example: "set theme light"),
+    KeyBinding.prompt("set glyphs ", "characters: braille, plain or ascii", example: "set glyphs ascii"),
+    KeyBinding.prompt("set lang ", "the lesson language, if a translation exists", example: "set lang de"),
+    KeyBinding.prompt(
       "set stamps ", "space-time timestamps: none, lamport or vector", example: "set stamps vector"),
-    Binding.prompt("set motion ", "turn message animation on or off", example: "set motion off"),
-    Binding.prompt("set speed ", "default playback speed", example: "set speed 1/4"),
+    KeyBinding.prompt("set motion ", "turn message animation on or off", example: "set motion off"),
+    KeyBinding.prompt("set speed ", "default playback speed", example: "set speed 1/4"),
   ]
 
   let setting: Setting
@@ -165,7 +168,7 @@ struct PreferenceCommand: NamedCommand {
 
   func run(in play: inout Play) -> CommandOutcome? {
     if case .speed(let speed) = setting { return SpeedCommand(speed: speed).run(in: &play) }
-    if case .stamps(let stamps) = setting { play.send(.timestampKindChanged(stamps), to: .spaceTime) }
+    if case .stamps(let kind) = setting { play.send(.timestampKindChanged(kind), to: .spaceTime) }
     return .request(.set(setting), confirmation: setting.confirmation)
   }
 }

@@ -14,10 +14,10 @@ extension CommandTopic {
     ])
 }
 
-/// The Enter key, which stands for whatever the obvious next step is.
+/// Handles the Enter key by running whichever command is the obvious next step.
 struct ConfirmCommand: UserCommand {
   static let bindings = [
-    Binding("enter", "continue, submit an answer, or deliver a message", example: "next", ConfirmCommand())
+    KeyBinding("enter", "continue, submit an answer, or deliver a message", example: "next", ConfirmCommand())
       .withLabel(label)
   ]
   var traits: CommandTraits { .continuesInquiry }
@@ -29,27 +29,28 @@ struct ConfirmCommand: UserCommand {
     {
       return .redirect(DeliverCommand(messages: [name], selectsNext: true))
     }
-    if let end = Self.unfinishedTestEnd(in: play) {
-      // The first press starts the test, and the second skips to its end.
+    if let end = Self.pendingGradedRunEnd(in: play) {
+      // The first press starts the graded run, and the second skips to its end.
       let hasStarted = play.session.now > .zero || play.player.isPlaying
       return .redirect(hasStarted ? SeekCommand(target: .time(end - .zero)) : PlayCommand())
     }
     return .redirect(play.player.startsRunOnEnter ? PlayCommand() : NextCommand())
   }
 
-  private static func unfinishedTestEnd(in play: Play) -> Instant? {
+  /// Returns the end of the run that the lesson's scorecard grades; nil if there is none or it's over.
+  private static func pendingGradedRunEnd(in play: Play) -> Instant? {
     guard let end = play.lesson?.gradedRunEnd, play.session.now < end else { return nil }
     return end
   }
 
   @Sendable private static func label(in play: Play) -> String? {
-    // With an answer still missing, Enter would only say so.
+    // Until the learner picks an answer, Enter would only show a reminder.
     guard let lesson = play.lesson, lesson.answerShortcut == nil else { return nil }
-    let panelHasEnter = play.workspace.focus.info?.keys.contains { $0.key == .enter } == true
-    if panelHasEnter, !play.advancesLessonOnEnter { return nil }
+    let panelUsesEnter = play.workspace.focus.info?.keys.contains { $0.key == .enter } == true
+    if panelUsesEnter, !play.advancesLessonOnEnter { return nil }
     if lesson.isFinished { return play.nextLesson == nil ? "lessons" : "next lesson" }
     if play.player.startsRunOnEnter { return "play" }
-    if unfinishedTestEnd(in: play) != nil { return "run test" }
+    if pendingGradedRunEnd(in: play) != nil { return "run test" }
     return lesson.isQuestionOpen ? "submit" : "next"
   }
 }
@@ -62,7 +63,7 @@ struct NextCommand: SimpleCommand {
     guard let lesson = play.lesson else {
       return .message("Free play has no next step. Press L for the lessons.")
     }
-    if lesson.isFinished { return .request(play.nextLesson?.request ?? .lessons) }
+    if lesson.isFinished { return .request(play.nextLesson?.request ?? .openMenu) }
     if play.hasScreen, play.send(.advance, to: .lesson) != nil {
       return .message("Press Enter to keep reading.")
     }
@@ -75,11 +76,11 @@ struct NextCommand: SimpleCommand {
         ? play.player.pause(with: .reminder(reminder)) : .message(reminder)
     }
     play.showPage()
-    guard let finished = play.lesson, finished.isFinished else { return nil }
-    let verdict = finished.isPassed ? "Lesson done" : "Not passed yet"
+    guard let updatedLesson = play.lesson, updatedLesson.isFinished else { return nil }
+    let verdict = updatedLesson.isPassed ? "Lesson done" : "Not passed yet"
     let message =
       "\(verdict). Press Enter for \(play.nextLesson?.title ?? "the course"), or Backspace to go back."
-    return finished.isTestingOut ? .request(.lessons, confirmation: message) : .message(message)
+    return updatedLesson.isTestingOut ? .request(.openMenu, confirmation: message) : .message(message)
   }
 }
 
@@ -87,7 +88,7 @@ struct NextCommand: SimpleCommand {
 struct PreviousCommand: SimpleCommand {
   static let name = "previous"
   static let bindings = [
-    Binding("backspace", "previous step of the lesson", PreviousCommand())
+    KeyBinding("backspace", "previous step of the lesson", PreviousCommand())
       .refused { $0.lesson == nil ? .needsLesson : nil }
   ]
 
@@ -101,7 +102,7 @@ struct PreviousCommand: SimpleCommand {
 struct AnswerCommand: NamedCommand {
   static let name = "answer"
   static let bindings = [
-    Binding.prompt("answer ", "answer this page's question directly", example: "answer 2 sure 3")
+    KeyBinding.prompt("answer ", "answer this page's question directly", example: "answer 2 sure 3")
   ]
 
   /// The option's number, counting from 1.
@@ -142,7 +143,7 @@ struct SubmitAnswerCommand: UserCommand {
 struct HintCommand: SimpleCommand {
   static let name = "hint"
   static let bindings = [
-    Binding("H", "hint", label: "hint", HintCommand()).refused { play in
+    KeyBinding("H", "hint", label: "hint", HintCommand()).refused { play in
       guard let lesson = play.lesson else { return .needsLesson }
       return lesson.page.hints.isEmpty ? .noHint : nil
     }
@@ -157,7 +158,7 @@ struct HintCommand: SimpleCommand {
     }
     let problem = play.player.mode.lesson?.revealHint()
     if let line = play.player.mode.lesson?.nextHintCommand() {
-      // Keep the picture in view, so that the learner sees what the line does.
+      // Focus the panel where the line takes effect, so that the learner sees what it does.
       play.workspace.focus = play.workspace.actionPanel(in: play.context)
       let message = "From the solution: press Enter to run this line, then H for the next one."
       play.show(.present(.prompt(Prompt(line, source: .solution)), message: message))
@@ -178,7 +179,7 @@ struct SolutionLineCommand: UserCommand {
 
   func run(in play: inout Play) -> CommandOutcome? {
     if let request = play.perform(command).first { return .request(request) }
-    guard let lesson = play.lesson, lesson.isAtLastHintCommand, lesson.taskState == .open, !play.isWorking
+    guard let lesson = play.lesson, lesson.isAtLastHintCommand, lesson.taskState == .open, !play.hasLongTask
     else {
       return nil
     }
@@ -189,10 +190,10 @@ struct SolutionLineCommand: UserCommand {
 /// Returns to the course menu.
 struct LessonsCommand: SimpleCommand {
   static let name = "lessons"
-  static let bindings = [Binding("L", "lessons", LessonsCommand())]
+  static let bindings = [KeyBinding("L", "lessons", LessonsCommand())]
   var traits: CommandTraits { .worksWhileComparing }
 
-  func run(in play: inout Play) -> CommandOutcome? { .request(.lessons) }
+  func run(in play: inout Play) -> CommandOutcome? { .request(.openMenu) }
 }
 
 extension LessonRun {

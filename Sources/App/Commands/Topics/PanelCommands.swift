@@ -5,26 +5,29 @@ import Sessions
 import TUI
 import Views
 
-// The commands that a panel carries out. The Views topic lists them.
+// Commands that are handled by a panel. `CommandTopic.views` lists the named ones.
 
 /// Derives bindings from what a panel declares.
 enum PanelBindings {
   /// Returns the bindings for a panel's keys and for its `view` command.
-  static func all(of panel: PanelInfo) -> [Binding] {
+  static func all(of panel: PanelInfo) -> [KeyBinding] {
     let keys = panel.keys.map { binding(for: $0, in: panel.id) }
     guard let view = panel.view, let help = view.help else { return keys }
     guard view.parseArgument != nil else {
-      return keys + [.keyless(help, ViewCommand(view: StagedView(panel: panel.id)))]
+      return keys + [.keyless(help, ShowViewCommand(view: StagedView(panel: panel.id)))]
     }
-    let example = ViewCommand(view: StagedView(panel: panel.id, argument: view.exampleArgument))
+    let example = ShowViewCommand(view: StagedView(panel: panel.id, argument: view.exampleArgument))
     return keys + [.prompt("view \(view.name) ", help, example: example.text)]
   }
 
-  private static func binding(for key: PanelKey, in panel: PanelID) -> Binding {
+  private static func binding(for key: PanelKey, in panel: PanelID) -> KeyBinding {
     let command = PanelEventCommand(event: .key(key.key), panel: panel)
-    return Binding(key.key.description, key.help, example: key.example, command)
+    return KeyBinding(key.key.description, key.help, example: key.example, command)
       .modified { $0.panel = panel }
-      .withLabel { key.label == nil || key.key == .enter && $0.advancesLessonOnEnter ? nil : key.label }
+      .withLabel { play in
+        guard let label = key.label else { return nil }
+        return key.key == .enter && play.advancesLessonOnEnter ? nil : label
+      }
       .refused { play in
         guard let requirement = key.requirement, command.preview(in: play) == nil else { return nil }
         return .panelRequirement(requirement)
@@ -32,7 +35,7 @@ enum PanelBindings {
   }
 }
 
-/// Sends a key to a panel.
+/// Sends an event, such as a key press, to a panel.
 struct PanelEventCommand: UserCommand {
   let event: PanelEvent
   let panel: PanelID
@@ -61,7 +64,7 @@ struct PanelEventCommand: UserCommand {
 /// Hands a command to the panel that declares it, whichever panel has focus.
 struct ForwardToPanelCommand: UserCommand {
   let payload: PanelCommand
-  var verb: ViewCommandName? { payload.commandName }
+  var viewCommandName: ViewCommandName? { payload.commandName }
 
   func line(in play: Play) -> String? {
     payload.arguments.isEmpty
@@ -73,9 +76,9 @@ struct ForwardToPanelCommand: UserCommand {
       return .ignored
     }
     guard Claim.commandNames.contains(payload.commandName.name) else { return nil }
-    // A command that makes claims only counts once it has made one.
-    let madeClaim = intents.contains { if case .record = $0 { true } else { false } }
-    return madeClaim ? nil : .ignored
+    // An exercise command, such as `label`, only counts for `did(...)` if the panel recorded an answer.
+    let didRecordAnswer = intents.contains { if case .record = $0 { true } else { false } }
+    return didRecordAnswer ? nil : .ignored
   }
 }
 
@@ -94,10 +97,10 @@ struct ScaleCommand: ForwardedCommand {
   static let name = "scale"
   static let bindings =
     [
-      Binding(")", "space-time: zoom in", ScaleCommand(payload: .scale(.finer))),
-      Binding("(", "space-time: zoom out", ScaleCommand(payload: .scale(.coarser))),
+      KeyBinding(")", "space-time: zoom in", ScaleCommand(payload: .scale(.finer))),
+      KeyBinding("(", "space-time: zoom out", ScaleCommand(payload: .scale(.coarser))),
     ].map { $0.refused { $0.context.showsSpaceTime ? nil : .needsSpaceTime } }
-    + [Binding.keyless("space-time: reset the zoom", ScaleCommand(payload: .scale(.usual)))]
+    + [KeyBinding.keyless("space-time: reset the zoom", ScaleCommand(payload: .scale(.usual)))]
 
   let payload: PanelCommand
   var traits: CommandTraits { .needsScreen }
@@ -107,11 +110,12 @@ struct ScaleCommand: ForwardedCommand {
   }
 }
 
-/// Claims how two events are ordered: the two that are picked, or two that the command names.
+/// Submits the learner's answer to how two events are causally ordered. The events are either named in the
+/// command or picked in the space-time diagram.
 struct LabelCommand: ForwardedCommand {
   static let name = "label"
   static let bindings = [
-    Binding.prompt(
+    KeyBinding.prompt(
       "label ", "say how two events are ordered: n1's third and n2's fifth", example: "label n1 3 n2 5 before"
     )
   ]
@@ -127,7 +131,7 @@ struct LabelCommand: ForwardedCommand {
   }
 }
 
-/// Claims the order in which client operations took effect.
+/// Submits the learner's answer to the order in which client operations took effect.
 struct OrderCommand: ForwardedCommand {
   static let name = "order"
 

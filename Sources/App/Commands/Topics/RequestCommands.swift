@@ -18,7 +18,7 @@ struct PickRequestCommand: UserCommand {
   private static let maxRequestsPerKind = 3
 
   static let bindings = [
-    Binding(
+    KeyBinding(
       "i", "send a client request; Enter repeats the last", label: "request", example: "op user write x 2",
       PickRequestCommand()
     )
@@ -51,12 +51,12 @@ struct PickRequestCommand: UserCommand {
 
   private func rows(in play: Play) -> [Picker.Row] {
     let senders = senders(in: play)
-    let fromLesson = senders.map { lessonRequests(from: $0.name, in: play) }
-    let usesExamples = fromLesson.allSatisfy(\.isEmpty)
-    return zip(senders, fromLesson).flatMap { sender, lessonRequests in
+    let lessonRequestsBySender = senders.map { lessonRequests(from: $0.name, in: play) }
+    let usesExamples = lessonRequestsBySender.allSatisfy(\.isEmpty)
+    return zip(senders, lessonRequestsBySender).flatMap { sender, lessonRequests in
       let requests = usesExamples ? exampleRequests(from: sender.name, in: play) : lessonRequests
       let rows = requests.map { request in
-        let title = String(play.text.print(request).trimmingPrefix("op "))
+        let title = String(play.commandText.print(request).trimmingPrefix("op "))
         return Picker.Row(title: title, detail: sender.detail, command: SubmitCommand(request))
       }
       let prompt = OpenPromptCommand(text: "op \(sender.name) ")
@@ -64,7 +64,8 @@ struct PickRequestCommand: UserCommand {
     }
   }
 
-  /// Returns the clients. Without any, it returns the selected node or else every node that takes requests.
+  /// Returns the clients. In a system without clients, it returns the selected node if that takes requests,
+  /// and otherwise every node that does.
   private func senders(in play: Play) -> [Sender] {
     let roster = play.roster
     guard roster.clients.isEmpty else { return roster.clients.map { ($0.name, "near \($0.nearestNode)") } }
@@ -76,12 +77,13 @@ struct PickRequestCommand: UserCommand {
   /// Returns the system's example requests, except those that a node would refuse outright.
   private func exampleRequests(from sender: String, in play: Play) -> [Command] {
     let requests = play.world.schema.description.examples.compactMap {
-      try? play.text.parse("op \(sender) \($0)")
+      try? play.commandText.parse("op \(sender) \($0)")
     }
     guard play.roster.clients.isEmpty else { return requests }
     return requests.filter { request in
-      var trial = play.session
-      return (try? trial.submit(request)) != nil && trial.world.history.last?.status != .refused
+      var scratchSession = play.session
+      return (try? scratchSession.submit(request)) != nil
+        && scratchSession.world.history.last?.status != .refused
     }
   }
 
@@ -100,13 +102,13 @@ struct PickRequestCommand: UserCommand {
 /// Opens a picker of the system's settings.
 struct PickSettingCommand: UserCommand {
   static let bindings = [
-    Binding(
+    KeyBinding(
       "a", "change one of the system's settings", label: "settings", example: "set rule majority",
       PickSettingCommand()
     )
     .refused { $0.world.schema.parameters.isEmpty ? .noSettings : nil }
     .withExample { $0.world.parameters.first.map { "set \($0.name) \($0.value)" } },
-    Binding.prompt(
+    KeyBinding.prompt(
       "set scheduling ", "message delivery: automatic or manual", example: "set scheduling manual"),
   ]
 
@@ -125,9 +127,9 @@ struct PickSettingCommand: UserCommand {
 extension Player {
   /// The system's parameters, starting with those that the lesson has mentioned so far.
   var parameters: [ParameterSchema] {
-    let mentioned = lesson?.identifiersInProse ?? []
+    let mentionedNames = lesson?.identifiersInProse ?? []
     let all = session.world.parameters
-    return all.filter { mentioned.contains($0.name) } + all.filter { !mentioned.contains($0.name) }
+    return all.filter { mentionedNames.contains($0.name) } + all.filter { !mentionedNames.contains($0.name) }
   }
 }
 
@@ -151,13 +153,13 @@ extension ParameterSchema {
       let prompt = OpenPromptCommand(text: "\(promptPrefix)set \(name) ")
       return [Picker.Row(title: "\(name) \(value) ...", detail: summary, command: prompt, summary: summary)]
     }
-    let current = value.description
-    // The description is about the parameter, not any one value, so it appears only once.
-    let firstAlternative = choices.first { $0.text != current }?.text
+    let current = Command.set(parameter: name, to: value)
+    // The summary describes the parameter as a whole, so only one row shows it.
+    let firstAlternative = choices.first { $0.setting != current }?.setting
     return choices.map { text, setting in
       var row = Picker.Row(title: "\(name) \(text)", detail: "", command: command(setting), summary: summary)
-      if text == current { row.detail = "current value" }
-      if text == firstAlternative { row.detail = summary }
+      if setting == current { row.detail = "current value" }
+      if setting == firstAlternative { row.detail = summary }
       return row
     }
   }

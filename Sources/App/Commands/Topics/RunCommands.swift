@@ -18,7 +18,7 @@ extension CommandTopic {
 struct BookmarkCommand: NamedCommand {
   static let name = "bookmark"
   static let bindings = [
-    Binding("b", "bookmark this run under a name", example: "bookmark alone") { play in
+    KeyBinding("b", "bookmark this run under a name", example: "bookmark alone") { play in
       OpenPromptCommand(text: "bookmark run\(play.session.bookmarks.count + 1)")
     }
   ]
@@ -40,7 +40,7 @@ struct BookmarkCommand: NamedCommand {
 /// Starts the replay that the lesson's page asks for. In free play, it opens a picker of settings to change.
 struct PickReplayCommand: UserCommand {
   static let bindings = [
-    Binding(
+    KeyBinding(
       "R", "replay your faults with one setting changed",
       example: "replay alone as majority with set rule majority", PickReplayCommand()
     )
@@ -55,19 +55,21 @@ struct PickReplayCommand: UserCommand {
   var traits: CommandTraits { .changesRun }
 
   func run(in play: inout Play) -> CommandOutcome? {
-    if play.lesson?.isReplayPage == true { return ReplayCommand.replayContrast(with: &play.player) }
-    let original = play.session.name
-    var copy = "changed"
+    if play.lesson?.isReplayPage == true { return ReplayCommand.startLessonReplay(with: &play.player) }
+    let originalName = play.session.name
+    var newName = "changed"
     for number in 2... {
-      guard play.session.bookmark(named: copy) != nil else { break }
-      copy = "changed\(number)"
+      guard play.session.bookmark(named: newName) != nil else { break }
+      newName = "changed\(number)"
     }
     let rows = play.player.parameters.flatMap { parameter in
       parameter.pickerRows(
         command: {
-          ReplayCommand(original: original, copy: copy, change: .parsed($0, text: play.text.print($0)))
+          ReplayCommand(
+            originalName: originalName, newName: newName,
+            change: .parsed($0, text: play.commandText.print($0)))
         },
-        promptPrefix: "replay \(original) as \(copy) with ")
+        promptPrefix: "replay \(originalName) as \(newName) with ")
     }
     let hint = "Replays the same faults from the start with the new setting."
     return .present(.picker(Picker(title: "Replay with one setting changed", rows: rows, hint: hint)))
@@ -76,8 +78,9 @@ struct PickReplayCommand: UserCommand {
 
 /// Replays a run from the start under a new name, with one more command.
 struct ReplayCommand: NamedCommand {
+  /// The command that's added to the replayed run.
   enum Change: Equatable {
-    /// Text from the prompt, which can only be parsed with the run's names.
+    /// Text from the prompt. It's parsed when the command runs, because that needs the run's node names.
     case unparsed(String)
     case parsed(Command, text: String)
 
@@ -94,18 +97,20 @@ struct ReplayCommand: NamedCommand {
 
   static let name = "replay"
 
-  let original: String
-  let copy: String
+  let originalName: String
+  let newName: String
   let change: Change
-  var arguments: String { "\(original) as \(copy) with \(change.text)" }
+  var arguments: String { "\(originalName) as \(newName) with \(change.text)" }
   var traits: CommandTraits { .changesRun }
 
   static func parse(rawLine line: String) throws(Diagnostic) -> Self? {
     var reader = try TokenReader(line)
     _ = reader.take(word: name)
-    let (original, copy) = try parseNames(&reader)
+    let (originalName, newName) = try parseNames(&reader)
     guard !reader.isAtEnd else { return nil }
-    return Self(original: original, copy: copy, change: .unparsed(String(line.dropFirst(reader.column - 1))))
+    return Self(
+      originalName: originalName, newName: newName,
+      change: .unparsed(String(line.dropFirst(reader.column - 1))))
   }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
@@ -113,40 +118,40 @@ struct ReplayCommand: NamedCommand {
     throw reader.unexpected("a command such as set rule majority")
   }
 
-  /// Parses `ORIGINAL as COPY with`.
+  /// Parses `ORIGINAL as NEW with`.
   private static func parseNames(_ reader: inout TokenReader) throws(Diagnostic) -> (String, String) {
     reader.offer(.run)
-    let original = try reader.name("the name of a run", dashes: true).text
+    let originalName = try reader.name("the name of a run", dashes: true).text
     try reader.expect(word: "as")
-    let copy = try reader.name("a name for the new run", dashes: true).text
+    let newName = try reader.name("a name for the new run", dashes: true).text
     try reader.expect(word: "with")
-    return (original, copy)
+    return (originalName, newName)
   }
 
   func run(in play: inout Play) -> CommandOutcome? {
     let command: Command
     do {
-      command = try change.command(parsedBy: play.text)
+      command = try change.command(parsedBy: play.commandText)
     } catch {
       return .invalid(error.message)
     }
-    if case .replay(let contrast) = play.lesson?.page.task, contrast.originalName == original,
-      contrast.name == copy, contrast.command == command
+    if case .replay(let replay) = play.lesson?.page.task, replay.originalName == originalName,
+      replay.name == newName, replay.command == command
     {
-      return Self.replayContrast(with: &play.player)
+      return Self.startLessonReplay(with: &play.player)
     }
-    guard let run = play.player.run(named: original) else {
-      return .unknownRun(original, among: play.session.bookmarks.map(\.name))
+    guard let run = play.player.run(named: originalName) else {
+      return .unknownRun(originalName, among: play.session.bookmarks.map(\.name))
     }
-    if play.session.bookmark(named: original) == nil { play.player.session.bookmark(original) }
-    play.player.session.open(Session.makeReplay(of: run, named: copy, with: command))
-    play.player.session.bookmark(copy)
+    if play.session.bookmark(named: originalName) == nil { play.player.session.bookmark(originalName) }
+    play.player.session.open(Session.makeReplay(of: run, named: newName, with: command))
+    play.player.session.bookmark(newName)
     play.player.changeLesson { $0.resetObserver(in: &$1) }
-    return .message("This run is \(copy), with \(change.text). Try :compare \(original) \(copy).")
+    return .message("This run is \(newName), with \(change.text). Try :compare \(originalName) \(newName).")
   }
 
   /// Starts playing the replay that the lesson's page asks for.
-  static func replayContrast(with player: inout Player) -> CommandOutcome {
+  static func startLessonReplay(with player: inout Player) -> CommandOutcome {
     if let problem = player.changeLesson({ $0.startReplay(in: &$1) }) { return .message(problem) }
     player.isPlaying = true
     player.speed = player.comfortableSpeed(until: player.session.end)
@@ -161,7 +166,7 @@ enum CompareCommand: NamedCommand {
 
   static let name = "compare"
   static let bindings = [
-    Binding.prompt("compare ", "compare two runs side by side", example: "compare alone majority")
+    KeyBinding.prompt("compare ", "compare two runs side by side", example: "compare alone majority")
   ]
 
   var arguments: String { if case .runs(let left, let right) = self { "\(left) \(right)" } else { "off" } }
@@ -218,7 +223,7 @@ extension CommandOutcome {
 struct SaveScenarioCommand: NamedCommand {
   static let name = "save-scenario"
   static let bindings = [
-    Binding.prompt(
+    KeyBinding.prompt(
       "save-scenario ", "save this run as lesson blocks in a new file", example: "save-scenario my.md")
   ]
 
@@ -232,7 +237,9 @@ struct SaveScenarioCommand: NamedCommand {
   }
 
   func run(in play: inout Play) -> CommandOutcome? {
-    .request(.write(path, SavedScenario.text(of: play.session), what: "a scenario and a run for a lesson"))
+    .request(
+      .writeFile(
+        path: path, text: SavedScenario.text(of: play.session), summary: "a scenario and a run for a lesson"))
   }
 }
 
@@ -240,7 +247,8 @@ struct SaveScenarioCommand: NamedCommand {
 struct SaveRunCommand: NamedCommand {
   static let name = "save-run"
   static let bindings = [
-    Binding.prompt("save-run ", "save this run as a recording you can share", example: "save-run my.netsplit")
+    KeyBinding.prompt(
+      "save-run ", "save this run as a recording you can share", example: "save-run my.netsplit")
   ]
 
   let path: String
@@ -254,15 +262,15 @@ struct SaveRunCommand: NamedCommand {
 
   func run(in play: inout Play) -> CommandOutcome? {
     let text = play.player.fullRecording().joined(separator: "\n") + "\n"
-    return .request(.write(path, text, what: "watch it with netsplit replay"))
+    return .request(.writeFile(path: path, text: text, summary: "watch it with netsplit replay"))
   }
 }
 
-/// Adds the learner's own remark to the recording.
+/// Adds the learner's note to the recording.
 struct NoteCommand: NamedCommand {
   static let name = "note"
   static let bindings = [
-    Binding.prompt("note ", "add a note to this run's recording", example: "note n2 is stale here")
+    KeyBinding.prompt("note ", "add a note to this run's recording", example: "note n2 is stale here")
   ]
 
   let remark: String
@@ -281,7 +289,7 @@ struct NoteCommand: NamedCommand {
   }
 
   func run(in play: inout Play) -> CommandOutcome? {
-    play.player.note(.note(remark))
+    play.player.record(.note(remark))
     return .message("Note saved with this run.")
   }
 }

@@ -16,15 +16,16 @@ extension CommandTopic {
     ])
 }
 
-/// A number key. It goes to the focused panel, or else answers an open question, or else selects a node.
+/// Handles a number key. If the focused panel doesn't use the key, it picks an answer to the open question,
+/// or selects a node if no question is open.
 struct DigitCommand: UserCommand {
   static let bindings = [binding(for: 1)]
 
   let digit: Int
 
-  static func binding(for digit: Int) -> Binding {
+  static func binding(for digit: Int) -> KeyBinding {
     let help = "select a node (n12: 1, then 2); answer a question"
-    return Binding("\(digit)", help, label: "node", example: "select n1", DigitCommand(digit: digit))
+    return KeyBinding("\(digit)", help, label: "node", example: "select n1", DigitCommand(digit: digit))
   }
 
   func line(in play: Play) -> String? {
@@ -39,8 +40,8 @@ struct DigitCommand: UserCommand {
     if let lesson = play.lesson, lesson.isQuestionOpen {
       play.workspace.focus = .lesson
       play.player.mode.lesson?.selectOption(digit)
-      let isOption = play.lesson?.selectedOption == digit
-      return .message(isOption ? "Press Enter to submit your answer." : lesson.optionCountMessage)
+      let isValidOption = play.lesson?.selectedOption == digit
+      return .message(isValidOption ? "Press Enter to submit your answer." : lesson.optionCountMessage)
     }
     let roster = play.roster
     guard let number = play.selectionState.digits.number(appending: digit, in: roster), number <= roster.count
@@ -55,13 +56,13 @@ struct DigitCommand: UserCommand {
   }
 }
 
-/// An arrow key. It goes to the focused panel, or else selects the next message or node.
+/// Handles an arrow key. If the focused panel doesn't use the key, it selects the next message or node.
 struct MoveCommand: UserCommand {
   static let bindings = [
-    Binding("left h", "move the selection", example: "select n1", MoveCommand(move: .left)),
-    Binding("right l", "move the selection", example: "select n2", MoveCommand(move: .right)),
-    Binding("up k", "move the selection, or scroll", example: "select n1", MoveCommand(move: .up)),
-    Binding("down j", "move the selection, or scroll", example: "select n2", MoveCommand(move: .down)),
+    KeyBinding("left h", "move the selection", example: "select n1", MoveCommand(move: .left)),
+    KeyBinding("right l", "move the selection", example: "select n2", MoveCommand(move: .right)),
+    KeyBinding("up k", "move the selection, or scroll", example: "select n1", MoveCommand(move: .up)),
+    KeyBinding("down j", "move the selection, or scroll", example: "select n2", MoveCommand(move: .down)),
   ].map { $0.withExample { _ in "" } }
 
   let move: Move
@@ -89,8 +90,8 @@ struct MoveCommand: UserCommand {
 /// Focuses the next or previous panel. In a comparison, it highlights the other run.
 struct CycleFocusCommand: UserCommand {
   static let bindings = [
-    Binding("tab", "next panel", label: "panel", example: "focus lesson", CycleFocusCommand(step: 1)),
-    Binding("shift-tab", "previous panel", example: "focus diagram", CycleFocusCommand(step: -1)),
+    KeyBinding("tab", "next panel", label: "panel", example: "focus lesson", CycleFocusCommand(step: 1)),
+    KeyBinding("shift-tab", "previous panel", example: "focus diagram", CycleFocusCommand(step: -1)),
   ]
 
   let step: Int
@@ -132,7 +133,7 @@ struct FocusCommand: NamedCommand {
 /// Toggles whether the focused panel fills the screen.
 struct ZoomCommand: SimpleCommand {
   static let name = "zoom"
-  static let bindings = [Binding("Z", "toggle zoom on the focused panel", ZoomCommand())]
+  static let bindings = [KeyBinding("Z", "toggle zoom on the focused panel", ZoomCommand())]
   var traits: CommandTraits { .needsScreen }
 
   func run(in play: inout Play) -> CommandOutcome? {
@@ -149,7 +150,7 @@ enum SelectCommand: NamedCommand {
 
   static let name = "select"
   static let bindings = [
-    Binding("m", "next message in flight", label: "message", SelectCommand.nextMessage)
+    KeyBinding("m", "next message in flight", label: "message", SelectCommand.nextMessage)
       .adding(.hiddenInNodeView)
       .refused { $0.world.hasInFlightMessages ? nil : .needsMessageInFlight }
   ]
@@ -182,7 +183,7 @@ enum SelectCommand: NamedCommand {
 /// Selects the previous message in flight.
 struct PreviousMessageCommand: UserCommand {
   static let bindings = [
-    Binding("M", "previous message in flight", example: "select message", PreviousMessageCommand())
+    KeyBinding("M", "previous message in flight", example: "select message", PreviousMessageCommand())
       .adding([.hiddenInNodeView, .omittedFromPlainHelp])
       .refused { $0.world.hasInFlightMessages ? nil : .needsMessageInFlight }
       .withExample { _ in "" }
@@ -208,7 +209,7 @@ struct CycleMessagesCommand: UserCommand {
 /// Selects the next link: those between nodes first, then those between each client and its node.
 struct NextLinkCommand: UserCommand {
   static let bindings = [
-    Binding("K", "next link, one direction at a time", example: "select n1>n2", NextLinkCommand())
+    KeyBinding("K", "next link, one direction at a time", example: "select n1>n2", NextLinkCommand())
       .adding([.hiddenInNodeView, .omittedFromPlainHelp])
       .withExample { play in
         let nodes = play.roster.nodes
@@ -221,8 +222,8 @@ struct NextLinkCommand: UserCommand {
     let nodes = roster.ids.filter { !roster.isClient($0) }
     var links = nodes.flatMap { from in nodes.filter { $0 != from }.map { Direction(from, $0) } }
     for id in roster.ids {
-      guard let client = roster.client(id), let home = roster.id(named: client.nearestNode) else { continue }
-      links += [Direction(id, home), Direction(home, id)]
+      guard let client = roster.client(id), let node = roster.id(named: client.nearestNode) else { continue }
+      links += [Direction(id, node), Direction(node, id)]
     }
     guard let next = links.map(Selection.link).cycle(from: play.selection, by: 1) else {
       return .message("There are no links to select: this system has only one node.")
@@ -234,7 +235,7 @@ struct NextLinkCommand: UserCommand {
 /// Selects a node, link or message, and describes it.
 struct SelectTargetCommand: UserCommand {
   let target: Selection
-  var verb: ViewCommandName? { if case .message = target { nil } else { .select } }
+  var viewCommandName: ViewCommandName? { if case .message = target { nil } else { .select } }
 
   func run(in play: inout Play) -> CommandOutcome? {
     play.selection = target
@@ -252,7 +253,7 @@ struct SelectTargetCommand: UserCommand {
   }
 
   private func describe(_ direction: Direction, in play: Play) -> CommandOutcome {
-    let name = play.text.print(direction.oneWay)
+    let name = play.commandText.print(direction.oneWay)
     guard play.player.viewpoint == nil else {
       return .message("\(name) is hidden, because nodes can't see links. Press V to exit.")
     }
@@ -268,7 +269,7 @@ struct SelectTargetCommand: UserCommand {
   }
 
   private func describe(_ message: MessageView, in play: Play) -> CommandOutcome {
-    var subject = play.text.print(message.name)
+    var subject = play.commandText.print(message.name)
     if let field = message.payload.parts.first {
       subject += " (\(field.label.map { "\($0)=" } ?? "")\(field.roundedText))"
     }

@@ -15,11 +15,12 @@ extension CommandTopic {
     ])
 }
 
-/// Starts playing. In a lesson, it first opens the run that the page leads to.
+/// Starts playing. In a lesson, it first starts the page's replay, or turns to the run that tests the
+/// learner's prediction, if there is one.
 struct PlayCommand: SimpleCommand {
   static let name = "play"
   static let bindings = [
-    Binding("space", "play / pause", example: "play") { play in
+    KeyBinding("space", "play / pause", example: "play") { play in
       if play.player.isPlaying { PauseCommand() } else { PlayCommand() }
     }
     .withLabel { $0.player.isPlaying ? "pause" : "play" }
@@ -27,19 +28,19 @@ struct PlayCommand: SimpleCommand {
   var traits: CommandTraits { .worksWhileComparing }
 
   func run(in play: inout Play) -> CommandOutcome? {
-    if play.lesson?.awaitsReplay == true { return ReplayCommand.replayContrast(with: &play.player) }
+    if play.lesson?.awaitsReplay == true { return ReplayCommand.startLessonReplay(with: &play.player) }
     if play.lesson?.nextPageScoresPrediction == true {
       play.turnPage { _ = $0.nextPage(in: &$1) }
       return play.lesson?.awaitsReplay == true || play.player.isAtPlayEnd ? nil : play.player.play()
     }
-    return play.player.isAtPlayEnd ? play.player.pause(with: play.player.endOfRun) : play.player.play()
+    return play.player.isAtPlayEnd ? play.player.pause(with: play.player.endOfRunOutcome) : play.player.play()
   }
 }
 
 /// Stops playing.
 struct PauseCommand: SimpleCommand {
   static let name = "pause"
-  static let bindings = [Binding.keyless("stop playing", PauseCommand())]
+  static let bindings = [KeyBinding.keyless("stop playing", PauseCommand())]
   var traits: CommandTraits { .worksWhileComparing }
 
   func run(in play: inout Play) -> CommandOutcome? { play.player.pause(with: .message("Paused.")) }
@@ -49,14 +50,14 @@ struct PauseCommand: SimpleCommand {
 struct StepCommand: NamedCommand {
   static let name = "step"
   static let bindings = [
-    Binding(".", "next event", label: "step", StepCommand(isForward: true)),
-    Binding(",", "previous event", label: "back", StepCommand(isForward: false)),
+    KeyBinding(".", "next event", label: "step", StepCommand(isForward: true)),
+    KeyBinding(",", "previous event", label: "back", StepCommand(isForward: false)),
   ]
 
   let isForward: Bool
   var arguments: String { isForward ? "" : "back" }
   var traits: CommandTraits { .worksWhileComparing }
-  var verb: ViewCommandName? { isForward ? .step : .stepBack }
+  var viewCommandName: ViewCommandName? { isForward ? .step : .stepBack }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     Self(isForward: !reader.take(word: "back"))
@@ -73,8 +74,8 @@ struct StepCommand: NamedCommand {
 /// The keys that skip one second.
 enum SkipKeys: CommandDefinition {
   static let bindings = [
-    Binding(">", "one second forward", SeekCommand(target: .forward(.seconds(1)))),
-    Binding("<", "one second back", SeekCommand(target: .back(.seconds(1)))),
+    KeyBinding(">", "one second forward", SeekCommand(target: .forward(.seconds(1)))),
+    KeyBinding("<", "one second back", SeekCommand(target: .back(.seconds(1)))),
   ]
 }
 
@@ -82,8 +83,8 @@ enum SkipKeys: CommandDefinition {
 struct MarkerCommand: NamedCommand {
   static let name = "mark"
   static let bindings = [
-    Binding("] pgdn", "next marker (fault, epoch, violation)", MarkerCommand(isNext: true)),
-    Binding("[ pgup", "previous marker", label: "marker", MarkerCommand(isNext: false)),
+    KeyBinding("] pgdn", "next marker (fault, epoch, violation)", MarkerCommand(isNext: true)),
+    KeyBinding("[ pgup", "previous marker", label: "marker", MarkerCommand(isNext: false)),
   ].map { $0.adding(.hiddenInNodeView) }
 
   let isNext: Bool
@@ -95,10 +96,10 @@ struct MarkerCommand: NamedCommand {
   }
 
   func run(in play: inout Play) -> CommandOutcome? {
-    let noMarker = isNext ? "No later markers." : "No earlier markers."
+    let noMarkerMessage = isNext ? "No later markers." : "No earlier markers."
     if let comparison = play.player.mode.comparison {
       guard let time = nearest(of: comparison.runs.markerTimes, from: comparison.runs.now) else {
-        return .message((isNext ? comparison.unreachableMarkerMessage : nil) ?? noMarker)
+        return .message((isNext ? comparison.unreachableMarkerMessage : nil) ?? noMarkerMessage)
       }
       play.player.isPlaying = false
       return play.player.mode.comparison?.seek(to: time)
@@ -108,7 +109,7 @@ struct MarkerCommand: NamedCommand {
     }
     play.player.isPlaying = false
     guard let time = nearest(of: play.session.markers.all.map(\.instant), from: play.session.now) else {
-      return .message(noMarker)
+      return .message(noMarkerMessage)
     }
     play.player.session.seek(to: time)
     return .lastEvent
@@ -123,9 +124,9 @@ struct MarkerCommand: NamedCommand {
 struct SpeedCommand: NamedCommand {
   static let name = "speed"
   static let bindings = [
-    Binding("+ =", "faster", example: "speed 1/4") { SpeedCommand(speed: $0.player.speed.faster) },
-    Binding("-", "slower", example: "speed 1/10") { SpeedCommand(speed: $0.player.speed.slower) },
-    Binding.prompt("speed ", "play at a specific speed", example: "speed 1/4"),
+    KeyBinding("+ =", "faster", example: "speed 1/4") { SpeedCommand(speed: $0.player.speed.faster) },
+    KeyBinding("-", "slower", example: "speed 1/10") { SpeedCommand(speed: $0.player.speed.slower) },
+    KeyBinding.prompt("speed ", "play at a specific speed", example: "speed 1/4"),
   ]
 
   let speed: Speed
@@ -155,9 +156,9 @@ struct SeekCommand: NamedCommand {
 
   static let name = "seek"
   static let bindings = [
-    Binding("g home", "jump to the start", SeekCommand(target: .start)),
-    Binding("G end", "jump to the latest moment", SeekCommand(target: .end)),
-    Binding.prompt("seek ", "jump to a time in the run", example: "seek 4s"),
+    KeyBinding("g home", "jump to the start", SeekCommand(target: .start)),
+    KeyBinding("G end", "jump to the latest moment", SeekCommand(target: .end)),
+    KeyBinding.prompt("seek ", "jump to a time in the run", example: "seek 4s"),
   ]
 
   let target: Target
@@ -181,8 +182,8 @@ struct SeekCommand: NamedCommand {
       return Self(target: .time(try reader.time("a time such as 4s, +1s, -1s, start or end")))
     }
     _ = reader.take()
-    var unsigned = try TokenReader(String(token.text.dropFirst()), column: token.column + 1)
-    let span = try unsigned.time("a time such as 1s")
+    var magnitudeReader = try TokenReader(String(token.text.dropFirst()), column: token.column + 1)
+    let span = try magnitudeReader.time("a time such as 1s")
     return Self(target: sign == "+" ? .forward(span) : .back(span))
   }
 
@@ -247,9 +248,9 @@ enum ResetCommand: String, CaseIterable, NamedCommand {
 
   static let name = "reset"
   static let bindings = [
-    Binding("0", "restart the step, same seed", ResetCommand.step),
-    Binding.keyless("restart the lesson", ResetCommand.lesson),
-    Binding.keyless("erase all progress (asks to confirm)", ResetCommand.all),
+    KeyBinding("0", "restart the step, same seed", ResetCommand.step),
+    KeyBinding.keyless("restart the lesson", ResetCommand.lesson),
+    KeyBinding.keyless("erase all progress (asks to confirm)", ResetCommand.all),
   ]
 
   var arguments: String { rawValue }
@@ -263,7 +264,7 @@ enum ResetCommand: String, CaseIterable, NamedCommand {
     play.player.isPlaying = false
     switch self {
     case .all:
-      // This can't be undone, so it has to be given twice in a row.
+      // This can't be undone, so the learner has to run it twice in a row.
       if play.previousCommand as? Self == .all { return .request(.resetProgress) }
       return .message("This erases all your progress. Run \":reset all\" again to confirm.")
     case .lesson where play.lesson != nil:
@@ -281,9 +282,10 @@ enum ResetCommand: String, CaseIterable, NamedCommand {
 /// Undoes the last action in the run.
 struct UndoCommand: SimpleCommand {
   static let name = "undo"
-  // A panel that has something of its own to undo gets the key first, even in a recording.
+  // If the focused panel has something to undo, the key goes to the panel. That works even in a read-only
+  // recording, so the binding has no traits.
   static let bindings = [
-    Binding("z", "undo the last action", label: "undo", example: "undo", traits: []) { play in
+    KeyBinding("z", "undo the last action", label: "undo", example: "undo", traits: []) { play in
       guard isHandledByPanel(in: play) else { return UndoCommand() }
       return PanelEventCommand(event: .undo, panel: play.workspace.focus)
     }
@@ -302,7 +304,7 @@ struct UndoCommand: SimpleCommand {
 struct RedoCommand: SimpleCommand {
   static let name = "redo"
   static let bindings = [
-    Binding("ctrl-r", "redo", RedoCommand()).refused { $0.session.branches.canRedo ? nil : .nothingToRedo }
+    KeyBinding("ctrl-r", "redo", RedoCommand()).refused { $0.session.branches.canRedo ? nil : .nothingToRedo }
   ]
   var traits: CommandTraits { .changesRun }
 

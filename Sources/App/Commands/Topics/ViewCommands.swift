@@ -10,22 +10,23 @@ extension CommandTopic {
   static let views = CommandTopic(
     "Views",
     [
-      ViewCommand.self, ScaleCommand.self, LabelCommand.self, OrderCommand.self, SnapshotCommand.self,
+      ShowViewCommand.self, ScaleCommand.self, LabelCommand.self, OrderCommand.self, SnapshotCommand.self,
       FilterCommand.self, AllEventsCommand.self, FindCommand.self, WhyCommand.self, NodeViewCommand.self,
     ])
 }
 
-/// Puts a panel on the stage.
-struct ViewCommand: NamedCommand {
+/// Shows a panel on the stage, which is the large area that normally shows the cluster.
+struct ShowViewCommand: NamedCommand {
   static let name = "view"
   static let bindings = [
-    Binding("t", "toggle the space-time diagram", label: "space-time", example: "view space-time") { play in
-      ViewCommand(view: play.context.homePanel == .spaceTime ? .cluster : .spaceTime)
+    KeyBinding("t", "toggle the space-time diagram", label: "space-time", example: "view space-time") {
+      play in
+      ShowViewCommand(view: play.context.homePanel == .spaceTime ? .cluster : .spaceTime)
     },
-    Binding(
+    KeyBinding(
       "v", "next view: cluster, space-time, space-time turned, charts, runs, tape, gantt, bars",
       example: "view cluster"
-    ) { ViewCommand(view: $0.workspace.nextView(in: $0.context)) },
+    ) { ShowViewCommand(view: $0.workspace.nextView(in: $0.context)) },
   ]
 
   let view: StagedView
@@ -37,14 +38,14 @@ struct ViewCommand: NamedCommand {
   }
 
   func run(in play: inout Play) -> CommandOutcome? {
-    play.stage(view)
+    play.putOnStage(view)
     return nil
   }
 }
 
 /// Toggles a full-screen list of events.
 struct AllEventsCommand: UserCommand {
-  static let bindings = [Binding("e", "all events", example: "focus events", AllEventsCommand())]
+  static let bindings = [KeyBinding("e", "all events", example: "focus events", AllEventsCommand())]
   var traits: CommandTraits { .needsScreen }
 
   func run(in play: inout Play) -> CommandOutcome? {
@@ -60,7 +61,7 @@ struct Search: Sendable {
   var text = ""
 
   /// Returns the panel to search: the focused one if it's searchable, and otherwise the events.
-  func panel(whileFocusing focus: PanelID) -> PanelID {
+  func panel(forFocus focus: PanelID) -> PanelID {
     focus.info?.traits.contains(.searchable) == true ? focus : .events
   }
 }
@@ -72,12 +73,12 @@ enum FindCommand: NamedCommand {
 
   static let name = "find"
   static let bindings = [
-    Binding("/", "search the events, or the lesson if it has focus", label: "find", example: "find vote") {
+    KeyBinding("/", "search the events, or the lesson if it has focus", label: "find", example: "find vote") {
       _ in
       OpenPromptCommand(text: "find ")
     },
-    Binding("n", "next match, further back in the events", FindCommand.next),
-    Binding("N", "previous match", FindCommand.previous),
+    KeyBinding("n", "next match, further back in the events", FindCommand.next),
+    KeyBinding("N", "previous match", FindCommand.previous),
   ]
   var traits: CommandTraits { .needsScreen }
 
@@ -106,21 +107,22 @@ enum FindCommand: NamedCommand {
   func run(in play: inout Play) -> CommandOutcome? {
     if case .newSearch(let text) = self { play.search.text = text }
     guard !play.search.text.isEmpty else { return .message("No search yet. Press / to search.") }
-    let panel = play.search.panel(whileFocusing: play.workspace.focus)
+    let panel = play.search.panel(forFocus: play.workspace.focus)
     play.workspace.focus = panel
-    play.send(
-      .find(step: self == .previous ? -1 : 1, isNewSearch: self != .next && self != .previous), to: panel)
+    let isNewSearch = self != .next && self != .previous
+    play.send(.find(step: self == .previous ? -1 : 1, isNewSearch: isNewSearch), to: panel)
     return nil
   }
 }
 
-/// The state of a chain of "why?" questions.
+/// The state of a chain of "why?" questions: the learner asks why, jumps to the cause, and asks why again.
 struct Inquiry: Sendable {
   /// The cause in the last answer, which Enter jumps to.
   var cause: Explanation.Origin?
-  /// The trace index that Enter last jumped to, which the next question is about.
+  /// The trace index of the event that Enter last jumped to. The next "why?" explains this event.
   var subject: Int?
 
+  /// Remembers the explanation's cause, and returns the outcome that shows its text.
   mutating func answer(with explanation: Explanation) -> CommandOutcome {
     cause = explanation.origin
     return .message(explanation.text, hint: cause == nil ? nil : StatusHint.jumpToCause)
@@ -129,17 +131,18 @@ struct Inquiry: Sendable {
 
 /// Explains what caused something.
 enum WhyCommand: NamedCommand {
-  /// Explains the last cause, the focused panel's cursor, or the selection, whichever there is first.
+  /// Explains the cause that the learner just jumped to. If there is none, it explains whatever is under the
+  /// focused panel's cursor, or failing that, the selection.
   case selection
   /// Explains one part of a goal, counting from 1, or lists all of its parts.
   case goal(String, part: Int?)
 
   static let name = "why"
   static let bindings = [
-    Binding(
+    KeyBinding(
       "y", "why? find the event that caused the selection; Enter jumps to it", label: "why",
       WhyCommand.selection),
-    Binding.prompt("why ", "which events made a goal's parts true or false", example: "why g1"),
+    KeyBinding.prompt("why ", "which events made a goal's parts true or false", example: "why g1"),
   ]
   var traits: CommandTraits { .continuesInquiry }
 
@@ -215,7 +218,7 @@ struct GoalBreakdown: Sendable {
 
 /// Jumps to the cause in the last answer, so that the next "why?" is about that event.
 struct JumpToCauseCommand: UserCommand {
-  /// A question to ask first.
+  /// A "why?" question to run first, so that the jump goes to the cause in its answer.
   var question: WhyCommand?
   var traits: CommandTraits { .continuesInquiry }
 
@@ -237,7 +240,7 @@ struct JumpToCauseCommand: UserCommand {
 struct NodeViewCommand: NamedCommand {
   static let name = "node-view"
   static let bindings = [
-    Binding(
+    KeyBinding(
       "V", "node's view: show only what the selected node knows", label: "node's view",
       example: "node-view n3"
     ) { play in
@@ -251,7 +254,7 @@ struct NodeViewCommand: NamedCommand {
   /// The node's name; nil to show everything.
   let node: String?
   var arguments: String { node ?? "off" }
-  var verb: ViewCommandName? { node == nil ? nil : .nodeView }
+  var viewCommandName: ViewCommandName? { node == nil ? nil : .nodeView }
 
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     reader.offer(.endpoint)

@@ -2,16 +2,18 @@ import Engine
 import TUI
 import Views
 
-/// A way to give a command: an entry in the help and the palette, and usually a key.
-package struct Binding: Sendable {
+/// Connects keys to a command, and describes that command in the help, the palette and the footer.
+///
+/// A binding may have no keys, in which case it's only an entry in the help and the palette.
+package struct KeyBinding: Sendable {
   package let keys: [Key]
-  /// What it does, as the help puts it.
+  /// The description that the help shows.
   package let help: String
   /// A typical command line with the same effect; empty if there is none.
   package let example: String
   /// The panel that must have focus; nil if the keys work everywhere.
   package internal(set) var panel: PanelID?
-  /// The title of the topic that lists it.
+  /// The title of the topic that lists the binding.
   package internal(set) var topic = ""
 
   private(set) var traits: CommandTraits
@@ -19,11 +21,14 @@ package struct Binding: Sendable {
   let command: @Sendable (Play) -> (any UserCommand)?
   /// Returns the footer's label for the first key, or nil to leave the key out for now.
   private(set) var label: (@Sendable (Play) -> String?)?
-  /// Return the help and the example for a particular run, or nil to use the general ones.
+  /// Returns help text that's specific to a run, or nil to use `help`.
   private(set) var tailoredHelp: @Sendable (Play) -> String? = { _ in nil }
+  /// Returns an example that's specific to a run, or nil to use `example`.
   private(set) var tailoredExample: @Sendable (Play) -> String? = { _ in nil }
 
-  private let worldVerb: String?
+  /// The simulation command that the example names. It stands in when `command` has nothing to act on.
+  private let simulationCommandName: String?
+  /// Returns a reason to refuse the binding that doesn't come from the mode, such as an empty selection.
   private var requirement: @Sendable (Play) -> Refusal? = { _ in nil }
 
   /// Binds keys to a command that depends on the state of the run.
@@ -31,7 +36,7 @@ package struct Binding: Sendable {
   /// - Parameters:
   ///   - keys: The names of the keys, separated by spaces.
   ///   - label: A word or two for the footer; nil to leave the key out of it.
-  ///   - traits: When the binding is available. By default, that's whenever its example is.
+  ///   - traits: The traits that decide when the binding is refused. The default is the example's traits.
   init(
     _ keys: String, _ help: String, label: String? = nil, example: String, traits: CommandTraits? = nil,
     command: @escaping @Sendable (Play) -> (any UserCommand)?
@@ -44,7 +49,8 @@ package struct Binding: Sendable {
     self.traits = traits ?? exampleCommand?.traits ?? []
     self.command = command
     if let label { self.label = { _ in label } }
-    worldVerb = exampleCommand == nil && CommandText.commandNames.contains(firstWord) ? firstWord : nil
+    simulationCommandName =
+      exampleCommand == nil && CommandText.commandNames.contains(firstWord) ? firstWord : nil
   }
 
   /// Binds keys to a fixed command. The example defaults to the command's own text.
@@ -56,41 +62,46 @@ package struct Binding: Sendable {
   }
 
   /// Returns a help entry without a key, which opens the prompt with the start of a command.
-  static func prompt(_ prefix: String, _ help: String, example: String) -> Binding {
-    Binding("", help, example: example) { _ in OpenPromptCommand(text: prefix) }
+  static func prompt(_ prefix: String, _ help: String, example: String) -> KeyBinding {
+    KeyBinding("", help, example: example) { _ in OpenPromptCommand(text: prefix) }
   }
 
   /// Returns a help entry without a key, which runs a command.
-  static func keyless(_ help: String, _ command: some NamedCommand) -> Binding { Binding("", help, command) }
+  static func keyless(_ help: String, _ command: some NamedCommand) -> KeyBinding {
+    KeyBinding("", help, command)
+  }
 
   /// Returns why the binding can't be used right now, or nil if it can.
   func refusal(in play: Play) -> Refusal? {
     let command = command(play)
     let traits = traits.union(command?.traits.intersection(.changesRun) ?? [])
-    return play.player.refusal(traits: traits, worldVerb: command?.worldVerb ?? worldVerb)
+    return play.player.refusal(
+      traits: traits, simulationCommandName: command?.simulationCommandName ?? simulationCommandName)
       ?? requirement(play)
   }
 
   // MARK: Modifiers
 
-  /// Adds a requirement of the binding's own, which is checked after those of the mode.
-  func refused(_ requirement: @escaping @Sendable (Play) -> Refusal?) -> Binding {
+  /// Sets an additional reason to refuse the binding. It's only checked if the mode allows the command.
+  func refused(_ requirement: @escaping @Sendable (Play) -> Refusal?) -> KeyBinding {
     modified { $0.requirement = requirement }
   }
 
-  func adding(_ traits: CommandTraits) -> Binding { modified { $0.traits.formUnion(traits) } }
+  func adding(_ traits: CommandTraits) -> KeyBinding { modified { $0.traits.formUnion(traits) } }
 
-  func withLabel(_ label: @escaping @Sendable (Play) -> String?) -> Binding { modified { $0.label = label } }
+  func withLabel(_ label: @escaping @Sendable (Play) -> String?) -> KeyBinding {
+    modified { $0.label = label }
+  }
 
-  func withHelp(_ help: @escaping @Sendable (Play) -> String?) -> Binding {
+  func withHelp(_ help: @escaping @Sendable (Play) -> String?) -> KeyBinding {
     modified { $0.tailoredHelp = help }
   }
 
-  func withExample(_ example: @escaping @Sendable (Play) -> String?) -> Binding {
+  func withExample(_ example: @escaping @Sendable (Play) -> String?) -> KeyBinding {
     modified { $0.tailoredExample = example }
   }
 
-  func modified(_ change: (inout Binding) -> Void) -> Binding {
+  func modified(_ change: (inout KeyBinding) -> Void) -> KeyBinding {
     var binding = self
     change(&binding)
     return binding

@@ -3,18 +3,20 @@ import Lessons
 import Sessions
 import Wording
 
-/// Plain mode's playback, which has no clock to follow. It plays at full speed until the lesson pauses the
-/// run, the run ends, or there's news: a part of the goal, a client's response, a new epoch or a violation.
-struct PlayUntilNewsCommand: UserCommand {
-  /// The most simulated time that passes without news before the learner gets the prompt back.
+/// Plays the run in plain mode, which has no real-time playback.
+///
+/// It simulates at full speed until the lesson pauses the run, the run ends, or something notable happens: a
+/// part of the goal is met, a client gets a response, a new epoch starts, or a guarantee is violated.
+struct PlayUntilNotableEventCommand: UserCommand {
+  /// The most simulated time that one command plays if nothing notable happens.
   private static let maxSpan = Duration.seconds(5)
 
   func run(in play: inout Play) -> CommandOutcome? {
     // A scripted run only stops where its lesson says so.
     let scriptEnd = play.player.isWatchingRun ? play.lesson?.runEnd : nil
     let end = scriptEnd ?? play.session.now + Self.maxSpan
-    let epochCount = play.world.epochChangeCount
-    let partCount = satisfiedPartCount(in: play)
+    let initialEpochChangeCount = play.world.epochChangeCount
+    let initialPartCount = satisfiedPartCount(in: play)
     while play.player.isPlaying {
       let start = play.session.now
       let eventCount = play.world.eventCount
@@ -23,10 +25,11 @@ struct PlayUntilNewsCommand: UserCommand {
       guard play.player.isPlaying else { break }
       let now = play.session.now
       if scriptEnd == nil {
-        let hasNews =
-          play.world.epochChangeCount > epochCount || satisfiedPartCount(in: play) > partCount
+        let shouldStop =
+          play.world.epochChangeCount > initialEpochChangeCount
+          || satisfiedPartCount(in: play) > initialPartCount
           || hasNotableEvent(in: play.world, since: traceCount)
-        if hasNews {
+        if shouldStop {
           return play.player.pause(with: .message("Stopped at \(stopwatchText(now)). Type play to continue."))
         }
         if now >= end {
