@@ -1,11 +1,15 @@
 import Foundation
 import Testing
 
-/// Keeps the READMEs and `netsplit help` in sync with the code.
+/// Keeps the documentation and `netsplit help` in sync with the code.
 @Suite struct DocumentationTests {
-  static let readmes = [
-    "README.md", "lessons/README.md", "Sources/README.md", "Sources/netsplit-bench/README.md",
-    ".github/CONTRIBUTING.md",
+  /// Each document, and the folder that its paths are relative to if they don't start at the project root.
+  static let documents = [
+    ("README.md", "."),
+    ("lessons/README.md", "lessons"),
+    ("Sources/README.md", "Sources"),
+    ("Sources/netsplit-bench/README.md", "Sources/netsplit-bench"),
+    (".github/CONTRIBUTING.md", "Sources"),
   ]
 
   @Test func `the README has at most 150 lines`() throws {
@@ -13,20 +17,20 @@ import Testing
     #expect(lines.count <= 150)
   }
 
-  /// A path can be relative to the project root or to the README's folder.
-  @Test(arguments: readmes) func `every path that a README mentions exists`(_ readme: String) throws {
-    let folder = SourceTree.root.appending(path: readme).deletingLastPathComponent()
-    let paths = try Self.paths(in: SourceTree.text(readme))
+  @Test(arguments: documents)
+  func `every path that a document mentions exists`(_ document: String, base: String) throws {
+    let folder = SourceTree.root.appending(path: base)
+    let paths = try Self.paths(in: SourceTree.text(document))
     #expect(paths.count >= 2)
     for path in paths {
       let candidates = [SourceTree.root, folder].map { $0.appending(path: path).path() }
-      #expect(candidates.contains(where: FileManager.default.fileExists), "\(readme) mentions \(path)")
+      #expect(candidates.contains(where: FileManager.default.fileExists), "\(document) mentions \(path)")
     }
   }
 
   /// Returns the inline code spans that look like paths: those with a slash, or ending in `.md` or `.swift`.
   private static func paths(in text: String) -> [String] {
-    let pathPattern = #/[A-Za-z0-9_][A-Za-z0-9_.-]*(/[A-Za-z0-9_.-]+)+|[A-Za-z0-9_-]+\.(md|swift)/#
+    let pathPattern = #/[A-Za-z0-9_.][A-Za-z0-9_.-]*(/[A-Za-z0-9_.-]+)+|[A-Za-z0-9_-]+\.(md|swift)/#
     let codeSpans = text.split(separator: "\n").flatMap { line -> [Substring] in
       if line.hasPrefix("```") { return [] }
       return line.split(separator: "`", omittingEmptySubsequences: false).enumerated()
