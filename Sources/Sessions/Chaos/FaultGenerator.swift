@@ -92,7 +92,7 @@ struct FaultGenerator {
 
   private mutating func addPartitions() {
     for episode in randomEpisodes() {
-      let shuffledNodes = shuffled(nodes)
+      let shuffledNodes = inRandomOrder(nodes)
       let half = nodes.count / 2
       let groupSize = 1 + randomBelow(nodes.count - 1)
       switch randomBelow(nodes.count > 2 ? 6 : 3) {
@@ -263,7 +263,7 @@ struct FaultGenerator {
       endpoints = [client, roster.nearestNode(to: client)]
     } else {
       guard nodes.count > 1 else { return nil }
-      endpoints = Array(shuffled(nodes)[..<2])
+      endpoints = Array(inRandomOrder(nodes)[..<2])
     }
     if chance(oneIn: 2) { endpoints.reverse() }
     return chance(oneIn: 3) ? .both(endpoints[0], endpoints[1]) : .one(from: endpoints[0], to: endpoints[1])
@@ -287,7 +287,7 @@ struct FaultGenerator {
     return min(high, base + randomBelow(base))
   }
 
-  private mutating func shuffled(_ nodes: [NodeID]) -> [NodeID] {
+  private mutating func inRandomOrder(_ nodes: [NodeID]) -> [NodeID] {
     var nodes = nodes
     for last in stride(from: nodes.count - 1, to: 0, by: -1) { nodes.swapAt(last, randomBelow(last + 1)) }
     return nodes
