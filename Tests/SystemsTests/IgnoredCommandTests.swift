@@ -34,7 +34,9 @@ import Testing
   }
 
   @Test func `a test fails if its script targets a message that is never sent`() {
-    withKnownIssue { _ = try play("replicated-kv", "1s drop n1>n2 replicate#9", until: "3s") }
+    #expect(throws: IgnoredFaultError.self) {
+      try play("replicated-kv", "1s drop n1>n2 replicate#9", until: "3s")
+    }
   }
 
   @Test func `commands that work are not listed`() throws {

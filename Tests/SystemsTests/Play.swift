@@ -1,7 +1,6 @@
 import Engine
 import Sessions
 import Systems
-import Testing
 import Wording
 
 /// Runs a script on a system from the catalog and returns the final world.
@@ -22,11 +21,17 @@ func play(
   let run = try Run(name: "test", scenario: reader.finish(), branches: Branches(end: position))
   let world = Playback(playing: run).world
   if allowsIgnoredFaults { return world }
-  for ignored in world.ignoredCommands where ignored.command.isMessageFault {
+  if let ignored = world.ignoredCommands.first(where: \.command.isMessageFault) {
     let command = CommandText(roster: world.roster).print(ignored.command)
-    Issue.record("\(command) had no effect on \(system): \(ignored.explanation(in: world.roster))")
+    throw IgnoredFaultError(
+      description: "\(command) had no effect on \(system): \(ignored.explanation(in: world.roster))")
   }
   return world
+}
+
+/// Thrown when a script's message fault has no effect.
+struct IgnoredFaultError: Error, CustomStringConvertible {
+  let description: String
 }
 
 extension Command {

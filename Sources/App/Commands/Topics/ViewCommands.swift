@@ -24,7 +24,7 @@ struct ShowViewCommand: NamedCommand {
       ShowViewCommand(view: play.context.homePanel == .spaceTime ? .cluster : .spaceTime)
     },
     KeyBinding(
-      "v", "next view: cluster, space-time, space-time turned, charts, runs, tape, gantt, bars",
+      "v", "next view: cluster, space-time, space-time turned, and so on",
       example: "view cluster"
     ) { ShowViewCommand(view: $0.workspace.nextView(in: $0.context)) },
   ]
