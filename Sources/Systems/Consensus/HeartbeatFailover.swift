@@ -14,9 +14,9 @@ import Engine
 /// recognize requests it has already executed. With `dedupe off` it skips that check, so a request that the
 /// network duplicates is written twice.
 ///
-/// `majority` follows Viewstamped Replication, with one exception: VR picks the newest log among a majority,
-/// whereas we use Raft's rule of refusing to vote for an older log (Ongaro & Ousterhout, 2014, §5.4.1).
-/// `alone` is what two-node failover scripts do.
+/// `rule majority` follows Viewstamped Replication, with one exception: VR picks the newest log among a
+/// majority, whereas we use Raft's rule of refusing to vote for an older log (Ongaro & Ousterhout, 2014,
+/// §5.4.1). `rule alone` is what two-node failover scripts do.
 struct HeartbeatFailover: System {
   enum Rule: String, CaseIterable, Sendable { case alone, majority }
 
@@ -292,7 +292,8 @@ struct HeartbeatFailover: System {
 
     /// Appends an entry to the log, sends it to the backups and returns its index.
     ///
-    /// With `dedupe` on, a repeated request only returns the index of its existing entry.
+    /// With `dedupe` on, a repeated request isn't appended again, and this returns the index of its existing
+    /// entry.
     private mutating func appendAndReplicate(_ entry: Entry, _ io: inout Effects<Self>) -> Int {
       if settings.dedupe, let index = disk.log.lastIndex(where: { $0.callNumber == entry.callNumber }) {
         return index
@@ -303,7 +304,8 @@ struct HeartbeatFailover: System {
       return index
     }
 
-    /// Sends each pending response whose log entries and heartbeat round a majority has acknowledged.
+    /// Sends each pending response once a majority has acknowledged its log entries and heartbeat round. With
+    /// `rule alone`, sends them all.
     private mutating func sendConfirmedReplies(_ io: inout Effects<Self>) {
       pendingReplies = pendingReplies.filter { reply in
         let confirmers = peers.filter {
@@ -373,7 +375,7 @@ struct HeartbeatFailover: System {
 
     /// Follows `sender` as the primary and returns true. Returns false if `sender` has been superseded.
     ///
-    /// If `sender` is from an older epoch, this also tells it the current epoch, so that it steps down.
+    /// A sender from an older epoch is told the current epoch, so that it steps down.
     private mutating func follow(_ sender: NodeID, epoch: Int, _ io: inout Effects<Self>) -> Bool {
       if epoch < disk.epoch {
         io.send(.ack(epoch: disk.epoch, count: Self.missingLog, round: 0), to: sender)

@@ -178,7 +178,7 @@ struct Synod: System {
     let acceptors: [NodeID]
     fileprivate(set) var settings: Synod
     private(set) var disk: Disk
-    /// The value that the first client asked this proposer for.
+    /// The value in the first client request that this proposer received.
     private var requestedValue: String?
     /// The client requests that are waiting for a decision.
     private var waitingCalls: [CallID] = []
@@ -203,6 +203,7 @@ struct Synod: System {
     }
 
     fileprivate var majority: Int { acceptors.count / 2 + 1 }
+    /// Whether this proposer has been asked to propose a value but hasn't learned the outcome yet.
     fileprivate var isWaiting: Bool { requestedValue != nil && decision == nil }
 
     static let fields: [NodeField<Server>] = [
@@ -232,8 +233,8 @@ struct Synod: System {
     /// The proposal that this node is asking acceptors to accept, or nil outside phase 2.
     private var proposal: Proposal? { if case .accept(let proposal) = phase { proposal } else { nil } }
 
-    /// For the value red: `=red` if this proposer knows it was chosen, `1:red` if this acceptor accepted it
-    /// in ballot 1, or `red?` if this proposer is proposing it.
+    /// The badge's label. If the value is "red", the label is `=red` if this proposer knows it was chosen,
+    /// `1:red` if this acceptor accepted it in ballot 1, or `red?` if this proposer is proposing it.
     private var badgeText: String {
       if let decision { return "=\(decision)" }
       if let accepted = disk.accepted { return "\(accepted)" }
@@ -318,7 +319,8 @@ struct Synod: System {
 
     /// Starts phase 1 with a ballot higher than any this node has seen.
     ///
-    /// Proposers never share a ballot number: the first uses the odd ones and the second the even ones.
+    /// Proposers never share a ballot number: the first proposer uses odd numbers and the second uses even
+    /// ones.
     private mutating func startBallot(_ io: inout Effects<Self>) {
       let latestBallot = max(disk.ballot, highestRivalBallot)
       let firstBallot = (proposers.firstIndex(of: id) ?? 0) + 1

@@ -6,8 +6,9 @@ import Engine
 /// The client retries when it gets no response. Every attempt at a call carries the same idempotency key
 /// (`k1` for the first call). The server applies a payment in one event and responds in the next. With
 /// `dedupe atomic`, it stores the key together with the ledger entry, and responds to a duplicate without
-/// charging again. With `separate`, it stores the key only when it responds, so a crash in between loses the
-/// key. With `off`, it stores no keys (the classic bug). Keys expire after `key_ttl`, by the server's clock.
+/// charging again. With `dedupe separate`, it stores the key only when it responds, so a crash in between
+/// loses the key. With `dedupe off`, it stores no keys (the classic bug). Keys expire after `key_ttl`, by the
+/// server's clock.
 ///
 /// As in Birrell & Nelson, all attempts at a call share an identifier that the callee remembers.
 struct RPC: System {
@@ -258,7 +259,7 @@ struct RPC: System {
       io.reply(.int(result.balance), to: call)
     }
 
-    /// Looks up a key's result in the table, and then among the unacknowledged payments.
+    /// Looks up an idempotency key's result on disk, and then among the unacknowledged payments.
     private func storedResult(forKey key: Int) -> StoredResult? {
       disk.keys.last { $0.key == key } ?? unacknowledged.last { $0.result.key == key }?.result
     }
@@ -311,7 +312,7 @@ extension RPC {
     }
 
     /// Diagnoses a request that the server never handled. `loss` is the event in which the request was lost,
-    /// or nil if it's still in flight.
+    /// or nil if it's still in flight or queued.
     private init(loss: TraceEvent?, in run: Simulation<RPC>) {
       guard let loss else {
         self = .slow

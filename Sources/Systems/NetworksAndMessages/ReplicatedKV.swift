@@ -8,7 +8,7 @@ import Engine
 /// replica drops corrupted messages, and discards a torn log entry when it restarts. With `checksum off`, it
 /// accepts both (the other classic bug).
 ///
-/// The log follows Schneider, Computing Surveys 1990.
+/// The log follows Schneider's state machine approach (ACM Computing Surveys, 1990).
 struct ReplicatedKV: System {
   enum AckPolicy: String, CaseIterable, Sendable {
     case majority
@@ -156,8 +156,8 @@ struct ReplicatedKV: System {
       case replicate(index: Int, entry: Entry)
       /// Confirms that the sender holds the first `count` entries.
       case ack(count: Int)
-      /// Asks the leader for the entries after the first `count`. A follower sends this after a restart, or
-      /// when an entry would leave a gap in its log, to correct the leader's record of its progress.
+      /// Asks the leader for the entries after the first `count`. This corrects the leader's record of the
+      /// follower's progress after a restart, or when an entry would leave a gap in the follower's log.
       case catchUp(count: Int)
     }
 
@@ -294,7 +294,7 @@ struct ReplicatedKV: System {
     mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) { resend(&io) }
 
     private mutating func append(_ entry: Entry, call: CallID, _ io: inout Effects<Self>) {
-      // Acknowledge a retried request, but don't append it again: it would overwrite later writes.
+      // Acknowledge a retried request, but don't append it again, which could overwrite later writes.
       let existingIndex = disk.log.lastIndex { $0.callNumber == entry.callNumber }
       if existingIndex == nil {
         disk.log.append(entry)

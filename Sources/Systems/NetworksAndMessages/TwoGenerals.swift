@@ -1,7 +1,6 @@
 import Engine
 
-/// The Two Generals problem: if messengers can be captured, no number of them guarantees a coordinated
-/// attack.
+/// The Two Generals problem: if messengers can be captured, no protocol can guarantee a coordinated attack.
 ///
 /// The generals win if both attack at dawn, and lose if only one does. g1 sends the plan, and each message is
 /// acknowledged in turn, up to `k` acknowledgments. At dawn, a general attacks if it has sent or received the
@@ -81,8 +80,8 @@ struct TwoGenerals: System {
     }
   ]
 
-  /// The generals always decide at the first dawn. The extra time allows for a clock that's a few seconds
-  /// behind.
+  /// Both generals have made a decision by the first dawn. The extra time allows for a clock that's a few
+  /// seconds behind.
   var recoveryTime: Duration { Self.defaultRecoveryTime + dawn }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<General.Disk>) -> General {
@@ -144,7 +143,7 @@ extension TwoGenerals {
   struct General: Node {
     typealias Request = Never
 
-    /// Identifies a message's position in the exchange.
+    /// Identifies a message by its night and its position in that night's exchange.
     struct MessageID: Equatable, Sendable, Inspectable {
       /// The night on which it was sent, starting from 0.
       let night: Int

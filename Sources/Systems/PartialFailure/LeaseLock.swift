@@ -8,8 +8,9 @@ import Engine
 ///
 /// To guard against that, each lease comes with a fencing token, a number that increases with every grant.
 /// With `fencing all`, storage rejects any read or write whose token is lower than the highest it has seen.
-/// With `fencing writes` it checks only writes, so a stale write that arrives between the next holder's read
-/// and write is accepted and then lost. With `fencing off` it accepts everything, which is the classic bug.
+/// With `fencing writes` it checks only writes. A stale write that arrives between the next holder's read and
+/// that holder's write is then accepted, only to be overwritten. With `fencing off` it accepts everything,
+/// which is the classic bug.
 ///
 /// As in Gray & Cheriton, a worker measures its lease from the moment it sent the request, and a restarted
 /// lock service waits out a full lease. The tokens correspond to Chubby's sequencers (§2.4).
@@ -151,7 +152,7 @@ extension LeaseLock {
       case lines([Line], token: Int)
       case write([Line], token: Int)
       case written(token: Int)
-      /// Storage rejected the request, because it has already seen a higher token.
+      /// The storage server rejected the request, because it has already seen a higher token.
       case stale(token: Int)
     }
 
@@ -419,7 +420,8 @@ extension LeaseLock.Participant {
 // MARK: - The storage server
 
 extension LeaseLock.Participant {
-  /// Updates the highest token seen, and returns whether a request with this token passes the fencing check.
+  /// Returns whether a request with this token passes the fencing check. Also updates the highest token seen,
+  /// except for a read with `fencing writes`.
   private mutating func admit(token: Int, isWrite: Bool) -> Bool {
     let isStale = token < disk.token
     if isWrite || settings.fencing != .writes { disk.token = max(disk.token, token) }

@@ -9,9 +9,8 @@ import Engine
 /// acks. Each rumor carries an incarnation number that only its subject can increase, so a refutation always
 /// overrides the suspicion.
 ///
-/// With `refute off`, a member that goes silent for too long just once is considered dead forever, which is
-/// the classic bug. With `detector all_to_all`, every member sends heartbeats to every other, and there are
-/// no rumors.
+/// With `refute off`, a single long silence gets a member declared dead forever, which is the classic bug.
+/// With `detector all_to_all`, every member sends heartbeats to every other, and there are no rumors.
 ///
 /// In the SWIM paper, see §3.1 for pings, §4.1 for rumors, §4.2 for suspicion and §4.3 for the ping order.
 /// Death is permanent in the paper. Here, as in HashiCorp's memberlist and Serf, a member can refute its own
@@ -31,7 +30,8 @@ struct SWIM: System {
   static let period = Duration.milliseconds(500)
   /// How long a member waits for a direct ack before it asks others to ping the target.
   static let ackTimeout = Duration.milliseconds(150)
-  /// The maximum number of rumors piggybacked on a message, not counting one about the receiver.
+  /// The maximum number of queued rumors piggybacked on a message. A rumor about the receiver may be added on
+  /// top of these.
   static let maxRumorsPerMessage = 6
 
   /// Returns how many times a member retransmits a rumor: 3 × ⌈log₁₀(members + 1)⌉.
@@ -75,8 +75,8 @@ struct SWIM: System {
     }
   ]
 
-  /// Slow enough to follow a message on screen, but fast enough for an indirect ack to arrive within one
-  /// period.
+  /// Slow enough for a viewer to follow a message on screen, but fast enough for an indirect ack to arrive
+  /// within one period.
   static let latency = Duration.milliseconds(40)
   /// Enough for two of the longest passes through the ping list, plus the suspicion timeout.
   static let defaultRecoveryTime = Duration.seconds(40)
@@ -208,7 +208,7 @@ struct SWIM: System {
 
     enum Timer: Hashable, NamedKinds {
       case period, ackTimeout
-      /// The time for this member to refute a suspicion has run out.
+      /// The given member has run out of time to refute a suspicion.
       case verdict(NodeID)
     }
 
@@ -329,8 +329,9 @@ struct SWIM: System {
 
     /// Picks the next member to ping.
     ///
-    /// In round-robin order, each pass covers every live member and then one dead member, in case it has come
-    /// back. The list is shuffled between passes, so a member is pinged again within two passes.
+    /// In round-robin order, each pass covers every member that isn't considered dead, plus one that is, in
+    /// case it has come back. The list is shuffled between passes, so a member is pinged again within two
+    /// passes.
     private mutating func nextProbeTarget(_ io: inout Effects<Self>) -> NodeID {
       if settings.order == .random {
         let index = Int(io.random.below(Int64(nodes.count - 1)))
@@ -366,9 +367,9 @@ struct SWIM: System {
 
     // MARK: Rumors (§4.1 and §4.2)
 
-    /// Returns the data to piggyback on a message, which contains the rumors that have been sent least often.
-    /// If `receiver` is considered suspected or dead, that rumor is included too, so that `receiver` can
-    /// refute it.
+    /// Returns the gossip to piggyback on a message, favoring the rumors that have been sent least often. If
+    /// `receiver` is considered suspected or dead, that rumor is included too, so that `receiver` can refute
+    /// it.
     private mutating func makeGossip(for receiver: NodeID) -> Gossip {
       var rumors: [Rumor] = []
       if membership[receiver.index].state != .alive { rumors.append(rumor(about: receiver)) }

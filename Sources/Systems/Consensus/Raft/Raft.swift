@@ -4,9 +4,9 @@ import Engine
 ///
 /// Each server applies the committed entries of its log to its own copy of the store. The leader acknowledges
 /// a write after applying it, and serves a read after a majority has confirmed that it's still the leader.
-/// Each rule that's on by default can be turned off, which breaks one of the guarantees. PreVote and
-/// CheckQuorum are off by default, as in the paper. Those two keep the cluster available when links fail in
-/// only one direction.
+/// Settings can turn off individual rules to show which guarantees depend on them. PreVote and CheckQuorum
+/// are off by default, as in the paper. Those two keep the cluster available when links fail in only one
+/// direction.
 ///
 /// Client sessions and reads follow §6.3 and §6.4 of Ongaro's dissertation.
 struct Raft: System {
@@ -222,7 +222,7 @@ struct Raft: System {
 
   func epoch(of node: Store) -> Int? { node.disk.currentTerm }
 
-  /// The most up-to-date log contains every committed entry, and so will the log of every future leader.
+  /// The most up-to-date log contains every committed entry, so its writes count as the survivors.
   func survivingWrites(in replicas: [Replica<Store>]) -> SurvivingWrites {
     let log = replicas.compactMap(\.disk?.log).max { $0.lastPosition < $1.lastPosition }
     return .numbers(log?.entries.compactMap(\.serial) ?? [])

@@ -11,18 +11,22 @@ struct RaftConfig: Sendable {
   /// The maximum random amount that's added to each election timeout.
   var electionJitter = Duration.milliseconds(150)
   var heartbeatInterval = Duration.milliseconds(50)
-  /// How long a leader takes to send one message.
+  /// How long a leader takes to send one AppendEntries message.
   var sendTime = Duration.zero
   /// Whether a server votes only for candidates whose logs are up to date (§5.4.1).
   var electionRestriction = true
-  /// Whether a follower compares the term of the entry before the new ones (§5.3).
+  /// Whether a follower checks that the entry preceding the new ones has the term that the leader expects
+  /// (§5.3).
   var consistencyCheck = true
   var commitRule = CommitRule.currentTerm
   /// Whether a new leader starts its term with a no-op entry (§8).
   var appendsNoOp = true
+  /// Whether a server remembers its vote after a restart.
   var persistVotes = true
   /// The maximum number of entries in one AppendEntries message.
   var maxBatchSize = 1
+  /// Whether a server checks that it could win an election before it starts a new term.
   var preVote = false
+  /// Whether a leader steps down when it stops hearing from a majority.
   var checkQuorum = false
 }

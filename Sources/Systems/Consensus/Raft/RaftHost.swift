@@ -13,7 +13,7 @@ struct RaftObservations: Sendable {
   /// The terms in which this server was elected leader.
   var termsWon: Set<Int> = []
   var lastTermWon: Int?
-  /// The log as of this server's last append as leader.
+  /// A fingerprint of the log, taken when this server last won an election or appended an entry as leader.
   var leaderPrefix = LogPrefix()
   /// The longest log prefix that this server has ever applied.
   var appliedPrefix = LogPrefix()

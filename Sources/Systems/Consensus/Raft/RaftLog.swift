@@ -10,7 +10,8 @@ struct RaftEntry<Command: CustomStringConvertible & Sendable>: CustomStringConve
   var description: String { "\(term):\(command?.description ?? "-")" }
 }
 
-/// The term and index of a log entry. The log whose last position is greater is more up to date (§5.4.1).
+/// The term and index of a log entry. Of two logs, the one whose last entry compares greater is more up to
+/// date (§5.4.1).
 struct LogPosition: Comparable, CustomStringConvertible, Sendable {
   let term: Int
   let index: Int

@@ -16,7 +16,7 @@ enum RaftMessage<Command: CustomStringConvertible & Sendable>: NamedKinds {
   /// `term` is the proposed term if the pre-vote is granted, and the sender's current term if it isn't.
   case preVoteReply(term: Int, granted: Bool)
 
-  /// The sender's current term, if the message carries it.
+  /// The sender's current term, or nil if the message has no term or only a proposed one.
   var term: Int? {
     switch self {
     case .requestVote(let term, _), .voteReply(let term, _), .appendReply(let term, _, _, _): term

@@ -5,8 +5,8 @@ import Engine
 /// The host node passes in messages and timers, and applies the entries that `takeNextCommitted()` returns.
 ///
 /// This implements Figure 2 of Ongaro & Ousterhout, "In Search of an Understandable Consensus Algorithm",
-/// USENIX ATC 2014. Names and section numbers refer to the extended version. PreVote and CheckQuorum follow
-/// §9.6, §6.2 and §4.2.3 of Ongaro's dissertation (Stanford, 2014).
+/// USENIX ATC 2014. Names and section numbers refer to the paper's extended version. PreVote and CheckQuorum
+/// follow §9.6, §6.2 and §4.2.3 of Ongaro's dissertation (Stanford, 2014).
 struct RaftServer<Host: RaftHost>: Sendable {
   typealias Message = RaftMessage<Host.Command>
 
@@ -155,7 +155,8 @@ struct RaftServer<Host: RaftHost>: Sendable {
     1 + peers.count { now - lastReplyTimes[$0, default: .zero] < config.electionTimeout } >= majority
   }
 
-  /// Whether a log that ends at `lastLog` satisfies the election restriction (§5.4.1).
+  /// Whether a log that ends at `lastLog` is at least as up to date as this server's (§5.4.1). Always true if
+  /// the election restriction is off.
   private func isUpToDate(_ lastLog: LogPosition) -> Bool {
     !config.electionRestriction || lastLog >= disk.log.lastPosition
   }
@@ -266,7 +267,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
     io.setTimer(Host.timer(.heartbeat), after: config.heartbeatInterval)
   }
 
-  /// Sends `peer` its next entries, or queues it if sending takes time.
+  /// Sends `peer` its next entries, or adds `peer` to `sendQueue` if sending takes time.
   private mutating func replicate(to peer: NodeID, _ io: inout Effects<Host>) {
     if config.sendTime == .zero {
       sendEntries(to: peer, &io)
@@ -314,7 +315,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
   }
 
   /// Commits up to the last entry that a majority has, provided that it's from the current term (§5.3,
-  /// §5.4.2).
+  /// §5.4.2). The `anyTerm` commit rule drops that condition.
   private mutating func advanceCommitIndex() {
     let index = quorumValue(of: matchIndex, including: disk.log.count)
     let isFromCurrentTerm = disk.log.position(at: index).term == disk.currentTerm
@@ -335,8 +336,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
       reply(ok: false, index: disk.log.count, round: 0, &io)
       return
     }
-    // A term can have two leaders only if some server voted twice. In that case, the two leaders ignore each
-    // other.
+    // A term can have two leaders only if some server voted twice. If so, the leaders ignore each other.
     if role == .leader { return }
     role = .follower
     leader = sender

@@ -6,8 +6,8 @@ import Engine
 /// A decision is final once a majority has accepted it in the same ballot. Ballot 0 belongs to the
 /// coordinator, which proposes `commit` in it when both branches have voted yes. A branch that times out
 /// waiting for the decision starts a higher ballot, and asks the members what they've accepted. It then
-/// proposes the decision that was accepted in the highest ballot, or `abort` if a majority has accepted
-/// nothing. With `majority off`, each member decides alone, which is the classic bug.
+/// proposes the decision that was accepted in the highest ballot, or `abort` if nobody in the majority that
+/// responded has accepted one. With `majority off`, each member decides alone, which is the classic bug.
 ///
 /// Source: Gray & Lamport, "Consensus on Transaction Commit", TODS 31(1), 2006, §4. Ballots work as in
 /// Lamport, "Paxos Made Simple", 2001.
@@ -112,7 +112,8 @@ extension TwoPhaseCommit.Server {
     return true
   }
 
-  /// Proposes `commit` in ballot 0. The coordinator calls this once both branches have voted yes.
+  /// Proposes `commit` in ballot 0, unless this node has promised a higher ballot. The coordinator calls this
+  /// once both branches have voted yes.
   mutating func proposeCommit(_ transfer: Transfer, _ io: inout Effects<Self>) {
     // Ballot 0 is obsolete if a branch has started a higher one in the meantime.
     if promise(for: transfer).ballot > 0 { return }
@@ -133,6 +134,7 @@ extension TwoPhaseCommit.Server {
     recordSupport(from: id, accepted: promise.accepted, ballotIndex: ballots.count - 1, &io)
   }
 
+  /// Appends `ballot` to `ballots`, replacing any earlier ballot for the same transfer.
   private mutating func track(_ ballot: Ballot) {
     ballots.removeAll { $0.transfer == ballot.transfer }
     ballots.append(ballot)

@@ -5,9 +5,9 @@ import Engine
 /// The first node is the coordinator and the next two are the branches. With `mode two_phase`, the
 /// coordinator first asks both branches to prepare. A branch that votes yes logs its vote and locks its
 /// account until it learns the decision. If both vote yes, the transfer commits at the moment the coordinator
-/// logs that decision. It aborts if a branch votes no, or if a vote is still missing after `timeout` or a
-/// coordinator crash. With `wait off`, a branch aborts on its own after `timeout` without a decision. That's
-/// the classic bug, because the other branch may have committed.
+/// logs that decision. It aborts if a branch votes no, if a vote is still missing after `timeout`, or if the
+/// coordinator crashes before deciding. With `wait off`, a branch aborts on its own after `timeout` without a
+/// decision. That's the classic bug, because the other branch may have committed.
 ///
 /// With `mode replicated`, a commit counts only once two of the three nodes have it on disk, so the branches
 /// can reach a decision without the coordinator. With `majority off`, each node decides alone.
@@ -103,7 +103,7 @@ struct TwoPhaseCommit: System {
   /// The initial balance of each branch, in node order.
   private static let openingBalances = [600, 400]
 
-  /// Whether the balances add up to the initial total.
+  /// Whether the balances add up to the initial total. Also true while a node is down.
   private static func isMoneyConserved(in servers: [Server]) -> Bool {
     // The total can't be checked while a node is down.
     guard let nodeCount = servers.first?.nodes.count, servers.count == nodeCount else { return true }

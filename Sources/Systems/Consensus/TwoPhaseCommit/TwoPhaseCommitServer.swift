@@ -9,7 +9,7 @@ extension TwoPhaseCommit {
       case prepare(Transfer), yes(Transfer), no(Transfer), commit(Transfer), abort(Transfer)
       /// A prepared branch asks the coordinator for the decision.
       case getDecision(Transfer)
-      /// Saga and naive modes: apply the transfer immediately, without a vote.
+      /// Saga and naive modes: tells a branch to apply its part of the transfer immediately, without a vote.
       case apply(Transfer)
       /// Saga mode: `undo` tells a branch to reverse its part, or to refuse it if it hasn't been applied yet.
       /// `undone` is the branch's confirmation.
@@ -30,6 +30,7 @@ extension TwoPhaseCommit {
     struct Entry: Equatable, Sendable, CustomStringConvertible {
       let transfer: Transfer
       var state: State
+      /// Whether the transfer has yet to commit or abort on this node.
       var isOpen: Bool { state != .committed && state != .aborted }
       var description: String { "\(transfer) \(state.rawValue)" }
     }
@@ -164,6 +165,7 @@ extension TwoPhaseCommit {
       disk.log.last { $0.transfer == transfer }?.state
     }
 
+    /// Records the transfer's new state on disk, replacing any earlier state.
     private mutating func log(_ state: State, for transfer: Transfer) {
       if let index = disk.log.lastIndex(where: { $0.transfer == transfer }) {
         disk.log[index].state = state
@@ -225,10 +227,10 @@ extension TwoPhaseCommit {
       io.setTimer(.timeout(transfer), after: settings.timeout)
     }
 
-    /// Stops waiting for votes and treats the missing ones as no. That's safe because a commit would have
-    /// been logged before anyone was told about it.
+    /// Stops waiting for votes and aborts, unless this node has already accepted a Paxos proposal. Aborting
+    /// is safe because the coordinator logs a commit before it announces one.
     private mutating func abandonVoting(on transfer: Transfer, _ io: inout Effects<Self>) {
-      // If this node has proposed a commit, a majority may yet accept it, so only a new ballot can decide.
+      // A majority may yet accept the same proposal, so only a new ballot can decide.
       if hasAccepted(transfer) {
         startBallot(for: transfer, &io)
       } else {

@@ -1,16 +1,17 @@
 import Engine
 
-/// Bigtable's tablet servers, which keep no local state, so any of them can take over another's rows.
+/// Bigtable's tablet servers, which keep nothing on their own disks, so any of them can take over another's
+/// rows.
 ///
 /// A table is split into row ranges called tablets. A tablet server appends each write to the tablet's commit
-/// log in GFS, then applies it to its memtable. It may serve only while it holds its Chubby lock, which it
-/// has to keep renewing. When a server loses its lock, the master reassigns its tablets, and the new owners
-/// replay the logs. Each reassignment increments the tablet's fencing token, and GFS rejects writes that
-/// carry an older one.
+/// log in GFS, then applies it to its memtable. It may serve only while it holds its lock in Chubby (the lock
+/// service). The lock is a lease, so the server has to keep renewing it. When a server loses its lock, the
+/// master reassigns its tablets, and the new owners replay the logs. Each reassignment increments the
+/// tablet's fencing token, and GFS rejects writes that carry an older one.
 ///
-/// A server that was paused may have lost its lock without noticing, so it checks its lease before it handles
-/// any event. With `check off` (the classic bug), it skips that check and serves stale reads from its
-/// memtable.
+/// A server that was paused may have lost its lock without noticing, so it checks its own record of the lease
+/// before it handles any event. With `check off` (the classic bug), it skips that check and serves stale
+/// reads from its memtable.
 ///
 /// Locks and reassignment follow §5.2 of the Bigtable paper, the commit log follows §5.3 and §6, and fencing
 /// tokens follow §2.4 of the Chubby paper. Clients don't locate tablets themselves: a server that gets a

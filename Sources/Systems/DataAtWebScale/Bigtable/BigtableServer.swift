@@ -36,7 +36,8 @@ extension Bigtable {
     var pendingWrites: [(entry: Entry, call: CallID)] = []
   }
 
-  /// A tablet server, the master, Chubby or GFS, depending on its ID.
+  /// A tablet server, the master, Chubby (the lock service) or GFS (the file system), depending on its ID.
+  /// Unqualified, "server" in comments and variable names means a tablet server.
   struct Server: Node {
     typealias Request = KeyValueRequest
     enum Timer: String, CaseIterable, NamedKinds { case heartbeat, replay }
@@ -47,15 +48,16 @@ extension Bigtable {
       case renewed(lock: Int, at: Instant)
       /// Each server's lock number (0 if it has none), timestamped with Chubby's clock.
       case locks([Int], at: Instant)
-      /// Assigns a tablet to a server, provided that it still holds this lock.
+      /// The master's order to start serving a tablet. The server ignores it unless it still holds `lock`.
       case serve(RowRange, token: Int, lock: Int)
       /// Asks GFS for a tablet's log, and fences off writes that carry an older token.
       case open(RowRange, token: Int)
       case opened(RowRange, token: Int, [Entry])
       /// Asks GFS to append a write to a tablet's log.
       case log(Entry, RowRange, token: Int)
+      /// Confirms that the write with operation number `call` is in the log.
       case logged(RowRange, token: Int, call: Int)
-      /// Rejects a write because the log has been reopened with a newer token.
+      /// Rejects a write: the log is closed to `token`, because it has since been opened with a newer one.
       case closed(RowRange, token: Int)
       /// Asks the master which server owns the request's row.
       case find(KeyValueRequest, CallID)
@@ -200,7 +202,8 @@ extension Bigtable {
 // MARK: - Tablet server
 
 extension Bigtable.Server {
-  /// Drops all tablets once the lease has expired, because another server may own them by now.
+  /// If `checksLock` is on, drops all tablets once the lease has expired, because another server may own them
+  /// by now.
   private mutating func dropTabletsIfLeaseExpired(_ io: inout Effects<Self>) {
     guard settings.checksLock, io.monotonic >= leaseEnd, !(serving + opening + replaying).isEmpty else {
       return
@@ -229,8 +232,8 @@ extension Bigtable.Server {
     _ request: KeyValueRequest, _ call: CallID, _ io: inout Effects<Self>
   ) -> Bool {
     let tabletIndex = Bigtable.tablet(of: request.key ?? "")
-    guard let index = serving.firstIndex(where: { $0.index == tabletIndex }) else { return false }
-    let tablet = serving[index]
+    guard let position = serving.firstIndex(where: { $0.index == tabletIndex }) else { return false }
+    let tablet = serving[position]
     switch request {
     case .read(let key):
       io.reply(tablet.memtable.last { $0.key == key }.map { .text($0.value) } ?? .none, to: call)
@@ -238,8 +241,8 @@ extension Bigtable.Server {
       if tablet.memtable.contains(where: { $0.callNumber == call.number }) {
         io.reply(.none, to: call)
       } else if !tablet.pendingWrites.contains(where: { $0.call.number == call.number }) {
-        serving[index].pendingWrites.append((Entry(key: key, value: value, callNumber: call.number), call))
-        if tablet.pendingWrites.isEmpty { logNextWrite(of: serving[index], &io) }
+        serving[position].pendingWrites.append((Entry(key: key, value: value, callNumber: call.number), call))
+        if tablet.pendingWrites.isEmpty { logNextWrite(of: serving[position], &io) }
       }
     }
     return true
@@ -254,15 +257,15 @@ extension Bigtable.Server {
 
   /// Applies a logged write to the memtable and acknowledges it to the client (§5.3).
   private mutating func applyNextWrite(
-    of tabletIndex: Int, token: Int, call: Int, _ io: inout Effects<Self>
+    of tabletIndex: Int, token: Int, call callNumber: Int, _ io: inout Effects<Self>
   ) {
-    guard let index = serving.firstIndex(where: { $0.index == tabletIndex && $0.token == token }),
-      serving[index].pendingWrites.first?.call.number == call
+    guard let position = serving.firstIndex(where: { $0.index == tabletIndex && $0.token == token }),
+      serving[position].pendingWrites.first?.call.number == callNumber
     else { return }
-    let write = serving[index].pendingWrites.removeFirst()
-    serving[index].memtable.append(write.entry)
+    let write = serving[position].pendingWrites.removeFirst()
+    serving[position].memtable.append(write.entry)
     io.reply(.none, to: write.call)
-    logNextWrite(of: serving[index], &io)
+    logNextWrite(of: serving[position], &io)
   }
 
   private mutating func openTablet(
@@ -278,10 +281,10 @@ extension Bigtable.Server {
   private mutating func startReplay(
     of tabletIndex: Int, token: Int, entries: [Entry], _ io: inout Effects<Self>
   ) {
-    guard let index = opening.firstIndex(where: { $0.index == tabletIndex && $0.token == token }) else {
+    guard let position = opening.firstIndex(where: { $0.index == tabletIndex && $0.token == token }) else {
       return
     }
-    opening.remove(at: index)
+    opening.remove(at: position)
     replaying.append(Bigtable.Tablet(index: tabletIndex, token: token, memtable: entries))
     if replaying.count == 1 { io.setTimer(.replay, after: settings.replayTime) }
   }
@@ -303,14 +306,14 @@ extension Bigtable.Server {
   private mutating func append(
     _ entry: Entry, to tabletIndex: Int, token: Int, from server: NodeID, _ io: inout Effects<Self>
   ) {
-    guard token == disk.logs[tabletIndex].token, let call = entry.callNumber else {
+    guard token == disk.logs[tabletIndex].token, let callNumber = entry.callNumber else {
       disk.rejectedWriteCount += 1
       io.note("rejects \(entry.text) from \(server): another server has opened the log")
       io.send(.closed(Bigtable.RowRange(tabletIndex: tabletIndex), token: token), to: server)
       return
     }
     if !disk.logs[tabletIndex].entries.contains(entry) { disk.logs[tabletIndex].entries.append(entry) }
-    io.send(.logged(Bigtable.RowRange(tabletIndex: tabletIndex), token: token, call: call), to: server)
+    io.send(.logged(Bigtable.RowRange(tabletIndex: tabletIndex), token: token, call: callNumber), to: server)
   }
 }
 

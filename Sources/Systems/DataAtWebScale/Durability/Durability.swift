@@ -14,7 +14,8 @@ import Engine
 /// week. A network partition blocks their reads but destroys nothing.
 ///
 /// Time is compressed: one second of run time (the simulator's clock) represents one month of model time (the
-/// calendar that the disks age by). The `repair` setting is given in model time.
+/// calendar that the disks age by). The `repair` setting is given in model time, and other times are in run
+/// time unless noted.
 ///
 /// The `nines` metric uses the Markov chain from Ford et al., in which copies fail and are rebuilt one at a
 /// time, and some failures are correlated.
@@ -135,8 +136,8 @@ struct Durability: System {
   /// The duration of a repair, in microseconds of run time.
   fileprivate var scaledRepairTime: Int64 { repairDuration.inMicroseconds / Self.timeScale }
 
-  /// Fewer than seven nines would make some runs lose a photo, because a thousand runs add up to about a
-  /// million photo-years.
+  /// Explains why these settings may lose a photo, or is nil if they give at least seven nines. The bar is
+  /// that high because a thousand runs add up to about a million photo-years.
   var unmetAssumption: String? {
     let nines = Estimate(of: self, dataCenters: dataCenterCount).nines
     return nines < 7 ? "a photo has only \(nines) nines, so some runs lose one" : nil
@@ -234,7 +235,7 @@ extension Durability {
     var fields: [Field] { [Field(name: "count", value: .int(count))] }
   }
 
-  /// The users (the first node) or a data center.
+  /// A data center or, as the first node, all of the service's users.
   struct Site: Node {
     typealias Request = Never
 
@@ -299,6 +300,7 @@ extension Durability {
     }
 
     private var isUserNode: Bool { id.index == 0 }
+    /// Whether this is one of the data centers that the `datacenters` setting stores photos in.
     fileprivate var isInUse: Bool { !isUserNode && id.index <= settings.dataCenterCount }
     /// The copies that belong in this data center.
     private var assignedCopies: CopySet { CopySet(settings, of: isInUse ? id.index : nil) }
@@ -435,8 +437,8 @@ extension Durability {
       }
     }
 
-    /// Rebuilds the copies that are due, and queries the other data centers for any that can't be rebuilt
-    /// from local copies.
+    /// Rebuilds the copies that are due, and asks the other data centers for the photos that can't be
+    /// reconstructed locally.
     private mutating func repair(_ io: inout Effects<Self>) {
       let dueLosses = losses.prefix { $0.time + settings.scaledRepairTime <= now }
       if overdueCopies.isEmpty { lastRepairProgress = now }

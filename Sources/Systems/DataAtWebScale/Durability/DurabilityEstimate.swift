@@ -4,11 +4,11 @@ extension Durability {
   /// An estimate of how likely a photo is to be lost. Losses are too rare to measure by simulating a few
   /// photos, so it's computed with a Markov chain.
   ///
-  /// Each state of the chain is the number of copies missing in each data center. Disks fail at a constant
+  /// Each state of the chain lists how many copies are missing in each data center. Disks fail at a constant
   /// rate, missing copies are rebuilt at a constant rate, and a fire destroys all copies in one data center.
   /// The photo is lost when fewer than `min_fragments` copies remain. Repair times are exponentially
-  /// distributed in the chain but fixed in the simulation, which makes no difference as long as a repair is
-  /// much shorter than a disk's lifetime.
+  /// distributed in the chain but fixed in the simulation, which makes little difference as long as a repair
+  /// is much shorter than a disk's lifetime.
   struct Estimate: Sendable {
     /// The probability that a photo is lost within a year.
     private(set) var annualLossProbability = 1.0

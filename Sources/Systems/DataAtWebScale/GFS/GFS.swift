@@ -11,15 +11,15 @@ import Engine
 /// Chunkservers list their chunks in heartbeats, and the master responds with a lease. A server whose lease
 /// expires can't act as primary and is declared dead. Its chunks are then re-replicated one at a time.
 /// `repair fewest` starts with the chunks that have the fewest replicas, while `repair number` goes in chunk
-/// order, so a chunk that's down to one replica has to wait its turn. Every change to a chunk's replica set
-/// increments its version, which is how stale replicas are detected.
+/// order, so a chunk that's down to one replica has to wait its turn. The master increments a chunk's version
+/// whenever it picks a new replica set, which is how stale replicas are detected.
 ///
 /// Checksums catch a flipped bit when the replica is read. With `checksum off` (the classic bug), corrupt
 /// data is served and replicated as if it were intact.
 ///
 /// In the GFS paper, see §3.1 and §3.2 for leases, ordering and the chain, §4.2 and §4.3 for racks and
 /// re-replication, §4.5 for versions and §5.2 for checksums. In this model, an append carries all of its
-/// chunk's records, so a server that missed some catches up.
+/// chunk's records, so a server that missed earlier appends catches up.
 struct GFS: System {
   enum Placement: String, CaseIterable, Sendable { case any, racks }
   enum RepairOrder: String, CaseIterable, Sendable { case number, fewest }
@@ -39,7 +39,8 @@ struct GFS: System {
   /// Returns the server's rack, numbered from 1. Each rack holds two servers.
   static func rack(of server: NodeID) -> Int { server.index / 2 + 1 }
 
-  /// Returns the chunk that stores `key`. A chunk number maps to that chunk, and any other key is hashed.
+  /// Returns the chunk that stores `key`. A key from "1" to "24" names its chunk directly, and any other key
+  /// is hashed.
   static func chunk(of key: String) -> Int {
     if let number = Int(key), chunks.contains(number) { return number }
     return 1 + key.utf8.reduce(0) { $0 + Int($1) } % chunks.count
@@ -127,7 +128,8 @@ struct GFS: System {
   func reconfigure(_ node: inout Server) { node.settings = self }
 
   func survivingWrites(in replicas: [Replica<Server>]) -> SurvivingWrites {
-    // The first holder that still has the chunk will be the next primary, even if it's down right now.
+    // The first of a chunk's servers that still has a replica will be the next primary, even if it's down
+    // right now.
     .numbers(
       replicas.locations.flatMap { location -> [Int] in
         let copies = location.holders.compactMap { replicas.disk(of: $0)?[location.chunk] }

@@ -1,7 +1,8 @@
 import Engine
 
 extension GFS {
-  /// An appended key-value pair. `call` is the number of the client's operation, which identifies retries.
+  /// An appended key-value pair. `callNumber` identifies the client's operation, so that retries can be
+  /// recognized.
   struct Record: Hashable, Sendable, CustomStringConvertible {
     let key: String
     let callNumber: Int
@@ -55,7 +56,7 @@ extension GFS {
       case discard(chunk: Int, version: Int)
       /// Asks the master where a chunk is.
       case find(chunk: Int, call: Int, append: Bool)
-      /// The response to `find`, including the replicas that can serve reads.
+      /// The response to `find`. `readers` lists the servers that can serve reads.
       case found(ChunkLocation, readers: [NodeID], call: Int)
       /// Asks a server for a chunk's records, if its replica has at least this version.
       case fetch(chunk: Int, version: Int, call: Int)
@@ -124,10 +125,11 @@ extension GFS {
     /// The chunks being copied here. Only the first is in progress.
     private(set) var transfers: [Transfer] = []
 
-    // Master state. The first three arrays are indexed by server and describe its latest heartbeat.
+    // Master state. The first three arrays describe each chunkserver's latest heartbeat, by server index.
     private var lastHeard: [Instant] = []
     private var heartbeatTimestamps: [Instant] = []
     private var reportedVersions: [[Int]] = []
+    /// The chunkservers that the master considers alive.
     private var liveServers = servers
 
     // App state.
@@ -241,7 +243,8 @@ extension GFS.Server {
     io.reply(.none, to: call)
   }
 
-  /// Returns this server's replica of a chunk. If its checksum is wrong, discards it and returns nil (§5.2).
+  /// Returns this server's replica of a chunk. If checksums are on and the replica is corrupt, discards the
+  /// replica and returns nil (§5.2).
   private mutating func verifiedReplica(_ chunk: Int, _ io: inout Effects<Self>) -> GFS.ChunkReplica? {
     guard settings.usesChecksums, disk[chunk]?.isCorrupt == true else { return disk[chunk] }
     io.note("discards its replica of chunk \(chunk): checksum mismatch")
@@ -348,7 +351,8 @@ extension GFS.Server {
     io.send(.lead(location), to: holders[0])
   }
 
-  /// Removes dead servers from the chunk's chain, because they would block every append.
+  /// Removes servers that are dead or have lost their replica from the chunk's chain, because they would
+  /// block every append. Does nothing if no holder would be left.
   private mutating func pruneChain(of chunk: Int, _ io: inout Effects<Self>) {
     let location = disk.locations[chunk - 1]
     let holders = readers(of: location)

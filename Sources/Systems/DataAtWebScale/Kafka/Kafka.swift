@@ -1,7 +1,7 @@
 import Engine
 
-/// A replicated Kafka topic that loses no committed record, with consumers that post each payment exactly
-/// once.
+/// A replicated Kafka topic that loses no committed record, with consumers that post each record, a payment,
+/// to a bank exactly once.
 ///
 /// The topic has two partitions, each a log replicated on three brokers. A partition's leader accepts writes,
 /// and its followers fetch from it. The replicas that keep up form the in-sync replica set (ISR). The high
@@ -14,7 +14,7 @@ import Engine
 /// A broker that restarts registers with the controller again and leaves the ISR until it has caught up. With
 /// `broker_epochs off`, a quick restart goes unnoticed, and a broker with an empty disk can remain leader.
 /// While the ISR is smaller than `min_insync`, the high watermark doesn't advance, and the replicas that left
-/// last remain eligible to lead.
+/// it most recently remain eligible to lead.
 ///
 /// The consumers divide the partitions between them and post records to the bank one at a time. With
 /// `commit together`, the bank stores the offset atomically with the payment. Otherwise, a consumer commits

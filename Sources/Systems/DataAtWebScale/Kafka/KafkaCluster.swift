@@ -19,7 +19,7 @@ extension Kafka {
       inSync = replicas
     }
 
-    /// Removes a restarted broker from the ISR, since it may have lost records.
+    /// Removes a restarted broker from the ISR, and as leader, since it may have lost records.
     fileprivate mutating func remove(_ broker: NodeID, isWiped: Bool, minimum: Int) {
       setInSync(inSync.filter { $0 != broker }, minimum: minimum)
       if leader == broker { leader = nil }
@@ -28,7 +28,7 @@ extension Kafka {
       if isWiped, inSync + eligible != [broker] { eligible.removeAll { $0 == broker } }
     }
 
-    /// Drops dead brokers from the ISR, and replaces the leader if it's one of them.
+    /// Drops dead brokers from the ISR, and elects a leader if the partition has no live one.
     ///
     /// - Returns: Whether the election was unclean, meaning that the new leader may lack committed records.
     mutating func electLeader(among liveNodes: [NodeID], settings: Kafka) -> Bool {
@@ -62,10 +62,11 @@ extension Kafka {
     var partitions = (0..<Kafka.partitionCount).map { PartitionState(leader: brokers[$0], inSync: brokers) }
     /// The live members of the consumer group.
     var readers = consumers
+    /// The group's committed offset in each partition, which is the next record to process.
     var offsets = Array(repeating: 0, count: Kafka.partitionCount)
     var registrations = brokers.map { _ in Registration() }
 
-    /// Returns the partitions assigned to `consumer`. Partitions are distributed round-robin.
+    /// Returns the numbers of the partitions assigned to `consumer`. Partitions are distributed round-robin.
     func partitions(of consumer: NodeID) -> [Int] {
       guard let position = readers.firstIndex(of: consumer) else { return [] }
       return partitions.indices.filter { $0 % readers.count == position }

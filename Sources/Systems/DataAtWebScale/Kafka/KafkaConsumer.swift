@@ -2,7 +2,8 @@ import Engine
 
 extension Kafka {
   /// A member of the consumer group. In each of its partitions, it processes one record at a time: it fetches
-  /// the record, then posts it to the bank and commits its offset in the order that the commit mode requires.
+  /// the record, posts it to the bank (the example's downstream service) and commits its offset. The commit
+  /// mode determines whether the commit happens before, after or atomically with the post.
   struct Consumer: Sendable {
     /// A request that the consumer makes for each record.
     enum Step: Sendable { case fetch, post, commit }
@@ -47,7 +48,7 @@ extension Kafka {
       sendRequest(for: partition, in: cluster, &io)
     }
 
-    /// Moves on to the next step, now that the bank or the controller has confirmed `step`.
+    /// Moves on to the next step, once `step` has been confirmed or abandoned.
     mutating func complete(
       _ step: Step, of partition: Int, nextOffset: Int, in cluster: ClusterMetadata, mode: CommitMode,
       _ io: inout Effects<Server>
@@ -67,7 +68,8 @@ extension Kafka {
       sendRequest(for: partition, in: cluster, &io)
     }
 
-    /// Retries the current step if it has had no response since the previous heartbeat.
+    /// Retries the current step if it has been waiting since the previous heartbeat. With `commit before`, a
+    /// stalled post is abandoned instead.
     mutating func retryIfStalled(
       _ partition: Int, in cluster: ClusterMetadata, mode: CommitMode, _ io: inout Effects<Server>
     ) {

@@ -15,7 +15,7 @@ extension Kafka {
   /// One broker's replica of a partition.
   struct Log: Sendable {
     var records: [Record] = []
-    /// The high watermark. Every in-sync replica has the records below this offset.
+    /// The high watermark. Every in-sync replica has all the records below this offset.
     var watermark = 0
   }
 

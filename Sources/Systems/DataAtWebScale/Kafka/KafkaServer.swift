@@ -7,10 +7,11 @@ extension Kafka {
     enum Timer: String, CaseIterable, NamedKinds { case heartbeat }
 
     enum Message: NamedKinds {
-      /// Reports that a node is alive, and which metadata version it has.
+      /// Reports that a node is alive. `change` is the version of its metadata.
       case heartbeat(change: Int)
       case metadata(ClusterMetadata)
-      /// A leader's request to change the ISR. It's ignored unless `version` is still current.
+      /// A leader's request to change the in-sync replica set (ISR). It's ignored unless `version` is still
+      /// current.
       case alterISR(partition: Int, inSync: [NodeID], version: Int)
       case forward(Record, CallID)
       /// Requests the records starting at offset `from`. `after` is the epoch of the preceding record.
@@ -33,8 +34,8 @@ extension Kafka {
       /// The latest metadata that this node has seen.
       var cluster = ClusterMetadata()
       var logs = Array(repeating: Log(), count: partitionCount)
-      /// On a leader, the in-sync replica set (ISR) that it has proposed for each partition. An entry is
-      /// empty unless a proposal is outstanding.
+      /// On a leader, the ISR that it has proposed for each partition. An entry is empty unless a proposal is
+      /// outstanding.
       var proposedISRs: [[NodeID]] = Array(repeating: [], count: partitionCount)
       /// On a leader, each partition's log length at the start of the current epoch.
       var epochStartOffsets = Array(repeating: 0, count: partitionCount)
@@ -229,8 +230,8 @@ extension Kafka {
 
     // MARK: Leader
 
-    /// Appends a producer's record unless it's a retry, or forwards the record if another broker leads its
-    /// partition.
+    /// Appends a producer's record, unless it's already in the log. If another broker leads the record's
+    /// partition, forwards the record instead.
     private mutating func produce(_ record: Record, _ call: CallID, _ io: inout Effects<Self>) {
       let partition = Kafka.partition(of: record.key)
       let state = cluster.partitions[partition]
@@ -292,7 +293,8 @@ extension Kafka {
         $0 == id ? records.count : fetches[partition][$0.index].offset
       }
       let hasMinInSync = state.inSync.count >= settings.minInSync
-      // Nothing is committed while the ISR is too small, so the eligible replicas stay complete (KIP-966).
+      // Nothing is committed while the ISR is too small, so replicas that just left it can still lead
+      // (KIP-966).
       let watermark = max(disk.logs[partition].watermark, hasMinInSync ? logEnds.min() ?? 0 : 0)
       disk.logs[partition].watermark = watermark
       let isCommitted = { (write: PendingWrite) in
@@ -441,8 +443,8 @@ extension Kafka {
 
     // MARK: Bank
 
-    /// Posts a payment and confirms it. With `commit together`, the bank skips a payment that isn't at the
-    /// next offset. Otherwise it skips duplicates, but only with `idempotency on`.
+    /// Adds a payment to the ledger and confirms it. With `commit together`, the bank skips a payment that
+    /// isn't at the next offset. Otherwise it skips duplicates, but only with `idempotency on`.
     private mutating func post(_ entry: LedgerEntry, for sender: NodeID, _ io: inout Effects<Self>) {
       let storesOffset = settings.commit == .together
       let isDuplicate = disk.ledger.contains { $0.record.call == entry.record.call }

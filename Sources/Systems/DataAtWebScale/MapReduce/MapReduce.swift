@@ -4,8 +4,9 @@ import Engine
 ///
 /// The master assigns 24 map tasks, each of which counts the words on a few pages, and then 6 reduce tasks,
 /// each of which sums the counts for one partition of the words. Together, the partitions form the job's
-/// output, called the index. Map output is stored on the worker's local disk, so when a worker fails, its map
-/// tasks have to run again elsewhere. With `backup on`, idle workers run backup copies of straggling tasks.
+/// output, called the word index. Map output is stored on the worker's local disk, so when a worker fails,
+/// its map tasks have to run again elsewhere. With `backup on`, idle workers run backup copies of straggling
+/// tasks.
 ///
 /// It's safe to run a task twice because tasks are deterministic, and because a reduce task's output
 /// atomically replaces any earlier version. Two classic bugs break these assumptions. With `output append`,
@@ -114,7 +115,7 @@ struct MapReduce: System {
 
   static let defaultRecoveryTime = Duration.seconds(40)
 
-  /// In the worst case, every task has to run again, one at a time on each worker.
+  /// Long enough to detect a dead worker and then run every task again.
   var recoveryTime: Duration { .seconds(10) + timeout + taskTime * 14 }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Machine.Disk>) -> Machine {
@@ -185,6 +186,7 @@ extension MapReduce {
     let nodes: [NodeID]
     var settings: MapReduce
     private(set) var disk: Disk
+    /// The scheduler. Only the master uses it.
     private var master: Master
     /// When the master may start assigning tasks.
     private var schedulingStart = Instant.zero
@@ -369,8 +371,7 @@ extension MapReduce {
       }
     }
 
-    /// Sums the fetched counts and sends them to the index, and retries every second until the index
-    /// confirms.
+    /// Sums the fetched counts and sends them to the file system, retrying every second until it confirms.
     private mutating func commitOutput(_ io: inout Effects<Self>) {
       guard let task else { return }
       let sums = WordCount.sum(TaskID.maps.flatMap { reduceInputs[$0] ?? [] })

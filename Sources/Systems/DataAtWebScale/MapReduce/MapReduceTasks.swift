@@ -3,6 +3,7 @@ import Engine
 extension MapReduce {
   /// Identifies a map task (m1 to m24) or a reduce task (r1 to r6).
   struct TaskID: Hashable, Sendable, CustomStringConvertible {
+    /// The task's zero-based position in a list of all map tasks followed by all reduce tasks.
     let index: Int
     private static let mapCount = 24
     private static let reduceCount = 6
@@ -65,14 +66,14 @@ extension MapReduce {
     let task: TaskID
     let isBackup: Bool
     let start: Instant
-    /// When the attempt ended or, if it's still running, when the worker last made progress.
+    /// When the attempt ended or, if it hasn't finished, when the worker last made progress.
     var end: Instant
     var isFinished = false
     /// Whether the attempt was abandoned, or its output was lost in a crash.
     var isLost = false
 
     /// This attempt as it stands after its worker crashes. Only a completed reduce task survives, because its
-    /// output is in the index rather than on the worker's disk.
+    /// output is in the shared file system rather than on the worker's disk.
     var afterCrash: Attempt {
       var attempt = self
       attempt.isLost = isLost || !isFinished || task.isMap
@@ -89,7 +90,7 @@ extension MapReduce {
     }
   }
 
-  /// The master's scheduler. It's built from worker reports alone, so it can be rebuilt after a restart.
+  /// The master's scheduler. It lives only in memory, and is rebuilt from worker reports after a restart.
   struct Master: Sendable {
     private struct Worker: Sendable {
       var report = Report()
@@ -184,8 +185,9 @@ extension MapReduce {
       return unassignedTask.map { ($0, false) }
     }
 
-    /// Picks a straggler to back up: the longest-running task that has no backup yet and has taken over 1.5
-    /// times as long as the fastest one. The paper backs up every remaining task instead (§3.6).
+    /// Picks a straggler to back up: the longest-running task that has no backup yet, provided that it has
+    /// run over 1.5 times as long as the fastest completed task. The paper backs up every remaining task
+    /// instead (§3.6).
     private func backupTask(of runnable: [TaskID], at now: Instant) -> (TaskID, isBackup: Bool)? {
       guard let shortestTaskDuration else { return nil }
       let stragglers = workers.filter { worker in

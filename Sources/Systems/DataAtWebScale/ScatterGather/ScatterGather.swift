@@ -3,10 +3,10 @@ import Engine
 /// A search engine that fans each query out to every shard, so it's only as fast as the slowest server.
 ///
 /// The pages of this course are split into shards, one per index server. A server normally responds in 10 ms,
-/// but one response in `slow_once_in` takes 200 ms. The load balancer `lb` forwards a search to the front end
-/// `web`, which forwards it to the query processor `query`. That node queries one server per shard, and the
-/// servers respond to the aggregator `root`. Once `root` has every shard, `rank` sorts the pages, and `web`
-/// returns the top five to the user.
+/// but takes 200 ms for one in every `slow_once_in` responses, on average. The load balancer `lb` forwards a
+/// search to the front end `web`, which forwards it to the query processor `query`. That node queries one
+/// server per shard, and the servers respond to the aggregator `root`. Once `root` has heard from every
+/// shard, `rank` sorts the pages, and `web` returns the top five to the user.
 ///
 /// `replicas` puts each shard on several servers. If a shard hasn't responded after `hedge`, `root` sends a
 /// hedged request to its next replica and uses whichever response arrives first. After `deadline`, it
@@ -106,7 +106,8 @@ struct ScatterGather: System {
     }
   ]
 
-  /// The roles of the last five nodes. Raw values count from the end, and all other nodes are index servers.
+  /// The roles of the last five nodes. Raw values count back from the last node, which is 1, and all other
+  /// nodes are index servers.
   enum Role: Int {
     case ranker = 1, aggregator, queryProcessor, frontEnd, loadBalancer
 
@@ -133,7 +134,7 @@ struct ScatterGather: System {
 }
 
 extension Simulation<ScatterGather> {
-  /// The front end's state, as of its crash if it's down.
+  /// The front end's state, or its state when it crashed if it's down.
   fileprivate var frontEnd: ScatterGather.FrontEnd? {
     let index = ScatterGather.Role.frontEnd.index(nodeCount: setup.roster.nodes.count)
     return index < 0 ? nil : latestProcess(at: NodeID(index))?.frontEnd
@@ -196,6 +197,7 @@ extension ScatterGather {
     /// On an index server, the shards that it stores.
     private var shards: [(number: Int, index: InvertedIndex, pageCount: Int)] = []
     private var jobs: [Job] = []
+    /// How many jobs this process has started, which is also the number of the latest one.
     private var jobCount = 0
     /// On the aggregator, the partial results of each pending search.
     private var partialResults: [SearchResults] = []

@@ -27,7 +27,7 @@ extension ScatterGather {
     /// Whether each shard has responded. Shard 1 is at index 0.
     private var hasResponded: [Bool]
     private(set) var responseCount = 0
-    /// How many replicas have been tried for the shards that are still missing.
+    /// How many replicas of each missing shard have been queried.
     var replicasTried = 1
     /// The number of hedged requests sent for this search.
     var hedgeCount = 0
@@ -59,7 +59,7 @@ extension ScatterGather {
       pages += hits
     }
 
-    /// These results reduced to the top five pages, best first.
+    /// A copy of these results with only the five highest-scoring pages, best first.
     var ranked: SearchResults {
       var results = self
       for index in pages.indices {
@@ -76,7 +76,8 @@ extension ScatterGather {
       return results
     }
 
-    /// The response to the user: the page titles, plus a warning if the results are partial.
+    /// The response to the user: the page titles, plus a warning if the aggregator knows that shards are
+    /// missing.
     var lines: [String] {
       pages.map(\.description)
         + (seemsComplete ? [] : ["only \(responseCount) of \(shardCount) shards were searched"])
@@ -85,6 +86,7 @@ extension ScatterGather {
 
   /// The front end's state: its pending searches, and the outcomes of recent ones.
   struct FrontEnd: Sendable {
+    /// The searches in progress, each with its start time in microseconds.
     private(set) var pendingSearches: [(search: Search, start: Int64)] = []
     private(set) var lastResults: SearchResults?
     private(set) var log = SearchLog()
@@ -166,8 +168,11 @@ extension ScatterGather {
     }
 
     var count: Int { entries.count }
+    /// The percentage of searches that were slow or timed out.
     var slowShare: Value { Self.share(slowCount, of: count) }
+    /// Shard responses as a percentage of the shards queried.
     var coverage: Value { Self.share(responseCount, of: shardCount) }
+    /// Hedged requests as a percentage of the shards queried.
     var extraLoad: Value { Self.share(hedgeCount, of: shardCount) }
 
     /// Returns a percentage rounded to one decimal, or `.none` if `total` is 0.

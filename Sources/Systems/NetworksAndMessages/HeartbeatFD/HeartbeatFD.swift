@@ -5,12 +5,12 @@ import Engine
 ///
 /// Nodes send heartbeats to a monitor, which suspects any node that stays silent for too long and clears the
 /// suspicion when it hears from the node again. With `detector fixed`, "too long" means `timeout`. With
-/// `detector phi`, it's the time that phi takes to reach `threshold`. With `take_back off`, a suspicion is
-/// never cleared (the classic bug).
+/// `detector phi`, it's the time that the suspicion level phi (see `PhiAccrual`) takes to reach `threshold`.
+/// With `take_back off`, a suspicion is never cleared (the classic bug).
 ///
-/// Chandra & Toueg call suspecting every crashed node completeness, and eventually suspecting no live one
-/// eventual accuracy. Their timeout grows after each false suspicion; a fixed timeout is accurate only if it
-/// exceeds the longest gap between heartbeats.
+/// Chandra & Toueg call these two properties "completeness" and "eventual accuracy". Their timeout grows
+/// after each false suspicion; a fixed timeout is accurate only if it exceeds the longest gap between
+/// heartbeats.
 struct HeartbeatFD: System {
   enum Detector: String, CaseIterable, Sendable { case fixed, phi }
 
@@ -180,7 +180,7 @@ struct Suspicion: Sendable {
 }
 
 extension Simulation<HeartbeatFD> {
-  /// Every crash and restart in true time, which the monitor can't see.
+  /// Every crash and restart, timed by the simulator's clock. The monitor has no access to these.
   fileprivate var powerChanges: [(node: NodeID, at: Instant, isUp: Bool)] {
     (0..<landmarkCount).compactMap { index in
       let event = traceView(traceIndex(ofLandmark: index))
@@ -240,6 +240,7 @@ extension HeartbeatFD {
     private let isLastNode: Bool
     fileprivate(set) var settings: HeartbeatFD
     private(set) var disk: Disk
+    /// On the monitor, the state of each node that it watches.
     fileprivate private(set) var watches: [Watch] = []
     private var heartbeatsSent = 0
     /// Whether a heartbeat is due but is being held back, to simulate a busy node.

@@ -3,9 +3,10 @@ import Engine
 /// The phi accrual failure detector, which measures how unlikely a silence is, given the recent gaps between
 /// heartbeats.
 ///
-/// phi is -log10(1 - F(t)), where F is the exact normal CDF with the window's mean and standard deviation. If
-/// gaps are normally distributed, a live node reaches phi 1, 2 or 3 once in 10, 100 or 1,000 gaps. The code
-/// uses only basic arithmetic and square roots, so every machine computes the same result.
+/// phi is -log10(1 - F(t)), where t is the length of the silence and F is the exact normal CDF with the mean
+/// and standard deviation of a sliding window of gaps. If gaps are normally distributed, a live node reaches
+/// phi 1, 2 or 3 once in 10, 100 or 1,000 gaps. The code uses only basic arithmetic and square roots, so
+/// every machine computes the same result.
 ///
 /// Source: Hayashibara, Défago, Yared & Katayama, "The phi Accrual Failure Detector" (SRDS 2004), 4.3.
 /// Seeding the window with two gaps and enforcing a minimum deviation both come from Akka.

@@ -3,7 +3,7 @@ import Engine
 /// A stream of numbers that, with `transport tcp`, arrive in order and without duplicates within each
 /// connection.
 ///
-/// n1 sends the numbers, and n2 records them as they arrive. With `transport datagram`, they can be lost,
+/// n1 sends the numbers, and n2 records them as they arrive. With `transport datagram`, numbers can be lost,
 /// reordered or duplicated. The TCP-like protocol is in `Stream.swift`.
 struct PingStream: System {
   enum Transport: String, CaseIterable, Sendable { case datagram, tcp }

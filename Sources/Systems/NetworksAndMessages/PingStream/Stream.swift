@@ -33,7 +33,7 @@ struct StreamSender: Sendable {
 
   private(set) var state = State.closed
   private(set) var connection = 0
-  /// Every number written so far, in order.
+  /// Every number written to the stream so far, in order.
   private(set) var written: [Int] = []
   /// How many of the written numbers have been acknowledged.
   private(set) var acknowledgedCount = 0
@@ -138,7 +138,7 @@ struct StreamReceiver: Sendable {
   mutating func receive(_ message: StreamMessage) -> (response: StreamMessage?, numbers: [Int]) {
     switch message {
     case .syn(let newConnection):
-      // A different connection is still open. Acknowledging it makes the sender reset it (3.5.1).
+      // A different connection is still open. An ack for it prompts the sender to reset it (3.5.1).
       if let connection, connection != newConnection {
         return (.ack(next: nextSequence, connection: connection), [])
       }

@@ -3,12 +3,13 @@ import Engine
 /// A server with a request queue, which recovers from an overload only if its load is bounded.
 ///
 /// New clients arrive whether or not earlier ones were served. Setting `population` fixes their number
-/// instead, and each one returns only after its previous call ends. A client waits `timeout` for a response
-/// and retries up to `max_retries` times. The server can't tell that a client has given up, so it processes
-/// abandoned requests too. Retries can therefore keep the queue full long after a brief stall: the classic
-/// bug, with `queue_cap 0` and no retry budget. Bounding the load breaks the cycle, either with a retry
-/// budget (`budget on`) or by rejecting requests when the queue is full (`queue_cap 80`). Another fix is to
-/// favor the clients that are still waiting (`order lifo`, `drop_late on`).
+/// instead, and each client calls again only after its previous call ends. A client waits `timeout` for a
+/// response and retries up to `max_retries` times. The server can't tell that a client has given up, so it
+/// processes abandoned requests too. With an unbounded queue (`queue_cap 0`) and no retry budget, retries can
+/// therefore keep the server overloaded long after a brief stall, which is the classic bug. Bounding the load
+/// breaks the cycle, either with a retry budget (`budget on`) or by rejecting requests when the queue is full
+/// (`queue_cap 80`). Another fix is to favor the clients that are still waiting (`order lifo`,
+/// `drop_late on`).
 ///
 /// On its own, the queue is M/M/1, or M/D/1 with `work fixed`. The retry budget follows chapter 21 of "Site
 /// Reliability Engineering".

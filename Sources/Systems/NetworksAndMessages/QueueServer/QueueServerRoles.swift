@@ -96,9 +96,9 @@ extension QueueServer {
     }
   }
 
-  /// All of the server's clients. Each makes one call, which consists of one or more attempts, and each
-  /// attempt sends one request. Unless `population` is set, they form an open loop: new ones arrive without
-  /// waiting for earlier ones to finish.
+  /// All of the server's clients. A client's call consists of one or more attempts, and each attempt sends
+  /// one request. Unless `population` is set, the clients form an open loop: new calls arrive without waiting
+  /// for earlier ones to finish.
   struct Clients: Sendable {
     /// One attempt at a call.
     private struct Attempt: Sendable {
@@ -132,6 +132,7 @@ extension QueueServer {
 
     private(set) var callCount = 0
     private(set) var succeededCount = 0
+    /// The number of calls that their clients gave up on.
     private(set) var abandonedCount = 0
     /// The number of attempts that are waiting for a response.
     private(set) var pendingCount = 0
@@ -154,10 +155,9 @@ extension QueueServer {
     }
 
     var responsesInLastSecond: Int { recentOnTimeResponses.count(at: clock) }
-    /// The number of calls that have succeeded, been abandoned or are still in progress.
+    /// The number of calls that have succeeded, have been abandoned or are still in progress.
     var accountedCallCount: Int { succeededCount + abandonedCount + pendingCount + scheduledRetries.count }
-    /// Whether the clients got more than half as many on-time responses as they made new calls in the last
-    /// second.
+    /// Whether the number of on-time responses in the last second is more than half the number of new calls.
     var isWellServed: Bool { responsesInLastSecond * 2 > recentCalls.count(at: clock) }
 
     mutating func inheritStatistics(from previous: Clients) {
@@ -240,7 +240,7 @@ extension QueueServer {
       if settings.population > 0 { scheduleArrival(&io) }
     }
 
-    /// Sends a call's attempt number `ordinal`.
+    /// Sends one attempt at a call. `ordinal` is 1 for the first attempt.
     private mutating func sendAttempt(
       _ ordinal: Int, _ disk: inout Participant.Disk, _ io: inout Effects<Participant>
     ) {

@@ -4,8 +4,8 @@ import Engine
 ///
 /// Each web server gets four visitors per second. For each page, it requests the content from the first `db`
 /// instance and recommendations from the first `recs` instance. If an instance doesn't respond within
-/// `timeout`, the server tries the next one. With `retry off`, the server gives up instead, which makes the
-/// second instance useless.
+/// `timeout`, the server tries the next one. With `retry off`, the server gives up instead, so the backup
+/// instances go unused.
 ///
 /// If no `recs` instance responds, the page degrades to a list of popular items. With `fallback off` the page
 /// fails instead. That's the classic mistake, because every added dependency then lowers the site's
@@ -16,7 +16,7 @@ struct Microservices: System {
   /// The services in node order: all the `db` instances come first, then `web`, then `recs`.
   enum Service: Int, CaseIterable, Sendable { case db, web, recs }
 
-  /// The kind of page that a visitor received.
+  /// What a visitor received: a full page, a degraded page or nothing.
   enum Outcome: String, CaseIterable, Sendable { case full, degraded, failed }
 
   var design = Design.services
@@ -382,8 +382,8 @@ extension Simulation<Microservices> {
     }
   }
 
-  /// Returns the percentage of completed visits that had one of these outcomes, or `.none` if there are no
-  /// visits.
+  /// Returns the percentage of completed visits that had one of these outcomes, or `.none` if no visit has
+  /// completed.
   fileprivate func share(of outcomes: [Microservices.Outcome]) -> Value {
     var matchCount = 0
     var totalCount = 0

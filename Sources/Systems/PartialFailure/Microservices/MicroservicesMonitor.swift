@@ -1,7 +1,7 @@
 import Engine
 
 extension Microservices {
-  /// Checks each visit's outcome against the messages that the web server exchanged for it.
+  /// Checks the outcome of each visit that calls other services against the messages exchanged for it.
   struct PageMonitor: Monitor {
     /// The instances that were called for one visit, and those that responded.
     struct Visit: Sendable {
