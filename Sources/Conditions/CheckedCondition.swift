@@ -24,7 +24,7 @@ package struct CheckedCondition: Hashable, Sendable {
   /// Whether it ranges over pairs of events, which takes quadratic time.
   package let comparesEvents: Bool
 
-  /// Whether its evaluator must observe the world after every event.
+  /// Whether it depends on the run's history, so that its evaluator must observe every event.
   package var needsTrace: Bool { !temporalTerms.isEmpty }
 
   /// Whether it reads `LearnerState`. If so, its value can change even when no event occurs.

@@ -11,7 +11,8 @@ package enum ViewCommandName: String, CaseIterable, Sendable {
   case hint, replay, compare, chaos, copy, lessons, help, quit, why, find, filter
   case saveScenario = "save-scenario", saveRun = "save-run"
   case scale, order, snapshot, note
-  /// Changes a setting of the program. The `set` command that changes the simulated system is `Command.set`.
+  /// Changes a setting of the program. Not to be confused with `Command.set`, which changes the simulated
+  /// system.
   case set
 
   /// The name as lessons spell it, with `_` in place of spaces and hyphens.

@@ -1,6 +1,6 @@
 import Engine
 
-/// Checks the two-argument functions: `happened_before`, `concurrent`, `link` and `reachable`.
+/// Type-checks the two-argument functions: `happened_before`, `concurrent`, `link` and `reachable`.
 extension ConditionChecker {
   mutating func binaryCall(
     _ name: String, _ arguments: [Expression], at location: SourceLocation
@@ -117,7 +117,7 @@ extension Value {
   }
 }
 
-/// An incremental query over a run's events that examines each event, or each pair, only once.
+/// An incremental query over a run's events that examines each event, or each pair of events, only once.
 ///
 /// A query over pairs stops after `ConditionLimits.maxPairedEvents` events. If it's still undecided by then,
 /// it has no value.

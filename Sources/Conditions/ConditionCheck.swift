@@ -48,7 +48,8 @@ package struct ConditionChecker {
   }
 
   let scope: ConditionScope
-  /// Whether the checker is inside `in_run` or a query over `runs`, where the learner's state is unavailable.
+  /// Whether the checker is inside `in_run`, a query over `runs`, or a column of the runs table. The
+  /// learner's state is unavailable there.
   var isInOtherRun = false
   /// Whether the checker is inside a column of the runs table, which can't query other runs.
   var isInRunColumn = false
@@ -160,7 +161,7 @@ package struct ConditionChecker {
     -> TypedTerm
   {
     var elementType: ValueType?
-    if case .list(let item) = expected { elementType = item }
+    if case .list(let itemType) = expected { elementType = itemType }
     if expected == .clock { elementType = .int }
     var terms: [Term] = []
     var type = ValueType.any

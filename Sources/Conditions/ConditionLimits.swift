@@ -1,4 +1,4 @@
-/// Limits that keep a condition from an untrusted lesson from hanging the program.
+/// Limits that stop an untrusted lesson's conditions from hanging the program.
 package enum ConditionLimits {
   /// The maximum number of nodes in a syntax tree.
   package static let maxSize = 2_000
@@ -8,7 +8,7 @@ package enum ConditionLimits {
   package static let maxPairedEvents = 4_000
   /// The maximum number of row combinations that nested queries may scan, as estimated by the type checker.
   package static let maxCombinations = 1_000_000
-  /// The size that this estimate assumes for a table that grows during a run.
+  /// The number of rows that the type checker assumes for any table other than `nodes` and `links`.
   package static let assumedRowCount = 100
   /// The step budget for one evaluation, where a step evaluates one term for one row. A condition that
   /// exceeds its budget has no value.

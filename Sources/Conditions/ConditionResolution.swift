@@ -95,8 +95,8 @@ extension ConditionChecker {
     return error(location, "unknown name \"\(name)\"\(suggestion)")
   }
 
-  /// Sets `readsLearnerState` if `term` reads the learner's state. Throws if that happens inside `in_run`,
-  /// where the state isn't available.
+  /// Sets `readsLearnerState` if `term` reads the learner's state. Throws if the term is evaluated in another
+  /// run, where that state isn't available.
   mutating func recordLearnerAccess(_ term: Term, _ name: String, at location: SourceLocation)
     throws(Diagnostic)
   {
@@ -246,7 +246,8 @@ extension ConditionChecker {
       return TypedTerm(.queryRuns(quantifier, filter: filter), type)
     }
     let (rows, _) = try bind(source, value: nil)
-    // The events table is append-only, so a filter that reads nothing else can be evaluated incrementally.
+    // The events table is append-only, so a filter that depends only on its rows can be evaluated
+    // incrementally.
     if source.table == "events", frames.isEmpty, quantifier != .share, rows.filter?.dependsOnlyOnRows ?? true
     {
       temporalTerms.append(TemporalTerm(kind: .events(quantifier, rows), inner: .constant(.bool(true))))

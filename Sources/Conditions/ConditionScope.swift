@@ -12,7 +12,7 @@ package struct ConditionScope: Sendable {
   package var questions: [String]
   /// The names of the runs in scope.
   package var runs: [String]
-  /// The system's tables, followed by the tables of the learner's claims.
+  /// The system's tables, followed by `claimTables`.
   let tables: [TableSchema]
 
   package init(
@@ -26,8 +26,8 @@ package struct ConditionScope: Sendable {
     tables = schema.tables.map { Self.addingSymbolTypes($0, schema) } + Self.claimTables
   }
 
-  /// The tables of the learner's claims about a run, such as the order of two events. Each claim is one row;
-  /// see `CheckedClaim.row`.
+  /// The tables of the learner's claims: statements about a run that the program checks, such as the order of
+  /// two events. Each claim is one row; see `CheckedClaim.row`.
   private static let claimTables = [
     TableSchema(
       "labels", "The labels that the learner gave to pairs of events.",

@@ -86,7 +86,7 @@ extension Value {
     }
   }
 
-  /// Wraps the result of an integer operation, or returns `.none` if it overflowed.
+  /// Converts the result of an integer operation to a `Value`, or returns `.none` if it overflowed.
   private static func exact(_ result: (partialValue: Int, overflow: Bool), _ makeValue: (Int) -> Value)
     -> Value
   {
@@ -191,8 +191,8 @@ extension Value {
 }
 
 extension Aggregate {
-  /// Aggregates the values, ignoring missing ones. If none remain, `sum` is `zero`, `distinct` is 0, and the
-  /// rest are `.none`.
+  /// Aggregates the values, ignoring missing ones. If none remain, `sum` returns `zero`, `distinct` returns
+  /// 0, and the other aggregates return `.none`.
   func result(of values: [Value], zero: Value) -> Value {
     let operands = values.filter { $0 != .none }
     switch self {

@@ -18,7 +18,7 @@ package struct Evaluator: Equatable, Sendable {
   package let condition: CheckedCondition
   private var states: [TemporalState]
   /// How many more steps `observe` may take in this run, where a step evaluates one term for one row. Once
-  /// they run out, the condition has no value.
+  /// this reaches zero, the condition has no value.
   private var stepsLeft: Int
   /// The step budget for a single evaluation.
   private let maxSteps: Int
@@ -185,7 +185,7 @@ struct Evaluation {
   private var tables: [[[Value]]?]
   /// The stack of rows bound by the enclosing queries, outermost first.
   var rows: [[Value]] = []
-  /// The number of terms evaluated so far.
+  /// The number of steps taken so far. Each evaluation of a term is one step.
   var stepCount = 0
   private let maxSteps: Int
 

@@ -12,7 +12,7 @@ package struct Subexpression: Sendable {
   private static let maxListItems = 20
 
   /// Returns the operands of the condition's comparisons and logical operators, without literals or
-  /// duplicates.
+  /// duplicates, up to `maxCount` of them.
   package static func all(of condition: CheckedCondition, in scope: ConditionScope) -> [Subexpression] {
     guard let expression = try? ConditionText.parse(condition.text, at: condition.location) else { return [] }
     var subexpressions: [Subexpression] = []

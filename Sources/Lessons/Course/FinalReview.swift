@@ -3,10 +3,10 @@ package enum FinalReview {
   /// The id of the lesson that the final review follows.
   package static let lastLesson = "design-your-own"
   package static let questionCount = 12
-  /// The rank of a question that was never asked. Lower ranks come first, and answered questions rank from 0
+  /// The rank of a question that was never asked. Lower ranks come first, and answered questions have ranks 0
   /// to 3 (see `reviewRank`).
   private static let unaskedRank = 4
-  /// The highest rank that a wrong answer can have.
+  /// The largest rank that a wrong answer can have.
   private static let maxWrongAnswerRank = 1
 
   /// Selects the review's questions from the lessons' quizzes.

@@ -7,7 +7,7 @@ package enum Glossary {
     /// Synonyms and inflections, including abbreviations used on screen.
     package let alternateForms: [String]
     package let definition: String
-    /// The id of the lesson that teaches it.
+    /// The id of the lesson that teaches the term.
     package let lesson: String
 
     /// Whether any word of the term or its alternate forms starts with `query`, ignoring case.

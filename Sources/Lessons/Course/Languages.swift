@@ -11,7 +11,8 @@ package struct Languages: Hashable, Sendable {
   }
 
   /// Reads the environment the way gettext does. The first nonempty variable among `LC_ALL`, `LC_MESSAGES`
-  /// and `LANG` selects the locale. Unless that's C, `LANGUAGE` can override it with a colon-separated list.
+  /// and `LANG` selects the locale. Unless the locale is C or POSIX, `LANGUAGE` can override it with a
+  /// colon-separated list.
   package init(environment: [String: String]) {
     let localeName = ["LC_ALL", "LC_MESSAGES", "LANG"].lazy.compactMap { environment[$0] }.first {
       !$0.isEmpty

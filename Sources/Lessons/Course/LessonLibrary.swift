@@ -44,7 +44,8 @@ package struct LessonSearchPaths: Sendable {
     "the program itself, which contains the lessons of the course",
   ]
 
-  /// The folders that might hold the course, in search order. Only the first that contains a lesson is used.
+  /// The folders that might hold the course, in search order. Only the first one that contains a lesson is
+  /// used.
   var candidates: [String] {
     if let folder { return [folder] }
     var folders: [String] = []
@@ -95,7 +96,8 @@ package struct LessonLibrary: Sendable {
   package private(set) var entries: [Entry] = []
   /// Errors that aren't recorded in an entry, such as a duplicate lesson id.
   package private(set) var problems: [String] = []
-  /// The folder that the course was loaded from, or nil if no folder has any lessons.
+  /// The folder that the course was loaded from, or nil if the search found none. In that case, any course
+  /// lessons are the built-in ones.
   package private(set) var folder: String?
   /// The systems that lessons can simulate.
   package let systems: Catalog
@@ -206,7 +208,7 @@ package struct LessonLibrary: Sendable {
   private struct Files {
     private(set) var lessons: [String] = []
     private var allTranslations: [(original: String, translation: Translation)] = []
-    /// The maximum number of lessons, and separately of translations.
+    /// The maximum number of lessons. Translations have a separate limit of the same size.
     private static let maxCount = 5_000
 
     mutating func add(_ path: String) {
@@ -264,7 +266,7 @@ package struct LessonLibrary: Sendable {
     }
   }
 
-  /// Whether the path is a folder or a symlink to one.
+  /// Whether `path` is a folder or a symlink to one.
   package static func isFolder(_ path: String) -> Bool {
     fileType(of: FilePath(path).resolvingSymlinks().string) == .typeDirectory
   }

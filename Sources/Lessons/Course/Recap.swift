@@ -13,7 +13,8 @@ extension ReferenceCard {
     self.init(title: lesson.header.title, lines: Self.lines(of: paragraphs) { $0.markup() })
   }
 
-  /// Lays out paragraphs with blank lines between them, except between list items and around headings.
+  /// Converts paragraphs to card lines. A blank line separates paragraphs, except between list items and
+  /// around headings.
   ///
   /// - Parameter markup: Returns the text of any paragraph other than a code block.
   package static func lines(of paragraphs: [Paragraph], markup: (Paragraph) -> String) -> [Line] {

@@ -109,7 +109,8 @@ package struct ReferenceCard: Equatable, Sendable {
     addSection("Goals", sectionLines)
   }
 
-  /// Returns the command for a block's replay with one setting changed, or nil for any other block.
+  /// Returns the `replay` command for a `contrast` block, which replays a run with one setting changed.
+  /// Returns nil for any other block.
   private static func replayLine(_ block: Block.Content, _ lesson: Lesson) -> Line? {
     guard case .contrast(let replay) = block else { return nil }
     let command = CommandText(roster: lesson.scenario.roster).print(replay.command)
@@ -137,8 +138,8 @@ extension Lesson {
 }
 
 extension Paragraph {
-  /// The terms in this paragraph, each with the sentence that contains it. Terms keep their `**` markup in
-  /// the sentence.
+  /// The bold terms in this paragraph, each with the sentence that contains it. Terms keep their `**` markup
+  /// in the sentence.
   var terms: [(term: String, sentence: String)] {
     var sentences = [""]
     var occurrences: [(term: String, sentenceIndex: Int)] = []

@@ -2,7 +2,7 @@ import Conditions
 import Engine
 import Sessions
 
-/// Parses the fences that contain conditions, such as `goal`, `watch` and `branch`.
+/// Parses the fences (fenced code blocks) that contain conditions, such as `goal`, `watch` and `branch`.
 extension LessonReader {
   /// Parses and type-checks a condition that extends to the end of the line. `includingLaterRuns` lets it
   /// refer to runs from later steps.
@@ -108,8 +108,8 @@ extension LessonReader {
     return watches
   }
 
-  /// Reports a condition that queries other runs. Watches are evaluated after every event and hints in every
-  /// frame, which is too often to replay a run.
+  /// Reports a condition that queries other runs. Such a query replays those runs, which is too slow for a
+  /// `watch` (evaluated after every event) or a `hint` (evaluated every frame).
   private mutating func rejectOtherRuns(
     in condition: CheckedCondition, of fenceName: String, at location: SourceLocation
   ) {

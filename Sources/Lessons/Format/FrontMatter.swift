@@ -92,8 +92,8 @@ struct FrontMatter {
     line.contains("#") ? String(split(" " + line, at: " #")[0].dropFirst()) : line
   }
 
-  /// Splits `text` at separators outside of quotes. A quote only opens at the start of a value, so the
-  /// apostrophe in `Little's law` doesn't count.
+  /// Splits `text` at separators outside of quotes. A quoted string can begin only at the start of a value,
+  /// so the apostrophe in `Little's law` doesn't count.
   private static func split(_ text: String, at separator: String) -> [String] {
     if separator == ",", !text.contains("\""), !text.contains("'") {
       return text.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
@@ -189,7 +189,7 @@ struct FrontMatter {
     return header
   }
 
-  /// Reports each key that a translation isn't allowed to change.
+  /// Reports each key that the translation changes but isn't allowed to, and a `lang` that's wrong.
   private mutating func reportForbiddenChanges(of original: LessonHeader, _ expected: LessonHeader) {
     for (key, value, location) in entries {
       switch (key, value) {

@@ -50,13 +50,13 @@ package struct LessonHeader: Equatable, Sendable {
   package var title: String
   package var chapter: Int
   package var minutes: Int
-  /// The hook shown with the title, such as "Two leaders, and still no lost writes". May be empty.
+  /// The teaser shown with the title, such as "Two leaders, and still no lost writes". May be empty.
   package var subtitle = ""
   /// What the learner will do, in a sentence or two. May be empty.
   package var summary = ""
   /// The id that the lesson used to have. Saved progress and recordings with that id still apply.
   package var formerID: String?
-  /// The ids of the lessons recommended first. They never lock this one.
+  /// The ids of the lessons recommended first. The learner can take this lesson without them.
   package var prerequisites: [String] = []
   /// The codes of the misconceptions that the lesson corrects, such as `M4`.
   package var misconceptions: [String] = []
@@ -77,13 +77,14 @@ package struct Step: Equatable, Sendable {
   var sourceHash: UInt64
 }
 
-/// A paragraph or a fence (a fenced code block with instructions for the program), with the line it starts
-/// on.
+/// A paragraph or a fence, along with its line number. A fence is a fenced code block that holds instructions
+/// for the program.
 package struct Block: Equatable, Sendable {
   package var line: Int
   package var content: Content
 
-  /// A paragraph, or one case for each kind of fence. `FenceKind.all` describes the fences.
+  /// What the block contains. Every case but `paragraph` is a kind of fence, and `FenceKind.all` describes
+  /// the fences.
   package enum Content: Equatable, Sendable {
     case paragraph(Paragraph)
     case scenario
@@ -181,14 +182,14 @@ package struct Layout: Equatable, Sendable {
   /// from earlier steps.
   package var showsCluster: Bool?
   package var panels: [String] = []
-  /// Each panel's arguments, keyed by panel name. Usually that's a table; `bars` also takes a column (`nodes
-  /// balance`), and `curve` takes two metrics (`servers throughput`).
+  /// Each panel's arguments, keyed by panel name. Most panels take a table name; `bars` also takes a column
+  /// (`nodes balance`), and `curve` takes two metrics (`servers throughput`).
   package var panelArguments: [String: String] = [:]
   /// The columns of the runs table.
   package var columns: [RunColumn] = []
   /// The logical timestamps shown in the space-time diagram, or nil to let the learner choose.
   package var timestamps: TimestampKind?
-  /// The events that the space-time diagram labels a, b and so on. They apply only to this step.
+  /// The events that the space-time diagram labels a, b and so on. The labels apply only to this step.
   package var events: [EventName] = []
   package static let maxEvents = 9
   /// Who decides whether the clients' history is consistent. Defaults to the program.
@@ -245,7 +246,7 @@ package struct Question: Equatable, Sendable {
     package var number = 1
   }
 
-  /// A substitution of one word, usually a number, applied when the question comes up for review.
+  /// A replacement for one word or number, applied when the question comes up for review.
   package struct Substitution: Equatable, Sendable {
     package var from: String
     package var to: String
@@ -274,7 +275,8 @@ package struct Activity: Equatable, Sendable {
   /// Whether the clock is already running when the page opens.
   package var startsPlaying = false
 
-  /// Whether the step allows a command. `isolate` is one way to create a partition, so `partition` covers it.
+  /// Whether the step allows a command. Allowing `partition` also allows `isolate`, which creates a
+  /// partition.
   package func permits(_ name: String) -> Bool {
     allowedCommands.isEmpty || allowedCommands.contains(name)
       || (name == "isolate" && allowedCommands.contains("partition"))
@@ -296,7 +298,8 @@ package struct Await: Equatable, Sendable {
   package var timeout: Timeout?
 }
 
-/// A state that the learner has to reach in the simulation. All parts must hold at the same time.
+/// A state that the learner has to reach in the simulation. It consists of labeled conditions, called parts,
+/// that must all hold at the same time.
 package struct Goal: Equatable, Sendable {
   package struct Part: Equatable, Sendable {
     package var label: String
@@ -307,7 +310,7 @@ package struct Goal: Equatable, Sendable {
   /// The goal's id. Only a stretch goal (an optional extra challenge) may omit it.
   package var id: String?
   package var parts: [Part]
-  /// Settings under which no sequence of faults can reach this goal.
+  /// Settings under which, according to the author, no sequence of faults can reach this goal.
   package var impossibleUnder: [ImpossibilityAssertion] = []
 }
 

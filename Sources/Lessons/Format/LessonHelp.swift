@@ -80,7 +80,8 @@ package enum LessonHelp {
       + paragraphs.map { wrapped($0, indent: 0, width: width) }.joined(separator: [""])
   }
 
-  /// Word-wraps text into indented lines. Markup is left intact, because this help explains it.
+  /// Word-wraps text into indented lines. Markup is left intact, because the help text documents the markup
+  /// itself.
   private static func wrapped(_ text: String, indent: Int, width: Int) -> [String] {
     let margin = String(repeating: " ", count: indent)
     var lines: [String] = []

@@ -2,8 +2,8 @@ import Conditions
 import Engine
 import Sessions
 
-/// Limits that keep an untrusted lesson from exhausting memory or hanging the program. Exceeding one produces
-/// an error that names it.
+/// Limits that keep an untrusted lesson from exhausting memory or hanging the program. The error for
+/// exceeding a limit says which limit it was.
 package enum LessonLimits {
   package static let maxBytes = 1 << 20
   package static let maxSteps = 200
@@ -22,10 +22,10 @@ package enum LessonLimits {
   package static let maxColumns = 8
   /// The maximum length of a column's name, in characters.
   package static let maxColumnNameLength = 16
-  /// The maximum length of a run that a lesson plays, in simulated time.
+  /// The maximum duration of a run that a lesson plays, in simulated time.
   package static let maxRunDuration = Duration.seconds(86_400)
-  /// The maximum number of events in one run, and across all the runs that `netsplit prove` plays. A run this
-  /// long takes about 100 MB.
+  /// The event limit for a single run. It also caps the total for the scripted runs, replays and solutions
+  /// that `netsplit prove` plays. This many events take about 100 MB.
   package static let maxEvents = 500_000
   /// The maximum number of events across all the random fault scripts tried against one goal.
   package static let maxFaultScriptEvents = 4_000_000
@@ -48,8 +48,7 @@ package enum LessonLimits {
 extension Step {
   /// Returns a diagnostic for each page with more than `LessonLimits.maxWordsPerPage` words.
   ///
-  /// - Parameter lines: The line to report for each block, or nil for a block that isn't in the file being
-  ///   read.
+  /// - Parameter lines: The line number of each block, or nil for a block that a translation omits.
   func overlongPages(lines: [Int?]) -> [Diagnostic] {
     guard !isRecap else { return [] }
     let paragraphLines = indices { if case .paragraph = $0 { true } else { false } }.map { lines[$0] }

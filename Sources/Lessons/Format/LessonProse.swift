@@ -53,7 +53,7 @@ extension LessonReader {
 
   // MARK: Questions
 
-  /// An option whose `why:` and `truth:` lines may still be to come.
+  /// A partially parsed option, whose `why:` and `truth:` lines may not have been read yet.
   private struct OptionDraft {
     var text: String
     var isCorrect: Bool

@@ -43,8 +43,8 @@ extension Lesson {
     return result
   }
 
-  /// Returns when a scripted run ends. That's its `until` time if it has one, and otherwise 2 s after its
-  /// last command. A run with neither ends at 10 s.
+  /// Returns the time at which a scripted run ends. That's its `until` time if it has one, and otherwise 2 s
+  /// after its last command. A run with neither ends at 10 s.
   package func end(of run: ScriptedRun) -> Instant {
     let script = script(of: run)
     if let until = run.script.until ?? script.until { return until.instant }

@@ -1,7 +1,7 @@
 import Engine
 
-/// A lesson file split into front matter, steps, paragraphs and fences (fenced code blocks), whose contents
-/// haven't been parsed yet.
+/// A lesson file split into front matter, steps, paragraphs and fences (fenced code blocks). The text inside
+/// them is still unparsed.
 struct LessonSource {
   struct Line: Equatable, Sendable {
     let number: Int
@@ -17,7 +17,7 @@ struct LessonSource {
   }
 
   struct Fence {
-    /// The words of the info string, with their columns. The first is the fence's kind.
+    /// The words after the opening backticks, with their 1-based columns. The first is the fence's kind.
     let words: [(text: String, column: Int)]
     let line: Int
     let lines: [Line]

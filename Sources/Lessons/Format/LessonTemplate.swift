@@ -14,7 +14,7 @@ package struct LessonTemplate {
   private let operation: String?
   /// The ids of the two goals, chosen so they don't collide with node or client names.
   private let goals: [String]
-  /// A command that changes one setting from its default, if there is one.
+  /// A command that changes one setting from its default, or nil if no setting can be changed.
   private let settingChange: String?
 
   /// Whether `text` is a valid lesson id: a letter followed by letters, digits, `_` or `-`, up to 64

@@ -27,7 +27,8 @@ package enum LessonText {
   }
 }
 
-/// Builds the steps of a lesson from a `LessonSource`, collecting errors along the way.
+/// Builds the steps of a lesson from the paragraphs and fences (fenced code blocks) in a `LessonSource`,
+/// collecting errors along the way.
 struct LessonReader {
   private let source: LessonSource
   let panelNames: [String]
@@ -39,13 +40,13 @@ struct LessonReader {
   private(set) var commandText: CommandText?
   /// The ids of all goals in the lesson.
   private(set) var goalIDs: [String] = []
-  /// The id of the goal that each solution in the lesson belongs to.
+  /// The goal id of each solution in the lesson.
   private(set) var solvedGoalIDs: [String] = []
   /// The names of all runs in the lesson, each with the index of the step that creates it.
   private var runs: [(name: String, step: Int)] = []
   /// The index of the step being read.
   private(set) var stepIndex = 0
-  /// The ids of the goals read so far.
+  /// The ids of the goals read so far, excluding stretch goals.
   var goalsSoFar: [String] = []
   /// The names of the goals and replays read so far, which `[after NAME]` can refer to.
   private(set) var tasksSoFar: [String] = []

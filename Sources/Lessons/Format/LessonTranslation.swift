@@ -6,7 +6,7 @@ import Sessions
 ///
 /// A translation replaces the text that learners read and nothing else:
 ///
-/// - The front matter has the original's `id`, plus `lang`, `title`, `subtitle` and `summary`.
+/// - The front matter repeats the original's `id`, and has its own `lang`, `title`, `subtitle` and `summary`.
 /// - Steps are matched by id. Their paragraphs replace the original's in order, and must use the same live
 ///   values (the `{...}` expressions).
 /// - The `try:` line of a `do` fence counts as a paragraph, as do recap headings, items and code blocks.

@@ -44,8 +44,8 @@ extension Block.Content {
 }
 
 extension [Page] {
-  /// Warnings for predictions whose `truth:` conditions are about a later run than the next one. The next run
-  /// scores a prediction, so the learner would get the verdict before seeing the outcome.
+  /// Warnings for predictions whose `truth:` conditions name runs, but not the next run. A prediction is
+  /// always scored by the next run, so the learner could get the verdict before seeing the outcome.
   fileprivate var misplacedPredictions: [Diagnostic] {
     indices.compactMap { index in
       guard case .question(let question, isPrediction: true) = self[index].task,

@@ -7,7 +7,7 @@ package enum SavedScenario {
   /// a lesson, they reproduce the run.
   package static func text(of session: Session) -> String {
     var scenario = session.scenario
-    // Omit the version, because lessons always use the current model.
+    // Omit the version, because lessons always use the current version of the system.
     scenario.version = nil
     let end = Position(session.end)
     let script = Script(commands: session.branches.commands.filter { $0.position <= end }, until: end)

@@ -12,7 +12,7 @@ package struct Scorecard: Equatable, Sendable {
   }
 
   package struct Grade: Equatable, Sendable {
-    /// The table's rows at the end of the graded run, or nil if the learner completed none of the runs.
+    /// The table's rows at the end of the graded run, or nil if there was no run to grade.
     package let rows: [Row]?
     package let isPassing: Bool
   }
@@ -25,11 +25,11 @@ package struct Scorecard: Equatable, Sendable {
   let table: String
   /// The condition that must hold at the end of the run.
   let passCondition: CheckedCondition
-  /// The id of the step that contains the fence. A learner who doesn't pass resumes there.
+  /// The id of the step that contains the `scorecard` fence. A learner who doesn't pass resumes there.
   package let step: String
   let line: Int
 
-  /// Replays a run and grades its final state. Without a run, the grade is a fail.
+  /// Replays a run and grades its final state. A nil run gets a failing grade.
   func grade(_ run: Run?) -> Grade {
     guard let run else { return Grade(rows: nil, isPassing: false) }
     let rows = (Playback(playing: run).world.rows(of: table) ?? []).map { cells in

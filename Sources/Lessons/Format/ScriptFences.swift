@@ -2,7 +2,7 @@ import Conditions
 import Engine
 import Sessions
 
-/// Parses the fences that set up runs: `run`, `solution`, `do` and `contrast`.
+/// Parses the fences (fenced code blocks) that set up runs: `run`, `solution`, `do` and `contrast`.
 extension LessonReader {
   mutating func scriptedRun(_ fence: LessonSource.Fence) -> ScriptedRun? {
     let lines = statements(fence)
@@ -84,7 +84,8 @@ extension LessonReader {
     "node-view", "why",
   ]
 
-  /// Parses a line such as `3s label n1 3 n2 5 before`. Returns nil for any other line.
+  /// Parses a claim, which is a statement about the run, such as `3s label n1 3 n2 5 before`. Returns nil for
+  /// any other line.
   private func claim(_ line: LessonSource.Line) throws(Diagnostic) -> Timed<Claim>? {
     guard let name = commandName(in: line), Claim.commandNames.contains(name) else { return nil }
     var reader = try TokenReader(line.text, line: line.number)

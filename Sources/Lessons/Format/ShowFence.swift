@@ -65,8 +65,8 @@ extension LessonReader {
 
   /// Returns the words that are valid as a panel's next argument, given the arguments so far.
   ///
-  /// Most panels take a table, and `bars` then takes a numeric column. `curve` takes two metrics or columns
-  /// of the runs table.
+  /// `matrix`, `tape`, `gantt` and `bars` take a table, and `bars` then takes a numeric column. `curve` takes
+  /// two metrics or columns of the runs table, and `settings` takes any number of metrics.
   private func validArguments(of panel: String, after arguments: String?, in layout: Layout) -> [String] {
     let tables = scope?.schema.tables ?? []
     switch (panel, arguments) {

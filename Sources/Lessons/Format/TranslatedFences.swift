@@ -2,7 +2,7 @@ import Conditions
 import Engine
 import Sessions
 
-/// Applies the fences of a translation.
+/// Applies a translation's fences (fenced code blocks) to the original lesson.
 extension TranslationReader {
   /// Applies one fence. `occurrence` counts the earlier fences in this step with the same kind and id.
   mutating func read(
@@ -89,7 +89,8 @@ extension TranslationReader {
 
   // MARK: Questions
 
-  /// Splits a question's fence into the lines of its prompt, and of each option's text and reason.
+  /// Splits a question's fence into the prompt's lines, each option's text lines, and each option's reason
+  /// lines.
   private mutating func questionLines(
     in fence: LessonSource.Fence, _ original: Question
   ) -> (prompt: [String], texts: [[String]], reasons: [[String]]) {
@@ -173,7 +174,7 @@ extension TranslationReader {
 
   private static let optionKeys = ["why", "truth", "because", "right if"]
 
-  /// Returns the translated question's variants, or the original's if it lists none.
+  /// Returns the translated question's variants, or the original's if the translation has none.
   private mutating func translatedVariants(
     _ fence: LessonSource.Fence, for question: Question
   ) -> [[Question.Substitution]] {
@@ -243,8 +244,8 @@ extension TranslationReader {
     return translation
   }
 
-  /// Returns whether this is an `impossible under:` line. If it is, and the original has no such line, this
-  /// also reports an error.
+  /// Returns whether this is an `impossible under:` line. Also reports an error if the original has no
+  /// matching line.
   private mutating func checkImpossibilityLine(_ text: String, at location: SourceLocation, of original: Goal)
     -> Bool
   {

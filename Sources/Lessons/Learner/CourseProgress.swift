@@ -123,8 +123,8 @@ package struct CourseProgress: Hashable, Sendable {
 
   // MARK: Changes
 
-  /// A single update, as a value that can be applied both in memory and to the saved file. An unlabeled
-  /// string is a lesson id, except in `goal`, where it's the goal's id.
+  /// A single update, as a value that can be applied both in memory and to the saved file. Unlabeled `String`
+  /// values are lesson ids, except in the `goal` case, where the value is the goal's id.
   package enum Change: Hashable, Sendable {
     case reach(step: String, lesson: String)
     case finish(String)
@@ -184,8 +184,8 @@ package struct CourseProgress: Hashable, Sendable {
 
   /// Merges in progress from another machine.
   ///
-  /// A finished lesson stays finished. If both sides have a current step for a lesson, the other side's wins.
-  /// An answer that appears on both sides counts once.
+  /// A finished lesson stays finished. If both values have a current step for a lesson, the step in `other`
+  /// wins. An answer that appears in both counts once.
   package mutating func merge(_ other: CourseProgress) {
     for record in other.records {
       let index = recordIndex(for: record.lesson)
@@ -255,7 +255,7 @@ package struct CourseProgress: Hashable, Sendable {
     return hintCounts.isEmpty ? "2" : "3"
   }
 
-  /// The contents of the progress file. Parsing them produces an equal value.
+  /// The contents of the progress file. Parsing this text produces an equal value.
   package var text: String {
     var lines = ["netsplit progress \(oldestSufficientVersion)"]
     for record in records {

@@ -2,7 +2,7 @@ import Conditions
 import Engine
 import Sessions
 
-/// An event that changed whether a part of a goal holds.
+/// An event that made one of a goal's conditions, called parts, true or false.
 package struct GoalPartChange: Equatable, Sendable {
   package let instant: Instant
   /// The index of the event's trace record, or nil if it didn't produce one.

@@ -11,7 +11,8 @@ struct HintSequence: Sendable {
 
   init(_ page: Page) {
     texts = page.hints.flatMap(\.texts)
-    // The hint's commands assume a fresh run, and the learner has probably changed theirs, so reset first.
+    // The hint's commands assume a fresh run, but the learner has probably modified the run, so reset it
+    // first.
     guard page.hasOwnRun, let lastHint = texts.last, lastHint.hasPrefix(":"),
       !lastHint.hasPrefix(Self.resetCommand)
     else {

@@ -51,7 +51,7 @@ package enum LessonEdit: Equatable, Sendable {
 }
 
 extension Lesson {
-  /// Returns the reference to a step that's stored in recordings.
+  /// Returns the value that recordings use to identify a step.
   func stepReference(at index: Int) -> LessonStep {
     LessonStep(lesson: header.id, step: steps[index].id, fingerprint: fingerprint(ofStep: index))
   }

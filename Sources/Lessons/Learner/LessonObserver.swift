@@ -5,7 +5,7 @@ import Sessions
 /// Evaluates a page's conditions after every event, since a condition can hold too briefly for any frame to
 /// catch it.
 struct LessonObserver: Observer {
-  /// A watch and its evaluation state. It fires at most once per run.
+  /// A watch (a condition that pauses the run) and its evaluation state. A watch fires at most once per run.
   struct Watcher: Sendable {
     let watch: Watch
     var evaluator: Evaluator
@@ -89,7 +89,7 @@ extension Run {
   func finalValues(
     of conditions: [CheckedCondition], otherRuns runs: (any RunProvider)? = nil, maxEvents: Int = .max
   ) -> [Value] {
-    // Replays are faster without an observer, and only conditions that depend on the trace need one.
+    // Replays are faster without an observer, and only conditions that depend on the run's history need one.
     let observer = conditions.contains(where: \.needsTrace) ? ConditionObserver(conditions) : nil
     let playback = Playback(playing: self, maxEvents: maxEvents, observer: observer)
     let evaluators = (playback.observer as? ConditionObserver)?.evaluators ?? conditions.map(Evaluator.init)

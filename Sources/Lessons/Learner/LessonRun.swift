@@ -165,8 +165,8 @@ package struct LessonRun: Sendable {
 
   // MARK: Turning pages
 
-  /// Moves to the next page. If the task is still open, the first call stays on the page, and either plays
-  /// its run to the end or warns that the task isn't done.
+  /// Moves to the next page. If the task isn't done, the first call stays on the page, and either plays the
+  /// page's run to the end or warns the learner.
   ///
   /// - Returns: A message for the learner if the page didn't change, or nil if it did.
   package mutating func nextPage(in session: inout Session) -> String? {
@@ -240,7 +240,8 @@ package struct LessonRun: Sendable {
     return !untestedPredictions.isEmpty || pageIndex + 1 < pages.count && stepEndsEarly(at: pageIndex)
   }
 
-  /// Saves the learner's run, if the page has one, before moving to another page.
+  /// Prepares to leave the page: clears its skipped flag if the task is now done, and saves the learner's run
+  /// if the page has one.
   private mutating func leavePage(_ session: inout Session) {
     if taskState == .done, pageState.timeoutStepID == nil { tasks.skippedPages.remove(position) }
     guard goal != nil || page.task == .experiment, page.activity?.newRunName != nil else { return }
@@ -289,7 +290,7 @@ package struct LessonRun: Sendable {
     resetObserver(in: &session)
   }
 
-  /// Restores the record of the learner's commands and claims, which a restart cleared.
+  /// Restores the learner's recorded actions, which a restart cleared.
   ///
   /// - Parameter snapshot: A copy of this value from before the restart.
   package mutating func undoRestart(from snapshot: LessonRun, in session: inout Session) {
@@ -340,7 +341,8 @@ package struct LessonRun: Sendable {
     return nil
   }
 
-  /// Returns the next command from the last hint, or nil if that hint is prose or hasn't been revealed.
+  /// Returns the next command from the page's final hint, or nil if that hint is prose or hasn't been
+  /// revealed.
   package mutating func nextHintCommand() -> String? { pageState.hints.nextCommand() }
 
   // MARK: Tracking the run
@@ -353,8 +355,8 @@ package struct LessonRun: Sendable {
     refresh(&session)
   }
 
-  /// Records a claim about the run, such as the order of two events. The goal isn't rechecked until the next
-  /// `record(commandName:in:)`.
+  /// Records a claim, which is the learner's statement about the run, such as the order of two events. The
+  /// goal isn't rechecked until the next `record(commandName:in:)`.
   package mutating func record(_ claim: CheckedClaim) { stepState.actions.claims.record(claim) }
 
   package mutating func record(idleTime duration: Duration) { idleTime = duration }
@@ -415,7 +417,7 @@ package struct LessonRun: Sendable {
     pageState.scoredPredictions += answerSheet.takePredictions(askedBefore: position, in: outline)
   }
 
-  /// Returns and clears the message of a watch that has just fired.
+  /// Returns and clears the message of a watch (a condition that pauses the run) that has just fired.
   package mutating func takeAlert(in session: inout Session) -> String? {
     var message: String?
     session.updateObserver { (observer: inout LessonObserver, _) in

@@ -68,8 +68,8 @@ extension LessonRun {
 
   // MARK: Turning pages
 
-  /// A new observer for the page's goal, watches and table columns, or nil if the page has none. Installing
-  /// an observer replays the run, so nil saves time.
+  /// A new observer for the page's goal, watches (conditions that pause the run) and table columns, or nil if
+  /// the page has none. Installing an observer replays the run, so nil saves time.
   var freshObserver: LessonObserver? {
     if goal == nil, step.watches.isEmpty, columns.isEmpty { return nil }
     return LessonObserver(goal: goal, watches: step.watches, columns: columns, learnerState: learnerState)
@@ -77,8 +77,8 @@ extension LessonRun {
 
   /// Returns the id of the next step, or nil at the end of the lesson.
   ///
-  /// An `await` that timed out names the next step. Otherwise, the first branch whose condition holds names
-  /// it, and without such a branch it's the next step in the file.
+  /// In order of precedence, that's the target of an `await` that timed out, the target of the first branch
+  /// whose condition holds, or the next step in the file.
   func nextStepID(in session: Session) -> String? {
     if let id = pageState.timeoutStepID { return id }
     let state = learnerStateWithGoals
@@ -89,8 +89,8 @@ extension LessonRun {
     return branch?.stepID ?? lesson.steps.dropFirst(stepIndex + 1).first?.id
   }
 
-  /// Whether the step ends early at the page with this index, because its task wasn't completed. The pages
-  /// that follow a goal, replay or `await` discuss its outcome, so skipping the task skips them too.
+  /// Whether the step ends early at the page with this index, because its task wasn't completed. The step's
+  /// pages after a goal, replay or `await` discuss its outcome, so skipping the task skips them too.
   func stepEndsEarly(at index: Int) -> Bool {
     !isPreview && !tasks.isCompleted(pages[index], at: PagePosition(step: stepIndex, page: index))
   }
@@ -233,7 +233,7 @@ extension LessonRun {
   /// The hints that have been revealed on this page.
   package var revealedHints: [String] { pageState.hints.revealedHints }
   package var hasMoreHints: Bool { pageState.hints.hasMore }
-  /// The commands in the last hint, or an empty array if that hint is prose.
+  /// The commands in the page's final hint, or an empty array if that hint is prose.
   package var hintCommands: [String] { pageState.hints.commands }
   /// Whether `nextHintCommand()` has just returned the last command.
   package var isAtLastHintCommand: Bool { pageState.hints.isAtLastCommand }
@@ -258,11 +258,11 @@ extension LessonRun {
   package var hintCount: Int { tasks.hintCount }
   /// Whether the learner reached the stretch goal (the optional extra challenge) without a hint.
   package var hasReachedStretchUnaided: Bool { tasks.hasReachedStretchUnaided }
-  /// Whether the lesson counts as done: it's finished, and its scorecard, if it has one, is passed.
+  /// Whether the lesson counts as done: it's finished, and the learner passed its scorecard, if it has one.
   package var isPassed: Bool { isFinished && (lesson.scorecard == nil || grade?.isPassing == true) }
 
-  /// The learner's commands, answers and claims, for evaluating conditions. The reached goals are left out;
-  /// `learnerStateWithGoals` includes them.
+  /// The learner's commands, answers and claims (statements about the run), for evaluating conditions. The
+  /// reached goals are left out; `learnerStateWithGoals` includes them.
   package var learnerState: LearnerState {
     LearnerState(
       commandNames: stepState.actions.commandNames,
@@ -276,7 +276,7 @@ extension LessonRun {
     return state
   }
 
-  /// Returns how many goals the learner has reached, and out of how many. Steps that a branch jumped over
+  /// Returns the number of goals that the learner has reached, and the total. Steps that a branch jumped over
   /// don't count.
   ///
   /// - Parameter isStretch: True to count the optional stretch goals, or false to count the regular ones.

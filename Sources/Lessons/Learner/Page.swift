@@ -46,8 +46,8 @@ package struct Page: Equatable, Sendable {
   var isReplay: Bool { if case .replay = task { true } else { false } }
   var question: Question? { if case .question(let question, _) = task { question } else { nil } }
 
-  /// Whether the learner can move on without completing the task. A scripted run isn't skippable, because
-  /// Enter plays it to the end.
+  /// Whether moving on without completing the task counts as skipping it. A scripted run isn't skippable,
+  /// because Enter plays it to the end.
   var isSkippable: Bool {
     switch task {
     case .goal, .replay, .await: true
@@ -78,7 +78,7 @@ package struct Page: Equatable, Sendable {
   /// Whether the page's goal comes with a fresh run, which the learner can restart at any time.
   var hasOwnRun: Bool { goal != nil && (activity?.newRunName != nil || isStretch) }
 
-  /// Whether the page is only for watching, and doesn't invite any command that changes the run.
+  /// Whether the learner is only meant to watch the page's run, not to change it.
   var isReadOnly: Bool {
     switch task {
     case .read, .question, .run, .replay: return true
@@ -209,7 +209,8 @@ extension Lesson {
   /// Returns the names of the earlier runs that must be played in order to start the lesson at a step.
   ///
   /// These are the last run before the step, plus any run that a later page replays, quotes in its prose,
-  /// lists in the table of runs, or queries in a goal, `await` or branch.
+  /// or queries in a goal, `await` or branch. If a remaining step shows the table of runs, all earlier runs
+  /// are needed.
   func runNames(neededFromStep step: Int) -> [String] {
     let earlierPages = steps[..<step].flatMap(Page.pages)
     let remainingPages = steps[step...].flatMap(Page.pages)
@@ -236,7 +237,7 @@ extension Lesson {
     return names
   }
 
-  /// Returns the layout in effect at a step. Everything but the highlighted events carries over from earlier
+  /// Returns the layout in effect at a step. Everything but the labeled events carries over from earlier
   /// steps.
   func layout(at step: Int) -> Layout {
     var layout = steps[...step].compactMap(\.layout).reduce(Layout()) { $0.updated(by: $1) }

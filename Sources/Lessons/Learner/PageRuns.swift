@@ -31,7 +31,7 @@ struct PageRuns: Sendable {
     entries.last { positions.contains($0.position) }?.run
   }
 
-  /// Returns the most recent run before a page, which that page shows if it has no run of its own.
+  /// Returns the most recent run before a page. A page with no run of its own shows this one.
   /// `isLearnerRun` is true if the learner controlled the run, and false if it was scripted.
   func latest(before position: PagePosition, in outline: LessonOutline) -> (run: Run, isLearnerRun: Bool)? {
     for entry in outline.entries(before: position).reversed() where entry.page.runName != nil {

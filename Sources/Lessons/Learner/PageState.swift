@@ -40,7 +40,7 @@ struct PageState: Sendable {
   var replayEnd: Instant?
   /// The end of the earlier run that this page discusses, or nil if the learner may play past it.
   var earlierRunEnd: Instant?
-  /// Whether the learner ran a command in a run that was only meant to be watched. If so, playback no longer
+  /// Whether the learner changed a run that they were only meant to watch. If so, playback no longer
   /// stops at the run's end.
   var hasChangedRun = false
   /// The alert that last paused the run, if any.
@@ -56,7 +56,7 @@ struct PageState: Sendable {
     hints = HintSequence(page)
   }
 
-  /// Creates the state of a page, taking into account what the learner has already answered and reached.
+  /// Creates the state of a page, taking into account the learner's earlier answers and goals.
   init(_ page: Page, answers: AnswerSheet, tasks: TaskRecord) {
     self.init(page)
     switch page.task {

@@ -1,9 +1,9 @@
 /// A spaced-repetition schedule for the quiz questions that a learner has answered.
 ///
-/// Answering a question in its lesson puts it at level 0. It comes due after a number of finished lessons or
-/// a number of days, whichever comes first, and both intervals grow with the level. A correct answer in a
-/// review moves it up a level, and a wrong one sends it back to level 0. It's retired after the top level.
-/// The deck never reads a clock: callers pass in the day, counted from 1970-01-01.
+/// Answering a question in its lesson puts it at level 0. It comes due after a certain number of finished
+/// lessons or days, whichever is sooner, and both intervals grow with the level. A correct answer in a review
+/// moves it up a level, and a wrong one sends it back to level 0. A question that moves past the top level is
+/// retired. The deck never reads a clock: callers pass in the day, counted from 1970-01-01.
 package struct ReviewDeck: Equatable, Sendable {
   /// A question, with its latest answer and its place in the schedule.
   package struct Card: Equatable, Sendable {
@@ -102,8 +102,8 @@ extension ReviewDeck.Card {
 }
 
 extension CourseProgress.Answer {
-  /// The sort key for reviews: confident mistakes come first, then other mistakes, lucky guesses and the
-  /// rest.
+  /// The sort key for reviews: 0 for a confident mistake, 1 for any other mistake, 2 for a lucky guess, and 3
+  /// for any other correct answer.
   var reviewRank: Int {
     if !isCorrect { return confidence == 3 ? 0 : 1 }
     return confidence == 1 ? 2 : 3

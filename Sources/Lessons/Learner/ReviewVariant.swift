@@ -107,12 +107,13 @@ struct Renaming: Equatable, Sendable {
     name.count > 1 && name.hasPrefix(prefix) && name.dropFirst().allSatisfy { $0.isASCII && $0.isNumber }
   }
 
-  /// Whether any word is derived from one of the names, such as `western`, which renaming would leave behind.
+  /// Whether any word is derived from one of the names, such as `western`, which renaming would leave
+  /// unchanged.
   private static func hasWordsDerived(from names: [String], in words: [String]) -> Bool {
     names.contains { name in name.count > 1 && words.contains { $0 != name && $0.hasPrefix(name) } }
   }
 
-  /// Returns the text with the new names. A name at the start of a sentence keeps its capital letter.
+  /// Returns the text with the new names. A capitalized name stays capitalized.
   func applied(to text: String) -> String {
     var result = ""
     var cursor = text.startIndex
@@ -170,8 +171,8 @@ extension Question {
     ([prompt] + options.flatMap { [$0.text, $0.reason] }).joined(separator: "\n")
   }
 
-  /// Whether the question contains the word that a substitution replaces. A translated question might not, in
-  /// which case reviews don't use that variant.
+  /// Whether the question contains the word that a substitution replaces. A translated question might lack
+  /// it, in which case reviews don't use that variant.
   func canApply(_ substitution: Substitution) -> Bool {
     Renaming.words(of: allText).contains { $0.text == substitution.from }
   }

@@ -20,7 +20,8 @@ struct StepState: Sendable {
   }
 }
 
-/// What the learner has done and claimed since the step was opened or restarted.
+/// The commands that the learner has used, and their claims (statements about the run), since the step was
+/// opened or restarted.
 struct LearnerActions: Sendable {
   /// Command names in the form that conditions use, such as `node_view`.
   var commandNames: [String] = []

@@ -9,8 +9,8 @@ struct TaskRecord: Sendable {
   private(set) var finishedReplays: [String] = []
   /// The ids of the goals and replays that were completed on an earlier visit.
   ///
-  /// They count as completed, but their pages ask for them again, because later pages may need their runs and
-  /// those runs weren't saved. Stretch goals are the exception: their pages open as done.
+  /// They count as completed, but the learner is asked to do them again, because later pages may need their
+  /// runs and those runs weren't saved. Stretch goals are the exception: their pages open as done.
   var previouslyCompletedIDs: [String] = []
   /// The pages whose task was skipped during this visit and hasn't been done since.
   var skippedPages: Set<PagePosition> = []
@@ -28,8 +28,8 @@ struct TaskRecord: Sendable {
     return reachedGoals.contains(id) || finishedReplays.contains(id) || previouslyCompletedIDs.contains(id)
   }
 
-  /// Like `isCompleted`, but false if the learner skipped the page most recently. A task from an earlier
-  /// visit can be completed and still be skipped now, in which case its run doesn't exist.
+  /// Like `isCompleted`, but false if the page is in `skippedPages`. A task that was completed on an earlier
+  /// visit can be skipped on this one, in which case its run doesn't exist.
   func isCompletedAndNotSkipped(_ page: Page, at position: PagePosition) -> Bool {
     isCompleted(page, at: position) && !skippedPages.contains(position)
   }

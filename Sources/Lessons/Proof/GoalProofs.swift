@@ -67,12 +67,12 @@ extension Prover {
 
   // MARK: Reached by its solution
 
-  /// Something that a solution does on the learner's behalf.
+  /// One action in a solution, as a learner would perform it.
   private enum Action: Equatable {
     case command(Command)
-    /// A command that only changes the view, by name.
+    /// The name of a command that changes only the view.
     case view(String)
-    /// An answer about the run, such as the order of two events.
+    /// A statement about the run that the program checks, such as the order of two events.
     case claim(Claim)
     /// Bookmarks the run so far under this name.
     case bookmark(String)
@@ -167,7 +167,7 @@ extension Prover {
   }
 
   /// Submits one of a solution's claims about the run, and records a failure if the claim is wrong. Snapshots
-  /// and notes never fail here, because only the goal says what they have to show.
+  /// and notes aren't right or wrong in themselves, so only the goal's conditions check them.
   private mutating func submitClaim(
     _ claim: Claim, in playback: inout Playback, line: Int, subject: String, at position: Position
   ) {

@@ -123,8 +123,8 @@ struct GoalSearch {
     return result
   }
 
-  /// Plays the fault plan for a seed, and returns its commands up to the time when it reaches the goal.
-  /// Returns nil if it never does, or if the event budget runs out.
+  /// Plays the fault plan for a seed, and returns its commands up to the moment the goal is reached. Returns
+  /// nil if the goal is never reached, or if the event budget runs out.
   mutating func solution(seed: UInt64) -> (commands: [Timed<Command>], reachedAt: Instant)? {
     guard !isExhausted,
       let plan = try? FaultPlan(
@@ -189,7 +189,7 @@ struct GoalObserver: Observer {
   private var setupCommandsLeft: Int
 
   init(_ goal: Goal, learnerState: LearnerState, setupCommandCount: Int) {
-    // Conditions on the trace are cheap to check, so they go first and short-circuit the others.
+    // Temporal conditions are cheap to check, so they go first and short-circuit the others.
     let conditions = goal.parts.map(\.condition)
     parts = (conditions.filter(\.needsTrace) + conditions.filter { !$0.needsTrace }).map { Evaluator($0) }
     self.learnerState = learnerState

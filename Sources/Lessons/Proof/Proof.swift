@@ -5,7 +5,8 @@ import Sessions
 /// Verifies a lesson by simulation, for `netsplit prove`.
 ///
 /// Every goal must start out unmet and be reached by its solution, the options marked correct must match what
-/// happens, scripted runs and replays must be playable, and watches must fire.
+/// happens, scripted runs and replays must be playable, and every watch (a condition that pauses the run)
+/// must fire.
 package enum Proof {
   /// The default seeds for the random fault plans that are played against goals.
   package static let defaultSeeds: Range<UInt64> = 0..<200
@@ -14,9 +15,9 @@ package enum Proof {
   package struct Finding: Equatable, Sendable {
     /// The line in the lesson file that was checked.
     package let line: Int
-    /// The fence that was checked, such as `goal g1`.
+    /// The part of the lesson that was checked, such as `goal g1`.
     package let subject: String
-    /// The item within the fence, if any: the label of a goal part or watch, or the text of an option.
+    /// The item within the subject, if any: the label of a goal part or watch, or the text of an option.
     package let label: String?
     /// Whether the check passed.
     package let holds: Bool
@@ -69,7 +70,7 @@ struct Prover {
   /// The current step's watches, which are conditions that pause the run. Once a watch fires, `firing` says
   /// when and in which run.
   private var watches: [(watch: Watch, line: Int, firing: String?)] = []
-  /// The state from when the current step began.
+  /// The state at the start of the current step.
   var stepStart = StepStart()
 
   /// The prover's state at the start of a step.

@@ -15,7 +15,8 @@ extension Prover {
     let commandNames = activity.map(\.allowedCommands).flatMap { $0.isEmpty ? nil : $0 }
     var search = GoalSearch(
       goal, allowedCommands: commandNames, in: lesson, maxEvents: seeds.count * Self.eventBudgetPerSeed)
-    // Searching often uses up the event budget, so copy the search now to give shrinking a budget of its own.
+    // Searching often uses up the event budget, so make a copy with a full budget for shrinking (removing
+    // unneeded commands).
     var shrinker = search
     let solutions = seeds.compactMap { seed in
       search.solution(seed: seed).map { (seed: seed, commands: $0.commands) }
