@@ -2,7 +2,8 @@ import Engine
 
 /// Descriptions of trace records. Everything that displays an event gets its text from here.
 extension TraceView {
-  /// A description of the event without its time or nodes. Durations are exact: `answer t1=1500ms`.
+  /// A description of the event that omits when and where it happened. Durations are exact:
+  /// `answer t1=1500ms`.
   package var text: String { text(formattingValuesWith: \.description) }
 
   /// Like `text`, but with rounded durations: `answer t1=1.5 s`.

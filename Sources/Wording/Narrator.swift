@@ -13,7 +13,8 @@ package struct Narrator: Sendable {
     let fixedParts: [String]
   }
 
-  /// The labeled values of the latest event with a given signature. The three arrays are parallel.
+  /// The labeled values of the latest event with a given signature, and how they've been changing. Each
+  /// array has one element per value.
   private struct ValueHistory: Sendable {
     var values: [Value]
 
@@ -36,12 +37,13 @@ package struct Narrator: Sendable {
   /// the omitted middle.
   static let maxSentences = 80
 
-  /// Whether the previous call's last sentence was about the run's latest event, and no other.
+  /// Whether the last sentence from `narrate` described the run's latest event by itself, not as part of a
+  /// broadcast or a count.
   package private(set) var endedWithLatestEvent = false
 
   package init() {}
 
-  /// Returns whether `world` is the same run as in the previous call, at the same or a later moment.
+  /// Returns whether `world` is the run that was last narrated or skipped, at the same or a later moment.
   private func isContinued(in world: any World) -> Bool {
     guard world.traceCount >= processedCount else { return false }
     guard processedCount > 0, let expected = lastRecord else { return true }
@@ -69,8 +71,8 @@ package struct Narrator: Sendable {
     return (record, isNew || Self.isNotable(record, in: world.roster))
   }
 
-  /// Records an event's values, and returns whether they differ from the previous event with the same
-  /// signature. Changes to counters are ignored.
+  /// Saves an event's values. Returns true if the event is the first with its signature, or if its values
+  /// differ from the previous one's. Changes to counters are ignored.
   private mutating func recordValues(_ record: TraceView) -> Bool {
     let parts = record.payload?.parts ?? []
     var fixedParts = [record.payload?.name ?? record.text]
@@ -99,8 +101,8 @@ package struct Narrator: Sendable {
     return isNew
   }
 
-  /// Returns whether an event gets its own sentence even when it repeats. Only node timers and original
-  /// messages between nodes can be collapsed.
+  /// Returns whether an event gets its own sentence even when it repeats. The only events that can be
+  /// collapsed are timers and messages between nodes, excluding duplicates.
   private static func isNotable(_ record: TraceView, in roster: Roster) -> Bool {
     switch record.kind {
     case .send, .receive, .lost, .timer:
@@ -229,8 +231,8 @@ private struct RepeatCounter {
     }
   }
 
-  /// Returns a summary such as `... 12 heartbeats, 4 lost heartbeats` and resets the counts. The result is
-  /// empty if nothing was counted.
+  /// Resets the counts and returns one summary line, such as `... 12 heartbeats, 4 lost heartbeats`.
+  /// Returns no lines if nothing was counted.
   mutating func flush() -> [String] {
     guard !counts.isEmpty else { return [] }
     let summary = counts.map { "\($0.count) " + Self.plural($0.label, $0.count) }.joined(separator: ", ")

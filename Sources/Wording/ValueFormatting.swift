@@ -26,8 +26,8 @@ package func abbreviated(_ time: Duration) -> String {
   return "\(sign)0.\(thousandths) ms"
 }
 
-/// Formats a duration in tenths of a second, such as `0.9 s`. It switches to whole seconds at 100 s, to
-/// minutes at 10 minutes, and to hours at 2 hours.
+/// Formats a duration in seconds with one decimal place, such as `0.9 s`. It switches to whole seconds at
+/// 100 s, to minutes at 10 minutes, and to hours at 2 hours.
 package func secondsText(_ time: Duration) -> String {
   let tenths = time.inMicroseconds.magnitude / 100_000
   let sign = time.inMicroseconds <= -100_000 ? "-" : ""

@@ -35,7 +35,8 @@ extension Violation {
     }
   }
 
-  /// Describes an event, such as `n2 received n1>n2 syncLog#3`. Returns nil if it didn't invoke a handler.
+  /// Describes an event, such as `n2 received n1>n2 syncLog#3`. Returns nil for kinds of event that don't
+  /// run a node's handler.
   private func describe(_ event: TraceView) -> String? {
     guard let node = event.node.map(roster.name) else { return nil }
     switch event.content {

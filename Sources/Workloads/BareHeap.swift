@@ -1,7 +1,7 @@
 import Engine
 
-/// The baseline that the workloads are compared with: a bare binary heap of 100 events, 24 bytes each, that
-/// reschedules every event as soon as it's due.
+/// The baseline for the benchmarks: a bare binary heap of 100 events, 24 bytes each. Each step reschedules
+/// the earliest event.
 package enum BareHeap {
   private struct Event {
     var time: Int64

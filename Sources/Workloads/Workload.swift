@@ -25,7 +25,8 @@ package enum Workload: String, CaseIterable, Sendable {
   }
 
   /// The number of events in a benchmark run: one startup event per node, plus enough events to deliver two
-  /// million messages. W3 mostly tests timers, so it runs for two million events of any kind after startup.
+  /// million messages. `timerChurn` mostly tests timers, so it runs for two million events of any kind
+  /// after startup.
   package var eventCount: Int {
     switch self {
     case .pingPong: 2_000_200

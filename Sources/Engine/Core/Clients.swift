@@ -4,7 +4,8 @@
 /// its `number`. Each attempt sends the operation's *request* to one node, tagged with a `CallID`. While the
 /// client waits for a reply, it tracks the operation as a *pending call*.
 extension Core {
-  /// Starts an operation. A client sends the request over the network, while a node serves it locally.
+  /// Starts an operation. If `id` is a client, it sends the request over the network. If it's a node, it
+  /// serves the request itself.
   ///
   /// `request` is the system's parsed form of `words`.
   mutating func invoke(_ id: NodeID, _ words: [Word], _ request: some ClientRequest) {

@@ -23,8 +23,8 @@ extension Core {
     if !wasAwaitingDelivery { inFlight[slot].due -= now.microseconds }
     inFlight[slot].sequence = 0
     let messageIndex = inFlight[slot].messageIndex
-    if let holdIndex = holds.firstIndex(where: { $0.messageIndex == messageIndex }) {
-      holds[holdIndex].since = now.microseconds
+    if let stallIndex = holds.firstIndex(where: { $0.messageIndex == messageIndex }) {
+      holds[stallIndex].since = now.microseconds
     } else {
       holds.append(Hold(messageIndex: messageIndex, since: now.microseconds, earlierDuration: 0))
     }
@@ -44,8 +44,10 @@ extension Core {
     inFlight[slot].hasLeftSender = true
     inFlight[slot].due = due
     inFlight[slot].sequence = schedule(.arrive, index: slot, at: due)
-    guard let holdIndex = holds.firstIndex(where: { $0.messageIndex == message.messageIndex }) else { return }
-    holds[holdIndex].earlierDuration += now.microseconds - holds[holdIndex].since
+    guard let stallIndex = holds.firstIndex(where: { $0.messageIndex == message.messageIndex }) else {
+      return
+    }
+    holds[stallIndex].earlierDuration += now.microseconds - holds[stallIndex].since
   }
 
   mutating func clog(_ links: LinkSet, for duration: Duration) {
@@ -69,7 +71,7 @@ extension Core {
         cloggedSlots.append(slot)
       }
     }
-    // Forget the holds of messages that are no longer in flight.
+    // Forget the stalls of messages that are no longer in flight.
     holds.removeAll { !inFlightIndices.contains($0.messageIndex) }
     var previousArrival: Int64 = 0
     for slot in cloggedSlots.sorted(by: { inFlight[$0].messageIndex < inFlight[$1].messageIndex }) {

@@ -35,8 +35,8 @@ struct Core: Sendable {
   var logicalClocks: LogicalClocks
   /// A stack of work that must be done before the current event is complete.
   var pendingWork: [WorkItem] = []
-  /// Whether the running handler's input came from the node's backlog. If so, the node starts on its next
-  /// queued input once the handler's effects have been performed.
+  /// Whether the running handler's input came from the node's backlog of queued inputs. If so, the node
+  /// starts on its next queued input once the handler's effects have been performed.
   var isServingBacklog = false
   /// How long the last delivered message waited for its receiver to thaw, in microseconds.
   var waitedMicroseconds: Int64 = 0
@@ -52,7 +52,7 @@ struct Core: Sendable {
   /// The head of the free list in `inFlight`, or `UInt32.max` if it's empty. Free slots are linked through
   /// their `messageIndex`.
   var firstFreeSlot = UInt32.max
-  /// How long messages in flight have been held or clogged.
+  /// How long each message has been stalled by a `hold` command or a clogged link.
   var holds: [Hold] = []
   /// Faults aimed at messages that haven't been sent yet.
   var deferredFaults: [DeferredFault] = []
@@ -102,7 +102,8 @@ struct Core: Sendable {
     for node in 0..<nodeCount { schedule(.start, index: node, at: 0) }
   }
 
-  /// Starts or ends a batch of writes to every `UniqueBuffer` that events modify.
+  /// Starts or ends a batch of writes, during which the busiest `UniqueBuffer`s skip their copy-on-write
+  /// checks.
   @inline(never)
   mutating func setExclusive(_ isExclusive: Bool) {
     queue.setExclusive(isExclusive)
@@ -159,7 +160,7 @@ struct HandlerCall: Sendable {
   static let none = HandlerCall(.none)
 }
 
-/// A step that must be taken before the current event is complete.
+/// Work that must be done before the current event is complete.
 enum WorkItem: Sendable {
   /// Start the node with this index.
   case start(Int)

@@ -1,4 +1,5 @@
-/// A fixed-size array of counters that use one byte each until any of them exceeds 255.
+/// A fixed-size array of counters that use one byte each. Once any of them exceeds 255, a second, wider
+/// array holds the excess.
 ///
 /// A thousand nodes have a million links, each carrying few messages. At one byte per link, the counts fit in
 /// the CPU cache and a snapshot copies 1 MB instead of 4 MB, which makes `netsplit-bench events W2` about 25%

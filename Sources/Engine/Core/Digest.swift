@@ -30,7 +30,8 @@ package struct Digest: Sendable {
 extension Core {
   /// Returns a hash of the trace and of every node's current state. Identical runs have identical digests.
   ///
-  /// Notes and error messages are excluded, so rewording them doesn't change the digest.
+  /// The nodes' notes and the text of error messages are excluded, so rewording them doesn't change the
+  /// digest.
   ///
   /// - Parameters:
   ///   - inspections: The visible state of each endpoint, which is nil for clients.

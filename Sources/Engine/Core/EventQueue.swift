@@ -7,11 +7,12 @@ struct ScheduledEvent: Sendable {
   enum Kind: UInt8, Sendable {
     /// A node starts for the first time. `index` is the node.
     case start
-    /// A busy node's service time is up. `index` is the node.
+    /// A busy node has spent long enough on its next input, so the handler can run. `index` is the node.
     case finishService
     /// A timed freeze ends. `index` is the node or client.
     case thaw
-    /// The two halves of `Effects.crash`, which have consecutive sequence numbers. `index` is the node.
+    /// The crash and the later restart that `Effects.crash` schedules. They have consecutive sequence
+    /// numbers. `index` is the node.
     case crash, restart
     /// A message arrives. `index` is its slot in `Core.inFlight`.
     case arrive
@@ -19,7 +20,8 @@ struct ScheduledEvent: Sendable {
     case timer
     /// A client's attempt times out. `index` is the operation's number.
     case timeout
-    /// A clog ends. `index` is the directed pair of endpoints; see `Network.endpoints(of:)`.
+    /// A clog (a temporary stall on a link) ends. `index` is the directed pair of endpoints; see
+    /// `Network.endpoints(of:)`.
     case unclog
   }
 
@@ -122,7 +124,8 @@ struct EventQueue: Sendable {
     return event
   }
 
-  /// Removes the first event without advancing the calendar, so earlier events can still be scheduled.
+  /// Removes the first event without advancing the calendar, so that events can still be scheduled before
+  /// the removed one's time.
   mutating func discardFirst() {
     guard front != Self.noEntry else {
       _ = popOverflow()
@@ -189,7 +192,8 @@ struct EventQueue: Sendable {
     front = firstEntry(from: bucket)
   }
 
-  /// Returns the first entry on or after the day at index `start`, or `noEntry` if the calendar is empty.
+  /// Returns the first entry in or after the bucket at index `start`, wrapping around the ring, or
+  /// `noEntry` if the calendar is empty.
   @inline(__always)
   private func firstEntry(from start: Int) -> UInt32 {
     if occupiedWords == 0 { return Self.noEntry }

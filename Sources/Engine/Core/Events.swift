@@ -12,8 +12,8 @@ extension Core {
 
   /// Executes events until one of them needs a node's handler.
   ///
-  /// - Returns: The call for `Simulation` to make. It's `.end` once no events remain at or before `end`, or
-  ///   once the run's total number of events has reached `maxEvents`.
+  /// - Returns: The call for `Simulation` to make. It's `.end` if no more events are due by the time `end`,
+  ///   if `eventCount` has reached `maxEvents`, or if the run has hit its memory limit.
   @inline(never)
   mutating func advance(until end: Int64, maxEvents: Int) -> HandlerCall {
     if _slowPath(!pendingWork.isEmpty) { return nextHandlerCall() }
@@ -100,7 +100,8 @@ extension Core {
 
   // MARK: The queue
 
-  /// Removes obsolete events from the front of the queue, so that `nextEventTime` is accurate.
+  /// Removes obsolete (canceled or rescheduled) events from the front of the queue, so that `nextEventTime`
+  /// is accurate.
   mutating func discardObsoleteEvents() {
     while let next = queue.first, isObsolete(next) { discard(next) }
   }
@@ -121,7 +122,7 @@ extension Core {
     }
   }
 
-  // Like `executeRareEvent`, this stays out of line so that it doesn't take registers from the hot path.
+  // Like `executeRareEvent`, this stays out of line to avoid adding register pressure to the hot path.
   @inline(never)
   private func isRareEventObsolete(_ event: ScheduledEvent) -> Bool {
     let index = Int(event.index)
@@ -196,8 +197,8 @@ extension Core {
     return .none
   }
 
-  /// Returns whether a node can handle an input without queuing it, because the node is running, has no
-  /// backlog and takes no time per event.
+  /// Returns whether a node can handle an input without queuing it. The node must be running at normal
+  /// speed, have no backlog and take no time per event.
   @inline(__always)
   func canHandleImmediately(_ node: Int) -> Bool {
     nodes[node].condition == .up && nodes[node].hasStarted && timePerEvent == 0 && nodes[node].slowdown == 1

@@ -153,7 +153,8 @@ extension Core {
     }
   }
 
-  /// Unfreezes a node or client, which then handles its backlog in order of arrival.
+  /// Unfreezes a node or client, which then handles the inputs that queued up in the meantime, oldest
+  /// first.
   mutating func thaw(_ index: Int) {
     guard index < nodeCount else {
       thawClient(index - nodeCount)
@@ -176,7 +177,7 @@ extension Core {
     clients[client].backlog = []
   }
 
-  /// Makes the node's first running timer with this name fire immediately.
+  /// Reschedules the node's first running timer with this name to fire at the current instant.
   private mutating func fireTimer(_ node: Int, _ name: String) {
     for timerIndex in nodes[node].timers.indices {
       let timer = nodes[node].timers[timerIndex]

@@ -71,8 +71,8 @@ extension Core {
   /// Returns whether a read that ended at `end` could legitimately return `value`. That requires a write of
   /// `value` that had started by `end` and hadn't been overwritten.
   ///
-  /// `cutoff` is when the latest write that the read must observe started. Any write that returned before
-  /// `cutoff` counts as overwritten.
+  /// `cutoff` is the latest start time among the writes that the read must observe. Any write that returned
+  /// before `cutoff` counts as overwritten.
   private func isCurrent(
     _ value: Value?, of key: OperationIndex.Key, overwrittenBefore cutoff: Instant, until end: Instant
   ) -> Bool {
@@ -151,8 +151,8 @@ extension Core {
 
   /// Returns the lost writes to one key.
   ///
-  /// A surviving write may have taken effect at any time until it returned, so it may have overwritten every
-  /// write that started before then. The search therefore stops at the latest acknowledged write that
+  /// A surviving write may have taken effect at any time until it returned, so it may have overwritten any
+  /// write that had started by then. The search therefore stops at the latest acknowledged write that
   /// survives.
   private func lostWrites(of key: OperationIndex.Key, _ survivors: SurvivingWriteIndex) -> [Int] {
     var missingWrites: [OperationIndex.Acknowledgment] = []

@@ -33,7 +33,7 @@ extension Core {
     return changedNetwork.hasSameLinks(as: network)
   }
 
-  /// The commands that have had no effect so far, oldest first.
+  /// The commands that were refused or have had no effect so far, oldest first.
   var ignoredCommands: [IgnoredCommand] {
     var reasons: [Int: IgnoredCommand.Reason] = [:]
     for record in trace.redundantCommands { reasons[record] = .redundant }

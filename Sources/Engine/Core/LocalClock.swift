@@ -20,7 +20,8 @@ public struct LocalClock: Equatable, Sendable {
   private var slewTotal: Int64 = 0
   /// When the latest slew started, in microseconds.
   private var slewStart: Int64 = 0
-  /// How many microseconds the latest slew adds per second, or 0 if there is none.
+  /// How many microseconds the latest slew adds per second (negative if it slows the clock), or 0 if there
+  /// is none.
   private var slewPPM = 0
 
   /// Creates a clock that shows true time.
@@ -88,7 +89,7 @@ public struct LocalClock: Equatable, Sendable {
   }
 }
 
-/// The physical clocks of all endpoints. Most runs never change a clock, so they're allocated lazily.
+/// The physical clocks of all endpoints. Most runs never change a clock, so the array is allocated lazily.
 struct LocalClocks: Sendable {
   private let count: Int
   private var clocks: [LocalClock] = []

@@ -1,4 +1,5 @@
-/// The Lamport and vector clocks of all endpoints. The engine maintains them, and nodes can't read them.
+/// The Lamport and vector clocks of all endpoints. The engine maintains these clocks, and nodes can't read
+/// them.
 ///
 /// A clock ticks when its endpoint starts, sends or receives a message, handles a timer, serves a request or
 /// times out. It doesn't tick for crashes, lost messages, cuts or notes, and it keeps its value across
@@ -6,7 +7,8 @@
 ///
 /// Sources: Lamport 1978 (Lamport clocks); Fidge 1988 and Mattern 1989 (vector clocks).
 struct LogicalClocks: Sendable {
-  /// The maximum number of endpoints for vector clocks. In a larger run, they'd dominate the running time.
+  /// The maximum number of endpoints in a run that tracks vector clocks. In a larger run, updating the
+  /// vectors would dominate the running time.
   static let vectorLimit = 32
   /// The number of endpoints (nodes and clients).
   private let count: Int

@@ -6,10 +6,10 @@ struct MemoryUse: Sendable {
   /// The limit for one run. It leaves headroom for screens that show two runs, each with its snapshots.
   static let maxBytes = 160_000_000
 
-  /// How many times a run's mutable state (nodes, queued events and messages in flight) counts toward
-  /// `maxBytes`. Snapshots share the trace but copy this state, and four copies can exist at once: the
-  /// current run, a recent snapshot, the copy that a key press works on, and the old buffer of a growing
-  /// array.
+  /// The number of copies of a run's mutable state (nodes, queued events and messages in flight) to count
+  /// toward `maxBytes`. Snapshots share the trace but copy this state, and four copies can exist at once:
+  /// the current run, a recent snapshot, a working copy made while handling a key press, and the old buffer
+  /// of a growing array.
   static let stateCopies = 4
 
   /// The event count at which to take the next measurement.
@@ -48,7 +48,7 @@ extension Core {
     memoryUse.record(nodeBytes: nodeBytes, totalBytes: totalBytes, after: eventCount, at: now)
   }
 
-  /// The size of the state that each snapshot has to copy, as opposed to share.
+  /// The size in bytes of the state that snapshots can't share, so each one has to copy it.
   var stateBytes: Int { memoryUse.nodeBytes + coreStateBytes }
 
   private var coreStateBytes: Int {
@@ -94,13 +94,14 @@ private func bytes<List: Collection>(ofBuffer list: List) -> Int {
   list.isEmpty ? 0 : 32 + list.count * MemoryLayout<List.Element>.stride
 }
 
-/// Visits every element instead of sampling. The order of a set or dictionary changes with each launch, so a
-/// sample wouldn't be deterministic.
+/// Estimates the heap storage referenced by a set's or dictionary's elements, visiting all of them. The
+/// order of a set or dictionary changes with each launch, so a sample wouldn't be deterministic.
 private func heapBytes<Elements: Collection>(ofUnordered elements: Elements) -> Int {
   _isPOD(Elements.Element.self) ? 0 : elements.reduce(0) { $0 + heapBytes(of: $1) }
 }
 
-/// Extrapolates from up to 16 evenly spaced elements.
+/// Estimates the heap storage referenced by a list's elements, by extrapolating from up to 16 evenly spaced
+/// elements.
 private func heapBytes<List: RandomAccessCollection>(ofElements list: List) -> Int {
   let count = list.count
   let sampleCount = min(count, 16)

@@ -48,7 +48,7 @@ extension Core {
     return UInt32(truncatingIfNeeded: trace.clientMessages.count - 1)
   }
 
-  /// The slow path of `send`, for links that aren't a `PlainLink`.
+  /// The slow path of `send`, used during a partition and for links that don't qualify as a `PlainLink`.
   @inline(never)
   private mutating func sendOverFaultyLink(
     _ message: SentMessage, _ messageIndex: UInt32, _ timestamp: UInt32, _ randomness: MessageRandomness
@@ -174,7 +174,8 @@ extension Core {
     firstFreeSlot = UInt32(truncatingIfNeeded: slot)
   }
 
-  /// Handles a message reaching its destination. It's lost if the link is now cut or the receiver is down.
+  /// Handles a message reaching its destination. It's lost if a cut or partition now blocks the link, or if
+  /// the receiver is down.
   @inline(__always)
   mutating func arrive(_ slot: Int) -> HandlerCall {
     let to = Int(inFlight[slot].to)

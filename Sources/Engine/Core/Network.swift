@@ -29,7 +29,8 @@ struct Link: Sendable {
 struct PlainLink: Sendable {
   /// The shortest delay, in microseconds.
   let minDelay: Int64
-  /// The number of possible delays, one microsecond apart. It's 0 if the link doesn't qualify as plain.
+  /// The number of distinct delays to choose from: `minDelay`, `minDelay + 1` and so on. It's 0 if the link
+  /// doesn't qualify as plain.
   let delayCount: Int64
   let lossPPM: Int
 
@@ -141,14 +142,15 @@ extension LinkRule {
     return random.chance(ppm: duplicatePPM)
   }
 
-  /// Returns a message's delay in microseconds. A reordered message takes up to three times as long.
+  /// Returns a message's delay in microseconds. A reordered message takes up to three times its base delay.
   @inline(__always)
   func delay(_ randomness: MessageRandomness) -> Int64 {
     let base = baseDelay(randomness)
     return reorderPPM > 0 ? reordered(base, randomness) : base
   }
 
-  /// Returns the delay without reordering, in microseconds. Duplicates are never reordered.
+  /// Returns the delay without reordering, in microseconds. Duplicates use this directly, because they're
+  /// never reordered.
   func baseDelay(_ randomness: MessageRandomness) -> Int64 {
     var random = randomness.stream(.delay)
     return delay.draw(from: &random)
@@ -202,7 +204,8 @@ struct Network: Sendable {
   private var cuts: Set<Int> = []
   private var messageKindCuts: Set<MessageKindCut> = []
   private(set) var clogs: [Clog] = []
-  /// The default link, followed by every link that differs from it. Derived by `rebuildLinks`.
+  /// The default link, followed by every link that has an override, a cut or a clog. Derived by
+  /// `rebuildLinks`.
   private var links: [Link]
   private var defaultLink: PlainLink
   /// Whether any cut or partition is in effect.
@@ -287,7 +290,7 @@ struct Network: Sendable {
 
   func clog(from: Int, to: Int) -> Clog? { clogs.first { $0.pair == from * endpointCount + to } }
 
-  /// Returns the endpoints of a directed pair.
+  /// Returns the endpoints of the link with this pair number.
   func endpoints(of pair: Int) -> (from: Int, to: Int) { (pair / endpointCount, pair % endpointCount) }
 
   /// Returns whether the current partition separates two endpoints.
@@ -372,7 +375,8 @@ struct Network: Sendable {
     rebuildLinks()
   }
 
-  /// Returns the directed pairs in a set of links. `.all` covers the links between nodes, but not to clients.
+  /// Returns the pair number of each link in a set. `.all` covers only the links between two nodes, not
+  /// those of clients.
   func pairs(of set: LinkSet) -> [Int] {
     switch set {
     case .one(let from, let to): return [from.index * endpointCount + to.index]

@@ -1,4 +1,5 @@
-/// Indexes client operations by key as they start and end, so that no query has to scan the whole history.
+/// Indexes client operations by key as they start and end, so that queries about one key don't have to scan
+/// the whole history.
 ///
 /// The per-key lists are linked lists inside `ChunkedArray`s, so snapshots can share them cheaply.
 struct OperationIndex: Sendable {
@@ -25,7 +26,7 @@ struct OperationIndex: Sendable {
     let input: Value?
     let invoked: Instant
     let returned: Instant
-    /// The latest invocation time of this write and all earlier acknowledged writes to its key.
+    /// The latest `invoked` time among this write and the previously acknowledged writes to its key.
     let latestInvocation: Instant
     /// The index of the key's previous acknowledgment, or -1 if there is none.
     let previous: Int

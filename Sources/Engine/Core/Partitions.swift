@@ -10,8 +10,8 @@ extension Core {
     }
   }
 
-  /// Returns the current sides, each split into the isolated endpoints and the rest. A client stays with its
-  /// nearest node unless the two are already separated.
+  /// Returns the sides that result from isolating `ids`, by splitting each current side in two. A client
+  /// stays with its nearest node unless the two are already separated.
   func sides(isolating ids: [NodeID]) -> [[NodeID]] {
     let currentSides = network.sides.isEmpty ? [setup.roster.ids] : network.sides
     let parts = currentSides.flatMap { side in
@@ -33,7 +33,7 @@ extension Core {
     return sides
   }
 
-  /// Adds each client that is on no side to the sides of its nearest node.
+  /// Puts each unlisted client on the same side (or sides) as its nearest node.
   private func withClients(_ sides: [[NodeID]]) -> [[NodeID]] {
     var sides = sides
     for id in setup.roster.ids where !sides.contains(where: { $0.contains(id) }) {

@@ -64,10 +64,10 @@ struct NodeSlot: Sendable {
   var hasBeenWiped = false
   var timers: [Timer] = []
   var random: Random
-  /// The factor by which a `slow` fault multiplies the node's service time.
+  /// The factor by which a `slow` fault multiplies the time that the node takes to handle an input.
   var slowdown = 1
   var backlog: [Input] = []
-  /// The sequence number of the event that ends the current service time, or 0 if the node is idle.
+  /// The sequence number of the event at which the node finishes its current input, or 0 if it's idle.
   var serviceSequence: UInt64 = 0
   /// The sequence number of the event that ends a timed freeze, or 0 if there is none.
   var thawSequence: UInt64 = 0
@@ -132,7 +132,8 @@ struct InFlightMessage: Sendable {
   var from: Int32
   var to: Int32
   var sentAt: Int64
-  /// The arrival time in microseconds or, while the message is held or clogged, its remaining delay.
+  /// The arrival time in microseconds. While the message is held or clogged, this is its remaining delay
+  /// instead, and while it's awaiting manual delivery, it's 0.
   var due: Int64
   /// The sequence number of the message's arrival event.
   var sequence: UInt64 = 0
@@ -156,8 +157,8 @@ struct InFlightMessage: Sendable {
 struct Hold: Sendable {
   /// The message's index in `Trace.messages`.
   let messageIndex: UInt32
-  /// When the latest hold started, in microseconds.
+  /// When the latest stall started, in microseconds.
   var since: Int64
-  /// The total length of the holds that have already ended, in microseconds.
+  /// The total length of the stalls that have already ended, in microseconds.
   var earlierDuration: Int64
 }

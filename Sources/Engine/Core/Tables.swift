@@ -98,7 +98,7 @@ enum CoreTables {
 }
 
 extension Schema {
-  /// The globals that the system defines, excluding its parameters.
+  /// The run-wide values that the system defines, excluding its parameters.
   package var metrics: [FieldSchema] {
     globals.filter { global in
       !CoreTables.globals.contains(global) && !parameters.contains { $0.name == global.name }
@@ -288,8 +288,8 @@ extension Origin {
 }
 
 extension Delay {
-  /// A typical delay in microseconds: the constant part, the middle of the range, the mean of an exponential
-  /// distribution, the median of a log-normal one, or the minimum of a Pareto one.
+  /// A typical delay in microseconds: the delay before jitter, the midpoint of a uniform range, the mean of
+  /// an exponential distribution, the median of a log-normal one, or the minimum of a Pareto one.
   public var typical: Int64 {
     switch self {
     case .constant(let delay): delay

@@ -47,7 +47,7 @@ struct TraceRecord: Sendable {
   var kind: Kind { Kind(rawValue: UInt8(truncatingIfNeeded: bits)) ?? .note }
 }
 
-/// The header of a sent message. Duplicates and corrupted versions each get their own.
+/// The header of a sent message. Each duplicate or corrupted version gets its own header.
 struct SentMessage: Sendable {
   let from: UInt16
   let to: UInt16
@@ -136,10 +136,11 @@ struct Trace: Sendable {
   /// Each change to a physical clock.
   var clockChanges = ChunkedArray<ClockChange>()
 
-  /// The size of the arrays that grow with every message or timer.
+  /// The size in bytes of the arrays that grow with every message or timer.
   var bytes: Int { records.bytes + messages.bytes + clientMessages.bytes }
 
-  /// Starts or ends a batch of writes to the two busiest arrays. The others check for sharing on every write.
+  /// Starts or ends a batch of writes to the two busiest arrays. See `UniqueBuffer`. The other arrays make
+  /// a copy-on-write check on every write.
   mutating func setExclusive(_ isExclusive: Bool) {
     records.setExclusive(isExclusive)
     messages.setExclusive(isExclusive)

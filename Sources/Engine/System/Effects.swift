@@ -11,7 +11,7 @@ public struct Effects<N: Node>: Sendable {
   /// backward and isn't affected by clock jumps or corrections.
   public internal(set) var monotonic: Instant
 
-  /// How long the current message waited for this node to thaw, or zero if the node wasn't frozen.
+  /// In `receive`, how long the message waited for this node to thaw, or zero if the node wasn't frozen.
   ///
   /// This is for statistics only and must never affect the node's behavior.
   public var timeWaited: Duration { .microseconds(waitedMicroseconds) }
@@ -114,7 +114,7 @@ public struct Effects<N: Node>: Sendable {
     enqueue(.rare(rareEffects.count - 1))
   }
 
-  /// Discards the pending effects, ready for the next handler.
+  /// Discards the pending effects in preparation for the next handler.
   @inline(__always)
   mutating func clear() {
     count = 0
@@ -132,7 +132,7 @@ enum Effect<N: Node>: Sendable {
   case rare(Int)
 }
 
-/// A less common effect. These are stored separately because they're large and would bloat every `Effect`.
+/// A less common effect, stored separately because its size would bloat every `Effect`.
 enum RareEffect: Sendable {
   case reply(Reply, CallID)
   case note(Note)

@@ -1,6 +1,7 @@
 /// A category of fault that a random fault plan can inject.
 ///
-/// Systems list the kinds they tolerate in `System.survives`, and users select them by raw value.
+/// Systems list the kinds they tolerate in `System.survives`, and users select them by raw value. See
+/// `summary` for what each one does.
 public enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case crash, wipe, reimage, unsynced, torn, freeze, slow, partition, cut, kind, swizzle, clog, delay, hold
   case loss, duplicate, reorder, corrupt, clock

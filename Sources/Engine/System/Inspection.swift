@@ -39,7 +39,7 @@ package protocol Inspectable {
   var fields: [Field] { get }
 }
 
-/// A node's visible state at one moment: its badge and the values of its fields.
+/// A node's visible state at one moment: its badge (a short label) and the values of its fields.
 public struct Inspection: Equatable, Sendable {
   /// A label of at most five characters, such as the node's role.
   public let badge: String

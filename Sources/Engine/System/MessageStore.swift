@@ -27,7 +27,8 @@ struct MessageStore<S: System>: Sendable {
 
   /// Returns the content of a corrupted message, by applying `System.messageCorruption` to the original.
   ///
-  /// The random numbers are derived from the original's identity, so every call returns the same result.
+  /// The random numbers are derived from the run's seed and the original message's name, so every call
+  /// returns the same result.
   func corruptedContent(_ index: Int) -> ReceivedContent {
     let originalIndex = Int(headers[index].content)
     let original = receivedContent(originalIndex)

@@ -42,8 +42,8 @@ public struct Series<S: System>: Sendable {
   ///   - summary: A short description of what it measures.
   ///   - unit: The unit of its values.
   ///   - chart: The chart's title. Series with the same title are stacked, with the first at the bottom.
-  ///   - values: Returns a value for each completed second since the start of the run. Extra values are
-  ///     allowed.
+  ///   - values: Returns a value for each completed second since the start of the run. The array may be
+  ///     longer than that.
   public init(
     _ name: String, _ summary: String, unit: SeriesSchema.Unit, chart: String,
     _ values: @escaping @Sendable (Simulation<S>) -> [Int]

@@ -30,8 +30,8 @@ public struct Step<N: Node> {
   public let answeredCalls: [CallID]
   /// The time on the node's monotonic clock.
   public let monotonic: Instant
-  /// The node's state after the step. Some nodes simulate their own users instead of serving clients. Those
-  /// users' results never appear in `answeredCalls`, so read them from here.
+  /// The node's state after the step. If the node simulates its own users instead of serving clients,
+  /// `answeredCalls` is empty, so read the users' results from this state.
   public let process: N
   /// The number of nodes in the run, including those that are down.
   public let nodeCount: Int

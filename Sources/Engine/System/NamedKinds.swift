@@ -1,4 +1,4 @@
-/// An enum of messages or timers. The screen, commands and lessons refer to its values by case name.
+/// An enum of messages or timers. The UI, commands and lessons refer to its values by case name.
 ///
 /// Declaring the conformance is enough, because both requirements have default implementations:
 ///
@@ -11,7 +11,8 @@
 public protocol NamedKinds: Sendable {
   /// The names of the enum's cases: those with associated values first, each group in declaration order.
   ///
-  /// Random fault plans pick messages from this list, so reordering them changes what a chaos seed does.
+  /// Random fault plans pick messages from this list, so reordering them changes the faults that a given
+  /// seed produces.
   ///
   /// - Precondition: The type is an enum.
   static var kinds: [String] { get }
@@ -32,9 +33,10 @@ extension NamedKinds where Self: RawRepresentable<String> & CaseIterable {
 /// Reads an enum's cases from the metadata that the compiler emits for it.
 ///
 /// The engine needs the case of every message it sends. `Mirror` is far too slow for that and can't list an
-/// enum's cases, and a macro would add swift-syntax to every build. The layouts used here are part of Swift's
-/// stable ABI and are the same on Linux: see `docs/ABI/TypeMetadata.rst`, `include/swift/ABI/Metadata.h` and
-/// `include/swift/RemoteInspection/Records.h` in the Swift repository. Offsets are in bytes, for 64 bits.
+/// enum's cases, and a macro would add swift-syntax to every build. The layouts used here are part of
+/// Swift's stable ABI and are the same on Linux: see `docs/ABI/TypeMetadata.rst`,
+/// `include/swift/ABI/Metadata.h` and `include/swift/RemoteInspection/Records.h` in the Swift repository.
+/// Offsets are in bytes and assume a 64-bit platform.
 private struct EnumMetadata<Enum> {
   private let metadata = unsafeBitCast(Enum.self as Any.Type, to: UnsafeRawPointer.self)
 

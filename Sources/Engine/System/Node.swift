@@ -1,8 +1,8 @@
 /// One process in a simulated system: a state machine that reacts to messages, timers and requests.
 ///
-/// A node is a value that changes only in its handlers: `start`, `receive`, `wake` and `serve`. Each handler
-/// runs to completion and may use only its arguments, the node's own state and `io`. That keeps runs
-/// deterministic, and makes any copy of a node a snapshot.
+/// A node is a value that does all of its work in four handlers: `start`, `receive`, `wake` and `serve`.
+/// Each handler runs to completion and may use only its arguments, the node's own state and `io`. That
+/// keeps runs deterministic, and makes any copy of a node a snapshot.
 public protocol Node: Sendable {
   /// The messages that nodes send to each other.
   associatedtype Message: NamedKinds
@@ -22,7 +22,7 @@ public protocol Node: Sendable {
   /// The state that's visible to users, lessons and tests, in display order.
   static var fields: [NodeField<Self>] { get }
 
-  /// A short label for the node's card, such as its role. It's empty by default.
+  /// A short label, such as the node's role, to show in the cluster diagram. It's empty by default.
   var badge: Badge { get }
 
   /// Called when the node starts, and again each time it restarts after a crash.
@@ -65,7 +65,8 @@ public protocol ClientRequest: Sendable {
   /// The syntax of each kind of request, for help and error messages.
   static var usages: [Usage] { get }
 
-  /// Parses a request. Returns nil if the words match none of the `usages`, which rejects the command.
+  /// Parses a request. Returns nil if the words match none of the `usages`, in which case the command is
+  /// refused.
   init?(words: [Word])
 
   /// Whether the request reads, writes or does neither.
@@ -77,7 +78,8 @@ public protocol ClientRequest: Sendable {
   /// The value to write, or nil if the request isn't a write.
   var input: Value? { get }
 
-  /// The key whose `ClientContext` the client attaches to this request. The default is nil, for none.
+  /// Selects the saved `ClientContext` that the client attaches to this request. The default, nil, attaches
+  /// none.
   var contextKey: String? { get }
 }
 

@@ -12,7 +12,7 @@ public struct NodeField<N: Node>: Sendable {
   ///   - type: The type of the value, which conditions are checked against.
   ///   - summary: A short description, shown by `netsplit inspect`.
   ///   - needsGlobalView: Whether only an omniscient observer could know the value.
-  ///   - belief: What the field claims about other nodes, if anything.
+  ///   - belief: The belief about other nodes that this field represents, if any.
   ///   - value: Reads the field from a node.
   public init(
     _ name: String, _ type: ValueType, _ summary: String, needsGlobalView: Bool = false,
@@ -24,7 +24,7 @@ public struct NodeField<N: Node>: Sendable {
   }
 }
 
-/// The label on a node's card, such as its role, and how to emphasize it.
+/// A node's label in the cluster diagram, such as its role, and how to emphasize that label.
 public struct Badge: Sendable {
   let text: String
   let tone: Tone

@@ -32,7 +32,7 @@ struct PayloadDescriber: Sendable {
     mirror.children.flatMap { part -> [Payload.Part] in
       // `Mirror` labels unlabeled tuple elements `.0`, `.1` and so on.
       if let label = part.label, !label.hasPrefix(".") {
-        // Omit nil values.
+        // Keep the label, but omit the part entirely if its value is nil.
         let value = value(part.value)
         return value == .none ? [] : [.init(label, value)]
       }

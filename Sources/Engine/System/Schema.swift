@@ -12,10 +12,10 @@ public struct FieldSchema: Equatable, Sendable {
   public let type: ValueType
   /// A short description, shown by `netsplit inspect`.
   public let summary: String
-  /// Whether only an omniscient observer could know the value. Goals can use such a field, but it's hidden
-  /// when the screen shows a single node's view.
+  /// Whether only an omniscient observer could know the value. A lesson's goals can use such a field, but
+  /// it's hidden when the screen shows a single node's view.
   public let needsGlobalView: Bool
-  /// What the field claims about other nodes, if anything.
+  /// The belief about other nodes that this field represents, if any.
   public let belief: Belief?
 
   public init(
@@ -30,11 +30,12 @@ public struct FieldSchema: Equatable, Sendable {
   }
 }
 
-/// What a node's field claims about the rest of the system. The inspector compares it with the truth.
+/// What a node believes about the rest of the system, as recorded in one of its fields. The inspector
+/// checks the belief against the actual state of the other nodes.
 public enum Belief: Equatable, Sendable {
-  /// The field names a node that is up and whose `role` field has this value.
+  /// The node believes that the node named in this field is up and has the given `role`.
   case role(String)
-  /// No other node has a later value in the same field.
+  /// The node believes that its value is the latest: no other node has a later one in the same field.
   case latest
 }
 
@@ -135,7 +136,7 @@ public final class Schema: Sendable {
   public let series: [SeriesSchema]
   /// Whether the system supports the `corrupt` command.
   public let modelsCorruption: Bool
-  /// Whether the system supports `crash ... torn`.
+  /// Whether the system supports `crash ... torn`, which leaves the last disk write incomplete.
   public let modelsTornWrites: Bool
   public let guarantees: Guarantees
   /// Whether a write replaces the key's previous value. If not, a key holds a list of all its writes.
@@ -196,7 +197,7 @@ public struct SystemDescription: Equatable, Sendable {
   public let epochField: String?
   /// The value of a leader's `role` field, such as `primary`, or nil if the system has no leader.
   public let leaderRole: String?
-  /// The node field to draw as a one-line strip on each card, such as the node's log.
+  /// The node field, such as a log, to draw as a single row on each node's card in the cluster diagram.
   public let stripField: String?
 
   /// The name of a quantity whose total is the same in every consistent snapshot, such as `coins`.
@@ -204,8 +205,8 @@ public struct SystemDescription: Equatable, Sendable {
   /// It must name both a node field and a kind of message whose first value is the amount in transit.
   public let conservedQuantity: String?
 
-  /// The index of the first node that takes part in majority votes. Every node with a higher index votes too.
-  /// Nil if the system doesn't vote.
+  /// The index of the first node that takes part in majority votes, or nil if the system doesn't vote.
+  /// Every node with a higher index votes too.
   public let firstVoter: Int?
   /// How many nodes, counting from the first, store replicas of the data. Nil if they all do.
   public let replicaCount: Int?

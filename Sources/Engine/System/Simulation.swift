@@ -14,7 +14,7 @@ public struct Simulation<S: System>: Sendable {
   var disks: UniqueBuffer<SavedDisk<N>>
   /// The contents of the messages between nodes, indexed by `SentMessage.content`.
   var messages = ChunkedArray<N.Message>()
-  /// Each node's timers, parallel to `NodeSlot.timers`.
+  /// Each node's timer values. `timers[node][i]` corresponds to `core.nodes[node].timers[i]`.
   var timers: UniqueBuffer<[N.Timer]>
   /// The `io` argument for all handlers. Reusing it avoids allocating for each event.
   private var io: Effects<N>
@@ -78,7 +78,8 @@ public struct Simulation<S: System>: Sendable {
     }
   }
 
-  /// Starts or ends a batch of writes to every `UniqueBuffer`. Don't take a snapshot during a batch.
+  /// Starts or ends a batch of writes, during which the `UniqueBuffer`s skip their copy-on-write checks.
+  /// Don't take a snapshot during a batch.
   private mutating func setExclusive(_ isExclusive: Bool) {
     core.setExclusive(isExclusive)
     processes.setExclusive(isExclusive)
@@ -232,7 +233,8 @@ public struct Simulation<S: System>: Sendable {
     return result
   }
 
-  /// Reports a handler's step to the monitors. Call this before the handler's effects are cleared.
+  /// Reports what a handler did to the invariants' monitors. Call this before the handler's effects are
+  /// cleared.
   @inline(never)
   @_semantics("optimize.sil.specialize.generic.never")
   private mutating func notifyMonitors(_ handlerCall: HandlerCall) {
@@ -361,7 +363,8 @@ public struct Simulation<S: System>: Sendable {
     core.detectsCorruption = system.detectsCorruption
   }
 
-  /// Recreates a crashed node from its disk. Its `start` handler runs next, as pending work.
+  /// Recreates a crashed node from its disk. The core has already scheduled its `start` handler to run
+  /// next.
   private mutating func boot(_ id: NodeID) {
     let powerOn: PowerOn<N.Disk>
     if let disk = disks[id.index].content {

@@ -148,7 +148,7 @@ extension Simulation: World {
 
 /// Accessors for a system's metrics, tables and series.
 extension Simulation {
-  /// The memory and disk of every node, ordered by ID.
+  /// The in-memory state and disk of every node, ordered by ID.
   public var replicas: [Replica<N>] {
     processes.indices.map { node in
       Replica(

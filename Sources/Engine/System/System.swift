@@ -1,8 +1,8 @@
 /// A model of a distributed system, such as Raft or a web service behind a load balancer.
 ///
-/// A system is a struct whose stored properties are its settings. It must describe itself, create its nodes
-/// and pass changed settings on to them. Every other requirement has a default. `TokenRing` is a small,
-/// complete example.
+/// A system is a struct whose stored properties are its settings. It must provide `description`, `init()`,
+/// `boot` and `reconfigure`. Every other requirement has a default. `TokenRing` is a small, complete
+/// example.
 public protocol System: Sendable {
   /// The type of the system's nodes. If they play different roles, this one type covers all of them.
   associatedtype Process: Node
@@ -28,7 +28,8 @@ public protocol System: Sendable {
   /// The initial one-way delay of the links between nodes. The default is 10 ms.
   static var latency: Duration { get }
 
-  /// How long a node takes to handle one event, while later events wait in line. The default is zero.
+  /// How long a node takes to handle one event. Events that arrive in the meantime are queued. The default
+  /// is zero.
   var timePerEvent: Duration { get }
 
   /// Creates a node, either at the start of the run or when it restarts after a crash.
@@ -85,14 +86,14 @@ public protocol System: Sendable {
   /// Returns what reading a key yields before it's first written. The default is `Value.none`.
   static func initialValue(of key: String) -> Value
 
-  /// Whether a write replaces the key's previous value, as in a register. This is the default.
+  /// Whether a write replaces the key's previous value, as in a register. The default is true.
   ///
   /// Return false if writes accumulate, as in a log. Then any acknowledged write that's missing counts as
-  /// lost, even if a later one survives.
+  /// lost, even if a later write survives.
   static var keepsOnlyLastWrite: Bool { get }
 
   /// Whether a read returns a single register's value, so that the history can be checked against a
-  /// sequential order. This is the default.
+  /// sequential order. The default is true.
   ///
   /// Return false if a read can return several concurrent values.
   static var hasOrderedReads: Bool { get }
@@ -117,7 +118,8 @@ public enum MessageContent<N: Node>: Sendable {
   case reply(Value)
 }
 
-/// A function that returns a corrupted version of a message. A result of a different case is ignored.
+/// A function that returns a corrupted version of a message. The result must be the same `MessageContent`
+/// case as the input, or it's ignored.
 public typealias MessageCorruption<N: Node> = @Sendable (MessageContent<N>, inout Random) -> MessageContent<N>
 
 /// A function that returns what's left on a disk after a crash in the middle of its last write.
@@ -181,7 +183,7 @@ public struct Replica<N: Node> {
 /// A liveness property of the form "the token arrives somewhere at least every 5 s."
 ///
 /// An invariant sees only one instant, so it can't notice that a system has stalled. A progress property is
-/// checked by running a copy of the simulation for `maxGap` and requiring that a counter increases.
+/// checked by running a copy of the simulation for `maxGap` and requiring that a counter increase.
 public struct ProgressProperty<N: Node>: Sendable {
   let schema: ProgressPropertySchema
   let count: @Sendable ([N]) -> Int

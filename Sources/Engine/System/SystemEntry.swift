@@ -25,7 +25,8 @@ extension SystemEntry: Hashable {
   public func hash(into hasher: inout Hasher) { hasher.combine(name) }
 }
 
-/// The available systems. The executable passes this to other modules, so they don't depend on any system.
+/// The available systems. The executable passes this to other modules, so that they don't have to import
+/// the systems themselves.
 public struct Catalog: Sendable {
   /// The systems in display order.
   public let all: [SystemEntry]

@@ -31,8 +31,8 @@ public enum Fault: Hashable, Sendable {
   case freeze(NodeID, for: Duration?)
   case thaw(NodeID)
 
-  /// Multiplies the time that a node takes to handle each event by `times`. If the system's events normally
-  /// take no time, each takes `times` milliseconds. A factor of 1 restores normal speed.
+  /// Slows down a node's handling of each event by a factor of `times`. If the system's events normally
+  /// take no time, the factor applies to a base of 1 ms. A factor of 1 restores normal speed.
   case slow(NodeID, times: Int)
 
   /// Fires a running timer immediately.
@@ -41,9 +41,9 @@ public enum Fault: Hashable, Sendable {
   /// Disconnects every pair of endpoints that don't share a side. A node on two sides can talk to both.
   case partition([[NodeID]])
 
-  /// Separates these endpoints from everyone else. A client stays with its nearest node. Unlike `partition`,
-  /// this adds to the current partition, so it never reconnects anything. The trace shows the resulting
-  /// partition.
+  /// Separates these endpoints from everyone else. A client stays with its nearest node unless the client
+  /// itself is listed. Unlike the `partition` command, this adds to the current partition instead of
+  /// replacing it, so it never reconnects anything. The trace shows the resulting partition.
   case isolate([NodeID])
 
   /// Blocks all messages on a link, or only those of one kind.

@@ -58,8 +58,8 @@ extension CommandError {
 }
 
 extension Duration {
-  /// The duration rounded down to its two largest units, such as `1 min 58 s`. Only durations under a second
-  /// are shown in milliseconds.
+  /// The duration rounded down to its two largest units, such as `1 min 58 s`. Milliseconds appear only for
+  /// durations under a second.
   var approximateText: String {
     let seconds = inMicroseconds / 1_000_000
     guard seconds > 0 else { return "\(inMicroseconds / 1_000) ms" }

@@ -1,8 +1,8 @@
 /// Parses and prints commands, using the node, client and group names of one run.
 ///
-/// Printing and parsing round-trip: `parse(print(c)) == c`. Commands from keys, the prompt, lessons,
-/// scenarios, scripts and recordings all go through this parser. Given a schema, it also rejects parameters,
-/// values, requests, message kinds and timers that the system doesn't define.
+/// Printing and parsing round-trip: `parse(print(c)) == c`. Commands from key bindings, the prompt,
+/// lessons, scenarios, scripts and recordings all go through this parser. Given a schema, it also rejects
+/// parameters, values, requests, message kinds and timers that the system doesn't define.
 public struct CommandText: Sendable {
   public let roster: Roster
   public let schema: Schema?

@@ -35,10 +35,12 @@ public func didYouMean(_ word: String, among candidates: [String]) -> String {
   return best.map { "; did you mean \"\($0.name)\"?" } ?? ""
 }
 
-/// The length limit for typo suggestions, in Unicode scalars. Computing the edit distance is quadratic.
+/// The longest word that gets a typo suggestion, in Unicode scalars. The limit exists because computing the
+/// edit distance takes quadratic time.
 private let maxComparedLength = 64
 
-/// Returns the number of insertions, deletions, substitutions and adjacent swaps that turn `a` into `b`.
+/// Returns the minimum number of insertions, deletions, substitutions and adjacent swaps that turn `a` into
+/// `b`.
 ///
 /// If the strings differ and either is longer than `maxComparedLength`, the result is `maxComparedLength`.
 func editDistance(_ a: String, _ b: String) -> Int {

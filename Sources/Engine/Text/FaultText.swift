@@ -1,6 +1,7 @@
 /// Parsing the arguments of fault commands.
 extension CommandText {
-  /// Parses the arguments of the command `name`. A group expands to one fault per node or link.
+  /// Parses the arguments of the fault command with the given name. A group expands to one fault per node
+  /// or link.
   func faults(_ name: String, _ reader: inout TokenReader) throws(Diagnostic) -> [Fault] {
     switch name {
     case "partition": return [try partition(&reader)]
@@ -223,7 +224,7 @@ extension CommandText {
 
   /// Parses a partition, such as `n1 west | n2 n3 east`.
   ///
-  /// `rest` expands to all unlisted nodes. An unlisted client joins its nearest node's side.
+  /// The keyword `rest` expands to all unlisted nodes. An unlisted client joins its nearest node's side.
   private func partition(_ reader: inout TokenReader) throws(Diagnostic) -> Fault {
     var sides: [[NodeID]] = [[]]
     var rest: (side: Int, token: Token)?
@@ -258,7 +259,7 @@ extension CommandText {
     return .partition(try addingUnlistedEndpoints(sides, rest: rest, reader))
   }
 
-  /// Parses the nodes, clients and groups to isolate. They can still reach each other afterward.
+  /// Parses the nodes, clients and groups to isolate. They're isolated together, not from each other.
   private func isolation(_ reader: inout TokenReader) throws(Diagnostic) -> Fault {
     let token = reader.peek
     var targets: [NodeID] = []

@@ -26,7 +26,7 @@ public func quotedText(_ text: String) -> String {
 /// Splits a line into tokens.
 ///
 /// Spaces and tabs separate tokens, `|` is always its own token, and `"..."` is a string. `#` starts a
-/// comment, except inside a message name such as `reply#1`.
+/// comment, except inside a string or a message name such as `reply#1`.
 struct Lexer {
   /// The maximum length of a line, in bytes.
   static let maxLineBytes = 65_536

@@ -1,7 +1,7 @@
 extension TokenReader {
   /// Parses a position in a run, optionally preceded by `at`.
   ///
-  /// `4s` means after all events at that instant, and `4s/2` means after the first two.
+  /// `4s` means after all events at that instant, and `4s/2` means after the first two of them.
   public mutating func position() throws(Diagnostic) -> Position {
     let expected = "a time in the run such as 4s or 4s/2"
     _ = take(word: "at")

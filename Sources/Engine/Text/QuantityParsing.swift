@@ -1,7 +1,7 @@
 /// The ways in which parsing a number and its unit can fail.
 enum QuantityError: Error { case malformed, tooLarge, tooPrecise, dividesByZero }
 
-/// An unsigned integer, decimal or fraction as written in a command, followed by an optional unit.
+/// An unsigned number as written in a command, such as `3`, `0.5` or `1/3`, followed by an optional unit.
 struct NumberLiteral {
   enum Form { case integer, decimal, ratio }
 

@@ -3,7 +3,7 @@ extension CommandText {
   /// The maximum number of words in a request.
   static let maxRequestWords = 64
 
-  /// The maximum length of a word, in characters.
+  /// The maximum length of one word of a request, in characters.
   static let maxWordLength = 1_000
 
   /// Parses the arguments of `op`: a client or node, followed by a request.

@@ -19,7 +19,8 @@ public struct TokenReader: Sendable {
   private let endColumn: Int
   private var nextIndex = 0
 
-  /// Everything the parser looked for at the end of the line, or nil unless `collectsContinuations` was set.
+  /// Everything that the parser would have accepted at the end of the line. Nil if the reader was created
+  /// without `collectsContinuations`.
   ///
   /// Recording these as a side effect lets the same code both parse a command and complete it.
   public private(set) var continuations: [Continuation]?
@@ -66,7 +67,7 @@ public struct TokenReader: Sendable {
     if isAtEnd, continuations != nil { continuations? += words().map(Continuation.word) }
   }
 
-  /// Consumes the next token if it's `word`, unquoted. Returns whether it did.
+  /// Consumes the next token if it's unquoted and equal to `word`. Returns whether it did.
   public mutating func take(word: String) -> Bool {
     offer(.word(word))
     guard let token = peek, token.kind == .unquoted, token.text == word else { return false }
@@ -81,7 +82,7 @@ public struct TokenReader: Sendable {
     return true
   }
 
-  /// Consumes and returns the next token if it's one of `words`, unquoted.
+  /// Consumes and returns the next token if it's unquoted and is one of `words`. Otherwise returns nil.
   public mutating func take(anyOf words: [String]) -> String? {
     offer(words: words)
     guard let token = peek, token.kind == .unquoted, words.contains(token.text) else { return nil }

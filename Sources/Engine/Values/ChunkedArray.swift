@@ -19,7 +19,7 @@ struct ChunkedArray<Element: Sendable>: Sendable {
   private var tailStart = 0
 
   var count: Int { tailStart &+ tail.count }
-  /// The size of the elements, not counting any heap storage that they reference.
+  /// The size of the elements in bytes, not counting any heap storage that they reference.
   var bytes: Int { count * MemoryLayout<Element>.stride }
 
   subscript(index: Int) -> Element {

@@ -1,7 +1,7 @@
 /// A point in a run, precise enough to fall between two events that happen at the same instant.
 public struct Position: Hashable, Comparable, Sendable {
   public var instant: Instant
-  /// How many of the instant's events have already happened, or nil if all of them have.
+  /// How many of the events at `instant` have already happened, or nil if all of them have.
   public var eventCount: Int?
 
   public init(_ instant: Instant, eventCount: Int? = nil) {

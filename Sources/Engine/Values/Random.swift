@@ -35,8 +35,8 @@ public struct Random: RandomSource, Equatable, Sendable {
   }
 }
 
-/// A random number generator with only 64 bits of state. It seeds `Random` and supplies the few numbers that
-/// each message needs.
+/// A random number generator with only 64 bits of state. It seeds `Random`, and supplies the few random
+/// numbers that decide a message's delay or loss.
 ///
 /// Source: Steele, Lea & Flood, "Fast Splittable Pseudorandom Number Generators" (OOPSLA 2014).
 public struct SplitMix64: RandomSource, Equatable, Sendable {

@@ -1,15 +1,15 @@
 /// A copy-on-write array that can check for sharing once for a whole batch of writes.
 ///
-/// `Array` calls into the runtime on every write to ask whether its storage is shared, which makes the engine
-/// 25 to 45% slower. This type makes the same check by default, but skips it during a *batch*, which lasts
-/// from `setExclusive(true)` to `setExclusive(false)`. Don't copy a buffer during a batch: if the copy is
-/// still alive when the batch ends or the buffer grows, the program traps. Indices are checked in every
-/// build.
+/// `Array` calls into the runtime on every write to ask whether its storage is shared. Those calls would
+/// make the engine 25 to 45% slower. This type makes the same check by default, but skips it during a
+/// *batch*, which lasts from `setExclusive(true)` to `setExclusive(false)`. Don't copy a buffer during a
+/// batch: if the copy is still alive when the batch ends or the buffer grows, the program traps. Indices
+/// are checked in every build.
 struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
   private final class Storage {
     let base: UnsafeMutablePointer<Element>
-    /// The number of elements for `deinit` to destroy. It's behind a pointer because updating a class's
-    /// stored property would cost an exclusivity check on each append.
+    /// The number of elements for `deinit` to destroy. The count is stored behind a pointer because
+    /// updating a class's stored property would cost an exclusivity check on each append.
     let count: UnsafeMutablePointer<Int>
 
     init(capacity: Int) {
@@ -134,7 +134,7 @@ struct UniqueBuffer<Element: Sendable>: @unchecked Sendable {
     precondition(start >= 0 && count >= 0 && count <= self.count &- start, "range out of bounds")
   }
 
-  // The slow paths stay out of line, so that they don't take registers from every write.
+  // The slow paths stay out of line, so that they don't add register pressure to every write.
   @inline(never)
   private mutating func makeUnique() {
     if isKnownUniquelyReferenced(&storage) { return }

@@ -1,7 +1,7 @@
 /// The set of table columns that a caller needs, by index.
 ///
-/// Goals read tables after every event, and a single column, such as a log, can cost more than all the others
-/// combined. This set lets the world skip the columns that nobody reads.
+/// A lesson's goals read tables after every event, and a single column, such as a log, can cost more than
+/// all the others combined. This set lets the world skip the columns that nobody reads.
 public struct ColumnSet: Hashable, Sendable {
   /// One bit per column. Columns at index 63 and above share the last bit.
   private var bits: UInt64

@@ -21,7 +21,7 @@ package struct EventName: Hashable, Sendable {
   package var text: String { "\(node) \(number)" }
 }
 
-/// The causal order that a learner has labeled two events with, which may be wrong. For example,
+/// A learner's answer, right or wrong, about the causal order of two events. For example,
 /// `n1 3 n2 5 before` says that n1's third event happened before n2's fifth.
 package struct EventLabel: Hashable, Sendable {
   package let first: EventName

@@ -64,8 +64,8 @@ package struct VectorTimestamper: Equatable, Sendable {
     vectors = Array(repeating: Array(repeating: 0, count: size), count: size)
   }
 
-  /// Returns the next record's timestamp, or nil if it doesn't tick a logical clock or the run has too many
-  /// endpoints.
+  /// Processes the next record and returns its timestamp, or nil if it doesn't tick a logical clock or the
+  /// run has too many endpoints.
   package mutating func timestamp(for event: TraceEvent) -> [Int]? {
     guard event.ticksLogicalClock, let node = event.node?.index, node < vectors.count else { return nil }
     if event.kind == .receive, let sendVector = event.message.flatMap({ sendVectors[$0.original] }) {

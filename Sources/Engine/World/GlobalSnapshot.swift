@@ -13,7 +13,7 @@ package struct GlobalSnapshot: Hashable, Sendable {
 
   package init(_ events: [EventName]) { self.events = events }
 
-  /// Creates the snapshot that cuts every node at `time`. Returns nil if some node has no events by then.
+  /// Creates the snapshot that cuts every node at `time`. Returns nil if any node has no events by then.
   package init?(at time: Instant, in world: any World) {
     let lastEvents = world.roster.nodes.indices.map { node in
       (0..<world.traceCount).lazy.map(world.traceEvent).last {
@@ -87,7 +87,7 @@ extension GlobalSnapshot {
 private struct SnapshotReader {
   private let world: any World
 
-  /// The sequence number of each node's last event before the cut.
+  /// For each node, the number of its last event before the cut, starting at 1.
   private let lastEventNumbers: [Int]
 
   /// How many events of each node have been read so far.

@@ -16,7 +16,7 @@ public struct LinkView: Sendable {
   /// Whether the link's endpoints are on different sides of a partition.
   public let isPartitioned: Bool
 
-  /// The message kinds that `cut ... kind` commands block on this link.
+  /// The kinds of message that are blocked on this link by a command such as `cut n1>n2 kind vote`.
   public let cutKinds: [String]
 
   /// When the link's clog ends, or nil if it isn't clogged.

@@ -26,7 +26,8 @@ public struct MessageView: Sendable {
   /// Whether the message is a node's reply to a client.
   public let isReply: Bool
 
-  /// Whether the link is currently cut or partitioned, so the message will be lost on arrival.
+  /// Whether the link is currently cut or partitioned, so that the message will be lost on arrival unless
+  /// the link is repaired first.
   public let willBeBlocked: Bool
 
   /// Whether the message is waiting at the sender because its link is clogged.
@@ -37,7 +38,7 @@ public struct MessageView: Sendable {
   /// Whether the message is waiting at the receiver for a `deliver` command.
   public let isAwaitingDelivery: Bool
 
-  /// How many other messages have been delivered manually since this one was sent.
+  /// How many messages have been delivered by a `deliver` command since this one was sent.
   public let deliveriesSinceSent: Int
 
   /// Whether a `hold` command has stopped the message.

@@ -17,13 +17,14 @@ public struct NodeView: Sendable {
   /// The reading of the node's local clock.
   public let clock: Instant
 
-  /// How far the local clock is ahead of true time.
+  /// How far the local clock is ahead of true time. Negative if it's behind.
   public let clockError: Duration
 
   /// How fast the local clock drifts, in parts per million.
   public let driftPPM: Int
 
-  /// How fast the node is slewing its clock on top of the drift, in parts per million.
+  /// How fast the node is slewing (gradually correcting) its clock, in parts per million. This is in
+  /// addition to the drift.
   public let slewRatePPM: Int
 
   /// The node's visible state, or nil for a client. For a node that's down, this is its state before the
@@ -36,7 +37,8 @@ public struct NodeView: Sendable {
   /// The node's Lamport clock.
   public let lamport: Int
 
-  /// The node's vector clock, indexed by `NodeID`.
+  /// The node's vector clock, indexed by `NodeID`. Empty if the run has too many nodes and clients to track
+  /// vector clocks.
   public let vector: [Int]
 
   /// The number of messages, timers and requests queued at the node.
@@ -73,8 +75,8 @@ public struct NodeView: Sendable {
 public struct TimerView: Sendable {
   public let name: String
 
-  /// The value that distinguishes this timer from others with the same name, or empty if there can be only
-  /// one.
+  /// The value that distinguishes this timer from others with the same name, such as the `2` in
+  /// `.retry(2)`. Empty unless the timer has exactly one associated value of a simple type.
   public let detail: String
 
   public let setAt: Instant

@@ -44,10 +44,11 @@ public struct Operation: Equatable, Sendable {
   /// When the operation started.
   public let invoked: Instant
 
-  /// The length of the trace when the operation started. Trace indices order operations within one instant.
+  /// The length of the trace when the operation started. This breaks ties between operations at the same
+  /// instant.
   public let startTraceIndex: Int
 
-  /// The length of the trace when the operation finished, or nil if it hasn't.
+  /// The length of the trace when the operation finished, or nil if it's pending or its client crashed.
   public internal(set) var endTraceIndex: Int?
 
   /// The node that the latest attempt was sent to.

@@ -23,7 +23,7 @@ public enum TraceContent: Equatable, Sendable {
 
   case note(Note)
 
-  /// A client timed out and is retrying at the next node.
+  /// A client timed out waiting for `previousNode`, and is retrying at `nextNode`.
   case retry(previousNode: NodeID, timeout: Duration, nextNode: NodeID)
 
   /// The invariant with this name was violated.

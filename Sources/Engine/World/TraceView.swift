@@ -71,8 +71,8 @@ public struct TraceEvent: Equatable, Sendable {
     self.lamport = lamport
   }
 
-  /// Returns whether a node can know about this event. A node sees only its own events, and never sees
-  /// commands, lost messages or violations.
+  /// Returns whether the node `id` can know about this event. A node sees only its own events, and never
+  /// sees commands, lost messages or violations.
   package func isKnown(to id: NodeID) -> Bool {
     switch kind {
     case .command, .lost, .violation: false

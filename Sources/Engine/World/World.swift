@@ -40,7 +40,8 @@ public protocol World: Sendable {
   /// stopped run, but no events execute.
   var stopReason: CommandError? { get }
 
-  /// The estimated size in bytes of the state that each copy duplicates. Copies share the trace.
+  /// The estimated size in bytes of the state that a snapshot has to copy. The trace is shared, so it
+  /// doesn't count.
   var stateBytes: Int { get }
 
   // MARK: Nodes
@@ -105,7 +106,7 @@ public protocol World: Sendable {
   /// Returns a landmark's index in the trace. The oldest landmark is number 0.
   func traceIndex(ofLandmark number: Int) -> Int
 
-  /// The commands that have had no effect so far, oldest first.
+  /// The commands that were refused or have had no effect so far, oldest first.
   var ignoredCommands: [IgnoredCommand] { get }
 
   /// How many times the highest epoch (or term) among the nodes has increased. Zero if the system has no
@@ -145,7 +146,7 @@ public protocol World: Sendable {
 
   // MARK: Measurements
 
-  /// The size of the trace in bytes, excluding any heap objects that its records refer to.
+  /// The size in bytes of the trace's records and messages, excluding any heap objects that they refer to.
   var traceBytes: Int { get }
 
   /// Returns a table's rows, or nil if there's no such table.
@@ -160,11 +161,11 @@ public protocol World: Sendable {
   /// Returns a time series, with one value for each completed second.
   func series(_ name: String) -> [Int]
 
-  /// A 64-bit hash of everything that has happened and of every node's current state.
+  /// A 64-bit hash of the trace (except for notes) and of every node's current visible state.
   var digest: UInt64 { get }
 
-  /// Returns a faster digest for long runs. It covers the time of every trace record and the state of every
-  /// node, but the content of only one in every `stride` records. A stride of 1 gives `digest`.
+  /// Returns a faster digest for long runs. It hashes only one in every `stride` trace records in full, and
+  /// just the times of the others. A stride of 1 gives `digest`.
   func digest(stride: Int) -> UInt64
 
   // MARK: Running
