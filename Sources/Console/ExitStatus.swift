@@ -25,7 +25,7 @@ package enum ExitStatus: Int32, CaseIterable {
     }
   }
 
-  /// Prints the message to standard error, and returns an error to throw in order to exit with this status.
+  /// Prints the message to standard error, and returns an error that exits with this status when thrown.
   package func error(_ message: String) -> any Error {
     printError("netsplit: \(message)")
     return ExitCode(rawValue)

@@ -6,7 +6,7 @@ import Sessions
 package func printJSON(_ content: some Encodable) throws {
   let encoder = JSONEncoder()
   encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
-  // The encoder escapes only the first 32 control characters, but terminals interpret others too.
+  // The encoder escapes only the control characters below U+0020, but terminals interpret others too.
   printLine(
     escapingControls(String(decoding: try encoder.encode(content), as: UTF8.self), keepsNewlines: true))
 }

@@ -3,8 +3,9 @@ import Sessions
 
 /// Prepares the standard streams. Call it before anything is opened or printed.
 package func prepareStreams() {
-  // If a standard stream is closed, the next file we open would take its number and receive our messages.
-  // Fill the gap with /dev/null, opened in the wrong direction so that using the stream still fails.
+  // If a standard stream is closed, the next file we open would take its descriptor number and receive our
+  // messages. Fill the gap with /dev/null, opened in the wrong direction so that using the stream still
+  // fails.
   let placeholders: [(FileDescriptor, FileDescriptor.AccessMode)] = [
     (.standardInput, .writeOnly), (.standardOutput, .readOnly), (.standardError, .readOnly),
   ]
@@ -16,7 +17,7 @@ package func prepareStreams() {
 }
 
 /// Writes a line to standard output without buffering, so that redirected output can be followed live. Exits
-/// if the write fails, rather than continue with incomplete output.
+/// if the write fails, instead of continuing with incomplete output.
 package func printLine(_ line: String = "", terminator: String = "\n") {
   do {
     try FileDescriptor.standardOutput.writeAllBlocking(line + terminator)

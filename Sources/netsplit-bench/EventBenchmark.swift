@@ -32,9 +32,9 @@ struct EventBenchmark: ParsableCommand {
   }
 }
 
-/// Checks that the compiler still specializes the engine's generic code, without which the engine is five to
-/// twenty times slower. Each workload's speed is measured relative to a bare binary heap, so that the result
-/// doesn't depend on the machine.
+/// Checks that the compiler still specializes the engine's generic code. Without specialization, the engine
+/// is five to twenty times slower. Each workload's speed is measured relative to a bare binary heap, so that
+/// the result doesn't depend on the machine.
 struct SpecializationCheck: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "specialization",

@@ -78,7 +78,7 @@ struct KeyBenchmark: ParsableCommand {
     }
   }
 
-  /// Sorts slowest first, keeping only the slowest panel for each key.
+  /// Sorts slowest first, keeping only the slowest timing for each input.
   private static func slowest(_ timings: [Timing], by time: KeyPath<Timing, Duration>) -> [Timing] {
     var seenInputs: Set<String> = []
     return timings.sorted { $0[keyPath: time] > $1[keyPath: time] }.filter {

@@ -12,7 +12,8 @@ func formatDecimals(_ digits: Int, of number: Double) -> String {
   return "\(number < 0 ? "-" : "")\(scaledValue / scale).\(String(scaledValue % scale + scale).dropFirst())"
 }
 
-/// Returns the median, or the upper of the two middle values. The collection must not be empty.
+/// Returns the median. For an even count, that's the upper of the two middle values. The collection must not
+/// be empty.
 func median<Number: Comparable>(_ numbers: some Collection<Number>) -> Number {
   numbers.sorted()[numbers.count / 2]
 }

@@ -10,7 +10,8 @@ import Sessions
 import Systems
 import TUI
 
-/// Plays five nodes with thirty messages in flight on a 120x36 pseudo-terminal.
+/// Measures the interface on a 120x36 pseudo-terminal while it plays a five-node run with about thirty
+/// messages in flight.
 struct ScreenBenchmark: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "screen", abstract: "Measure frame cost, key latency and startup time.")
@@ -62,7 +63,7 @@ struct ScreenBenchmark: ParsableCommand {
     print(try peer.map { try compare(with: $0, report: report) } ?? "")
   }
 
-  /// Runs the peer program and formats its CPU time per frame, along with the ratio to ours. Both are
+  /// Runs the peer program and formats its CPU time per frame, along with its ratio to netsplit's. Both are
   /// reported twice: for frames drawn back to back, and for "live" frames at thirty per second.
   private func compare(with peer: String, report: String) throws -> String {
     var screen = try BenchTerminal(
@@ -98,7 +99,7 @@ struct ScreenBenchmark: ParsableCommand {
       netsplitPath, ["learn", "what-is-a-distributed-system"], size: Self.size, stateDirectory: stateDirectory
     )
     // The terminal queries at startup total less than 1,500 bytes and the first frame arrives in a single
-    // write, so passing that size means that the frame has been drawn.
+    // write, so receiving that many bytes means that the frame has been drawn.
     screen.read(atLeast: 1_500)
     let time = clock.now - start
     screen.type(Self.controlC)

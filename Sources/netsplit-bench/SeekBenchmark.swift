@@ -19,7 +19,7 @@ struct SeekBenchmark: ParsableCommand {
 
   func run() throws {
     let scenario = Workload.raftShaped.scenario
-    // The first recording also warms up the allocator, so that the comparison below is fair.
+    // This first run also warms up the allocator, so that `costOfSnapshots` makes a fair comparison.
     var session = Session(scenario)
     let baselineMegabytes = peakResidentMegabytes()
     session.advance(by: length)

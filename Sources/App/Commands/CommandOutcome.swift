@@ -2,7 +2,7 @@ import Lessons
 import TUI
 import Views
 
-/// The result of a command. The screen and plain mode each describe it in their own wording.
+/// The result of a command. The full-screen interface and plain mode each word it differently.
 enum CommandOutcome: Sendable {
   /// A purely informational message. If code has to recognize an outcome, give it its own case instead.
   case status(StatusLine)
@@ -15,7 +15,7 @@ enum CommandOutcome: Sendable {
   /// A key or a help entry can't be used right now.
   case unavailable(Refusal, key: Key?)
 
-  /// The playhead is at an event, which should be described.
+  /// The playhead has moved, so describe the most recent event at its new position.
   case lastEvent
   /// A seek has finished.
   case seekFinished
@@ -23,9 +23,9 @@ enum CommandOutcome: Sendable {
   case stalled(String)
   /// The run paused because a condition that the lesson watches for came true.
   case alert(String)
-  /// The lesson's goal was reached. `byClaim` is true if the learner reached it by answering an exercise,
+  /// The lesson's goal was reached. `byAnswer` is true if the learner reached it by answering an exercise,
   /// such as ordering two events, and false if the run itself changed.
-  case goalReached(byClaim: Bool)
+  case goalReached(byAnswer: Bool)
   /// The parts of a goal, and what last changed each of them.
   case goalBreakdown(GoalBreakdown)
   case focusChanged
@@ -47,7 +47,7 @@ enum CommandOutcome: Sendable {
     .status(StatusLine(text: text, repeatsPage: true))
   }
 
-  /// Whether a lesson's `did(...)` should count the command.
+  /// Whether the command counts toward `did(...)`, a lesson's condition on what the learner has done.
   var countsAsDone: Bool { if case .ignored = self { false } else { true } }
 
   /// Whether the command didn't take effect.
@@ -58,7 +58,7 @@ enum CommandOutcome: Sendable {
     }
   }
 
-  /// The overlay that the screen opens.
+  /// The overlay that this outcome opens, if any.
   var overlay: Overlay? {
     switch self {
     case .present(let overlay, _): overlay
@@ -67,7 +67,7 @@ enum CommandOutcome: Sendable {
     }
   }
 
-  /// Returns the screen's wording, or nil to leave the status line as it is.
+  /// Returns the full-screen interface's wording, or nil to leave the status line as it is.
   func statusLine(in play: Play) -> StatusLine? {
     let goalMessage = "Goal reached. Press Enter to continue."
     switch self {
@@ -80,8 +80,8 @@ enum CommandOutcome: Sendable {
     case .seekFinished: return StatusLine(text: play.playhead.seekMessage)
     case .stalled(let text): return StatusLine(text: play.playhead.stopReason ?? text)
     // The status line explains why the learner's answer is right, so append to it.
-    case .goalReached(byClaim: true): return StatusLine(text: "\(play.status) \(goalMessage)")
-    case .goalReached(byClaim: false): return StatusLine(text: goalMessage, repeatsPage: true)
+    case .goalReached(byAnswer: true): return StatusLine(text: "\(play.status) \(goalMessage)")
+    case .goalReached(byAnswer: false): return StatusLine(text: goalMessage, repeatsPage: true)
     case .goalBreakdown: return StatusLine(text: "Press Enter to jump to the event that last changed it.")
     case .focusChanged:
       let focus = play.workspace.focus

@@ -53,7 +53,7 @@ struct CommandParser {
 
   private func implicitTarget(of commandName: Substring, firstArgument: String?) -> String? {
     /// Returns whether the line leaves out the target. That's the case if it has no arguments, or if they
-    /// start with a keyword or a number.
+    /// start with a keyword, a digit or a sign.
     func omitsTarget(keywords: [String]) -> Bool {
       guard let firstArgument, let first = firstArgument.first else { return true }
       return keywords.contains(firstArgument) || first.isNumber || first == "+" || first == "-"
@@ -84,7 +84,7 @@ struct CommandParser {
     return try parseNamed(&reader)
   }
 
-  /// Returns what can follow the start of a named command, in the order in which the parser looks for it.
+  /// Returns what can come next in a partly typed named command, in the order that the parser tries.
   static func continuations(after text: String) -> [Continuation] {
     guard var reader = try? TokenReader(text, collectsContinuations: true) else { return [] }
     _ = try? parseNamed(&reader)

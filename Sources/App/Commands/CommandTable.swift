@@ -13,7 +13,7 @@ struct CommandTopic: Sendable {
   }
 }
 
-/// The index of all commands and bindings. Keys, the parser, the footer and the help are derived from it.
+/// The index of all commands and bindings. Key handling, the parser, the footer and the help all use it.
 package enum CommandTable {
   static let topics: [CommandTopic] = [
     .time, .selection, .faults, .requests, .views, .runs, .lesson, .general,

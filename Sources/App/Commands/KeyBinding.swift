@@ -2,7 +2,7 @@ import Engine
 import TUI
 import Views
 
-/// Connects keys to a command, and describes that command in the help, the palette and the footer.
+/// Connects keys to a command, and describes that command in the help, the command palette and the footer.
 ///
 /// A binding may have no keys, in which case it's only an entry in the help and the palette.
 package struct KeyBinding: Sendable {
@@ -26,7 +26,8 @@ package struct KeyBinding: Sendable {
   /// Returns an example that's specific to a run, or nil to use `example`.
   private(set) var tailoredExample: @Sendable (Play) -> String? = { _ in nil }
 
-  /// The simulation command that the example names. It stands in when `command` has nothing to act on.
+  /// The simulation command that the example names. It decides whether the binding is refused when `command`
+  /// doesn't supply a name, such as when nothing is selected.
   private let simulationCommandName: String?
   /// Returns a reason to refuse the binding that doesn't come from the mode, such as an empty selection.
   private var requirement: @Sendable (Play) -> Refusal? = { _ in nil }
@@ -61,7 +62,7 @@ package struct KeyBinding: Sendable {
     self.init(keys, help, label: label, example: example, traits: command.traits) { _ in command }
   }
 
-  /// Returns a help entry without a key, which opens the prompt with the start of a command.
+  /// Returns a help entry without a key, which opens the prompt with `prefix` already typed.
   static func prompt(_ prefix: String, _ help: String, example: String) -> KeyBinding {
     KeyBinding("", help, example: example) { _ in OpenPromptCommand(text: prefix) }
   }

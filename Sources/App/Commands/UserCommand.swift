@@ -1,7 +1,7 @@
 import Conditions
 import Engine
 
-/// Something that a topic lists in `CommandTable`: a command, or a group of keys for other commands.
+/// An entry in one of `CommandTable`'s topics: a command, or a group of keys for other commands.
 protocol CommandDefinition: Sendable {
   /// The keys and help entries, in the order in which the help lists them.
   static var bindings: [KeyBinding] { get }
@@ -38,7 +38,7 @@ protocol NamedCommand: UserCommand, Equatable {
   /// - Returns: The command, or nil if the line is meant for the simulation command of the same name.
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self?
 
-  /// Parses a line that ends in free text, before it's tokenized. Returns nil to leave it to `parse(_:)`.
+  /// Parses an untokenized line that ends in free text. Returns nil to leave the line to `parse(_:)`.
   static func parse(rawLine line: String) throws(Diagnostic) -> Self?
 
   /// The text after the name.
@@ -61,7 +61,7 @@ struct CommandTraits: OptionSet, Sendable {
   static let changesRun = CommandTraits(rawValue: 1 << 1)
   /// The command would reveal something that no node can know, so it's refused in a node's view.
   static let hiddenInNodeView = CommandTraits(rawValue: 1 << 2)
-  /// The command only affects the screen, so plain mode has nothing to report.
+  /// The command only affects the full-screen interface, so plain mode has nothing to report.
   static let needsScreen = CommandTraits(rawValue: 1 << 3)
   /// The command works in plain mode, but isn't worth a line in the help there.
   static let omittedFromPlainHelp = CommandTraits(rawValue: 1 << 4)

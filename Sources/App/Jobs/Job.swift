@@ -30,8 +30,8 @@ final class Job<Output: Sendable>: Sendable {
   }
 }
 
-/// The link between a job's thread and the screen. The job reports its progress here, and checks whether
-/// the learner has canceled it.
+/// The state that a job's thread shares with the event loop. The job reports its progress here, and checks
+/// whether the learner has canceled it.
 final class JobProgress: ProgressReporting {
   private let state = Mutex<(title: String, fraction: Double?)>(("Working", nil))
   private let cancelFlag = Atomic(false)

@@ -10,7 +10,7 @@ struct JobRunner {
   /// A job whose output type has been erased.
   private struct RunningJob {
     let progress: JobProgress
-    /// Waits at most this long for the result, and returns nil if it isn't ready.
+    /// Waits for the result for up to the given duration, and returns nil if it isn't ready.
     let poll: (Duration) -> Completion?
     var elapsed = Duration.zero
   }
@@ -39,7 +39,8 @@ struct JobRunner {
     }
   }
 
-  /// Waits for the job to finish, removes it and returns its completion. Returns nil after `timeout`.
+  /// Waits for the job to finish, removes it and returns its completion. Returns nil on timeout or if there's
+  /// no job.
   mutating func takeCompletion(within timeout: Duration) -> Completion? {
     guard let completion = job?.poll(timeout) else { return nil }
     job = nil

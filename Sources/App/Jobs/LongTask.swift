@@ -4,7 +4,8 @@ import Wording
 
 /// Work that's too slow for one update, such as a long seek, and is therefore done in slices.
 ///
-/// `App` runs each slice as a job. Canceling that job loses only one slice, so Esc keeps the work so far.
+/// `App` runs each slice as a job. Canceling that job loses only one slice, so Esc keeps the work that's
+/// already done.
 protocol LongTask: Sendable {
   func progress(in play: Play) -> LongTaskProgress
 
@@ -36,7 +37,7 @@ struct LongTaskProgress {
   }
 }
 
-/// Simulates up to a time that's far beyond the latest moment.
+/// Simulates up to a time that's far beyond what has been simulated so far.
 struct LongSeek: LongTask {
   /// A slice of this size takes a few milliseconds.
   private static let eventsPerSlice = 4_000

@@ -12,8 +12,9 @@ extension LessonLibrary {
     entries.compactMap(\.header).first { $0.id == id || $0.formerID == id }?.title
   }
 
-  /// Returns what to offer after a lesson: the next unfinished lesson, wrapping around to the start, or the
-  /// final review after the course's last lesson. Returns nil if every other lesson is done.
+  /// Returns what to offer after a lesson. After the course's last lesson, that's the final review. Otherwise
+  /// it's the next unfinished lesson, wrapping around to the start, or nil if there is none. If `onFastTrack`
+  /// is true, only the interview prep lessons are considered.
   func nextOffer(after id: String, progress: CourseProgress, onFastTrack: Bool) -> (
     request: Request, title: String
   )? {

@@ -172,8 +172,8 @@ package struct Menu: Sendable {
     return []
   }
 
-  /// Handles a mouse event. A click selects a row, a second click opens it, and the wheel moves the selection
-  /// or scrolls the open card.
+  /// Handles a mouse event. A click selects a row, a click on the selected row opens it, and the wheel moves
+  /// the selection or scrolls the open card.
   mutating func update(_ mouse: Mouse, on size: Size, theme: Theme) -> [Request] {
     if card != nil {
       switch mouse.action {

@@ -160,7 +160,8 @@ extension Menu {
     status = previousStatus
   }
 
-  /// Adds a first row that offers to resume `recording`, unless the file is unreadable or its lesson is done.
+  /// Adds a first row that offers to resume `recording`, unless the file is unreadable or its lesson is
+  /// finished.
   mutating func offerResume(
     _ recording: UserFiles.RecordingEntry, library: LessonLibrary, progress: CourseProgress
   ) {

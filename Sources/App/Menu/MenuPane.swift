@@ -31,7 +31,7 @@ package struct MenuView: Equatable, Sendable {
 
   /// A group of rows under a heading.
   package struct Section: Equatable, Sendable {
-    /// The heading, which is empty if the section `holdsOffers`.
+    /// The heading, which is empty if `isOfferSection` is true.
     package var title: String
     package var rows: [Row]
     /// Shown after the title while the section is collapsed.
@@ -222,7 +222,8 @@ package struct MenuPane: Pane {
     return lines
   }
 
-  /// Returns the indices of the sections to expand: the selected row's, then as many as fit, from the top.
+  /// Returns the indices of the sections to expand: the selected row's section, the untitled ones, and then
+  /// as many others as fit, from the top.
   private func expandedSections(forHeight height: Int) -> Set<Int> {
     var expandedIndices: Set<Int> = []
     var firstRow = 0

@@ -23,7 +23,7 @@ struct MenuSearch {
     if case .lesson = row.item { Glossary.isMentioned(query, in: [row.view.title]) } else { false }
   }
 
-  /// Returns a row for each matching glossary term whose lesson is among `rows`.
+  /// Returns a row for each matching glossary term that's taught by one of the lessons in `rows`.
   private func terms(taughtIn rows: [Menu.Row]) -> [Menu.Row] {
     Glossary.entries(for: query).compactMap { entry in
       guard let lesson = rows.first(where: { $0.item == .lesson(id: entry.lesson) }) else { return nil }

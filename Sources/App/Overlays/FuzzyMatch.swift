@@ -1,4 +1,4 @@
-/// Scores how well a query matches a text that contains its letters in order, but not necessarily adjacent.
+/// Scores how well a query matches a text. The query's letters must appear in order, but can have gaps.
 enum FuzzyMatch {
   private static let wordStartBonus = 10
   private static let adjacencyBonus = 12
@@ -10,7 +10,8 @@ enum FuzzyMatch {
     let letters = Array(query.lowercased().unicodeScalars.filter { $0 != " " })
     guard !letters.isEmpty else { return 0 }
     let scalars = Array(text.lowercased().unicodeScalars)
-    // For each position in the text, the best score of a match of the letters so far that ends there.
+    // `scores[i]` is the best score for the query's letters so far, with the last one matched at position
+    // `i`.
     var scores = [Int?](repeating: nil, count: scalars.count)
     for (letterIndex, letter) in letters.enumerated() {
       var nextScores = [Int?](repeating: nil, count: scalars.count)

@@ -4,7 +4,8 @@ import TUI
 import Views
 import Wording
 
-/// The help dialog: the list of keys, the system model ("The machine"), or the palette of all commands.
+/// The help dialog: the list of keys, the system model ("The machine"), or the searchable palette of all
+/// commands.
 struct Help: Sendable {
   private static let rowsPerPage = 10
 
@@ -66,7 +67,8 @@ struct Help: Sendable {
     }
   }
 
-  /// Returns the focused panel's keys, the global keys, other panels' keys, and then commands without a key.
+  /// Returns the bindings that match the filter: the focused panel's keys, the global keys, other panels'
+  /// keys, and then commands without a key.
   private func matchingKeys(focus: PanelID) -> [KeyBinding] {
     func section(of binding: KeyBinding) -> Int {
       if let panel = binding.panel { return panel == focus ? 0 : 2 }

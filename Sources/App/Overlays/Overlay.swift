@@ -4,7 +4,8 @@ import Views
 
 /// Something that takes over the keyboard until it's closed.
 ///
-/// An overlay only changes itself. It reads the run, and asks for any other change by returning intents.
+/// An overlay can read the run, but mutates only itself. It requests any other change by returning
+/// `OverlayIntent` values.
 indirect enum Overlay: Sendable {
   case prompt(Prompt)
   case picker(Picker)

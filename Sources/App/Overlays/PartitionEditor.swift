@@ -62,7 +62,7 @@ struct PartitionEditor: Sendable {
 
   private mutating func handleNumber(_ number: Int) -> [OverlayIntent] {
     guard number <= roster.count else { return [] }
-    // The previous digit turned out to be the start of a longer number, so undo its move.
+    // The previous digit turned out to start a longer number, so move that node back.
     if let previous = digits.number, number >= 10 { _ = switchSide(of: NodeID(previous - 1)) }
     digits.number = number
     return switchSide(of: NodeID(number - 1))

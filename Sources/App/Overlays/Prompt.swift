@@ -11,7 +11,7 @@ struct Prompt: Sendable {
   /// Where the initial text came from.
   enum Source: Equatable {
     case learner
-    /// A line of the lesson's solution, which the hint key offers.
+    /// A line of the lesson's solution, offered once the hints have run out.
     case solution
     case pasted(line: String)
   }
@@ -149,7 +149,7 @@ struct Prompt: Sendable {
     text.split(separator: " ", omittingEmptySubsequences: false).last ?? ""
   }
 
-  /// Returns the words that could complete the last one, according to the parsers.
+  /// Returns the possible completions of the last word, according to the parsers.
   func completions(in play: Play) -> [String] {
     // In `replay a as b with ...`, the text after `with` is a command itself.
     if text.hasPrefix("replay "), let separator = text.firstRange(of: " with ") {

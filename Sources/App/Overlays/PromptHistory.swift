@@ -1,8 +1,9 @@
 import Engine
 
-/// The lines that outlive one prompt: those that were run, and pasted ones that are still waiting.
+/// The command lines that persist between prompts: those already run, and pasted ones that are waiting to
+/// run.
 struct PromptHistory: Sendable {
-  /// Each pasted line has to be confirmed, so anything longer belongs in a script.
+  /// The learner has to confirm each pasted line, so a longer paste belongs in a script.
   private static let maxPastedLines = 200
 
   /// The lines that were run, oldest first.

@@ -30,7 +30,8 @@ struct PageNarration: Sendable {
 
   // MARK: The whole page
 
-  /// Returns everything on the page. The step's title is left out if the previous page had the same one.
+  /// Returns everything on the page. The step's title is left out if the previous page belongs to the same
+  /// step.
   func paragraphs(after previous: PageNarration? = nil) -> [String] {
     var output = view.followsSkip && previous != nil ? ["You skipped that, so its result is hidden."] : []
     if view.isLessonFinished { return output + ending }
@@ -92,7 +93,8 @@ struct PageNarration: Sendable {
     "You said: \(quiz.pickedText) Let's find out."
   }
 
-  /// Explains the options of a question. For a prediction, it only covers the picked and the correct ones.
+  /// Explains the options of a question. For a prediction, it covers only the learner's pick and the correct
+  /// options.
   private func feedback(on quiz: LessonView.Quiz) -> [String] {
     var output = [quiz.verdict, quiz.prompt]
     for (number, option) in zip(1..., quiz.options) {

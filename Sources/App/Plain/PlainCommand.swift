@@ -2,7 +2,8 @@ import Engine
 import Views
 import Wording
 
-/// The commands that only plain mode has. They print things that a screen would show all the time.
+/// The commands that only plain mode has. They print things that the full-screen interface shows all the
+/// time.
 enum PlainCommand: String, CaseIterable, Sendable {
   case status, page, events, card, help
 

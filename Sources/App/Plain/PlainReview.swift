@@ -59,7 +59,8 @@ package struct PlainReview: PlainDialogue {
 
   package var farewell: [String] { [] }
 
-  /// Presses a key. A second number gives the learner's confidence, which the screen sets with the arrows.
+  /// Presses a key. Once an option is selected, a digit gives the confidence, so it becomes that many presses
+  /// of the right arrow.
   private mutating func press(_ key: Key) {
     if app.review?.selectedOption != nil, let confidence = key.digit, confidence <= 3 {
       for _ in 0..<confidence { _ = app.update(.right) }

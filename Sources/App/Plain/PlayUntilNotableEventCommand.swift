@@ -12,7 +12,7 @@ struct PlayUntilNotableEventCommand: UserCommand {
   private static let maxSpan = Duration.seconds(5)
 
   func run(in play: inout Play) -> CommandOutcome? {
-    // A scripted run only stops where its lesson says so.
+    // A scripted run stops only where its lesson says to.
     let scriptEnd = play.player.isWatchingRun ? play.lesson?.runEnd : nil
     let end = scriptEnd ?? play.session.now + Self.maxSpan
     let initialEpochChangeCount = play.world.epochChangeCount

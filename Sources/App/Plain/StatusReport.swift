@@ -17,7 +17,7 @@ struct StatusReport {
 
   init(_ play: Play) { self.play = play }
 
-  /// The time, the nodes, the network, the panels and the goal.
+  /// The time, the nodes, the network, the panels and the goal. A node's view omits what the node can't know.
   var overview: [String] {
     let session = play.session
     let rewindNote = session.now < session.end ? ", rewound from \(stopwatchText(session.end))" : ""
@@ -110,7 +110,7 @@ struct StatusReport {
     return ["In flight:"] + lines
   }
 
-  /// The system's own series for the last second, one sentence per chart.
+  /// The latest per-second value of each of the system's own time series, one sentence per chart.
   private var series: [String] {
     let allSeries = SystemSeries.all(of: world).filter { !$0.values.isEmpty }
     guard let latestSecond = allSeries.map(\.values.count).max() else { return [] }

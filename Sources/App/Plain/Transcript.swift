@@ -36,7 +36,7 @@ struct Transcript: Sendable {
     describePage(in: play)
   }
 
-  /// Runs a line, and describes its outcome, the events that followed, and any change to the page.
+  /// Runs a line, and describes its outcome, the events that follow, and any change to the page.
   mutating func handle(_ rawLine: String, in play: inout Play) -> [Request] {
     let line = Self.normalize(rawLine)
     guard !line.hasPrefix("#") else { return [] }
@@ -82,8 +82,8 @@ struct Transcript: Sendable {
 
   // MARK: Input
 
-  /// Collapses whitespace and drops the prompt's colon. A single letter becomes the key in the same position
-  /// on a Latin keyboard, and a line of only whitespace becomes `space`.
+  /// Collapses whitespace and drops the prompt's colon. A single non-Latin letter becomes the letter on the
+  /// same key of a Latin keyboard, and a line of only whitespace becomes `space`.
   private static func normalize(_ rawLine: String) -> String {
     let line = rawLine.split { $0 == " " || $0 == "\t" || $0 == "\r" }.joined(separator: " ")
     if line.isEmpty, !rawLine.isEmpty { return "space" }
@@ -104,7 +104,8 @@ struct Transcript: Sendable {
       ? .deliveries : .diagram
   }
 
-  /// Pauses a page that starts playing by itself. In plain mode, it waits until the learner types `play`.
+  /// Pauses the run if its page starts it automatically. In plain mode, a run waits until the learner types
+  /// `play`.
   private static func cancelAutoplay(in play: inout Play) {
     if play.lesson?.page.activity?.startsPlaying == true { play.player.isPlaying = false }
   }
@@ -132,7 +133,7 @@ struct Transcript: Sendable {
       run(command, argument: words[ifPresent: 1], in: &play)
       return []
     }
-    // A second number gives the learner's confidence, which the screen sets with the arrows.
+    // Once an option is selected, another number gives the learner's confidence.
     if let lesson = play.lesson, lesson.isQuestionOpen, let option = lesson.selectedOption,
       ["1", "2", "3"].contains(line)
     {
@@ -190,7 +191,8 @@ struct Transcript: Sendable {
 
   // MARK: Output
 
-  /// Replaces an overlay with text. Only a picker stays open, for the number on the next line.
+  /// Replaces an overlay with text. Only a picker stays open, so that the next line can choose a row by
+  /// number.
   private mutating func resolveOverlay(in play: inout Play) {
     switch (play.overlay, play.lastOutcome) {
     case (_, .goalBreakdown(let breakdown)):
@@ -213,7 +215,7 @@ struct Transcript: Sendable {
     }
   }
 
-  /// Prints a new page in full. On the same page, it prints the last outcome and whatever has changed.
+  /// Prints the page in full if it's new. Otherwise prints the last outcome and whatever has changed.
   private mutating func describePage(in play: Play) {
     guard let lesson = play.lesson else { return }
     let current = PageNarration(

@@ -26,7 +26,7 @@ struct Footer {
   private static let trailingSlots = Slot.keys("p P m d u o i a y t / V z H enter tab :")
   /// Help and quit, which stay visible when the other keys don't fit.
   private static let pinnedSlots = Slot.keys("? q")
-  /// The remaining global keys that have a label. They come just before the pinned keys.
+  /// The remaining global keys that have a label. They come just before help and quit.
   private static let unrankedSlots = CommandTable.bindings
     .filter { $0.panel == nil && $0.label != nil }
     .compactMap { $0.keys.first.map(Slot.key) }
@@ -82,7 +82,7 @@ struct Footer {
     var slots =
       isQuestionOpen && play.workspace.focus == .lesson ? Slot.keys("H tab") + Self.pinnedSlots : defaultSlots
 
-    /// Moves slots in front of the `[` key, or to `fallbackIndex` if that key isn't listed.
+    /// Moves slots to just before the `[` key, or to `fallbackIndex` if that key isn't listed.
     func moveUp(_ movedSlots: [Slot], fallbackIndex: Int) {
       slots.removeAll(where: movedSlots.contains)
       slots.insert(contentsOf: movedSlots, at: slots.firstIndex(of: .previousMarker) ?? fallbackIndex)

@@ -8,7 +8,7 @@ struct PageInstructions {
   let session: Session
   /// The panel that shows the run.
   let mainPanel: PanelID
-  /// The instructions of the panel in which the learner acts; nil if that panel has none.
+  /// Instructions from the panel that the learner acts in; nil if that panel has none.
   let panelInstructions: String?
 
   /// The text for the status line; nil to leave it unchanged.

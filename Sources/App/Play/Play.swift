@@ -37,7 +37,7 @@ package struct Play: Sendable {
   private(set) var statusLine = StatusLine(text: "")
   /// The last command that did more than open an overlay.
   private(set) var previousCommand: (any UserCommand)?
-  /// The index of the lesson step whose panels were last set up.
+  /// The index of the lesson step that `stagePanels(of:)` last handled.
   private var stagedStep: Int?
 
   // MARK: Opening
@@ -104,7 +104,8 @@ package struct Play: Sendable {
     }
   }
 
-  /// Applies the user's preferred speed and timestamps. A lesson's choice of timestamps takes precedence.
+  /// Applies the user's preferred speed and kind of logical timestamps. A lesson's choice of timestamps takes
+  /// precedence.
   mutating func applyDefaults(from settings: Settings) {
     if let speed = settings.speed { player.speed = speed }
     if let kind = settings.timestampKind, lesson?.layout.timestamps == nil {
@@ -112,7 +113,7 @@ package struct Play: Sendable {
     }
   }
 
-  /// Plays the scenario's script, so that its markers are in place, and then rewinds to the start.
+  /// Plays the scenario's script, so that the timeline shows its markers, and then rewinds to the start.
   mutating func preloadScript(until end: Instant) {
     // Without a limit, a script that causes a message storm would never finish.
     let maxEvents = PlannedRun.stormThreshold(for: roster, until: end)
@@ -178,7 +179,8 @@ package struct Play: Sendable {
     lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
   }
 
-  /// The read-only state that panels see. Holding it while the session is mutated triggers a copy-on-write.
+  /// The read-only state that panels see. Keeping it alive while the session is mutated forces a
+  /// copy-on-write.
   var context: ViewContext {
     var context = ViewContext(
       session: player.session, lesson: lesson, workspace: workspace, size: size, progress: progress)
@@ -231,8 +233,8 @@ package struct Play: Sendable {
     }
     if let newOverlay = outcome.overlay { overlay = newOverlay }
     // Enter should continue the lesson now, not pick another event or deliver a message.
-    if case .goalReached(let byClaim) = outcome,
-      byClaim || [.spaceTime, .deliveries].contains(workspace.focus)
+    if case .goalReached(let byAnswer) = outcome,
+      byAnswer || [.spaceTime, .deliveries].contains(workspace.focus)
     {
       workspace.focus = .lesson
     }
@@ -335,7 +337,7 @@ package struct Play: Sendable {
     refreshPanels()
   }
 
-  /// Opens the panels that a new step asks for. If it names none, the learner's own choice stays.
+  /// Opens the panels that a new step asks for. If the step names none, the learner's current panels stay.
   private mutating func stagePanels(of lesson: LessonRun) {
     guard lesson.stepIndex != stagedStep else { return }
     let shouldReplacePanels = stagedStep == nil || lesson.step.layout?.panels.isEmpty == false
@@ -351,7 +353,8 @@ package struct Play: Sendable {
     overlay?.partitionEditor?.replacedPanel = nil
   }
 
-  /// Moves the lesson's panel on or off the stage, depending on whether it now fits next to the cluster.
+  /// Moves the lesson's panel on or off the stage (the large area that normally shows the cluster), depending
+  /// on whether the panel now fits next to the cluster.
   private mutating func resize(from oldSize: Size) {
     let oldStage = workspace.lessonStage(for: oldSize, in: context)
     if workspace.stage == oldStage, workspace.lessonStage(for: size, in: context) != oldStage {

@@ -4,7 +4,8 @@ import Sessions
 import TUI
 import Views
 
-/// Routes input to an overlay, a panel or a command, and applies the intents that come back.
+/// Routes input to an overlay, a panel or a command, and applies the intents (requested changes) that come
+/// back.
 extension Play {
   // MARK: Keys and text
 
@@ -79,7 +80,7 @@ extension Play {
   /// Handles a mouse event.
   ///
   /// - Parameters:
-  ///   - target: The node, link or message that the cluster has drawn under the pointer.
+  ///   - target: The node, link or message under the pointer in the cluster diagram.
   ///   - loss: The lost message that's drawn there.
   mutating func update(_ mouse: Mouse, on target: Selection?, loss: Loss? = nil) -> [Request] {
     if mouse.action == .press { inquiry = Inquiry() }

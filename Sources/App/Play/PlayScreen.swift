@@ -37,7 +37,7 @@ struct PlayScreen {
     }
   }
 
-  /// Redraws only the cluster, and the space-time diagram if it's beside it, on top of an earlier frame.
+  /// Redraws only the cluster diagram, and any space-time diagram next to it, on top of an earlier frame.
   func redrawDiagrams(on canvas: inout Canvas) {
     let layout = play.workspace.layout(for: canvas.size, in: context)
     guard layout[.diagram] != nil else { return }

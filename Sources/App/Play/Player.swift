@@ -12,7 +12,7 @@ struct Player: Sendable {
   static let maxEventsPerUpdate = 40_000
   /// How many times faster playback runs while nothing is happening.
   private static let fastForwardFactor = 6
-  /// How far ahead a step looks for a node's next event. A node that's down may never have one.
+  /// How far ahead `step()` looks for the next event in a node's view. A node that's down may never have one.
   private static let stepHorizon = Duration.seconds(10)
 
   var session: Session
@@ -25,7 +25,7 @@ struct Player: Sendable {
   }
   /// The last client request on this page, which the request picker preselects.
   private(set) var lastRequest: Command?
-  /// What a restart replaced, so that undo can bring it back.
+  /// The run and lesson state from before the last restart or `open(_:)`, so that undo can bring them back.
   private var beforeRestart: (run: Run, lesson: LessonRun?)?
   /// Wall-clock time that's carried over until it adds up to a microsecond of simulated time.
   private var unplayedTime = Duration.zero
@@ -94,7 +94,8 @@ struct Player: Sendable {
     return world.history.contains { $0.status == .pending } ? nil : next
   }
 
-  /// Plays a span of simulated time, pausing early at an alert or at the end of the run.
+  /// Plays a span of simulated time, pausing early at the end of the run or at an alert (a condition that the
+  /// lesson watches for).
   mutating func advance(by span: Duration, maxEvents: Int = .max) -> CommandOutcome? {
     if mode.isComparing {
       guard let reason = mode.comparison?.advance(by: span) else { return nil }
@@ -330,7 +331,7 @@ struct Player: Sendable {
     }
     mode.lesson = lesson
     guard wasTaskOpen, lesson.taskState == .done, lesson.goal != nil else { return nil }
-    return .goalReached(byClaim: commandName.map(Claim.commandNames.contains) == true)
+    return .goalReached(byAnswer: commandName.map(Claim.commandNames.contains) == true)
   }
 
   /// Returns the alert that paused the run, and clears it.
@@ -338,7 +339,8 @@ struct Player: Sendable {
     mode.lesson?.takeAlert(in: &session).map(CommandOutcome.alert)
   }
 
-  /// Records a claim, which is a note or the learner's answer to an exercise, and has the lesson check it.
+  /// Records a claim (a note, or the learner's answer to an exercise). An answer is also checked and passed
+  /// to the lesson.
   mutating func record(_ claim: Claim) {
     if let checkedClaim = claim.checked(in: world) { mode.lesson?.record(checkedClaim) }
     session.record(claim)
@@ -359,7 +361,7 @@ struct Player: Sendable {
     viewpoint = nil
     isPlaying = lesson.page.activity?.startsPlaying == true && lesson.taskState == .open && !lesson.isFinished
     if isPlaying {
-      // A cluster that's already running should look alive, even if single messages are hard to follow.
+      // A cluster that's already running should look alive, even if individual messages are hard to follow.
       speed = Speed.realTime.slower
     } else if isWatchingRun || session.now == .zero {
       speed = comfortableSpeed(until: lesson.runEnd ?? lesson.estimatedRunEnd)

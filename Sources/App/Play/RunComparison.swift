@@ -65,7 +65,7 @@ struct RunComparison: Sendable {
 
   // MARK: Describing
 
-  /// A description for plain mode of where the runs diverge and how they differ now.
+  /// Plain mode's description of where the runs diverge and how they differ now.
   var paragraphs: [String] {
     let differences = runs.differences.map { difference in
       "\(difference.label(in: runs.left.world.roster)): \(difference.left) | \(difference.right)."
@@ -131,7 +131,7 @@ struct RunComparison: Sendable {
   /// Events with this rank or higher, such as timers, happen all the time and explain little.
   private static let firstRoutineRank = 3
 
-  /// Ranks an event by how much it tells the learner. Lower is more informative.
+  /// Ranks an event by how much it tells the learner. A lower rank is more informative.
   private static func rank(of event: TraceView) -> Int {
     switch event.kind {
     case .violation, .command: 0

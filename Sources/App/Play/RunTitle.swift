@@ -32,8 +32,8 @@ struct RunTitle {
     }
   }
 
-  /// The current leader and epoch, such as `primary n2` and `epoch 2`. It's empty in a node's view,
-  /// because no single node can know them.
+  /// The current leader and epoch, such as `primary n2` and `epoch 2`. It's empty in a node's view, because
+  /// no single node can be sure of them.
   private var leaderFacts: [String] {
     let system = world.schema.description
     guard player.viewpoint == nil, let epochName = system.epochField, let epoch = world.epoch else {

@@ -13,7 +13,8 @@ struct SelectionState: Sendable {
 
   init(in roster: Roster) { selection = roster.ids.first.map(Selection.node) }
 
-  /// Replaces a selection that no longer exists, because a message arrived or the new run has fewer nodes.
+  /// Selects a node if the selected item no longer exists, such as when a message has arrived or a new run
+  /// has fewer nodes.
   mutating func validate(in world: any World) {
     let roster = world.roster
     func isMissing(_ id: NodeID) -> Bool { id.index >= roster.count }
@@ -45,7 +46,7 @@ struct NodeNumberEntry: Sendable {
   /// The number typed so far, or nil if there is none. Nodes are numbered from 1.
   var number: Int?
 
-  /// Returns the number after one more digit, starting over if there aren't that many nodes and clients.
+  /// Returns the number with `digit` appended, or just `digit` if there aren't that many nodes and clients.
   /// Returns nil for a leading zero.
   func number(appending digit: Int, in roster: Roster) -> Int? {
     if let number, number * 10 + digit <= roster.count { return number * 10 + digit }

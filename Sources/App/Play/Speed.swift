@@ -46,8 +46,8 @@ package struct Speed: Hashable, Sendable {
   /// Returns how much simulated time passes in a span of real time.
   package func simulatedTime(in realTime: Duration) -> Duration { realTime * numerator / denominator }
 
-  /// Returns a speed that's slow enough to follow a message, and no faster than real time. If the run has an
-  /// `end`, the speed is raised until getting there takes at most a minute.
+  /// Returns a speed that's slow enough to follow a message, up to real time. If `end` is given, the speed is
+  /// then raised, even past real time, to reach it within a minute if possible.
   static func comfortable(for world: any World, until end: Instant?) -> Speed {
     let nodes = world.roster.nodes.indices.map { NodeID($0) }
     // A single node only exchanges messages with its clients.

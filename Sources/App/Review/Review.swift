@@ -98,7 +98,7 @@ package struct Review: Sendable {
     }
   }
 
-  /// Moves the selection by `step` options, or scrolls if there's nothing left to select.
+  /// Moves the selection by `step` options, or scrolls if no unanswered question is showing.
   private mutating func moveSelection(by step: Int) {
     let next = question?.options.indices.cycle(from: selectedOption.map { $0 - 1 }, by: step)
     if let next, !isScored {
@@ -207,7 +207,8 @@ package struct Review: Sendable {
 }
 
 extension Review.Item {
-  /// Creates the variant of `question` for its `level` in the spaced-repetition schedule.
+  /// Creates an item with a variant of `question` (new names, shuffled options). The variant depends on
+  /// `level`, the question's position in the spaced-repetition schedule.
   init(_ question: Question, of lesson: Lesson, level: Int) {
     self.lesson = lesson.header.id
     title = lesson.header.title

@@ -4,7 +4,7 @@ import Lessons
 struct ReviewSchedule {
   let progress: CourseProgress
   let library: LessonLibrary
-  /// The number of days since 1970, in the learner's time zone.
+  /// The number of days since January 1, 1970, in the learner's time zone.
   let today: Int
 
   var dueCards: [ReviewDeck.Card] { deck.dueCards(on: today) }

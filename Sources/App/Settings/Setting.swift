@@ -154,7 +154,7 @@ package struct Settings: Equatable, Sendable {
 }
 
 extension Palette {
-  /// A palette as named in `:set theme`. Choosing one never enables colors that the terminal lacks.
+  /// A palette as named in `:set theme`. Choosing a palette never enables colors that the terminal lacks.
   package enum Name: String, CaseIterable, Sendable { case dark, light, mono }
 }
 

@@ -10,10 +10,10 @@ package struct App {
   /// What the event loop should do after an update.
   package enum Outcome: Equatable, Sendable { case proceed, quit, repaint, suspend, copy(String) }
 
-  /// The menu outlives the other screens, so that it keeps its selection and its filter.
+  /// The menu outlives the other screens, so that it remembers its selection and the fast-track filter.
   package private(set) var menu: Menu
   package private(set) var settings: Settings
-  /// A warning about the learner's files: that nothing can be saved, or that something couldn't be read.
+  /// A warning that the learner's files can't be written, or that one of them couldn't be read.
   package let notice: String?
   private(set) var library: LessonLibrary
   var autosaver: Autosaver
@@ -47,12 +47,12 @@ package struct App {
     if let notice { menu.status = notice }
   }
 
-  /// A copy of the run on the screen. Holding it while the run is mutated triggers a copy-on-write.
+  /// A copy of the run on the screen. Keeping it alive while the run is mutated forces a copy-on-write.
   package var play: Play? { screen.play }
   package var review: Review? { screen.review }
   package var isInMenu: Bool { if case .menu = screen { true } else { false } }
   package var theme: Theme { terminalTheme.applying(settings) }
-  /// Whether a run is playing, which means that frames have to be drawn even without input.
+  /// Whether a run is playing and no job is running, so frames have to be drawn even without input.
   package var isAnimating: Bool { !jobs.isRunning && play?.isAnimating == true }
   /// Whether `doPendingWork()` has anything to do: a long task, or panels that are still loading.
   package var hasPendingWork: Bool {
@@ -78,7 +78,8 @@ package struct App {
   ///
   /// - Parameters:
   ///   - name: What the recording is named after.
-  ///   - end: If given, the script is played up to this time and then rewound, so its markers are in place.
+  ///   - end: If given, the script is played up to this time and then rewound, so that the timeline shows its
+  ///     markers.
   package mutating func open(_ scenario: Scenario, named name: String, playedTo end: Instant? = nil) {
     show(Launch(play: Play(Session(scenario)), destination: .newFile(named: name)))
     guard let end else { return }
@@ -306,7 +307,7 @@ package struct App {
   /// Tells the run how long it's been since the last key.
   mutating func record(idleTime: Duration) { screen.updatePlay { $0.record(idleTime: idleTime) } }
 
-  /// Reloads the author's lesson if its file was saved. Returns whether it was.
+  /// Reloads the previewed lesson if its file has changed. Returns whether the file had changed.
   mutating func reloadAuthoredFile() -> Bool {
     guard authoredFile?.pollForChange() == true, let path = authoredFile?.path, play != nil else {
       return false
@@ -344,7 +345,7 @@ package struct App {
     return finishJob(within: maxWait) ?? .proceed
   }
 
-  /// Changes the run in a job. In the background it works on a copy, so that canceling leaves no trace.
+  /// Changes the run in a job. A background job works on a copy, so that canceling leaves no trace.
   ///
   /// - Parameter completion: Receives what `change` returned, and the run's latest moment before the change.
   private mutating func startPlayJob<Output: Sendable>(

@@ -24,7 +24,7 @@ package struct EventLoop {
 
   /// Runs the program until the learner quits or a signal ends it.
   ///
-  /// - Parameter maxWait: How long handling a key may block the screen before it moves to the background.
+  /// - Parameter maxWait: How long a key's work may block drawing before it continues in the background.
   /// - Returns: The signal that ended the program, or nil if the learner quit.
   package static func run(
     _ app: inout App, on terminal: inout some Terminal, frameInterval: Duration = .milliseconds(33),
@@ -82,7 +82,7 @@ package struct EventLoop {
     return handleKeys(startingWith: key, in: &app, on: &terminal)
   }
 
-  /// Returns how long to wait for a key; nil waits indefinitely.
+  /// Returns how long to wait for a key, or nil to wait indefinitely.
   private func timeout(for app: App) -> Duration? {
     if app.jobs.isRunning { return Self.jobPollInterval }
     if app.hasPendingWork || !app.jobs.queuedKeys.isEmpty { return .zero }

@@ -3,8 +3,8 @@ import TUI
 
 /// Caches the last frame, so that a playing run only redraws what moves.
 ///
-/// Messages are redrawn in every frame, the cluster ten times a second, and text three times a second. Nobody
-/// reads faster than that, and the lower rates keep digits from flickering.
+/// Messages are redrawn in every frame, the cluster ten times a second, and text about three times a second.
+/// Nobody reads faster than that, and the lower rates keep digits from flickering.
 struct FrameCache {
   // Each interval is slightly shorter than a whole number of 33 ms frames.
   private static let clusterInterval = Duration.milliseconds(95)
@@ -36,7 +36,7 @@ struct FrameCache {
     guard play.isAnimating, textAge < Self.textInterval, canvas.size == size, diagram.hasBackdrop else {
       return nil
     }
-    // Other views also animate, but don't support partial redraws.
+    // Only the cluster diagram supports partial redraws.
     guard play.context.homePanel == .diagram, !play.player.mode.isComparing else { return nil }
     canvas.dirtyRows = .none
     if clusterAge < Self.clusterInterval, diagram.redraw(play.world, on: &canvas) { return canvas }

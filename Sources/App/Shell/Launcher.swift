@@ -14,7 +14,7 @@ struct Launcher {
   /// The slow part of a launch, which can run in the background.
   typealias Loader = @Sendable (JobProgress) -> Result<Launch, StoreError>
 
-  /// Thrown if a chapter has no test-out, which is a test that lets the learner skip the chapter.
+  /// Thrown if a chapter has no test-out (a test that lets the learner skip the chapter).
   struct NoTestOutError: Error {
     let message: String
   }
@@ -28,7 +28,7 @@ struct Launcher {
     let lesson = try library.lesson(name)
     let id = lesson.header.id
     let savedStep = progress.currentStep(in: id)
-    // This lesson carries settings over from step to step, and only its recording has their values.
+    // If a lesson carries settings over from step to step, only its recording has their values.
     if step == nil, lesson.inheritsSettings, let savedStep, let path = newestRecording(of: id, in: savedStep)
     {
       return try recording(at: path)
@@ -44,7 +44,7 @@ struct Launcher {
     }
   }
 
-  /// Prepares to continue a recording where it stopped. The returned job fails if the file is malformed.
+  /// Prepares to continue a recording where it stopped. The returned loader fails if the file is malformed.
   ///
   /// - Throws: `StoreError` if the file can't be read.
   func recording(at path: String) throws -> Loader {

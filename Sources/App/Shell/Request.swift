@@ -12,7 +12,7 @@ package enum Request: Equatable, Sendable {
   case openLesson(String, step: String?)
   /// Show the reference card of the lesson with this ID.
   case openCard(String)
-  /// Open the test that lets the learner skip a chapter. The ID is that of any lesson in the chapter.
+  /// Open the test that lets the learner skip the chapter containing the lesson with this ID.
   case openTestOut(String)
   case openSystem(String)
   case openRecording(String)

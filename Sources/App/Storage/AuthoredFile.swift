@@ -2,7 +2,7 @@ import Platform
 import Sessions
 import Lessons
 
-/// A lesson file that an author is previewing, which is polled for changes.
+/// A lesson file that's polled for changes while its author previews it.
 struct AuthoredFile: Sendable {
   /// The file attributes that change when an editor saves the file.
   private struct Fingerprint: Equatable {
@@ -42,7 +42,8 @@ struct Authoring: Equatable, Sendable {
   /// The errors in the last saved version. While there are any, the screen shows the last valid version.
   var problems: [String] = []
 
-  /// Returns one message per error, with its location in the file. The author already knows the file's name.
+  /// Returns one message per error, with its location in the file. Diagnostics omit the file's name, which
+  /// the author already knows.
   static func messages(for error: LessonFileError) -> [String] {
     if case .invalidLesson(_, let diagnostics) = error { return diagnostics.map(\.description) }
     return error.lines

@@ -20,7 +20,7 @@ struct Autosaver {
 
   var progress: CourseProgress { tracker.progress }
 
-  /// Starts tracking a run that was just opened. It's only recorded if it has a destination.
+  /// Starts tracking a run that was just opened. The run is recorded only if `destination` isn't nil.
   mutating func start(_ play: inout Play, recordingTo destination: Recorder.Destination?) {
     tracker.startTracking(play.lesson)
     if let destination { recorder.start(destination, for: &play) }

@@ -36,7 +36,7 @@ package struct ProgressCard {
   }
 
   /// Summarizes some lessons, as in `5 of 7 done, 3 hints, 2026-11-23 to 2026-11-30`. The dates are those of
-  /// the first and last answers.
+  /// the first and last answers, not counting reviews.
   private func summarize(_ ids: [String]) -> String {
     let doneCount = ids.count { progress.state(of: $0) == .done }
     let testedOutCount = ids.count(where: progress.isOnlyTestedOut)

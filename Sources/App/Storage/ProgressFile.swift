@@ -5,9 +5,9 @@ import Sessions
 
 /// The file that stores a learner's progress, shared by every running netsplit process.
 ///
-/// Each update is a read-modify-write under a lock, followed by an atomic replace. A crash therefore leaves
-/// either the old version or the new one, and concurrent updates aren't lost. An unreadable file is moved to
-/// a backup, never overwritten.
+/// Each update reads the file, modifies it and replaces it atomically, all under a lock. A crash therefore
+/// leaves either the old version or the new one, and concurrent updates aren't lost. An unreadable file is
+/// moved to a backup, never overwritten.
 package struct ProgressFile: Sendable {
   package let path: String
   package init(_ path: String) { self.path = path }
@@ -104,7 +104,8 @@ package struct ProgressFile: Sendable {
     } catch { throw StoreError(message: locatedMessage(path, error)) }
   }
 
-  /// Reads the file while the lock is held. If it's unreadable, moves it to a backup and returns `fallback`.
+  /// Reads the file while the lock is held. If the file is unreadable, moves it to a backup and returns
+  /// `fallback`.
   private func load(fallingBackTo fallback: Lessons.CourseProgress) -> Outcome {
     guard exists else { return Outcome(progress: Lessons.CourseProgress()) }
     do {

@@ -2,10 +2,10 @@ import Lessons
 
 /// Turns what the learner does into changes to their progress, and saves those to the progress file.
 ///
-/// Methods that save return a message for the status line, or nil if there's nothing to report.
+/// The methods that save progress return a message for the status line, or nil if there's nothing to report.
 struct ProgressTracker {
   private(set) var progress: CourseProgress
-  /// Why the progress isn't saved; nil if it is.
+  /// Why the progress couldn't be saved; nil if there was no problem.
   private(set) var failure: String?
   private let files: UserFiles
   /// Why nothing can be saved; nil if the files are writable.
@@ -78,7 +78,8 @@ struct ProgressTracker {
     return write()
   }
 
-  /// Tries to save the unsaved changes again, since the file may be unlocked or the disk no longer full.
+  /// Tries to save the unsaved changes again, in case the lock has been released or disk space has been
+  /// freed.
   mutating func retryWrites() {
     if !unsavedChanges.isEmpty { _ = write() }
   }
@@ -103,11 +104,12 @@ struct ProgressTracker {
     return outcome.problem
   }
 
-  /// Returns the change that saves the learner's position; nil if it's unchanged or this is a test-out.
+  /// Returns the change that saves the learner's position; nil if the position is unchanged or the learner is
+  /// taking the test to skip a chapter.
   private func positionChange(in run: LessonRun) -> CourseProgress.Change? {
     guard !run.isTestingOut else { return nil }
     let id = run.lesson.header.id
-    // A learner who finished without passing resumes at the scorecard's step.
+    // A learner who finished without passing resumes at the graded step.
     let retryStep = run.isFinished ? run.lesson.scorecard?.step : nil
     let change: CourseProgress.Change =
       run.isPassed ? .finish(id) : .reach(step: retryStep ?? run.step.id, lesson: id)

@@ -1,17 +1,17 @@
 import Sessions
 
-/// Writes the run on the screen to its recording file.
+/// Writes the current run to its recording file.
 ///
 /// If a write fails, the recording ends there and the run's status line says so.
 struct Recorder {
   /// The file that a run is recorded in.
   enum Destination: Sendable {
-    /// A new file, named after the lesson or system and the time at which the run begins.
+    /// A new file, named after the lesson or system and the time at which the file is created.
     case newFile(named: String)
-    /// The existing recording whose text this is. If another process has opened or changed the file since it
-    /// was read, a copy is used.
+    /// An existing recording, with the text that was read from it. If another process has opened or changed
+    /// the file since it was read, a copy is used.
     case sameFile(TextFile)
-    /// A new file next to the recording at this path. The original isn't modified.
+    /// A new copy of the run, next to the recording at this path. The original isn't modified.
     case copy(of: String)
   }
 
@@ -22,7 +22,7 @@ struct Recorder {
     case writing(RecordingFile)
   }
 
-  /// How often a playing run records the time that it has reached.
+  /// How often, in wall-clock time, a playing run records how far it has played.
   private static let checkpointInterval = Duration.seconds(1)
 
   /// Why a run wasn't saved completely; nil if every run so far was.
@@ -56,7 +56,7 @@ struct Recorder {
           play.status = "This run is open in another netsplit, so you're working on a copy."
         }
       case .copy(let path):
-        // The whole recording already includes the pending lines.
+        // Discard the pending lines, because `fullRecording()` already covers them.
         _ = play.player.session.takeLines()
         state = .writing(try files.newRecording(after: path, containing: play.player.fullRecording()))
       }

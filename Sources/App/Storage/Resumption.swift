@@ -1,9 +1,9 @@
 import Lessons
 import Sessions
 
-/// A recording that has been reopened and checked against the current model and lesson.
+/// A recording that has been reopened and checked against the current versions of its system and lesson.
 ///
-/// Play continues in the same file only if neither the model nor the lesson has changed. Otherwise it
+/// Play continues in the same file only if neither the system nor the lesson has changed. Otherwise it
 /// continues in a new recording, so the original keeps the version and digest that it was made with.
 struct Resumption: Sendable {
   /// Where the resumed run is recorded from now on.
@@ -20,7 +20,7 @@ struct Resumption: Sendable {
 
   /// Parses a recording and replays its last run.
   ///
-  /// - Throws: `StoreError` if the text has an error or no run.
+  /// - Throws: `StoreError` if the text can't be parsed or doesn't contain a run.
   init(of text: TextFile, library: LessonLibrary, progress: CourseProgress) throws(StoreError) {
     let recording = try Recording(parsing: text, systems: library.systems)
     guard let run = recording.runs.last else {

@@ -60,7 +60,8 @@ package struct UserFiles: Sendable {
       : "neither HOME nor \(XDGDirectory.state.variable) points to a usable folder"
   }
 
-  /// Creates the folders, accessible only to the user. Returns false if they aren't writable.
+  /// Creates the recordings folder and its parents, accessible only to the user. Returns whether the
+  /// recordings folder is writable.
   package func createFolders() -> Bool {
     let manager = FileManager.default
     try? manager.createDirectory(
@@ -117,7 +118,7 @@ package struct UserFiles: Sendable {
     return entries.sorted { ($0.modified, $0.name) > ($1.modified, $1.name) }
   }
 
-  /// Creates an empty recording, named after a lesson or system and the current time.
+  /// Creates a recording with only a header, named after a lesson or system and the current time.
   package func newRecording(of subject: String) throws(StoreError) -> RecordingFile {
     let time = LocalTime(Date())
     let timestamp = "\(time.dateText)-\(time.hour)\(time.minute)\(time.second)"
@@ -214,8 +215,8 @@ package struct RecordingFile: Sendable {
   /// The size in bytes right after creation, or 0 if an existing file was reopened.
   private var initialSize = 0
   /// Whether it's time to roll over to a new file, before this one becomes too large to read back. Each new
-  /// file starts with the whole run, so a file that was created large must also have grown by a fixed amount.
-  /// Otherwise, every command would start another file.
+  /// file starts with the whole run, so a file that starts out large counts as full only after it has grown
+  /// by a fixed amount. Otherwise, every command would start another file.
   var isFull: Bool { size > max(RecordingText.maxBytes / 2, initialSize + RecordingText.maxBytes / 8) }
 
   /// Creates a recording with the given lines. Returns nil if the path already exists.

@@ -60,7 +60,7 @@ enum ChaosCommand: NamedCommand {
   }
 }
 
-/// Runs one fault plan per slice, and then offers the failing ones in a picker.
+/// Runs one fault plan per slice of work, and then offers the failing plans in a picker.
 private struct ChaosSearch: LongTask {
   private static let maxSeedsPerGuarantee = 30
 
@@ -104,7 +104,8 @@ private struct ChaosSearch: LongTask {
     return .present(.picker(picker), message: instruction)
   }
 
-  /// The failing seeds grouped by guarantee, with the most often violated first. Small plans lead each group.
+  /// The failing seeds, grouped by the guarantee that they violate. The largest group comes first, and each
+  /// group starts with its smallest plans.
   private var rows: [Picker.Row] {
     let groups = Dictionary(grouping: failures, by: \.violation.guarantee)
       .sorted { ($1.value.count, $0.key) < ($0.value.count, $1.key) }

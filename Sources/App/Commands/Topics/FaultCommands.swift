@@ -116,7 +116,7 @@ struct EditPartitionCommand: UserCommand {
 
 /// The faults that act on the whole network or on the selected link.
 enum NetworkFaultKeys: CommandDefinition {
-  /// A slowed link has ten times its default delay, but at least this many microseconds.
+  /// The minimum delay of a slowed link, in microseconds. Slowing otherwise multiplies the delay by ten.
   private static let minSlowDelay: Int64 = 200_000
 
   static let bindings = [

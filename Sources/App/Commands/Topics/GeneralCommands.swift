@@ -74,7 +74,8 @@ struct ToggleMouseCommand: UserCommand {
   func run(in play: inout Play) -> CommandOutcome? { .request(.toggleMouse) }
 }
 
-/// Backs out of one thing, such as a comparison, a view, a node's view, the zoom or a picked answer.
+/// Backs out of one thing, such as a comparison, a panel shown in place of the cluster, a node's view, the
+/// zoom or a picked answer.
 struct CloseCommand: UserCommand {
   static let bindings = [
     KeyBinding("esc", "close or cancel; never quits", CloseCommand(fallsBackToMenu: false)),
@@ -83,7 +84,7 @@ struct CloseCommand: UserCommand {
       CloseCommand(fallsBackToMenu: true)),
   ]
 
-  /// Whether to return to the menu if nothing is open.
+  /// Whether to return to the menu if there's nothing to close.
   let fallsBackToMenu: Bool
   var traits: CommandTraits { [.worksWhileComparing, .omittedFromPlainHelp] }
 

@@ -128,7 +128,7 @@ struct AnswerCommand: NamedCommand {
   }
 }
 
-/// Submits the option that's picked.
+/// Submits the selected option.
 struct SubmitAnswerCommand: UserCommand {
   func run(in play: inout Play) -> CommandOutcome? {
     if let problem = play.player.changeLesson({ $0.submitAnswer(in: &$1) }) { return .message(problem) }
@@ -139,7 +139,7 @@ struct SubmitAnswerCommand: UserCommand {
   }
 }
 
-/// Reveals the next hint. After the last one, it puts each line of the solution in the prompt.
+/// Reveals the next hint. Once the hints run out, each use puts the next line of the solution in the prompt.
 struct HintCommand: SimpleCommand {
   static let name = "hint"
   static let bindings = [

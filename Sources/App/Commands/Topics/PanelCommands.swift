@@ -110,7 +110,7 @@ struct ScaleCommand: ForwardedCommand {
   }
 }
 
-/// Submits the learner's answer to how two events are causally ordered. The events are either named in the
+/// Submits the learner's answer about the causal order of two events. The events are either named in the
 /// command or picked in the space-time diagram.
 struct LabelCommand: ForwardedCommand {
   static let name = "label"
@@ -131,7 +131,7 @@ struct LabelCommand: ForwardedCommand {
   }
 }
 
-/// Submits the learner's answer to the order in which client operations took effect.
+/// Submits the learner's answer about the order in which client operations took effect.
 struct OrderCommand: ForwardedCommand {
   static let name = "order"
 
@@ -142,7 +142,7 @@ struct OrderCommand: ForwardedCommand {
   }
 }
 
-/// Draws a snapshot in the space-time diagram.
+/// Draws a global snapshot (a cut across all nodes) in the space-time diagram.
 struct SnapshotCommand: ForwardedCommand {
   static let name = "snapshot"
 

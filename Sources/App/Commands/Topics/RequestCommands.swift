@@ -74,7 +74,8 @@ struct PickRequestCommand: UserCommand {
     return nodes.map { ($0, "directly to the node") }
   }
 
-  /// Returns the system's example requests, except those that a node would refuse outright.
+  /// Returns the system's example requests. In a system without clients, it leaves out those that the node
+  /// would refuse outright.
   private func exampleRequests(from sender: String, in play: Play) -> [Command] {
     let requests = play.world.schema.description.examples.compactMap {
       try? play.commandText.parse("op \(sender) \($0)")
@@ -87,7 +88,8 @@ struct PickRequestCommand: UserCommand {
     }
   }
 
-  /// Returns the requests that the lesson has mentioned so far.
+  /// Returns the sender's requests that the lesson has mentioned so far, up to `maxRequestsPerKind` of each
+  /// kind.
   private func lessonRequests(from sender: String, in play: Play) -> [Command] {
     var countByKind: [String: Int] = [:]
     return (play.lesson?.suggestedOperations ?? []).filter { request in
@@ -134,7 +136,7 @@ extension Player {
 }
 
 extension ParameterSchema {
-  /// The commands that set each possible value; empty if there are too many values to list.
+  /// The command that sets each possible value; empty unless the parameter is a symbol or a Boolean.
   var choices: [(text: String, setting: Command)] {
     switch type {
     case .symbol(let words): words.map { ($0, .set(parameter: name, to: .text($0))) }

@@ -76,7 +76,7 @@ struct PickReplayCommand: UserCommand {
   }
 }
 
-/// Replays a run from the start under a new name, with one more command.
+/// Replays a run from the start under a new name, with one added command, usually a changed setting.
 struct ReplayCommand: NamedCommand {
   /// The command that's added to the replayed run.
   enum Change: Equatable {

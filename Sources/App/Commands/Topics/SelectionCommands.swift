@@ -16,8 +16,8 @@ extension CommandTopic {
     ])
 }
 
-/// Handles a number key. If the focused panel doesn't use the key, it picks an answer to the open question,
-/// or selects a node if no question is open.
+/// Handles a number key. Unless the focused panel uses the key, this picks an answer to the open question, or
+/// selects a node if no question is open.
 struct DigitCommand: UserCommand {
   static let bindings = [binding(for: 1)]
 
@@ -56,7 +56,8 @@ struct DigitCommand: UserCommand {
   }
 }
 
-/// Handles an arrow key. If the focused panel doesn't use the key, it selects the next message or node.
+/// Handles an arrow key. Unless the focused panel uses the key, this selects the next or previous message or
+/// node.
 struct MoveCommand: UserCommand {
   static let bindings = [
     KeyBinding("left h", "move the selection", example: "select n1", MoveCommand(move: .left)),
@@ -74,7 +75,8 @@ struct MoveCommand: UserCommand {
     return .redirect(SelectTargetCommand(target: .node(destination(in: play))))
   }
 
-  /// Returns the next node or client. In a large cluster, up and down lead to the nearest one on screen.
+  /// Returns the node or client to select. In a large cluster, Up and Down pick the nearest one above or
+  /// below.
   func destination(in play: Play) -> NodeID {
     let current = play.selection?.node
     if move.isVertical, play.hasScreen, let current, let rect = play.layout[.diagram]?.inset(by: 1) {
@@ -206,7 +208,8 @@ struct CycleMessagesCommand: UserCommand {
   }
 }
 
-/// Selects the next link: those between nodes first, then those between each client and its node.
+/// Selects the next link. Links between nodes come first, then those between each client and its nearest
+/// node.
 struct NextLinkCommand: UserCommand {
   static let bindings = [
     KeyBinding("K", "next link, one direction at a time", example: "select n1>n2", NextLinkCommand())

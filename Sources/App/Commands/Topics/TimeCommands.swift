@@ -15,8 +15,8 @@ extension CommandTopic {
     ])
 }
 
-/// Starts playing. In a lesson, it first starts the page's replay, or turns to the run that tests the
-/// learner's prediction, if there is one.
+/// Starts playing. If the lesson's page is waiting for a replay, this starts it. If the next page tests the
+/// learner's prediction, this turns to that page first.
 struct PlayCommand: SimpleCommand {
   static let name = "play"
   static let bindings = [
@@ -207,7 +207,7 @@ struct SeekCommand: NamedCommand {
   }
 }
 
-/// Pauses at an event or a time that a panel or an explanation points to.
+/// Jumps to the event or time that a panel or an explanation points to, and pauses there.
 struct JumpCommand: UserCommand {
   let destination: Explanation.Origin
 

@@ -117,7 +117,7 @@ enum FindCommand: NamedCommand {
 
 /// The state of a chain of "why?" questions: the learner asks why, jumps to the cause, and asks why again.
 struct Inquiry: Sendable {
-  /// The cause in the last answer, which Enter jumps to.
+  /// The cause given by the last explanation. Enter jumps to it.
   var cause: Explanation.Origin?
   /// The trace index of the event that Enter last jumped to. The next "why?" explains this event.
   var subject: Int?
@@ -134,7 +134,7 @@ enum WhyCommand: NamedCommand {
   /// Explains the cause that the learner just jumped to. If there is none, it explains whatever is under the
   /// focused panel's cursor, or failing that, the selection.
   case selection
-  /// Explains one part of a goal, counting from 1, or lists all of its parts.
+  /// Explains one part of a goal, numbered from 1. If `part` is nil and the goal has several, it lists them.
   case goal(String, part: Int?)
 
   static let name = "why"
@@ -201,7 +201,7 @@ struct GoalBreakdown: Sendable {
 
   var title: String { "why \(goal): \(parts.count { $0.holds }) of \(parts.count) hold now" }
 
-  /// Returns the command that explains the part at an index.
+  /// Returns the command that explains the part at a zero-based index.
   func question(at index: Int) -> WhyCommand { .goal(goal, part: index + 1) }
 
   var picker: Picker {
@@ -216,9 +216,9 @@ struct GoalBreakdown: Sendable {
   }
 }
 
-/// Jumps to the cause in the last answer, so that the next "why?" is about that event.
+/// Jumps to the cause given by the last explanation, so that the next "why?" is about that event.
 struct JumpToCauseCommand: UserCommand {
-  /// A "why?" question to run first, so that the jump goes to the cause in its answer.
+  /// A "why?" question to run first, so that the jump goes to the cause that it finds.
   var question: WhyCommand?
   var traits: CommandTraits { .continuesInquiry }
 
