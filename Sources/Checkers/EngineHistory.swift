@@ -23,8 +23,8 @@ extension History {
     }
   }
 
-  /// Creates the history of an entire run for export. Initial values appear as writes by a process named
-  /// `start`.
+  /// Creates the history of an entire run for export. If the keys are registers, their initial values appear
+  /// as writes by a process named `start`.
   package init(of world: any World) {
     let operations = world.history.filter { $0.effect != .none }
     self.init(operations, roster: world.roster)
@@ -47,7 +47,7 @@ extension History {
   /// One process in the history: a sequence of non-overlapping operations by the same client.
   private struct Lane {
     let client: NodeID
-    /// The position at which the lane's latest operation returned, or `.max` if it's still pending.
+    /// The position at which the lane's latest operation returned, or `.max` if it never did.
     var busyUntil = -1
 
     func isFree(at position: Int) -> Bool { busyUntil < position }
@@ -88,7 +88,8 @@ package struct OperationList: RandomAccessCollection {
   package subscript(number: Int) -> Operation { world.operation(number) }
 }
 
-/// Checks one key for linearizability incrementally, as a run progresses. Copy the value to take a snapshot.
+/// Checks one key for linearizability incrementally, as a run progresses. It's a value type, so a copy is a
+/// snapshot.
 package struct OnlineChecker: Equatable, Sendable {
   package let key: String
   private var frontier: Frontier<Register>

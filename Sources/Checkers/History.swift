@@ -17,7 +17,7 @@ package struct History: Equatable, Sendable {
   }
 }
 
-/// A single client operation, from invocation to result. The checkers use "call" and "operation"
+/// A single client operation, from invocation to response. The checkers use "call" and "operation"
 /// interchangeably; the type is named `Call` because the engine already has an `Operation`.
 package struct Call: Equatable, Sendable {
   /// How an operation ended.
@@ -44,7 +44,7 @@ package struct Call: Equatable, Sendable {
   /// for a read.
   package var input: Value
 
-  /// The return value, or `.none` if the operation returned nil or nothing at all.
+  /// The return value, or `.none` if the operation returned nil or has no result.
   package var output: Value
 
   package var outcome: Outcome
@@ -53,7 +53,8 @@ package struct Call: Equatable, Sendable {
   /// returns at the same position where another is invoked, they overlap.
   package var invoked: Int
 
-  /// The response's position, or nil if the operation never completed and may take effect at any later time.
+  /// The response's position in the same order, or nil if the operation never completed and may take effect
+  /// at any later time.
   package var returned: Int?
 
   /// The time of the invocation in nanoseconds since the history started, if recorded.

@@ -14,8 +14,8 @@ package enum Verdict: String, Hashable, Sendable {
 package struct Report: Equatable, Sendable {
   package var verdict: Verdict
 
-  /// The violations, followed by any anomalies that are allowed, say by a weak isolation level. Only
-  /// violations make the verdict `notOk`.
+  /// The violations, followed by any anomalies that are allowed (by a weak isolation level, for example).
+  /// Only violations make the verdict `notOk`.
   package var findings: [Finding]
 
   /// A sentence explaining why the verdict is `unknown`, or nil for any other verdict.
@@ -56,7 +56,7 @@ package struct Finding: Equatable, Sendable {
 
   package var key: Value?
 
-  /// The operations involved, as indices into `History.calls`, in the order `explanation` mentions them.
+  /// The operations involved, as indices into `History.calls`.
   package var calls: [Int]
 
   /// A one-sentence explanation for the learner.

@@ -7,7 +7,8 @@ import Engine
 /// which `ValueClusters` can check. This finds most violations quickly, but it can't prove that there are
 /// none.
 struct AppendChains {
-  /// The values before and after a write. `before` is nil for a put, or if the earlier value is ambiguous.
+  /// The values before and after a write. `before` is nil for a put, and when the earlier value can't be
+  /// traced to a single write.
   struct Link {
     var before: String?
     var after: String
@@ -22,10 +23,11 @@ struct AppendChains {
   private let history: History
   private let initial: String
 
-  /// Whether the key never returns to its initial value, because no put stores it again.
+  /// Whether the initial value occurs only once, meaning that no put stores it again.
   private var isInitialUnique = true
 
-  /// Maps each written string to its write, or to `multipleWriters` if it was written more than once.
+  /// Maps each nonempty written string to its write, or to `multipleWriters` if it was written more than
+  /// once.
   private var writers: [String: Int] = [:]
 
   /// The distinct lengths of the written strings, in UTF-8 bytes.
@@ -60,7 +62,7 @@ struct AppendChains {
     for read in reads where violation == nil { findLostWrite(in: read, among: writes) }
   }
 
-  /// Returns whether the key held this value for only one contiguous interval.
+  /// Returns whether the key is known to have held this value for exactly one contiguous interval.
   func isUnique(_ text: String) -> Bool {
     text == initial ? isInitialUnique : readers[text] != nil && writer(of: text).isUnique
   }

@@ -12,7 +12,7 @@ protocol Automaton: Sendable {
 /// A cache of an automaton's transitions.
 ///
 /// A transition depends only on its state and action, so each is computed only once. The earliest states get
-/// rows in a dense table, and the rest overflow into a hash table.
+/// rows in a dense table, and transitions from later states go into a hash table.
 struct TransitionCache {
   private var automaton: any Automaton
 

@@ -39,7 +39,7 @@ struct Frontier<M: Model>: Sendable {
     }
   }
 
-  /// An update that has taken effect but has no response yet.
+  /// A state-changing operation that has taken effect but has no response yet.
   private struct LinearizedCall: Hashable {
     var call: Int
 
@@ -54,7 +54,7 @@ struct Frontier<M: Model>: Sendable {
     var states: Set<Value>
   }
 
-  /// An operation that modifies the state and has no response yet.
+  /// An update (an operation that can modify the state) that has no response yet.
   private struct PendingUpdate: Hashable {
     var call: Int
     var action: M.Action
@@ -73,7 +73,7 @@ struct Frontier<M: Model>: Sendable {
   /// The maximum number of configurations to track. Beyond this, the verdict is `unknown`.
   private static var maxConfigurations: Int { 2_048 }
 
-  /// The maximum number of configurations to check for subsumption, which takes quadratic time.
+  /// With more configurations than this, the subsumption check is skipped, because it takes quadratic time.
   private static var maxConfigurationsToPrune: Int { 256 }
 
   init(_ model: M) {
@@ -203,8 +203,8 @@ struct Frontier<M: Model>: Sendable {
     return true
   }
 
-  /// Returns the configuration after a pending update takes effect, or nil if the update is impossible, is
-  /// already linearized, or timed out and would change nothing.
+  /// Returns the configuration after a pending update takes effect, or nil if there's no point in trying it:
+  /// it's impossible, it's already linearized, or it has timed out and wouldn't change the state.
   private func linearizing(_ update: PendingUpdate, in configuration: Configuration) -> Configuration? {
     guard !configuration.linearizedTimeouts.contains(update.call),
       !configuration.linearizedCalls.contains(where: { $0.call == update.call }),
@@ -224,7 +224,7 @@ struct Frontier<M: Model>: Sendable {
     return successor
   }
 
-  /// Removes duplicates and any configuration that another one subsumes.
+  /// Removes duplicates and, unless there are too many to compare, any configuration that another subsumes.
   private static func pruned(_ configurations: [Configuration]) -> [Configuration] {
     guard configurations.count > 1 else { return configurations }
     let distinctConfigurations = Interner(configurations).elements

@@ -26,7 +26,8 @@ package enum Linearizability {
     within bounds: Bounds = Bounds(), initial: (Value?) -> Value = { _ in .none },
     runBatch: BatchRunner = { count, report in (0..<count).map(report) }
   ) throws(ModelError) -> Report {
-    // Include operations that failed or timed out, since they also reveal that the model is the wrong one.
+    // Check failed and timed-out operations too, since they can also show that the user chose the wrong
+    // model.
     if let unsupportedCall = history.calls.first(where: { !model.supports($0.function) }) {
       throw .unknownFunction(unsupportedCall, model: model)
     }
@@ -115,9 +116,9 @@ struct CheckDriver {
 
   /// Checks the subhistories by iterative deepening.
   ///
-  /// The first round only tries proofs that need no search. Each later round restarts the undecided
-  /// subhistories with a larger step budget, quadrupling it every time. That way an easy violation never
-  /// waits behind a hard key, and the repeated work adds at most a third to the total.
+  /// With several keys, the first round only tries proofs that need no search. Each later round restarts the
+  /// undecided subhistories with a larger step budget, quadrupling it every time. That way an easy violation
+  /// never waits behind a hard key, and the repeated work adds at most a third to the total.
   private func report(on subhistories: [Subhistory], of history: History, _ runBatch: BatchRunner) -> Report {
     var combinedReport = Report(.ok)
     var undecided = Array(subhistories.indices)

@@ -32,7 +32,8 @@ struct LinearizationSearch {
   /// The number of state transitions that the search has tried.
   private(set) var steps = 0
 
-  /// The linearization or, if there is none, the longest order that reached the response of `stuckCall`.
+  /// The linearization or, if there is none, the longest order that reached the response of `stuckCall`. The
+  /// elements are indices into `actions`.
   private(set) var order: [Int32] = []
 
   /// The operation whose response rules out every order, as an index into `actions`. Nil if there is a
@@ -53,8 +54,8 @@ struct LinearizationSearch {
   /// The matching response for each invocation entry, and 0 for each response entry.
   private let responseForEntry: [Int32]
 
-  /// For each operation that never completed, the previous such operation with the same action. The entry is
-  /// -1 if there is none, or if the operation did complete.
+  /// For each operation that never completed, the previous such operation with the same action. It's -1 if
+  /// there is none, or if the operation did complete.
   private let previousDuplicates: [Int32]
 
   private var visited: VisitedConfigurations
@@ -155,8 +156,9 @@ struct LinearizationSearch {
 
   /// Returns whether the search can skip this operation here without missing a linearization.
   ///
-  /// An operation that never completed is optional, so reaching a state with fewer of them is at least as
-  /// good: the unused ones stay available. Without this pruning, k timeouts slow the search by up to 2^k.
+  /// An operation that never completed is optional, so reaching a state with fewer such operations is at
+  /// least as good: the unused ones stay available. Without this pruning, k timeouts slow the search by up to
+  /// 2^k.
   @inline(__always)
   private func isRedundant(
     _ call: Int, from state: Int32, to newState: Int32, on transitions: inout TransitionCache

@@ -1,7 +1,7 @@
 import Engine
 
 /// Finds the set and log violations that need no search: a read that's missing an acknowledged element, or
-/// that contains one that was never added. Finding none doesn't prove linearizability.
+/// that contains an element nobody added. Finding none doesn't prove linearizability.
 struct MembershipCheck {
   private let history: History
 
@@ -11,7 +11,7 @@ struct MembershipCheck {
   /// The successful reads, in response order.
   private let reads: [Int]
 
-  /// The elements that may have been added.
+  /// The elements that some client tried to add, whether or not the addition was acknowledged.
   private var attemptedElements: Set<Value> = []
 
   /// For each element that may have been removed, the position where its first removal was invoked.

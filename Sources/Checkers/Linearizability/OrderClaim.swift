@@ -1,7 +1,7 @@
 import Engine
 
-/// A learner's answer to an ordering exercise: either a valid order for a run's reads and writes, or the
-/// operation that makes a valid order impossible.
+/// A learner's answer to an ordering exercise. It claims either that a run's reads and writes took effect in
+/// a particular order, or that one operation makes every order invalid.
 ///
 /// In text, operations are identified by letters, assigned in invocation order. The cases hold indices into
 /// `OrderChecker.operations`.
@@ -12,13 +12,13 @@ package enum OrderClaim: Hashable, Sendable {
   /// No valid order exists, but one would without this operation.
   case impossible(Int)
 
-  /// Returns the label for an operation index: `a` through `z`, then `aa`, and so on.
+  /// Returns the label for a 0-based operation index: `a` through `z`, then `aa`, and so on.
   package static func letter(_ index: Int) -> String {
     let last = String(Character(Unicode.Scalar(UInt8(ascii: "a") + UInt8(index % 26))))
     return index < 26 ? last : letter(index / 26 - 1) + last
   }
 
-  /// Parses a letter label or a 1-based number into an operation index. Returns nil if it's neither.
+  /// Parses a letter label or a 1-based number into a 0-based operation index. Returns nil if it's neither.
   private static func parseIndex(_ text: String) -> Int? {
     if let number = Int(text) { return (1...maxOperations).contains(number) ? number - 1 : nil }
     let letters = UInt8(ascii: "a")...UInt8(ascii: "z")
@@ -28,7 +28,7 @@ package enum OrderClaim: Hashable, Sendable {
 
   private static let maxOperations = 10_000
 
-  /// Parses a list of operations such as `b a c`, or a claim such as `impossible c`.
+  /// Parses a claim: an order such as `b a c`, or a blamed operation such as `impossible c`.
   ///
   /// - Throws: `Diagnostic` if a token isn't a valid label or an operation is listed twice.
   package init(_ reader: inout TokenReader) throws(Diagnostic) {
@@ -72,8 +72,8 @@ extension Operation {
 
 /// Checks a learner's claim about the order of a run's reads and writes.
 ///
-/// An order is valid if it explains every response and respects real time: no operation may come before one
-/// that had already completed when it was invoked. Operations without a response are optional.
+/// An order is valid if it explains every response and respects real time: if A completed before B was
+/// invoked, A must come first. Operations without a response are optional.
 ///
 /// Source: Herlihy & Wing, TOPLAS 1990, section 2.
 package struct OrderChecker {
@@ -118,13 +118,13 @@ package struct OrderChecker {
 
   /// The result of executing a proposed order step by step.
   package struct Replay: Equatable, Sendable {
-    /// The value of each operation's key after that operation.
+    /// For each operation in the proposed order, the value of its key afterward.
     package fileprivate(set) var values: [Value] = []
 
     /// The first flaw, or nil if the order is valid so far.
     package fileprivate(set) var flaw: Flaw?
 
-    /// The index of the step in the proposed order where `flaw` occurs.
+    /// The 0-based index in the proposed order where `flaw` occurs.
     package fileprivate(set) var flawedStep: Int?
 
     /// Records a flaw, unless an earlier step already has one.

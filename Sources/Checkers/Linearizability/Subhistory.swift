@@ -32,7 +32,7 @@ struct Subhistory: Sendable {
     }
   }
 
-  /// Looks for a direct proof: a verdict that needs no search. Returns nil if that isn't possible.
+  /// Looks for a direct proof, which is a verdict that needs no search. Returns nil if there is none.
   private func directProof(_ history: History) -> ValueClusters.Proof? {
     guard unknownEffectCalls.isEmpty else { return nil }
     if specification is SetModel || (specification as? Register)?.name == .log {
@@ -151,7 +151,7 @@ struct CombinedHistory {
     case .unknown(let reason): return Report(.unknown, unknownReason: reason, steps: search.steps)
     case .notLinearizable:
       let stuckCall = search.stuckCall.map { calls[$0].index }
-      // The stuck operation's own object has no valid order up to this point, so let it explain why.
+      // The key that the search got stuck on has no valid order, so check it alone to get an explanation.
       let key = stuckCall.flatMap { history.calls[$0].key }
       let subhistory = subhistories.first { $0.key == key } ?? subhistories[0]
       var report = subhistory.report(on: history, driver)

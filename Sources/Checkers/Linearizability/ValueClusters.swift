@@ -1,11 +1,12 @@
 import Engine
 
-/// Decides linearizability for a register without searching, using the values that were written only once.
+/// Tries to decide a register's linearizability without a search, using the values that were written only
+/// once.
 ///
-/// A value's cluster consists of its write and all the reads that returned it. An overwritten value never
-/// comes back, so each cluster forms a contiguous block in any valid order. If an operation in one cluster
-/// completed before an operation in another was invoked, the first cluster's block must come first. Two
-/// clusters that must each precede the other therefore prove a violation.
+/// A value's cluster consists of its write and all the reads that returned it. Once such a value is
+/// overwritten it never comes back, so its cluster forms a contiguous block in any valid order. If an
+/// operation in one cluster completed before an operation in another was invoked, the first cluster's block
+/// must come first. Two clusters that must each precede the other therefore prove a violation.
 ///
 /// If all written values are unique, only two other violations are possible: a read of a value that was never
 /// written, and a read that precedes its write. A history with none of the three is linearizable.
@@ -72,7 +73,8 @@ struct ValueClusters: Sendable {
     }
   }
 
-  /// Treats a string with `put` and `append` as a register, using the writes whose effects `chains` inferred.
+  /// Treats a string with `put` and `append` as a register, using the before and after values that `chains`
+  /// inferred for each write.
   init(_ calls: [Int], of history: History, _ chains: AppendChains, initial: Value) {
     self.initial = initial
     hasOnlyWritesAndReads = false
@@ -227,7 +229,8 @@ enum DirectViolation {
   /// A read completed before the write of its value was invoked.
   case futureRead(read: Int, write: Int)
 
-  /// `read` returned a stale value, even though `predecessor` had already written or read a fresher one.
+  /// `read` returned a stale value, even though `predecessor`, which completed earlier, had written or read a
+  /// fresher one.
   ///
   /// `older` and `newer` establish the order of the two values: `older` accessed the stale value and
   /// completed before `newer`, an access to the fresh one, was invoked. `older` is nil for the initial value.
@@ -245,8 +248,8 @@ enum DirectViolation {
   /// A set or log contains an element that was never added.
   case unexpectedElement(Value, read: Int)
 
-  /// Returns whether this violation's own explanation is more useful than one from `ViolationExplainer`, in a
-  /// subhistory with the given number of operations.
+  /// Returns whether this violation's own explanation is more useful than one from `ViolationExplainer`.
+  /// `operationCount` is the size of the subhistory.
   func isSelfExplanatory(operationCount: Int) -> Bool {
     switch self {
     case .thinAirRead, .unexpectedElement: true

@@ -3,9 +3,9 @@ import Engine
 /// Explains a violation by narrowing it down to a small set of operations that has no valid order. It starts
 /// from the stuck operation, the one whose response the original search couldn't get past.
 ///
-/// Operations are relaxed one by one, for as long as the history remains non-linearizable. Relaxing removes a
-/// read-only operation, and lets any other take effect at any time or not at all. The ones that can't be
-/// relaxed explain the violation. An operation is blamed only if relaxing it was shown to permit a valid
+/// Operations are relaxed as long as the history remains non-linearizable. To relax an operation is to remove
+/// it if it's read-only, and otherwise to let it take effect at any time or not at all. The ones that can't
+/// be relaxed explain the violation. An operation is blamed only if relaxing it was shown to permit a valid
 /// order.
 struct ViolationExplainer {
   private let subhistory: Subhistory
@@ -172,7 +172,8 @@ extension Call {
     }
   }
 
-  /// A verb phrase for the operation's completion: a write `was acknowledged`, and a read `had returned`.
+  /// A verb phrase for the operation's completion: `was acknowledged` for an update, and `had returned` for a
+  /// query or a failed operation.
   fileprivate var completionPhrase: String {
     switch function {
     case "read", "get", "contains", "dequeue": "had returned"

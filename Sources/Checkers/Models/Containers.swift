@@ -24,14 +24,15 @@ struct Queue: Model {
   enum Action: Hashable, Sendable {
     case enqueue(Value)
 
-    /// Carries the dequeued value, `Value.none` if the queue was empty, or nil if the result is unknown.
+    /// The payload is the dequeued value. It's `Value.none` if the queue was empty, and `Optional.none` if
+    /// the result is unknown.
     case dequeue(Value?)
 
     /// One step of a drain, which removes this value. `step` counts from 0, and `of` identifies the drain by
     /// the position of its invocation.
     case drain(Value, step: Int, of: Int)
 
-    /// The final step of a drain, which finds the queue empty.
+    /// The final step of a drain, which finds the queue empty after removing `steps` elements.
     case endDrain(steps: Int, of: Int)
   }
 

@@ -15,8 +15,8 @@ extension Register {
     }
   }
 
-  /// Returns a flag for each call that says whether it's an append with an unknown outcome whose value no
-  /// read observed. Returns nil unless this register is a log.
+  /// Returns one flag per call. A flag is true if the call is an append, its outcome is unknown, and no read
+  /// observed its value. Returns nil unless this register is a log.
   ///
   /// Reads return the entire list, so such an append took effect after every read or not at all, and the
   /// search can ignore it. Keeping n such appends would make the search try n! orderings.

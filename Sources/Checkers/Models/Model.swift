@@ -21,7 +21,7 @@ package protocol Model: Sendable {
   /// Returns the state after an action, or nil if the action or its result is impossible in `state`.
   func step(_ state: Value, _ action: Action) -> Value?
 
-  /// Returns whether the action leaves every state unchanged.
+  /// Returns whether the action never changes the state, whatever that state is.
   func isReadOnly(_ action: Action) -> Bool
 
   /// Formats a state for a report.
@@ -36,7 +36,7 @@ extension Model {
   package func describe(_ state: Value) -> String { state.description }
 }
 
-/// An error for an operation that a model doesn't support.
+/// An error for an operation that's malformed or that the model doesn't support.
 package enum ModelError: Error, Equatable, Sendable {
   /// The model has no operation with this name.
   case unknownFunction(Call, model: ModelName)

@@ -10,7 +10,7 @@ struct Register: Model, Equatable {
     /// `succeeded` is nil when the result is unknown.
     case cas(old: Value, new: Value, succeeded: Bool?)
 
-    /// Used only by logs.
+    /// Adds a value to the end of the list. Only a log supports this.
     case append(Value)
   }
 

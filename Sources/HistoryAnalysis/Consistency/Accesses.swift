@@ -17,7 +17,7 @@ extension Consistency {
     let isDefinite: Bool
   }
 
-  /// Where a read's value came from: the key's initial value, or the write with this access index.
+  /// Where a read's value came from: the key's initial value, or a write (an index into `Accesses.all`).
   enum Source: Equatable { case initial, write(Int) }
 
   /// A history's reads and writes, indexed by process and by key. The consistency checks identify an access
@@ -115,7 +115,8 @@ extension Consistency.Accesses {
   static var maxAssignments: Int { 1024 }
 
   /// Runs `check` on each way of assigning sources to reads, stopping at the first one with no violations. If
-  /// every assignment has violations, reports the one with the fewest.
+  /// every assignment has violations, reports the one with the fewest. The verdict is `unknown` if there are
+  /// more than `maxAssignments`.
   func checkSourceAssignments(
     _ budget: inout Consistency.Budget,
     _ check: ([Consistency.Source?], inout Consistency.Budget) throws(Consistency.LimitExceeded) -> [Finding]

@@ -20,8 +20,8 @@ private enum BadPattern: String {
 
 /// Checks causal consistency, in the form known as causal memory.
 extension Consistency.Accesses {
-  /// Finds violations of causal memory. Checks the causal order on its own first, then whether a single order
-  /// explains all of each process's reads.
+  /// Finds violations of causal memory. First checks the causal order itself. Then checks, for each process,
+  /// whether one order of the writes explains all of its reads.
   ///
   /// - Parameter sources: The write or initial value that each read saw, indexed by access. Nil for writes.
   func causalFindings(
@@ -114,7 +114,7 @@ extension Consistency.Accesses {
             edge = .init(read, otherWrite, .readsBefore)
           case .write(let write)? where write != otherWrite:
             if order.orders(otherWrite, before: read), !order.orders(otherWrite, before: write) {
-              edge = .init(otherWrite, write, .supersededInRead(by: read))
+              edge = .init(otherWrite, write, .superseded(asSeenByRead: read))
             } else if order.orders(write, before: otherWrite), !order.orders(read, before: otherWrite) {
               edge = .init(read, otherWrite, .readsBefore)
             } else {

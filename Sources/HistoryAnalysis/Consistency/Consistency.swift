@@ -6,7 +6,8 @@ import Engine
 /// A history may contain only reads and writes (`read` and `write`, or `get` and `put`). Failed operations
 /// had no effect, and reads without a response are ignored. A write without a response is indeterminate: it
 /// may take effect at any time after its invocation, even after later operations by the same process, and
-/// only a read of its value proves that it did. Only `eventual` depends on real time.
+/// only a read of its value proves that it did. Only `eventual` and `VersionOrder.realtime` depend on real
+/// time.
 ///
 /// Each case cites its source. For a comparison, see Viotti & Vukolić, Consistency in Non-Transactional
 /// Distributed Storage Systems, ACM Computing Surveys 2016.
@@ -17,8 +18,8 @@ package enum Consistency: String, Hashable, Sendable, CaseIterable {
   /// Source: Lamport, How to Make a Multiprocessor Computer That Correctly Executes Multiprocess Programs,
   /// IEEE Transactions on Computers 1979.
   case sequential
-  /// For each process, all writes and that process's reads fit into an order that respects causality, and in
-  /// which every read returns the latest write to its key. This variant is called causal memory. It's
+  /// For each process, its reads and everyone's writes fit into an order that respects causality. In that
+  /// order, every read returns the latest write to its key. This variant is called causal memory. It's
   /// stronger than weak causal consistency, and incomparable with causal convergence.
   ///
   /// Source: Ahamad, Neiger, Burns, Kohli & Hutto, Causal Memory: Definitions, Implementation, and

@@ -8,8 +8,8 @@ import Engine
 /// point by which the replicas should have converged. These reads must agree, and can't return the initial
 /// value if any write was acknowledged.
 ///
-/// The verdict is `unknown` if no read is late enough, or if the reads disagree only because an indeterminate
-/// write may have taken effect between them.
+/// The verdict is `unknown` if some key has no read that's late enough, or if the reads disagree only because
+/// a write with an unknown outcome may have taken effect between them.
 extension Consistency.Accesses {
   func checkConvergence(after settlingPosition: Int) -> Report {
     let reports = keys.indices.filter { !writesByKey[$0].isEmpty }.map {

@@ -13,13 +13,13 @@ extension Consistency {
     case readsFrom
     /// The first access read a version older than the one that the second wrote.
     case readsBefore
-    /// Both writes precede this read, which returned the second one's value, so the first must be older.
-    case supersededInRead(by: Int)
-    /// Before issuing the second write, its process performed this read, which returned the first write's
-    /// value.
+    /// Both writes precede the given read, which returned the second one's value, so the first must be older.
+    case superseded(asSeenByRead: Int)
+    /// Before issuing the second write, its process performed the given read, which returned the first
+    /// write's value.
     case readBeforeWrite(Int)
-    /// This read returned the second write, and a session guarantee forbids it from returning anything older
-    /// than the first. The string explains why the guarantee applies.
+    /// The given read returned the second write's value, and a session guarantee forbids it from returning
+    /// anything older than the first. The string explains why the guarantee applies.
     case sessionGuarantee(read: Int, String)
   }
 
@@ -43,7 +43,7 @@ extension Consistency {
     let includesSessionOrder: Bool
     /// The number of 64-bit words in each row of `closure`.
     private let wordsPerRow: Int
-    /// A bit matrix with one row per access, in which the set bits are the accesses that follow it.
+    /// A bit matrix in which bit j of row i is set if access i precedes access j.
     private var closure: [UInt64]
     /// The outgoing edges of each access.
     private var edges: [[Edge]]
@@ -138,7 +138,7 @@ extension Consistency.Accesses {
       case .realtime: (.realtime, "\(from) had ended before \(to) began")
       case .readsFrom: (.wr, "\(to) saw \(from)")
       case .readsBefore: (.rw, "\(from) saw the value from before \(to)")
-      case .supersededInRead(let read): (.ww, "\(from) comes before \(describe(read)), which still saw \(to)")
+      case .superseded(let read): (.ww, "\(from) comes before \(describe(read)), which still saw \(to)")
       case .readBeforeWrite(let read):
         (.ww, "\(processName(of: edge.to)) had read \(describeValue(all[read].value)) before \(to)")
       case .sessionGuarantee(let read, let explanation):

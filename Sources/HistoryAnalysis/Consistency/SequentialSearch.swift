@@ -4,7 +4,8 @@ import Engine
 /// Checks sequential consistency.
 extension Consistency.Accesses {
   /// Checks whether a single total order explains every operation. First looks for a cycle among the edges
-  /// that any valid order must contain, which is fast but misses some violations, then searches for an order.
+  /// that any valid order must contain. That's fast but misses some violations, so a search for an order
+  /// follows.
   func checkSequential(_ budget: inout Consistency.Budget) throws(Consistency.LimitExceeded) -> Report {
     let cycle = try findConstraintCycle(&budget)
     var search = Consistency.SequentialSearch(self)
@@ -186,8 +187,8 @@ extension Consistency {
       }
     }
 
-    /// Schedules a write. `choice` is either a process, meaning that process's next write, or
-    /// `sessions.count` plus an index into `indeterminateWrites`.
+    /// Schedules a write. A `choice` below `sessions.count` selects that process's next write. Any other
+    /// selects `indeterminateWrites[choice - sessions.count]`.
     private mutating func scheduleWrite(_ choice: Int) {
       let access: Int
       if choice < sessions.count {
@@ -202,8 +203,8 @@ extension Consistency {
       order.append(access)
     }
 
-    /// Returns the writes that could be scheduled next. Writes that would unblock a read go at the end, where
-    /// the search tries them first.
+    /// Returns the writes that could be scheduled next, encoded as for `scheduleWrite`. Writes that would
+    /// unblock a read go at the end, where the search tries them first.
     private func choices() -> [Int] {
       var otherChoices: [Int] = []
       var preferredChoices: [Int] = []

@@ -25,7 +25,7 @@ extension Consistency.Accesses {
     var lowerBounds: [[LowerBound]]
     /// The writes that the process has read. Tracked only for monotonic writes.
     var observedWrites: [[Int]]
-    /// Whether a violation has been found. Each process reports at most one per key.
+    /// Whether a violation has been found on each key. At most one is reported per process and key.
     var hasViolation: [Bool]
     /// The writes that have already been used to derive lower bounds.
     var visitedWrites: Set<Int> = []
@@ -179,8 +179,8 @@ extension Consistency.Accesses {
 
   /// Infers the version order and reports any contradictions in it.
   ///
-  /// Only one rule can cause a contradiction: that a write is newer than whatever its process had already
-  /// read. When that happens, the rule is dropped for the affected key.
+  /// Only one rule can cause a contradiction: a write is newer than whatever its process had already read.
+  /// That rule is dropped for any key on which it does.
   private func inferVersionOrder(
     _ sources: [Consistency.Source?], _ versionRule: VersionOrder, _ budget: inout Consistency.Budget
   ) throws(Consistency.LimitExceeded) -> (order: Consistency.PartialOrder, contradictions: [Finding]) {

@@ -24,7 +24,8 @@ package struct Bank: Sendable {
     self.allowsNegativeBalances = allowsNegativeBalances
   }
 
-  /// The ways a read can be invalid, named as in Jepsen. Only the first one that applies is reported.
+  /// The ways a read can be invalid, named as in Jepsen. If several apply to a read, only the first is
+  /// reported.
   private enum Problem: String, CaseIterable {
     case unexpectedKey = "unexpected-key"
     case nilBalance = "nil-balance"

@@ -40,7 +40,7 @@ struct ElementTimelines {
     }
   }
 
-  /// A read that wrongly includes or omits an element.
+  /// A read that wrongly includes, repeats or omits an element.
   struct Evidence {
     let element: Value
     let read: Int
@@ -51,7 +51,7 @@ struct ElementTimelines {
   private let history: History
   private var elementIndices = Interner<Value>()
   private var reads: [(call: Int, values: [Value])] = []
-  /// The elements, in the order they were first added.
+  /// The elements, in the order their first `add` was invoked.
   private(set) var elements: [Element] = []
   /// Elements that appeared more than once in a single read.
   private(set) var duplicates: [Evidence] = []

@@ -13,7 +13,7 @@ import Engine
 /// Source: `jepsen.checker/set-full`, with two differences: an element that's added twice keeps its first
 /// acknowledgment, and a stale read counts even if it's less than a millisecond late.
 package struct SetFull: Sendable {
-  /// Whether a stale element is a violation. Lost and duplicated elements always are.
+  /// Whether a stale element is a violation. Lost and duplicated elements are always violations.
   package let isLinearizable: Bool
 
   package init(isLinearizable: Bool) { self.isLinearizable = isLinearizable }

@@ -104,7 +104,7 @@ extension EDN.Form: Hashable {
   }
 }
 
-/// Formats elements as EDN. Parsing the description yields an equal element.
+/// Formats elements as EDN. Parsing the description yields an equal element, unless it contains NaN.
 extension EDN: CustomStringConvertible {
   package var description: String {
     var output = ""

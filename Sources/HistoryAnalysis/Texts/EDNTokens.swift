@@ -37,8 +37,8 @@ extension SourceText {
     }
   }
 
-  /// Whether the token is a valid symbol or keyword name. A single slash may separate the namespace from the
-  /// name, and a slash on its own is valid too.
+  /// Whether the token is a valid name for a symbol or keyword. A single slash may separate the namespace
+  /// from the name, and a slash on its own is valid too.
   private func isName(_ token: Range<Int>) -> Bool {
     guard let first = token.first, let last = token.last else { return false }
     var slashCount = 0
@@ -188,7 +188,7 @@ extension SourceText {
         + didYouMean(name, among: EDN.namedCharacters.map(\.name)))
   }
 
-  /// Parses four hexadecimal digits as a UTF-16 code unit. Returns nil if any is missing or invalid.
+  /// Parses four hexadecimal digits as a UTF-16 code unit. Returns nil if a digit is missing or invalid.
   private func parseCodeUnit(at offset: Int, to end: Int) -> UInt16? {
     guard offset + 4 <= end, !"+-".utf8.contains(bytes[offset]) else { return nil }
     return Int(text(offset..<offset + 4), radix: 16).map { UInt16($0) }

@@ -162,11 +162,12 @@ extension Value {
 
 /// Converts between a call's input and output and the `:value` fields of its invocation and completion.
 enum CallValues {
-  /// Operations whose completion value is always a result, even if it equals the invocation value.
+  /// Operations whose completion carries a result, even when its value equals the invocation's.
   private static let queryFunctions = ["read", "get", "dequeue", "peek", "drain"]
 
   /// Whether an `ok` completion has enough information to use. A read with no value has an unknown result,
-  /// which isn't the same as reading nil. Likewise, a write is unknown if neither event has a value.
+  /// which isn't the same as reading nil. Likewise, a write's argument is unknown if neither its invocation
+  /// nor its completion has a value.
   static func hasKnownValue(_ call: Call, completion: Value?) -> Bool {
     if completion != nil { return true }
     if queryFunctions.contains(call.function) || call.function == "txn" { return false }

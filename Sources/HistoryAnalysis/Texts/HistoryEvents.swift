@@ -6,8 +6,8 @@ struct HistoryEvent {
   /// The event's `:type`. `info` is Jepsen's name for a completion with an unknown outcome.
   enum Kind: String, CaseIterable { case invoke, ok, fail, info }
 
-  /// The name of the process. Nil for a standalone transaction, which records what it did but has no process
-  /// or invocation.
+  /// The name of the process. Nil for a standalone transaction, which is a completion with no process and no
+  /// matching invocation.
   var process: String?
   var kind: Kind
   /// The operation's name. A completion may omit it.

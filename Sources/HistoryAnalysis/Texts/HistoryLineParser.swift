@@ -5,13 +5,13 @@ import Engine
 /// `history.txt`, and in its log, where each operation follows the logger's name.
 ///
 /// A line may start with a line number, and may end with a free-form error message. Skipping an operation
-/// could lead to a wrong verdict, so it's an error if any skipped text looks like one.
+/// could lead to a wrong verdict, so it's an error if any skipped text looks like an operation.
 struct HistoryLineParser {
   private let reader: HistoryEventReader
   private var source: SourceText { reader.source }
   /// Whether the input is a log, in which operations are mixed with unrelated lines.
   private let isLog: Bool
-  /// Whether the previous operation ended with an error message, which may continue on later lines.
+  /// Whether the previous operation's line ended with an error message, which may continue on later lines.
   private var isInErrorMessage = false
 
   static let example = "0 :invoke :write 5"
@@ -128,7 +128,8 @@ extension HistoryLineParser {
   ///
   /// An operation has an event type between a process and a keyword, as in `c1 :ok :read`.
   /// The `:type :ok` that Jepsen's own analysis prints doesn't count. In a `jepsen.util` message that
-  /// starts with a number or a map, any mention of an event type is enough.
+  /// starts with a number or a map, any mention of an event type counts, unless the message also mentions the
+  /// nemesis.
   private static func findOperationLookalike(in text: Range<Int>, _ source: SourceText) -> Int? {
     func isType(_ name: some StringProtocol) -> Bool { HistoryEvent.Kind(rawValue: String(name)) != nil }
     func isKeyword(_ word: Range<Int>) -> Bool { source.bytes[word].first == UInt8(ascii: ":") }

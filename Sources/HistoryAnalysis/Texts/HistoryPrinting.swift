@@ -7,7 +7,8 @@ extension HistoryText {
   ///
   /// An operation that finished with an unknown outcome gets an `:info` line with `:ended true`, which is a
   /// netsplit extension. One that never finished gets its `:info` line just before its process's next
-  /// operation, or at the end. Processes that don't have a number are written by name.
+  /// operation, or at the end. A process named like `process 3` is written as its number, and any other by
+  /// name.
   ///
   /// The output round-trips through `read`, provided that processes are numbered in order of their first
   /// calls, positions have no gaps, and no numbered process continues after an unknown outcome.
@@ -76,7 +77,7 @@ extension HistoryText {
     return roundTrips ? keyword : EDN(.text(name))
   }
 
-  /// Returns a name like `process 3` as its number, and any other name as a string.
+  /// Converts a name like `process 3` to its number, and any other name to a string.
   private static func process(_ name: String) -> EDN {
     let prefix = "process "
     if name.hasPrefix(prefix), let number = Int(name.dropFirst(prefix.count)), name == prefix + String(number)

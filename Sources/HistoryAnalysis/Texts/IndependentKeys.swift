@@ -6,9 +6,9 @@ import Engine
 extension History {
   /// The history with each pair split into a key and a value, or nil if there's no evidence of such pairs.
   ///
-  /// Every call must have a pair, and at least one must make no sense otherwise. For example, a read of a
-  /// single object takes no argument, so a read of `[7 nil]` means that 7 is a key. `witness` is the index of
-  /// the first such call.
+  /// Every call's value must be a pair, and at least one call must be valid only when read as `[key value]`.
+  /// For example, a read of a single object takes no argument, so a read of `[7 nil]` means that 7 is a key.
+  /// `witness` is the index of the first such call.
   package var withIndependentKeys: (history: History, witness: Int)? {
     var history = self
     var witness: Int?

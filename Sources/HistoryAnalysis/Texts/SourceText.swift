@@ -77,20 +77,20 @@ extension SourceText {
     !word.isEmpty && word.allSatisfy { bytes[$0].isASCIIDigit }
   }
 
-  /// Returns the offset just past the first occurrence of `word` in the line, or nil if it doesn't occur.
-  func end(of word: StaticString, in line: Range<Int>) -> Int? {
-    let count = word.utf8CodeUnitCount
+  /// Returns the offset just past the first occurrence of `substring` in the line, or nil if there is none.
+  func end(of substring: StaticString, in line: Range<Int>) -> Int? {
+    let count = substring.utf8CodeUnitCount
     guard line.count >= count else { return nil }
     return bytes.withUnsafeBufferPointer { bytes in
-      for start in line.lowerBound...(line.upperBound - count) where bytes[start] == word.utf8Start[0] {
-        if (1..<count).allSatisfy({ bytes[start + $0] == word.utf8Start[$0] }) { return start + count }
+      for start in line.lowerBound...(line.upperBound - count) where bytes[start] == substring.utf8Start[0] {
+        if (1..<count).allSatisfy({ bytes[start + $0] == substring.utf8Start[$0] }) { return start + count }
       }
       return nil
     }
   }
 
-  /// Replaces line numbers in front of maps with spaces, which preserves all offsets. Handles the output of
-  /// both `cat -n` (`12 {...}`) and `grep -n` (`12:{...}`).
+  /// Blanks out the line number before each EDN map, preserving all offsets. Handles the output of both
+  /// `cat -n` (`12 {...}`) and `grep -n` (`12:{...}`).
   mutating func eraseLineNumbers() {
     var start = 0
     while start < bytes.count {

@@ -24,7 +24,7 @@ package enum Anomaly: String, CaseIterable, Sendable {
   case g1b = "G1b"
   /// A transaction read its own write before making it.
   case futureRead = "future-read"
-  /// A register's values overwrote each other in a cycle.
+  /// A register's values overwrote each other in a cycle, so they have no valid version order.
   case cyclicVersions = "cyclic-versions"
   /// Circular information flow: a cycle of ww and write-read (wr) dependencies.
   case g1c = "G1c"

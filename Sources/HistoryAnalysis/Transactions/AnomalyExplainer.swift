@@ -5,7 +5,7 @@ import Engine
 extension TransactionHistory {
   func describeElement(_ element: Int) -> String { elements[element].value.description }
 
-  /// Formats a list, abbreviating it to its last six elements.
+  /// Formats a list, showing only the last six elements of a longer one.
   func describeList(_ elements: [Int]) -> String {
     let maxCount = 6
     let names = elements.suffix(maxCount).map(describeElement)

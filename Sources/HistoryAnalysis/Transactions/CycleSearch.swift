@@ -46,9 +46,9 @@ struct CyclePattern {
     let rawValue: UInt8
     static let hasVariantEdge = MatchState(rawValue: 1)
     static let endsInRW = MatchState(rawValue: 2)
-    /// For `nonadjacentRW`, the path has a second rw edge. For `adjacentRW`, it has its first two edges.
+    /// The path has a second rw edge. For `adjacentRW`, it directly follows the first.
     static let hasSecondRW = MatchState(rawValue: 4)
-    /// The path consists of a single edge.
+    /// The path consists of a single edge. Tracked only for `adjacentRW`.
     static let hasOneEdge = MatchState(rawValue: 8)
     /// The number of possible flag combinations.
     static let count = 16
@@ -56,8 +56,8 @@ struct CyclePattern {
 
   /// Returns the match state after following an edge, or nil if the pattern doesn't allow that edge.
   ///
-  /// Pass a nil state for the first edge, which must be the one that characterizes the pattern: a wr edge, an
-  /// rw edge, or the first of two adjacent rw edges.
+  /// Pass a nil state for the first edge, which must be the one that characterizes the shape: a wr edge for
+  /// `informationFlow`, and an rw edge for the shapes that need one.
   func advance(_ state: MatchState?, by kind: DependencyGraph.Kind) -> MatchState? {
     let isFirstEdge = state == nil
     let current = state ?? []
@@ -119,7 +119,8 @@ struct CycleSearch {
   }
 
   private let graph: DependencyGraph
-  /// The last round that visited each vertex. This avoids clearing the arrays between searches.
+  /// The value of `round` when each vertex was last visited. This avoids clearing the arrays between
+  /// searches.
   private var lastVisitRounds: [Int]
   /// The vertex from which each vertex was reached, or -1 if it was reached directly from the source.
   private var parents: [Int]

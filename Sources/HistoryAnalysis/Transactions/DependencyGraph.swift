@@ -27,7 +27,8 @@ struct DependencyGraph {
   /// The details needed to explain an edge. Fields that don't apply are -1.
   struct Label {
     var key = -1
-    /// The element that the source transaction wrote or, for an rw edge, last read.
+    /// The element (an index into `TransactionHistory.elements`) that the source transaction wrote or, for an
+    /// rw edge, last read.
     var element = -1
     /// The index of the read among the reading transaction's steps.
     var step = -1

@@ -4,14 +4,14 @@ import Checkers
 ///
 /// Reading a list reveals all of its earlier versions, so the longest read determines the order. An element
 /// that was never read must have been appended after every element that was. If reads disagree, only their
-/// common prefix is used.
+/// common prefix is used. An element is one appended value; see `TransactionHistory.Element`.
 ///
 /// For the meaning of ww, wr and rw edges, see `DependencyGraph.Kind`.
 struct ListVersions {
   private let history: TransactionHistory
   /// For each key, the elements whose order is known, oldest first.
   private var orders: [[Int]]
-  /// Each element's position in its key's order, or -1 if it's unknown.
+  /// Each element's position in its key's order, or -1 if the position is unknown.
   private var positions: [Int]
   /// The reads of each key.
   private var reads: [[Read]]
@@ -214,7 +214,7 @@ extension ListVersions {
   }
 
   /// Returns the transaction's first append to the key that follows `element` or, if `element` is nil, that
-  /// follows the elements in `read`.
+  /// follows the elements in `read`. An append with no known position counts as following all others.
   func firstAppend(by transaction: Int, to key: Int, after element: Int?, read: [Int]) -> Int? {
     let steps = history.transactions[transaction].steps
     return steps.first { step in

@@ -96,9 +96,9 @@ struct ReadChecker {
     }
   }
 
-  /// Whether the reader saw two values of a register, written by two other transactions. Whichever of the
-  /// writes came second, one read saw it and the other missed it. That makes a cycle with a single
-  /// anti-dependency (G-single).
+  /// Whether this is a fuzzy read: the reader saw two values of a register, written by two other
+  /// transactions. Whichever of the writes came second, one read saw it and the other missed it. That makes a
+  /// cycle with a single anti-dependency (G-single).
   private func isFuzzyRead(_ firstRead: [Int], _ secondRead: [Int], by reader: Int) -> Bool {
     guard history.kind == .register, let firstWriter = firstRead.first.flatMap(history.committedWriter),
       let secondWriter = secondRead.first.flatMap(history.committedWriter)
@@ -135,7 +135,8 @@ struct ReadChecker {
     }
   }
 
-  /// Whether the version is the initial one, or the final write of another committed transaction.
+  /// Whether the version is installed, in Adya's terms: it's either the initial version or the final write of
+  /// a committed transaction other than `reader`.
   private func isInstalled(_ version: Version, for reader: Int) -> Bool {
     guard let last = version.elements.last else { return true }
     guard let writer = history.committedWriter(of: last), writer != reader else { return false }

@@ -5,8 +5,8 @@ import Engine
 /// implies.
 ///
 /// The initial value is the oldest. If a transaction reads one value and then writes another, the second is
-/// newer, unless information flowed in a cycle (G1c). Under real-time order, value A is also older than value
-/// B if a transaction that read or wrote A completed before one that read or wrote B was invoked.
+/// newer, unless information flowed in a cycle (G1c). Real time adds one more rule: value A is older than
+/// value B if some transaction that accessed A had completed by the time one that accessed B was invoked.
 ///
 /// An element is a value of a particular key; see `TransactionHistory.Element`. For ww, wr and rw, see
 /// `DependencyGraph.Kind`.

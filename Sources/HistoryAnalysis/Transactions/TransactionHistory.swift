@@ -27,8 +27,8 @@ struct TransactionHistory {
     var steps: [Step] = []
   }
 
-  /// A value written to or read from a particular key. Each is written at most once, so reading it identifies
-  /// its writer.
+  /// A value written to or read from a particular key. An element is written at most once, so a read of it
+  /// identifies the writer.
   struct Element {
     var key: Int
     var value: Value
@@ -89,7 +89,7 @@ struct TransactionHistory {
 }
 
 extension TransactionHistory {
-  /// Returns the transaction that wrote the element, or nil unless that transaction committed.
+  /// Returns the transaction that wrote the element, or nil if there is none or it didn't commit.
   func committedWriter(of element: Int) -> Int? {
     guard let writer = elements[element].writer, transactions[writer].status == .committed else { return nil }
     return writer

@@ -151,7 +151,8 @@ extension Anomaly {
 
 extension DependencyGraph {
   /// Adds the real-time and process edges, from each transaction to those invoked after it completed. A
-  /// transaction without a response could take effect at any later time, so it gets no such outgoing edges.
+  /// transaction without a response could take effect at any later time, so it has no outgoing edges of these
+  /// kinds.
   fileprivate mutating func addOrderingEdges(from history: TransactionHistory) {
     let committedTransactions = history.transactions.indices.filter {
       history.transactions[$0].status == .committed

@@ -66,7 +66,8 @@ struct SystemScaffold {
     text.replacing(Self.templateTypeName, with: typeName).replacing(Self.template.name, with: name)
   }
 
-  /// The commands to try first. They play the system, find its bug, preview its lesson, and test both.
+  /// The commands to try first. They play the system, find its bug, preview and verify its lesson, and run
+  /// its tests.
   var suggestedCommands: [String] {
     [
       "swift run netsplit play \(name)",
@@ -77,7 +78,8 @@ struct SystemScaffold {
     ]
   }
 
-  /// Writes the new files and updates the catalog. If any of the files already exists, nothing is written.
+  /// Writes the new files and updates the catalog. If any of the new files already exists, nothing is
+  /// written.
   ///
   /// - Returns: The paths of the new files.
   func write() throws(NewSystemError) -> [String] {

@@ -22,7 +22,7 @@ struct ProveCommand: ParsableCommand {
 
   /// The output of `--json` for one lesson.
   struct Report: Encodable {
-    /// Something that the lesson claims, and whether it holds.
+    /// Something that the lesson asserts about a simulation, such as an answer key, and whether it holds.
     struct Claim: Encodable {
       let line: Int
       let subject: String

@@ -14,7 +14,7 @@ struct LanguageOption: ParsableArguments {
     }
   }
 
-  /// Returns the preferred languages. The option overrides the settings, which override the locale.
+  /// Returns the preferred languages. `--lang` overrides the config file, which overrides the locale.
   func languages(_ settings: Settings) -> Languages {
     lang.flatMap { Languages($0) } ?? settings.languages
       ?? Languages(environment: ProcessInfo.processInfo.environment)

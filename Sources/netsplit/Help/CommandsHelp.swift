@@ -75,9 +75,9 @@ enum CommandsHelp {
     page.addExamples("netsplit chaos replicated-kv --set ack=at_once --seeds 0...9")
     page.addParagraph(
       """
-      `--linearizable` goes beyond what the system may guarantee: the operations on each key must have an \
-      order that explains every response. For example, this finds a client retry that brings back an old \
-      value:
+      `--linearizable` adds a check, even if the system doesn't guarantee it: the operations on each key \
+      must have an order that explains every response. For example, this finds a client retry that brings \
+      back an old value:
       """)
     page.addExamples("netsplit chaos replicated-kv --set reads=leader --linearizable --seeds 0...29")
     page.addParagraph(
@@ -110,7 +110,7 @@ enum CommandsHelp {
   }
 
   /// Returns a table row for each distinct example of these commands in `CommandTable`, in the order of
-  /// `names`. A row has the example, then its title and key.
+  /// `names`. A row has the example, then its description and shortcut key.
   private static func examples(
     ofCommands names: [String], where isIncluded: ([Substring]) -> Bool
   ) -> [(String, String)] {

@@ -21,7 +21,7 @@ enum FilesHelp {
     page.addParagraph(
       """
       Every run is recorded as you play, so you can quit at any time. The next time you start, netsplit \
-      offers to continue with your labels and node's view intact. `netsplit replay FILE` plays a recording \
+      offers to continue with your labels and node view intact. `netsplit replay FILE` plays a recording \
       back. `:save-scenario FILE` saves the current run as a scenario and a run for use in a lesson. \
       `:save-run FILE` saves it as a recording to share, including any notes you added with `:note`.
       """)

@@ -3,8 +3,8 @@ import Console
 import Engine
 import Lessons
 
-/// A topic of `netsplit help` other than a subcommand. The text is generated from the tables that the
-/// program itself uses, so it stays up to date.
+/// A topic of `netsplit help` other than a subcommand. Its lists of keys, commands and settings are generated
+/// from the tables that the program itself uses, so they stay up to date.
 enum HelpTopic: String, CaseIterable {
   case keys, commands, histories, files, terminals, lesson
 

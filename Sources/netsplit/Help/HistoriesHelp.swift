@@ -34,13 +34,15 @@ enum HistoriesHelp {
       """
       The verdict is ok, not ok or unknown. If a history is not ok, netsplit explains why. It then shows \
       either the longest valid order and the operation that doesn't fit, or a cycle of transactions with the \
-      reason for each edge. One bad key is enough for a verdict, so other keys may have violations too.
+      reason for each edge. The check may stop at the first bad key, so other keys may have unreported \
+      violations.
       """)
     page.addParagraph(
       """
-      A file is never ok unless netsplit understood it. It's an error if the file has content but no client \
-      operations, a line that looks like an operation in an unknown format, or an operation that the model \
-      doesn't have. The verdict is unknown if no operation succeeded, or if a successful one has no value.
+      netsplit reports ok only for a file it understands. These are errors: a nonempty file with no client \
+      operations; a line that looks like an operation in an unknown format; an operation that the model \
+      doesn't support. The verdict is unknown if no operation succeeded, or if a successful one has no \
+      value.
       """)
     page.addSection("Models")
     page.addParagraph("`--model` is the kind of object the clients were using:")
@@ -48,9 +50,10 @@ enum HistoriesHelp {
     page.addSection("Consistency")
     page.addParagraph(
       """
-      `--consistency` is the guarantee to check. By default, transactions must be strict-serializable, and \
-      other models except set-full and bank must be linearizable: each operation takes effect at one instant \
-      between its request and its response. For a register, you can check a weaker guarantee:
+      `--consistency` is the guarantee to check. The default is strict-serializable for transactions, while \
+      set-full and bank have their own rules (see below). For everything else it's linearizable: each \
+      operation takes effect at one instant between its request and its response. For a register, you can \
+      check a weaker guarantee:
       """)
     page.addTable(Consistency.allCases.map { ($0.rawValue, $0.summary) })
     page.addParagraph(
@@ -70,14 +73,14 @@ enum HistoriesHelp {
       `--model set-full` checks a set that clients `add` to and `read` in full. It needs no search, so it \
       handles large histories. An element is lost if it was acknowledged or seen and the last read lacks it. \
       It's stale if a read missed it but later reads have it. Lost and duplicated elements are violations; \
-      stale ones are only with `--consistency linearizable`. If no element is stable, which means that the \
-      last read has it, the verdict is unknown.
+      stale ones count as violations only with `--consistency linearizable`. If there are no violations but \
+      the last read contains none of the added elements, the verdict is unknown.
       """)
     page.addParagraph(
       """
       `--model bank` checks clients that `transfer` money and `read` all balances, as a map from account to \
-      balance. Every read must add up to `--total`, with no balance nil or negative. Like Jepsen, it doesn't \
-      compare the balances with the transfers.
+      balance. Every read must add up to `--total`, and no balance may be nil or negative. As in Jepsen, the \
+      check doesn't compare the balances with the transfers.
       """)
     page.addExamples(
       "netsplit history check history.edn --model set-full",
@@ -100,14 +103,15 @@ enum HistoriesHelp {
     ])
     page.addParagraph(
       """
-      Without `--initial`, a history that's valid only if its keys started as 0, false, an empty string or \
-      an empty list is ok, and the verdict notes that assumption. Without `--independent`, values are \
+      Without `--initial`, netsplit also tries 0, false, an empty string and an empty list as the initial \
+      value. If one works, the verdict is ok and notes the assumption. Without `--independent`, values are \
       treated as `[key value]` if a client reads `[key nil]`.
       """)
     page.addParagraph(
       """
-      If a search hits one of these limits, the verdict is unknown. The exit status is \
-      \(ExitStatus.checkFailed.rawValue) for not ok and \(ExitStatus.unknown.rawValue) for unknown.
+      If a search hits the `--steps`, `--seconds` or `--memory` limit, the verdict is unknown. The exit \
+      status is \(ExitStatus.checkFailed.rawValue) for not ok and \(ExitStatus.unknown.rawValue) for \
+      unknown.
       """)
   }
 }

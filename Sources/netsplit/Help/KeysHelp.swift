@@ -106,10 +106,11 @@ enum KeysHelp {
     page.addSection("Comparing two runs")
     page.addParagraph(
       """
-      Press `b` to bookmark the run under a name, say alone. Then press `R` to replay it with one setting \
-      changed, say as changed. `:compare alone changed` shows both runs at the same moment. Nodes that \
-      differ are marked ≠, a list shows the differences, and the top line says when the runs diverge. `[` \
-      and `]` jump to that moment. You can't change a run while comparing; press `esc` to end the comparison.
+      Press `b` to bookmark the run under a name such as `alone`. Then press `R` to replay it with one \
+      setting changed, under a name such as `changed`. `:compare alone changed` shows both runs at the same \
+      moment. Nodes that differ are marked ≠, a list shows the differences, and the top line says when the \
+      runs diverge. `[` and `]` jump to that moment. You can't change a run while comparing; press `esc` to \
+      end the comparison.
       """)
     page.addParagraph(
       """

@@ -10,7 +10,7 @@ enum TerminalsHelp {
     page.addParagraph(
       """
       netsplit works in any terminal with cursor addressing that's at least 40x12. All panels are available \
-      at 80x24. It restores your terminal however it exits, even after a signal or a crash.
+      at 80x24. netsplit restores your terminal when it exits, even after a signal or a crash.
       """)
     page.addSection("Colors and glyphs")
     page.addParagraph(

@@ -16,7 +16,7 @@ struct HistoryCheck {
   ///
   /// - Parameters:
   ///   - initial: Each key's value before the first write, or nil if the user didn't specify one.
-  ///   - independent: Whether the parser has already split each value into `[key value]`.
+  ///   - independent: Whether the parser has already split each `[key value]` pair (`--independent`).
   /// - Throws: A `Diagnostic` for the first operation that the model doesn't support.
   init(
     _ history: History, _ specification: HistorySpecification, initial: Value?, independent: Bool,
@@ -65,7 +65,8 @@ struct HistoryCheck {
     throws(Diagnostic)
   {
     for value in candidateInitialValues where specification.allowsInitialValue(value) {
-      // Limit the retry in proportion to the first attempt, so that a guess can't dominate the running time.
+      // Base the retry's step limit on the first attempt, so that a wrong guess can't dominate the running
+      // time.
       var retryBounds = bounds
       retryBounds.steps = min(bounds.steps, 10 * report.steps + 1_000_000)
       let retryReport = try specification.report(

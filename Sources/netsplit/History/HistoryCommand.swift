@@ -29,9 +29,9 @@ struct HistoryCommand: ParsableCommand {
         Models:
         \(modelTable)
 
-        Consistency of register: linearizable, \(registerConsistencies); of \
-        list-append and rw-register: \(isolationLevels); of set-full: \
-        eventual, linearizable; of all other models except bank: linearizable.
+        Values of --consistency for register: linearizable, \(registerConsistencies). For list-append and \
+        rw-register: \(isolationLevels). For set-full: eventual, linearizable. Bank needs none, and the \
+        remaining models accept only linearizable.
         """)
 
     private static var modelTable: String {
@@ -106,7 +106,8 @@ struct HistoryCommand: ParsableCommand {
       var bounds = Bounds.timeLimited(seconds: seconds)
       bounds.steps = steps ?? .max
       bounds.memory = memoryLimit
-      // The searches enforce the time limit themselves. This deadline covers the rest, such as parsing.
+      // The searches enforce the time limit themselves. This deadline covers everything else, such as
+      // parsing.
       let outcome = result(by: .now() + .seconds(seconds) + Self.gracePeriod) { [bounds, independent] in
         Result { () throws(Diagnostic) -> (Verdict, HistoryReport) in
           let history = try HistoryText.read(

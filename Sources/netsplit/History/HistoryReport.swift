@@ -27,7 +27,8 @@ struct HistoryReport: Encodable {
       self.state = state
     }
 
-    /// Where to find the operation: `line 12`, or `operation 3` if it didn't come from a file.
+    /// Where to find the operation: `line 12`, or its 0-based index (`operation 3`) if it didn't come from a
+    /// file.
     var location: String { line.map { "line \($0)" } ?? "operation \(index)" }
     var text: String { shortened(summary, to: 60) + " by \(process)" }
   }

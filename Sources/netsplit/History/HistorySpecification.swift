@@ -67,7 +67,7 @@ enum HistorySpecification {
   }
 
   /// The only `--consistency` value for `bank`, which checks that the balances add up to the same total. The
-  /// name isn't an isolation level, because passing this check doesn't prove any of them.
+  /// name isn't an isolation level, because passing this check doesn't prove any level of isolation.
   private static let bankConsistency = "constant-total"
 
   var isTransactional: Bool {
@@ -104,7 +104,8 @@ enum HistorySpecification {
     }
   }
 
-  /// Checks a history against this specification. The linearizability search checks keys in parallel.
+  /// Checks a history against this specification. For linearizability, keys are checked in parallel unless
+  /// `whole` is set.
   ///
   /// - Parameters:
   ///   - initial: Each key's value before the first write, or nil for the model's default.

@@ -95,7 +95,7 @@ struct CourseCommand: ParsableCommand {
   func run() throws { try screen.run { _ in } }
 }
 
-/// `netsplit learn`, which opens a lesson on screen or in plain mode.
+/// `netsplit learn`, which opens a lesson in the full-screen interface or in plain (line-by-line) mode.
 struct LearnCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "learn", abstract: "Open a lesson.",

@@ -9,8 +9,8 @@ struct PlayCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "play", abstract: "Open a system for free play.",
     discussion:
-      "With a script or a fault plan, it opens that run at the start, with timeline markers at any "
-      + "violations. `netsplit chaos` prints these commands for you.")
+      "With a script or a fault plan, the run opens at time 0, with timeline markers at any "
+      + "violations. `netsplit chaos` prints the `netsplit play` command that reproduces a failure.")
 
   @Argument(help: "The system's name, as listed by `netsplit systems`.") var system: String
   @Option(help: "The random seed.") var seed: UInt64 = 1
@@ -19,10 +19,11 @@ struct PlayCommand: ParsableCommand {
     name: .customLong("set"), parsing: .singleValue, help: "An initial setting: name=value.")
   var settings: [String] = []
   @Option(help: "A file of `time command` lines to run automatically.") var script: String?
-  @Option(help: "Use the fault plan `netsplit chaos` generates for this seed.") var faults: UInt64?
+  @Option(help: "Use the faults that `netsplit chaos` generates from the given seed.") var faults: UInt64?
   @Option(help: "With --faults: the kinds of fault to inject, such as crash,partition.")
   var kinds: String?
-  @Option(help: "How far to run before opening it, such as 10s.") var until: String?
+  @Option(help: "How much to simulate in advance, such as 10s. Playback still starts at 0.")
+  var until: String?
   @OptionGroup var screen: ScreenOptions
 
   func run() throws {
@@ -43,8 +44,8 @@ struct PlayCommand: ParsableCommand {
         throw ExitStatus.usage.error("--until \(quotedForMessage(until)): expected a time such as 10s")
       }
     }
-    if let faults {
-      let (chaos, plan) = try makeFaultPlan(faults, entry, until: until, kinds: kinds, settingCommands)
+    if let planSeed = faults {
+      let (chaos, plan) = try makeFaultPlan(planSeed, entry, until: until, kinds: kinds, settingCommands)
       script = Script(commands: chaos.play(plan, seed: seed).commands, until: Position(chaos.end))
     } else if kinds != nil {
       throw ExitStatus.usage.error("--kinds requires --faults")

@@ -19,7 +19,7 @@ struct ChaosCommand: ParsableCommand {
       \(FaultKind.allCases.map { "  \($0.rawValue.padded(to: 11))\($0.summary)" }.joined(separator: "\n"))
       """)
 
-  /// Which failing seeds to minimize.
+  /// Which failing seeds to shrink, that is, reduce to a minimal script that still fails.
   enum ShrinkPolicy: String, ExpressibleByArgument, CaseIterable { case first, all, none }
 
   @Argument(help: "The system's name, as listed by `netsplit systems`.") var system: String?
@@ -104,7 +104,7 @@ struct ChaosCommand: ParsableCommand {
     } catch { throw ExitStatus.usage.error("\(error)") }
   }
 
-  /// Describes the configuration, without the seeds. All shards of a job have the same description.
+  /// Describes the configuration, without the seeds, so that `--join` can tell which shards belong together.
   private func jobDescription(_ chaos: Chaos) -> String {
     let description = chaos.entry.schema.description
     var parts = ["system \(description.name) version \(description.version)", "until \(chaos.durationText)"]
@@ -114,7 +114,8 @@ struct ChaosCommand: ParsableCommand {
     return parts.joined(separator: ", ")
   }
 
-  /// Returns the shell commands that reproduce a seed's run: one headless, and one on screen.
+  /// Returns the shell commands that reproduce a seed's run: one runs headless, and one opens the full-screen
+  /// interface.
   ///
   /// - Parameters:
   ///   - faultOptions: The options that select the faults, such as `--faults 3` or `--script FILE`.
@@ -142,7 +143,7 @@ struct ChaosCommand: ParsableCommand {
     }
   }
 
-  /// Checks this shard's seeds and prints each violation in seed order. A signal stops it early.
+  /// Checks this shard's seeds and prints each violation in seed order. Stops early on a signal.
   private func run(_ chaos: Chaos, on range: Range<UInt64>, _ shard: Shard) throws {
     let signal = StopSignal()
     let total = shard.seedCount(outOf: UInt64(range.count))

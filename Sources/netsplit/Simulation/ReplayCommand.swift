@@ -4,7 +4,8 @@ import Engine
 import Sessions
 import Systems
 
-/// `netsplit replay`, which plays back a recording on screen, or verifies its digest headless.
+/// `netsplit replay`, which plays back a recording's last run. With `--headless`, it instead verifies the
+/// run's digest, a hash of everything that happened.
 struct ReplayCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "replay", abstract: "Play back a recording, with the usual time controls.")

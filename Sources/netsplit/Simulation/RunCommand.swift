@@ -18,7 +18,7 @@ struct RunCommand: ParsableCommand {
     name: .customLong("set"), parsing: .singleValue, help: "An initial setting: name=value.")
   var settings: [String] = []
   @Option(help: "A file of `time command` lines.") var script: String?
-  @Option(help: "Use the fault plan `netsplit chaos` generates for this seed.") var faults: UInt64?
+  @Option(help: "Use the faults that `netsplit chaos` generates from the given seed.") var faults: UInt64?
   @Option(help: "With --faults: the kinds of fault to inject, such as crash,partition.")
   var kinds: String?
   @Flag(help: "Also check liveness. The script has to heal all its faults.")
@@ -30,7 +30,7 @@ struct RunCommand: ParsableCommand {
   var history: String?
   @Flag(help: "Print JSON.") var json = false
 
-  /// When a run ends if neither `--until` nor its script says otherwise.
+  /// The simulated time at which a run ends, unless `--until` or the script sets another.
   private static let defaultEnd = Instant(microseconds: 10_000_000)
 
   func run() throws {

@@ -55,8 +55,8 @@ func loadScript(_ path: String, _ commandText: CommandText) throws -> Script {
   } catch { throw ExitStatus.badInput.error(withLocation: locatedMessage(path, error)) }
 }
 
-/// Generates the fault plan for `--faults`. It matches the one from `netsplit chaos`, including the default
-/// length if `until` is nil.
+/// Generates the fault plan for `--faults`. It's the same plan that `netsplit chaos` uses for this seed, with
+/// the same default duration if `until` is nil.
 func makeFaultPlan(
   _ seed: UInt64, _ entry: SystemEntry, until: String?, kinds: String?, _ settings: [Command]
 ) throws -> (Chaos, FaultPlan) {

@@ -4,7 +4,7 @@ import Sessions
 
 /// The summary of a headless run, printed as text or as JSON. The property names are the JSON keys.
 struct RunReport: Encodable {
-  /// A command that had no effect.
+  /// A script command that had no effect, and why.
   struct Ignored: Encodable {
     let atMicroseconds: Int64
     let command: String

@@ -2,7 +2,7 @@ import ArgumentParser
 import Console
 import Lessons
 
-/// Rejects options that would be ignored in combination with the option `mode`, such as `--json`.
+/// Rejects options that have no effect alongside `mode`, which is another option, such as `--json`.
 ///
 /// - Parameter options: Each option's name, and whether the user passed it.
 /// - Throws: A usage error that names the first option that was passed.

@@ -12,7 +12,7 @@ final class ParallelResults<Output: Sendable> {
     nonisolated(unsafe) var result: Result<Output, any Error>?
   }
 
-  /// How many results each thread may get ahead, so that one slow result doesn't leave the others idle.
+  /// How many results each thread may compute in advance, so that one slow item doesn't leave threads idle.
   private static var lookahead: Int { 64 }
 
   private let count: UInt64
