@@ -3,7 +3,7 @@ import Engine
 /// Primary-backup replication with manual failover. With `mode sync`, a failover never loses an acknowledged
 /// write.
 ///
-/// The primary accepts all writes and replicates them to the backup. With `mode sync`, a write is
+/// The primary accepts all writes and replicates them to the backup. With `mode sync`, a write is normally
 /// acknowledged once both nodes have it. With `mode async`, it's acknowledged as soon as the primary has it,
 /// and replicated later in a batch. Asynchronous replication is the classic mistake, because a failover loses
 /// the most recent writes.
@@ -146,9 +146,11 @@ extension PrimaryBackup {
       case replicate([Entry], index: Int, epoch: Int)
       /// The primary's entire log, for a backup that may be missing part of it.
       case log([Entry], epoch: Int, round: Int)
-      /// How many entries of this epoch's log the backup holds, and whether it's eligible for promotion.
+      /// How many entries of this epoch's log the backup holds, and whether the backup is eligible for
+      /// promotion.
       case ack(Int, epoch: Int, round: Int, paired: Bool)
-      /// Tells the backup that the two are paired, and asks it to confirm that the epoch is still current.
+      /// Tells the backup that it's paired with the primary, and asks it to confirm that the epoch is still
+      /// current. `round` numbers these messages, and the `ack` echoes it.
       case check(epoch: Int, round: Int)
 
       fileprivate var epoch: Int {
@@ -166,8 +168,8 @@ extension PrimaryBackup {
     struct Disk: Sendable {
       var epoch = 0
       var role = Role.backup
-      /// On the primary, whether synchronous writes wait for the backup. On the backup, whether it knows that
-      /// the two are paired, which makes it eligible for promotion.
+      /// On the primary, whether synchronous writes wait for the backup. On the backup, whether the primary
+      /// has announced the pairing, which makes the backup eligible for promotion.
       var isPaired = false
       var log: [Entry] = []
     }
@@ -212,6 +214,7 @@ extension PrimaryBackup {
       NodeField("role", .symbol(["primary", "backup"]), "the role it thinks it has") {
         .text($0.disk.role.rawValue)
       },
+      // `believes: .latest` makes the inspector check whether another node has a later epoch.
       NodeField("epoch", .int, "how many primaries there have been, as far as it knows", believes: .latest) {
         .int($0.disk.epoch)
       },

@@ -5,7 +5,8 @@ import Engine
 ///
 /// The first `n` nodes are the replicas. Any additional node is a remote copy that receives every write but
 /// never counts toward a quorum, like a DynamoDB global table in another region. Any node can coordinate a
-/// request. It timestamps writes with its own clock, and the highest timestamp wins.
+/// request. The coordinator timestamps a write with its own clock, raised if necessary to exceed the
+/// timestamp that it holds for the key. The highest timestamp wins.
 ///
 /// With `reads quorum`, a read queries the replicas and waits for R of them. If R + W > N, every read quorum
 /// includes a replica that has the last acknowledged write. Otherwise a read can miss that write, and the
@@ -270,7 +271,7 @@ struct QuorumKV: System {
       io.note("stores \(value)\(previous.value == nil ? "" : ", replacing the older \(previous)")")
     }
 
-    /// Resends every unacknowledged message, in case the network lost it or its response.
+    /// Resends the unanswered queries and unacknowledged values, in case the network lost a message.
     private mutating func retransmit(_ io: inout Effects<Self>) {
       for request in pending where request.effect == .read {
         let unresponsiveNodes = readTargets.filter { $0 != id && !request.responders.contains($0) }

@@ -5,15 +5,15 @@ import Engine
 ///
 /// With `mode majority`, a request has two phases. The replica first queries a majority for the value with
 /// the highest timestamp, and a write picks the next higher timestamp. The replica then stores the value on a
-/// majority and responds. A read does this too, which is called the write-back. A replica that can't reach a
-/// majority never responds. With `write_back off`, reads skip the second phase. This is the classic bug: a
-/// later read can return an older value.
+/// majority and responds. A read also has this second phase, which is called the write-back. A replica that
+/// can't reach a majority never responds. With `write_back off`, reads skip the second phase. This is the
+/// classic bug: a later read can return an older value.
 ///
 /// With `mode local`, a replica responds from its own disk and replicates its writes afterward. The highest
 /// timestamp wins, so an acknowledged write can be lost.
 ///
-/// A timestamp is a counter, one higher than any the writing replica has seen, with the replica's ID as a
-/// tiebreaker. Both modes use the same timestamps, so the mode can change during a run.
+/// A timestamp is a counter, one higher than any that the writing replica has seen for the key, with the
+/// replica's ID as a tiebreaker. Both modes use the same timestamps, so the mode can change during a run.
 ///
 /// `majority` is the single-writer algorithm of Attiya, Bar-Noy & Dolev. The query phase for writes, which
 /// allows multiple writers, is from Lynch & Shvartsman.
@@ -306,7 +306,7 @@ struct Register3: System {
       scheduleRetry(&io)
     }
 
-    /// Resends every unacknowledged message, in case the network lost it or its response.
+    /// Resends the unanswered queries and unacknowledged versions, in case the network lost a message.
     private mutating func retransmit(_ io: inout Effects<Self>) {
       for operation in pending where !operation.isStoring {
         let unresponsiveNodes = peers.filter { !operation.responders.contains($0) }

@@ -3,10 +3,10 @@ import Engine
 /// Several servers sell seats on the same flight, and no seat may be sold twice.
 ///
 /// The first node keeps the sales record. A server asks that node whether a seat is free, waits `think` for
-/// the passenger to press the button, and then claims the seat.
+/// the passenger to press the button, and then sends a claim, which asks that node to record the sale.
 /// - With `mode compare_and_set`, a claim is granted only if the seat is still free.
-/// - With `mode check_then_write`, every claim is granted, since the server has already checked. This is the
-///   classic bug: someone else may have claimed the seat in the meantime.
+/// - With `mode check_then_write`, every claim is granted, because the server has already checked that the
+///   seat is free. This is the classic bug: someone else may have claimed the seat in the meantime.
 /// - With `mode per_region`, each server does a compare-and-set on its own record, and sends that record to
 ///   the others every `exchange`.
 struct SeatBooking: System {
@@ -143,9 +143,11 @@ struct SeatBooking: System {
     enum Message: NamedKinds {
       /// Asks whether the seat is free.
       case check(Claim)
+      /// Asks to record a sale, or to cancel one.
       case claim(Claim), refund(Claim)
+      /// The responses. `granted` also confirms a refund.
       case free(Claim), taken(Claim), granted(Claim)
-      /// The sender's entire sales record.
+      /// The sender's entire sales record. `cancelled` holds call numbers, as in `Disk.canceled`.
       case list(sales: [Claim], cancelled: [Int])
     }
 

@@ -8,9 +8,9 @@ import Engine
 /// predecessor. With few `virtual_nodes`, the servers' shares of the ring are very uneven.
 ///
 /// Any server can accept a membership change from a client and broadcast the new list. Each server then sends
-/// the keys it no longer owns to their new owners, `batch` keys per message, and keeps them until the new
-/// owner confirms that they're on disk. With `confirm off`, the sender deletes them immediately, so a lost
-/// message loses keys.
+/// the keys it no longer owns to their new owners, `batch` keys per message, and keeps each batch until its
+/// new owner confirms that they're on disk. With `confirm off`, the sender deletes them immediately, so a
+/// lost message loses keys.
 ///
 /// Virtual nodes, and giving more of them to more powerful servers, follow §4.2 of the Dynamo paper.
 struct HashPlacement: System {
@@ -18,7 +18,9 @@ struct HashPlacement: System {
 
   var placement = Placement.ring
   var virtualNodes = 100
+  /// The maximum number of keys in one message.
   var batch = 10
+  /// Whether a server keeps a key until the new owner confirms that it's stored.
   var confirm = true
   var ackTimeout = Duration.milliseconds(500)
   var servers = 6
@@ -130,7 +132,8 @@ struct HashPlacement: System {
   func reconfigure(_ node: inout Server) { node.settings = self }
 }
 
-/// The cluster membership as one server knows it. Two lists merge entry by entry, and the later change wins.
+/// The cluster membership as one server knows it. Two lists merge entry by entry. The higher version wins,
+/// and the higher weight breaks ties.
 struct MembershipList: Equatable, Sendable, Inspectable {
   private struct Entry: Equatable, Sendable {
     /// How many times the weight has been set.
@@ -244,7 +247,7 @@ extension HashPlacement {
       fileprivate(set) var membership: MembershipList
       /// The number of the last batch sent, so that a late ack can't be mistaken for that of a newer batch.
       fileprivate var lastBatchNumber = 0
-      /// The operation numbers of the membership changes handled here, for ignoring duplicate requests.
+      /// The call numbers of the membership changes handled here, for ignoring duplicate requests.
       fileprivate var handledCalls: [Int] = []
 
       fileprivate init(membership: MembershipList) { self.membership = membership }
@@ -267,8 +270,8 @@ extension HashPlacement {
     private var keyMap: KeyMap
     /// The batch that's waiting for an ack, if any.
     private var unackedKeys: KeySet?
-    /// The recipient of the last batch. Recipients take turns, so the next batch goes to a later server if
-    /// any keys belong to one.
+    /// The recipient of the last batch. Recipients take turns, so the search for the next recipient starts
+    /// after this one.
     private var lastRecipient: NodeID
     /// The peers that may not have this server's membership list yet.
     private var outdatedPeers: [NodeID] = []

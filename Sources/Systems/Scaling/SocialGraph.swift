@@ -7,14 +7,15 @@ import Engine
 /// `placement town`, they're stored on the server in the user's town.
 ///
 /// Users open their timeline on their town's server. With `fanout read`, that server queries every server
-/// that stores posts by someone they follow. With `fanout write`, each new post is pushed to all followers'
-/// timelines, and a whole timeline is stored on the same server as its reader's posts. Pushes are resent
-/// until they're acknowledged. With `retry off` they're sent only once, so a lost message leaves a permanent
-/// gap, which is the classic mistake. With `celebrity on`, everyone follows one user in the first town.
+/// that stores posts by someone the user follows. With `fanout write`, each new post is pushed to all
+/// followers' timelines, and a whole timeline is stored on the same server as its reader's posts. Pushes are
+/// resent until they're acknowledged. With `retry off` they're sent only once, so a lost message leaves a
+/// permanent gap, which is the classic mistake. With `celebrity on`, everyone follows one user in the first
+/// town.
 ///
-/// `fanout hybrid` pushes ordinary posts to every follower's timeline, but not the celebrity's. Each server
-/// caches one copy of a celebrity post instead, and merges it in when a timeline is read. Without that cache,
-/// every read would go to the celebrity's server and make it a hot spot.
+/// `fanout hybrid` pushes ordinary posts to every follower's timeline. A celebrity post is instead cached
+/// once on each server, and merged in when a timeline is read. Without that cache, every read would go to the
+/// celebrity's server and make it a hot spot.
 struct SocialGraph: System {
   enum Placement: String, CaseIterable, Sendable { case hash, town }
   enum Fanout: String, CaseIterable, Sendable { case read, write, hybrid }
@@ -132,7 +133,7 @@ struct FollowerGraph: Sendable {
 
   static func town(of user: Int) -> Int { user % townCount }
 
-  /// A hash of each user's ID that's unrelated to their town.
+  /// A hash of each user's ID. It's independent of the user's town.
   static let hashes = (0..<userCount).map { user in
     var random = Random(seed: UInt64(user), stream: "place")
     return Int(random.below(1_000_000))
@@ -367,7 +368,8 @@ extension SocialGraph {
       return nodes.filter(homes.contains)
     }
 
-    /// Publishes a post by a random user stored on this server, or by the celebrity if they're stored here.
+    /// Publishes a post by the celebrity if this server stores the celebrity's posts, and otherwise by a
+    /// random one of `users`.
     private mutating func publishPost(_ io: inout Effects<Self>) {
       guard !users.isEmpty else { return }
       let randomUser = users[Int(io.random.below(Int64(users.count)))]
@@ -389,7 +391,8 @@ extension SocialGraph {
       }
     }
 
-    /// Adds a post to each follower's timeline on this server, or caches it once if readers will pull it.
+    /// Records a post and counts the writes that storing it takes: one for each follower's timeline on this
+    /// server, or just one if readers will pull it.
     private mutating func store(author: Int, post: Int, _ io: inout Effects<Self>) {
       guard post > disk.copied[author] else { return }
       disk.copied[author] = post

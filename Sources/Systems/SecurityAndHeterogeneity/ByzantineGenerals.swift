@@ -5,13 +5,13 @@ import Engine
 ///
 /// There's a battle every second. The first node is the commander, and the others are its lieutenants. The
 /// commander sends an order to each of them. Each lieutenant relays that order to the other lieutenants and
-/// then follows the majority, counting a missing message as retreat. This is the oral-message algorithm OM(1)
-/// of Lamport, Shostak & Pease, which needs four generals. With three (the classic mistake), a traitor can
-/// defeat every `tie` rule.
+/// then follows the majority, treating a missing message as an order to retreat. This is the oral-message
+/// algorithm OM(1) of Lamport, Shostak & Pease, which needs four generals. With three (the classic mistake),
+/// a traitor can defeat every `tie` rule.
 ///
-/// With `signed on`, an order only counts if it carries the commander's signature. A lieutenant that has
-/// exactly one such order obeys it, and otherwise retreats. This is their signed-message algorithm SM(1),
-/// which needs only three generals.
+/// With `signed on`, an order only counts if it carries the commander's signature. A lieutenant obeys its
+/// signed orders if they all agree, and retreats if they conflict or there are none. This is the paper's
+/// signed-message algorithm SM(1), which needs only three generals.
 ///
 /// Both algorithms assume that every message arrives within its round, so they tolerate few network faults.
 struct ByzantineGenerals: System {
@@ -127,7 +127,7 @@ struct ByzantineGenerals: System {
     }
   }
 
-  /// The commander's order, according to the message's sender.
+  /// What a message's sender says that the commander ordered. A traitor's claim may be false.
   struct Claim: Sendable, CustomStringConvertible {
     let battle: Int64
     let order: Order
@@ -163,7 +163,7 @@ struct ByzantineGenerals: System {
     /// The order that this general sent to each lieutenant in this battle, with nil for no message. The whole
     /// array is nil if the general didn't lie.
     private var currentLie: [Order?]?
-    /// The distinct lies that it has told in completed battles.
+    /// The distinct lies that this general has told in completed battles.
     private var pastLies: Set<[Order?]> = []
     private static let roundDuration = Duration.milliseconds(350)
 
@@ -207,8 +207,8 @@ struct ByzantineGenerals: System {
       scheduleBattle(after: (io.monotonic.microseconds + 900_000) / 1_000_000, &io)
     }
 
-    /// Schedules a battle to start 100 ms after the given second, so that every whole second shows a finished
-    /// battle.
+    /// Schedules a battle to start 100 ms after the given second, so that no battle is in progress at a whole
+    /// second.
     private func scheduleBattle(after second: Int64, _ io: inout Effects<Self>) {
       io.setTimer(.begin, after: Instant(microseconds: second * 1_000_000 + 100_000) - io.monotonic)
     }

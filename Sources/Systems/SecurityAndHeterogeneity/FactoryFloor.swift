@@ -2,10 +2,10 @@ import Engine
 
 /// Two generations of sensors monitor a factory's ovens, and a siren sounds when an oven catches fire.
 ///
-/// The last node is the cloud, the one before it is the gateway, and the rest are sensors. A version 1 sensor
-/// encodes its temperature as four hex digits, and a version 2 sensor as `temp=200`. The gateway buffers each
-/// reading on disk until the cloud has stored it. The cloud responds to a hot reading with an alarm. With
-/// `rule edge`, the gateway sounds the siren without waiting for the cloud.
+/// The last node is the cloud, the one before it is the gateway, and the rest are sensors. A sensor sends
+/// each reading as a text frame: four hex digits in version 1, and fields such as `temp=200` in version 2.
+/// The gateway buffers each reading on disk until the cloud has stored it. The cloud responds to a hot
+/// reading with an alarm. With `rule edge`, the gateway sounds the siren without waiting for the cloud.
 ///
 /// The classic mistakes are parsing only one version while both are in use (`reads`), rejecting unknown
 /// fields (`tolerant off`), changing a field's unit (`fahrenheit on`), sending each reading only once
@@ -94,7 +94,7 @@ struct FactoryFloor: System {
 
   private var fireStart: Instant? { fireAt == .zero ? nil : Instant.zero + fireAt }
 
-  /// Returns how many readings the first sensor has taken during a fire, or nil if that sensor is down.
+  /// Returns how many frames the first sensor has sent during a fire, or nil if that sensor is down.
   private static func hotFrameCount(_ devices: [Device]) -> Int? {
     devices.first { $0.id.index == 0 }?.disk.hotFrames
   }
@@ -145,6 +145,7 @@ extension FactoryFloor {
   struct Reading: Sendable, CustomStringConvertible {
     /// A sequence number, starting at 1, that lets the cloud detect duplicates and gaps.
     let number: Int
+    /// The node index of the oven's sensor.
     let oven: Int
     let degrees: Int
     var isHot: Bool { degrees > 300 }

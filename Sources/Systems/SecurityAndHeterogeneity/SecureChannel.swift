@@ -8,8 +8,9 @@ import Engine
 ///
 /// Each level of `protection` adds one defense. `encrypted` hides the amount with a stream cipher, and `mac`
 /// adds a message authentication code. With `numbered`, the bank only pays an order whose sequence number is
-/// higher than any it has paid. The classic mistakes are a MAC that doesn't cover the sequence number
-/// (`mac_seq off`) and a bank that forgets the highest sequence number in a crash (`persist off`).
+/// higher than that of every order it has paid. The classic mistakes are a MAC that doesn't cover the
+/// sequence number (`mac_seq off`) and a bank that forgets the highest sequence number in a crash
+/// (`persist off`).
 ///
 /// The attacker controls the network but cannot break the cryptography (the Dolev-Yao model), and can also
 /// flip bits. Sequence numbers follow §3.4.3 of RFC 4303, with a window of one.
@@ -84,13 +85,14 @@ struct SecureChannel: System {
 extension SecureChannel {
   /// A payment order as it appears on the wire.
   struct Order: Sendable, Inspectable {
-    /// The amount, which may be encrypted.
+    /// The amount, encrypted unless `nonce` is nil.
     var bits: UInt8
     var sequenceNumber: Int
     /// Gives each order a different key stream. Nil if the amount isn't encrypted.
     var nonce: UInt64?
     var mac: UInt64?
-    /// What the customer actually ordered. Only the invariants and metrics depend on it, never the protocol.
+    /// The sequence number and amount that the customer actually sent. Only the invariants and metrics depend
+    /// on it, never the protocol.
     let intent: (number: Int, amount: UInt8)
 
     var isEncrypted: Bool { nonce != nil }

@@ -3,10 +3,10 @@ import Engine
 /// Authorization between services. One compromised service exposes all the data, unless every service checks
 /// who is calling, on which user's behalf, and for what purpose.
 ///
-/// To build a user's home page, the gateway calls recs, which asks profile for the movies that the user has
-/// watched. For the account page, the gateway calls profile, which asks billing for the user's card. An
-/// intruder in recs can send any query about any user, and attaches the latest of that user's tokens to have
-/// passed through recs.
+/// To build a user's home page, the gateway calls recs (the recommendation service), which asks profile for
+/// the movies that the user has watched. For the account page, the gateway calls profile, which asks billing
+/// for the user's credit card number. An intruder in recs can send any query about any user, and attaches the
+/// latest token that recs has seen for that user (or, failing that, for anyone).
 ///
 /// Each level of `check` adds one test:
 /// - `nothing`: a service responds to anyone.
@@ -87,7 +87,8 @@ extension ServiceIdentity {
   /// The kinds of user data that a query can ask for.
   enum Topic: String, Sendable { case movies, card }
 
-  /// Why a query was denied.
+  /// Why a query was denied: an unexpected `caller`, a `token` that's missing or for another user, an expired
+  /// token (`time`), the wrong `scope`, or a `topic` that the service can't provide.
   enum DenialReason: String, Sendable { case caller, token, time, scope, topic }
 
   /// An access token, which the gateway issues when a user opens a page.
@@ -207,7 +208,7 @@ extension ServiceIdentity {
 
     var badge: Badge { Badge(role == .recs ? "YOU" : "", tone: stolenCards.isEmpty ? .plain : .bad) }
 
-    /// The latest query's token, or nil if the query was denied for a reason other than expiry.
+    /// The most recently seen token, or nil if the latest query was denied for a reason other than expiry.
     private var displayedToken: Token? { lastDenial == nil || lastDenial == .time ? tokens.last : nil }
 
     private static func listValue(_ users: [User]) -> Value {

@@ -8,7 +8,8 @@ import Engine
 /// - With `policy fifo`, the other tenants queue behind those jobs (the classic mistake).
 /// - With `policy fair`, every tenant with queued work gets an equal share of the servers, except that the
 ///   shop gets `weight` times as much. Unused capacity goes to the others.
-/// - With `policy quota`, a tenant can never use more than a third of the servers, even if the rest are idle.
+/// - With `policy quota`, a tenant is limited to a third of the servers (but at least one), even if the rest
+///   are idle.
 ///
 /// One second of a run represents one hour, and a run starts at 8 a.m.
 ///
@@ -148,7 +149,7 @@ extension SharedPool {
     typealias Request = Never
 
     enum Message: NamedKinds {
-      /// Both carry the tenant's sequence number for the request.
+      /// `request` and `response` carry the tenant's sequence number for the request.
       case request(Int), response(Int)
     }
 
@@ -301,13 +302,13 @@ extension SharedPool {
     struct Job: Sendable {
       let sender: NodeID
       let number: Int
-      /// The number of requests that arrived at the pool before this one.
+      /// How many requests arrived at the pool before this one.
       let arrivalIndex: Int
     }
 
     private var queues: [Deque<Job>]
-    /// The virtual time at which each tenant's next job is due. Starting a job advances its tenant's tag by
-    /// `jobCost` divided by the tenant's weight.
+    /// Each tenant's start tag: the virtual time at which its next job is due. Starting a job advances its
+    /// tenant's tag by `jobCost` divided by the tenant's weight.
     private var startTags: [Int]
     /// The start tag of the most recently started job.
     private var virtualTime = 0

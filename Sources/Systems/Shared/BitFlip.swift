@@ -1,6 +1,6 @@
 import Engine
 
-/// Corrupts `text` by flipping the lowest bit of a random character, which a checksum would detect.
+/// Returns `text` with the lowest bit of one random character flipped, to simulate corruption.
 ///
 /// If the flipped character isn't printable ASCII, it's replaced with `?`. Returns `?` for an empty string.
 func bitFlipped(_ text: String, _ random: inout Random) -> String {

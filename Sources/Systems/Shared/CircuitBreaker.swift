@@ -8,7 +8,8 @@ struct CircuitBreaker: Equatable, Sendable {
   struct Settings: Equatable, Sendable {
     /// The length of the rolling window, which is divided into ten buckets.
     var window: Int64 = 10_000_000
-    /// The minimum number of calls in the window. Below it, the breaker stays closed even if they all failed.
+    /// The minimum number of calls in the window. With fewer calls, the breaker stays closed even if all of
+    /// them failed.
     var volumeThreshold = 20
     /// The percentage of failed calls in the window at which the breaker opens.
     var errorThreshold = 50
@@ -23,8 +24,8 @@ struct CircuitBreaker: Equatable, Sendable {
     case halfOpen = "half-open"
   }
 
-  /// Permission to make one call. A permit records the breaker's epoch, so that a call admitted before the
-  /// breaker opened can't be mistaken for the trial call.
+  /// Permission to make one call. A permit is only valid until the breaker's next state change, so that a
+  /// call admitted before the breaker opened can't be mistaken for the trial call.
   struct Permit: Equatable, Sendable {
     fileprivate let epoch: Int
   }

@@ -3,6 +3,7 @@ import Engine
 /// Identifies one write to a key: the replica that accepted it, and that replica's sequence number for it.
 struct Dot: Hashable, Comparable, Sendable {
   let node: NodeID
+  /// Starts at 1.
   let number: Int
   static func < (a: Dot, b: Dot) -> Bool { (a.node, a.number) < (b.node, b.number) }
 }
@@ -116,8 +117,8 @@ struct DottedVersionVector: Hashable, Sendable, CustomStringConvertible {
 protocol Versioned: Hashable, Sendable { var clock: DottedVersionVector { get } }
 
 extension Array where Element: Versioned {
-  /// The distinct values that no other element supersedes, sorted by dot. One value supersedes another if its
-  /// author had seen the other.
+  /// The distinct values that no other element supersedes, sorted by dot. A value is superseded once the
+  /// author of a later write has seen it.
   var withoutSuperseded: [Element] {
     var survivors: [Element] = []
     for value in self where !survivors.contains(value) {

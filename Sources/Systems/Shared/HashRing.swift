@@ -4,8 +4,8 @@ import Engine
 /// it.
 ///
 /// Each node has several positions, called virtual nodes, which evens out the load. When a node leaves, its
-/// keys are spread over many others, and no other key moves. A node with twice as many virtual nodes gets
-/// about twice as many keys.
+/// keys are spread over many other nodes, and no other key moves. A node with twice as many virtual nodes
+/// gets about twice as many keys.
 /// Source: Karger et al., Consistent Hashing and Random Trees, STOC 1997; virtual nodes as in DeCandia et
 /// al., Dynamo, SOSP 2007, §4.2.
 struct HashRing: Sendable {

@@ -41,7 +41,7 @@ struct InvertedIndex: Sendable {
   private static let meanLength = Double(pageWords.map(\.count).reduce(0, +)) / Double(pageWords.count)
 
   /// Returns the Okapi BM25 score of a page on which `word` occurs `count` times. For a query with several
-  /// words, add up their scores.
+  /// words, add up the page's score for each word.
   ///
   /// Rare words weigh more than common ones. `k` limits how much repetition can add, and `b` penalizes long
   /// pages. As in Lucene, the 1 inside the logarithm keeps scores positive.

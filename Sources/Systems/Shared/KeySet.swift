@@ -34,7 +34,7 @@ struct KeySet: Equatable, Sendable, Inspectable {
     return levels[count - 1]
   }
 
-  /// Returns the smallest keys, up to `count` of them.
+  /// Returns the `count` smallest keys, or all of them if there are fewer.
   func prefix(_ count: Int) -> KeySet {
     var result = KeySet()
     var remaining = self

@@ -42,8 +42,8 @@ enum KeyValueRequest: ClientRequest, CustomStringConvertible {
 struct Entry: Equatable, Sendable, CustomStringConvertible {
   var key: String
   var value: String
-  /// The call number of the request that wrote this entry, or nil if the log doesn't distinguish identical
-  /// writes.
+  /// The call number of the request that wrote this entry, or nil in systems that don't need to tell
+  /// identical writes apart.
   var callNumber: Int?
   var text: String { "\(key)=\(value)" }
   var description: String { text }

@@ -1,6 +1,6 @@
 import Engine
 
-/// Counts successful and failed requests, for display on node cards and charts.
+/// Counts successful and failed requests, for display in the cluster diagram and in charts.
 struct OutcomeCounter: Sendable {
   private static let maxRecentCount = 20
 
@@ -11,7 +11,7 @@ struct OutcomeCounter: Sendable {
   /// Whether each recent request succeeded, oldest first.
   private(set) var recent: [Bool] = []
 
-  /// The recent requests as a strip chart: 100% for a success and 0% for a failure.
+  /// The recent requests as values for a one-line bar chart: 100% for a success and 0% for a failure.
   var stripChart: Value { recent.isEmpty ? .none : .list(recent.map { .percent(ppm: $0 ? 1_000_000 : 0) }) }
 
   mutating func record(succeeded: Bool, at time: Instant) {

@@ -4,7 +4,8 @@ import Engine
 /// level, such as a queue length. Times are in microseconds.
 struct PerSecondSeries: Sendable {
   private(set) var values: [Int] = []
-  /// The maximum number of seconds to append at once. Larger clock jumps are ignored.
+  /// The maximum number of seconds to append at once. After a larger clock jump, updates go to the last
+  /// existing second.
   private static let maxJump = 100_000
 
   /// Increments the count for the second that contains `time`.

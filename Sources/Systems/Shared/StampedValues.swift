@@ -36,7 +36,7 @@ struct StampedDisk: Sendable, Inspectable {
   /// Stores the value if it's newer than its key's current one, and returns whether it was stored.
   mutating func merge(_ value: StampedValue) -> Bool { values.merge(value) }
 
-  /// Returns false if two disks hold different values for the same key and timestamp.
+  /// Returns false if any two of the disks hold different values for the same key and timestamp.
   static func haveUniqueStamps(_ disks: [StampedDisk]) -> Bool {
     let entries = disks.flatMap(\.values)
     return entries.allSatisfy { entry in

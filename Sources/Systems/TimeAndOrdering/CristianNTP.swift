@@ -8,9 +8,10 @@ import Engine
 /// difference between the one-way delays, so it's at most half the round-trip delay, (t4 - t1) - (t3 - t2).
 ///
 /// Of the last eight samples, the client uses the one with the lowest delay, and never uses a sample twice.
-/// If the offset is above `step_above`, the client steps its clock, which corrects it all at once. Otherwise,
-/// it slews the clock, which corrects it gradually. Leases are timed by the monotonic clock, or by the wall
-/// clock with `lease_by wall` (the classic bug).
+/// If the offset's magnitude exceeds `step_above`, the client steps its clock, which corrects it all at once.
+/// Otherwise, it slews the clock, which corrects it gradually. To show the effect of a step, a node can also
+/// take out a lease. Leases are timed by the monotonic clock, or by the wall clock with `lease_by wall` (the
+/// classic bug).
 ///
 /// The timestamps and the 128 ms threshold follow RFC 5905 (see §8 and §10).
 struct CristianNTP: System {
@@ -19,7 +20,9 @@ struct CristianNTP: System {
   var pollInterval = Duration.seconds(16)
   var filterSize = 8
   var stepThreshold = Duration.milliseconds(128)
+  /// In microseconds per second.
   var slewRate = 500
+  /// How long the server takes to respond: t3 - t2.
   var turnaround = Duration.zero
   var leaseClock = LeaseClock.monotonic
 
@@ -226,7 +229,7 @@ struct CristianNTP: System {
         clockFilter.suffix(settings.filterSize - 1) + [
           FilterEntry(sample: sample, wallClockLead: wallClockLead)
         ]
-      // RFC 5905, section 10: use the sample with the lowest delay, however old it is, but only once. The
+      // RFC 5905, section 10: use the filter's lowest-delay sample, regardless of its age, but only once. The
       // filter drops its oldest samples first, so a new best sample is always newer than the last one used.
       guard let best = clockFilter.reversed().min(by: { $0.sample.delay < $1.sample.delay }),
         best.sample != currentSample

@@ -5,9 +5,10 @@ import Engine
 ///
 /// A replica accepts a write locally and replicates it afterward. With `stamp clock`, the timestamp comes
 /// from the replica's own clock, so a write stamped by a fast clock can beat later ones (the classic bug).
-/// With `stamp version`, the timestamp is one more than the version the replica holds, so a write beats
-/// everything its replica has seen. With `stamp hybrid`, it's the clock reading, raised if necessary to one
-/// microsecond past the highest timestamp seen. Under every scheme, one of two concurrent writes is lost.
+/// With `stamp version`, the timestamp is one more than the version the replica holds, so a write beats every
+/// value that its replica has seen for the key. With `stamp hybrid`, it's the clock reading, raised if
+/// necessary to one microsecond past the highest timestamp seen. Under every scheme, one of two concurrent
+/// writes is lost.
 ///
 /// Clock timestamps follow RFC 677, where the site's name breaks ties, and versions follow Lamport's logical
 /// clocks. Hybrid timestamps follow Kulkarni et al., "Logical Physical Clocks", OPODIS 2014, with both parts
@@ -73,7 +74,7 @@ struct LWWRegister: System {
 
   /// A stored value. Versions are ordered by timestamp, then by the replica that accepted the write.
   struct Version: Hashable, Comparable, Sendable, Inspectable, CustomStringConvertible {
-    /// A clock reading in microseconds or, with `stamp version`, a version number starting from 1.
+    /// A time in microseconds or, with `stamp version`, a version number starting from 1.
     var stamp: Int64
     var node: NodeID
     var key: String

@@ -7,7 +7,8 @@ import Engine
 /// marker arrives on that link. With `audit naive`, each branch just reports its balance when asked. That's
 /// the classic bug: coins in flight are counted twice or not at all.
 ///
-/// Markers need reliable FIFO links. Our links deliver in order as long as their delay is constant.
+/// The snapshot algorithm needs reliable FIFO links. Our links deliver in order as long as their delay is
+/// constant.
 ///
 /// The snapshot follows §3.1 and §3.2 of Chandy & Lamport.
 struct TokenBank: System {
@@ -127,7 +128,9 @@ struct TokenBank: System {
       case coins(Int)
       /// Announces that the sender has recorded its balance. `by` is the branch that started the audit.
       case marker(audit: Int, by: NodeID)
+      /// Asks for the receiver's balance, in a naive audit.
       case request(audit: Int)
+      /// `held` is the sender's balance, and `moving` is the number of coins that it counted as in flight.
       case report(audit: Int, held: Int, moving: Int)
     }
 

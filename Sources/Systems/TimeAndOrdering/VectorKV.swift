@@ -8,7 +8,7 @@ import Engine
 /// write, whichever replica the write goes to. With `rule vectors`, the write replaces the values in its
 /// context, and any others remain as siblings until a client reads and overwrites them. With `rule lamport`,
 /// only the value with the highest Lamport timestamp survives, with ties going to the higher-numbered
-/// replica. That's the classic bug, because it loses a write that nobody has read.
+/// replica. That's the classic bug, because it can discard a write that nobody has read.
 ///
 /// The `merge` request reads all of a replica's values for a key and overwrites them.
 ///
@@ -151,7 +151,7 @@ struct VectorKV: System {
   struct Version: Versioned, CustomStringConvertible {
     let value: String
     let clock: DottedVersionVector
-    /// The Lamport timestamp: one more than the highest its replica had seen.
+    /// The Lamport timestamp: one more than the highest timestamp that the accepting replica had seen.
     let lamportTime: Int
     /// The call number of the request that wrote this version.
     let callNumber: Int
@@ -212,8 +212,8 @@ extension VectorKV {
     var contextKey: String? { key }
     var effect: Operation.Effect { if case .read = self { .read } else { .write } }
 
-    /// Reads report no key, because the engine would otherwise expect them to return every value ever
-    /// written.
+    /// The key that the history checks see. It's nil for a read, because they would otherwise expect the read
+    /// to return every value ever written.
     var key: String? {
       switch self {
       case .read: nil
@@ -250,7 +250,8 @@ extension VectorKV {
       var seenWrites: CausalContext
     }
 
-    /// A write that this replica accepted. Only tables and checks use this record, not the protocol.
+    /// A write that this replica accepted. It's used for tables and checks, and to recognize duplicate
+    /// requests.
     struct WriteRecord: Sendable {
       let key: String
       let version: Version

@@ -5,12 +5,12 @@ import Engine
 /// Each replica responds to its clients immediately and sends its state to the others every `interval`. The
 /// receivers merge that state into their own, so delayed, duplicated and lost messages do no harm.
 ///
-/// A replica holds a like counter and a shopping cart. `type` selects which one is displayed and how it's
-/// implemented: `g-counter` (no unlikes) or `pn-counter` for the likes, and `lww-set` or `or-set` for the
-/// cart. The one that isn't displayed uses its default type, `pn-counter` or `or-set`. An `lww-set`
+/// A replica holds a like counter and a shopping cart. `type` selects which of the two is displayed and how
+/// it's implemented: `g-counter` (no unlikes) or `pn-counter` for the likes, and `lww-set` or `or-set` for
+/// the cart. The one that isn't displayed uses its default type, `pn-counter` or `or-set`. An `lww-set`
 /// converges, but not always on the right value, because clocks decide which change wins.
 ///
-/// With `type counter`, a replica sends just the number of new likes, and the others add it to their total.
+/// With `type counter`, a replica sends just the number of new likes, and the others add it to their totals.
 /// This is the classic mistake: a duplicated message counts twice, and the likes in a lost message are never
 /// counted.
 ///
@@ -231,7 +231,7 @@ extension CRDT {
       fileprivate var set: State
       /// With `type counter`, the likes that haven't been sent to the other replicas yet.
       fileprivate var unsent = 0
-      /// The call numbers of the requests applied here, used to drop duplicate requests.
+      /// The call numbers of the requests applied here, so that a duplicate isn't applied again.
       fileprivate var taken: Set<Int> = []
       // The net likes, additions and removals that clients requested at this replica. Only the invariants and
       // metrics use these, never the protocol.
@@ -245,8 +245,9 @@ extension CRDT {
         set = State(type.isSet ? type : .orSet, replicas: replicas)
       }
 
-      /// The state that `type` selects for display.
+      /// The counter or the cart, whichever `type` selects for display.
       fileprivate var visibleState: State { type.isSet ? set : counter }
+      /// The like count and the cart's items, for comparing replicas.
       fileprivate var values: [Value] { [counter.value, set.value] }
     }
 

@@ -4,7 +4,7 @@ import Engine
 ///
 /// `merge` computes the least upper bound of two states, so it's commutative, associative and idempotent.
 /// Source: Shapiro, Preguiça, Baquero & Zawirski, Conflict-free Replicated Data Types, SSS 2011. The types
-/// below are from their report INRIA RR-7506, §3.1 and §3.3.
+/// below are from the same authors' report INRIA RR-7506, §3.1 and §3.3.
 protocol Convergent: Hashable, Sendable {
   mutating func merge(_ other: Self)
 }
@@ -38,17 +38,19 @@ struct PNCounter: Convergent {
   }
 }
 
-/// A last-writer-wins set: an item's latest change wins, according to the clock of the replica that made it.
+/// A last-writer-wins set: the change with the highest timestamp determines whether an item is present. Each
+/// replica timestamps its changes with its own clock.
 struct LWWSet: Convergent {
   /// A timestamped addition or removal of an item.
   struct Change: Hashable, Comparable, Sendable {
     let item: String
     let time: Instant
     let node: NodeID
+    /// True for an addition, and false for a removal.
     let isPresent: Bool
 
     static func < (a: Change, b: Change) -> Bool {
-      // The node ID breaks ties between timestamps. If it's equal too, an addition beats a removal.
+      // The node ID breaks ties between timestamps. If the IDs are equal too, an addition beats a removal.
       (a.time.microseconds, a.node, a.isPresent ? 1 : 0) < (b.time.microseconds, b.node, b.isPresent ? 1 : 0)
     }
   }

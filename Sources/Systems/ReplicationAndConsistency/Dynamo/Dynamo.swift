@@ -7,8 +7,8 @@ import Engine
 /// home doesn't respond, the next node on the ring substitutes for it (a sloppy quorum). The substitute
 /// stores a hint and hands the cart off when the home is reachable again.
 ///
-/// Each write carries the context of the read that preceded it, so it only supersedes versions that its
-/// client has seen. Concurrent versions remain as siblings, and a read returns the union of their items. An
+/// Each write carries a context that lists the versions the coordinator just read, and it supersedes only
+/// those versions. Concurrent versions remain as siblings, and a read returns the union of their items. An
 /// added item is therefore never lost, but a removed one can reappear.
 ///
 /// With `handoff off`, only homes count toward a quorum, so a side of a partition that has too few homes
@@ -175,7 +175,8 @@ extension Dynamo {
     }
 
     var effect: Operation.Effect { if case .read = self { .read } else { .write } }
-    /// Reads have no key, because otherwise the engine would expect them to return every item ever added.
+    /// The key that the history checks see. It's nil for a read, because they would otherwise expect the read
+    /// to return every item ever added.
     var key: String? { if case .read = self { nil } else { cart } }
 
     var input: Value? {
@@ -185,6 +186,7 @@ extension Dynamo {
       }
     }
 
+    /// The cart's name, for reads as well as writes.
     var cart: String {
       switch self {
       case .read(let key), .add(let key, _), .remove(let key, _): key

@@ -1,17 +1,19 @@
 import Engine
 
 extension Dynamo {
-  /// A node on the ring. It stores carts and coordinates the requests that clients send to it.
+  /// A node on the ring. It stores carts and coordinates the requests that clients send to it. A cart's
+  /// "homes" are the N nodes that normally store it.
   struct Server: Node {
     typealias Request = Dynamo.Request
 
     enum Message: NamedKinds {
+      /// `op` is the call number of the client's request.
       case get(key: String, op: Int)
       case getReply([Version], op: Int)
       /// `home` is the replica that the receiver is substituting for, or nil if the receiver is itself a
       /// home.
       case put(key: String, [Version], home: NodeID?)
-      /// Acknowledges a `put` with all the writes to the cart that the sender now knows about.
+      /// Acknowledges a `put`, and lists all the writes to the cart that the sender now knows about.
       case stored(key: String, CausalContext, home: NodeID?)
     }
 
@@ -179,7 +181,8 @@ extension Dynamo {
     }
 
     /// Contacts a substitute for each home that hasn't responded. The substitute is the next node on the ring
-    /// that the operation hasn't contacted yet.
+    /// that the operation hasn't contacted yet. If there's no such node, or `handoff` is off, a read asks the
+    /// home again.
     private mutating func contactSubstitutes(_ index: Int, _ io: inout Effects<Self>) {
       let callNumber = pending[index].call.number
       let key = pending[index].request.cart
@@ -254,7 +257,7 @@ extension Dynamo {
       contactHomes(index, &io)
     }
 
-    /// Sends the newest versions that the operation read to every home that returned something else.
+    /// Sends the newest versions that the operation read to every home that returned different versions.
     private mutating func readRepair(_ operation: PendingOperation, _ io: inout Effects<Self>) {
       let key = operation.request.cart
       let homes = homes(of: key)

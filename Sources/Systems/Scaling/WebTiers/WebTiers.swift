@@ -8,8 +8,8 @@ import Engine
 ///
 /// Requests are distributed across the web servers according to `policy`, either by the users themselves or,
 /// with `balancers`, by load balancers. Web servers behind load balancers use no database. Whoever
-/// distributes requests runs a health check on each server every second, but a slow server (`slow_web`) still
-/// passes it. That makes `policy round_robin` the classic mistake: it sends the slow server as many requests
+/// distributes requests checks each server's health every second, but a slow server (`slow_web`) still passes
+/// the check. That makes `policy round_robin` the classic mistake: it sends the slow server as many requests
 /// as the others.
 ///
 /// Each server is an M/M/c queue, and together the tiers form a Jackson network.
@@ -30,13 +30,14 @@ struct WebTiers: System {
   var cache = false
   var balancers = 0
   var policy = Policy.twoChoices
+  /// Which web server is slow, counting from 1, or 0 if none is.
   var slowServerNumber = 0
   var queueCap = 200
   var timeout = Duration.seconds(10)
 
-  /// The mean service time of a page in microseconds, which is 50 pages per second for each worker.
+  /// The mean service time of a page, in microseconds. Each worker can serve 50 pages per second.
   static let pageServiceTime: Int64 = 20_000
-  /// The mean service time of a database query in microseconds, which is 120 queries per second.
+  /// The mean service time of a query, in microseconds. A database can serve 120 queries per second.
   static let queryServiceTime: Int64 = 8_333
   /// How many times longer the slow web server takes.
   static let slowdownFactor: Int64 = 10
@@ -167,7 +168,7 @@ extension WebTiers {
     typealias Request = Never
 
     enum Message: NamedKinds {
-      /// Both carry the request number that the requester assigned.
+      /// `request` and `response` carry the request number that the requester assigned.
       case request(Int), response(Int)
       /// The server's queue is full, or no server is healthy.
       case reject(Int)
@@ -225,6 +226,7 @@ extension WebTiers {
       return Badge(tier == nil ? "OFF" : loadLabel, tone: isSaturated ? .bad : .plain)
     }
 
+    /// Whether this node processes requests itself. Load balancers only forward them.
     private var isServer: Bool { tier == .web || tier == .databases }
 
     /// Whether a new request can expect to wait at least half a second.
@@ -232,7 +234,8 @@ extension WebTiers {
       Int64(station.queueLength) * meanServiceTime >= 500_000 * Int64(workerCount)
     }
 
-    /// Whether every user who has arrived has either finished or is still waiting. True on other nodes.
+    /// Whether every user who has arrived has either finished or is still waiting. Always true on nodes other
+    /// than the users' node.
     var areUsersAccountedFor: Bool {
       guard let users else { return true }
       return users.arrivedCount == users.finishedCount + dispatcher.outstandingCount
@@ -276,7 +279,7 @@ extension WebTiers {
       switch timer {
       case .arrive:
         users?.recordArrival()
-        // The request starts here, so it has no sender's number to echo.
+        // The request originates here, so there's no upstream request number, and 0 is a placeholder.
         forward(0, from: id, &io)
         scheduleNextArrival(&io)
       case .second:

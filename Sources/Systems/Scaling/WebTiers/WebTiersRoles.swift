@@ -106,8 +106,8 @@ extension WebTiers {
       self.servers = servers
     }
 
-    /// Picks a server for a request and records the request under the next number, `forwardedCount`. Returns
-    /// nil if no server is healthy.
+    /// Records a request and returns the server to send it to, or nil if no server is healthy. `number` is
+    /// the sender's number for the request. Afterward, `forwardedCount` is this dispatcher's number for it.
     mutating func forward(
       _ number: Int, from sender: NodeID, policy: Policy, at now: Int64, _ random: inout Random
     ) -> NodeID? {
@@ -142,6 +142,7 @@ extension WebTiers {
     }
 
     /// Marks a request as complete and returns it, or returns nil if it has already completed or expired.
+    /// `number` is the one that this dispatcher assigned.
     mutating func complete(_ number: Int) -> ForwardedRequest? {
       let index = number - 1 - (forwardedCount - requests.count)
       guard index >= 0, index < requests.count, requests[index].isOutstanding else { return nil }
@@ -181,7 +182,7 @@ extension WebTiers {
 
   /// An open-loop load generator: users arrive without waiting for earlier ones. Times are in microseconds.
   struct Users: Sendable {
-    /// A separate random stream, so that other settings don't change when users arrive.
+    /// A separate random stream, so that the arrival times don't depend on unrelated settings.
     private var arrivalRandom = Random(seed: 0, stream: "")
     /// How many users have arrived.
     private(set) var arrivedCount = 0

@@ -10,7 +10,7 @@ import Engine
 /// failures. With `fallback`, a list of popular movies replaces a failed response from recs. The classic
 /// mistakes are sharing one thread pool (`bulkhead off`) and waiting forever (`timeout 0s`).
 ///
-/// The timeout and the breaker use Hystrix's defaults.
+/// The timeout and the breaker use the defaults of Netflix's Hystrix library.
 struct APIGateway: System {
   var timeout = Duration.seconds(1)
   var usesBulkheads = true
@@ -92,8 +92,8 @@ struct APIGateway: System {
 
   static let defaultRecoveryTime = APIGateway().recoveryTime
 
-  /// Includes a full window, because a failure can contribute to opening a breaker for as long as it's in
-  /// the window.
+  /// Includes the breaker's whole rolling window, because a failure counts toward opening the breaker until
+  /// it leaves that window.
   var recoveryTime: Duration {
     let drainTime: Duration = max(timeout, recsLatency) * 3
     return drainTime + rollingWindow + sleepWindow + Duration.seconds(2)
@@ -216,6 +216,7 @@ extension APIGateway {
 
     private var busyThreadCount: Int { dependencies.reduce(0) { $0 + $1.calls.count } }
 
+    /// Whether a call has held its thread for nearly all of `recoveryTime`, and so is presumed stuck.
     fileprivate var hasLeakedThread: Bool {
       let maxAge = settings.recoveryTime.inMicroseconds - 1_000_000
       return dependencies.contains { $0.calls.contains { now - $0.start > maxAge } }
@@ -226,7 +227,7 @@ extension APIGateway {
     }
 
     /// The thread pool as text, such as `rrr.....pp`. Calls to recs fill it from the left, and calls to
-    /// playback from the right.
+    /// playback fill it from the right.
     private var poolDiagram: String {
       let recsCount = dependencies[0].calls.count
       let idleThreads = String(repeating: ".", count: max(0, settings.threadCount - busyThreadCount))

@@ -1,7 +1,7 @@
 import Engine
 
 extension APIGateway {
-  /// Checks that no request arrives to find every thread held by calls to the other service.
+  /// Checks that when a request for one service arrives, calls to the other service don't hold every thread.
   struct StarvationMonitor: Monitor {
     /// The service that each unfinished call went to, by call number.
     private var serviceByCall: [Int: NodeID] = [:]

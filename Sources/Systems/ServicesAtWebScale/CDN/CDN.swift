@@ -9,8 +9,9 @@ import Engine
 /// copy as fresh for `ttl`, and then revalidates it with the origin. With `prefetch`, the edges fetch the
 /// episodes before the premiere. With `collapse`, concurrent misses for a video share one fetch.
 ///
-/// The `publish` request replaces episode 1. With `purge`, the origin then sends each edge a single
-/// invalidation. With `expire off` (the classic mistake), the edges rely on that message alone.
+/// The `publish` request replaces episode 1 (the pilot). With `purge`, the origin then sends each edge a
+/// single invalidation. With `expire off` (the classic mistake), the edges ignore `ttl` and rely on that
+/// message alone.
 struct CDN: System {
   var cacheCapacity = 50
   var premiereTime = Duration.seconds(6)
@@ -135,9 +136,11 @@ extension CDN {
       case video(Copy)
       /// Confirms that the edge's copy is current. The response is so small that it bypasses the send queue.
       case notModified(Copy)
+      /// Invalidates the copies of episode 1 whose version is lower than this one.
       case purge(below: Int)
     }
 
+    /// `film` and `episode` are viewer arrivals. `sent` fires when the origin finishes sending a video.
     enum Timer: String, CaseIterable, NamedKinds { case film, episode, tick, sent }
 
     /// A viewer who's waiting on a cache miss.
@@ -167,8 +170,8 @@ extension CDN {
     /// The version of episode 1 that this edge served last.
     private var lastServedVersion: Int?
     fileprivate private(set) var audience = Audience()
-    /// The latest cache hit on episode 1. `mustBeCurrentAt` is one TTL before the hit, when the version that
-    /// was served must not have been replaced yet.
+    /// The latest cache hit on episode 1. `mustBeCurrentAt` is one TTL before the hit. If the version had
+    /// been replaced before then, the edge served a stale copy for too long.
     fileprivate private(set) var lastHit: (version: Int, mustBeCurrentAt: Instant)?
 
     init(_ id: NodeID, _ nodes: [NodeID], _ settings: CDN, disk: [Instant]) {
@@ -340,7 +343,7 @@ extension CDN {
       audience.recordPlayback(copy.video, wait: wait + CDN.lastMileRoundTrip)
     }
 
-    /// Times out waiting viewers, then either releases the series or prefetches its next episode.
+    /// Times out waiting viewers. Also releases the series or prefetches its next episode, if either is due.
     private mutating func tick(_ io: inout Effects<Self>) {
       let now = io.monotonic
       let timeLeft = timeUntilPremiere(at: now)

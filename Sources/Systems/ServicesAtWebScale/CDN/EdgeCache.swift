@@ -26,7 +26,7 @@ extension CDN {
       return Video(index: episodeCount + (cumulativeDemand.firstIndex { sample < $0 } ?? 0))
     }
 
-    /// Picks episode 1 for a quarter of the viewers, and any episode with equal probability for the rest.
+    /// Picks episode 1 a quarter of the time. Otherwise, picks uniformly among all the episodes.
     static func randomEpisode(_ random: inout Random) -> Video {
       random.below(4) == 0 ? pilot : Video(index: Int(random.below(Int64(episodeCount))))
     }
@@ -46,6 +46,7 @@ extension CDN {
   struct LRUCache: Sendable {
     /// Ordered from least to most recently used.
     private var copies: [Copy] = []
+    /// How many of the cached videos are episodes.
     private(set) var episodeCount = 0
 
     subscript(video: Video) -> Copy? { copies.last { $0.video == video } }

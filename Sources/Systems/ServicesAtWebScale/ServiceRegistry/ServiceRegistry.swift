@@ -28,6 +28,7 @@ struct ServiceRegistry: System {
   var usesSelfPreservation = true
   var renewalThreshold = 60
   var leaseDuration: Duration { heartbeatInterval * 3 }
+  /// How long the gateway waits for an instance's response.
   static let timeout = Duration.milliseconds(80)
   static let bootTime = Duration.seconds(2)
 
@@ -149,8 +150,9 @@ struct ServiceRegistry: System {
     typealias Request = Never
 
     enum Message: NamedKinds {
-      /// Both carry the visitor's number.
+      /// `request` and `response` carry the visitor's number.
       case request(Int), response(Int)
+      /// The registry also sends an unsolicited `ack(upgrade: true)` to tell an instance to upgrade.
       case heartbeat(Status, version: Int), ack(upgrade: Bool)
       case fetch, list([NodeID])
     }

@@ -1,7 +1,8 @@
 import Engine
 
 extension ServiceRegistry {
-  /// Checks that the registry never returns an empty list while every instance last reported being up.
+  /// Checks that the registry never returns an empty list if the latest heartbeat from every instance said
+  /// `up`.
   struct EvictionMonitor: Monitor {
     /// The latest status of each instance that the registry has heard from since it started.
     private var statuses: [NodeID: Status] = [:]

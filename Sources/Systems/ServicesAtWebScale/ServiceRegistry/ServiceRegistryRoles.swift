@@ -8,6 +8,7 @@ extension ServiceRegistry {
     private(set) var list: [NodeID] = []
     /// The instances tried so far for each waiting visitor.
     private var attempts: [Int: [NodeID]] = [:]
+    /// For each instance that has timed out, when the gateway will trust it again.
     private var avoidedUntil: [NodeID: Instant] = [:]
     private var visitorCount = 0
     private(set) var outcomes = OutcomeCounter()
@@ -17,8 +18,8 @@ extension ServiceRegistry {
 
     init(registry: NodeID) { self.registry = registry }
 
-    /// The listed instances' numbers, such as `13` for instances 1 and 3. Empty if any number is above 5,
-    /// because the text might not fit in a badge.
+    /// The listed instances' numbers run together, such as `13` for instances 1 and 3. Empty if any number is
+    /// above 5, because the text might not fit in a badge.
     var badgeText: String {
       if list.isEmpty { return "-" }
       return list.allSatisfy { $0.index <= 5 } ? list.map { String($0.index) }.joined() : ""
@@ -162,9 +163,10 @@ extension ServiceRegistry {
     private var leases: [Lease] = []
     private var startTime = Instant.zero
     private var now = Instant.zero
-    /// Whether the registry serves its list. After a restart, it doesn't until the instances have had a full
-    /// lease period to register, because an empty list would overwrite the gateway's valid cache.
+    /// Whether the registry serves its list. After a restart, this stays false until the instances have had a
+    /// full lease period to register, because an empty list would overwrite the gateway's valid cache.
     private(set) var isWarm: Bool
+    /// Whether evictions are suspended because too few instances have sent a recent heartbeat.
     private(set) var isPreserving = false
     private static let sweepInterval = Duration.milliseconds(250)
 

@@ -6,7 +6,8 @@ extension StreamingService {
   struct Injection: Sendable {
     /// The experiment's number, or 0 between experiments.
     var number = 0
-    /// The node that should ignore the affected viewers' requests, or nil if no requests are tagged.
+    /// The node that should ignore the affected viewers' requests, which are tagged with its ID. Nil if no
+    /// node should.
     var victim: NodeID?
     /// The percentage of viewers who are in the experiment.
     var percent = 100
@@ -40,9 +41,9 @@ extension StreamingService {
     private var injection = Injection()
     private var lastProbeTime = Instant.zero
     private var viewerCount = 0
-    /// The experiment's successful playback requests since the previous report.
+    /// The number of the experiment's viewers whose movie has started since the previous report.
     private var startedCount = 0
-    /// The experiment's failed playback requests since the previous report.
+    /// The number of the experiment's viewers who have gotten an error since the previous report.
     private var failedCount = 0
     private(set) var outcomes = OutcomeCounter()
     private static let viewerInterval = Duration.milliseconds(50)
@@ -95,6 +96,7 @@ extension StreamingService {
       call(recs, for: viewer, &io)
     }
 
+    /// `number` identifies a viewer or, in a response from `config`, is an index into `caches`.
     mutating func handleResponse(_ number: Int, from sender: NodeID, _ io: inout Effects<Server>) {
       if sender == config {
         caches[number].configTime = io.monotonic
@@ -191,7 +193,7 @@ extension StreamingService {
   /// The monkey's persistent state. It ensures that a monkey that has aborted its experiments doesn't resume
   /// them after a crash.
   struct Schedule: Sendable {
-    /// The number of experiments started so far, which is also the latest one's number.
+    /// How many experiments have started. They're numbered from 1, so this also identifies the latest one.
     var begun = 0
     /// Whether another experiment should run.
     var isDue = true
@@ -208,6 +210,7 @@ extension StreamingService {
     private var lastReportTime = Instant.zero
     private static let probeInterval = Duration.milliseconds(250)
     private static let cooldown = Duration.seconds(1)
+    /// The service is in its steady state when at least this percentage of viewers start a movie.
     private static let steadyStatePercent = 95
     private static let maxPastExperiments = 49
 

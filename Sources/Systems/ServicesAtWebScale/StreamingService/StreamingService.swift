@@ -2,11 +2,12 @@ import Engine
 
 /// A streaming service that should survive the loss of any one dependency, and a chaos monkey that tests it.
 ///
-/// Twenty viewers per second arrive at `api`. It gets recommendations from `recs`, which calls `profile`, and
-/// then starts the movie on `east` or `west`. It also refreshes its configuration from `config` every second.
-/// There are three classic mistakes, all invisible while every service is up:
+/// Twenty viewers per second arrive at `api`. For each one, `api` gets recommendations from `recs` (which
+/// calls `profile`), and then starts the movie on one of the video servers, `east` or `west`. `api` also
+/// refreshes its configuration from `config` every second. There are three classic mistakes, all invisible
+/// while every service is up:
 ///
-/// - `fallback remote`: the list of popular movies that replaces `recs` comes from `profile`.
+/// - `fallback remote`: if `recs` fails, `api` gets the fallback list of popular movies from `profile`.
 /// - `address cached`: `api` sticks with a video server for 30 s, even if it's unresponsive.
 /// - `stale_config expire`: `api` refuses to use a configuration that's more than 6 s old.
 ///
@@ -133,8 +134,8 @@ struct StreamingService: System, Equatable {
     typealias Request = Never
 
     enum Message: NamedKinds {
-      /// Both carry a viewer's number or, in a call to `config`, the index of the `api` cache being
-      /// refreshed. The node in `without` ignores the request.
+      /// `request` and `response` carry a viewer's number or, in a call to `config`, the index of the `api`
+      /// cache being refreshed. The node in `without` ignores the request.
       case request(Int, without: NodeID?), response(Int)
       /// Requests a report, and tells `api` which fault to inject from now on. The number identifies the
       /// experiment, and is 0 between experiments.

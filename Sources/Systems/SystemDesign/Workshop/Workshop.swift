@@ -5,8 +5,9 @@ import Engine
 ///
 /// Users call web servers, which call stores. Each setting adds a component that an earlier lesson
 /// introduced. Attackers forge requests, the load quadruples in the second minute, and with `crashes` a chaos
-/// monkey crashes a machine ten times. The `brief` defines the workload and its service level objectives
-/// (SLOs). Operations are linearizable only with `replication quorum`, no cache and no queue.
+/// monkey crashes a machine ten times. The `brief` setting picks the product to build, which defines the
+/// workload and its service level objectives (SLOs). Operations are linearizable only with
+/// `replication quorum`, no cache and no queue.
 struct Workshop: System {
   /// How writes reach a shard's replicas.
   enum Replication: String, CaseIterable, Sendable { case async, quorum }
@@ -35,9 +36,10 @@ struct Workshop: System {
   static let arrivalsEnd: Int64 = 117_000_000
   /// When the test ends, in microseconds.
   static let testEnd: Int64 = 120_000_000
-  /// The seconds at which the monkey crashes a machine. The gaps leave time for a scenario's partitions.
+  /// The seconds at which the monkey crashes a machine. The two long gaps leave time for a scenario's
+  /// partitions.
   static let crashSeconds: [Int64] = [4, 12, 20, 44, 52, 64, 72, 80, 104, 110]
-  /// The seconds at which a sensor in the east detects a fire.
+  /// The seconds at which a sensor in the east detects a fire, with `brief sensors`.
   static let fireSeconds: [Int64] = [34, 94]
 
   init() {}
@@ -122,6 +124,7 @@ extension Workshop {
   /// A node's role. Users, servers and replicas with an even index are in the west, and the rest are in the
   /// east.
   enum Role: Equatable, Sendable {
+    /// A `users` node stands for all the users in one region.
     case users(Int), server(Int), store(shard: Int, replica: Int), monkey
 
     /// Every role, in node order.
@@ -130,7 +133,7 @@ extension Workshop {
       + (0..<6).map { Role.store(shard: $0 / 3, replica: $0 % 3) } + [.monkey]
   }
 
-  /// Returns whether the design includes the node with this role.
+  /// Returns whether the node with this role is part of the service or its users. The monkey never is.
   func uses(_ role: Role) -> Bool {
     switch role {
     case .users: true

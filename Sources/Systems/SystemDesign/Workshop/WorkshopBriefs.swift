@@ -1,13 +1,14 @@
 import Engine
 
-// The workshop's design briefs, and how their SLOs are measured.
+// The workshop's design briefs, and how their service level objectives (SLOs) are measured.
 
 extension Workshop {
   /// The product that the learner designs for, which determines the workload, the SLOs and the budget.
   enum Brief: String, CaseIterable, Sendable {
     case bank, chat, video, sensors
 
-    /// The budget in coins. It allows several architectures, but not every component at once.
+    /// The budget in coins, the workshop's unit of cost. It allows several architectures, but not every
+    /// component at once.
     var budget: Int {
       switch self {
       case .bank: 18
@@ -63,7 +64,7 @@ extension Workshop {
     case succeeded(percent: Int), stored(percent: Int), p99(milliseconds: Int64), alarm(milliseconds: Int64)
     case linearizable, causal, noBreaches
 
-    /// The category that this objective belongs to, which is what the learner makes a prediction about.
+    /// The objective's category. The learner predicts which category a design will miss.
     var topic: Prediction {
       switch self {
       case .succeeded: .availability
@@ -106,7 +107,8 @@ extension Workshop {
     }
   }
 
-  /// Evaluates the SLOs against the users' records. It compares both regions, which no single node could do.
+  /// Evaluates the SLOs against the users' records. It compares the two regions' records, which no single
+  /// node could do.
   struct Audit {
     /// The completed legitimate requests.
     let records: [RequestRecord]
@@ -149,8 +151,8 @@ extension Workshop {
       return records.filter { record in regions.contains { $0.hasSeenNewerVersion(than: record) } }
     }
 
-    /// Measures the time from the first hot reading of each fire until a web server acknowledges any hot
-    /// reading.
+    /// Measures the longest time from a fire's first hot reading until a web server acknowledges a hot
+    /// reading. Every reading taken in the east after the fire starts is hot. `limit` is in milliseconds.
     private func alarmFinding(within limit: Int64) -> Finding {
       var worstDelay: Int64?
       var lateReadings: [RequestRecord] = []

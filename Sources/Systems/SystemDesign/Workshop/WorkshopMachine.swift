@@ -11,7 +11,8 @@ extension Workshop {
     static func < (a: Version, b: Version) -> Bool { (a.counter, a.requestID) < (b.counter, b.requestID) }
   }
 
-  /// A write's causal dependency: the last write that its author read, such as the post it replies to.
+  /// A write's causal dependency: the last write that its author read. For example, a reply's cause is the
+  /// post that it responds to.
   struct Cause: Sendable {
     let key: Int
     let version: Version
@@ -38,8 +39,8 @@ extension Workshop {
     let isWrite: Bool
     let isForged: Bool
     let cause: Cause?
-    /// The oldest version that a read may return. A user who has seen a reply must also see the post that it
-    /// replies to, so this is the version of the newest such post under `key`.
+    /// The oldest version that a read may return. A user who has seen a reply must also see the original
+    /// post, so this is the version of the newest post under `key` whose reply the user has seen.
     let minVersion: Version
     var region: Int { id % 2 }
     var description: String { "\(isWrite ? "write" : "read") k\(key)" }
@@ -79,12 +80,14 @@ extension Workshop {
       /// entry.
       case lookup(UserRequest), found(Int, Entry), busy(Int)
       case put(Int, Entry), putAck(Int, Entry)
-      /// `replicate` carries the entries of an outbox's log from an index onward. `ack` responds with how
-      /// many of the log's entries the receiver now has.
+      /// `replicate` carries the entries of the sender's `Outbox` log, starting at index `from`. In response,
+      /// `ack` carries the number of that log's entries that the store now has.
       case replicate(from: Int, [Entry]), ack(Int)
     }
 
     enum Timer: Hashable, NamedKinds {
+      /// `arrive` starts a user's request, `flush` sends the outbox, and `strike` crashes a machine. `done`
+      /// ends a store's lookup or, on the monkey, the test.
       case arrive, timeout(Int), done, flush, strike
     }
 

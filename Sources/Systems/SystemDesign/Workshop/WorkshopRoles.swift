@@ -12,6 +12,7 @@ extension Workshop {
     let version: Version
     /// Whether this read missed a post even though the user had seen a reply to it.
     let missesCause: Bool
+    /// Whether an attacker's request was served.
     var isBreach: Bool { request.isForged && outcome.isSuccess }
     /// A failure counts as a full timeout, so that failing fast doesn't improve the latency.
     var latency: Int64 { outcome.isSuccess ? end - start : Users.timeout.inMicroseconds }
@@ -52,8 +53,8 @@ extension Workshop {
       failedCount = previous.failedCount
     }
 
-    /// Returns whether these users had already seen a newer version than the record's when its request
-    /// started.
+    /// Returns whether the record's request succeeded with an older version than these users had seen before
+    /// the request started.
     func hasSeenNewerVersion(than record: RequestRecord) -> Bool {
       guard record.outcome.isSuccess,
         let newestSeen = versionHistory[record.request.key]?.last(where: { $0.time < record.start })
@@ -163,13 +164,13 @@ extension Workshop {
     private static let threadCount = 8
     /// How long a cached entry stays fresh, in microseconds.
     private static let cacheTTL: Int64 = 10_000_000
-    /// A shorter window and a lower volume threshold than the defaults, which are meant for ten times as much
-    /// traffic.
+    /// Uses a shorter window and a lower volume threshold than the defaults, because those are meant for ten
+    /// times as much traffic.
     private static let breakerSettings = CircuitBreaker.Settings(window: 2_000_000, volumeThreshold: 2)
 
     private(set) var servedCount = 0
     private var jobs: [Int: Job] = [:]
-    /// The last entry seen for each key, and when it was seen.
+    /// The last entry seen for each key, and when it was seen, in microseconds.
     private var cache: [Int: (entry: Entry, time: Int64)] = [:]
     /// One breaker per shard.
     private var breakers = [CircuitBreaker(), CircuitBreaker()]
@@ -233,8 +234,8 @@ extension Workshop {
       switch message {
       case .busy(let id): jobs[id]?.timeoutOutcome = .storeFull
       case .found(let id, let entry) where design.replication == .async:
-        // If this replica doesn't have a post that the user has seen a reply to, try the next replica. Reads
-        // from the cache skip this check.
+        // If the user has seen a reply to a post that this replica lacks, try the next replica. Reads from
+        // the cache skip this check.
         if let request = jobs[id]?.request, !request.isWrite, entry.version < request.minVersion {
           tryNextStores(id, design, &io)
           return
@@ -354,7 +355,8 @@ extension Workshop {
     }
   }
 
-  /// An on-disk log of writes, which is resent in order to each store until that store acknowledges it.
+  /// An on-disk log of writes, whose entries are resent to each store, oldest first, until that store
+  /// acknowledges them.
   struct Outbox: Sendable {
     private(set) var log: [Entry] = []
     private var ackedCounts: [NodeID: Int] = [:]

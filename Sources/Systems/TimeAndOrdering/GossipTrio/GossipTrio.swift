@@ -12,7 +12,7 @@ import Engine
 /// and every other node has sent it a message with a later timestamp. That takes 3(N-1) messages per entry.
 /// With `enter when_first`, a node doesn't wait for those messages (the classic bug). Messages can be lost,
 /// so a waiting node resends its request after `retry`. A node that restarts abandons its request. Each node
-/// stores its Lamport clock on disk, or else its messages would be ignored as stale after a restart.
+/// stores its Lamport clock on disk. Otherwise, its messages would be ignored as stale after a restart.
 struct GossipTrio: System {
   enum EntryRule: String, CaseIterable, Sendable {
     case whenHeard = "when_heard"
@@ -140,7 +140,7 @@ struct GossipTrio: System {
     /// False after a restart, when the node must release any request it made before the crash.
     private let isFirstBoot: Bool
     private var isChatScheduled = false
-    /// The client's `lock` request that's waiting for the lock, if any.
+    /// The client call to respond to once this node gets the lock, if any.
     private var waitingCall: CallID?
 
     init(id: NodeID, nodes: [NodeID], settings: GossipTrio, disk: Disk, isFirstBoot: Bool) {
@@ -151,6 +151,7 @@ struct GossipTrio: System {
       mutex = LamportMutex(id: id, nodes: nodes)
     }
 
+    /// Whether this node sends chat messages on its own.
     private var isSender: Bool { mutex.id.index < settings.senderCount && !peers.isEmpty }
 
     static let fields: [NodeField<Member>] = [

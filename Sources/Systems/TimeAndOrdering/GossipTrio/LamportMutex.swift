@@ -13,14 +13,14 @@ struct LamportStamp: Comparable, Sendable {
 /// One node's state in Lamport's mutual exclusion algorithm.
 ///
 /// The algorithm assumes FIFO links, where a later message from a node proves that none of its earlier
-/// requests is still in flight. Our links can reorder, duplicate and drop messages. So every message also
-/// carries its sender's outstanding request, and stale messages are ignored. A sender's timestamps always
-/// increase, so they double as sequence numbers.
+/// requests is still in flight. Our links can reorder, duplicate and drop messages. To compensate, every
+/// message also carries its sender's outstanding request, and stale messages are ignored. A sender's
+/// timestamps always increase, so they double as sequence numbers.
 ///
 /// Source: the five rules of mutual exclusion in Lamport, "Time, Clocks, and the Ordering of Events" (CACM
 /// 1978).
 struct LamportMutex: Sendable {
-  /// What a peer's latest message said: when it was sent, and the timestamp of its outstanding request.
+  /// The timestamps of a peer's latest message and of the peer's outstanding request.
   private struct PeerState: Sendable {
     var time = 0
     var requestTime: Int?
@@ -73,7 +73,8 @@ struct LamportMutex: Sendable {
     return peers.filter { LamportStamp(time: peerStates[$0.index].time, node: $0) < ownRequest }
   }
 
-  /// Whether this node's request is the oldest, and every peer has sent a later message (rule 5).
+  /// Whether this node's request is the oldest, and every peer has sent a message with a later timestamp
+  /// (rule 5).
   var mayEnter: Bool { isFirstInQueue && peersNotHeardFrom.isEmpty }
 
   /// The peers that this node is waiting for before it can enter.

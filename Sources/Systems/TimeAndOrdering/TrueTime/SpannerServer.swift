@@ -18,8 +18,8 @@ extension TrueTime {
     let secondStamp: Instant
   }
 
-  /// The app's record of its transactions, in the order in which it observed them. This is the real-time
-  /// order, which doesn't depend on any clock.
+  /// The app's record of when its transactions started and returned, relative to one another. This is the
+  /// real-time order, which doesn't depend on any clock.
   struct AppHistory: Sendable {
     /// A transaction that hasn't returned yet.
     struct PendingTransaction: Sendable {
@@ -27,6 +27,7 @@ extension TrueTime {
       let key: String
       /// The transaction with the highest timestamp among those that had returned when this one started.
       fileprivate let predecessor: (number: Int, stamp: Instant)?
+      /// The index in `calls` of the request that this transaction belongs to.
       fileprivate let callIndex: Int
     }
 
@@ -96,8 +97,7 @@ extension TrueTime {
       }
     }
 
-    /// A transaction in progress on a shard. It has no timestamp while another transaction holds its key's
-    /// lock.
+    /// A transaction in progress on a shard. It gets its timestamp once it has locked its key.
     struct Job: Sendable {
       let number: Int
       let key: String
@@ -345,7 +345,7 @@ extension TrueTime.SpannerServer {
   }
 }
 
-/// Formats a time in milliseconds with at most one decimal, so that it fits on a node's card.
+/// Formats a time in milliseconds with at most one decimal, so that it fits in the cluster diagram.
 private func shortMillisecondsText(_ time: Instant) -> String {
   millisecondsText(Instant(microseconds: time.microseconds / 100 * 100))
 }

@@ -16,6 +16,7 @@ import Engine
 struct TrueTime: System {
   var usesCommitWait = true
   var epsilon = Duration.milliseconds(1)
+  /// How fast ε grows, in microseconds per second.
   var drift = 200
   var syncInterval = Duration.seconds(30)
 
@@ -112,7 +113,9 @@ struct TrueTime: System {
 
 extension TrueTime {
   enum Request: ClientRequest {
+    /// Runs one transaction per key, each starting when the previous one returns.
     case commit(keys: [String])
+    /// Starts `count` transactions on the key at once.
     case burst(key: String, count: Int)
 
     static let maxBurstSize = 1_000
