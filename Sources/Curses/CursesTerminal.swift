@@ -2,7 +2,7 @@ import Platform
 import CTerminal
 import TUI
 
-/// An error that prevents the screen from opening.
+/// An error that prevents the full-screen interface from opening.
 package enum TerminalOpenError: Error, Hashable, Sendable, CustomStringConvertible {
   /// Standard input or output is a pipe or a file.
   case notATerminal
@@ -146,7 +146,7 @@ package struct CursesTerminal: Terminal {
     case CT_SIGNAL:
       return .terminated(Int32(event.code))
     default:
-      // With no timeout, we only get here if the terminal is gone and the program is still running.
+      // With no timeout, we only get here if the terminal has disconnected, so report a hangup.
       return timeout == nil ? .terminated(Signal.hangUp.rawValue) : nil
     }
   }

@@ -9,7 +9,7 @@ import CPlatform
 // The operations on open files that swift-system doesn't provide.
 
 extension FileDescriptor.OpenOptions {
-  /// If the file is a terminal, doesn't make it the controlling terminal of the process (`O_NOCTTY`).
+  /// Prevents a terminal that's being opened from becoming the process's controlling terminal (`O_NOCTTY`).
   package static var noControllingTerminal: Self { Self(rawValue: O_NOCTTY) }
 }
 

@@ -26,7 +26,7 @@ package struct FileMetadata: Sendable {
 }
 
 extension FilePath {
-  /// The file's metadata, following symbolic links, or nil if it can't be reached.
+  /// The file's metadata, following symbolic links, or nil if the file is missing or inaccessible.
   package var metadata: FileMetadata? { withPlatformString(FileMetadata.init) }
 
   /// Returns the absolute path without symbolic links, or this path if the file doesn't exist.

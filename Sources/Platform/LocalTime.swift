@@ -9,7 +9,7 @@
 /// This uses the C library, which works even when the environment names a locale that doesn't exist.
 package struct LocalTime {
   private let fields: tm
-  /// The number of days since January 1, 1970, or 0 for any earlier date.
+  /// The local date as a number of days since January 1, 1970. It's 0 for any earlier date.
   package let dayNumber: Int
 
   package init(_ date: Date) {

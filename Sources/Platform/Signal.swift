@@ -27,7 +27,7 @@ package struct Signal: RawRepresentable, Hashable, Sendable {
   }
 }
 
-/// Catches Ctrl-C and SIGTERM so the program can exit cleanly. Repeating the signal kills it immediately.
+/// Catches Ctrl-C and SIGTERM so the program can exit cleanly. A second signal kills the program immediately.
 package struct StopSignal: Sendable {
   /// Installs the handlers. They interrupt a blocking system call instead of restarting it.
   package init() { platform_catch_stop_signals() }

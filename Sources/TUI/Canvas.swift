@@ -65,7 +65,7 @@ package struct RowSet: Sendable {
 /// The grid of cells that everything is drawn on. Drawing outside the canvas or its `clip` has no effect.
 ///
 /// A canvas replaces control characters, and any other scalar that isn't one column wide, with `?`. That way,
-/// untrusted text can never send an escape sequence to the terminal.
+/// untrusted text can't send an escape sequence to the terminal.
 package struct Canvas: Equatable, Sendable {
   package let size: Size
   /// The cells in row-major order.
@@ -179,7 +179,8 @@ package struct Canvas: Equatable, Sendable {
     }
   }
 
-  /// Draws each cell at its point. Unlike the other drawing methods, this doesn't check the scalars' widths.
+  /// Draws each cell at its point. Unlike the other drawing methods, this doesn't replace unsafe scalars, so
+  /// don't pass it untrusted text.
   package mutating func put(_ placedCells: [PlacedCell]) {
     let bounds = effectiveClip
     let width = size.width

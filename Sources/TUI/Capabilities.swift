@@ -6,7 +6,8 @@ package struct Capabilities: Hashable, Sendable {
     package static func < (lhs: ColorDepth, rhs: ColorDepth) -> Bool { lhs.rawValue < rhs.rawValue }
   }
 
-  /// Choices from the command line or the settings file, which take precedence over the environment.
+  /// Choices from the command line or the settings file, which take precedence over the environment. `colors`
+  /// is still capped at what terminfo reports.
   package struct Overrides: Hashable, Sendable {
     package var colors: ColorDepth?
     package var glyphs: GlyphLevel?

@@ -1,5 +1,5 @@
 /// Draws lines at a finer resolution than the cell grid, using the eight dots of a braille character. If
-/// braille isn't available, a line is drawn as a dot in every other cell.
+/// braille isn't available, every other cell along a line gets a single dot character.
 ///
 /// Coordinates are measured in dots. A cell is two dots wide and four high, and (0, 0) is the top left corner
 /// of the canvas. Use `center(of:)` to convert from cell coordinates.
@@ -19,7 +19,7 @@ package struct DotCanvas: Hashable, Sendable {
     patterns = Array(repeating: 0, count: rect.width * rect.height)
   }
 
-  /// The dot in the middle of a cell.
+  /// Returns the dot coordinates of the middle of a cell.
   package static func center(of cell: Point) -> Point { Point(cell.x * 2, cell.y * 4 + 2) }
 
   package mutating func plot(_ point: Point) {

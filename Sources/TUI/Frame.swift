@@ -69,8 +69,8 @@ package struct Frame: Hashable, Sendable {
     return interior
   }
 
-  /// Draws two labels in an edge, leaving at least one border cell between them and next to each corner. If
-  /// they don't both fit, draws only the left one, truncated if necessary.
+  /// Draws two labels along an edge, leaving at least one border cell between them and next to each corner.
+  /// If they don't both fit, draws only the left one, truncated if necessary.
   private func drawLabels(
     _ left: String, _ right: String, in edge: Rect, _ styles: (left: Style, right: Style),
     _ ellipsis: Unicode.Scalar,

@@ -30,7 +30,7 @@ package enum Glyph: Hashable, CaseIterable, Sendable {
   case playhead
   /// The marker in front of the selected item.
   case selection
-  /// A message that is being held, or is waiting to be delivered.
+  /// A message that is being held, or is waiting for the user to deliver it.
   case held
   /// A lesson that has been started but not finished.
   case inProgress
@@ -42,8 +42,8 @@ package enum Glyph: Hashable, CaseIterable, Sendable {
     level == .ascii ? variants.ascii : variants.unicode
   }
 
-  /// DejaVu, Hack, JetBrains Mono, Fira and Noto have all of these characters. There's no check mark, because
-  /// no check mark is available in all of those fonts.
+  /// DejaVu, Hack, JetBrains Mono, Fira and Noto have all of these characters. They have no check mark in
+  /// common, so none is used.
   private var variants: (unicode: Unicode.Scalar, ascii: Unicode.Scalar) {
     switch self {
     case .arrowLeft: ("◄", "<")

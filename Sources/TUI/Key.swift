@@ -25,8 +25,7 @@ extension Key {
     return Int(scalar.value) - Int(UInt8(ascii: "0"))
   }
 
-  /// Creates the key for a scalar read from the terminal, mapping control characters to the keys that send
-  /// them.
+  /// Creates the key for a scalar read from the terminal. A control character maps to the key that sends it.
   package init(typed scalar: Unicode.Scalar) {
     switch scalar.value {
     case 8, 127: self = .backspace

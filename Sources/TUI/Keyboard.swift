@@ -8,7 +8,8 @@ package struct Keyboard: Hashable, Sendable {
 
   package init() {}
 
-  /// Returns the equivalent key on a US keyboard, or nil for a letter from an unsupported layout.
+  /// Returns the equivalent key on a US keyboard, or nil for a non-Latin letter from an unsupported layout.
+  /// Any other key is returned unchanged.
   package mutating func translate(_ key: Key) -> Key? {
     guard case .character(let scalar) = key else { return key }
     if scalar == ";", isGreekLayout { return .character("q") }

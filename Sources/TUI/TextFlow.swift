@@ -103,7 +103,7 @@ package struct TextFlow: Hashable, Sendable {
         result.append(makeLine(currentLine))
         currentLine = blanks(indent)
       } else if needsSpace {
-        // A space inherits the emphasis that its neighbors share, except between two key caps.
+        // A space inherits the emphasis that its neighbors share, except between two `<kbd>` keys.
         let nextEmphasis = remainder.first?.emphasis ?? .none
         let spaceEmphasis =
           currentLine.last?.emphasis == nextEmphasis && nextEmphasis != .key ? nextEmphasis : .none

@@ -19,10 +19,11 @@ package enum ObservedValue: Hashable, Sendable {
 }
 
 extension ObservedValue {
-  /// Returns true if the value can't have changed between two snapshots. This doesn't replay any events.
+  /// Returns true if the value can't have changed between two snapshots. False means only that it might have.
+  /// This doesn't replay any events.
   fileprivate func isCertainlyUnchanged(from earlier: any World, to later: any World) -> Bool {
     switch self {
-    // Only a command can change a link, and every command counts as a landmark.
+    // Only a command can change a link, and `landmarkCount` counts every command.
     case .link: earlier.landmarkCount == later.landmarkCount
     case .condition(let id): later.node(id).since < earlier.now
     default: false
@@ -100,7 +101,7 @@ struct ChangeFinder: Observer {
       return !world.isUnchanged(memory, id)
     case .link:
       if hasNewCommand(in: world) { return true }
-      // A clog expiring doesn't count as a change, so just update `reading`.
+      // A clog expiring doesn't count as a change, so update `reading` without reporting it.
       if let expiry = clogEnd, expiry <= world.now { reading = read(world) }
       return false
     case .condition, .lamport, .timer: return true

@@ -4,7 +4,7 @@ import Engine
 package struct Comparison: Sendable {
   package private(set) var left: Session
   package private(set) var right: Session
-  /// Where the runs first diverge, or nil if they're the same up to `end`.
+  /// Where the runs first diverge, or nil if they're the same up to `end` or the search was canceled.
   package let firstDifference: FirstDifference?
   /// The time at the shared playhead.
   package private(set) var now: Instant

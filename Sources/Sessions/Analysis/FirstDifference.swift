@@ -1,7 +1,8 @@
 import Engine
 
 /// The first point at which two runs diverge, either because an event happens in only one of them or because
-/// a node's state differs. A changed setting doesn't count until it has an effect.
+/// a node's state differs. A changed setting doesn't count until it has an effect. Runs with different
+/// systems or rosters diverge at time zero.
 package struct FirstDifference: Sendable {
   package let instant: Instant
   /// The trace records at `instant` that only the left run has.

@@ -54,7 +54,7 @@ package struct RunSeries: Sendable {
   private var lastEvent: TraceEvent?
   /// The `Session.generation` that the series was built from, or -1 before the first update.
   private var generation = -1
-  /// The numbers of the operations that are still waiting for a response.
+  /// The history indices of the operations that are still waiting for a response.
   private var pendingOperations: [Int] = []
   private var inFlightCount = 0
 
@@ -65,7 +65,8 @@ package struct RunSeries: Sendable {
     generation == self.generation && processedCount == world.traceCount && isPrefix(of: world)
   }
 
-  /// Returns true if the trace of `world` contains the last record that the series processed.
+  /// Returns true if the records processed so far are a prefix of the trace of `world`. Only the last one is
+  /// compared.
   private func isPrefix(of world: any World) -> Bool {
     guard let event = lastEvent else { return true }
     return event.index < world.traceCount && world.traceEvent(event.index) == event

@@ -5,7 +5,8 @@ import Engine
 package struct Violation: Equatable, Sendable {
   /// The text of the guarantee that was violated.
   package let guarantee: String
-  /// The time of the offending event, or the end of the run if no single event is responsible.
+  /// When the invariant broke or the non-linearizable operation returned. For any other cause, it's the end
+  /// of the run.
   package let time: Instant
   package let cause: Cause
   /// The run's nodes and clients, for printing their names.
@@ -14,8 +15,8 @@ package struct Violation: Equatable, Sendable {
   /// What violated the guarantee. Wherever they appear, `healedAt` is when the last fault ended, and
   /// `otherCount` is the number of additional operations with the same problem.
   package indirect enum Cause: Equatable, Sendable {
-    /// An invariant stopped holding. Holds the trace record of the node event that broke it, or nil if no
-    /// event was responsible.
+    /// An invariant stopped holding. The value is the trace record of the node event that broke it, or nil if
+    /// no event was responsible.
     case event(TraceView?)
     /// Messages are multiplying without bound.
     case messageStorm(eventCount: Int)
@@ -37,7 +38,7 @@ package struct Violation: Equatable, Sendable {
 
   /// An implicit guarantee that applies to every system.
   static let noStormGuarantee = "messages do not multiply without bound"
-  /// A guarantee that's checked for the systems that declare it, and for others on request.
+  /// A guarantee that's checked for the systems that declare it, and for others if the caller asks.
   package static let linearizabilityGuarantee = HistoryGuarantee.linearizable.summary
 }
 

@@ -32,8 +32,8 @@ package struct Chaos: Sendable {
     let minDuration = PlanPhases.minDuration(
       recoveryTime: world.recoveryTime, operationTime: roster.maxOperationTime)
     if let end, end - .zero < minDuration {
-      // The run is too short to recover with these settings, so plan with the default recovery time.
-      // Liveness won't be checked.
+      // With these settings, the run is too short for the system to recover, so plan with the default
+      // recovery time. Liveness won't be checked.
       recoveryTime = entry.schema.guarantees.recoveryTime
     } else {
       recoveryTime = world.recoveryTime
@@ -78,7 +78,8 @@ package struct Chaos: Sendable {
 
   /// Runs the fault plan for `seed` and checks the result.
   ///
-  /// - Returns: The first violation, or nil if there was none or the time limit in `bounds` expired.
+  /// - Returns: The seed with its first violation, or nil if there was none or the time limit in `bounds`
+  ///   expired.
   /// - Throws: A `ChaosError` if the run can't produce a meaningful verdict.
   package func failure(
     of seed: UInt64, within bounds: Bounds = .standard
@@ -121,7 +122,7 @@ package struct Chaos: Sendable {
     }
   }
 
-  /// Checks whether the settings, instead of the faults, are to blame for a liveness violation. Reruns the
+  /// Checks whether the settings, rather than the faults, are to blame for a liveness violation. Reruns the
   /// seed with no faults, and returns the liveness guarantee that still fails, if any.
   private func guaranteeViolatedWithoutFaults(with seed: UInt64, _ violation: Violation) -> String? {
     guard violation.isLivenessViolation, !changedNumericSettings.isEmpty,

@@ -10,7 +10,7 @@ package enum ChaosLine: Equatable, Sendable {
   case reproduce(String)
   /// The shell command that opens the violating run interactively.
   case show(String)
-  /// The last line: how many seeds were run, out of how many in the shard. Seeds always run in order, so the
+  /// The last line: how many of the shard's seeds were run. Seeds always run in order, so the
   /// count also identifies which ones were run.
   case summary(UInt64, of: UInt64, violationCount: Int)
 
@@ -71,10 +71,10 @@ package struct MergedChaosReport: Sendable {
 
   package init() {}
 
-  /// The maximum number of seeds that can be merged.
+  /// The widest span of seeds that can be merged.
   static let maxSeeds: UInt64 = 1 << 28
 
-  /// Merges in the output of one or more chaos runs. The seeds of a run with no summary line count as
+  /// Merges in the output of one or more chaos runs. If a run has no summary line, its seeds count as
   /// missing.
   ///
   /// - Throws: A diagnostic if the lines aren't chaos output or belong to a different job.

@@ -1,6 +1,7 @@
 import Engine
 
-/// Generates the random faults of one kind for a fault plan. All times are in whole milliseconds.
+/// Generates the random faults of one kind for a fault plan. Times are in whole milliseconds unless a name
+/// says otherwise.
 struct FaultGenerator {
   var random: Random
   let roster: Roster
@@ -54,8 +55,8 @@ struct FaultGenerator {
     }
   }
 
-  /// Restarts a replica with an empty disk, usually before anyone notices that it was gone. There is only one
-  /// victim, because no replication protocol survives losing every copy.
+  /// Crashes a replica and restarts it with an empty disk, usually before anyone notices that it was gone.
+  /// There is only one victim, because no replication protocol survives losing every copy.
   private mutating func addReimages() {
     let victim = NodeID(randomBelow(min(nodes.count, schema.description.replicaCount ?? nodes.count)))
     for episode in randomEpisodes() {
@@ -215,7 +216,7 @@ struct FaultGenerator {
   }
 
   private mutating func addMessageFault(_ fault: FaultPlan.MessageFault, at time: Int64) {
-    addStep(.message(fault, selector: random.next()), at: time)
+    addStep(.message(fault, randomPick: random.next()), at: time)
   }
 
   // MARK: Random choices
@@ -279,7 +280,7 @@ struct FaultGenerator {
   private mutating func chance(oneIn count: Int64) -> Bool { random.below(count) == 0 }
   private mutating func randomSign() -> Int64 { chance(oneIn: 2) ? -1 : 1 }
 
-  /// Returns a random number in `low...high`, with each power-of-two range equally likely.
+  /// Returns a random number in `low...high`, such that each doubling of `low` is an equally likely range.
   private mutating func logUniform(_ low: Int64, _ high: Int64) -> Int64 {
     var octaves: Int64 = 1
     while low << octaves <= high { octaves += 1 }

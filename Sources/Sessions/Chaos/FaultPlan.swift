@@ -11,9 +11,9 @@ package struct FaultPlan: Equatable, Sendable {
   /// One step of a plan. Unlike a command, its effect can depend on the state of the run.
   package enum Step: Hashable, Sendable {
     case command(Command)
-    /// Applies a fault to one in-flight message, whose index is `selector` modulo the number of candidates.
+    /// Applies a fault to one in-flight message, whose index is `randomPick` modulo the number of candidates.
     /// If nothing is in flight, the fault waits for the next message.
-    case message(MessageFault, selector: UInt64)
+    case message(MessageFault, randomPick: UInt64)
     /// Restores the links' default delay.
     case restoreDelay(LinkSet)
     case healAll

@@ -25,8 +25,9 @@ package struct PlannedRun: Sendable {
   /// event count doesn't indicate a storm.
   private var isInherentlyBusy = false
   private var hasStopped: Bool { didStopForStorm || isCanceled || world.stopReason != nil }
-  /// The message faults that are waiting for a message to be in flight.
-  private var pendingMessageFaults: [(fault: FaultPlan.MessageFault, selector: UInt64)] = []
+  /// The message faults that are waiting for a message to be in flight. Each one's `randomPick` chooses among
+  /// the in-flight messages.
+  private var pendingMessageFaults: [(fault: FaultPlan.MessageFault, randomPick: UInt64)] = []
   /// The steps not yet executed, in reverse order.
   private var remainingSteps: [Timed<FaultPlan.Step>]
 
@@ -35,7 +36,7 @@ package struct PlannedRun: Sendable {
   /// - Parameters:
   ///   - settings: The `set` commands to apply before the first event.
   ///   - continuesAfterViolation: Whether to keep going after an invariant is violated.
-  ///   - bounds: Supplies the time limit, after which the run is canceled.
+  ///   - bounds: Supplies the time limit, after which the run stops early.
   package init(
     _ plan: FaultPlan, of entry: SystemEntry, setup: Setup, settings: [Command],
     continuesAfterViolation: Bool = true,
@@ -83,7 +84,7 @@ package struct PlannedRun: Sendable {
     }
   }
 
-  /// The number of events between checks for cancellation.
+  /// The number of events between checks of whether to stop early.
   static let cancellationCheckInterval = 20_000
   /// A number of in-flight messages that no system reaches in normal operation.
   static let floodThreshold = 20_000
@@ -91,8 +92,8 @@ package struct PlannedRun: Sendable {
   private mutating func execute(_ step: FaultPlan.Step) {
     switch step {
     case .command(let command): applyIfValid(command)
-    case .message(let fault, let selector):
-      pendingMessageFaults.append((fault, selector))
+    case .message(let fault, let randomPick):
+      pendingMessageFaults.append((fault, randomPick))
       applyPendingMessageFaults()
     case .restoreDelay(let links):
       // For `.all`, use the default delay of an arbitrary link.
@@ -115,11 +116,11 @@ package struct PlannedRun: Sendable {
   }
 
   private mutating func applyPendingMessageFaults() {
-    while let (fault, selector) = pendingMessageFaults.first {
+    while let (fault, randomPick) = pendingMessageFaults.first {
       let candidates = world.inFlightMessages.filter { $0.due != nil && !$0.isCorrupt }
       guard !candidates.isEmpty else { return }
       pendingMessageFaults.removeFirst()
-      let name = candidates[Int(selector % UInt64(candidates.count))].name
+      let name = candidates[Int(randomPick % UInt64(candidates.count))].name
       switch fault {
       case .drop: applyIfValid(.fault(.drop(name)))
       case .duplicate: applyIfValid(.fault(.duplicate(name)))
@@ -164,10 +165,11 @@ extension World {
     return idleWorld.eventCount >= eventCount / 4
   }
 
-  /// The commands that end every fault affecting a node, link or message.
+  /// The commands that undo ongoing faults: holds, network faults, crashes, freezes, slowdowns and clock
+  /// drift. Clock jumps and corrupted messages aren't undone.
   var healingCommands: [Command] {
     var faults: [Fault] = inFlightMessages.filter(\.isHeld).map { .release($0.name) }
-    if !unhealedLinkFaults.isEmpty { faults.append(.heal) }
+    if firstUnhealedNetworkFault != nil { faults.append(.heal) }
     for node in nodes {
       if node.condition == .down { faults.append(.restart(node.id)) }
       if node.condition == .frozen { faults.append(.thaw(node.id)) }
@@ -177,9 +179,10 @@ extension World {
     return faults.map(Command.fault)
   }
 
-  /// A description of each fault that's still in effect.
+  /// Describes the faults that are still in effect. Only the first network fault is listed.
   package var unhealedFaults: [String] {
-    var descriptions = unhealedLinkFaults
+    var descriptions: [String] = []
+    if let networkFault = firstUnhealedNetworkFault { descriptions.append(networkFault) }
     for node in nodes {
       if node.condition != .up { descriptions.append("\(node.name) is \(node.condition.rawValue)") }
       if node.slowdown != 1 { descriptions.append("\(node.name) is \(node.slowdown) times slower") }
@@ -189,19 +192,19 @@ extension World {
     return descriptions + inFlightMessages.filter(\.isHeld).map { "\(printer.print($0.name)) is held" }
   }
 
-  /// A description of the first network fault that's still in effect, or an empty array if there is none.
-  private var unhealedLinkFaults: [String] {
-    if !partitionSides.isEmpty { return ["the network is partitioned"] }
+  /// A description of the first network fault that's still in effect, or nil if there is none.
+  private var firstUnhealedNetworkFault: String? {
+    if !partitionSides.isEmpty { return "the network is partitioned" }
     for from in roster.ids {
       for to in roster.ids where from != to {
         let link = link(from: from, to: to)
         let name = "\(roster.name(from))>\(roster.name(to))"
-        if link.isCut { return ["\(name) is cut"] }
-        if let kind = link.cutKinds.first { return ["\(name) is cut for \(kind)"] }
-        if link.cloggedUntil != nil { return ["\(name) is clogged"] }
-        if link.isChanged { return ["\(name) still has modified settings"] }
+        if link.isCut { return "\(name) is cut" }
+        if let kind = link.cutKinds.first { return "\(name) is cut for \(kind)" }
+        if link.cloggedUntil != nil { return "\(name) is clogged" }
+        if link.isChanged { return "\(name) still has modified settings" }
       }
     }
-    return []
+    return nil
   }
 }

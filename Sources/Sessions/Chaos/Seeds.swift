@@ -131,7 +131,7 @@ package struct Shard: Equatable, Sendable {
     total >= number ? (total - number) / count + 1 : 0
   }
 
-  /// Returns this shard's seed at the given zero-based index.
+  /// Returns the seed at a zero-based index within this shard's share of `seeds`.
   package func seed(_ index: UInt64, of seeds: Range<UInt64>) -> UInt64 {
     seeds.lowerBound + number - 1 + index * count
   }

@@ -21,7 +21,8 @@ package struct Shrinker: Sendable {
   private let maxRuns: Int
   private let shouldContinue: @Sendable () -> Bool
 
-  /// Shrinks a failure's script. Returns nil if the script doesn't reproduce the violation.
+  /// Shrinks a failure's script. Returns nil if the script doesn't reproduce the violation, or if shrinking
+  /// is stopped before that's confirmed.
   ///
   /// - Parameters:
   ///   - maxRuns: The maximum number of candidates to run.
@@ -153,8 +154,8 @@ package struct Shrinker: Sendable {
 extension Timed<Command> {
   fileprivate func moved(to instant: Instant) -> Timed { Timed(Position(instant), content) }
 
-  /// Returns the command with its time, and its duration if it has one, rounded to a positive multiple of
-  /// `unit` microseconds.
+  /// Returns the command with its time, and its duration if it's a freeze or a clog, rounded to a positive
+  /// multiple of `unit` microseconds.
   fileprivate func rounded(to unit: Int64) -> Timed {
     func round(_ microseconds: Int64) -> Int64 { max(unit, (microseconds + unit / 2) / unit * unit) }
     var copy = self

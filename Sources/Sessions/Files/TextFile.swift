@@ -1,7 +1,7 @@
 import Platform
 import Engine
 
-/// The contents of a text file, validated as UTF-8 and free of terminal control characters.
+/// The contents of a text file, validated as UTF-8 with no control characters other than tabs.
 package struct TextFile: Equatable, Sendable {
   package let path: String
   /// The lines, without their terminators.
@@ -29,8 +29,8 @@ package struct TextFile: Equatable, Sendable {
     try self.init(try TextFile.bytes(of: path), path: path, allowsPartialLastLine: allowsPartialLastLine)
   }
 
-  /// Checks that `path` is a regular file or doesn't exist. Reading a pipe or device where one of our own
-  /// files should be could block forever.
+  /// Checks that `path` is a regular file or doesn't exist. If one of netsplit's own files were replaced by a
+  /// pipe or device, reading it could block forever.
   ///
   /// - Throws: `cannotOpen`.
   package static func requireRegularFile(_ path: String) throws(TextFileError) {

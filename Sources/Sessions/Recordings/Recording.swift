@@ -5,7 +5,8 @@ package struct Run: Equatable, Sendable {
   package var name: String
   package var scenario: Scenario
   package private(set) var branches: Branches
-  /// The digest of the world at `end`. It's nil if none was recorded or the run has changed since.
+  /// A hash of the world at `end`, used to verify a replay. It's nil if none was recorded or the run has
+  /// changed since.
   package var digest: RunDigest?
   package var commands: [Timed<Command>] { branches.commands }
   package var end: Position { branches.end }
@@ -95,9 +96,9 @@ package struct Recording: Equatable, Sendable {
   package var runs: [Run] = []
   /// The bookmarked runs, oldest first. Their names are unique.
   package var bookmarks: [Run] = []
-  /// The claims that the learner has made during the current lesson step.
+  /// The answers about the run that the learner has given during the current lesson step.
   package var claims: [Claim] = []
-  /// The name of the node whose view is being shown, or nil for the global view.
+  /// The name of the node whose knowledge limits what's shown, or nil to show everything.
   package var viewpoint: String?
   /// Whether the learner has switched to a node's view during the current lesson step.
   package var hasUsedViewpoint = false
@@ -123,6 +124,7 @@ package enum RecordingLine: Equatable, Sendable {
   case undo, redo
   case bookmark(String, at: Position?)
   case claim(Claim)
+  /// A switch to the named node's view, or back to the global view if the name is nil.
   case viewpoint(String?)
   /// The run has been simulated up to this position.
   case reached(Position)

@@ -2,7 +2,8 @@ import Engine
 
 /// Parses and prints recordings. The format is append-only, with one action per line.
 package enum RecordingText {
-  /// The current format version. In version 1, a run's digest also depended on the wording of its events.
+  /// The current format version. In version 1, a run's digest (the hash that verifies a replay) also depended
+  /// on the wording of its events.
   static let version = "2"
   static let legacyVersion = "1"
   package static let header = "netsplit recording \(version)"
@@ -45,7 +46,7 @@ package enum RecordingText {
   /// Returns a complete, compacted recording of a session: its bookmarks, then its current run and digest.
   package static func lines(of session: Session, in lesson: LessonStep?) -> [String] {
     let bookmarkLines = session.bookmarks.flatMap { run in lines(of: run) + ["bookmark \(run.name)"] }
-    // The lesson comes first, where `RecordingSummary` looks for it.
+    // The lesson goes right after the header, where `RecordingSummary` looks for it.
     let lessonLines = lesson.map { [line(.lesson($0), in: session.commandText)] } ?? []
     var run = session.run
     run.digest = RunDigest(of: session.worldAtEnd)
@@ -201,7 +202,7 @@ struct RecordingReader {
     recording.hasUsedViewpoint = false
   }
 
-  /// Parses `node-view n3` or `node-view off`. Older recordings call it `fog`.
+  /// Parses `node-view n3` or `node-view off`. Older recordings use the keyword `fog` instead.
   private mutating func readViewpoint(_ reader: inout TokenReader) throws(Diagnostic) {
     let node = try reader.name("a node, or off").text
     recording.viewpoint = node == "off" ? nil : node
@@ -340,8 +341,8 @@ struct RecordingReader {
         "the run ends at \(position.text), but was played up to \(end.text)", at: keyword)
     }
     currentRun?.run?.extend(to: position)
-    // Any change to the run clears its digest, so an existing digest is still valid. Keep it, because it
-    // comes from the original run instead of a later replay.
+    // Any change to the run clears its digest, so an existing digest is still valid. Prefer it to this one,
+    // which may come from a later replay.
     if hasComparableDigests, currentRun?.run?.digest == nil { currentRun?.run?.digest = digest }
   }
 

@@ -3,7 +3,7 @@ import Engine
 /// The setup for a run: its system, seed, nodes and clients, and any scripted commands.
 package struct Scenario: Equatable, Sendable {
   package var system: SystemEntry
-  /// The model version that the scenario specifies, if any.
+  /// The version of the system that the scenario specifies, if any.
   package var version: Int?
   package var seed: UInt64
   package var roster: Roster
@@ -22,7 +22,7 @@ package struct Scenario: Equatable, Sendable {
 
   package var setup: Setup { Setup(seed: seed, roster: roster) }
 
-  /// A copy of the scenario with `version` set to the model's current version.
+  /// A copy of the scenario with `version` set to the system's current version.
   var withCurrentVersion: Scenario {
     var copy = self
     copy.version = system.schema.description.version
@@ -47,7 +47,8 @@ package struct Scenario: Equatable, Sendable {
 }
 
 extension [Timed<Command>] {
-  /// Removes any commands at time zero that set the same parameter as `command` and would override it.
+  /// Removes any commands at time zero that set the same parameter as `command`, since they would override
+  /// it.
   func removingInitialSettings(replacedBy command: Command) -> Self {
     guard case .set(let parameter, _) = command else { return self }
     return filter {

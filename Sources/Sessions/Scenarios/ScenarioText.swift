@@ -16,7 +16,8 @@ package struct ScenarioReader {
   private var clients: [Client]?
   private var groups: [Group] = []
   private var script: [Timed<Command>] = []
-  /// The parser for commands. It stays nil until the first command, at which point the roster is final.
+  /// The parser for commands. It stays nil until the first command, at which point the roster (the list of
+  /// nodes, clients and groups) is final.
   private var commandText: CommandText?
   private var lastLine: Int
   /// The scenario being extended, if any.
@@ -263,6 +264,7 @@ extension ScenarioReader {
     return token.text
   }
 
+  /// Parses a name that's neither reserved nor in `taken`. `expected` describes it in error messages.
   private func readNewName(
     _ expected: String, _ reader: inout TokenReader, taken: [String]
   ) throws(Diagnostic) -> Token {
@@ -279,7 +281,7 @@ extension ScenarioReader {
 
 /// Parses and prints scenarios.
 package enum ScenarioText {
-  /// Parses a scenario. Diagnostics number the lines from 1.
+  /// Parses a scenario. Line numbers in diagnostics start at 1.
   package static func read(_ lines: [String], systems: Catalog) throws(Diagnostic) -> Scenario {
     var reader = ScenarioReader(systems: systems)
     for (index, line) in lines.enumerated() { try reader.read(line, line: index + 1) }

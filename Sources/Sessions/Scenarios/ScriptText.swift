@@ -60,7 +60,7 @@ package struct ScriptReader {
 
 /// Parses and prints scripts.
 package enum ScriptText {
-  /// Parses a script. Diagnostics number the lines from 1.
+  /// Parses a script. Line numbers in diagnostics start at 1.
   package static func read(_ lines: [String], commandText: CommandText) throws(Diagnostic) -> Script {
     var reader = ScriptReader(commandText: commandText)
     for (index, line) in lines.enumerated() { try reader.read(line, line: index + 1) }

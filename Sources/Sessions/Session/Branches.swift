@@ -19,7 +19,7 @@ extension Position {
 package struct Branches: Equatable, Sendable {
   /// A version of the run that undo or redo can restore.
   private struct Alternative: Equatable, Sendable {
-    /// The number of leading commands that this version has in common with the version it would replace.
+    /// The length of the command prefix that this version shares with the one it would replace.
     var sharedCount: Int
     /// The commands that follow the shared ones.
     var commands: [Timed<Command>]

@@ -1,7 +1,8 @@
 import Checkers
 import Engine
 
-/// A learner's statement about a run, which the program can check. Making a claim doesn't affect the run.
+/// An answer that the learner gives about a run, which the program can check. Making a claim doesn't affect
+/// the run.
 package enum Claim: Hashable, Sendable {
   /// The causal relationship between two events.
   case label(EventLabel)
@@ -9,7 +10,7 @@ package enum Claim: Hashable, Sendable {
   case order(OrderClaim)
   /// A global snapshot, given as the last event that it includes from each node.
   case snapshot(GlobalSnapshot)
-  /// Free-form text. A note always counts as correct, and lessons can only see its word count.
+  /// Free-form text. A note always counts as correct, and a lesson's conditions see only its word count.
   case note(String)
 
   /// The keywords that introduce a claim.

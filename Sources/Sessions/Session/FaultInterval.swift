@@ -10,7 +10,7 @@ package struct FaultInterval: Equatable, Sendable {
   }
 
   package let kind: Kind
-  /// The affected node, or nil for a network fault.
+  /// The affected node, or nil for a partition or cut link.
   package let node: NodeID?
   package let start: Instant
   /// When the fault ends, or nil if it's open-ended. This can be in the future, as with a timed freeze.

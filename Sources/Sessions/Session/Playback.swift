@@ -98,8 +98,8 @@ package struct Playback: Sendable {
     return min(commandTime, eventTime)
   }
 
-  /// Executes the next event, followed by any commands that become due. If a command is scheduled for an
-  /// earlier instant than the event, executes only the command.
+  /// Executes the next event, along with any commands that are due before or after it. If a command is
+  /// scheduled for an earlier instant than the event, advances to that command and executes it instead.
   ///
   /// - Returns: False if nothing is scheduled before `limit`, in which case time advances to `limit`. With no
   ///   limit, time stays at the last event or command.
@@ -161,8 +161,8 @@ package struct Playback: Sendable {
     self.run(run.commands, to: run.end, maxEvents: maxEvents)
   }
 
-  /// Replays a run from start to end. Stops early if `shouldContinue` returns false, or on a message storm,
-  /// in which messages multiply without bound.
+  /// Replays a run from start to end. Stops early if `shouldContinue` returns false, the world hits a
+  /// resource limit, or there's a message storm, in which messages multiply without bound.
   package init(untilStormOrEndOf run: Run, while shouldContinue: () -> Bool = { true }) {
     self.init(run.scenario)
     // Run in batches, so that `shouldContinue` is called regularly.

@@ -2,15 +2,16 @@ import Engine
 
 /// An interactive run that supports commands, undo and seeking through time.
 ///
-/// A session moves backward by restoring a snapshot and replaying from there. It does no I/O and never reads
-/// the wall clock. Each action queues lines for the recording, which the caller collects with `takeLines()`.
+/// The playhead is the moment being viewed. A session moves it backward by restoring a snapshot and replaying
+/// from there. It does no I/O and never reads the wall clock. Each action queues lines for the recording,
+/// which the caller collects with `takeLines()`.
 package struct Session: Sendable {
   package private(set) var scenario: Scenario
   package private(set) var name: String
   /// The bookmarked runs, oldest first.
   package private(set) var bookmarks: [Run] = []
   package private(set) var branches = Branches()
-  /// The timeline's markers, up to the latest moment.
+  /// The timeline's markers, up to the latest moment (the furthest point simulated so far).
   package private(set) var markers = TimelineMarkers()
   /// Incremented by every new run, command, undo and redo. Message names and trace indices are only stable
   /// while this value stays the same.
@@ -114,8 +115,8 @@ package struct Session: Sendable {
     for index in snapshots.indices { snapshots[index].observer = nil }
   }
 
-  /// Lets the caller pass the observer data that isn't part of the world. Does nothing unless the observer is
-  /// of type `O`.
+  /// Lets the caller update the observer with data from outside the world. Does nothing unless the observer
+  /// is of type `O`.
   package mutating func updateObserver<O: Observer>(_ update: (inout O, any World) -> Void) {
     guard var observer = playback.observer as? O else { return }
     update(&observer, playback.world)
@@ -279,7 +280,7 @@ package struct Session: Sendable {
   }
 
   /// Runs until `target`, or until the total event count reaches `maxEvents`, taking snapshots along the way.
-  /// Returns false if the observer requested a pause.
+  /// Returns false if `allowsPause` is set and the observer requested a pause.
   @discardableResult
   private mutating func run(to target: Position?, maxEvents: Int = .max, allowsPause: Bool = false)
     -> Bool
@@ -302,8 +303,8 @@ package struct Session: Sendable {
     return true
   }
 
-  /// Drops every other snapshot until they fit the memory budget. Over time, older snapshots end up farther
-  /// apart than recent ones.
+  /// Drops every other snapshot until they fit the memory budget or only three remain. Over time, older
+  /// snapshots end up farther apart than recent ones.
   private mutating func thinSnapshots() {
     guard snapshots.count * playback.world.stateBytes > Self.maxSnapshotBytes else { return }
     while snapshots.count > 3,
@@ -373,7 +374,7 @@ package struct Session: Sendable {
     return pendingLines
   }
 
-  /// Records how far the run has been simulated.
+  /// Writes the latest moment to the recording.
   package mutating func recordLatestMoment() { pendingLines.append(format(.reached(branches.end))) }
 
   /// Records the end of the run, along with the digest of its final state.

@@ -1,7 +1,7 @@
 import Engine
 
-/// The commands, violations, epochs and faults that a run's timeline highlights. The markers cover the whole
-/// run, including the part ahead of the playhead.
+/// The commands, violations, epoch changes and faults that a run's timeline highlights. The markers cover the
+/// whole run, including the part ahead of the playhead.
 package struct TimelineMarkers: Sendable {
   package enum Kind: Hashable, Sendable {
     /// A fault or a change of setting.

@@ -9,7 +9,7 @@ import TUI
 package struct Arrangement {
   package let size: CardSize
 
-  /// The cards, keyed by endpoint index. An endpoint that doesn't fit has no entry.
+  /// The cards, keyed by the ID index of their node or client. A card that doesn't fit has no entry.
   package private(set) var cards: [Int: Rect] = [:]
 
   /// The dashed boxes around racks or regions.
@@ -48,7 +48,7 @@ package struct Arrangement {
           }.first ?? self
       }
     }
-    // Convert from the topology's numbering, which skips spare nodes, to endpoint indices.
+    // Convert from the topology's numbering, which skips the spare nodes that aren't drawn, to ID indices.
     cards = Dictionary(uniqueKeysWithValues: cards.map { (topology.endpoint(of: $0.key), $0.value) })
     regions = regions.map { ($0.name, $0.members.map(topology.endpoint), $0.rect) }
   }
@@ -113,8 +113,8 @@ package struct Arrangement {
     (74...96).contains(rect.width) && (6...11).contains(rect.height) && rect.height != referenceHeight
   }
 
-  /// Returns whether every card is within ten columns and a third of the free height of its position in
-  /// `reference`.
+  /// Returns whether every card is close to its position in `reference`: within ten columns horizontally, and
+  /// within a third of the free height vertically.
   func matchesPositions(of reference: Arrangement, in rect: Rect) -> Bool {
     reference.cards.allSatisfy { member, referenceCard in
       guard let card = cards[member] else { return false }
@@ -182,13 +182,13 @@ package struct Arrangement {
     let noMargins = (left: 0, right: 0)
     var result = fullSizes.flatMap { plans($0, margins(topology, $0), laneWidth(in: rect)) }
     result += CardSize.allCases.filter { $0 < .narrow }.flatMap { plans($0, noMargins, laneWidth(in: rect)) }
-    // Prefer cards with little space between them to chips with a lot, because cards show more.
+    // Tightly packed cards are better than widely spaced chips, because cards show more.
     result += [.medium, .small, .narrow].flatMap { plans($0, noMargins, shortLaneWidth) }
     return result + plans(.chip, noMargins, 0)
   }
 
-  /// Returns the card widths to try, widest first. They include the width that the longest node name and a
-  /// badge need.
+  /// Returns the card widths to try, widest first. One of them is sized to fit the longest node name and a
+  /// badge, if the default doesn't.
   private static func widths(of size: CardSize, for topology: Topology) -> [Int] {
     let defaultWidth = size.nodeSize.width
     let widthForName = min(40, topology.maxNameWidth + (size == .chip ? 11 : 14))
@@ -336,7 +336,7 @@ package struct Arrangement {
     let links = links(topology)
     // With a single node, leave space for a labeled message, unless the cards are already small.
     let minDistance = topology.nodeCount == 1 && size <= .large ? 8 : 0
-    // Leave a row between cards for a partition wall. Chips can do without one.
+    // Leave a row between cards for the line that marks a partition. Chips can do without one.
     for gap in size == .chip ? [Size(2, 1), Size(2, 0)] : [Size(3, 1)] {
       let freeRects = candidates.filter { candidate in
         candidate.intersection(rect) == candidate && candidate.gap(to: node) >= minDistance

@@ -2,15 +2,15 @@ import Engine
 import TUI
 import Wording
 
-/// Lays out a card's fields as `name value` pairs in a limited number of rows.
+/// Lays out the fields on a node's card as `name value` pairs in a limited number of rows.
 struct CardFields {
   private(set) var lines: [[CardSpan]] = []
 
   /// The number of fields that didn't fit.
   private(set) var hiddenCount = 0
 
-  /// Fits as many fields as possible into `rows`. Text values are abbreviated to share the last row before
-  /// any field is dropped.
+  /// Fits as many fields as possible into `rows`. Before dropping any field, it tries to abbreviate text
+  /// values so that they share the last row.
   init(_ fields: [Field], width: Int, rows: Int, labelStyle: Style) {
     func packed(_ count: Int) -> [[CardSpan]] {
       Self.packed(Array(fields.prefix(count)), width: width, labelStyle: labelStyle)
@@ -32,8 +32,8 @@ struct CardFields {
   /// Squeezes several text values into one row, without their names. Returns nil if they aren't text or don't
   /// fit.
   ///
-  /// Only the last value is truncated if enough of it remains (`book or hat…`). Otherwise each value is
-  /// reduced to its first word (`tea… cake…`).
+  /// If enough of the last value would remain, only that one is truncated (`book or hat…`). Otherwise each
+  /// value is reduced to its first word (`tea… cake…`).
   private static func squeezedRow(_ fields: ArraySlice<Field>, width: Int) -> CardSpan? {
     let values = fields.map { abbreviated($0.value) }
     let leadingText = values.dropLast().joined(separator: " ")

@@ -4,7 +4,7 @@ import Engine
 struct CardRows {
   private(set) var names: [String] = []
 
-  /// The fields that the lesson asks for, including any that a card shows outside of its rows.
+  /// The fields that the lesson asks for, including any that a card shows elsewhere, such as in its header.
   let requestedNames: [String]
 
   /// Chooses the fields. It skips any that a card already shows elsewhere: as the epoch label, the one-line

@@ -1,7 +1,7 @@
 import TUI
 
-/// A span on a node's card that remembers whether it was cut short, so that the card can try a layout that
-/// gives it more room.
+/// A span of styled text on a node's card. It records whether it was truncated, so that the card can try a
+/// roomier layout.
 struct CardSpan {
   let span: Span
   let isTruncated: Bool

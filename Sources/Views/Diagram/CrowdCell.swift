@@ -5,9 +5,9 @@ import Wording
 /// A node drawn as just its name and a one-character status symbol. This is used in a crowd, which is a
 /// cluster with too many nodes for full cards.
 ///
-/// A running node's symbol is the first letter of its badge. In another node's view, the symbol shows what
-/// that observer thinks of this node: it's the first letter of the observer's field that lists this node,
-/// such as `S` for `suspects`.
+/// A running node's symbol is the first letter of its badge. When the diagram shows only what another node
+/// knows, the symbol is the first letter of that node's field that mentions this one, such as `S` for
+/// `suspects`.
 struct CrowdCell {
   /// A status symbol and its meaning, for the legend.
   struct State: Equatable {
@@ -20,8 +20,8 @@ struct CrowdCell {
   private let style: Style
   private let sideLetter: String
 
-  /// Creates a cell. `side` is the letter of the node's side of a partition, or empty if a wall shows the
-  /// sides.
+  /// Creates a cell. `side` is the letter of the node's side of a partition, or empty if there's no partition
+  /// or a dividing line already shows it.
   init(_ node: NodeView, _ scene: Scene, _ theme: Theme, isHidden: Bool, side: String) {
     name = node.name
     sideLetter = side

@@ -20,8 +20,8 @@ struct CrowdLayout {
   ///   - rect: The available area.
   init(_ count: Int, headerCount: Int = 0, nameWidth: Int, prefersRing: Bool, in rect: Rect) {
     guard rect.width > 0, rect.height > 0 else { return }
-    // Prefer three columns after the name, for a space, the status symbol and the letter of the node's side
-    // of a partition. Fall back to two, without the space.
+    // Prefer three columns after the name: a space, the status symbol, and a letter for the node's side of a
+    // partition. Fall back to two, without the space.
     for width in [nameWidth + 3, nameWidth + 2] {
       for usesRing in prefersRing ? [true, false] : [false] {
         // Rows need more of the width, so they leave less for the card.

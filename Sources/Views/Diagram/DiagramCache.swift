@@ -17,7 +17,8 @@ package final class DiagramCache {
   /// The most recently drawn links.
   private var drawnLinks: (links: [LinkLayer.Link], theme: Theme, cells: [PlacedCell])?
 
-  /// A message's candidate labels, in the order for a quiet link and for a busy one.
+  /// A message's candidate labels in two orders: `kindFirst` for a quiet link, and `valueFirst` for a busy
+  /// one.
   private struct Labels {
     let kindFirst: [String]
     let valueFirst: [String]
@@ -81,7 +82,7 @@ package final class DiagramCache {
   }
 
   /// Starts a full frame. Cached labels are discarded if the session's generation has changed, because
-  /// message indices are only stable within one.
+  /// message indices are only stable within a generation.
   package func startFrame(generation: Int) {
     backdrop = nil
     guard generation != self.generation else { return }
@@ -93,7 +94,7 @@ package final class DiagramCache {
   func labels(of message: MessageView, preferringValue: Bool) -> [String] {
     guard generation >= 0 else { return message.labels.candidates(preferringValue: preferringValue) }
     if let cached = labels[message.index] { return preferringValue ? cached.valueFirst : cached.kindFirst }
-    // Bound the cache. Most of these messages have arrived by now.
+    // Bound the cache. Most of the cached messages have arrived by now.
     if labels.count >= 2_000 { labels = [:] }
     let messageLabels = message.labels
     let entry = Labels(

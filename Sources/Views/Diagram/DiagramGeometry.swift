@@ -68,7 +68,8 @@ package final class DiagramGeometry {
     guard arrangement.regions.isEmpty else { return [] }
     var linkCells = CellSet(bounds)
     let ids = arrangement.cards.keys.sorted()
-    // Paths cover all the free space in a crowd, so don't try to avoid them.
+    // In a crowd (a cluster too large for full cards), paths cover all the free space, so don't try to avoid
+    // them.
     for a in arrangement.isCrowd ? [] : ids {
       for b in ids where a < b {
         guard let path = path(Direction(NodeID(a), NodeID(b))) else { continue }
@@ -85,10 +86,10 @@ package final class DiagramGeometry {
       let shortText = sides[side].shortText
       let candidates =
         [(text, false)] + (bounds.width < 60 ? [(shortText, false), (text, true)] : [(text, true)])
-      for (text, mayCross) in candidates {
+      for (text, mayCoverLinks) in candidates {
         let position = SideSize.labelPosition(
           width: text.columns, in: area, of: wall, cards: obstacles, linkCells: linkCells,
-          mayCoverLinks: mayCross)
+          mayCoverLinks: mayCoverLinks)
         guard let position else { continue }
         labels.append((position, text))
         obstacles.append(Rect(x: position.x, y: position.y, width: text.columns, height: 1))
@@ -120,8 +121,8 @@ package final class DiagramGeometry {
       .moved(start: exitAboveWall(from: a, toward: b), end: exitAboveWall(from: b, toward: a))
   }
 
-  /// If the wall runs behind a card's bottom border, returns a point on the card's side from which a downward
-  /// path should start, so that a message is visible before the wall stops it. Otherwise returns nil.
+  /// Returns where a downward path should start if the wall runs behind the card's bottom border, and nil
+  /// otherwise. Starting from the card's left or right edge keeps a message visible until the wall stops it.
   private func exitAboveWall(from card: Rect, toward other: Rect) -> FractionalPoint? {
     let x = other.center.x < card.center.x ? card.x : card.maxX - 1
     guard let wall, wall.contains(Point(x, card.maxY - 1)), other.y >= card.maxY else { return nil }

@@ -14,7 +14,7 @@ package struct DiagramPane: Pane {
 
   package var selection: Selection?
 
-  /// Each endpoint's side while a partition is being edited.
+  /// The side that each node or client is on while a partition is being edited.
   package var partitionSides: [NodeID: Int]?
 
   /// The node whose knowledge limits what's shown, or nil to show everything.
@@ -139,7 +139,7 @@ package struct DiagramPane: Pane {
     return (0..<count).map { side in assignments.keys.filter { assignments[$0] == side }.sorted() }
   }
 
-  /// Labels a wall where it meets the top border, unless that would overwrite other text.
+  /// Labels the wall where it meets the top border, unless that would overwrite other text.
   private func drawWallLabel(_ geometry: DiagramGeometry, on canvas: inout Canvas, in rect: Rect) {
     guard let column = geometry.wallTopColumn, column - 6 > rect.x, column + 7 < rect.maxX else { return }
     let isFree = (column - 6...column + 6).allSatisfy { x in
@@ -153,7 +153,8 @@ package struct DiagramPane: Pane {
 
   // MARK: - Cards and regions
 
-  /// Returns the side to show on a node's card, or nil if the wall already shows it or it doesn't apply.
+  /// Returns the side of the partition to show on a node's card, or nil if the wall already shows it or it
+  /// doesn't apply.
   func side(of id: NodeID, hasWall: Bool) -> NodeCard.Side? {
     if let partitionSides { return NodeCard.Side(number: partitionSides[id], size: nil) }
     guard viewpoint == nil, !hasWall else { return nil }

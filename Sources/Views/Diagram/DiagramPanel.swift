@@ -13,7 +13,7 @@ struct DiagramPanel: Panel {
   static func availability(in context: ViewContext) -> Availability { .all }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
-    // A prediction is about the next run, so mark what's on screen as the previous one.
+    // While the lesson asks the learner to predict the next run, label what's on screen as the previous one.
     let isPreviousRun = context.lesson?.awaitsPrediction == true && context.session.now > .zero
     DiagramPane(
       frame.scene, theme: frame.theme, fields: context.lesson?.layout.fields ?? [],

@@ -14,7 +14,8 @@ extension DiagramCache {
     }
   }
 
-  /// Returns what a click at a point selects: a card, or else the nearest message, or else the nearest link.
+  /// Returns what a click at a point selects: a card, or else the nearest message or link within a few
+  /// columns. Returns nil if the diagram shows only one node's knowledge.
   package func target(at point: Point, in world: any World) -> Selection? {
     guard let backdrop, backdrop.rect.inset(by: 1).contains(point), backdrop.pane.viewpoint == nil else {
       return nil

@@ -2,7 +2,8 @@ import Engine
 import TUI
 import Wording
 
-/// Draws the links between cards, and the wall of a partition.
+/// Draws the links between the nodes' cards, and the wall, which is the line between the sides of a
+/// partition.
 package struct LinkLayer {
   let pane: DiagramPane
   package let geometry: DiagramGeometry
@@ -105,14 +106,15 @@ package struct LinkLayer {
     guard pane.viewpoint == nil else { return pairs }
     let messages = scene.inFlightMessages
     for index in messages.indices { pairs.insert(messages[index].name.from, messages[index].name.to) }
-    // In a crowd, the links of lost messages would obscure those of live ones.
+    // In a crowd (a cluster too large for full cards), the links of lost messages would obscure those of live
+    // ones.
     if !geometry.arrangement.isCrowd {
       for loss in scene.losses { pairs.insert(loss.message.from, loss.message.to) }
     }
     return pairs
   }
 
-  /// Returns the direction that goes from the lower ID to the higher.
+  /// Returns the same link, directed from the lower ID to the higher.
   private static func normalized(_ direction: Direction) -> Direction {
     direction.from < direction.to ? direction : direction.reversed
   }

@@ -86,8 +86,8 @@ struct LinkPath {
     clip(source, target)
   }
 
-  /// Routes a path between two cells of a crowd. If they share a row or column, other cells are probably in
-  /// the way, so the path bends toward the center.
+  /// Routes a path between two nodes of a crowd (a cluster too large for full cards). If they share a row or
+  /// column but aren't adjacent, other nodes are probably in the way, so the path bends toward the center.
   init(from source: Rect, to target: Rect, inCrowdOf bounds: Rect) {
     let a = source.center
     let b = target.center
@@ -234,7 +234,7 @@ struct LinkPath {
     return every == 1 ? dots : dots.enumerated().filter { $0.offset % every == 0 }.map(\.element)
   }
 
-  /// Returns the fraction of the path at which it hits `wall`, or nil if it doesn't.
+  /// Returns the fraction of the path at which it hits a partition's `wall`, or nil if it doesn't.
   func crossing(_ wall: Wall) -> Double? {
     let steps = max(2, Int(length))
     let startSide = wall.side(of: points[0])

@@ -72,8 +72,8 @@ struct MessageLayer {
     var markers = messageMarkers()
     if !scene.losses.isEmpty { markers += lossMarkers() }
     markers += linkMarkers()
-    // Drop markers that would land on a card or on the partition wall. That happens when a card is right next
-    // to the wall.
+    // Drop markers that would land on a card or on the wall (the line that marks a partition). That happens
+    // when a card is right next to the wall.
     markers.removeAll {
       !bounds.contains($0.position) || occupiedCells.contains($0.position)
         || geometry.wall?.contains($0.position) == true
@@ -83,7 +83,7 @@ struct MessageLayer {
       occupiedCells.insert(
         Rect(x: label.position.x, y: label.position.y, width: label.text.columns, height: 1))
     }
-    // A crowd loses so many messages at the wall that their markers would hide the side labels.
+    // A large cluster loses so many messages at the wall that their markers would hide the side labels.
     if geometry.arrangement.isCrowd { markers.removeAll { occupiedCells.contains($0.position) } }
     for index in markers.indices { occupiedCells.insert(markers[index].position) }
     for index in markers.indices {
@@ -201,8 +201,8 @@ struct MessageLayer {
     return markers
   }
 
-  /// Returns whether a message can join a group in the same direction. Their symbols must be touching and
-  /// look alike, and neither may be selected.
+  /// Returns whether a message can join a group in the same direction. Their symbols must be within two
+  /// columns and one row of each other and look alike, and neither may be selected.
   private func canJoin(_ group: Group, _ cell: Point, _ index: Int, _ messages: [MessageView]) -> Bool {
     guard abs(group.position.x - cell.x) <= 2, abs(group.position.y - cell.y) <= 1 else { return false }
     let first = messages[group.firstIndex]
@@ -266,7 +266,7 @@ struct MessageLayer {
     if message.isClogged {
       symbol = theme.glyph(.clog)
       let timeLeft = scene.links[direction]?.cloggedUntil.map { " \(secondsText($0 - scene.now))" } ?? ""
-      // The short label gives the count for a group, and nothing else for a single message.
+      // The short label omits the kind, and includes the count only for a group.
       let shortLabel = count > 1 ? "\(count) clogged" : "clogged"
       labels =
         labels.prefix(1).map { "\($0) clogged\(timeLeft)" } + [shortLabel + timeLeft, shortLabel] + labels
@@ -303,8 +303,8 @@ struct MessageLayer {
 
   // MARK: - Links
 
-  /// Returns markers for cut, slow and lossy links. If both directions have the same faults, they share a
-  /// marker.
+  /// Returns markers for faulty links and the selected link. If both directions have the same faults, they
+  /// share a marker.
   private func linkMarkers() -> [Marker] {
     var markers: [Marker] = []
     // Usually no link has a fault and none is selected.

@@ -15,7 +15,7 @@ struct NodeCard {
   /// Whether the lesson chose which fields to show.
   var hasRequestedFields = false
 
-  /// The fields to show, as far as they fit.
+  /// The fields to show, if they fit.
   let rows: CardRows
 
   var isSelected = false
@@ -24,8 +24,8 @@ struct NodeCard {
   /// Whether the card is seen from another node's viewpoint, which hides its state.
   var isHidden = false
 
-  /// Whether the diagram shows a node's view. If so, the card hides what only the engine knows, such as
-  /// logical clocks and clock error.
+  /// Whether the diagram shows only what one node, the viewpoint, knows. If so, the card omits the fields
+  /// that only the engine knows: logical clocks and clock error.
   var hasViewpoint = false
 
   func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -39,7 +39,7 @@ struct NodeCard {
     let name = isTight ? node.name : title
     let isTooLong = !badge.isEmpty && name.columns + badge.columns + 9 > rect.width
     let isBadgeAtBottom = isTooLong && note(width: rect.width).isEmpty
-    // A frozen or crashed node can lose its badge, because the bottom border says the same thing.
+    // A frozen or crashed node doesn't need its badge, because the bottom border says the same thing.
     let badge = isBadgeAtBottom || (isTooLong && node.condition != .up) ? "" : badge
     let title = name.truncated(to: max(3, rect.width - 6 - (badge.isEmpty ? 0 : badge.columns + 3)))
     let inner = rect.inset(by: 1)

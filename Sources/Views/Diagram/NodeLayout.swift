@@ -42,7 +42,7 @@ struct NodeLayout {
     let bottom = ys.max() ?? 1
     let left = xs.min() ?? 0
     let right = xs.max() ?? 1
-    // A ring that looks more than four times as wide as it is tall no longer reads as a ring.
+    // A ring stops looking like one beyond an aspect ratio of 4:1, and a row is as tall as two columns.
     let width = min(rect.width, max(rect.height * 8, cardSize.width * 4))
     let start = rect.x + (rect.width - width) / 2
     return unitPoints.map { point in
@@ -98,7 +98,7 @@ struct NodeLayout {
   }
 
   /// Returns the nodes in each column. Tiers come from the node names if possible, and then from the groups.
-  /// Failing that, the first node goes in front of all the others.
+  /// Failing that, the first node gets the leftmost column to itself.
   private func tiers(_ count: Int) -> [[Int]] {
     if !topology.tiers.isEmpty { return topology.tiers.flatMap(splitIntoColumns) }
     let groups = topology.groups.map(\.members)
@@ -135,7 +135,7 @@ struct NodeLayout {
     return origins
   }
 
-  /// Places the regions' boxes side by side, with space for a wall between them.
+  /// Places the regions' boxes side by side, with space between them for the line that marks a partition.
   private func regions() -> Placement? {
     let groups = topology.groups.map(\.members)
     let ungrouped = (0..<topology.nodeCount).filter { index in !groups.contains { $0.contains(index) } }

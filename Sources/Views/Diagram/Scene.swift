@@ -30,6 +30,7 @@ extension LinkView {
 }
 
 extension NodeView {
+  /// Whether the current settings leave the node unused, so that it isn't drawn.
   package var isSpare: Bool { inspection?.isSpare == true }
 
   /// The badge for the node's card: its role, or `DOWN` or `FROZEN`.
@@ -69,10 +70,11 @@ package struct Direction: Hashable, Sendable {
 package struct Scene: Sendable {
   package var shape: Shape
 
-  /// The field that determines a node's color, such as its term.
+  /// The field that holds a node's epoch, such as Raft's term. It determines the node's color.
   package let epochField: String?
 
-  /// The list field, such as a log, that each card summarizes in one line. See `Strip`.
+  /// The list field, such as a log, that each node's card summarizes in one line, called a strip. See
+  /// `Strip`.
   package let stripField: String?
 
   /// The prefix of epoch labels, such as `T` for "term".
@@ -100,10 +102,11 @@ package struct Scene: Sendable {
   /// The crashed nodes that store `stripField` on disk, so that its value survives the crash.
   package var nodesWithDurableStrip: Set<NodeID> = []
 
-  /// In a node's view, the last message that the node received from each peer.
+  /// When showing only what one node knows, the last message that the node received from each peer.
   package var lastHeard: [NodeID: HeardMessage] = [:]
 
-  /// In a node's view, the name of the node's field that lists each peer, such as `suspects`.
+  /// When showing only what one node knows, the name of its field that mentions each peer, such as
+  /// `suspects`.
   package var mentioningFields: [NodeID: String] = [:]
 
   package init(
@@ -149,7 +152,7 @@ package struct Scene: Sendable {
     for index in world.losses(since: now - Self.lossDisplayDuration, inLast: 2_000) {
       let record = world.traceView(index)
       guard let message = record.message else { continue }
-      // The partition has healed, so there's no wall to draw this loss at.
+      // The partition has healed, so there's no dividing line at which to draw this loss.
       if record.lossReason == .partition, sides.isEmpty { continue }
       // Keep only the most recent loss in each direction.
       if losses.contains(where: { $0.message.from == message.from && $0.message.to == message.to }) {

@@ -4,7 +4,7 @@ import TUI
 /// The size of one side of a partition. If the system votes, only voting nodes count.
 struct SideSize {
   let nodeCount: Int
-  /// The number of nodes in the whole cluster.
+  /// The number of nodes that count, on all sides together.
   let total: Int
   /// Whether the system votes, so that majorities matter.
   let isVoting: Bool
@@ -38,8 +38,8 @@ struct SideSize {
   var shortText: String { "\(nodeCount) of \(total)" }
   var fractionText: String { "\(nodeCount)/\(total)" }
 
-  /// Finds a position for a label in one of the wall's areas, as close to the wall as possible and clear of
-  /// cards. The label covers links only if `mayCross` is set.
+  /// Finds a position for a label in one of the areas that the partition's wall separates, as close to the
+  /// wall as possible and clear of cards. The label covers links only if `mayCoverLinks` is set.
   static func labelPosition(
     width: Int, in area: Int, of wall: Wall, cards: [Rect], linkCells: CellSet, mayCoverLinks: Bool
   ) -> Point? {
@@ -96,7 +96,8 @@ extension NodeCard {
       return "side \(name)"
     }
 
-    /// Returns a Roman numeral, which can't be mistaken for a node's name or a key.
+    /// Returns a Roman numeral, which can't be mistaken for a node's name or a keyboard shortcut. Sides
+    /// beyond the tenth get Arabic numerals.
     static func numeral(_ side: Int) -> String {
       let numerals = ["I", "II", "III", "IV", "V", "VI", "VII", "VIII", "IX", "X"]
       return numerals.indices.contains(side) ? numerals[side] : "\(side + 1)"

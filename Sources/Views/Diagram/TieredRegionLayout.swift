@@ -5,18 +5,19 @@ import TUI
 /// databases.
 struct TieredRegionLayout {
   let size: CardSize
+  /// Each node's box on the screen, keyed by node index.
   private(set) var cards: [Int: Rect] = [:]
   private(set) var regions: [(name: String, members: [Int], rect: Rect)] = []
 
-  /// Returns nil if there are clients or no tiers, if a node isn't in exactly one region, or if not even the
-  /// names fit.
+  /// Returns nil unless the topology has tiers, has no clients, and puts each node in exactly one region.
+  /// Also returns nil if the node names don't fit.
   init?(_ topology: Topology, in rect: Rect) {
     let groups = topology.groups
     let tiers = topology.tiers
     guard !tiers.isEmpty, topology.nearestNodes.isEmpty,
       groups.flatMap(\.members).sorted() == Array(0..<topology.nodeCount)
     else { return nil }
-    // Leave space between regions for their messages and for a partition wall.
+    // Leave space between regions for their messages and for the line that marks a partition.
     let gap = rect.width < 70 ? 3 : rect.width / 6
     let width = (rect.width - gap * (groups.count - 1)) / groups.count
     let height = rect.height - 2

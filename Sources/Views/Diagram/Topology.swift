@@ -4,7 +4,8 @@ import TUI
 /// The structure of a cluster, which is all that its arrangement depends on. It excludes anything that
 /// changes as time passes.
 ///
-/// Members are numbered from 0, first the nodes and then the clients, skipping spare nodes.
+/// Members are numbered from 0, first the nodes and then the clients, skipping spare nodes (those that the
+/// current settings leave unused).
 package struct Topology: Hashable {
   var shape: Shape
   var nodeCount: Int
@@ -21,8 +22,8 @@ package struct Topology: Hashable {
   /// The width of the longest node name, in columns.
   var maxNameWidth = 2
 
-  /// Maps each member's number to its endpoint index. It's empty if there are no spare nodes, because then
-  /// the two are equal.
+  /// Maps each member's number to the index of its `NodeID`. It's empty if there are no spare nodes, because
+  /// then the two are equal.
   var endpoints: [Int] = []
 
   init(

@@ -2,8 +2,8 @@ import TUI
 
 /// The line drawn between the sides of a partition.
 ///
-/// A wall consists of horizontal and vertical segments. The search for one minimizes the number of corners,
-/// and the number of working links that it crosses.
+/// A wall consists of horizontal and vertical segments. The search favors walls that have few corners and
+/// cross few working links. A card is the box that shows a node.
 struct Wall {
   let bounds: Rect
 
@@ -153,8 +153,8 @@ struct Wall {
   /// The highest cost that's accepted without looking for alternatives, about that of three corners.
   private static let acceptableCost = 10
 
-  /// Finds the best one or two cards to wall off from the rest of their side, for when another side lies
-  /// between that side's cards. The returned cost includes the cheapest enclosure that could follow.
+  /// Finds the best one or two cards to wall off from the rest of their side, which helps when the sides are
+  /// interleaved. The returned cost includes the cheapest enclosure that could follow.
   private static func bestPartialEnclosure(
     _ sides: [[Rect]], _ remainingCards: [[Int]], _ links: [[LineSegment]], _ bounds: Rect
   ) -> Enclosure? {

@@ -1,7 +1,7 @@
 import TUI
 
-/// An area with horizontal and vertical edges that contains some cards and excludes others. A `Wall` runs
-/// along its boundary.
+/// An area with horizontal and vertical edges that contains some cards and excludes others. A card is the box
+/// that shows a node. The `Wall` that marks a partition runs along the area's boundary.
 struct WallRegion {
   private let bounds: Rect
 
@@ -44,8 +44,8 @@ struct WallRegion {
     }
   }
 
-  /// Returns the staircase with the fewest steps, from top to bottom. Each step gives the row where a
-  /// vertical segment starts and its column, which moves left with every step. A column outside `bounds`
+  /// Returns the staircase with the fewest steps, from top to bottom. Each step is a vertical segment, given
+  /// by its first row and its column. Each is farther left than the one before. A column outside `bounds`
   /// means that there's no segment.
   private static func steps(
     _ inside: [Rect], _ outside: [Rect], _ bounds: Rect

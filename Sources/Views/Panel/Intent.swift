@@ -29,6 +29,7 @@ package enum Intent: Sendable {
   /// Moves the playhead to the event at a trace index.
   case jump(toEvent: Int)
   case switchBranch(toNext: Bool)
+  /// Opens a side-by-side comparison of two named runs.
   case compare(String, with: String)
 
   // The run
@@ -41,9 +42,9 @@ package enum Intent: Sendable {
   // The lesson
   /// Records the learner's answer to an exercise, such as the order of two events, for the lesson to check.
   case record(Claim)
-  /// Picks an option of the open question, counting from 1.
+  /// Chooses an answer to the current multiple-choice question, counting from 1.
   case pick(option: Int)
-  /// Sets the learner's confidence, from 1 to 3, or clears it.
+  /// Sets the learner's confidence in an answer, from 1 to 3. Nil clears it.
   case rate(confidence: Int?)
 
   /// Shows a message in the status line. The hint is dropped first when space is tight.

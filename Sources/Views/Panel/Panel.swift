@@ -3,8 +3,8 @@ import TUI
 /// A part of the screen that shows one aspect of a run.
 ///
 /// A panel owns its cursor and its caches, and nothing else. It reads the run from a `ViewContext` and asks
-/// for changes by returning intents. Only `info` and `draw` have no default. To add a panel, give it a folder
-/// and list it in `PanelCatalog.swift`.
+/// for changes by returning intents. Only `info`, `init()` and `draw` have no default implementation. To add
+/// a panel, give it a folder and list it in `PanelCatalog.swift`.
 protocol Panel: Sendable {
   static var info: PanelInfo { get }
 
@@ -25,13 +25,14 @@ protocol Panel: Sendable {
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame)
 
-  /// Returns the panel's content as lines of text, for plain mode.
+  /// Returns the panel's content as lines of text, for the line-oriented plain mode.
   func describe(in context: ViewContext) -> [String]
 
   /// Returns what the footer, the status line and the keyboard need to know about the panel right now.
   func status(in context: ViewContext) -> PanelStatus
 
-  /// Handles an event. Returns the changes to make to the run, or nil to get the event's default behavior.
+  /// Handles an event. Returns the changes that the panel requests, or nil to get the event's default
+  /// behavior.
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]?
 }
 
@@ -72,7 +73,8 @@ struct PreferredSize: Equatable, Sendable {
 
 /// The state that all panels share while one frame is drawn.
 package struct PanelFrame {
-  /// The state of the cluster. In a node's view, it includes only what that node knows.
+  /// The state of the cluster. If the learner has switched to one node's view, it includes only what that
+  /// node knows.
   package let scene: Scene
 
   package let theme: Theme
@@ -100,7 +102,8 @@ package struct PanelStatus {
   /// the lesson is waiting for the learner to act.
   package var actionPrompt: String?
 
-  /// The argument of the `view` command that reproduces what the panel shows, for the `v` cycle.
+  /// The argument of the `view` command that reproduces what the panel shows. The `v` key uses it to cycle
+  /// through the views.
   var viewArgument = ""
 
   /// Whether the panel stays open in the main area when the learner presses Esc.

@@ -3,7 +3,8 @@ import Conditions
 import Engine
 import TUI
 
-/// An input event for a panel. The default behavior described for a case applies if the panel returns nil.
+/// An input event for a panel. If the panel's `handle` returns nil, the event gets the default behavior
+/// described on its case.
 package enum PanelEvent: Sendable {
   /// An arrow key. By default, it moves the selection in the cluster.
   case move(Move)
@@ -20,7 +21,7 @@ package enum PanelEvent: Sendable {
   case scroll(Int)
   /// A search for `ViewContext.searchText`, where `step` is 1 for the next match and -1 for the previous one.
   case find(step: Int, isNewSearch: Bool)
-  /// The learner asked why. By default, the selection is explained.
+  /// The learner pressed the "why?" key, which asks for a cause. By default, it explains the selection.
   case why
   /// One of `PanelInfo.commands`.
   case command(PanelCommand)
@@ -76,7 +77,7 @@ package enum PanelCommand: Hashable, Sendable {
   package enum Scale: String, CaseIterable, Sendable { case finer, coarser, usual }
 
   case scale(Scale)
-  /// Submits the learner's answer for the causal order of the two picked events.
+  /// Submits the learner's answer for the causal order of the two events marked in the space-time diagram.
   case labelPicks(CausalOrder)
   /// Submits the learner's answer for the causal order of two events that are given by name.
   case labelEvents(EventLabel)

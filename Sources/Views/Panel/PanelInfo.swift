@@ -2,7 +2,7 @@ import Conditions
 import Engine
 import TUI
 
-/// The identifier of a panel or a bar.
+/// The identifier of a panel, or of one of the screen's bars: the title, the status line or the footer.
 package struct PanelID: Hashable, Sendable {
   package let rawValue: String
   init(_ rawValue: String) { self.rawValue = rawValue }
@@ -73,7 +73,7 @@ package struct PanelInfo: Sendable {
     /// without this trait is replaced by a placeholder.
     static let supportsViewpoint = Traits(rawValue: 1 << 0)
 
-    /// Tab reaches the panel before the ones that the lesson opens.
+    /// In the tab order, the panel comes before the ones that the lesson opens.
     static let primary = Traits(rawValue: 1 << 1)
 
     /// `/` searches this panel instead of the events.
@@ -107,7 +107,8 @@ package struct ViewInfo: Sendable {
   /// Parses the optional argument after the name, which arrives in `PanelEvent.show`.
   package var parseArgument: (@Sendable (inout TokenReader) throws(Diagnostic) -> String)?
 
-  /// Returns the arguments that `v` cycles through. By default, the view appears once, with no argument.
+  /// Returns the arguments that the `v` key cycles through. By default, the view appears once, with no
+  /// argument.
   var cycle: @Sendable (ViewContext) -> [String] = { _ in [""] }
 
   var placement = Placement.besideCluster

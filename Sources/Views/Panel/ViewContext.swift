@@ -18,7 +18,7 @@ package struct ViewContext {
   let progress: any ProgressReporting
   package var focus: PanelID
 
-  /// The panel in the main area, which normally shows the cluster.
+  /// The panel in the screen's main area. It's normally the cluster diagram.
   let stage: PanelID
 
   private let isSpaceTimeDismissed: Bool
@@ -37,7 +37,7 @@ package struct ViewContext {
   package var isPlaying = false
   package var isReplay = false
 
-  /// Whether the page has a scripted run that hasn't started yet.
+  /// Whether the lesson page has a scripted run that hasn't started yet.
   package var isBeforeRun = false
 
   /// Whether the page's run has reached its end and can't be played any further.
@@ -95,7 +95,7 @@ package struct ViewContext {
   /// Converts a true time to what the viewpoint's clock showed at that moment.
   package func localTime(_ instant: Instant) -> Instant { localClock?.reading(at: instant) ?? instant }
 
-  /// Returns whether the viewpoint knows a node's state and events.
+  /// Returns whether a node's state and events may be shown: either it's the viewpoint, or there is none.
   func canSee(_ node: NodeID?) -> Bool { viewpoint == nil || viewpoint == node }
 
   // MARK: The screen

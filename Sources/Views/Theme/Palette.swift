@@ -9,7 +9,7 @@ package enum Role: CaseIterable, Sendable {
   /// Headings, the current time and the playhead.
   case accent
   case frame, focusedFrame
-  /// An idle link, and a link that's carrying a message.
+  /// `wire` is an idle link, and `activeWire` is one that's carrying a message.
   case wire, activeWire
   case good, waiting, bad
   /// What the next command would act on.
@@ -35,8 +35,8 @@ package struct Palette: Equatable, Sendable {
     }
   }
 
-  /// Returns the color that identifies an epoch or a node. Colors repeat, so they only supplement its number
-  /// or name.
+  /// Returns the color that identifies an epoch or a node. Colors repeat, so always show the number or name
+  /// as well.
   package func identityColor(_ index: Int) -> Style {
     let colors: [Int16] =
       switch variant {
