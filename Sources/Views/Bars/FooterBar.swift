@@ -31,8 +31,8 @@ package struct FooterBar: Pane {
     }
   }
 
-  /// Returns the key whose item is drawn at a point, or nil if there's no item there or it covers several
-  /// keys.
+  /// Returns the key whose item is drawn at a point, or nil if there's no item there or the item stands for
+  /// several keys, such as `up down`.
   package func key(at point: Point, in rect: Rect) -> Key? {
     let rows = rows(width: rect.width - 2, count: rect.height)
     guard rows.indices.contains(point.y - rect.y) else { return nil }
@@ -49,8 +49,8 @@ package struct FooterBar: Pane {
   private typealias Item = (key: String, label: String)
   private static let ellipsis = "…"
 
-  /// Breaks the items into at most `count` rows. If they don't all fit, an ellipsis replaces the last ones
-  /// before the pinned items.
+  /// Breaks the items into at most `count` rows. If they don't all fit, an ellipsis replaces as many of the
+  /// last unpinned items as necessary.
   private func rows(width: Int, count: Int) -> [[Item]] {
     let itemWidths = items.map(Self.displayWidth)
     let trailingWidths = [1] + itemWidths.suffix(pinnedCount)

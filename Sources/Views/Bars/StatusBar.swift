@@ -13,8 +13,8 @@ package struct StatusBar: Pane {
     self.theme = theme
   }
 
-  /// Removes the backticks around code spans, because the status bar draws everything in one style. A
-  /// lesson's pause message can contain them.
+  /// Removes the backticks around code spans, which a lesson's pause message can contain. The status bar
+  /// draws everything in one style.
   private static func withoutCodeMarkers(_ text: String) -> String {
     guard text.contains("`") else { return text }
     return wrapped(text, width: text.columns).joined(separator: " ")

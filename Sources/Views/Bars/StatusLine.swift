@@ -5,7 +5,8 @@ package struct StatusLine: Sendable {
   /// A hint about which keys to press next. It's dropped first when space is tight.
   var hint: String?
 
-  /// Whether the lesson page already says the same thing, so that plain mode can skip the message.
+  /// Whether the lesson page already says the same thing, in which case plain (line-by-line) mode skips the
+  /// message.
   package var repeatsPage: Bool
 
   package init(text: String, hint: String? = nil, repeatsPage: Bool = false) {
@@ -26,7 +27,7 @@ package enum StatusHint {
   package static let returnToLatest = "G jumps to the latest moment."
   package static let findEarlier = "n finds an earlier one."
 
-  /// Returns the hint for a selected link.
+  /// Returns the hint for a selected link. `isChanged` is whether its delay differs from the default.
   package static func linkKeys(isCut: Bool, isChanged: Bool) -> String {
     let cutHint = isCut ? "x restores it" : "x cuts this direction"
     return "\(cutHint), \(isChanged ? "s resets its delay" : "s slows both")."

@@ -21,7 +21,7 @@ struct Chart {
   var gauge: Gauge?
   /// The gauge's value right now. `values` doesn't include it until the current column's interval ends.
   var currentValue: Int?
-  /// A second series, drawn as a line above the filled one, along with the names of both.
+  /// A second series, drawn as a line above the bars. `name` labels the line, and `fillName` labels the bars.
   var line: (values: [Int?], name: String, fillName: String)?
   /// Whether the system defines this chart, as opposed to the built-in ones.
   var isSystemDefined = false
@@ -97,7 +97,8 @@ package struct ChartColumns {
   /// The duration of one column, in microseconds.
   package let columnDuration: Int64
 
-  /// Merges buckets until there are at most `maxColumns`, and each lasts at least 100 ms.
+  /// Merges buckets until there are at most `maxColumns` and each lasts at least 100 ms. A column never
+  /// merges more than 1,000 buckets.
   package init(_ series: RunSeries, maxColumns: Int) {
     var factor = 1
     let factors = [2, 3, 4, 5, 6, 8, 10, 12, 15, 20, 24, 30, 40, 50, 60, 80, 100, 150, 200, 300, 500, 1000]

@@ -3,7 +3,8 @@ import Sessions
 import TUI
 import Wording
 
-/// Draws a chart over time for each quantity, and one for each node's load.
+/// Draws charts of the run over time: the system's own series, built-in ones such as throughput and latency,
+/// and each node's load.
 package struct ChartsPane: Pane {
   var series: RunSeries
   var roster: Roster
@@ -18,7 +19,7 @@ package struct ChartsPane: Pane {
   package var pendingCount = 0
   var now: Instant
   var markers: [TimelinePane.Marker]
-  /// The instant whose values are shown, or nil for the last complete column.
+  /// The instant whose values are printed next to the charts, or nil for the latest values.
   var cursor: Instant?
   var theme: Theme
   var isFocused: Bool
@@ -62,7 +63,7 @@ package struct ChartsPane: Pane {
     Rect(x: rect.x + 2, y: rect.y + 1, width: max(0, rect.width - 4), height: max(0, rect.height - 2))
   }
 
-  /// Splits a wide pane into two side-by-side areas.
+  /// Returns two side-by-side areas for a wide pane, or a single area otherwise.
   private static func areas(_ content: Rect) -> [Rect] {
     guard content.width >= 90 else { return [content] }
     let width = (content.width - 3) / 2
@@ -226,6 +227,7 @@ package struct ChartsPane: Pane {
     canvas.write(title.truncated(to: titleWidth), at: Point(rect.x, rect.y), style: theme.style(.muted))
     canvas.write(
       value, at: Point(rect.maxX - value.columns, rect.y), style: Style(attributes: .bold))
+    /// Draws a chart's bars, on a scale where the value `top` fills the plot's height.
     drawColumns(chart, top: chart.axisMax, columns, on: &canvas, in: drawScale(chart, on: &canvas, in: rect))
   }
 

@@ -5,7 +5,7 @@ import Wording
 
 extension PanelID { package static let chart = PanelID("chart") }
 
-/// Charts of the run over time, with a cursor for reading off values.
+/// Charts of the run over time, with a cursor for reading the values at a given time.
 struct ChartsPanel: Panel {
   static let info = PanelInfo(
     id: .chart, title: "The charts panel", traits: [.primary, .scrollable],

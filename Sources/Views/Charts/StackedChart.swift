@@ -28,7 +28,8 @@ extension SeriesSchema.Unit {
 }
 
 extension ChartColumns {
-  /// Returns one chart per title, in the system's order. Series that share a title are stacked.
+  /// Returns one chart per title, in the order that the system declares them. Series that share a title are
+  /// stacked.
   func charts(of allSeries: [SystemSeries]) -> [Chart] {
     var titles: [String] = []
     for series in allSeries where !titles.contains(series.schema.chart) { titles.append(series.schema.chart) }
@@ -83,7 +84,8 @@ extension Chart {
     }
   }
 
-  /// Returns the last column up to `column` that has data. A system's series has none for the current second.
+  /// Returns the last column up to `column` that has data. A system-defined series has none for the current
+  /// second. For a built-in chart, it returns `column`.
   func lastColumnWithData(through column: Int) -> Int {
     guard isSystemDefined else { return column }
     return values.prefix(column + 1).lastIndex { $0 != nil } ?? column

@@ -3,8 +3,8 @@ import Sessions
 import TUI
 import Wording
 
-/// Compares two runs at the same instant. It shows both clusters, a list of their differences, and both
-/// timelines.
+/// Compares two runs at the same instant. It shows both cluster diagrams, a list of their differences, and
+/// both timelines.
 package struct ComparePane: Pane {
   /// Everything needed to draw one of the two runs.
   package struct Side {
@@ -99,8 +99,8 @@ package struct ComparePane: Pane {
       differences = list
     }
 
-    /// Returns each visible run's index and the area for its cluster. The clusters go side by side unless the
-    /// area looks taller than it is wide.
+    /// Returns each visible run's index and the area for its diagram. The diagrams go side by side, unless
+    /// the area looks taller than it is wide. (A terminal cell is about twice as tall as it is wide.)
     func diagramRects(focusedIndex: Int) -> [(Int, Rect)] {
       if showsOneRun { return [(focusedIndex, diagrams)] }
       let isTall = diagrams.height * 2 > diagrams.width
@@ -118,7 +118,7 @@ package struct ComparePane: Pane {
     }
   }
 
-  // MARK: - The clusters
+  // MARK: - Cluster diagrams
 
   private func drawDiagram(_ index: Int, on canvas: inout Canvas, in rect: Rect) {
     let side = sides[index]
@@ -129,7 +129,7 @@ package struct ComparePane: Pane {
     canvas.withClip(to: linkLayer.geometry.bounds) { canvas in
       for id in Set(differences.compactMap(\.node)) {
         guard let card = linkLayer.geometry.arrangement.cards[id.index], card.width > 0 else { continue }
-        // Mark the card's top right corner, or the end of the text if the card has no border.
+        // Mark the top right corner of the node's card (its box), or the end of its text if it has no border.
         let lastColumn = (card.x..<card.maxX).last { canvas[Point($0, card.y)].scalar != " " } ?? card.x
         let position = Point(min(card.maxX - 1, lastColumn + 2), card.y)
         canvas[position] = Cell("≠", theme.style(.waiting).adding([.bold, .reverse]))
@@ -162,17 +162,17 @@ package struct ComparePane: Pane {
   private func drawDifferenceRows(on canvas: inout Canvas, in bounds: Rect) {
     // Use as few columns as possible, to avoid truncating values, and balance their heights.
     let neededColumns = (differences.count + bounds.height - 1) / max(1, bounds.height)
-    let columns = max(1, min(neededColumns, bounds.width / 38))
-    let width = bounds.width / columns
-    let capacity = columns * bounds.height
-    let rows = min(bounds.height, (differences.count + columns - 1) / columns)
+    let columnCount = max(1, min(neededColumns, bounds.width / 38))
+    let width = bounds.width / columnCount
+    let capacity = columnCount * bounds.height
+    let rowCount = min(bounds.height, (differences.count + columnCount - 1) / columnCount)
     let isTruncated = differences.count > capacity
     for (index, difference) in differences.prefix(isTruncated ? capacity - 1 : capacity).enumerated() {
-      let position = Point(bounds.x + index / rows * width, bounds.y + index % rows)
+      let position = Point(bounds.x + index / rowCount * width, bounds.y + index % rowCount)
       canvas.write(spans(difference, width: width - 2), at: position, width: width - 2)
     }
     if isTruncated {
-      let position = Point(bounds.x + (columns - 1) * width, bounds.maxY - 1)
+      let position = Point(bounds.x + (columnCount - 1) * width, bounds.maxY - 1)
       canvas.write(
         [Span("and \(differences.count - capacity + 1) more", theme.style(.muted))], at: position,
         width: width - 2

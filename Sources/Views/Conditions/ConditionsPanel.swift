@@ -3,7 +3,7 @@ import TUI
 
 extension PanelID { static let conditions = PanelID("conditions") }
 
-/// The page's conditions and the lesson file's errors, shown in author mode.
+/// A panel for lesson authors that shows the current page's conditions and the lesson file's errors.
 struct ConditionsPanel: Panel {
   static let info = PanelInfo(
     id: .conditions, title: "The conditions", traits: [.supportsViewpoint, .primary, .scrollable, .automatic])
@@ -71,6 +71,6 @@ struct ConditionsPane: Pane {
 }
 
 extension String {
-  /// The text with its inline markup neutralized.
+  /// The text with its backticks and double asterisks replaced, so that they aren't parsed as markup.
   fileprivate var withoutMarkup: String { String(map { $0 == "`" ? "'" : $0 }).replacing("**", with: "*") }
 }

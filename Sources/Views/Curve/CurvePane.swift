@@ -1,6 +1,6 @@
 import TUI
 
-/// Draws a scatter plot with one point per run, joined by dotted lines. Both axes start at 0.
+/// Draws a scatter plot with one point per run. A dotted line joins the finished runs. Both axes start at 0.
 struct CurvePane: Pane {
   /// One run's point on the plot.
   struct Sample {
@@ -64,7 +64,7 @@ struct CurvePane: Pane {
     for (point, position) in zip(points, positions) { drawLabel(point, at: position, on: &canvas, in: plot) }
   }
 
-  /// Returns each point's cell, leaving space for a label to the right of the last one.
+  /// Returns each sample's screen position, leaving space for a label after the rightmost one.
   private func positions(in plot: Rect) -> [Point] {
     let labelWidth = points.map { label($0).columns }.max() ?? 0
     let width = Double(plot.width - 1 - min(labelWidth + 2, plot.width / 3))

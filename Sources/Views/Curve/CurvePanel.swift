@@ -5,7 +5,7 @@ import Wording
 
 extension PanelID { static let curve = PanelID("curve") }
 
-/// A plot with one point per run, such as throughput against the number of servers.
+/// A plot with one point per run, showing, for example, throughput against the number of servers.
 struct CurvePanel: Panel {
   static let info = PanelInfo(
     id: .curve, title: "The curve", traits: .scrollable,

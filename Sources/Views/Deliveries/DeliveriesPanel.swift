@@ -97,7 +97,8 @@ struct DeliveriesPanel: Panel {
   }
 }
 
-/// A group of messages in flight that have the same content and share a sender or a receiver.
+/// One line of the list: a group of in-flight messages that have the same content and share a sender or a
+/// receiver.
 package struct DeliveryLine: Sendable {
   private(set) var messages: [MessageName]
   /// The payload, without its empty fields.

@@ -1,7 +1,7 @@
 import Engine
 import Wording
 
-/// Criteria that select the events to list. An event has to match all that are set.
+/// Criteria that select the events to list. An event has to match every criterion that isn't nil.
 package struct EventFilter: Hashable, Sendable {
   package var node: String?
   package var kind: TraceView.Kind?
@@ -56,11 +56,12 @@ package struct EventScan: Sendable {
   private(set) var currentQuery: Query?
   /// The trace indices of the matches so far, oldest first.
   package private(set) var matches: [Int] = []
-  /// The first trace index that has been scanned.
+  /// The lowest trace index that has been scanned.
   private var scannedStart = 0
-  /// One past the last trace index that has been scanned.
+  /// One past the highest trace index that has been scanned.
   private var scannedEnd = 0
 
+  /// Whether the scan has reached the start of the trace.
   package var isComplete: Bool { scannedStart == 0 }
 
   package init() {}

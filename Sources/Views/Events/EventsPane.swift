@@ -12,6 +12,7 @@ package struct EventsPane: Pane {
   package var theme: Theme
   /// The trace index of the highlighted event.
   package var selected: Int?
+  /// If set, only the events that this node knows about are shown.
   package var viewpoint: NodeID?
   package var isFocused: Bool
   /// Whether the last of `records` is the event at the playhead, which is marked with `now`.
@@ -23,7 +24,7 @@ package struct EventsPane: Pane {
   package var matchCountText = ""
   /// The text on the bottom border.
   package var note = ""
-  /// The viewpoint's clock, or nil to show true time.
+  /// The clock of the `viewpoint` node, or nil to show true time.
   package var localClock: ClockHistory?
 
   package init(

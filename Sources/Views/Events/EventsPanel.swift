@@ -51,8 +51,8 @@ struct EventsPanel: Panel {
       && scan.matches.count < neededCount(rows: context.size.height, in: context)
   }
 
-  /// Scans the trace for matching events. A text filter is slow, so it stops once there are enough matches to
-  /// fill `rows` rows above the cursor.
+  /// Scans the trace for matching events. Matching text is slow, so with a text filter the scan stops once
+  /// there are enough matches to fill `rows` rows above the cursor.
   private mutating func load(rows: Int, limit: Int = scanLimit, in context: ViewContext) {
     guard isFiltered(in: context) else { return }
     let query = EventScan.Query(
@@ -201,10 +201,10 @@ struct EventsPanel: Panel {
     let world = context.world
     let needle = context.searchText.lowercased()
     let quoted = quotedForMessage(context.searchText)
-    let total = Double(min(Self.scanLimit, list.count))
+    let scanCount = Double(min(Self.scanLimit, list.count))
     context.progress.start("Looking for \(quoted)")
     for (count, row) in zip(1...Self.scanLimit, rows) {
-      if count % 500 == 0, !context.progress.report(Double(count) / total) { break }
+      if count % 500 == 0, !context.progress.report(Double(count) / scanCount) { break }
       guard EventScan.searchableText(world.traceView(list[row]), world.roster).contains(needle) else {
         continue
       }

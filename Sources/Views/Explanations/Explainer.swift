@@ -17,9 +17,9 @@ package struct Explanation: Equatable, Sendable {
   package var origin: Origin?
 }
 
-/// Finds the event that caused a node's state, a link's state, a message, a marker or another event.
+/// Finds the event that caused a node's state, a link's state, a message, a timeline marker or another event.
 ///
-/// In a node's view, it reveals only what that node could know.
+/// If the screen shows a single node's view, it reveals only what that node (the viewpoint) could know.
 package struct Explainer {
   /// The maximum number of events to scan when looking for a send or a handler.
   private static let scanLimit = 200_000
@@ -117,7 +117,7 @@ package struct Explainer {
       ? "became empty" : "\(difference.isAppend ? "got" : "became") \(difference.text)"
   }
 
-  /// Lists the fields that differ between two states of a node.
+  /// Lists up to three fields that differ between two states of a node.
   private static func changedFields(_ old: [Field], _ new: [Field]) -> String {
     let changed = new.filter { !old.contains($0) }.map { field in
       let difference = ValueDifference(
@@ -250,7 +250,8 @@ package struct Explainer {
     }
   }
 
-  /// Returns the trace index of the command that an event directly follows. Nodes can't see commands.
+  /// Returns the trace index of the command that an event directly follows. Returns nil in a node's view,
+  /// because nodes can't see commands.
   private func precedingCommand(of event: TraceEvent) -> Int? {
     guard viewpoint == nil, event.index > 0 else { return nil }
     let previous = world.traceEvent(event.index - 1)
@@ -315,7 +316,7 @@ package struct Explainer {
     if let viewpoint {
       return Explanation(text: "\(roster.name(viewpoint)) can't see markers. Press V to exit.")
     }
-    // The trace ends at the playhead, so its last landmark is the most recent command or violation.
+    // The trace ends at the playhead, so its last landmark (a command or a violation) is the most recent one.
     let landmark = world.landmarkCount > 0 ? world.traceIndex(ofLandmark: world.landmarkCount - 1) : nil
     if world.epochChangeCount > 1 {
       let epoch = world.epochChange(world.epochChangeCount - 1)

@@ -14,7 +14,7 @@ package struct GoalExplainer {
       origin: part.lastChange.map { Explanation.Origin(event: $0.traceIndex, at: $0.instant) })
   }
 
-  /// Returns a shorter explanation, for a list of all parts.
+  /// Returns a shorter explanation than `explain(_:)`, for use in a list of all the goal's parts.
   package func summary(of part: GoalPartHistory) -> String {
     if let runs = part.queriedRuns { return "checks \(describe(runs))" }
     guard let last = part.lastChange else { return part.holds ? "since the start" : "not yet" }

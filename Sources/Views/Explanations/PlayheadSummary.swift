@@ -2,7 +2,8 @@ import Engine
 import Sessions
 import Wording
 
-/// Describes the last event at or before the playhead, as far as the viewpoint knows about it.
+/// Describes the last event at or before the playhead. In a single node's view, it describes the last event
+/// that the node knows about.
 package struct PlayheadSummary {
   private let context: ViewContext
   private let isBrief: Bool
@@ -28,7 +29,8 @@ package struct PlayheadSummary {
     world.stopReason.map { $0.message(in: world.roster).capitalizedFirst + "." }
   }
 
-  /// The message to show after a seek: the new time, and the last event at or before it.
+  /// The message to show after a seek: the new time and usually the last event at or before it, or else the
+  /// reason that the simulation stopped.
   package var seekMessage: String {
     if let stopReason { return stopReason }
     let time = "At \(stopwatchText(context.now))."

@@ -4,8 +4,8 @@ import Wording
 
 /// The tasks in one of the system's tables, arranged in rows by worker.
 ///
-/// The table's first column is the worker, and its second is the task's name. It also needs `begin` and
-/// `end`, which is empty while the task runs. If there's a `state` column, each state gets its own fill
+/// The table's first column is the worker, and its second is the task's name. It also needs `begin` and `end`
+/// columns, and `end` is empty while the task runs. If there's a `state` column, each state gets its own fill
 /// character, so that the bars can be told apart without color.
 struct GanttChart {
   /// One task, with its times in microseconds. `end` is nil while it's running.
@@ -13,7 +13,8 @@ struct GanttChart {
     let name: String
     let start: Int64
     let end: Int64?
-    /// The index of the task's state among the values of the `state` column.
+    /// The index of the task's state among the `state` column's possible values. Without that column, it's 0
+    /// for a finished task and 1 for a running one.
     let state: Int
   }
 
@@ -27,6 +28,7 @@ struct GanttChart {
 
   private(set) var rows: [Row] = []
   let title: String
+  /// The current time, in microseconds.
   let now: Int64
   private let states: [String]
   static let fillSymbols: [Unicode.Scalar] = ["█", "░", "▒", "×", "▪", "·"]
@@ -106,6 +108,7 @@ struct GanttScale {
   /// The number of columns that don't fit.
   let hiddenColumns: Int
 
+  /// - Parameter offset: The number of columns scrolled back from the end.
   init(_ chart: GanttChart, in area: Rect, offset: Int) {
     minX = area.x + 3 + (chart.rows.map(\.name.columns).max() ?? 0)
     maxX = max(minX + 1, area.maxX - 1)

@@ -104,7 +104,7 @@ struct GanttPanel: Panel {
     ]
   }
 
-  /// Scrolls the chart. If all rows fit, up and down move the selection instead.
+  /// Scrolls the chart. If all rows fit, up and down are left unhandled, so that they select a node instead.
   private mutating func move(_ move: Move, in context: ViewContext) -> [Intent]? {
     guard let chart = chart(in: context) else { return [] }
     let inside = (context.rect ?? Rect(context.size)).inset(by: 1)

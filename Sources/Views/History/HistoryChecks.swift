@@ -32,8 +32,10 @@ package struct HistoryChecks: Sendable {
   /// Saved states, oldest first. After a rewind, checking resumes from the nearest one instead of starting
   /// over.
   private var checkpoints: [State] = []
+  /// Whether the system guarantees the order of reads. If it doesn't, linearizability doesn't apply.
   private var hasOrderedReads = true
-  /// The session's generation at the last update. If it changes, the saved states are stale.
+  /// The session's generation at the last update. A new generation means a different run, so the saved states
+  /// are stale.
   private var generation = -1
 
   package init() {}
@@ -43,7 +45,8 @@ package struct HistoryChecks: Sendable {
 
   var checkers: [OnlineChecker] { state.checkers }
 
-  /// Checks any new operations, or starts over if the session has switched to a different run.
+  /// Checks any new operations. It starts over if the session has switched to a different run, and resumes
+  /// from a checkpoint after a rewind.
   package mutating func update(from session: Session) {
     let world = session.world
     if session.generation != generation { self = HistoryChecks() }
@@ -85,7 +88,8 @@ package struct HistoryChecks: Sendable {
     for index in checkers.indices { state.checkers[index].update(with: operations, upTo: end) }
   }
 
-  /// Saves the current state. When there are too many, it drops every other one from the older half.
+  /// Saves the current state. When there are too many checkpoints, every second one in the older half is
+  /// dropped.
   private mutating func saveCheckpoint() {
     checkpoints.append(state)
     guard checkpoints.count > Self.maxCheckpoints else { return }

@@ -32,7 +32,7 @@ package struct HistoryPane: Pane {
   package var theme: Theme
   package var isFocused: Bool
 
-  /// Beyond this many operations, the bars are too dense to read.
+  /// The number of recent operations to show. With more, the bars are too dense to read.
   private static let maxOperations = 400
   /// The maximum number of rows for one client.
   private static let maxLanes = 8
@@ -248,7 +248,7 @@ package struct HistoryPane: Pane {
     return operation.status == .ok || operation.status == .refused ? operation.returned : nil
   }
 
-  /// Draws a bar such as `├write book──ok┤`, or `├write book──────?` if there's no response yet.
+  /// Draws a bar such as `├write book──ok┤`, or `├write book──────?` if the operation is open-ended.
   private func drawBar(of operation: Operation, on canvas: inout Canvas, in rect: Rect) {
     var style = statusStyle(operation)
     if stackingOrder(operation) == 2 { style = style.adding(.reverse) }
@@ -297,8 +297,8 @@ package struct HistoryPane: Pane {
 
   // MARK: The list
 
-  /// Returns the operations to list. The list ends at the newest one, or at the last one that conflicts with
-  /// the culprit, and scrolls to keep the cursor in view.
+  /// Returns the operations to list, without the culprit, which has its own row. The list ends at the newest
+  /// one, or at the last one that conflicts with the culprit, and scrolls to keep the cursor in view.
   private func listedOperations(in height: Int) -> [Operation] {
     let others = operations.filter { $0.number != counterexample?.culprit }
     guard height > 0, !others.isEmpty else { return [] }

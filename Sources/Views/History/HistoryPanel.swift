@@ -57,14 +57,15 @@ struct HistoryPanel: Panel {
   /// Returns the hint that's shown while the history is empty.
   private func emptyHint(in context: ViewContext) -> String {
     if context.isBeforeRun { return "Press Space to play." }
-    let isWatching = context.lesson?.taskState == .open && context.lesson?.runEnd != nil
+    let isScriptedRun = context.lesson?.taskState == .open && context.lesson?.runEnd != nil
     let canSend =
       !context.isReplay && !context.world.schema.requests.isEmpty
       && context.lesson?.refusalMessage(for: "op") == nil
-    return canSend && !isWatching ? "Press i to send one." : ""
+    return canSend && !isScriptedRun ? "Press i to send one." : ""
   }
 
-  /// Returns whether the checker's result is shown. It needs every client's history, which no node has.
+  /// Returns whether the checker's result is shown. It's hidden while the learner does the ordering exercise,
+  /// and in a single node's view, because no node knows every client's history.
   private func showsVerdict(in context: ViewContext) -> Bool {
     context.viewpoint == nil && !exercise.hidesVerdict(in: context)
   }
@@ -162,7 +163,8 @@ struct HistoryPanel: Panel {
     return [.jump(toEvent: index)]
   }
 
-  /// Returns the operation under the cursor, unless the run has been rewound to before it.
+  /// Returns the operation under the cursor, unless it's hidden in a node's view or the run has been rewound
+  /// to before it.
   func operationUnderCursor(in context: ViewContext) -> Operation? {
     guard let cursor, cursor < context.world.operationCount else { return nil }
     let operation = context.world.operation(cursor)
@@ -221,7 +223,8 @@ struct HistoryPanel: Panel {
     }
   }
 
-  /// Returns why an operation fits no valid order, or nil if it does fit one.
+  /// Returns why an operation fits no valid order, or nil unless it's the culprit of the visible
+  /// counterexample.
   private func violationMessage(for operation: Operation, in context: ViewContext) -> String? {
     guard let counterexample = counterexample(in: context), counterexample.culprit == operation.number
     else {

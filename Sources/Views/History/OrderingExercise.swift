@@ -32,8 +32,8 @@ struct OrderingExercise: Sendable {
     return OrderAnnotations(order ?? [], by: OrderChecker(context.world), mistake: mistake)
   }
 
-  /// Submits a partial order, a complete order, or the claim that no valid order exists. A partial order
-  /// isn't checked yet.
+  /// Submits a partial order, a complete order, or the answer that one operation fits no valid order. An
+  /// order is checked only once it's complete.
   mutating func submit(_ claim: OrderClaim, in context: ViewContext) -> [Intent] {
     guard context.viewpoint == nil else {
       return [.showMessage("One node can't judge this. Press V to leave its view.")]

@@ -7,9 +7,10 @@ package struct InspectorPane: Pane {
   package var scene: Scene
   package var selection: Selection?
   package var theme: Theme
+  /// If set, only what this node could know is shown.
   package var viewpoint: NodeID?
   package var isFocused: Bool
-  /// The information that isn't part of the scene.
+  /// Details of the selected node that `scene` doesn't have, such as its disk.
   var details: InspectorDetails
   /// The cursor's position, counting only selectable rows.
   package var cursor: Int

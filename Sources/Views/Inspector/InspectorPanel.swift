@@ -3,7 +3,7 @@ import TUI
 
 extension PanelID { package static let inspector = PanelID("inspector") }
 
-/// The details of the selected node, link or message, with a cursor for asking why.
+/// The details of the selected node, link or message, with a cursor that chooses the row to explain.
 struct InspectorPanel: Panel {
   static let info = PanelInfo(
     id: .inspector, title: "The inspector", traits: .supportsViewpoint,
@@ -14,7 +14,7 @@ struct InspectorPanel: Panel {
       PanelKey(key: .end, help: "the last line"),
     ])
 
-  /// The line under the cursor, not counting headings and blank lines.
+  /// The index of the row under the cursor, not counting headings and blank rows.
   var cursor = 0
 
   static func availability(in context: ViewContext) -> Availability { .all }

@@ -35,7 +35,7 @@ struct InspectorRow {
     }
   }
 
-  /// The row as plain text without a final period, or nil for a heading or a blank row.
+  /// The row as plain text, or nil for a heading or a blank row.
   var plainText: String? {
     switch body {
     case .pair(let name, let value, _): name.isEmpty || value.isEmpty ? name + value : "\(name): \(value)"
@@ -45,6 +45,7 @@ struct InspectorRow {
     }
   }
 
+  /// Returns a section heading, preceded by a blank row.
   static func heading(_ text: String) -> [InspectorRow] { [.init(.blank), .init(.heading(text))] }
 }
 
@@ -178,7 +179,7 @@ extension InspectorPane {
     return rows(field, .field(field.name), style)
   }
 
-  /// Returns one row for a field, or for a table, a row per entry with the columns aligned.
+  /// Returns a field's row. If the field is a table, a row for each entry follows, with the columns aligned.
   private func rows(
     _ field: Field, _ subject: InspectorRow.Subject, _ style: Style = .plain
   ) -> [InspectorRow] {

@@ -27,7 +27,7 @@ package struct LessonPane: Pane {
 
   private func textWidth(in inside: Rect) -> Int { min(Self.maxTextWidth, inside.width - 2) }
 
-  /// Returns the pane's height, including its border, with the content packed as tightly as possible.
+  /// Returns the height that the page needs without any blank lines, including the border.
   package func minHeight(width: Int) -> Int {
     let text = PageText(
       view, theme: theme, width: min(Self.maxTextWidth, width - 4), density: .packed, feedbackOnly: true)
@@ -133,7 +133,8 @@ package struct LessonPane: Pane {
     return frame
   }
 
-  /// The key that reveals the rows below the visible ones, or nil if the key hints already mention it.
+  /// The key that reveals the rows below the visible ones, or nil if the key hints already mention it or the
+  /// arrow keys are busy with a question.
   private var scrollKey: String? {
     if keys != nil || view.isTaskDone { return nil }
     if view.quiz != nil { return isFocused ? nil : "Tab" }

@@ -4,7 +4,8 @@ import TUI
 
 extension PanelID { package static let lesson = PanelID("lesson") }
 
-/// The current page of the lesson. The arrow keys scroll it, or answer its question.
+/// The current page of the lesson. The arrow keys scroll it, or choose an answer and a confidence level while
+/// a question is open.
 struct LessonPanel: Panel {
   static let info = PanelInfo(
     id: .lesson, title: "The lesson", traits: [.supportsViewpoint, .primary, .searchable, .automatic])

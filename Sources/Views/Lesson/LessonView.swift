@@ -12,6 +12,7 @@ package struct LessonView: Equatable, Sendable {
   package struct Quiz: Equatable, Sendable {
     package struct Option: Equatable, Sendable {
       package var text: String
+      /// Why the option is right or wrong.
       package var reason: String
       package var isCorrect: Bool
 
@@ -101,9 +102,9 @@ package struct LessonView: Equatable, Sendable {
   package var step: Int
   package var stepCount: Int
   package var prose: [String] = []
-  /// The keys to press on this page.
+  /// A paragraph that tells the learner what to try on this page.
   package var instruction: String?
-  /// The content of the lesson's closing recap. On that page, it's shown instead of `prose`.
+  /// The lines of the lesson's closing recap, which the recap page shows instead of `prose`.
   package var recap: [ReferenceCard.Line] = []
   package var task: Page.Task = .read
   /// The task's question, if it has one.
@@ -123,6 +124,7 @@ package struct LessonView: Equatable, Sendable {
   package var pendingPredictions: [Quiz] = []
   /// The predictions that this page's run has scored.
   package var scoredPredictions: [Quiz] = []
+  /// The hints that have been revealed so far.
   package var hints: [String] = []
   package var hasMoreHints = false
   /// Whether to suggest a hint without being asked.

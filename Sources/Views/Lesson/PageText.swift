@@ -92,7 +92,7 @@ struct PageText {
       ? maxConfidenceRows + (density == .spacious ? 1 : 0) : maxConfidenceRows - confidenceRows
   }
 
-  /// Adds a blank line if the density allows it.
+  /// Adds a blank line, but only at the `spacious` density.
   func addOptionalGap(_ rows: inout TextRows) { if density == .spacious { rows.addBlankRow() } }
 
   // MARK: Prose
@@ -206,7 +206,7 @@ struct PageText {
     rows.add(view.hints[index], prefix: [label, Span("\(index + 1)  ", theme.style(.muted))])
   }
 
-  /// Adds only the newest hint, for a pane too small to show them all.
+  /// Adds the newest hint alone, so that a very short pane can show it first.
   private func addLastHint(_ rows: inout TextRows) {
     addHint(view.hints.count - 1, isFirst: true, &rows)
   }

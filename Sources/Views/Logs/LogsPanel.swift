@@ -15,9 +15,9 @@ struct LogsPanel: Panel {
   private(set) var preferredSize: PreferredSize?
 
   mutating func refresh(in context: ViewContext) {
-    let isStaged = Self.info.view?.placement.takesStage(on: context.size) == true
-    let columns = 14 * context.roster.nodes.count + 5
-    preferredSize = isStaged ? nil : PreferredSize(size: Size(columns, 9), minimumWidth: 30)
+    let replacesCluster = Self.info.view?.placement.takesStage(on: context.size) == true
+    let width = 14 * context.roster.nodes.count + 5
+    preferredSize = replacesCluster ? nil : PreferredSize(size: Size(width, 9), minimumWidth: 30)
   }
 
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
@@ -27,7 +27,7 @@ struct LogsPanel: Panel {
       return [.showMessage("Every node's log. Scroll with up and down, or press a number to select a node.")]
     case .move(let move) where move.isVertical:
       let visibleRows = (context.rect?.height ?? 0) - 3
-      let count = NodeLogs(context.world, seenBy: context.viewpoint).count
+      let count = NodeLogs(context.world, seenBy: context.viewpoint).maxLength
       offset = (offset - move.step).clamped(toLast: count - visibleRows)
       return []
     default: return nil
@@ -40,7 +40,7 @@ struct LogsPanel: Panel {
     let theme = frame.theme
     let inside = rect.inset(by: 1)
     let rows = max(0, inside.height - 1)
-    let count = logs.count
+    let count = logs.maxLength
     let end = max(min(rows, count), count - offset)
     let visible = max(0, end - rows)..<end
     var border = theme.frame(
@@ -59,7 +59,7 @@ struct LogsPanel: Panel {
       let nodes = scene.nodes.filter { !$0.isClient }
       let start = inside.x + "\(count)".columns + 2
       let width = min(24, max(5, (inside.maxX - start) / max(1, nodes.count)))
-      // If not all columns fit, scroll to keep the selected node's in view.
+      // If not all columns fit, scroll to keep the selected node's column in view.
       let maxColumns = max(1, (inside.maxX - start) / width)
       let selected = context.selectedNode
       let first = max(0, (nodes.firstIndex { $0.id == selected } ?? 0) - maxColumns + 1)
@@ -94,6 +94,7 @@ struct LogsPanel: Panel {
 private struct LogColumn {
   let node: NodeView
   let logs: NodeLogs
+  /// The 0-based positions of the visible entries.
   let visibleRange: Range<Int>
   let isSelected: Bool
   let frame: PanelFrame

@@ -7,10 +7,11 @@ import TUI
 /// - The first column names the log, and `index` is the entry's 1-based position in it.
 /// - `term`, or whatever the system calls its epoch, is the entry's term.
 /// - `committed` is whether the node knows that the entry is committed.
-/// - The first remaining column is the entry's content.
+/// - The first column not listed above holds the entry's content.
 ///
 /// A second table can add markers between entries. It has the same first column, along with `mark` and
-/// `index` columns. If the system has no table of entries, each node's log is the list in its `stripField`.
+/// `index` columns. If the system has no table of entries, each node's log is the list shown in its box in
+/// the cluster diagram (the system's `stripField`).
 struct NodeLogs {
   /// One entry in a log.
   struct Entry {
@@ -18,8 +19,8 @@ struct NodeLogs {
     let content: String
     let isCommitted: Bool
 
-    /// Formats the entry as `2:cart=book`. If that doesn't fit, it drops the key, and in a very narrow column
-    /// it shows only the term.
+    /// Formats the entry as `2:cart=book`. If that doesn't fit, it drops the key (`2:book`), and in a very
+    /// narrow column it shows only the term.
     func text(width: Int) -> String {
       let prefix = term.map { "\($0):" } ?? ""
       let value = content.drop { $0 != "=" }.dropFirst()
@@ -41,14 +42,15 @@ struct NodeLogs {
   private(set) var markers: [String: [Marker]] = [:]
   private var entries: [String: [Int: Entry]] = [:]
 
-  /// The last index of the longest log.
-  var count: Int { entries.values.compactMap { $0.keys.max() }.max() ?? 0 }
+  /// The length of the longest log, which is its last index.
+  var maxLength: Int { entries.values.compactMap { $0.keys.max() }.max() ?? 0 }
 
-  func count(of name: String) -> Int { entries[name]?.keys.max() ?? 0 }
+  func length(of name: String) -> Int { entries[name]?.keys.max() ?? 0 }
 
   /// The width of the longest entry, in columns.
   var maxEntryWidth: Int { entries.values.flatMap(\.values).map { $0.text(width: .max).columns }.max() ?? 0 }
 
+  /// Returns the entry at a 1-based index in a log, or nil if there is none.
   subscript(name: String, index: Int) -> Entry? { entries[name]?[index] }
 
   /// Returns whether any two logs have different entries at an index.
@@ -120,6 +122,8 @@ struct NodeLogs {
     }
   }
 
+  /// Reads each node's log from a list in its memory. A crashed node's log is included only if it's safely on
+  /// disk.
   private mutating func readStrips(of world: any World) {
     let stripField = world.schema.description.stripField ?? "log"
     for node in world.nodes {

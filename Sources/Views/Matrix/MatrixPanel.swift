@@ -22,7 +22,7 @@ struct MatrixPanel: Panel {
     let rows: [[Value]]
   }
 
-  /// A table with more rows than this isn't read again until playback pauses.
+  /// A table with more rows than this isn't refreshed during playback.
   private static let liveRowLimit = 2_000
 
   /// The name of the table, or nil for the lesson's choice. The fallback is the last table, because a
@@ -56,7 +56,8 @@ struct MatrixPanel: Panel {
     return context.world.rows(of: table.name) ?? []
   }
 
-  /// Returns a screenful of rows from the scroll position on, and the total number of rows.
+  /// Returns a grid with up to a few screenfuls of rows, starting at the scroll position, and the table's
+  /// total number of rows.
   private func grid(_ table: TableSchema, in context: ViewContext, width: Int) -> (grid: RunGrid, count: Int)
   {
     let allRows = rows(of: table, in: context)

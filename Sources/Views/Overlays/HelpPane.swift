@@ -6,9 +6,9 @@ package struct HelpPane: Pane {
   package struct Row: Equatable, Sendable {
     package var keys: String
     package var title: String
-    /// The command line that does the same thing right now, or else a typical one.
+    /// The command line that does the same thing as the key right now, or else an example.
     package var command: String
-    /// Whether `command` is only a typical line, as opposed to an exact equivalent.
+    /// Whether `command` is only an example, as opposed to an exact equivalent.
     package var isExample: Bool
     /// Why the key or command can't be used right now; nil if it can.
     package var refusal: String?
@@ -88,7 +88,7 @@ package struct HelpPane: Pane {
   // MARK: Keys
 
   private func drawKeys(on canvas: inout Canvas, in box: Rect) {
-    // Once the filter has text, m is just another letter.
+    // The m key opens "The machine" only while the filter is empty. After that, it types a letter.
     let machineKey = filter.isEmpty && page == .keys ? ["m the machine"] : []
     let purpose = page == .keys ? "filter" : "find"
     let keys = ["Esc closes", "Enter runs it", "type to \(purpose)"] + machineKey
@@ -121,7 +121,8 @@ package struct HelpPane: Pane {
     let keyWidth = min(14, rows.map(\.keys.columns).max() ?? 0)
     let longestTitle = max(46, rows.map(\.title.columns).max() ?? 0)
     let titleWidth = min(rect.width - keyWidth - 5, min(longestTitle, max(46, rect.width - keyWidth - 46)))
-    // If the commands would be truncated beyond use, only the selected one is shown, below the list.
+    // If the commands would be truncated beyond use, only the selected row's command is shown, below the
+    // list.
     let showsCommands = rect.width - keyWidth - titleWidth - 7 >= 12
     let lines = lines
     let selectedLine = lines.firstIndex(of: .row(selectedIndex)) ?? 0

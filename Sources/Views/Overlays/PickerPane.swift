@@ -48,7 +48,8 @@ package struct PickerPane: Pane {
     return list.contains(point) && rows.indices.contains(row) ? row : nil
   }
 
-  /// Returns the dialog's bounds. It's as wide as its rows, within 60 to 100 columns.
+  /// Returns the dialog's bounds. It's sized to fit its rows, between 60 and 100 columns wide if the screen
+  /// allows.
   private func dialogRect(in rect: Rect) -> Rect {
     let detailWidth = rows.map(\.detail.columns).max() ?? 0
     let width = (rows.map(\.title.columns).max() ?? 0) + 2 + detailWidth + 8

@@ -62,7 +62,7 @@ package struct PromptPane: Pane {
   /// Returns how many characters of a long line have scrolled off to the left.
   private func scrollOffset(width: Int) -> Int { max(0, cursor - max(0, width - 4)) }
 
-  /// Returns the pane's column in which the error starts, after scrolling.
+  /// Returns the column at which the error starts after scrolling, relative to the pane's left edge.
   private func column(of problem: Problem, width: Int) -> Int {
     2 + min(max(0, problem.offset - scrollOffset(width: width)), max(0, width - 4))
   }

@@ -8,7 +8,7 @@ struct RunsPane: Pane {
   /// One line in the details of the selected run.
   struct Detail {
     var text: String
-    /// Whether the line is a command that only one of the selected and current runs has.
+    /// Whether the line is a command that's in the selected run or the current run, but not both.
     var isDifference = false
   }
 
@@ -35,7 +35,7 @@ struct RunsPane: Pane {
     guard !rect.isEmpty else { return }
     canvas.withClip(to: rect) { canvas in
       let inside = rect.inset(by: 1)
-      // The leftmost screen column is reserved for the current run's marker.
+      // The first column inside the border is reserved for the current run's marker.
       let content = Rect(x: inside.x + 1, y: inside.y, width: max(0, inside.width - 2), height: inside.height)
       let grid = RunGrid(columns: columns, rows: rows, width: content.width)
       frame(grid, rect).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
@@ -110,8 +110,8 @@ struct RunsPane: Pane {
   }
 }
 
-/// Formats a table as lines of text. If it's too wide, it truncates text columns and then drops columns from
-/// the right.
+/// Formats a table as lines of text. If it's too wide, it truncates text columns, narrows the gaps, and then
+/// drops columns from the right.
 struct RunGrid {
   private struct Column {
     var heading: String

@@ -30,7 +30,7 @@ struct RunsPanel: Panel {
     }
   }
 
-  /// The maximum number of commands to list below the table.
+  /// The maximum number of commands per run to list below the table.
   private static let commandLimit = 60
 
   private var table = RunTable()

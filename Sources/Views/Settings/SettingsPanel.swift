@@ -10,10 +10,11 @@ struct SettingsPanel: Panel {
     id: .settings, title: "The settings", traits: [.supportsViewpoint, .scrollable],
     view: ViewInfo(name: "settings", help: "all settings; arrows change them", cycle: { _ in [] }))
 
+  /// The index of the setting under the cursor.
   private var selected = 0
   private(set) var preferredSize: PreferredSize?
 
-  /// Returns the settings and metrics that the lesson lists after the panel's name.
+  /// Returns the names of the settings and metrics that the lesson's layout asks this panel to show.
   private static func names(in context: ViewContext) -> [String] {
     context.lessonArgument(for: Self.id)?.split(separator: " ").map(String.init) ?? []
   }
@@ -146,8 +147,8 @@ struct SettingsPanel: Panel {
 }
 
 extension ParameterSchema {
-  /// Returns the next value up or down, or nil at the end of the range. A number changes by one in its
-  /// leading digit, so 200 steps up to 300.
+  /// Returns the next value up or down, or nil at the end of the range. Booleans and choices wrap around. A
+  /// number changes by one in its leading digit, so 200 steps up to 300.
   fileprivate func stepped(by step: Int) -> Value? {
     func next(_ number: Int) -> Int {
       var unit = 1

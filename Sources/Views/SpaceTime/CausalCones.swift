@@ -1,10 +1,10 @@
 import Engine
 
-/// An event's causal past and future under the happens-before relation, which follows each node's own events
-/// and goes from each send to its receives.
+/// An event's causal past and future under the happens-before relation. That relation orders the events on
+/// each node, and puts each send before its receives.
 ///
-/// The future is computed from the event to the end of the trace, even if the diagram starts later. The past
-/// is only computed as far back as the diagram goes.
+/// The future is computed from the event to the end of the trace, even if the diagram's time window starts
+/// after the event. The past is computed only back to the window's start.
 package struct CausalCones: Sendable {
   private(set) var past = Cone(.send)
   private(set) var future = Cone(.receive)
@@ -52,7 +52,8 @@ package struct CausalCones: Sendable {
     }
   }
 
-  /// Adds any new events to the future, or starts over if the event or the generation has changed.
+  /// Adds any new events to the future, or starts over for a different event or run. A new `generation` means
+  /// a different run.
   package mutating func update(for event: TraceEvent, in world: any World, generation: Int) {
     if event != self.event || generation != self.generation {
       self = CausalCones()

@@ -2,11 +2,12 @@ import Engine
 import Lessons
 import Wording
 
-/// Two events that the learner picks, and then labels as before, after or concurrent.
+/// An exercise in which the learner picks two events, A and B, and says whether A happened before B, after B,
+/// or concurrently with it.
 struct CausalityExercise: Sendable {
   /// At most two events: A, then B.
   private(set) var picks: [TraceEvent] = []
-  /// Whether the learner has labeled the picks correctly, so that the next pick starts over.
+  /// Whether the learner has answered correctly, in which case the next pick starts over.
   private var isSolved = false
 
   var awaitsAnswer: Bool { picks.count == 2 && !isSolved }
@@ -26,7 +27,7 @@ struct CausalityExercise: Sendable {
         : "Is A before B, after B, or are they concurrent? 1 before, 2 after, 3 concurrent.")
   }
 
-  /// Picks the two events that a label names. Returns an error message if that isn't possible.
+  /// Picks the two events that a `label` command names. Returns an error message if that isn't possible.
   mutating func pick(_ label: EventLabel, in context: ViewContext) -> String? {
     let names = [label.first, label.second]
     for name in names {

@@ -6,7 +6,7 @@ import Wording
 package struct DrawnSnapshot: Sendable {
   package let snapshot: GlobalSnapshot
   package let content: GlobalSnapshot.Content
-  /// The last event of each node in the snapshot, used to detect a rewind or a different run.
+  /// Each node's last event that the snapshot includes. These are used to detect a rewind or a different run.
   private let events: [TraceEvent]
 
   /// Returns nil if the snapshot doesn't belong to this run.

@@ -13,7 +13,8 @@ package struct EventFinder: Sendable {
 
   package init() {}
 
-  /// Scans any new events, or starts over if the names or the generation have changed.
+  /// Scans any new events, or starts over if the names have changed. It also starts over on a new
+  /// `generation`, which means that the session has switched to a different run.
   package mutating func update(from world: any World, names: [EventName], generation: Int) {
     if generation != self.generation || names != self.names {
       self = EventFinder()

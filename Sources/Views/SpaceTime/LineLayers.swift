@@ -35,7 +35,8 @@ struct LineLayers {
     }
   }
 
-  /// Returns the character for the segment from a cell to the next. The last cell repeats the previous one.
+  /// Returns the character for the segment from a cell to the next. The last cell uses the same character as
+  /// the one before it.
   private static func symbol(_ index: Int, in line: [Point]) -> Unicode.Scalar {
     let first = min(index, line.count - 2)
     guard first >= 0 else { return "│" }
@@ -58,8 +59,8 @@ struct LineLayers {
     }
   }
 
-  /// Draws the lines on empty cells only, so the layers whose styles are in `backgroundStyles`, which are
-  /// drawn last, appear to be behind the others.
+  /// Draws the lines, on empty cells only. Layers with one of the `backgroundStyles` are drawn last, so they
+  /// appear to be behind the others.
   func draw(on canvas: inout Canvas, backgroundStyles: [Style]) {
     for isBackground in [false, true] {
       for layer in dotLayers where backgroundStyles.contains(layer.style) == isBackground {

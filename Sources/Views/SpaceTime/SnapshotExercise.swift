@@ -7,13 +7,14 @@ import Wording
 struct SnapshotExercise: Sendable {
   private var drawnSnapshot: DrawnSnapshot?
 
-  /// Returns whether the page is about snapshots, so that the diagram shows what one contains.
+  /// Returns whether the page is about snapshots, in which case the diagram highlights the snapshot's
+  /// contents.
   static func isPageAboutSnapshots(in context: ViewContext) -> Bool {
     let allowed = context.lesson?.page.activity?.allowedCommands ?? []
     return allowed.contains("snapshot") && !allowed.contains("label")
   }
 
-  /// Returns whether the page is still waiting for a snapshot, so that Enter draws the line.
+  /// Returns whether the page is still waiting for a snapshot, in which case Enter draws the line.
   static func isActive(in context: ViewContext) -> Bool {
     isPageAboutSnapshots(in: context) && context.lesson?.taskState == .open
   }

@@ -24,7 +24,8 @@ struct SpaceTimeEvents {
     var end: End
     /// The fraction of the distance covered, from 0 to 1.
     var progress = 1.0
-    /// The intervals during which the message was held, each with its progress at the time.
+    /// The intervals during which the message was held or stuck on a clogged link, each with its progress at
+    /// the time.
     var holds: [(from: Instant, to: Instant, progress: Double)] = []
 
     /// Whether the message was lost as it was sent, or soon after.
@@ -52,7 +53,8 @@ struct SpaceTimeEvents {
   /// The number of extra events to read on each side, to find messages that cross the window's edges.
   static let margin = 300
 
-  /// Reads the events between two instants. With a viewpoint, it keeps only that node's events.
+  /// Reads the events between two instants. With a viewpoint, it keeps only that node's events, and collects
+  /// no arrows or outages.
   init(_ world: any World, from start: Instant, to end: Instant, viewpoint: NodeID? = nil) {
     let count = world.traceCount
     let last = world.firstTraceIndex(after: end)
@@ -163,10 +165,11 @@ struct SpaceTimeEvents {
 
   private typealias Hold = (name: MessageName, from: Instant, to: Instant?)
 
-  /// The number of recent commands to read.
+  /// The number of recent landmarks (the trace's commands and violations) to read.
   private static let commandLimit = 100
 
-  /// Collects crashes and freezes from the run's commands, and returns the message holds.
+  /// Collects crashes and freezes from the run's recent commands, and returns the intervals in which messages
+  /// were held.
   private mutating func readCommands(_ world: any World, since start: Instant) -> [Hold] {
     var holds: [Hold] = []
     let count = world.landmarkCount

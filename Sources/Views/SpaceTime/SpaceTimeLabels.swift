@@ -4,7 +4,8 @@ import Wording
 
 /// The text on a space-time diagram: message labels, timestamps and the time axis.
 extension SpaceTimePicture {
-  /// Draws the markers' symbols. This comes before any text, so that labels are placed around them.
+  /// Draws the symbols on message arrows. Call this before drawing any text, so that labels are placed around
+  /// them.
   func drawMarkerSymbols(on canvas: inout Canvas) {
     for marker in markers {
       guard let symbol = marker.symbol else { continue }
@@ -56,7 +57,8 @@ extension SpaceTimePicture {
     return nil
   }
 
-  /// Returns the `down` and `frozen` labels for vertical lanes. Horizontal lanes have them inline.
+  /// Returns the `down` and `frozen` labels for vertical lanes. Horizontal lanes show these words on the lane
+  /// itself.
   private func outageMarkers() -> [Marker] {
     guard scale.isVertical else { return [] }
     return window.outages.compactMap { outage in
@@ -68,8 +70,8 @@ extension SpaceTimePicture {
     }
   }
 
-  /// Draws each event's timestamp next to its lane, covering message arrows if nothing else is free. Selected
-  /// and picked events get a timestamp even if there's no space.
+  /// Draws each event's timestamp next to its lane, covering message arrows if nothing else is free. The
+  /// selected event and the two being compared get a timestamp even if there's no space.
   func drawTimestamps(on canvas: inout Canvas) {
     guard pane.timestampKind != .none, pane.viewpoint == nil else { return }
     // Highlighted events go first, then the rest from newest to oldest. Recent events matter most, and when

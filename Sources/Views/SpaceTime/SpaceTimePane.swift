@@ -17,7 +17,7 @@ package struct SpaceTimePane: Pane {
   package var node: NodeID?
   /// If set, only this node's events are shown.
   package var viewpoint: NodeID?
-  /// The viewpoint's clock, or nil to show true time.
+  /// The clock of the `viewpoint` node, or nil to show true time.
   package var localClock: ClockHistory?
   package var scaleOptions = TimeScale.Options()
   /// The events that the lesson asks about, labeled a, b and so on. An entry is nil if it isn't visible.
@@ -31,9 +31,9 @@ package struct SpaceTimePane: Pane {
   package var timestampKind = TimestampKind.lamport
   /// The source of vector timestamps.
   package var stampLog = VectorTimestampLog()
-  /// The selected event's causal cones, as far as they've been computed.
+  /// The selected event's causal cones (its past and future), as far as they've been computed.
   package var cones = CausalCones()
-  /// The session's generation, which tells whether `cones` is stale.
+  /// The session's generation, which changes when it switches to a different run and so makes `cones` stale.
   package var generation = 0
 
   package init(
@@ -76,7 +76,8 @@ package struct SpaceTimePane: Pane {
     return SpaceTimePicture(self, scale).event(at: point)
   }
 
-  /// Returns the areas of the diagram and of its legend, which is empty unless an event is selected.
+  /// Returns the areas of the diagram and of its legend, which is empty unless an event is selected and the
+  /// pane is tall enough.
   func areas(in rect: Rect) -> (diagram: Rect, legend: Rect) {
     let inside = rect.inset(by: 1)
     let area = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)

@@ -5,7 +5,8 @@ import Wording
 
 extension PanelID { package static let spaceTime = PanelID("space-time") }
 
-/// The run as a space-time diagram, where the learner selects events, orders them and draws snapshots.
+/// The run as a space-time diagram, where the learner selects an event to see its causes and effects, picks
+/// two events to say how they're ordered, or draws a snapshot.
 struct SpaceTimePanel: Panel {
   static let info = PanelInfo(
     id: .spaceTime, title: "Space-time", traits: [.supportsViewpoint, .primary],
@@ -29,6 +30,7 @@ struct SpaceTimePanel: Panel {
   private var isTurned = false
   /// How many steps the time scale is zoomed out. Negative values zoom in.
   private var zoomOut = 0
+  /// The last event that was selected. It may have been rewound since; see `selectedEvent(in:)`.
   var selected: TraceEvent?
   /// Where the playhead was when an event was last selected. The diagram stays scrolled to that event until
   /// the playhead moves.
@@ -168,7 +170,8 @@ struct SpaceTimePanel: Panel {
     }
   }
 
-  /// Clears one thing at a time: the picks, the snapshot line, the selection, and then the view itself.
+  /// Clears one thing at a time: the picked events, the snapshot line, the selection, and then the view
+  /// itself.
   private mutating func close(in context: ViewContext) -> Intent {
     if !causalityExercise.picks.isEmpty {
       causalityExercise = CausalityExercise()

@@ -6,13 +6,15 @@ import Wording
 struct SpaceTimePicture {
   let pane: SpaceTimePane
   let scale: TimeScale
+  /// The events, messages and outages in the visible time window.
   let window: SpaceTimeEvents
   let cones: CausalCones
   /// The color of each lane's events.
   private let laneColors: [Style]
   /// The symbols and labels on messages. They're collected while the arrows are drawn, and placed afterward.
   private(set) var markers: [Marker] = []
-  /// Groups of messages that were lost together as they were sent, each with its index in `markers`.
+  /// Groups of messages that were lost together as they were sent, each with the index of its shared marker
+  /// in `markers`.
   private var bursts: [(burst: Burst, markerIndex: Int, names: [MessageName])] = []
 
   /// A symbol and a label at a point on a message's arrow.
@@ -27,7 +29,7 @@ struct SpaceTimePicture {
     var style: Style
     /// Other points on the arrow that the label can go next to.
     var alternativePoints: [Point] = []
-    /// Whether the marker reports something other than normal delivery, such as a loss or a hold.
+    /// Whether the marker's label is important enough to cover other arrows, as for a loss or a hold.
     var isUnusual = false
 
     var countText: String { count > 1 ? "\(count)" : "" }
@@ -200,6 +202,7 @@ struct SpaceTimePicture {
     finishBursts()
   }
 
+  /// Returns the corners of an arrow's path, in braille dots.
   private func points(_ arrow: SpaceTimeEvents.Arrow) -> [Point] {
     let from = arrow.name.from
     let to = arrow.name.to
@@ -299,7 +302,7 @@ struct SpaceTimePicture {
           previous.x + (last.x - previous.x) * quarters / 4, previous.y + (last.y - previous.y) * quarters / 4
         ))
     }
-    // A state such as "held" always comes with the message's name.
+    // A label never shows a state such as "held" without the message's name.
     switch arrow.end {
     case .received:
       // A duplicate gets a symbol, so it's recognizable even if its label doesn't fit.
@@ -342,7 +345,8 @@ struct SpaceTimePicture {
     }
   }
 
-  /// Adds a marker for a lost message. Messages that are lost at the same point share one, with a count.
+  /// Adds a marker for a lost message. Messages that are lost early and close together share one marker, with
+  /// a count.
   private mutating func addLoss(
     _ arrow: SpaceTimeEvents.Arrow, at end: Point, _ cause: String, _ style: Style
   ) {
@@ -365,6 +369,7 @@ struct SpaceTimePicture {
     }
   }
 
+  /// Gives each group of lost messages its count and labels, now that all of its members are known.
   private mutating func finishBursts() {
     for (burst, index, names) in bursts {
       let kinds = Set(names.map(\.kind))
@@ -382,7 +387,8 @@ struct SpaceTimePicture {
 
   private func cell(_ dot: Point) -> Point { Point(dot.x >> 1, dot.y >> 2) }
 
-  /// Draws a stub for each message in a node's view, since the node only sees its own end of the arrow.
+  /// Draws a short stub for each message. A single node's view uses these instead of arrows, because the node
+  /// sees only its own end.
   private mutating func drawStubs(on canvas: inout Canvas) {
     var layers = LineLayers(scale.area, theme.glyphs)
     let style = theme.style(.activeWire)

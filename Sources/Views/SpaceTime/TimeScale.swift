@@ -1,8 +1,8 @@
 import Engine
 import TUI
 
-/// Maps times and endpoints to screen coordinates in a space-time diagram. Each endpoint has a lane, and time
-/// runs along the lanes.
+/// Maps times and endpoints to screen coordinates in a space-time diagram. Each endpoint (a node or client)
+/// has a lane, and time runs along the lanes.
 package struct TimeScale {
   /// Whether time runs downward instead of to the right.
   package let isVertical: Bool
@@ -12,6 +12,7 @@ package struct TimeScale {
   let lanes: [NodeID]
   /// The smallest distance between neighboring lanes, in cells.
   let laneSpacing: Int
+  /// The time at the first cell of each lane.
   let start: Instant
   package let microsecondsPerCell: Int64
   /// Each lane's distance from the edge of `area`, in cells.
@@ -41,9 +42,9 @@ package struct TimeScale {
     let nameWidth = ids.map { world.roster.name($0).columns }.max() ?? 0
     let gutter = isVertical ? min(7, inside.width / 4) : min(nameWidth, 10, inside.width / 4) + 1
     let (_, right) = inside.split(left: gutter)
-    let cells = isVertical ? right.split(top: 1).1 : right.split(bottom: 1).0
-    area = cells
-    let across = max(0, isVertical ? cells.width : cells.height)
+    let laneArea = isVertical ? right.split(top: 1).1 : right.split(bottom: 1).0
+    area = laneArea
+    let across = max(0, isVertical ? laneArea.width : laneArea.height)
     let visibleCount = max(0, min(count, across / (isVertical ? 4 : 1)))
     let firstLane = min(max(0, (focus?.index ?? 0) - visibleCount / 2), max(0, count - visibleCount))
     lanes = Array(ids[min(firstLane, ids.count)..<min(ids.count, firstLane + visibleCount)])
@@ -52,7 +53,7 @@ package struct TimeScale {
     let margin = max(0, (across - gaps.reduce(0, +) - 1) / 2)
     offsets = gaps.reduce(into: [margin]) { $0.append(($0.last ?? 0) + $1) }
 
-    let length = Int64(max(1, isVertical ? cells.height : cells.width))
+    let length = Int64(max(1, isVertical ? laneArea.height : laneArea.width))
     let delays = Self.delays(world, hasViewpoint: options.hasViewpoint)
     var cellDuration = Self.defaultScale(
       world, delays.shortest, cells: length, isVertical: isVertical, options.hasViewpoint)
@@ -137,7 +138,7 @@ package struct TimeScale {
     return roundScale(max(1, min(max(finest, byEventRate), max(finest, coarsest))), 0)
   }
 
-  /// Rounds up to the sequence 1, 2, 5, 10, 20, 50 and so on, then moves `steps` further along it. The result
+  /// Rounds up to the sequence 1, 2, 5, 10, 20, 50 and so on, then moves `steps` places along it. The result
   /// is between a microsecond and 5,000 seconds.
   private static func roundScale(_ microseconds: Int64, _ steps: Int) -> Int64 {
     let values = (0...9).flatMap { power in
@@ -208,7 +209,7 @@ package struct TimeScale {
     return offsets.contains(across)
   }
 
-  /// Returns the fraction of the distance between two endpoints, from 0 to 1, that lies before the next lane.
+  /// Returns how far a message has traveled, from 0 to 1, when it reaches the first lane after its sender's.
   func fractionToNextLane(from: NodeID, to: NodeID) -> Double {
     let lane = from.index - (lanes.first?.index ?? 0)
     let next = lanePosition(from < to ? lane + 1 : lane - 1)

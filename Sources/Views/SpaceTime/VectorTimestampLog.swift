@@ -13,7 +13,7 @@ package struct VectorTimestampLog: Sendable {
 
   package init() {}
 
-  /// Processes any new events, or starts over if the generation has changed.
+  /// Processes any new events, or starts over on a new `generation`, which means a different run.
   package mutating func update(from world: any World, generation: Int) {
     if generation != self.generation {
       self = VectorTimestampLog()

@@ -1,7 +1,8 @@
 import Engine
 import TUI
 
-/// Lays out and draws logs as horizontal rows of cells. Long logs are scrolled to their end by default.
+/// Lays out and draws each log as a "tape": a horizontal row of cells, one per entry. Long logs are scrolled
+/// to their end by default.
 struct TapeLayout {
   let logs: NodeLogs
   /// The number of entries that fit across.
@@ -12,15 +13,20 @@ struct TapeLayout {
   let entryWidth: Int
   /// The height of one log, in rows.
   let logHeight: Int
+  /// The 0-based positions of the visible entries.
   private let visibleRange: Range<Int>
+  /// The index of the first visible log.
   private let top: Int
   /// The width of the gutter that holds the logs' names.
   private let gutterWidth: Int
 
+  /// - Parameters:
+  ///   - offset: The number of entries scrolled back from the end.
+  ///   - top: The number of logs scrolled off the top.
   init(_ logs: NodeLogs, in rect: Rect, offset: Int = 0, top: Int = 0) {
     self.logs = logs
     gutterWidth = 3 + max(4, logs.names.map(\.columns).max() ?? 0)
-    let count = logs.count
+    let count = logs.maxLength
     let availableWidth = max(0, rect.width - gutterWidth - 3)
     let minWidth = max(3, "\(count)".columns)
     // If the entries don't fit at full width, abbreviate them. If they still don't fit, the logs scroll.
@@ -37,21 +43,23 @@ struct TapeLayout {
     self.top = top.clamped(toLast: logCount - visibleLogCount)
   }
 
-  /// Returns the column of the separator after an entry, clamped to the visible range.
-  private func separatorX(after index: Int) -> Int {
+  /// Returns the column of the separator that follows the first `count` entries, relative to the panel's left
+  /// edge. `count` is clamped to the visible range.
+  private func separatorX(after count: Int) -> Int {
     gutterWidth
-      + (min(max(index, visibleRange.lowerBound), visibleRange.upperBound) - visibleRange.lowerBound)
+      + (min(max(count, visibleRange.lowerBound), visibleRange.upperBound) - visibleRange.lowerBound)
       * (entryWidth + 1)
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ frame: PanelFrame, isFocused: Bool) {
     let theme = frame.theme
-    let showsAll = visibleRange.count == logs.count
+    let showsAll = visibleRange.count == logs.maxLength
     let markerNames = Set(logs.markers.values.flatMap { $0.map(\.name) }).sorted().joined(separator: ", ")
     let scrollHint = isFocused && !showsAll ? "left right scroll" : ""
     var border = theme.frame(
       "Log",
-      right: showsAll ? "" : "\(visibleRange.lowerBound + 1) to \(visibleRange.upperBound) of \(logs.count)",
+      right: showsAll
+        ? "" : "\(visibleRange.lowerBound + 1) to \(visibleRange.upperBound) of \(logs.maxLength)",
       note: logHeight == 1 && !markerNames.isEmpty ? "▲ \(markerNames)" : scrollHint,
       isFocused: isFocused)
     if logs.names.count > visibleLogCount {
@@ -59,7 +67,7 @@ struct TapeLayout {
     }
     border.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
     canvas.withClip(to: rect.inset(by: 1)) { canvas in
-      if logs.count == 0 { canvas.write("No entries.", at: Point(rect.x + 2, rect.y + 1)) }
+      if logs.maxLength == 0 { canvas.write("No entries.", at: Point(rect.x + 2, rect.y + 1)) }
       for index in visibleRange {
         let x = rect.x + separatorX(after: index) + 1
         canvas.write("\(index + 1)", at: Point(x, rect.y + 1), style: theme.style(.muted))
@@ -73,15 +81,15 @@ struct TapeLayout {
           isDown && logHeight == 1 ? name + "×" : name, at: Point(origin.x + 2, origin.y), style: style)
         let badge = (node?.badge ?? "").truncated(to: gutterWidth - 3)
         if logHeight > 1 { canvas.write(badge, at: Point(origin.x + 2, origin.y + 1), style: style) }
-        draw(name, on: &canvas, at: origin, theme)
+        drawEntries(of: name, on: &canvas, at: origin, theme)
         drawMarkers(of: name, on: &canvas, at: origin, end: rect.maxX - 1, theme)
       }
     }
     theme.applyASCIIFallback(&canvas, in: rect)
   }
 
-  private func draw(_ name: String, on canvas: inout Canvas, at origin: Point, _ theme: Theme) {
-    let count = logs.count(of: name)
+  private func drawEntries(of name: String, on canvas: inout Canvas, at origin: Point, _ theme: Theme) {
+    let count = logs.length(of: name)
     let separatorStyle = theme.style(.muted)
     canvas.write(
       visibleRange.lowerBound > 0 && count > 0 ? "◄" : "│", at: Point(origin.x + gutterWidth, origin.y),

@@ -4,7 +4,8 @@ import Wording
 
 extension PanelID { static let tape = PanelID("tape") }
 
-/// Each log as a row of cells, with its markers between the entries.
+/// Shows each log as a "tape": a horizontal row of cells, with markers such as the commit index between the
+/// entries.
 struct TapePanel: Panel {
   static let info = PanelInfo(
     id: .tape, title: "The log panel", traits: [.supportsViewpoint, .scrollable],
@@ -21,7 +22,7 @@ struct TapePanel: Panel {
   let preferredSize: PreferredSize? = PreferredSize(size: Size(76, 13), minimumWidth: 40)
 
   private static func hasLogs(_ world: any World) -> Bool {
-    !NodeLogs.tables(of: world.schema).isEmpty || NodeLogs(world, seenBy: nil).count > 0
+    !NodeLogs.tables(of: world.schema).isEmpty || NodeLogs(world, seenBy: nil).maxLength > 0
   }
 
   private func logs(in context: ViewContext) -> NodeLogs {
@@ -45,7 +46,7 @@ struct TapePanel: Panel {
       if move.isVertical {
         logOffset = (logOffset + move.step).clamped(toLast: logs.names.count - layout.visibleLogCount)
       } else {
-        offset = (offset - move.step).clamped(toLast: logs.count - layout.visibleEntryCount)
+        offset = (offset - move.step).clamped(toLast: logs.maxLength - layout.visibleEntryCount)
       }
       return []
     default: return nil

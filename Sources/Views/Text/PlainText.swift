@@ -1,14 +1,14 @@
 import TUI
 
-/// Formats text for plain mode, by wrapping it and replacing characters that the terminal can't safely
-/// display.
+/// Formats text for plain (line-by-line) mode, by wrapping it and replacing characters that the terminal
+/// can't safely display.
 package struct PlainText: Equatable, Sendable {
   /// The maximum line width, in columns.
   package let width: Int
 
   package let isASCII: Bool
 
-  /// A readable line length, used even if the terminal is wider.
+  /// The default line width, which is easy to read. It's used even if the terminal is wider.
   package static let comfortableWidth = 72
 
   package init(width: Int = PlainText.comfortableWidth, isASCII: Bool = false) {

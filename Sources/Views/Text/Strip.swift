@@ -2,10 +2,10 @@ import Engine
 import TUI
 import Wording
 
-/// A one-line summary of a list, such as a node's log.
+/// A one-line summary of a list, such as a node's log, for the node's box in the cluster diagram.
 ///
-/// The strip shows the items' text if it fits. Otherwise it shows a block for each item, and the text of only
-/// the newest one if there's space.
+/// The strip shows the items' text if it fits. Otherwise it shows a block for each item, with the newest item
+/// as text if there's space. Booleans and percentages are always shown as blocks.
 struct Strip {
   let items: [Value]
   init(_ items: [Value]) { self.items = items }

@@ -5,15 +5,15 @@ import Wording
 
 /// The timeline of a whole run.
 ///
-/// The top row shows epochs as colored bands, or fault intervals if the system has no epochs. The row below
-/// it has markers for commands and client requests. Given more height, epochs and faults each get a row, and
-/// so does each other branch.
+/// The top row shows epochs (such as Raft's terms) as colored bands. If the system has no epochs, it shows
+/// fault intervals instead. The row below it has markers for commands and client requests. Given more height,
+/// epochs and faults each get a row, and so does each other branch.
 package struct TimelinePane: Pane {
   /// What a marker stands for. When two markers share a column, the later case wins.
   package enum MarkerKind: Comparable, Sendable {
     /// A client request, shown as its first letter.
     case operation(Unicode.Scalar)
-    /// Any other command, shown as its key or a symbol.
+    /// Any other command, shown as its keyboard shortcut or a symbol.
     case action(Unicode.Scalar)
     /// Links were restored, or a node restarted or resumed.
     case heal, restart
@@ -107,7 +107,7 @@ package struct TimelinePane: Pane {
     }
   }
 
-  /// Another branch of the run, from the time it forks off to its latest moment.
+  /// Another branch of the run, from its fork point to its latest moment.
   package struct OtherBranch: Equatable, Sendable {
     package var name: String
     package var start: Instant
@@ -132,6 +132,7 @@ package struct TimelinePane: Pane {
   /// The timeline extends at least this far, so that two timelines can share a scale.
   package var minEnd = Instant.zero
 
+  /// The name of the current branch.
   package var branch: String
 
   /// The name to show on the left when several timelines are stacked, and the width to reserve for it.
@@ -362,7 +363,7 @@ package struct TimelinePane: Pane {
     canvas[Point(playhead, row)] = Cell("▲", theme.style(.accent).adding(.bold))
   }
 
-  /// Draws the other branches, one per row, for as many as fit.
+  /// Draws as many of the other branches as fit, one per row.
   private func drawOtherBranches(from row: Int, on canvas: inout Canvas, in rect: Rect) {
     for (index, sibling) in otherBranches.enumerated() where rect.y + row + index < rect.maxY {
       let y = rect.y + row + index

@@ -3,7 +3,8 @@ import TUI
 /// The position of every visible panel and bar.
 ///
 /// There's one fixed arrangement for each class of screen size, so panels don't jump around during a run. The
-/// stage is the large area that normally shows the cluster.
+/// stage is the large area that normally shows the cluster diagram ("the cluster" below), where each node is
+/// drawn as a box called a card.
 package struct ScreenLayout: Equatable, Sendable {
   package let size: Size
 
@@ -23,7 +24,7 @@ package struct ScreenLayout: Equatable, Sendable {
   ///   - lessonRows: Returns the height that the lesson needs at a given width, including its border.
   ///   - lessonMayWiden: Whether the lesson may take width from its neighbors to avoid scrolling.
   ///   - lessonMayFill: Whether the lesson may cover the cluster on a small screen while it has focus.
-  ///   - stage: The panel that replaces the cluster. For the space-time diagram, use `open` instead.
+  ///   - stage: The panel on the stage. To show the space-time diagram, put it in `open` instead.
   ///   - lessonPanels: The panels that the lesson asks for, most important first.
   ///   - preferredSizes: The sizes that panels would like next to the cluster.
   ///   - statusRows: The height that the status bar would like. A second row comes out of a two-row footer,
@@ -173,7 +174,7 @@ package struct ScreenLayout: Equatable, Sendable {
         let maxRows = preferredSizes[first].map { min(max(5, $0.size.height), 9) }
         let rows = maxRows.map { Self.panelHeight(max: $0, in: left, cardSize: cardSize) } ?? 6
         assign(left.split(bottom: rows), to: .diagram, and: first)
-        // The lesson's second panel replaces the events, which are still reachable through their own key.
+        // The lesson's second panel replaces the event list, which its keyboard shortcut can still open.
         if let second = sidePanels.first(where: { $0 != first && candidates.contains($0) }) {
           panels[.events] = nil
           panels[second] = events
@@ -274,7 +275,7 @@ package struct ScreenLayout: Equatable, Sendable {
 
   // MARK: Adjustments
 
-  /// Splits off part of the cluster's area for an author's conditions.
+  /// Splits off part of the cluster's area for the conditions panel, which lesson authors use.
   private mutating func makeRoomForConditions() {
     guard let rect = panels[.diagram] else { return }
     let parts =
@@ -329,8 +330,8 @@ package struct ScreenLayout: Equatable, Sendable {
     }
   }
 
-  /// Makes sure that a panel is visible. If it has no slot, it replaces the first of the cluster, the
-  /// space-time diagram, the charts and the lesson that has one.
+  /// Makes sure that a panel is visible. If it has no slot, it replaces the first visible panel among these:
+  /// the cluster, the space-time diagram, the charts and the lesson.
   private mutating func ensureVisible(_ panel: PanelID) {
     let candidates: [PanelID] = [.diagram, .spaceTime, .chart, .lesson]
     guard panels[panel] == nil, let donor = candidates.first(where: { panels[$0] != nil }) else { return }

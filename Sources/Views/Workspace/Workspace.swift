@@ -5,13 +5,15 @@ import TUI
 
 /// The panels of a run and how they're arranged, including which one has focus and which one is on the stage.
 ///
-/// The stage is the large area that normally shows the cluster.
+/// The stage is the large area that normally shows the cluster diagram. In "a node's view", the screen shows
+/// only what one node, the viewpoint, could know.
 package struct Workspace: Sendable {
   package var focus = PanelID.diagram
 
   /// Whether the focused panel fills the screen.
   package var isZoomed = false
 
+  /// The panel on the stage.
   package var stage = PanelID.diagram
 
   /// Whether the learner closed the space-time diagram on a screen where it opens automatically.
@@ -35,7 +37,8 @@ package struct Workspace: Sendable {
   /// Returns whether any panel needs another `refresh` to catch up with the run.
   package func isLoading(in context: ViewContext) -> Bool { panels.contains { $0.isLoading(in: context) } }
 
-  /// Sends an event to a panel. Returns its intents, or nil if it didn't handle the event.
+  /// Sends an event to a panel. Returns the actions that the panel requests, or nil if it didn't handle the
+  /// event.
   package mutating func send(_ event: PanelEvent, to id: PanelID, in context: ViewContext) -> [Intent]? {
     guard let index = index(of: id, receiving: event, in: context) else { return nil }
     var context = context
@@ -55,7 +58,7 @@ package struct Workspace: Sendable {
     for index in panels.indices { _ = panels[index].handle(.pageChanged, in: context) }
   }
 
-  /// Returns a panel's status. A panel that's replaced by a placeholder in a node's view contributes no keys.
+  /// Returns a panel's status. If a placeholder conceals the panel, the status offers no keys.
   package func status(of id: PanelID, in context: ViewContext) -> PanelStatus {
     guard let index = id.index else { return PanelStatus() }
     var status = panels[index].status(in: context)
@@ -71,7 +74,7 @@ package struct Workspace: Sendable {
     status(of: id, in: context).title ?? id.info?.title ?? ""
   }
 
-  /// Returns the content of some panels as lines of text, for plain mode.
+  /// Returns the content of the given panels as lines of text, for plain mode.
   package func describe(_ ids: [PanelID] = PanelID.allCases, in context: ViewContext) -> [String] {
     ids.filter { !isConcealed($0, in: context) }.compactMap(\.index).flatMap {
       panels[$0].describe(in: context)
@@ -191,7 +194,8 @@ package struct Workspace: Sendable {
     context.lessonPanels.first { status(of: $0, in: context).actionPrompt != nil } ?? context.homePanel
   }
 
-  /// Returns the panels that Tab visits: the primary ones, then the lesson's, then the rest.
+  /// Returns the panels that Tab visits: the one on the stage and those with the `primary` trait, then the
+  /// lesson's, then the rest.
   package func tabOrder(in context: ViewContext) -> [PanelID] {
     let focusable = ids(.focusable, in: context).filter { $0 != .diagram || showsCluster(in: context) }
     let primary = focusable.filter { $0 == stage || $0.info?.traits.contains(.primary) == true }
