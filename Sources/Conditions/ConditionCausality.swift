@@ -14,7 +14,8 @@ extension ConditionChecker {
       let a = try node(arguments[0], of: name)
       let b = try node(arguments[1], of: name)
       let isCut = try linkField(a, b, "cut", at: location)
-      return TypedTerm(.and([try isUp(a, at: location), try isUp(b, at: location), .not(isCut.term)]), .bool)
+      return TypedTerm(
+        .and([try isUpTerm(a, at: location), try isUpTerm(b, at: location), .not(isCut.term)]), .bool)
     default:
       let a = try vectorTimestamp(arguments[0], of: name)
       let b = try vectorTimestamp(arguments[1], of: name)
@@ -43,7 +44,7 @@ extension ConditionChecker {
     return TypedTerm(.linkField(a, b, table: table, field: index), links.fields[index].type)
   }
 
-  private mutating func isUp(_ node: Term, at location: SourceLocation) throws(Diagnostic) -> Term {
+  private mutating func isUpTerm(_ node: Term, at location: SourceLocation) throws(Diagnostic) -> Term {
     guard let nodes = scope.table(named: "nodes"), let nameColumn = nodes.index(of: "name") else {
       throw error(location, "this system has no table of nodes")
     }

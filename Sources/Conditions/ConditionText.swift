@@ -39,7 +39,7 @@ struct ConditionParser {
   private(set) var token = ConditionToken.end
   private var tokenOffset = 0
   private var depth = 0
-  private var nodeCount = 0
+  private var expressionCount = 0
 
   init(_ text: some StringProtocol, at location: SourceLocation) throws(Diagnostic) {
     lexer = ConditionLexer(text, at: location)
@@ -65,9 +65,9 @@ struct ConditionParser {
   private mutating func makeNode(_ form: Expression.Form, at location: SourceLocation) throws(Diagnostic)
     -> Expression
   {
-    nodeCount += 1
+    expressionCount += 1
     let expression = Expression(form, at: location)
-    guard nodeCount <= ConditionLimits.maxSize else {
+    guard expressionCount <= ConditionLimits.maxSize else {
       let limit = "at most \(ConditionLimits.maxSize) parts are allowed"
       throw Diagnostic(line: location.line, column: location.column, "this condition is too large: \(limit)")
     }

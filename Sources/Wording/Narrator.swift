@@ -67,13 +67,13 @@ package struct Narrator: Sendable {
     let record = world.traceView(processedCount)
     lastRecord = record
     processedCount += 1
-    let isNew = recordValues(record)
+    let isNew = updateHistory(record)
     return (record, isNew || Self.isNotable(record, in: world.roster))
   }
 
   /// Saves an event's values. Returns true if the event is the first with its signature, or if its values
   /// differ from the previous one's. Changes to counters are ignored.
-  private mutating func recordValues(_ record: TraceView) -> Bool {
+  private mutating func updateHistory(_ record: TraceView) -> Bool {
     let parts = record.payload?.parts ?? []
     var fixedParts = [record.payload?.name ?? record.text]
     fixedParts += parts.map { $0.label ?? $0.roundedText }

@@ -117,9 +117,9 @@ import Testing
 
   @Test func `the wait until the next review is the minimum over all cards`() throws {
     let deck = Self.deck([Self.answer("q"), Self.answer("r", day: 103)], finished: 1)
-    let wait = try #require(deck.waitUntilNextReview(from: 100))
+    let wait = try #require(deck.timeUntilNextReview(from: 100))
     #expect(wait.days == 1 && wait.lessons == 1)
-    #expect(Self.deck([]).waitUntilNextReview(from: 100) == nil)
+    #expect(Self.deck([]).timeUntilNextReview(from: 100) == nil)
   }
 
   @Test(arguments: 1...50 as ClosedRange<UInt64>) func `a card is due exactly when its interval has passed`(

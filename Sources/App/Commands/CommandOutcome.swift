@@ -16,7 +16,7 @@ enum CommandOutcome: Sendable {
   case unavailable(Refusal, key: Key?)
 
   /// The playhead has moved, so describe the most recent event at its new position.
-  case lastEvent
+  case describeCurrentEvent
   /// A seek has finished.
   case seekFinished
   /// No more events can happen. The text is shown unless the simulation reports its own `stopReason`.
@@ -43,7 +43,7 @@ enum CommandOutcome: Sendable {
   }
 
   /// A message that the lesson's page also shows, so that plain mode doesn't have to repeat it.
-  static func reminder(_ text: String) -> CommandOutcome {
+  static func messageRepeatingPage(_ text: String) -> CommandOutcome {
     .status(StatusLine(text: text, repeatsPage: true))
   }
 
@@ -76,7 +76,7 @@ enum CommandOutcome: Sendable {
     case .refused(let refusal, let command): return StatusLine(text: refusal.message(for: command))
     case .unavailable(let refusal, let key):
       return StatusLine(text: "\(key?.description ?? "That") \(refusal.reason).")
-    case .lastEvent: return StatusLine(text: play.playhead.lastEvent)
+    case .describeCurrentEvent: return StatusLine(text: play.playhead.lastEvent)
     case .seekFinished: return StatusLine(text: play.playhead.seekMessage)
     case .stalled(let text): return StatusLine(text: play.playhead.stopReason ?? text)
     // The status line explains why the learner's answer is right, so append to it.

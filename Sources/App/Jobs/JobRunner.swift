@@ -17,7 +17,7 @@ struct JobRunner {
 
   /// How long a job runs before its progress bar appears. For a quick job, the bar would only flicker.
   private static let progressDelay = Duration.milliseconds(200)
-  private static let progressInterval = Duration.milliseconds(100)
+  private static let progressRedrawInterval = Duration.milliseconds(100)
 
   /// How long to block on a new job before leaving it to finish in the background. It's nil if there's no
   /// event loop, and then `App` runs jobs synchronously.
@@ -57,7 +57,7 @@ struct JobRunner {
   mutating func addElapsed(_ time: Duration) -> Bool {
     guard let previous = job?.elapsed else { return false }
     job?.elapsed += time
-    return Int((previous + time) / Self.progressInterval) > Int(previous / Self.progressInterval)
+    return Int((previous + time) / Self.progressRedrawInterval) > Int(previous / Self.progressRedrawInterval)
   }
 
   /// Returns the job's progress bar; nil if there's no job, or it has only just started.

@@ -35,7 +35,7 @@ package struct Menu: Sendable {
     package var topics = ""
 
     /// Whether this is an untitled section at the top, which offers to resume a run or start a review.
-    var holdsOffers: Bool { title.isEmpty }
+    var isOfferSection: Bool { title.isEmpty }
   }
 
   package internal(set) var sections: [Section]
@@ -66,7 +66,7 @@ package struct Menu: Sendable {
     if let query, !query.isEmpty { return MenuSearch(query: query).results(in: sections) }
     guard showsFastTrackOnly else { return sections }
     return sections.compactMap { section in
-      let rows = section.holdsOffers ? section.rows : section.rows.filter(\.isOnFastTrack)
+      let rows = section.isOfferSection ? section.rows : section.rows.filter(\.isOnFastTrack)
       return rows.isEmpty ? nil : Section(title: section.title, rows: rows)
     }
   }

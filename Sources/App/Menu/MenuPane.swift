@@ -38,7 +38,7 @@ package struct MenuView: Equatable, Sendable {
     package var topics: String
 
     /// Whether this is an untitled section at the top, which offers to resume a run or start a review.
-    var holdsOffers: Bool { title.isEmpty }
+    var isOfferSection: Bool { title.isEmpty }
 
     package init(_ title: String, _ rows: [Row], topics: String = "") {
       self.title = title
@@ -213,9 +213,9 @@ package struct MenuPane: Pane {
         continue
       }
       if !lines.isEmpty, !view.collapsesSections { lines.append(.blank) }
-      if !section.holdsOffers { lines.append(.heading(section.title)) }
+      if !section.isOfferSection { lines.append(.heading(section.title)) }
       for row in section.rows {
-        lines.append(.row(rowIndex, row, isOffer: section.holdsOffers))
+        lines.append(.row(rowIndex, row, isOffer: section.isOfferSection))
         rowIndex += 1
       }
     }
@@ -230,12 +230,12 @@ package struct MenuPane: Pane {
     // Start with the height that the list needs if every titled section is collapsed to one line.
     var usedHeight = 0
     for section in view.sections where !section.rows.isEmpty {
-      usedHeight += section.holdsOffers ? section.rows.count : 1
+      usedHeight += section.isOfferSection ? section.rows.count : 1
     }
     for (index, section) in view.sections.enumerated() {
       let isSelected = section.rows.indices.contains(view.selectedIndex - firstRow)
-      if isSelected, !section.holdsOffers { usedHeight += section.rows.count }
-      if isSelected || section.holdsOffers || !view.collapsesSections { expandedIndices.insert(index) }
+      if isSelected, !section.isOfferSection { usedHeight += section.rows.count }
+      if isSelected || section.isOfferSection || !view.collapsesSections { expandedIndices.insert(index) }
       firstRow += section.rows.count
     }
     for (index, section) in view.sections.enumerated() where !expandedIndices.contains(index) {

@@ -7,7 +7,7 @@ struct MenuSearch {
   /// Returns the matching rows of each section, followed by the matching terms. Lessons with the query in
   /// their title come before those that only mention it.
   func results(in sections: [Menu.Section]) -> [Menu.Section] {
-    let matches = sections.filter { !$0.holdsOffers }.map { section in
+    let matches = sections.filter { !$0.isOfferSection }.map { section in
       let rows = section.rows.filter { Glossary.isMentioned(query, in: [$0.view.title] + $0.keywords) }
       return Menu.Section(
         title: section.title, rows: rows.filter(isTitleMatch) + rows.filter { !isTitleMatch($0) })

@@ -9,7 +9,7 @@ struct PartitionEditor: Sendable {
   /// The panel that the cluster diagram replaced when the editor opened. Closing the editor restores it.
   var replacedPanel: PanelID?
   private let roster: Roster
-  private var digits = NodeNumberEntry()
+  private var numberEntry = NodeNumberEntry()
 
   init(_ roster: Roster) {
     self.roster = roster
@@ -22,15 +22,15 @@ struct PartitionEditor: Sendable {
   }
 
   var footer: [Footer.Item] {
-    let numbers = NodeNumberEntry.keyRange(in: roster)
+    let numbers = NodeNumberEntry.keyRangeText(in: roster)
     return [(numbers, "other side"), ("space", "selected"), ("enter", "partition"), ("esc", "cancel")]
   }
 
   mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
-    if let digit = key.digit, let number = digits.number(appending: digit, in: roster) {
+    if let digit = key.digit, let number = numberEntry.number(appending: digit, in: roster) {
       return handleNumber(number)
     }
-    if key.digit == nil { digits = NodeNumberEntry() }
+    if key.digit == nil { numberEntry = NodeNumberEntry() }
     func select(_ move: Move) -> [OverlayIntent] {
       play.selection?.node == nil ? [] : [.highlight(MoveCommand(move: move).destination(in: play))]
     }
@@ -63,8 +63,8 @@ struct PartitionEditor: Sendable {
   private mutating func handleNumber(_ number: Int) -> [OverlayIntent] {
     guard number <= roster.count else { return [] }
     // The previous digit turned out to start a longer number, so move that node back.
-    if let previous = digits.number, number >= 10 { _ = switchSide(of: NodeID(previous - 1)) }
-    digits.number = number
+    if let previous = numberEntry.number, number >= 10 { _ = switchSide(of: NodeID(previous - 1)) }
+    numberEntry.number = number
     return switchSide(of: NodeID(number - 1))
   }
 

@@ -34,7 +34,7 @@ struct PageNarration: Sendable {
   /// step.
   func paragraphs(after previous: PageNarration? = nil) -> [String] {
     var output = view.followsSkip && previous != nil ? ["You skipped that, so its result is hidden."] : []
-    if view.isLessonFinished { return output + ending }
+    if view.isLessonFinished { return output + closingParagraphs }
     if previous?.stepIndex != stepIndex || previous?.view.isLessonFinished == true {
       output += ["", "Step \(view.step) of \(view.stepCount): \(view.title)"]
     }
@@ -119,7 +119,7 @@ struct PageNarration: Sendable {
 
   private func hint(at index: Int) -> String { "Hint \(index + 1): \(view.hints[index])" }
 
-  private var ending: [String] {
+  private var closingParagraphs: [String] {
     var output = ["", view.finalHeadline] + view.results.map { "- \($0)" }
     if let next = view.nextLessonTitle { output.append("Next in the course: \(next)") }
     return output + ["Press Enter to quit, or type previous to go back."]

@@ -29,7 +29,7 @@ struct StatusReport {
       output.append(describe(world.node(viewpoint)))
     } else {
       output += world.nodes.filter { !$0.isSpare }.map(describe)
-      output += network + settings + messagesInFlight + series
+      output += network + settings + messagesInFlight + chartSummaries
     }
     return output + play.workspace.describe(in: play.context) + goal
   }
@@ -99,7 +99,7 @@ struct StatusReport {
     guard !messages.isEmpty else { return ["No messages are in flight."] }
     if play.workspace.actionPanel(in: play.context) == .deliveries {
       let lines = DeliveryLine.lines(of: messages).map {
-        "\($0.text(in: roster, width: .max)), overtaken by \($0.age)"
+        "\($0.text(in: roster, width: .max)), overtaken by \($0.deliveriesSinceSent)"
       }
       return ["In flight (type a message's number to deliver it):"] + numberedList(lines)
     }
@@ -111,7 +111,7 @@ struct StatusReport {
   }
 
   /// The latest per-second value of each of the system's own time series, one sentence per chart.
-  private var series: [String] {
+  private var chartSummaries: [String] {
     let allSeries = SystemSeries.all(of: world).filter { !$0.values.isEmpty }
     guard let latestSecond = allSeries.map(\.values.count).max() else { return [] }
     var charts: [String] = []

@@ -45,7 +45,7 @@ struct Transcript: Sendable {
     let commandCount = play.session.branches.commands.count
     let requests = run(line, in: &play)
     if line != "space", line != PlayCommand.name { Self.cancelAutoplay(in: &play) }
-    resolveOverlay(in: &play)
+    replaceOverlayWithText(in: &play)
     if let comparison = play.player.mode.comparison {
       output += comparison.paragraphs
       play.player.mode.comparison = nil
@@ -193,7 +193,7 @@ struct Transcript: Sendable {
 
   /// Replaces an overlay with text. Only a picker stays open, so that the next line can choose a row by
   /// number.
-  private mutating func resolveOverlay(in play: inout Play) {
+  private mutating func replaceOverlayWithText(in play: inout Play) {
     switch (play.overlay, play.lastOutcome) {
     case (_, .goalBreakdown(let breakdown)):
       play.closeOverlay()
@@ -241,8 +241,8 @@ struct Transcript: Sendable {
   private func describeOutcome(in play: Play, pageHasChanged: Bool) -> String? {
     switch play.lastOutcome {
     case nil: nil
-    case .lastEvent where narrator.endedWithLatestEvent && play.player.viewpoint == nil: nil
-    case .lastEvent: "At \(timestampText(play.session.now))s: \(play.status)"
+    case .describeCurrentEvent where narrator.endedWithLatestEvent && play.player.viewpoint == nil: nil
+    case .describeCurrentEvent: "At \(timestampText(play.session.now))s: \(play.status)"
     default: play.statusLine.repeatsPage && pageHasChanged ? nil : play.status
     }
   }

@@ -72,7 +72,7 @@ struct Footer {
     if let lesson = play.lesson, lesson.answerShortcut != nil || lesson.isQuestionOpen {
       return lesson.answerShortcut
     }
-    return (NodeNumberEntry.keyRange(in: play.roster), label)
+    return (NodeNumberEntry.keyRangeText(in: play.roster), label)
   }
 
   private func slots(hasOffscreenPanel: Bool) -> [Slot] {

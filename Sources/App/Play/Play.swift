@@ -38,7 +38,7 @@ package struct Play: Sendable {
   /// The last command that did more than open an overlay.
   private(set) var previousCommand: (any UserCommand)?
   /// The index of the lesson step that `stagePanels(of:)` last handled.
-  private var stagedStep: Int?
+  private var stagedStepIndex: Int?
 
   // MARK: Opening
 
@@ -116,7 +116,7 @@ package struct Play: Sendable {
   /// Plays the scenario's script, so that the timeline shows its markers, and then rewinds to the start.
   mutating func preloadScript(until end: Instant) {
     // Without a limit, a script that causes a message storm would never finish.
-    let maxEvents = PlannedRun.stormThreshold(for: roster, until: end)
+    let maxEvents = FaultPlanRun.stormThreshold(for: roster, until: end)
     while player.session.advance(to: end, maxEvents: maxEvents) == .paused {}
     if session.now < end, !world.isStorm { player.session.advance(by: end - session.now) }
     let violation = RunVerdict(of: world, requiresProgress: true).violations.first
@@ -188,7 +188,7 @@ package struct Play: Sendable {
     context.viewpoint = player.viewpoint
     context.isPlaying = player.isPlaying
     context.isReplay = player.mode.isReplay
-    context.isBeforeRun = player.isBeforeRun
+    context.isBeforeRun = player.isBeforeScriptedRun
     context.isAtPlayEnd = player.isAtPlayEnd
     context.searchText = search.text
     context.status = overlay?.isDialog == true ? nil : statusLine
@@ -256,7 +256,7 @@ package struct Play: Sendable {
 
   private mutating func refreshSelectionAndPanels() {
     if let node = player.viewpoint, node.index >= roster.count { player.viewpoint = nil }
-    selectionState.validate(in: world)
+    selectionState.replaceIfMissing(in: world)
     refreshPanels()
   }
 
@@ -339,9 +339,9 @@ package struct Play: Sendable {
 
   /// Opens the panels that a new step asks for. If the step names none, the learner's current panels stay.
   private mutating func stagePanels(of lesson: LessonRun) {
-    guard lesson.stepIndex != stagedStep else { return }
-    let shouldReplacePanels = stagedStep == nil || lesson.step.layout?.panels.isEmpty == false
-    stagedStep = lesson.stepIndex
+    guard lesson.stepIndex != stagedStepIndex else { return }
+    let shouldReplacePanels = stagedStepIndex == nil || lesson.step.layout?.panels.isEmpty == false
+    stagedStepIndex = lesson.stepIndex
     guard shouldReplacePanels else { return }
     if let kind = lesson.layout.timestamps { send(.timestampKindChanged(kind), to: .spaceTime) }
     restoreLessonStage()

@@ -12,7 +12,7 @@ extension Play {
   mutating func update(_ key: Key) -> [Request] {
     if let request = Request(terminalKey: key) { return [request] }
     player.mode.lesson?.record(idleTime: .zero)
-    defer { if key.digit == nil { selectionState.digits = NodeNumberEntry() } }
+    defer { if key.digit == nil { selectionState.numberEntry = NodeNumberEntry() } }
     if var overlay {
       let intents = overlay.handle(key, in: self)
       self.overlay = overlay
@@ -28,7 +28,7 @@ extension Play {
 
   private func binding(for key: Key) -> KeyBinding? {
     // On its own, 0 restarts the step. After another digit, it's part of a node's number.
-    if key.digit == 0, selectionState.digits.number(appending: 0, in: roster) != nil {
+    if key.digit == 0, selectionState.numberEntry.number(appending: 0, in: roster) != nil {
       return DigitCommand.binding(for: 0)
     }
     return CommandTable.binding(for: key, in: key == .enter && advancesLessonOnEnter ? nil : workspace.focus)

@@ -116,7 +116,8 @@ struct Player: Sendable {
     let wasTaskOpen = lesson?.taskState == .open
     outcome = updateLesson() ?? outcome
     if wasTaskOpen, let lesson, lesson.taskState == .done {
-      let runOver = CommandOutcome.reminder("The run is over. Press Enter to continue, or < to rewind.")
+      let runOver = CommandOutcome.messageRepeatingPage(
+        "The run is over. Press Enter to continue, or < to rewind.")
       return pause(with: lesson.runEnd == nil ? outcome : runOver)
     }
     guard isPlaying, let reason = reasonToStop else { return outcome }
@@ -163,7 +164,7 @@ struct Player: Sendable {
     // An event that was only queued at a busy node leaves no trace record.
     guard world.traceCount == traceCount,
       let (node, _) = zip(world.nodes, queueLengths).first(where: { $0.queueLength > $1 })
-    else { return .lastEvent }
+    else { return .describeCurrentEvent }
     return .message("\(node.name) is still busy, so a message or timer is waiting in its queue.")
   }
 
@@ -179,7 +180,7 @@ struct Player: Sendable {
       let newEvents = (firstIndex..<lookahead.world.traceCount).map(lookahead.world.traceEvent)
       if newEvents.contains(where: { $0.isKnown(to: node) }) {
         session = lookahead
-        return .lastEvent
+        return .describeCurrentEvent
       }
     }
     return .message(
@@ -190,10 +191,10 @@ struct Player: Sendable {
   mutating func stepBack() -> CommandOutcome {
     isPlaying = false
     let atStart = CommandOutcome.message("You're at the start of the run.")
-    guard let viewpoint else { return session.stepBack() ? .lastEvent : atStart }
+    guard let viewpoint else { return session.stepBack() ? .describeCurrentEvent : atStart }
     let now = session.now
     session.seek(to: world.recentEvent { $0.time < now && $0.isKnown(to: viewpoint) }?.time ?? .zero)
-    return now == .zero ? atStart : .lastEvent
+    return now == .zero ? atStart : .describeCurrentEvent
   }
 
   /// Moves the playhead, simulating past the latest moment if necessary. A slow seek becomes a long task.
@@ -247,7 +248,7 @@ struct Player: Sendable {
     }
     isPlaying = false
     let alert = session.advance(by: .zero) ? nil : takeAlert()
-    return updateLesson() ?? goalOutcome ?? alert ?? .lastEvent
+    return updateLesson() ?? goalOutcome ?? alert ?? .describeCurrentEvent
   }
 
   var canUndo: Bool { session.branches.canUndo || beforeRestart != nil }
@@ -375,13 +376,13 @@ struct Player: Sendable {
   }
 
   /// Whether the page has a scripted run that hasn't started.
-  var isBeforeRun: Bool { session.now == .zero && !isPlaying && !mode.isComparing && isWatchingRun }
+  var isBeforeScriptedRun: Bool { session.now == .zero && !isPlaying && !mode.isComparing && isWatchingRun }
 
   /// Whether Enter starts the page's run or replay instead of turning the page. This keeps an accidental
   /// extra press from skipping the run.
   var startsRunOnEnter: Bool {
     guard let lesson, lesson.awaitsReplay, case .replay(let replay) = lesson.page.task else {
-      return isBeforeRun
+      return isBeforeScriptedRun
     }
     return session.bookmark(named: replay.originalName) != nil
   }

@@ -7,7 +7,7 @@ struct SelectionState: Sendable {
     didSet { if case .node(let id) = selection { lastNode = id } }
   }
   /// The node number that's being typed. Any key other than a digit resets it.
-  var digits = NodeNumberEntry()
+  var numberEntry = NodeNumberEntry()
   /// The most recently selected node, which is selected again once a selected message has arrived.
   private var lastNode: NodeID?
 
@@ -15,7 +15,7 @@ struct SelectionState: Sendable {
 
   /// Selects a node if the selected item no longer exists, such as when a message has arrived or a new run
   /// has fewer nodes.
-  mutating func validate(in world: any World) {
+  mutating func replaceIfMissing(in world: any World) {
     let roster = world.roster
     func isMissing(_ id: NodeID) -> Bool { id.index >= roster.count }
     if let node = lastNode, isMissing(node) { lastNode = nil }
@@ -54,5 +54,5 @@ struct NodeNumberEntry: Sendable {
   }
 
   /// Returns the range of numbers as the footer shows it.
-  static func keyRange(in roster: Roster) -> String { "1-\(max(9, roster.count))" }
+  static func keyRangeText(in roster: Roster) -> String { "1-\(max(9, roster.count))" }
 }

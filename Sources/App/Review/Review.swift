@@ -111,7 +111,7 @@ package struct Review: Sendable {
   private mutating func select(_ option: Int) {
     selectedOption = option
     offset = LessonPane(view, offset: offset, theme: Theme())
-      .offset(showingPickIn: ReviewPane.page(in: size))
+      .offset(showingPickIn: ReviewPane.pageRect(in: size))
     status = "Press Enter to submit your answer."
   }
 
@@ -122,7 +122,7 @@ package struct Review: Sendable {
     guard let question else { return [.openMenu] }
     if isScored {
       if offset < maxOffset {
-        scroll(by: max(1, ReviewPane.page(in: size).height - 3))
+        scroll(by: max(1, ReviewPane.pageRect(in: size).height - 3))
         status = "Press Enter to keep reading."
         return []
       }
@@ -156,7 +156,7 @@ package struct Review: Sendable {
   // MARK: Display
 
   private var maxOffset: Int {
-    LessonPane(view, theme: Theme()).maxOffset(in: ReviewPane.page(in: size))
+    LessonPane(view, theme: Theme()).maxOffset(in: ReviewPane.pageRect(in: size))
   }
 
   /// The page for the current question, or the summary after the last one.

@@ -12,7 +12,7 @@ package struct ReviewPane: Pane {
   }
 
   /// Returns the area that the question is drawn in.
-  static func page(in size: Size) -> Rect { regions(in: Rect(size)).page }
+  static func pageRect(in size: Size) -> Rect { regions(in: Rect(size)).page }
 
   private static func regions(in rect: Rect) -> (title: Rect, page: Rect, status: Rect, footer: Rect) {
     let (title, below) = rect.split(top: 1)

@@ -11,7 +11,7 @@ struct ReviewSchedule {
 
   /// A message that says when the next question is due, for days when there's nothing to review.
   var nothingDueMessage: String {
-    guard let wait = deck.waitUntilNextReview(from: today) else {
+    guard let wait = deck.timeUntilNextReview(from: today) else {
       return "Nothing to review yet: questions from your lessons will show up here."
     }
     let days = wait.days <= 1 ? "tomorrow" : "in \(wait.days) days"

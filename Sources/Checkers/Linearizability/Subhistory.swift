@@ -17,11 +17,11 @@ struct Subhistory: Sendable {
   var unknownEffectCalls: [Int] = []
 
   /// The original model that `model` wraps. Its type determines which direct proof applies.
-  private let specification: any Model
+  private let originalModel: any Model
 
   init(key: Value?, model: any Model) {
     self.key = key
-    specification = model
+    originalModel = model
     self.model = model.numbered
   }
 
@@ -35,13 +35,13 @@ struct Subhistory: Sendable {
   /// Looks for a direct proof, which is a verdict that needs no search. Returns nil if there is none.
   private func directProof(_ history: History) -> ValueClusters.Proof? {
     guard unknownEffectCalls.isEmpty else { return nil }
-    if specification is SetModel || (specification as? Register)?.name == .log {
+    if originalModel is SetModel || (originalModel as? Register)?.name == .log {
       return MembershipCheck(calls, of: history).violation.map { .violation($0) }
     }
-    if let register = specification as? Register {
+    if let register = originalModel as? Register {
       return ValueClusters(calls, of: history, register).proof()
     }
-    guard let appendModel = specification as? KVAppend else { return nil }
+    guard let appendModel = originalModel as? KVAppend else { return nil }
     let chains = AppendChains(calls, of: history, initial: appendModel.initial.text)
     if let violation = chains.violation { return .violation(violation) }
     return ValueClusters(calls, of: history, chains, initial: appendModel.initial).proof()

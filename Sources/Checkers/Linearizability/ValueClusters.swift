@@ -147,7 +147,7 @@ struct ValueClusters: Sendable {
       return writeCounts[number] == 1
         && (clusters[number].wasRead || clusters[number].earliestResponse < .max)
     }
-    if let (one, other) = Self.contradiction(usableClusters.map { clusters[$0] }) {
+    if let (one, other) = Self.findContradiction(usableClusters.map { clusters[$0] }) {
       return .violation(staleReadViolation(one, other))
     }
     let areValuesUnique = writeCounts[0] == 0 && writeCounts.allSatisfy { $0 <= 1 }
@@ -157,7 +157,7 @@ struct ValueClusters: Sendable {
   /// Returns two clusters that must each precede the other, or nil if there are none.
   ///
   /// - Complexity: O(n log n) for n clusters.
-  private static func contradiction(_ clusters: [Cluster]) -> (Cluster, Cluster)? {
+  private static func findContradiction(_ clusters: [Cluster]) -> (Cluster, Cluster)? {
     let sortedClusters = clusters.sorted { $0.earliestResponse < $1.earliestResponse }
     // For each prefix of the sorted clusters, find the two with the latest invocations.
     var topTwo: [(Int, Int?)] = []

@@ -5,12 +5,13 @@
 /// instead of the arrival time. A `pair` identifies a directed link; see `Network`.
 extension Core {
   /// Stalls a message at the sending end of a clogged link, invalidating its scheduled arrival.
-  mutating func holdAtClog(_ slot: Int) {
+  mutating func stallAtClog(_ slot: Int) {
     inFlight[slot].state = .clogged
     inFlight[slot].hasLeftSender = false
     inFlight[slot].due -= now.microseconds
     inFlight[slot].sequence = 0
-    holds.append(Hold(messageIndex: inFlight[slot].messageIndex, since: now.microseconds, earlierDuration: 0))
+    stalls.append(
+      Stall(messageIndex: inFlight[slot].messageIndex, since: now.microseconds, accumulatedDuration: 0))
   }
 
   /// Stalls a message wherever it is, until a command releases it.
@@ -23,10 +24,10 @@ extension Core {
     if !wasAwaitingDelivery { inFlight[slot].due -= now.microseconds }
     inFlight[slot].sequence = 0
     let messageIndex = inFlight[slot].messageIndex
-    if let stallIndex = holds.firstIndex(where: { $0.messageIndex == messageIndex }) {
-      holds[stallIndex].since = now.microseconds
+    if let stallIndex = stalls.firstIndex(where: { $0.messageIndex == messageIndex }) {
+      stalls[stallIndex].since = now.microseconds
     } else {
-      holds.append(Hold(messageIndex: messageIndex, since: now.microseconds, earlierDuration: 0))
+      stalls.append(Stall(messageIndex: messageIndex, since: now.microseconds, accumulatedDuration: 0))
     }
   }
 
@@ -44,10 +45,10 @@ extension Core {
     inFlight[slot].hasLeftSender = true
     inFlight[slot].due = due
     inFlight[slot].sequence = schedule(.arrive, index: slot, at: due)
-    guard let stallIndex = holds.firstIndex(where: { $0.messageIndex == message.messageIndex }) else {
+    guard let stallIndex = stalls.firstIndex(where: { $0.messageIndex == message.messageIndex }) else {
       return
     }
-    holds[stallIndex].earlierDuration += now.microseconds - holds[stallIndex].since
+    stalls[stallIndex].accumulatedDuration += now.microseconds - stalls[stallIndex].since
   }
 
   mutating func clog(_ links: LinkSet, for duration: Duration) {
@@ -72,7 +73,7 @@ extension Core {
       }
     }
     // Forget the stalls of messages that are no longer in flight.
-    holds.removeAll { !inFlightIndices.contains($0.messageIndex) }
+    stalls.removeAll { !inFlightIndices.contains($0.messageIndex) }
     var previousArrival: Int64 = 0
     for slot in cloggedSlots.sorted(by: { inFlight[$0].messageIndex < inFlight[$1].messageIndex }) {
       release(slot, notBefore: previousArrival)

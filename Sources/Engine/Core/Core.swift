@@ -53,7 +53,7 @@ struct Core: Sendable {
   /// their `messageIndex`.
   var firstFreeSlot = UInt32.max
   /// How long each message has been stalled by a `hold` command or a clogged link.
-  var holds: [Hold] = []
+  var stalls: [Stall] = []
   /// Faults aimed at messages that haven't been sent yet.
   var deferredFaults: [DeferredFault] = []
   /// How many times each duplicated message has been copied.

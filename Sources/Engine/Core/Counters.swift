@@ -6,22 +6,22 @@
 /// faster.
 struct Counters: Sendable {
   /// Each counter's value, capped at 255.
-  private var small: UniqueBuffer<UInt8>
+  private var cappedCounts: UniqueBuffer<UInt8>
   /// The amount by which each counter exceeds 255. Empty until the first counter overflows.
   private var excess = UniqueBuffer<UInt32>(capacity: 0)
 
-  init(count: Int) { small = UniqueBuffer(repeating: 0, count: count) }
+  init(count: Int) { cappedCounts = UniqueBuffer(repeating: 0, count: count) }
 
-  var bytes: Int { small.count + excess.count * MemoryLayout<UInt32>.stride }
+  var bytes: Int { cappedCounts.count + excess.count * MemoryLayout<UInt32>.stride }
 
-  subscript(index: Int) -> Int { Int(small[index]) + (excess.isEmpty ? 0 : Int(excess[index])) }
+  subscript(index: Int) -> Int { Int(cappedCounts[index]) + (excess.isEmpty ? 0 : Int(excess[index])) }
 
   /// Increments a counter and returns its new value.
   @inline(__always)
   mutating func increment(_ index: Int) -> UInt32 {
-    if small[index] < .max {
-      small[index] &+= 1
-      return UInt32(small[index])
+    if cappedCounts[index] < .max {
+      cappedCounts[index] &+= 1
+      return UInt32(cappedCounts[index])
     }
     if excess.isEmpty { widen() }
     excess[index] &+= 1
@@ -29,10 +29,10 @@ struct Counters: Sendable {
   }
 
   @inline(never)
-  private mutating func widen() { excess = UniqueBuffer(repeating: 0, count: small.count) }
+  private mutating func widen() { excess = UniqueBuffer(repeating: 0, count: cappedCounts.count) }
 
   mutating func setExclusive(_ isExclusive: Bool) {
-    small.setExclusive(isExclusive)
+    cappedCounts.setExclusive(isExclusive)
     excess.setExclusive(isExclusive)
   }
 }

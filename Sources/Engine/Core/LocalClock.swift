@@ -11,7 +11,7 @@ public struct LocalClock: Equatable, Sendable {
   /// The sum of all jumps and corrections except the latest slew, in microseconds. Positive means ahead.
   private var offset: Int64 = 0
   /// How many microseconds the oscillator had gained by `driftStart`.
-  private var earlierDrift: Int64 = 0
+  private var accumulatedDrift: Int64 = 0
   /// When the drift last changed, in microseconds.
   private var driftStart: Int64 = 0
   /// How many microseconds the oscillator gains per second of true time.
@@ -50,7 +50,7 @@ public struct LocalClock: Equatable, Sendable {
   }
 
   private func totalDrift(at now: Int64) -> Int64 {
-    earlierDrift + (now - driftStart) * Int64(driftPPM) / 1_000_000
+    accumulatedDrift + (now - driftStart) * Int64(driftPPM) / 1_000_000
   }
 
   private func slewProgress(at now: Int64) -> Int64 {
@@ -69,7 +69,7 @@ public struct LocalClock: Equatable, Sendable {
   mutating func jump(by step: Duration) { offset += step.inMicroseconds }
 
   mutating func setDrift(ppm: Int, at now: Instant) {
-    earlierDrift = totalDrift(at: now.microseconds)
+    accumulatedDrift = totalDrift(at: now.microseconds)
     driftStart = now.microseconds
     driftPPM = ppm
   }

@@ -26,7 +26,7 @@ extension Core {
     record(.send, content: messageIndex, lamport: timestamp)
     let randomness = network.randomSource.randomness(for: message)
     guard let link = network.plainLink(from: from, to: to) else {
-      sendOverFaultyLink(message, messageIndex, timestamp, randomness)
+      sendSlowPath(message, messageIndex, timestamp, randomness)
       return
     }
     if randomness.isLost(ppm: link.lossPPM) {
@@ -50,7 +50,7 @@ extension Core {
 
   /// The slow path of `send`, used during a partition and for links that don't qualify as a `PlainLink`.
   @inline(never)
-  private mutating func sendOverFaultyLink(
+  private mutating func sendSlowPath(
     _ message: SentMessage, _ messageIndex: UInt32, _ timestamp: UInt32, _ randomness: MessageRandomness
   ) {
     let from = Int(message.from)
@@ -66,7 +66,7 @@ extension Core {
     }
     let slot = launch(message, messageIndex, timestamp, due: now.microseconds &+ link.rule.delay(randomness))
     logicalClocks.stamp(slot: slot, from: from)
-    if link.isClogged { holdAtClog(slot) }
+    if link.isClogged { stallAtClog(slot) }
     if link.rule.shouldDuplicate(randomness) { duplicate(slot) }
     if !deferredFaults.isEmpty { applyDeferredFaults(to: slot) }
   }
@@ -132,7 +132,7 @@ extension Core {
     let copySlot = launch(copy)
     logicalClocks.copyStamp(from: slot, to: copySlot)
     // If the original is stuck behind a clog, so is the copy.
-    if !copy.hasLeftSender { holdAtClog(copySlot) }
+    if !copy.hasLeftSender { stallAtClog(copySlot) }
   }
 
   /// Marks a message in flight as corrupted. The corrupted content is computed on demand.
@@ -163,12 +163,12 @@ extension Core {
     record(
       .lost, detail: reason.rawValue, content: message.receivedIndex,
       lamport: logicalClocks.lamport[Int(message.from)])
-    freeSlot(slot)
+    recycleSlot(slot)
   }
 
   /// Returns a slot to the free list.
   @inline(__always)
-  private mutating func freeSlot(_ slot: Int) {
+  private mutating func recycleSlot(_ slot: Int) {
     inFlight[slot].state = .free
     inFlight[slot].messageIndex = firstFreeSlot
     firstFreeSlot = UInt32(truncatingIfNeeded: slot)
@@ -265,7 +265,7 @@ extension Core {
   private mutating func receive(_ slot: Int, _ to: Int) {
     logicalClocks.receive(to, slot: slot, lamport: inFlight[slot].lamport)
     record(.receive, content: inFlight[slot].receivedIndex, lamport: logicalClocks.lamport[to])
-    freeSlot(slot)
+    recycleSlot(slot)
   }
 }
 

@@ -207,7 +207,7 @@ struct Network: Sendable {
   /// The default link, followed by every link that has an override, a cut or a clog. Derived by
   /// `rebuildLinks`.
   private var links: [Link]
-  private var defaultLink: PlainLink
+  private var defaultPlainLink: PlainLink
   /// Whether any cut or partition is in effect.
   private(set) var hasBlockedLinks = false
   /// The index into `links` for each pair.
@@ -230,7 +230,7 @@ struct Network: Sendable {
     endpointCount = setup.roster.count
     defaultRule = LinkRule(delay: .constant(latency.inMicroseconds))
     links = [Link(rule: defaultRule)]
-    defaultLink = PlainLink(links[0])
+    defaultPlainLink = PlainLink(links[0])
     linkIndices = Array(repeating: 0, count: endpointCount * endpointCount)
     sideMasks = Array(repeating: 0, count: endpointCount)
     randomSource = MessageRandomSource(setup: setup, kinds: kinds)
@@ -257,7 +257,7 @@ struct Network: Sendable {
   func plainLink(from: Int, to: Int) -> PlainLink? {
     if hasPartition { return nil }
     let index = links.count == 1 ? 0 : Int(linkIndices[from &* endpointCount &+ to])
-    let link = index == 0 ? defaultLink : PlainLink(links[index])
+    let link = index == 0 ? defaultPlainLink : PlainLink(links[index])
     return link.delayCount > 0 ? link : nil
   }
 
@@ -391,7 +391,7 @@ struct Network: Sendable {
   private mutating func rebuildLinks() {
     linkIndices = Array(repeating: 0, count: endpointCount * endpointCount)
     links = [Link(rule: defaultRule)]
-    defaultLink = PlainLink(links[0])
+    defaultPlainLink = PlainLink(links[0])
     hasBlockedLinks = hasPartition || !cuts.isEmpty || !messageKindCuts.isEmpty
     let cloggedPairs = Set(clogs.map(\.pair))
     var cutKindMasks: [Int: UInt64] = [:]

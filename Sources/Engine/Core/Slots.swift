@@ -154,11 +154,11 @@ struct InFlightMessage: Sendable {
 }
 
 /// Tracks how long a message has been held or clogged, so that its drawn position doesn't advance meanwhile.
-struct Hold: Sendable {
+struct Stall: Sendable {
   /// The message's index in `Trace.messages`.
   let messageIndex: UInt32
   /// When the latest stall started, in microseconds.
   var since: Int64
   /// The total length of the stalls that have already ended, in microseconds.
-  var earlierDuration: Int64
+  var accumulatedDuration: Int64
 }

@@ -39,12 +39,12 @@ extension Core {
   }
 
   private func view(of message: InFlightMessage, _ payloads: @escaping MessagePayloads) -> MessageView {
-    let stall = holds.first { $0.messageIndex == message.messageIndex }
+    let stall = stalls.first { $0.messageIndex == message.messageIndex }
     let isStalled = message.state != .inTransit
     let isAwaitingDelivery = message.state == .awaitingDelivery
     let remainingDelay = isStalled ? message.due : message.due - now.microseconds
     let lastMovedAt = isStalled ? stall?.since ?? now.microseconds : now.microseconds
-    let travelTime = max(0, lastMovedAt - message.sentAt - (stall?.earlierDuration ?? 0))
+    let travelTime = max(0, lastMovedAt - message.sentAt - (stall?.accumulatedDuration ?? 0))
     let header = trace.messages[Int(message.messageIndex)]
     let from = Int(header.from)
     let to = Int(header.to)

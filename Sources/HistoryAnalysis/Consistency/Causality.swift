@@ -50,7 +50,7 @@ extension Consistency.Accesses {
       let reads = session.filter { !all[$0].isWrite }
       guard let cycle = try saturate(&order, reads: reads, sources: sources, &budget) else { continue }
       let initialReadIndex = cycle.firstIndex { edge in
-        guard case .readsBefore = edge.reason else { return false }
+        guard case .antiDependency = edge.reason else { return false }
         return sources[edge.from] == .initial
       }
       // If the cycle includes a read of the initial value, start the explanation there.
@@ -74,7 +74,7 @@ extension Consistency.Accesses {
     for otherWrite in writesByKey[all[read].key] where causalOrder.orders(otherWrite, before: read) {
       try budget.countStep()
       let path = causalOrder.path(from: otherWrite, to: read)
-      let cycle = [Consistency.Edge(read, otherWrite, .readsBefore)] + path
+      let cycle = [Consistency.Edge(read, otherWrite, .antiDependency)] + path
       switch source {
       case .initial:
         return makeFinding(
@@ -111,12 +111,12 @@ extension Consistency.Accesses {
           let edge: Consistency.Edge
           switch sources[read] {
           case .initial? where !order.orders(read, before: otherWrite):
-            edge = .init(read, otherWrite, .readsBefore)
+            edge = .init(read, otherWrite, .antiDependency)
           case .write(let write)? where write != otherWrite:
             if order.orders(otherWrite, before: read), !order.orders(otherWrite, before: write) {
               edge = .init(otherWrite, write, .superseded(asSeenByRead: read))
             } else if order.orders(write, before: otherWrite), !order.orders(read, before: otherWrite) {
-              edge = .init(read, otherWrite, .readsBefore)
+              edge = .init(read, otherWrite, .antiDependency)
             } else {
               continue
             }

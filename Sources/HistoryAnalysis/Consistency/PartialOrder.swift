@@ -6,18 +6,18 @@ extension Consistency {
   /// Why one access must precede another.
   enum EdgeReason {
     /// The same process invoked both, in this order.
-    case process
+    case sessionOrder
     /// The first access completed before the second was invoked.
     case realtime
     /// The second access read the value that the first wrote.
     case readsFrom
     /// The first access read a version older than the one that the second wrote.
-    case readsBefore
+    case antiDependency
     /// Both writes precede the given read, which returned the second one's value, so the first must be older.
     case superseded(asSeenByRead: Int)
     /// Before issuing the second write, its process performed the given read, which returned the first
     /// write's value.
-    case readBeforeWrite(Int)
+    case writeFollowsRead(Int)
     /// The given read returned the second write's value, and a session guarantee forbids it from returning
     /// anything older than the first. The string explains why the guarantee applies.
     case sessionGuarantee(read: Int, String)
@@ -88,7 +88,7 @@ extension Consistency {
       for session in accesses.sessions {
         var previous: Int?
         for access in session {
-          if let previous { _ = try insert(Edge(previous, access, .process), &budget) }
+          if let previous { _ = try insert(Edge(previous, access, .sessionOrder), &budget) }
           if accesses.all[access].isDefinite { previous = access }
         }
       }
@@ -121,7 +121,7 @@ extension Consistency {
       guard includesSessionOrder else { return edges[access] }
       return edges[access]
         + accesses.sessions[accesses.all[access].process].filter { accesses.precedesInSession(access, $0) }
-        .map { Edge(access, $0, .process) }
+        .map { Edge(access, $0, .sessionOrder) }
     }
   }
 }
@@ -134,12 +134,12 @@ extension Consistency.Accesses {
     let to = describe(edge.to)
     let (kind, reason): (Dependency.Kind, String) =
       switch edge.reason {
-      case .process: (.process, "\(processName(of: edge.from)) issued \(from) before \(to)")
+      case .sessionOrder: (.process, "\(processName(of: edge.from)) issued \(from) before \(to)")
       case .realtime: (.realtime, "\(from) had ended before \(to) began")
       case .readsFrom: (.wr, "\(to) saw \(from)")
-      case .readsBefore: (.rw, "\(from) saw the value from before \(to)")
+      case .antiDependency: (.rw, "\(from) saw the value from before \(to)")
       case .superseded(let read): (.ww, "\(from) comes before \(describe(read)), which still saw \(to)")
-      case .readBeforeWrite(let read):
+      case .writeFollowsRead(let read):
         (.ww, "\(processName(of: edge.to)) had read \(describeValue(all[read].value)) before \(to)")
       case .sessionGuarantee(let read, let explanation):
         (.session, "\(explanation), and then \(describe(read)) saw \(to)")

@@ -119,7 +119,7 @@ extension Consistency.Accesses {
     let reason = "\(processName(of: read)) had seen \(describe(laterWrite))"
     let cycle = [
       Consistency.Edge(laterWrite, earlierWrite, .sessionGuarantee(read: read, reason)),
-      Consistency.Edge(earlierWrite, laterWrite, .process),
+      Consistency.Edge(earlierWrite, laterWrite, .sessionOrder),
     ]
     return Finding(
       "monotonic writes", key: keys[all[read].key], calls: callIndices(of: [laterWrite, read, earlierWrite]),
@@ -190,7 +190,7 @@ extension Consistency.Accesses {
         for earlierWrite in keyWrites[..<index] {
           try budget.countStep()
           if precedesInSession(earlierWrite, write) {
-            _ = try order.insert(.init(earlierWrite, write, .process), &budget)
+            _ = try order.insert(.init(earlierWrite, write, .sessionOrder), &budget)
           } else if versionRule == .realtime, all[earlierWrite].isDefinite,
             history.calls[all[earlierWrite].call].precedes(history.calls[all[write].call])
           {
@@ -202,14 +202,14 @@ extension Consistency.Accesses {
     let writeOrder = order
     var contradictions: [Finding] = []
     var isContradictory = Array(repeating: false, count: keys.count)
-    for edge in readBeforeWriteEdges(sources) {
+    for edge in writeFollowsReadEdges(sources) {
       guard let cycle = try order.insert(edge, &budget) else { continue }
       isContradictory[all[edge.to].key] = true
       contradictions.append(contradictionFinding(cycle))
     }
     if !contradictions.isEmpty {
       order = writeOrder
-      for edge in readBeforeWriteEdges(sources) where !isContradictory[all[edge.to].key] {
+      for edge in writeFollowsReadEdges(sources) where !isContradictory[all[edge.to].key] {
         _ = try order.insert(edge, &budget)
       }
     }
@@ -217,13 +217,13 @@ extension Consistency.Accesses {
   }
 
   /// Returns an edge to each write from every version of the same key that its process had already read.
-  private func readBeforeWriteEdges(_ sources: [Consistency.Source?]) -> [Consistency.Edge] {
+  private func writeFollowsReadEdges(_ sources: [Consistency.Source?]) -> [Consistency.Edge] {
     writesByKey.joined().flatMap { write in
       sessionPredecessors(of: write).compactMap { read in
         guard all[read].key == all[write].key, case .write(let observedWrite)? = sources[read] else {
           return nil
         }
-        return Consistency.Edge(observedWrite, write, .readBeforeWrite(read))
+        return Consistency.Edge(observedWrite, write, .writeFollowsRead(read))
       }
     }
   }
@@ -232,8 +232,8 @@ extension Consistency.Accesses {
   private func contradictionFinding(_ edges: [Consistency.Edge]) -> Finding {
     var cycle = edges
     // A self-loop means that a process read its own write before issuing it.
-    if case .readBeforeWrite(let read) = edges[0].reason, edges[0].from == edges[0].to {
-      cycle = [.init(read, edges[0].to, .process), .init(edges[0].to, read, .readsFrom)]
+    if case .writeFollowsRead(let read) = edges[0].reason, edges[0].from == edges[0].to {
+      cycle = [.init(read, edges[0].to, .sessionOrder), .init(edges[0].to, read, .readsFrom)]
     }
     return Finding(
       "writes follow reads", key: keys[all[cycle[0].from].key], calls: callIndices(of: cycle.map(\.from)),

@@ -10,7 +10,7 @@ struct HistoryBuilder {
   private var pendingCalls: [Int?] = []
   private var nextPosition = 0
   /// The most recent `:index`, used to detect lines that are out of order.
-  private var lastIndex: Int?
+  private var previousEventIndex: Int?
   /// Whether to treat any operation whose value is a list of micro-operations as a `txn`, regardless of its
   /// `:f`.
   private let detectsTransactions: Bool
@@ -22,12 +22,12 @@ struct HistoryBuilder {
 
   mutating func add(_ event: HistoryEvent) throws(Diagnostic) {
     if let index = event.index {
-      if let lastIndex, index <= lastIndex {
+      if let lastIndex = previousEventIndex, index <= lastIndex {
         throw diagnostic(
           at: event, "the :index \(index) comes after \(lastIndex); sort the lines by :index, or leave it out"
         )
       }
-      lastIndex = index
+      previousEventIndex = index
     }
     guard let process = event.process else {
       addStandaloneTransaction(event)

@@ -21,7 +21,7 @@ struct HistoryLineParser {
     self.reader = reader
     let source = reader.source
     isLog = source.hasLine { Self.loggedOperation(in: $0, source) != nil }
-    if !isLog, Self.operationRange(in: source.line(at: start), source) == nil { return nil }
+    if !isLog, Self.operationRange(in: source.restOfLine(from: start), source) == nil { return nil }
   }
 
   /// Whether any line comes from one of Jepsen's loggers.
@@ -108,7 +108,7 @@ extension HistoryLineParser {
   /// Returns the range of a `jepsen.util` log message, or nil for other loggers. The range excludes the
   /// separator (`: `, ` - ` or a space) and any timestamp, such as `[ 100 ]`.
   private static func logMessage(in line: Range<Int>, _ source: SourceText) -> Range<Int>? {
-    guard var start = source.end(of: "jepsen.util", in: line) else { return nil }
+    guard var start = source.endOffset(of: "jepsen.util", in: line) else { return nil }
     let end = line.upperBound
     if start < end, source.bytes[start] == UInt8(ascii: ":") { start += 1 }
     start = source.skipSpaces(from: start, to: end)

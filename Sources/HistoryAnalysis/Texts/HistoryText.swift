@@ -32,7 +32,7 @@ package enum HistoryText {
     var source = SourceText(hasByteOrderMark ? String(text.unicodeScalars.dropFirst()) : text)
     guard var start = contentStart(of: source) else { return History() }
     if source.bytes[start].isASCIIDigit {
-      let line = source.line(at: start)
+      let line = source.restOfLine(from: start)
       source.eraseLineNumbers()
       start = source.skipSpaces(from: start, to: line.upperBound)
     }
@@ -51,7 +51,7 @@ package enum HistoryText {
     } else {
       throw source.diagnostic(
         at: start,
-        "found \(quotedForMessage(source.text(source.line(at: start)))), which doesn't look like a "
+        "found \(quotedForMessage(source.text(source.restOfLine(from: start)))), which doesn't look like a "
           + "history; expected "
           + (text.hasPrefix("JEPSEN") ? "the history.edn next to this Jepsen file, or " : "")
           + "maps such as {:process 0, :type :invoke, :f :write, :value 5} in EDN or JSON, or lines such as "
@@ -111,7 +111,7 @@ package enum HistoryText {
     var start = 0
     var lineNumber = 1
     while start < source.bytes.count {
-      let line = source.line(at: start)
+      let line = source.restOfLine(from: start)
       if let event = try parser.parseLine(line, number: lineNumber) { try builder.add(event) }
       start = line.upperBound + 1
       lineNumber += 1

@@ -20,7 +20,7 @@ struct SourceText: Sendable {
   func text(_ range: Range<Int>) -> String { String(decoding: bytes[range], as: UTF8.self) }
 
   /// Returns the range from `offset` to the end of its line, excluding the newline.
-  func line(at offset: Int) -> Range<Int> {
+  func restOfLine(from offset: Int) -> Range<Int> {
     offset..<(bytes[offset...].firstIndex(of: UInt8(ascii: "\n")) ?? bytes.count)
   }
 
@@ -44,7 +44,7 @@ extension SourceText {
   func hasLine(where predicate: (Range<Int>) -> Bool) -> Bool {
     var start = 0
     while start < bytes.count {
-      let line = line(at: start)
+      let line = restOfLine(from: start)
       if predicate(line) { return true }
       start = line.upperBound + 1
     }
@@ -78,7 +78,7 @@ extension SourceText {
   }
 
   /// Returns the offset just past the first occurrence of `substring` in the line, or nil if there is none.
-  func end(of substring: StaticString, in line: Range<Int>) -> Int? {
+  func endOffset(of substring: StaticString, in line: Range<Int>) -> Int? {
     let count = substring.utf8CodeUnitCount
     guard line.count >= count else { return nil }
     return bytes.withUnsafeBufferPointer { bytes in
@@ -94,7 +94,7 @@ extension SourceText {
   mutating func eraseLineNumbers() {
     var start = 0
     while start < bytes.count {
-      let line = line(at: start)
+      let line = restOfLine(from: start)
       let numberStart = skipSpaces(from: start, to: line.upperBound)
       var numberEnd = numberStart
       while numberEnd < line.upperBound, bytes[numberEnd].isASCIIDigit { numberEnd += 1 }

@@ -49,9 +49,9 @@ extension Step {
   /// Returns a diagnostic for each page with more than `LessonLimits.maxWordsPerPage` words.
   ///
   /// - Parameter lines: The line number of each block, or nil for a block that a translation omits.
-  func overlongPages(lines: [Int?]) -> [Diagnostic] {
+  func pageLengthDiagnostics(lineNumbers: [Int?]) -> [Diagnostic] {
     guard !isRecap else { return [] }
-    let paragraphLines = indices { if case .paragraph = $0 { true } else { false } }.map { lines[$0] }
+    let paragraphLines = indices { if case .paragraph = $0 { true } else { false } }.map { lineNumbers[$0] }
     var remainingLines = paragraphLines[...]
     return Page.pages(of: self).compactMap { page in
       let line = remainingLines.prefix(page.prose.count).compactMap(\.self).last

@@ -224,7 +224,7 @@ struct LessonReader {
           id: sourceStep.id, title: sourceStep.title, line: sourceStep.line, blocks: blocks,
           sourceHash: sourceStep.hash))
     }
-    report(steps.flatMap { $0.overlongPages(lines: $0.blocks.map(\.line)) })
+    report(steps.flatMap { $0.pageLengthDiagnostics(lineNumbers: $0.blocks.map(\.line)) })
     return steps
   }
 

@@ -88,7 +88,7 @@ struct TranslationReader {
       } else {
         reportMissing(1, "the step \"\(ids[index])\" is not translated")
       }
-      report(steps[index].overlongPages(lines: lines))
+      report(steps[index].pageLengthDiagnostics(lineNumbers: lines))
     }
   }
 

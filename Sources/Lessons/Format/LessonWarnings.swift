@@ -7,15 +7,15 @@ extension Lesson {
   }
 
   /// Everything that `netsplit check` reports for a lesson that parses successfully.
-  package var warnings: [Diagnostic] { unmentionedConcepts + questionWarnings + missingRecap }
+  package var warnings: [Diagnostic] { unmentionedConceptWarnings + questionWarnings + missingRecapWarnings }
 
-  private var missingRecap: [Diagnostic] {
+  private var missingRecapWarnings: [Diagnostic] {
     guard ReferenceCard(recapOf: self) == nil else { return [] }
     let message = "this lesson has no recap; end it with a step ## \(Step.recapID) · Recap"
     return [Diagnostic(line: steps.last?.line ?? 1, column: 1, message)]
   }
 
-  private var unmentionedConcepts: [Diagnostic] {
+  private var unmentionedConceptWarnings: [Diagnostic] {
     func normalized(_ text: String) -> String {
       text.lowercased().replacing("**", with: "").replacing("-", with: " ").replacing("–", with: " ")
         .replacing(" + ", with: "+")

@@ -72,7 +72,7 @@ package struct ReviewDeck: Equatable, Sendable {
 
   /// Returns how many days or finished lessons it will take for the next question to come due, or nil if all
   /// questions are retired.
-  package func waitUntilNextReview(from day: Int) -> (days: Int, lessons: Int)? {
+  package func timeUntilNextReview(from day: Int) -> (days: Int, lessons: Int)? {
     let waits = cards.filter(\.isScheduled).map { card in
       (
         days: max(0, (card.dueDay ?? day) - day),

@@ -131,7 +131,7 @@ struct GoalSearch {
         seed: seed, schema: scenario.system.schema, roster: scenario.roster, until: end)
     else { return nil }
     let settings = scenario.script.prefix { $0.position == .start }.map(\.content)
-    let plannedRun = PlannedRun(plan, of: scenario.system, setup: scenario.setup, settings: settings)
+    let plannedRun = FaultPlanRun(plan, of: scenario.system, setup: scenario.setup, settings: settings)
     eventsLeft -= plannedRun.world.eventCount
     var commands = plannedRun.commands.filter { allowedCommands?.contains($0.content.name) ?? true }
     let reachedAt = play(commands)

@@ -61,8 +61,8 @@ package struct Chaos: Sendable {
   /// soon after an invariant is violated.
   package func play(
     _ plan: FaultPlan, seed: UInt64, continuesAfterViolation: Bool = true, within bounds: Bounds = .standard
-  ) -> PlannedRun {
-    PlannedRun(
+  ) -> FaultPlanRun {
+    FaultPlanRun(
       plan, of: entry, setup: Setup(seed: seed, roster: roster), settings: settings,
       continuesAfterViolation: continuesAfterViolation,
       within: bounds)
@@ -91,7 +91,7 @@ package struct Chaos: Sendable {
       throw .tooShort(error)
     }
     let run = play(plan, seed: seed, continuesAfterViolation: false, within: bounds)
-    guard !run.isCanceled else { return nil }
+    guard !run.didTimeOut else { return nil }
     let requiresProgress = run.world.violations.isEmpty
     let verdict = RunVerdict(
       of: run.world, requiresProgress: requiresProgress, requiresLinearizability: requiresLinearizability,

@@ -65,7 +65,7 @@ package struct MergedChaosReport: Sendable {
   /// The failures, with at most one per seed.
   package private(set) var failures: [Failure] = []
   /// The seed ranges that the job is expected to cover.
-  private var ranges: [Range<UInt64>] = []
+  private var expectedRanges: [Range<UInt64>] = []
   /// The chaos runs that printed a summary, each with the number of seeds that it completed.
   private var runs: [(seeds: Range<UInt64>, shard: Shard, count: UInt64)] = []
 
@@ -89,8 +89,9 @@ package struct MergedChaosReport: Sendable {
         }
         self.job = job
         currentRun = (seeds, shard)
-        if !ranges.contains(seeds) { ranges.append(seeds) }
-        guard let low = ranges.map(\.lowerBound).min(), let high = ranges.map(\.upperBound).max(),
+        if !expectedRanges.contains(seeds) { expectedRanges.append(seeds) }
+        guard let low = expectedRanges.map(\.lowerBound).min(),
+          let high = expectedRanges.map(\.upperBound).max(),
           high - low <= Self.maxSeeds
         else { throw diagnostic("more than \(Self.maxSeeds) seeds, too many to merge") }
         continue
@@ -137,12 +138,13 @@ package struct MergedChaosReport: Sendable {
   }
 
   package var coverage: Coverage {
-    guard let low = ranges.map(\.lowerBound).min(), let high = ranges.map(\.upperBound).max() else {
+    guard let low = expectedRanges.map(\.lowerBound).min(), let high = expectedRanges.map(\.upperBound).max()
+    else {
       return Coverage(completedCount: 0, totalCount: 0, missing: [], repeated: [])
     }
     var runCounts = [UInt8](repeating: 0, count: Int(high - low))
     var isExpected = [Bool](repeating: false, count: runCounts.count)
-    for range in ranges {
+    for range in expectedRanges {
       for seed in range { isExpected[Int(seed - low)] = true }
     }
     for run in runs {

@@ -166,10 +166,10 @@ package struct Playback: Sendable {
   package init(untilStormOrEndOf run: Run, while shouldContinue: () -> Bool = { true }) {
     self.init(run.scenario)
     // Run in batches, so that `shouldContinue` is called regularly.
-    var stormThreshold = PlannedRun.stormThreshold(for: run.scenario.roster, until: run.end.instant)
+    var stormThreshold = FaultPlanRun.stormThreshold(for: run.scenario.roster, until: run.end.instant)
     var eventLimit = 0
     while shouldContinue() {
-      eventLimit = min(stormThreshold, eventLimit + PlannedRun.cancellationCheckInterval)
+      eventLimit = min(stormThreshold, eventLimit + FaultPlanRun.stopCheckInterval)
       if self.run(run.commands, to: run.end, maxEvents: eventLimit) || world.stopReason != nil { return }
       guard eventLimit == stormThreshold else { continue }
       if world.isStorm { return }

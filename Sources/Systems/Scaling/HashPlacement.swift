@@ -19,11 +19,11 @@ struct HashPlacement: System {
   var placement = Placement.ring
   var virtualNodes = 100
   /// The maximum number of keys in one message.
-  var batch = 10
+  var batchSize = 10
   /// Whether a server keeps a key until the new owner confirms that it's stored.
-  var confirm = true
+  var waitsForConfirmation = true
   var ackTimeout = Duration.milliseconds(500)
-  var servers = 6
+  var serverCount = 6
 
   /// Each key's position on the ring. The keys are named "1" through "1000".
   static let keyPositions = (1...1_000).map { HashRing.position(of: "\($0)") }
@@ -54,12 +54,13 @@ struct HashPlacement: System {
   static let parameters: [Parameter<HashPlacement>] = [
     .choice("placement", \.placement, "how keys are placed: hash mod N, or a hash ring"),
     .count("virtual_nodes", \.virtualNodes, 1...200, "how many positions each server has on the ring"),
-    .count("batch", \.batch, 1...100, "how many keys move in one message"),
-    .flag("confirm", \.confirm, "whether a server keeps a key until its new owner confirms it"),
+    .count("batch", \.batchSize, 1...100, "how many keys move in one message"),
+    .flag("confirm", \.waitsForConfirmation, "whether a server keeps a key until its new owner confirms it"),
     .time(
       "ack_timeout", \.ackTimeout, .milliseconds(10)...(.seconds(10)),
       "how long a server waits for confirmation before resending keys"),
-    .nodes("servers", \.servers, 5...26, "how many servers exist; the first four start out with the keys"),
+    .nodes(
+      "servers", \.serverCount, 5...26, "how many servers exist; the first four start out with the keys"),
   ]
 
   static let metrics: [Metric<HashPlacement>] = [
@@ -122,7 +123,7 @@ struct HashPlacement: System {
 
   /// Allows time for one server to hand off every key.
   var recoveryTime: Duration {
-    Self.defaultRecoveryTime + .milliseconds(200) * (Self.keyPositions.count / batch)
+    Self.defaultRecoveryTime + .milliseconds(200) * (Self.keyPositions.count / batchSize)
   }
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Server.Disk>) -> Server {
@@ -436,12 +437,12 @@ extension HashPlacement {
       guard unackedKeys == nil else { return }
       let candidates = nodes[(lastRecipient.index + 1)...] + nodes[...lastRecipient.index]
       for node in candidates where node != id {
-        let keys = disk.keys.intersection(keyMap.keys(of: node)).prefix(settings.batch)
+        let keys = disk.keys.intersection(keyMap.keys(of: node)).prefix(settings.batchSize)
         if keys.isEmpty { continue }
         disk.lastBatchNumber += 1
         lastRecipient = node
         unackedKeys = keys
-        if !settings.confirm { disk.keys.subtract(keys) }
+        if !settings.waitsForConfirmation { disk.keys.subtract(keys) }
         io.send(.keys(keys, batch: disk.lastBatchNumber, disk.membership), to: node)
         io.setTimer(.resend, after: settings.ackTimeout)
         return

@@ -23,7 +23,7 @@ struct SocialGraph: System {
   var placement = Placement.hash
   var fanout = Fanout.read
   var hasCelebrity = false
-  var retry = true
+  var retriesPushes = true
   var readsPerSecond = 8
   var postsPerSecond = 2
 
@@ -45,7 +45,7 @@ struct SocialGraph: System {
     .choice("placement", \.placement, "how users' posts are sharded: by hash or by town"),
     .choice("fanout", \.fanout, "build timelines on read, on write, or hybrid (pull celebrity posts)"),
     .flag("celebrity", \.hasCelebrity, "whether everyone follows one user in the first town"),
-    .flag("retry", \.retry, "whether a fanned-out post is resent until it's acknowledged"),
+    .flag("retry", \.retriesPushes, "whether a fanned-out post is resent until it's acknowledged"),
     .count("rate", \.readsPerSecond, 1...1_000, "timeline reads per second"),
     .count("posts", \.postsPerSecond, 1...1_000, "new posts per second"),
   ]
@@ -385,7 +385,7 @@ extension SocialGraph {
           store(author: author, post: post, &io)
         } else {
           let push = Copy(target: target, author: author, post: post, since: io.monotonic.microseconds)
-          if settings.retry { disk.unconfirmed.append(push) }
+          if settings.retriesPushes { disk.unconfirmed.append(push) }
           io.send(.push(author: author, post: post), to: target)
         }
       }
@@ -416,7 +416,7 @@ extension SocialGraph {
       for timeline in pendingTimelines where isOverdue(timeline.openedAt) {
         io.broadcast(.request(timeline: timeline.number, user: timeline.user), to: timeline.pendingServers)
       }
-      for push in disk.unconfirmed where settings.retry && isOverdue(push.since) {
+      for push in disk.unconfirmed where settings.retriesPushes && isOverdue(push.since) {
         io.send(.push(author: push.author, post: push.post), to: push.target)
       }
     }

@@ -228,7 +228,7 @@ package struct ChartsPane: Pane {
     canvas.write(
       value, at: Point(rect.maxX - value.columns, rect.y), style: Style(attributes: .bold))
     /// Draws a chart's bars, on a scale where the value `top` fills the plot's height.
-    drawColumns(chart, top: chart.axisMax, columns, on: &canvas, in: drawScale(chart, on: &canvas, in: rect))
+    drawBars(chart, top: chart.axisMax, columns, on: &canvas, in: drawScale(chart, on: &canvas, in: rect))
   }
 
   /// Returns the value that's printed next to a chart.
@@ -262,7 +262,7 @@ package struct ChartsPane: Pane {
     let legend = chart.layers.enumerated().flatMap { index, layer -> [Span] in
       let style = layerStyle(index)
       return [
-        Span(index == 0 ? "" : "  "), Span(Chart.pattern(index), style),
+        Span(index == 0 ? "" : "  "), Span(Chart.layerSwatch(index), style),
         Span(" \(layer.name) ", theme.style(.muted)),
         Span(chart.legendValue(layer, at: column), Style(attributes: .bold)),
       ]
@@ -292,7 +292,7 @@ package struct ChartsPane: Pane {
 
   private func layerStyle(_ index: Int) -> Style { theme.palette.identityColor(index) }
 
-  private func drawColumns(
+  private func drawBars(
     _ chart: Chart, top: Int, _ columns: ChartColumns, on canvas: inout Canvas, in plot: Rect
   ) {
     let cursorColumn = cursor.map { _ in selectedColumn(columns) }
@@ -338,7 +338,7 @@ package struct ChartsPane: Pane {
     canvas.write(
       name.truncated(to: labelWidth - 2 - topLabel.columns), at: Point(rect.x, rect.y),
       style: theme.style(.muted))
-    drawColumns(chart, top: top, columns, on: &canvas, in: plot)
+    drawBars(chart, top: top, columns, on: &canvas, in: plot)
     canvas.write(
       value, at: Point(max(plot.maxX + 1, rect.maxX - value.columns), rect.y),
       style: Style(attributes: .bold))
@@ -381,7 +381,7 @@ package struct ChartsPane: Pane {
     drawYAxis(beside: plot, topLabel: "", on: &canvas)
     canvas.write(
       roster.name(node).truncated(to: labelWidth - 2), at: Point(rect.x, rect.y), style: theme.style(.muted))
-    drawColumns(chart, top: top, columns, on: &canvas, in: plot)
+    drawBars(chart, top: top, columns, on: &canvas, in: plot)
     canvas.write(
       value, at: Point(max(plot.maxX + 1, rect.maxX - value.columns), rect.y),
       style: Style(attributes: .bold))

@@ -74,7 +74,7 @@ extension Chart {
   /// Returns a layer's fill character, which distinguishes it even without color.
   static func layerSymbol(_ layer: Int) -> Unicode.Scalar { patterns[layer % patterns.count] }
 
-  static func pattern(_ layer: Int) -> String { String(Character(layerSymbol(layer))) }
+  static func layerSwatch(_ layer: Int) -> String { String(Character(layerSymbol(layer))) }
 
   var unitSuffix: String {
     switch unit {

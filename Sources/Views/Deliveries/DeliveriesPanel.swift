@@ -44,7 +44,7 @@ struct DeliveriesPanel: Panel {
         inside.height)
       for (row, index) in visibleIndices.enumerated() {
         let line = lines[index]
-        let age = String(line.age)
+        let age = String(line.deliveriesSinceSent)
         let isSelected = isFocused && index == selected
         let textWidth = inside.width - age.columns - 1
         let text =
@@ -104,7 +104,7 @@ package struct DeliveryLine: Sendable {
   /// The payload, without its empty fields.
   private let payloadText: String
   /// The number of messages that have been delivered by hand since the group's first message was sent.
-  package let age: Int
+  package let deliveriesSinceSent: Int
 
   /// Groups messages into lines, in the order in which they were sent.
   package static func lines(of messages: [MessageView]) -> [DeliveryLine] {
@@ -116,7 +116,8 @@ package struct DeliveryLine: Sendable {
         lines[index].messages.append(message.name)
       } else {
         lines.append(
-          DeliveryLine(messages: [message.name], payloadText: text, age: message.deliveriesSinceSent))
+          DeliveryLine(
+            messages: [message.name], payloadText: text, deliveriesSinceSent: message.deliveriesSinceSent))
       }
     }
   }

@@ -76,7 +76,7 @@ struct NodeLogs {
     if let table {
       read(table, world, viewpoint)
     } else {
-      readStrips(of: world)
+      readLogFields(of: world)
     }
     if let viewpoint {
       let viewpointName = world.roster.name(viewpoint)
@@ -124,7 +124,7 @@ struct NodeLogs {
 
   /// Reads each node's log from a list in its memory. A crashed node's log is included only if it's safely on
   /// disk.
-  private mutating func readStrips(of world: any World) {
+  private mutating func readLogFields(of world: any World) {
     let stripField = world.schema.description.stripField ?? "log"
     for node in world.nodes {
       guard case .list(let items)? = node.inspection?[stripField] else { continue }

@@ -36,7 +36,7 @@ extension SpaceTimePicture {
       }
     }
     // A label that reports an unusual state is important enough to cover part of another message's line.
-    guard let label = marker.labels.last, marker.isUnusual else { return nil }
+    guard let label = marker.labels.last, marker.mayCoverArrows else { return nil }
     let starts = ([marker.point] + marker.alternativePoints).map {
       Point($0.x + 2 + marker.countText.columns, $0.y)
     }

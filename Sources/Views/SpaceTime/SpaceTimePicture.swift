@@ -30,7 +30,7 @@ struct SpaceTimePicture {
     /// Other points on the arrow that the label can go next to.
     var alternativePoints: [Point] = []
     /// Whether the marker's label is important enough to cover other arrows, as for a loss or a hold.
-    var isUnusual = false
+    var mayCoverArrows = false
 
     var countText: String { count > 1 ? "\(count)" : "" }
   }
@@ -199,7 +199,7 @@ struct SpaceTimePicture {
       addMarkers(arrow, points, style)
     }
     layers.draw(on: &canvas, backgroundStyles: [theme.style(.wire), theme.style(.muted)])
-    finishBursts()
+    labelBursts()
   }
 
   /// Returns the corners of an arrow's path, in braille dots.
@@ -331,7 +331,7 @@ struct SpaceTimePicture {
     markers.append(
       Marker(
         point: point, symbol: symbol, labels: labels, style: style, alternativePoints: alternatives,
-        isUnusual: symbol != nil))
+        mayCoverArrows: symbol != nil))
   }
 
   /// Adds an arrowhead at the receiving end, if the lanes are far enough apart.
@@ -370,7 +370,7 @@ struct SpaceTimePicture {
   }
 
   /// Gives each group of lost messages its count and labels, now that all of its members are known.
-  private mutating func finishBursts() {
+  private mutating func labelBursts() {
     for (burst, index, names) in bursts {
       let kinds = Set(names.map(\.kind))
       let distinctNames = Set(names.map(\.kindAndNumber))

@@ -16,7 +16,7 @@ struct TapeLayout {
   /// The 0-based positions of the visible entries.
   private let visibleRange: Range<Int>
   /// The index of the first visible log.
-  private let top: Int
+  private let firstVisibleLog: Int
   /// The width of the gutter that holds the logs' names.
   private let gutterWidth: Int
 
@@ -40,7 +40,7 @@ struct TapeLayout {
     logHeight =
       if logCount * 3 <= availableHeight + 1 { 3 } else if logCount * 2 <= availableHeight { 2 } else { 1 }
     visibleLogCount = max(1, logHeight == 1 ? availableHeight : logCount)
-    self.top = top.clamped(toLast: logCount - visibleLogCount)
+    self.firstVisibleLog = top.clamped(toLast: logCount - visibleLogCount)
   }
 
   /// Returns the column of the separator that follows the first `count` entries, relative to the panel's left
@@ -72,7 +72,7 @@ struct TapeLayout {
         let x = rect.x + separatorX(after: index) + 1
         canvas.write("\(index + 1)", at: Point(x, rect.y + 1), style: theme.style(.muted))
       }
-      for (row, name) in logs.names.dropFirst(top).prefix(visibleLogCount).enumerated() {
+      for (row, name) in logs.names.dropFirst(firstVisibleLog).prefix(visibleLogCount).enumerated() {
         let node = frame.scene.nodes.first { $0.name == name }
         let isDown = node?.condition == .down
         let style = theme.style(isDown ? .bad : .text)

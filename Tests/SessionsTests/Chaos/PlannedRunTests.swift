@@ -97,7 +97,7 @@ let majorityRule = Command.set(parameter: "rule", to: .text("majority"))
     chaos = Chaos(chaos.entry, until: Instant.zero + .seconds(3_600))
     let plan = try chaos.plan(0)
     let run = chaos.play(plan, seed: 0, within: Bounds { true })
-    #expect(run.isCanceled && run.world.eventCount < 50_000, "\(run.world.eventCount) events")
+    #expect(run.didTimeOut && run.world.eventCount < 50_000, "\(run.world.eventCount) events")
     #expect(try chaos.failure(of: 0, within: Bounds { true }) == nil)
   }
 }

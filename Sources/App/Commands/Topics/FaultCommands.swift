@@ -54,19 +54,19 @@ enum NodeFaultKeys: CommandDefinition {
     },
     onNode("C", "crash the node and wipe its disk", example: "crash n2 wipe") { node, _ in .crash(node, .wipe)
     }
-    .refused(unlessServerIsSelected),
+    .refused(unlessNonClientIsSelected),
     onNode("f", "freeze or thaw the node (alive, but not running)", example: "freeze n2") { node, world in
       world.condition(of: node) == .frozen ? .thaw(node) : .freeze(node, for: nil)
     },
     onNode("w", "slow the node down 10x, or restore it", example: "slow n2 10") { node, world in
       .slow(node, times: world.node(node).slowdown == 1 ? 10 : 1)
     }
-    .refused(unlessServerIsSelected),
+    .refused(unlessNonClientIsSelected),
     KeyBinding("J", "jump the node's clock, or change its rate", example: "clock n2 +400ms drift 50ppm") {
       play in
       play.selection?.node.map { OpenPromptCommand(text: "clock \(play.roster.name($0)) ") }
     }
-    .refused(unlessServerIsSelected),
+    .refused(unlessNonClientIsSelected),
     KeyBinding.prompt("restart ", "boot the node from its disk", example: "restart n2"),
     KeyBinding.prompt("thaw ", "let a frozen node run again", example: "thaw n2"),
     KeyBinding.prompt("isolate ", "cut the selected node off from all others", example: "isolate n3"),
@@ -84,7 +84,7 @@ enum NodeFaultKeys: CommandDefinition {
     .refused { $0.selection?.node == nil ? .needsNode : nil }
   }
 
-  @Sendable private static func unlessServerIsSelected(in play: Play) -> Refusal? {
+  @Sendable private static func unlessNonClientIsSelected(in play: Play) -> Refusal? {
     guard let node = play.selection?.node else { return .needsNode }
     return play.roster.isClient(node) ? .needsNonClient : nil
   }
@@ -117,7 +117,7 @@ struct EditPartitionCommand: UserCommand {
 /// The faults that act on the whole network or on the selected link.
 enum NetworkFaultKeys: CommandDefinition {
   /// The minimum delay of a slowed link, in microseconds. Slowing otherwise multiplies the delay by ten.
-  private static let minSlowDelay: Int64 = 200_000
+  private static let minSlowDelayMicroseconds: Int64 = 200_000
 
   static let bindings = [
     KeyBinding("P", "heal everything", label: "heal", example: "heal", SubmitCommand(.fault(.heal))),
@@ -126,7 +126,8 @@ enum NetworkFaultKeys: CommandDefinition {
       link.isCut ? .restore(direction.oneWay) : .cut(direction.oneWay)
     },
     onLink("s", "slow down or restore the selected link", example: "link n1-n2 200ms") { direction, link in
-      let delay = link.isChanged ? link.defaultDelay : .constant(max(minSlowDelay, link.delay.typical * 10))
+      let delay =
+        link.isChanged ? link.defaultDelay : .constant(max(minSlowDelayMicroseconds, link.delay.typical * 10))
       return .link(.both(direction.from, direction.to), LinkChange(delay: delay))
     },
     KeyBinding.prompt("restore ", "restore a cut link", example: "restore n1>n2"),

@@ -73,7 +73,7 @@ struct NextCommand: SimpleCommand {
     }
     if let reminder = play.player.changeLesson({ $0.nextPage(in: &$1) }) {
       return play.lesson?.taskState == .done
-        ? play.player.pause(with: .reminder(reminder)) : .message(reminder)
+        ? play.player.pause(with: .messageRepeatingPage(reminder)) : .message(reminder)
     }
     play.showPage()
     guard let updatedLesson = play.lesson, updatedLesson.isFinished else { return nil }
@@ -164,7 +164,7 @@ struct HintCommand: SimpleCommand {
       play.show(.present(.prompt(Prompt(line, source: .solution)), message: message))
     } else {
       play.workspace.focus = .lesson
-      play.show(problem.map { .message($0) } ?? .reminder("Press H for another hint."))
+      play.show(problem.map { .message($0) } ?? .messageRepeatingPage("Press H for another hint."))
     }
     // This comes last, because the status line's height affects how far the page has to scroll.
     play.send(.hintRevealed, to: .lesson)

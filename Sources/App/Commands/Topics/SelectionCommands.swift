@@ -44,13 +44,14 @@ struct DigitCommand: UserCommand {
       return .message(isValidOption ? "Press Enter to submit your answer." : lesson.optionCountMessage)
     }
     let roster = play.roster
-    guard let number = play.selectionState.digits.number(appending: digit, in: roster), number <= roster.count
+    guard let number = play.selectionState.numberEntry.number(appending: digit, in: roster),
+      number <= roster.count
     else {
-      play.selectionState.digits = NodeNumberEntry()
+      play.selectionState.numberEntry = NodeNumberEntry()
       return .message("There are \(roster.count) nodes and clients here.")
     }
     play.perform(SelectTargetCommand(target: .node(NodeID(number - 1))))
-    play.selectionState.digits.number = number
+    play.selectionState.numberEntry.number = number
     play.workspace.focus = play.context.homePanel
     return nil
   }

@@ -112,7 +112,7 @@ struct MarkerCommand: NamedCommand {
       return .message(noMarkerMessage)
     }
     play.player.session.seek(to: time)
-    return .lastEvent
+    return .describeCurrentEvent
   }
 
   private func nearest(of times: [Instant], from now: Instant) -> Instant? {

@@ -22,7 +22,7 @@ struct Bigtable: System {
   var replayTime = Duration.milliseconds(500)
 
   static let tablets = ["a-d", "e-h", "i-l", "m-p", "q-t", "u-z"]
-  static let servers = [NodeID(0), NodeID(1), NodeID(2)]
+  static let tabletServers = [NodeID(0), NodeID(1), NodeID(2)]
   static let master = NodeID(3)
   static let chubby = NodeID(4)
   static let gfs = NodeID(5)
@@ -128,7 +128,7 @@ extension Bigtable {
         let process = replicas[owner.server.index].process
         let tablet = process?.serving.first { $0.index == tabletIndex && $0.token == owner.token }
         let state = if tablet != nil { "served" } else if process == nil { "offline" } else { "loading" }
-        let staleOwner = servers.first { server in
+        let staleOwner = tabletServers.first { server in
           let servedTablets = replicas[server.index].process?.serving ?? []
           return server != owner.server && servedTablets.contains { $0.index == tabletIndex }
         }

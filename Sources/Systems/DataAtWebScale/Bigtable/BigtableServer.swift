@@ -67,14 +67,14 @@ extension Bigtable {
 
     /// The persistent state of the master, Chubby and GFS. Tablet servers don't use theirs.
     struct Disk: Sendable, Inspectable {
-      var owners = tablets.indices.map { Owner(server: servers[$0 % servers.count]) }
-      var locks = servers.map { _ in Lock() }
+      var owners = tablets.indices.map { Owner(server: tabletServers[$0 % tabletServers.count]) }
+      var locks = tabletServers.map { _ in Lock() }
       var logs = tablets.map { _ in Log() }
       /// The number of writes that GFS rejected for having a stale token.
       var rejectedWriteCount = 0
 
       var fields: [Field] {
-        let holders = locks.indices.filter { locks[$0].isHeld }.map { Value.node(servers[$0]) }
+        let holders = locks.indices.filter { locks[$0].isHeld }.map { Value.node(tabletServers[$0]) }
         let writes = logs.flatMap(\.entries).map { Value.text("\($0)") }
         return [
           Field(name: "servers", value: .list(owners.map { .node($0.server) })),
@@ -109,7 +109,7 @@ extension Bigtable {
       self.id = id
       self.settings = settings
       self.disk = disk
-      guard isFirstBoot, servers.contains(id) else { return }
+      guard isFirstBoot, tabletServers.contains(id) else { return }
       lockNumber = 1
       leaseEnd = .zero + settings.lease
       serving = tablets.indices.filter { disk.owners[$0].server == id }.map { Tablet(index: $0, token: 1) }
@@ -117,7 +117,7 @@ extension Bigtable {
 
     static let fields: [NodeField<Server>] = [
       NodeField("serves", .list(.text), "the tablets a server thinks it owns") {
-        servers.contains($0.id) ? .list($0.servedTablets) : .none
+        tabletServers.contains($0.id) ? .list($0.servedTablets) : .none
       },
       NodeField("locked", .list(.node), "on the lock service: who holds a lock") {
         $0.id == Bigtable.chubby ? .list($0.lockHolders.map(Value.node)) : .none
@@ -125,15 +125,15 @@ extension Bigtable {
     ]
 
     var badge: Badge { replaying.isEmpty ? Badge() : Badge("LOAD", tone: .waiting) }
-    private var lockHolders: [NodeID] { servers.filter { disk.locks[$0.index].isHeld } }
+    private var lockHolders: [NodeID] { tabletServers.filter { disk.locks[$0.index].isHeld } }
     private var servedTablets: [Value] { serving.map { .text(tablets[$0.index]) } }
 
     // MARK: Handlers
 
     mutating func start(_ io: inout Effects<Self>) {
       // Leases granted before a crash may still be running, so treat them all as just renewed.
-      lastRenewals = servers.map { _ in io.monotonic }
-      renewalTimestamps = servers.map { _ in nil }
+      lastRenewals = tabletServers.map { _ in io.monotonic }
+      renewalTimestamps = tabletServers.map { _ in nil }
       wake(.heartbeat, &io)
     }
 
@@ -160,10 +160,10 @@ extension Bigtable {
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
       dropTabletsIfLeaseExpired(&io)
-      if servers.contains(id) {
+      if tabletServers.contains(id) {
         if !handleLocally(request, call, &io) { io.send(.find(request, call), to: master) }
       } else if call.attempt == 1 {
-        io.reply(.list([.text("ask"), .node(servers[0])]), to: call, .refused)
+        io.reply(.list([.text("ask"), .node(tabletServers[0])]), to: call, .refused)
       }
     }
 
@@ -334,7 +334,7 @@ extension Bigtable.Server {
   }
 
   private mutating func expireLeases(_ io: inout Effects<Self>) {
-    for server in Bigtable.servers where disk.locks[server.index].isHeld {
+    for server in Bigtable.tabletServers where disk.locks[server.index].isHeld {
       if io.monotonic - lastRenewals[server.index] < settings.lease { continue }
       io.note("expires \(server)'s lock: no renewal for \(settings.lease.text)")
       disk.locks[server.index].isHeld = false
@@ -352,11 +352,11 @@ extension Bigtable.Server {
   /// Moves each tablet whose owner has lost its lock to the least loaded server that holds one.
   private mutating func reassignTablets(_ io: inout Effects<Self>) {
     if reportedLocks.isEmpty { return }
-    let holders = Bigtable.servers.filter { reportedLocks[$0.index] > 0 }
+    let holders = Bigtable.tabletServers.filter { reportedLocks[$0.index] > 0 }
     for tabletIndex in Bigtable.tablets.indices {
       let owner = disk.owners[tabletIndex]
       if reportedLocks[owner.server.index] == owner.lockNumber { continue }
-      let loads = Bigtable.servers.map { server in disk.owners.count { $0.server == server } }
+      let loads = Bigtable.tabletServers.map { server in disk.owners.count { $0.server == server } }
       guard let newOwner = holders.min(by: { loads[$0.index] < loads[$1.index] }) else { return }
       io.note("reassigns \(Bigtable.tablets[tabletIndex]) to \(newOwner): \(owner.server) has lost its lock")
       disk.owners[tabletIndex] = Bigtable.Owner(

@@ -206,7 +206,7 @@ extension GFS {
       case .find(let chunk, let call, let isAppend):
         if isAppend { pruneChain(of: chunk, &io) }
         let location = disk.locations[chunk - 1]
-        io.send(.found(location, readers: readers(of: location), call: call), to: sender)
+        io.send(.found(location, readers: liveHolders(of: location), call: call), to: sender)
       case .found(let location, let readers, let call):
         dispatchRequest(for: call, at: location, readers: readers, &io)
       case .fetch(let chunk, let version, let call):
@@ -334,7 +334,7 @@ extension GFS.Server {
 
 extension GFS.Server {
   /// Returns the chunk's holders that are alive and haven't reported losing their replica.
-  private func readers(of location: GFS.ChunkLocation) -> [NodeID] {
+  private func liveHolders(of location: GFS.ChunkLocation) -> [NodeID] {
     location.holders.filter { server in
       let report = reportedVersions[server.index]
       return liveServers.contains(server) && (report.isEmpty || report[location.chunk - 1] > 0)
@@ -355,7 +355,7 @@ extension GFS.Server {
   /// block every append. Does nothing if no holder would be left.
   private mutating func pruneChain(of chunk: Int, _ io: inout Effects<Self>) {
     let location = disk.locations[chunk - 1]
-    let holders = readers(of: location)
+    let holders = liveHolders(of: location)
     let joining = location.joining.flatMap { liveServers.contains($0) ? $0 : nil }
     if holders.isEmpty || holders == location.holders && joining == location.joining { return }
     reassign(chunk, to: holders, joining: joining, &io)
@@ -406,7 +406,7 @@ extension GFS.Server {
     liveServers = responsiveServers
     var underReplicated: [(chunk: Int, holders: [NodeID])] = []
     for location in disk.locations {
-      let holders = readers(of: location)
+      let holders = liveHolders(of: location)
       // Stop if this chunk is still being copied.
       if let joining = location.joining, liveServers.contains(joining), holders == location.holders { return }
       if !holders.isEmpty, holders.count < min(GFS.replicationFactor, liveServers.count) {

@@ -14,7 +14,7 @@ extension Kafka {
       var step = Step.fetch
       var record: Record?
       /// Whether the `heartbeat` timer has fired since the step started.
-      var isStalled = false
+      var hasSeenHeartbeat = false
     }
 
     /// Indexed by partition; nil for partitions that aren't assigned to this consumer.
@@ -74,8 +74,8 @@ extension Kafka {
       _ partition: Int, in cluster: ClusterMetadata, mode: CommitMode, _ io: inout Effects<Server>
     ) {
       guard let cursor = cursors[partition] else { return }
-      cursors[partition]?.isStalled = true
-      guard cursor.isStalled else { return }
+      cursors[partition]?.hasSeenHeartbeat = true
+      guard cursor.hasSeenHeartbeat else { return }
       if mode == .before, cursor.step == .post {
         // Committing first means at-most-once delivery, so move on instead of posting again.
         complete(.post, of: partition, nextOffset: cursor.offset + 1, in: cluster, mode: mode, &io)

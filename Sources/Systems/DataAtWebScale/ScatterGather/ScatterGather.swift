@@ -198,7 +198,7 @@ extension ScatterGather {
     private var shards: [(number: Int, index: InvertedIndex, pageCount: Int)] = []
     private var jobs: [Job] = []
     /// How many jobs this process has started, which is also the number of the latest one.
-    private var jobCount = 0
+    private var lastJobNumber = 0
     /// On the aggregator, the partial results of each pending search.
     private var partialResults: [SearchResults] = []
     private(set) var frontEnd: FrontEnd?
@@ -330,10 +330,10 @@ extension ScatterGather {
 
     private mutating func startJob(_ search: Search, shard: Int, _ io: inout Effects<Self>) {
       let isSlow = settings.slowOnceIn > 0 && io.random.below(Int64(settings.slowOnceIn)) == 0
-      jobCount += 1
-      jobs.append(Job(number: jobCount, search: search, shard: shard, isSlow: isSlow))
+      lastJobNumber += 1
+      jobs.append(Job(number: lastJobNumber, search: search, shard: shard, isSlow: isSlow))
       io.setTimer(
-        .done(jobCount), after: isSlow ? ScatterGather.slowServiceTime : ScatterGather.normalServiceTime)
+        .done(lastJobNumber), after: isSlow ? ScatterGather.slowServiceTime : ScatterGather.normalServiceTime)
     }
 
     private mutating func finish(job number: Int, _ io: inout Effects<Self>) {

@@ -25,10 +25,10 @@ struct WebTiers: System {
 
   var rate = 60
   var webServerCount = 4
-  var workers = 1
-  var databases = 2
-  var cache = false
-  var balancers = 0
+  var workersPerServer = 1
+  var databaseCount = 2
+  var hasCache = false
+  var balancerCount = 0
   var policy = Policy.twoChoices
   /// Which web server is slow, counting from 1, or 0 if none is.
   var slowServerNumber = 0
@@ -61,12 +61,13 @@ struct WebTiers: System {
 
   static let parameters: [Parameter<WebTiers>] = [
     .count("web", \.webServerCount, 1...1_000, "how many web servers are in use"),
-    .count("workers", \.workers, 1...100, "how many requests a web server handles at once"),
-    .count("databases", \.databases, 0...2, "how many databases are in use; 0 if pages don't need one"),
-    .flag("cache", \.cache, "whether web servers cache database results, with a 60% hit rate"),
+    .count("workers", \.workersPerServer, 1...100, "how many requests a web server handles at once"),
+    .count("databases", \.databaseCount, 0...2, "how many databases are in use; 0 if pages don't need one"),
+    .flag("cache", \.hasCache, "whether web servers cache database results, with a 60% hit rate"),
     .choice("policy", \.policy, "which web server gets the next request"),
     .count(
-      "balancers", \.balancers, 0...2, "how many load balancers are in use; with 0, users pick a web server"),
+      "balancers", \.balancerCount, 0...2,
+      "how many load balancers are in use; with 0, users pick a web server"),
     .count("slow_web", \.slowServerNumber, 0...1_000, "which web server is ten times slower; 0 for none"),
     .count("rate", \.rate, 1...10_000, "requests per second"),
     .count(
@@ -124,9 +125,9 @@ struct WebTiers: System {
   /// The total cost at made-up prices, chosen so that one large web server costs more than two of half the
   /// size.
   var cost: Int {
-    let webCost = webServerCount * workers * (workers + 1) / 2
-    guard balancers == 0 else { return webCost + balancers }
-    return webCost + 5 * databases + (cache ? 2 : 0)
+    let webCost = webServerCount * workersPerServer * (workersPerServer + 1) / 2
+    guard balancerCount == 0 else { return webCost + balancerCount }
+    return webCost + 5 * databaseCount + (hasCache ? 2 : 0)
   }
 
   /// Returns the nodes that are in use in a tier.
@@ -134,14 +135,14 @@ struct WebTiers: System {
   /// The first node represents the users. If there are load balancers, the next two nodes are reserved for
   /// them. Otherwise, the last two nodes are reserved for databases. The rest are web servers.
   func nodes(of tier: Tier, in nodes: [NodeID]) -> [NodeID] {
-    let hasBalancers = balancers > 0
+    let hasBalancers = balancerCount > 0
     let servers = nodes.dropFirst()
     switch tier {
     case .users: return Array(nodes.prefix(1))
-    case .balancers: return Array(servers.prefix(hasBalancers ? min(2, balancers) : 0))
+    case .balancers: return Array(servers.prefix(hasBalancers ? min(2, balancerCount) : 0))
     case .web:
       return Array((hasBalancers ? servers.dropFirst(2) : servers.dropLast(2)).prefix(webServerCount))
-    case .databases: return Array(servers.suffix(2).prefix(hasBalancers ? 0 : databases))
+    case .databases: return Array(servers.suffix(2).prefix(hasBalancers ? 0 : databaseCount))
     }
   }
 
@@ -241,7 +242,7 @@ extension WebTiers {
       return users.arrivedCount == users.finishedCount + dispatcher.outstandingCount
     }
 
-    private var workerCount: Int { tier == .web ? settings.workers : 1 }
+    private var workerCount: Int { tier == .web ? settings.workersPerServer : 1 }
 
     /// Applies new settings, which can change this node's tier and the servers that it forwards to.
     mutating func reconfigure(with settings: WebTiers) {
@@ -295,7 +296,7 @@ extension WebTiers {
         io.broadcast(.check, to: dispatcher.servers)
       case .done(let worker):
         if let job = station.finish(worker, at: now) {
-          let isCacheHit = settings.cache && io.random.below(100) < WebTiers.cacheHitPercent
+          let isCacheHit = settings.hasCache && io.random.below(100) < WebTiers.cacheHitPercent
           if dispatcher.servers.isEmpty || isCacheHit {
             io.send(.response(job.number), to: job.sender)
           } else {

@@ -2,7 +2,7 @@ import Checkers
 import Engine
 
 /// The result of executing a fault plan in a new world.
-package struct PlannedRun: Sendable {
+package struct FaultPlanRun: Sendable {
   /// The world at the end of the run.
   package private(set) var world: any World
   /// The commands that were applied. Running them as a script reproduces the run.
@@ -15,16 +15,16 @@ package struct PlannedRun: Sendable {
   }
 
   /// Whether the run stopped early because the time limit in `bounds` expired.
-  package private(set) var isCanceled = false
+  package private(set) var didTimeOut = false
   private let bounds: Bounds
   /// The event count at which to check the time limit next.
-  private var nextCancellationCheck = Self.cancellationCheckInterval
+  private var nextTimeoutCheck = Self.stopCheckInterval
   /// Whether the run stopped early because of a message storm.
   private var didStopForStorm = false
   /// Whether the system generates a comparable number of events even without faults, in which case a high
   /// event count doesn't indicate a storm.
   private var isInherentlyBusy = false
-  private var hasStopped: Bool { didStopForStorm || isCanceled || world.stopReason != nil }
+  private var hasStopped: Bool { didStopForStorm || didTimeOut || world.stopReason != nil }
   /// The message faults that are waiting for a message to be in flight. Each one's `randomPick` chooses among
   /// the in-flight messages.
   private var pendingMessageFaults: [(fault: FaultPlan.MessageFault, randomPick: UInt64)] = []
@@ -66,10 +66,10 @@ package struct PlannedRun: Sendable {
   private mutating func run(until time: Instant) {
     let eventLimit = isInherentlyBusy ? .max : Self.stormThreshold(for: world.roster, until: time)
     while !hasStopped {
-      let didFinish = world.run(until: time, maxEvents: min(eventLimit, nextCancellationCheck))
-      if world.eventCount >= nextCancellationCheck {
-        nextCancellationCheck = world.eventCount + Self.cancellationCheckInterval
-        isCanceled = bounds.hasTimedOut()
+      let didFinish = world.run(until: time, maxEvents: min(eventLimit, nextTimeoutCheck))
+      if world.eventCount >= nextTimeoutCheck {
+        nextTimeoutCheck = world.eventCount + Self.stopCheckInterval
+        didTimeOut = bounds.hasTimedOut()
       }
       if didFinish {
         world.run(until: time)
@@ -85,7 +85,7 @@ package struct PlannedRun: Sendable {
   }
 
   /// The number of events between checks of whether to stop early.
-  static let cancellationCheckInterval = 20_000
+  static let stopCheckInterval = 20_000
   /// A number of in-flight messages that no system reaches in normal operation.
   static let floodThreshold = 20_000
 
@@ -152,8 +152,8 @@ extension World {
   /// events, or hit its memory limit with a flood of messages in flight, unless the system is inherently
   /// busy.
   package var isStorm: Bool {
-    let isFlooded = stopReason != nil && inFlightMessages.count >= PlannedRun.floodThreshold
-    return (isFlooded || eventCount >= PlannedRun.stormThreshold(for: roster, until: now))
+    let isFlooded = stopReason != nil && inFlightMessages.count >= FaultPlanRun.floodThreshold
+    return (isFlooded || eventCount >= FaultPlanRun.stormThreshold(for: roster, until: now))
       && !isInherentlyBusy
   }
 
