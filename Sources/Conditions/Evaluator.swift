@@ -7,7 +7,7 @@ package protocol RunProvider {
   /// The names of the bookmarked runs, oldest first.
   var names: [String] { get }
   /// Evaluates a condition over the named run and returns its final value, or nil if there's no such run.
-  func finalValue(of run: String, evaluating condition: CheckedCondition) -> Value?
+  func finalValue(of condition: CheckedCondition, inRunNamed run: String) -> Value?
 }
 
 /// Evaluates one condition over one run, remembering what it needs from earlier events. It's a value type, so
@@ -272,7 +272,7 @@ struct Evaluation {
       default: break
       }
       return states[index].value(kind, at: world.now)
-    case .inRun(let run, let inner): return runs?.finalValue(of: run, evaluating: inner) ?? .none
+    case .inRun(let run, let inner): return runs?.finalValue(of: inner, inRunNamed: run) ?? .none
     }
   }
 
@@ -364,7 +364,7 @@ struct Evaluation {
     guard let runs else { return .none }
     let matchingRuns = { (filter: CheckedCondition?) -> [String] in
       guard let filter else { return runs.names }
-      return runs.names.filter { runs.finalValue(of: $0, evaluating: filter) == .bool(true) }
+      return runs.names.filter { runs.finalValue(of: filter, inRunNamed: $0) == .bool(true) }
     }
     switch term {
     case .queryRuns(let quantifier, let filter):
@@ -376,7 +376,7 @@ struct Evaluation {
       case .share: return runs.names.isEmpty ? .none : .number(Double(count) / Double(runs.names.count))
       }
     case .aggregateRuns(let aggregate, let runValue, let filter, let zero):
-      let values = matchingRuns(filter).map { runs.finalValue(of: $0, evaluating: runValue) ?? .none }
+      let values = matchingRuns(filter).map { runs.finalValue(of: runValue, inRunNamed: $0) ?? .none }
       return aggregate.result(of: values, zero: zero)
     default: return .none
     }

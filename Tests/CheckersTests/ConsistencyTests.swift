@@ -335,7 +335,7 @@ private func finding(_ consistency: Consistency, _ timeline: String) throws -> F
 
   @Test func `operations other than reads and writes are rejected`() {
     let history = History([Call(process: 0, "cas", invoked: 0, returned: 1)], processes: ["a"])
-    #expect(throws: ConsistencyError.notARegister(function: "cas", call: 0)) {
+    #expect(throws: ConsistencyError.unsupportedOperation(function: "cas", callIndex: 0)) {
       try Consistency.sequential.check(history)
     }
   }

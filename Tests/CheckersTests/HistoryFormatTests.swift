@@ -170,7 +170,7 @@ import Testing
 
   @Test func `an error names the right operation after a write of an unknown value`() throws {
     let history = try HistoryText.read("0 :invoke :write nil\n1 :invoke :pop nil")
-    #expect(throws: ConsistencyError.notARegister(function: "pop", call: 1)) {
+    #expect(throws: ConsistencyError.unsupportedOperation(function: "pop", callIndex: 1)) {
       try Consistency.causal.check(history)
     }
   }

@@ -11,7 +11,7 @@ struct ToyRuns: RunProvider {
   var worlds: [(name: String, world: ToyWorld)]
   var names: [String] { worlds.map(\.name) }
 
-  func finalValue(of run: String, evaluating condition: CheckedCondition) -> Value? {
+  func finalValue(of condition: CheckedCondition, inRunNamed run: String) -> Value? {
     guard let world = worlds.first(where: { $0.name == run })?.world else { return nil }
     var evaluator = Evaluator(condition)
     evaluator.observe(world)

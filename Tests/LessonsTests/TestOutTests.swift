@@ -58,7 +58,7 @@ import Wording
       run.restart(in: &session)
       session.advance(by: .seconds(1))
       run.refresh(&session)
-      #expect(run.taskState == .done && run.hasReachedStretchUnaided != usesHint)
+      #expect(run.taskState == .done && run.hasReachedStretchGoalUnaided != usesHint)
       _ = run.nextPage(in: &session)
       #expect(run.isFinished)
     }

@@ -18,7 +18,7 @@ package struct Review: Sendable {
   package private(set) var selectedOption: Int?
   /// The learner's confidence from 1 to 3, or nil if they haven't rated it.
   package private(set) var confidence: Int?
-  /// Whether the answer to the current question has been submitted.
+  /// Whether the answer to the current question has been submitted, which also scores it.
   package private(set) var isScored = false
   private var correctCount = 0
   private var answerCount = 0
@@ -111,7 +111,7 @@ package struct Review: Sendable {
   private mutating func select(_ option: Int) {
     selectedOption = option
     offset = LessonPane(view, offset: offset, theme: Theme())
-      .offset(showingPickIn: ReviewPane.pageRect(in: size))
+      .offset(revealingSelectionIn: ReviewPane.pageRect(in: size))
     status = "Press Enter to submit your answer."
   }
 
@@ -212,6 +212,7 @@ extension Review.Item {
   init(_ question: Question, of lesson: Lesson, level: Int) {
     self.lesson = lesson.header.id
     title = lesson.header.title
-    variant = ReviewVariant(question, names: lesson.scenario.roster.names, lesson: self.lesson, level: level)
+    variant = ReviewVariant(
+      question, names: lesson.scenario.roster.names, lesson: lesson.header.id, level: level)
   }
 }

@@ -121,7 +121,7 @@ struct ProgressTracker {
   /// Returns the IDs of the chapter's unfinished lessons if the learner has just tested out of it. That takes
   /// reaching the stretch goal (the optional, harder goal) of the chapter's last lesson without a hint.
   private func lessonsTestedOut(by run: LessonRun, in library: LessonLibrary) -> [String] {
-    guard run.isTestingOut, run.hasReachedStretchUnaided else { return [] }
+    guard run.isTestingOut, run.hasReachedStretchGoalUnaided else { return [] }
     let chapterLessonIDs = library.chapter(of: run.lesson.header.id).map(\.id)
     guard chapterLessonIDs.last == run.lesson.header.id else { return [] }
     return chapterLessonIDs.filter { progress.state(of: $0) != .done }

@@ -66,7 +66,7 @@ public struct LocalClock: Equatable, Sendable {
     return max(min(1, localDelay), scaled.partialValue / Int64(1_000_000 + driftPPM))
   }
 
-  mutating func jump(by step: Duration) { offset += step.inMicroseconds }
+  mutating func jump(by amount: Duration) { offset += amount.inMicroseconds }
 
   mutating func setDrift(ppm: Int, at now: Instant) {
     accumulatedDrift = totalDrift(at: now.microseconds)

@@ -2,6 +2,9 @@
 ///
 /// Systems list the kinds they tolerate in `System.survives`, and users select them by raw value. See
 /// `summary` for what each one does.
+///
+/// `kind` drops one kind of message. `wipe` can erase any node's disk, whereas `reimage` always erases the
+/// same replica's and restarts it quickly. `swizzle` is FoundationDB's term for staggered link failures.
 public enum FaultKind: String, Hashable, Sendable, CaseIterable {
   case crash, wipe, reimage, unsynced, torn, freeze, slow, partition, cut, kind, swizzle, clog, delay, hold
   case loss, duplicate, reorder, corrupt, clock
@@ -40,9 +43,9 @@ public enum FaultKind: String, Hashable, Sendable, CaseIterable {
 
 /// A guarantee about the history of client operations that must hold throughout a run.
 public enum HistoryGuarantee: String, Hashable, Sendable, CaseIterable {
-  /// No acknowledged write is lost. The raw value names the table that lists violations.
+  /// No acknowledged write is lost. The raw value is also the name of the query table that lists violations.
   case lostAcked = "lost_acked"
-  /// No read is stale. The raw value names the table that lists violations.
+  /// No read is stale. The raw value is also the name of the query table that lists violations.
   case staleReads = "stale_reads"
   /// The history is linearizable. Checking this requires a search, so it happens after the run.
   case linearizable
@@ -59,7 +62,7 @@ public enum HistoryGuarantee: String, Hashable, Sendable, CaseIterable {
 /// The name and time limit of a `ProgressProperty`, available without running the system.
 public struct ProgressPropertySchema: Equatable, Sendable {
   public let name: String
-  /// The longest acceptable time between two occurrences.
+  /// The longest the system may go without the event that shows progress.
   public let maxGap: Duration
   public var summary: String { "\(name) at least every \(maxGap.text)" }
 
@@ -79,7 +82,7 @@ public struct Guarantees: Equatable, Sendable {
   public let eventualInvariants: [String]
   /// The events that must keep occurring once the system has recovered.
   public let progressProperties: [ProgressPropertySchema]
-  /// The kinds of fault under which the guarantees hold.
+  /// The kinds of fault that the system tolerates: its guarantees still hold under them.
   public let survives: [FaultKind]
   /// How long the system may take to recover from the last fault, with its default settings.
   public let recoveryTime: Duration

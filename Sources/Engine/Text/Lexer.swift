@@ -79,7 +79,7 @@ struct Lexer {
     let startColumn = column
     let startIndex = rest.startIndex
     while let next = rest.first, !" \t|".contains(next) {
-      if next == "#", !isNumberSign(after: rest.base[startIndex..<rest.startIndex]) { break }
+      if next == "#", !hashContinuesName(after: rest.base[startIndex..<rest.startIndex]) { break }
       guard next != "\"" else {
         throw diagnostic(
           "expected a space before the opening quote", found: rest.base[startIndex..<rest.startIndex])
@@ -95,7 +95,7 @@ struct Lexer {
   }
 
   /// Returns whether the upcoming `#` joins a name to a number, rather than starting a comment.
-  private func isNumberSign(after word: Substring) -> Bool {
+  private func hashContinuesName(after word: Substring) -> Bool {
     guard isName(word), let next = rest.dropFirst().first else { return false }
     return ("0"..."9").contains(next)
   }

@@ -46,7 +46,7 @@ extension Consistency {
       for (index, call) in history.calls.enumerated() {
         let isWrite = call.function == "write" || call.function == "put"
         guard isWrite || call.function == "read" || call.function == "get" else {
-          throw .notARegister(function: call.function, call: index)
+          throw .unsupportedOperation(function: call.function, callIndex: index)
         }
         let key = keyIndices.intern(call.key)
         if key == writesByKey.count {
@@ -117,7 +117,7 @@ extension Consistency.Accesses {
   /// Runs `check` on each way of assigning sources to reads, stopping at the first one with no violations. If
   /// every assignment has violations, reports the one with the fewest. The verdict is `unknown` if there are
   /// more than `maxAssignments`.
-  func checkSourceAssignments(
+  func checkEachReadsFromMapping(
     _ budget: inout Consistency.Budget,
     _ check: ([Consistency.Source?], inout Consistency.Budget) throws(Consistency.LimitExceeded) -> [Finding]
   ) throws(Consistency.LimitExceeded) -> Report {

@@ -56,11 +56,11 @@ package enum VersionOrder: String, Hashable, Sendable {
 /// An error indicating that a history can't be checked against a consistency model.
 package enum ConsistencyError: Error, Equatable, Sendable, CustomStringConvertible {
   /// The call at this index is neither a read nor a write.
-  case notARegister(function: String, call: Int)
+  case unsupportedOperation(function: String, callIndex: Int)
 
   package var description: String {
     switch self {
-    case .notARegister(let function, let call):
+    case .unsupportedOperation(let function, let call):
       "operation \(call) is \(quotedForMessage(function)); expected read and write, or get and put, "
         + "the only operations that the weaker consistency models support"
     }
@@ -82,7 +82,7 @@ extension Consistency {
   /// - Throws: `ConsistencyError` if an operation is neither a read nor a write.
   package func check(
     _ history: History, initial: (Value?) -> Value = { _ in .none }, settledAt: Int = 0,
-    versions: VersionOrder = .sessions, within bounds: Bounds = Bounds()
+    versions versionOrder: VersionOrder = .sessions, within bounds: Bounds = Bounds()
   ) throws(ConsistencyError) -> Report {
     // A write of an unknown value could explain any read. Check the history without such writes, and treat a
     // violation as inconclusive.
@@ -93,7 +93,7 @@ extension Consistency {
         reducedHistory.calls[index].outcome = .fail
       }
       let report = try check(
-        reducedHistory, initial: initial, settledAt: settledAt, versions: versions, within: bounds)
+        reducedHistory, initial: initial, settledAt: settledAt, versions: versionOrder, within: bounds)
       if report.verdict != .notOk { return report }
       return Report(
         .unknown,
@@ -109,12 +109,12 @@ extension Consistency {
       switch self {
       case .sequential: return try accesses.checkSequential(&budget)
       case .causal:
-        return try accesses.checkSourceAssignments(&budget) { sources, budget throws(LimitExceeded) in
-          try accesses.causalFindings(sources, &budget)
+        return try accesses.checkEachReadsFromMapping(&budget) { readsFrom, budget throws(LimitExceeded) in
+          try accesses.causalFindings(readsFrom, &budget)
         }
       case .readYourWrites, .monotonicReads, .monotonicWrites, .writesFollowReads:
-        return try accesses.checkSourceAssignments(&budget) { sources, budget throws(LimitExceeded) in
-          try accesses.sessionFindings(of: self, sources, versions, &budget)
+        return try accesses.checkEachReadsFromMapping(&budget) { readsFrom, budget throws(LimitExceeded) in
+          try accesses.sessionFindings(of: self, readsFrom, versionOrder, &budget)
         }
       case .eventual: return accesses.checkConvergence(after: settledAt)
       }

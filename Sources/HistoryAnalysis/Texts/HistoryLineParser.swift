@@ -128,8 +128,8 @@ extension HistoryLineParser {
   ///
   /// An operation has an event type between a process and a keyword, as in `c1 :ok :read`.
   /// The `:type :ok` that Jepsen's own analysis prints doesn't count. In a `jepsen.util` message that
-  /// starts with a number or a map, any mention of an event type counts, unless the message also mentions the
-  /// nemesis.
+  /// starts with a digit, `{`, `[` or `#`, any mention of an event type counts, unless the message also
+  /// mentions the nemesis.
   private static func findOperationLookalike(in text: Range<Int>, _ source: SourceText) -> Int? {
     func isType(_ name: some StringProtocol) -> Bool { HistoryEvent.Kind(rawValue: String(name)) != nil }
     func isKeyword(_ word: Range<Int>) -> Bool { source.bytes[word].first == UInt8(ascii: ":") }

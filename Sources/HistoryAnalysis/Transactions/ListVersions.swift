@@ -148,23 +148,27 @@ struct ListVersions {
 extension ListVersions {
   /// Adds the ww, wr and rw edges for every key.
   func addDependencies(to graph: inout DependencyGraph) {
-    var unreadWriters = [[Int]](repeating: [], count: history.keys.count)
+    var unpositionedWriters = [[Int]](repeating: [], count: history.keys.count)
     for (index, element) in history.elements.enumerated() where positions[index] < 0 {
-      guard let writer = history.committedWriter(of: index), unreadWriters[element.key].last != writer else {
+      guard let writer = history.committedWriter(of: index), unpositionedWriters[element.key].last != writer
+      else {
         continue
       }
-      unreadWriters[element.key].append(writer)
+      unpositionedWriters[element.key].append(writer)
     }
     for key in history.keys.indices {
-      addDependencies(for: key, unreadWriters: SegmentTree(unreadWriters[key], in: &graph), to: &graph)
+      addDependencies(
+        for: key, unpositionedWriters: SegmentTree(unpositionedWriters[key], in: &graph), to: &graph)
     }
   }
 
-  /// Adds the edges for one key. `unreadWriters` holds the transactions whose appends have no known position,
-  /// and therefore follow all the others.
-  private func addDependencies(for key: Int, unreadWriters: SegmentTree, to graph: inout DependencyGraph) {
+  /// Adds the edges for one key. `unpositionedWriters` holds the transactions whose appends have no known
+  /// position, and therefore follow all the others.
+  private func addDependencies(
+    for key: Int, unpositionedWriters: SegmentTree, to graph: inout DependencyGraph
+  ) {
     let order = orders[key]
-    let treeIndexByWriter = indicesByMember(unreadWriters.members)
+    let treeIndexByWriter = indicesByMember(unpositionedWriters.members)
     // For each position, the writer of the first committed append at or after it.
     var nextWriters = [Int?](repeating: nil, count: order.count + 1)
     var nextWriter: Int?
@@ -181,7 +185,7 @@ extension ListVersions {
       previous = (element, writer)
     }
     if let previous {
-      unreadWriters.link(
+      unpositionedWriters.link(
         previous.writer, except: treeIndexByWriter[previous.writer], .ww,
         .init(key: key, element: previous.element), in: &graph)
     }
@@ -202,7 +206,7 @@ extension ListVersions {
       if let writer = nextWriters[readElements.count] {
         if writer != reader { graph.link(reader, writer, .rw, label) }
       } else {
-        unreadWriters.link(reader, except: treeIndexByWriter[reader], .rw, label, in: &graph)
+        unpositionedWriters.link(reader, except: treeIndexByWriter[reader], .rw, label, in: &graph)
       }
     }
   }
@@ -214,15 +218,15 @@ extension ListVersions {
   }
 
   /// Returns the transaction's first append to the key that follows `element` or, if `element` is nil, that
-  /// follows the elements in `read`. An append with no known position counts as following all others.
-  func firstAppend(by transaction: Int, to key: Int, after element: Int?, read: [Int]) -> Int? {
+  /// follows the elements in `readElements`. An append with no known position counts as following all others.
+  func firstAppend(by transaction: Int, to key: Int, after element: Int?, read readElements: [Int]) -> Int? {
     let steps = history.transactions[transaction].steps
     return steps.first { step in
       guard step.isWrite, step.key == key else { return false }
       let position = positions[step.elements[0]]
       guard position >= 0 else { return true }
       if let element { return positions[element] < position }
-      return position >= read.count
+      return position >= readElements.count
     }?.elements[0]
   }
 }

@@ -4,6 +4,7 @@ package struct AnswerStats: Equatable, Sendable {
   /// The answers to one question. Answers given in the lesson and in reviews are tallied separately.
   package struct Question: Equatable, Sendable {
     package let lesson: String
+    /// The question's ID.
     package let question: String
     package let isReview: Bool
     /// The options that were chosen at least once, ordered by their numbers.
@@ -12,9 +13,10 @@ package struct AnswerStats: Equatable, Sendable {
 
   /// The tally for one option of a question.
   package struct Option: Equatable, Sendable {
+    /// The option's number.
     package let option: Int
     package let isCorrect: Bool
-    /// How often the option was chosen at each confidence level, from a guess to certain.
+    /// How often the option was chosen at each confidence level, from lowest (guessing) to highest (certain).
     package var countsByConfidence = [0, 0, 0]
     /// How often it was chosen without a confidence rating.
     package var unratedCount = 0
@@ -31,7 +33,7 @@ package struct AnswerStats: Equatable, Sendable {
 
   /// The questions, in the order they were first answered.
   package private(set) var questions: [Question] = []
-  /// One entry per confidence level, from a guess to certain.
+  /// One entry per confidence level, from lowest (guessing) to highest (certain).
   package private(set) var calibration = (1...3).map { Calibration(confidence: $0) }
 
   package init(_ answers: [CourseProgress.Answer]) {

@@ -77,7 +77,7 @@ struct BookmarkedRuns: RunProvider {
   let runs: [Run]
   var names: [String] { runs.map(\.name) }
 
-  func finalValue(of name: String, evaluating condition: CheckedCondition) -> Value? {
+  func finalValue(of condition: CheckedCondition, inRunNamed name: String) -> Value? {
     runs.last { $0.name == name }?.finalValues(of: [condition], otherRuns: self).first
   }
 }

@@ -26,7 +26,7 @@ package struct LessonRun: Sendable {
   private(set) var stepState: StepState
   private(set) var pageState = PageState(Page())
   private(set) var answerSheet = AnswerSheet()
-  private(set) var tasks = TaskRecord()
+  private(set) var tasks = LessonTaskProgress()
   private(set) var runs = PageRuns()
   /// The indices of the steps that led to this one, in order. Paging back retraces them.
   private(set) var visitedSteps: [Int] = []
@@ -145,7 +145,7 @@ package struct LessonRun: Sendable {
   ///
   /// - Parameter discardingChanges: Whether to reopen the saved run because the learner has modified it.
   private mutating func showEarlierRun(discardingChanges: Bool, in session: inout Session) {
-    guard let (run, isLearnerRun) = runs.latest(before: position, in: outline) else {
+    guard let (run, isLearnerRun) = runs.precedingRun(before: position, in: outline) else {
       if page.isReadOnly, !outline.hasRun(before: position) { pageState.earlierRunEnd = .zero }
       return
     }
@@ -272,7 +272,7 @@ package struct LessonRun: Sendable {
     if case .run(let run) = page.task {
       pageState.taskState = .open
       startRun(lesson.scenario(of: run), named: run.name, in: &session)
-    } else if page.runName == nil, let (run, _) = runs.latest(before: position, in: outline) {
+    } else if page.runName == nil, let (run, _) = runs.precedingRun(before: position, in: outline) {
       session.open(run)
     } else {
       let scenario = lesson.scenario(for: page.activity, after: session.run)

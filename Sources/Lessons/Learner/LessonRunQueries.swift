@@ -257,7 +257,7 @@ extension LessonRun {
   /// The number of hints that the learner asked for during this visit.
   package var hintCount: Int { tasks.hintCount }
   /// Whether the learner reached the stretch goal (the optional extra challenge) without a hint.
-  package var hasReachedStretchUnaided: Bool { tasks.hasReachedStretchUnaided }
+  package var hasReachedStretchGoalUnaided: Bool { tasks.hasReachedStretchGoalUnaided }
   /// Whether the lesson counts as done: it's finished, and the learner passed its scorecard, if it has one.
   package var isPassed: Bool { isFinished && (lesson.scorecard == nil || grade?.isPassing == true) }
 
@@ -295,6 +295,6 @@ extension LessonRun {
       lesson.scorecard?.runs.contains { $0 == entry.page.runName } == true
         && tasks.isCompletedAndNotSkipped(entry.page, at: entry.position)
     }
-    return runs.mostRecent(among: gradedPages.map(\.position))
+    return runs.lastRecorded(among: gradedPages.map(\.position))
   }
 }

@@ -27,19 +27,21 @@ struct PageRuns: Sendable {
     entries.append((position, run))
   }
 
-  func mostRecent(among positions: [PagePosition]) -> Run? {
+  func lastRecorded(among positions: [PagePosition]) -> Run? {
     entries.last { positions.contains($0.position) }?.run
   }
 
-  /// Returns the most recent run before a page. A page with no run of its own shows this one.
+  /// Returns the run of the nearest earlier page. A page with no run of its own displays the returned run.
   /// `isLearnerRun` is true if the learner controlled the run, and false if it was scripted.
-  func latest(before position: PagePosition, in outline: LessonOutline) -> (run: Run, isLearnerRun: Bool)? {
+  func precedingRun(before position: PagePosition, in outline: LessonOutline) -> (
+    run: Run, isLearnerRun: Bool
+  )? {
     for entry in outline.entries(before: position).reversed() where entry.page.runName != nil {
       if let run = self[entry.position] {
         return (run, entry.page.activity?.newRunName != nil || entry.page.isStretch)
       }
       // This page has no saved run. A replay that was never started leaves the run before it on screen, so
-      // keep looking. Any other page has replaced that run.
+      // keep looking. Any other kind of page would have replaced the earlier run, so there's nothing to show.
       if !entry.page.isReplay { return nil }
     }
     return nil
@@ -50,7 +52,8 @@ struct PageRuns: Sendable {
   /// Normally that's the run on screen. If the learner has paged back, the run on screen belongs to a later
   /// page, so the last run before `position` is used instead.
   func settingsSource(for position: PagePosition, in outline: LessonOutline, session: Session) -> Run {
-    guard outline.entries(after: position).contains(where: { $0.page.runName == session.name }) else {
+    let runName = session.name
+    guard outline.entries(after: position).contains(where: { $0.page.runName == runName }) else {
       return session.run
     }
     return outline.entries(before: position).compactMap { self[$0.position] }.last ?? session.run

@@ -57,7 +57,7 @@ struct PageState: Sendable {
   }
 
   /// Creates the state of a page, taking into account the learner's earlier answers and goals.
-  init(_ page: Page, answers: AnswerSheet, tasks: TaskRecord) {
+  init(_ page: Page, answers: AnswerSheet, tasks: LessonTaskProgress) {
     self.init(page)
     switch page.task {
     case .read: taskState = .done

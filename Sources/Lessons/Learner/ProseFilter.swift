@@ -6,7 +6,7 @@ import Sessions
 /// of its live values (its `{...}` expressions) refers to a run that wasn't played.
 struct ProseFilter {
   let earlierPages: ArraySlice<LessonOutline.Entry>
-  let tasks: TaskRecord
+  let tasks: LessonTaskProgress
   let runs: PageRuns
   /// Whether the run on screen was started by this page rather than an earlier one.
   let showsOwnRun: Bool

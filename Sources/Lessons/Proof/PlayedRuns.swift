@@ -57,7 +57,7 @@ final class PlayedRuns {
   }
 }
 
-/// The runs that exist at some point in a lesson, namely the first `count` runs that the proof played.
+/// The runs that exist at some point in a lesson, namely the first `count` runs played while checking it.
 struct RunsSoFar: RunProvider {
   let playedRuns: PlayedRuns
   let count: Int
@@ -72,7 +72,7 @@ struct RunsSoFar: RunProvider {
 
   func run(named name: String) -> Run? { playedRuns.runs.prefix(count).last { $0.run.name == name }?.run }
 
-  func finalValue(of name: String, evaluating condition: CheckedCondition) -> Value? {
+  func finalValue(of condition: CheckedCondition, inRunNamed name: String) -> Value? {
     guard let index = playedRuns.runs.prefix(count).lastIndex(where: { $0.run.name == name }) else {
       return nil
     }

@@ -7,9 +7,9 @@ import Engine
 /// The gateway buffers each reading on disk until the cloud has stored it. The cloud responds to a hot
 /// reading with an alarm. With `rule edge`, the gateway sounds the siren without waiting for the cloud.
 ///
-/// The classic mistakes are parsing only one version while both are in use (`reads`), rejecting unknown
-/// fields (`tolerant off`), changing a field's unit (`fahrenheit on`), sending each reading only once
-/// (`resend off`), and relying on the cloud for alarms (`rule cloud`).
+/// The classic mistakes are parsing only one version while both are in use (`reads v1` or `reads v2`),
+/// rejecting unknown fields (`tolerant off`), changing a field's unit (`fahrenheit on`), sending each reading
+/// only once (`resend off`), and relying on the cloud for alarms (`rule cloud`).
 struct FactoryFloor: System {
   /// The frame formats that the gateway can parse.
   enum Formats: String, CaseIterable, Sendable { case v1, v2, both }
@@ -24,7 +24,7 @@ struct FactoryFloor: System {
   var alarmRule = AlarmRule.edge
   var bufferCapacity = 600
   var resendsReadings = true
-  /// When the first oven catches fire, measured from the start of the run. Zero means never.
+  /// When the oven at sensor s1 catches fire, measured from the start of the run. Zero means never.
   var fireAt = Duration.seconds(10)
 
   init() {}

@@ -69,7 +69,7 @@ package struct LessonPane: Pane {
   }
 
   /// Returns the offset nearest to the current one at which the picked option is fully visible.
-  package func offset(showingPickIn rect: Rect) -> Int {
+  package func offset(revealingSelectionIn rect: Rect) -> Int {
     let inside = rect.inset(by: 1)
     let rows = rows(in: inside).text.rows
     guard let first = rows.firstIndex(where: \.isSelected) else { return offset }

@@ -73,14 +73,14 @@ package struct Click: Sendable {
 
 /// A command that a panel executes.
 package enum PanelCommand: Hashable, Sendable {
-  /// A change to how much time one cell of the space-time diagram covers.
+  /// A change to how much time one cell of the space-time diagram covers. `usual` restores the default.
   package enum Scale: String, CaseIterable, Sendable { case finer, coarser, usual }
 
   case scale(Scale)
   /// Submits the learner's answer for the causal order of the two events marked in the space-time diagram.
-  case labelPicks(CausalOrder)
+  case orderPickedEvents(CausalOrder)
   /// Submits the learner's answer for the causal order of two events that are given by name.
-  case labelEvents(EventLabel)
+  case orderEvents(EventLabel)
   /// Submits the order in which the learner thinks the client operations took effect. An empty order starts
   /// the ordering exercise.
   case order(OrderClaim)
@@ -92,7 +92,7 @@ package enum PanelCommand: Hashable, Sendable {
   package var commandName: ViewCommandName {
     switch self {
     case .scale: .scale
-    case .labelPicks, .labelEvents: .label
+    case .orderPickedEvents, .orderEvents: .label
     case .order: .order
     case .snapshot: .snapshot
     case .filter: .filter
@@ -103,8 +103,8 @@ package enum PanelCommand: Hashable, Sendable {
   package var arguments: String {
     switch self {
     case .scale(let scale): scale.rawValue
-    case .labelPicks(let order): order.rawValue
-    case .labelEvents(let label): label.text
+    case .orderPickedEvents(let order): order.rawValue
+    case .orderEvents(let label): label.text
     case .order(let order): order.text
     case .snapshot(let snapshot): snapshot?.text ?? ""
     case .filter(let filter): filter.arguments

@@ -14,7 +14,9 @@ struct CausalityExercise: Sendable {
 
   /// Picks an event, or unpicks it if it's already A.
   mutating func pick(_ event: TraceEvent, in world: any World) -> Intent {
-    if isSolved || picks.count == 2 || picks.contains(where: { world.ifInTrace($0) == nil }) { picks = [] }
+    if isSolved || picks.count == 2 || picks.contains(where: { world.eventIfStillInTrace($0) == nil }) {
+      picks = []
+    }
     isSolved = false
     if picks.contains(event) {
       picks = []
@@ -57,7 +59,7 @@ struct CausalityExercise: Sendable {
     _ order: CausalOrder, stamps: TimestampKind, lessonEvents: EventFinder, in context: ViewContext
   ) -> [Intent] {
     let world = context.world
-    let picks = picks.compactMap(world.ifInTrace)
+    let picks = picks.compactMap(world.eventIfStillInTrace)
     guard picks.count == 2 else {
       return [.showMessage("Pick two events first (t, arrows, Enter), or name them: label n1 3 n2 5 before.")]
     }

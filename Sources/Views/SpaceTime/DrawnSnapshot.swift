@@ -19,13 +19,13 @@ package struct DrawnSnapshot: Sendable {
 
   /// Returns the snapshot, or nil if any of its events has been undone or rewound.
   package func ifValid(in world: any World) -> DrawnSnapshot? {
-    events.allSatisfy { world.ifInTrace($0) != nil } ? self : nil
+    events.allSatisfy { world.eventIfStillInTrace($0) != nil } ? self : nil
   }
 }
 
 extension World {
   /// Returns the event if it's still in the trace, or nil if it has been undone or rewound.
-  package func ifInTrace(_ event: TraceEvent) -> TraceEvent? {
+  package func eventIfStillInTrace(_ event: TraceEvent) -> TraceEvent? {
     event.index < traceCount && traceEvent(event.index) == event ? event : nil
   }
 }

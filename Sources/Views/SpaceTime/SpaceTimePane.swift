@@ -30,7 +30,7 @@ package struct SpaceTimePane: Pane {
   /// The kind of timestamp to show next to events.
   package var timestampKind = TimestampKind.lamport
   /// The source of vector timestamps.
-  package var stampLog = VectorTimestampLog()
+  package var timestampLog = VectorTimestampLog()
   /// The selected event's causal cones (its past and future), as far as they've been computed.
   package var cones = CausalCones()
   /// The session's generation, which changes when it switches to a different run and so makes `cones` stale.
@@ -126,7 +126,7 @@ package struct SpaceTimePane: Pane {
     guard let event = selectedEvent, !rect.isEmpty else { return }
     let muted = theme.style(.muted)
     let sentence = world.traceView(event.index).sentence
-    let stamp = labeledStamp(event).map { " · \($0)" } ?? ""
+    let stamp = labeledTimestamp(event).map { " · \($0)" } ?? ""
     let summary = " \(sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence)\(stamp)"
     if isSnapshotMode {
       let text = summary.truncated(to: rect.width - 1)
@@ -157,12 +157,12 @@ package struct SpaceTimePane: Pane {
     return switch timestampKind {
     case .none: nil
     case .lamport: "\(event.lamport)"
-    case .vector: stampLog.stamp(of: event).map { abbreviated(.clock($0)) }
+    case .vector: timestampLog.stamp(of: event).map { abbreviated(.clock($0)) }
     }
   }
 
   /// Returns the timestamp with the kind of clock, such as `Lamport 7`.
-  package func labeledStamp(_ event: TraceEvent) -> String? {
+  package func labeledTimestamp(_ event: TraceEvent) -> String? {
     timestampLabel(event).map { (timestampKind == .lamport ? "Lamport " : "vector ") + $0 }
   }
 

@@ -23,13 +23,13 @@ struct SpaceTimePanel: Panel {
     ],
     commands: [.scale, .label, .snapshot])
 
-  /// The maximum number of events that one key press scans.
+  /// The maximum number of events that one search of the trace examines.
   private static let scanLimit = 50_000
 
-  /// Whether the time axis is rotated from the direction that suits the panel's shape.
-  private var isTurned = false
+  /// Whether the axes are swapped from the default for the panel's shape.
+  private var isTransposed = false
   /// How many steps the time scale is zoomed out. Negative values zoom in.
-  private var zoomOut = 0
+  private var zoomOutSteps = 0
   /// The last event that was selected. It may have been rewound since; see `selectedEvent(in:)`.
   var selected: TraceEvent?
   /// Where the playhead was when an event was last selected. The diagram stays scrolled to that event until
@@ -38,7 +38,7 @@ struct SpaceTimePanel: Panel {
   private(set) var causalityExercise = CausalityExercise()
   private var snapshotExercise = SnapshotExercise()
   private(set) var timestampKind = TimestampKind.lamport
-  private var stampLog = VectorTimestampLog()
+  private var timestampLog = VectorTimestampLog()
   private var cones = CausalCones()
   /// The events that the page asks about.
   private var lessonEvents = EventFinder()
@@ -56,11 +56,11 @@ struct SpaceTimePanel: Panel {
   static func availability(in context: ViewContext) -> Availability { context.showsSpaceTime ? .all : [] }
 
   mutating func refresh(in context: ViewContext) {
-    if context.stage != Self.id { isTurned = false }
+    if context.stage != Self.id { isTransposed = false }
     guard context.showsSpaceTime else { return }
     let world = context.world
     let generation = context.session.generation
-    if timestampKind == .vector { stampLog.update(from: world, generation: generation) }
+    if timestampKind == .vector { timestampLog.update(from: world, generation: generation) }
     lessonEvents.update(from: world, names: context.lesson?.layout.events ?? [], generation: generation)
     if let selected = selectedEvent(in: context) {
       cones.update(for: selected, in: world, generation: generation)
@@ -68,7 +68,9 @@ struct SpaceTimePanel: Panel {
   }
 
   /// Returns the selected event, unless it's been undone or rewound.
-  func selectedEvent(in context: ViewContext) -> TraceEvent? { selected.flatMap(context.world.ifInTrace) }
+  func selectedEvent(in context: ViewContext) -> TraceEvent? {
+    selected.flatMap(context.world.eventIfStillInTrace)
+  }
 
   // MARK: Drawing
 
@@ -81,21 +83,21 @@ struct SpaceTimePanel: Panel {
     let selected = selectedEvent(in: context)
     var pane = SpaceTimePane(
       world, theme: theme, selected: selected?.index,
-      picks: causalityExercise.picks.compactMap(world.ifInTrace).map(\.index),
+      picks: causalityExercise.picks.compactMap(world.eventIfStillInTrace).map(\.index),
       awaitsAnswer: causalityExercise.awaitsAnswer,
-      node: context.selectedNode, viewpoint: context.viewpoint, isTurned: isTurned, isFocused: isFocused)
+      node: context.selectedNode, viewpoint: context.viewpoint, isTurned: isTransposed, isFocused: isFocused)
     pane.localClock = context.localClock
     pane.timestampKind = timestampKind
-    pane.stampLog = stampLog
+    pane.timestampLog = timestampLog
     pane.cones = cones
     pane.generation = context.session.generation
-    pane.lessonEvents = lessonEvents.events.map { $0.flatMap(world.ifInTrace) }.map {
+    pane.lessonEvents = lessonEvents.events.map { $0.flatMap(world.eventIfStillInTrace) }.map {
       context.canSee($0?.node) ? $0 : nil
     }
     pane.snapshot = context.viewpoint == nil ? snapshotExercise.validSnapshot(in: world) : nil
     pane.isSnapshotMode = SnapshotExercise.isPageAboutSnapshots(in: context)
     pane.scaleOptions.earliest = pane.lessonEvents.compactMap { $0?.time }.min()
-    pane.scaleOptions.zoomOut = zoomOut
+    pane.scaleOptions.zoomOutSteps = zoomOutSteps
     if playheadAtSelection == Playhead(world) { pane.scaleOptions.anchor = selected?.time }
     return pane
   }
@@ -107,7 +109,7 @@ struct SpaceTimePanel: Panel {
   // MARK: Input
 
   func status(in context: ViewContext) -> PanelStatus {
-    var status = PanelStatus(handlesEnter: true, viewArgument: isTurned ? "turned" : "")
+    var status = PanelStatus(handlesEnter: true, viewArgument: isTransposed ? "turned" : "")
     if SnapshotExercise.isActive(in: context) {
       let keys = [("left right up down", "event"), ("enter", "line after it"), ("esc", "clear")]
       status.footer = keys + context.hintFooterItems + [("?", "help")]
@@ -120,8 +122,8 @@ struct SpaceTimePanel: Panel {
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
     switch event {
     case .show(let argument):
-      isTurned = argument == "turned"
-      if isTurned { return [.showMessage("Space-time, with time running the other way.")] }
+      isTransposed = argument == "turned"
+      if isTransposed { return [.showMessage("Space-time, with time running the other way.")] }
       return [.showMessage("Space-time: select an event with the arrows to see its causal past and future.")]
     case .move(let direction): return move(direction, in: context)
     case .click(let click):
@@ -133,7 +135,7 @@ struct SpaceTimePanel: Panel {
       guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
       return [causalityExercise.pick(event, in: context.world)]
     case .digit(let number) where causalityExercise.awaitsAnswer:
-      return CausalOrder.allCases.first { $0.shortcutDigit == number }.map { [.run(.labelPicks($0))] }
+      return CausalOrder.allCases.first { $0.shortcutDigit == number }.map { [.run(.orderPickedEvents($0))] }
     case .command(let command): return perform(command, in: context)
     case .why: return selectedEvent(in: context).map { [.explain(Explainer(context).explain($0))] }
     case .close: return [close(in: context)]
@@ -151,9 +153,9 @@ struct SpaceTimePanel: Panel {
   private mutating func perform(_ command: PanelCommand, in context: ViewContext) -> [Intent]? {
     switch command {
     case .scale(let change): return [zoom(change, in: context)]
-    case .labelPicks(let order):
+    case .orderPickedEvents(let order):
       return causalityExercise.answer(order, stamps: timestampKind, lessonEvents: lessonEvents, in: context)
-    case .labelEvents(let label):
+    case .orderEvents(let label):
       if let problem = causalityExercise.pick(label, in: context) { return [.showMessage(problem)] }
       selected = causalityExercise.picks.last
       playheadAtSelection = Playhead(context.world)
@@ -190,9 +192,9 @@ struct SpaceTimePanel: Panel {
 
   private mutating func zoom(_ change: PanelCommand.Scale, in context: ViewContext) -> Intent {
     switch change {
-    case .finer: zoomOut = max(-12, zoomOut - 1)
-    case .coarser: zoomOut = min(12, zoomOut + 1)
-    case .usual: zoomOut = 0
+    case .finer: zoomOutSteps = max(-12, zoomOutSteps - 1)
+    case .coarser: zoomOutSteps = min(12, zoomOutSteps + 1)
+    case .usual: zoomOutSteps = 0
     }
     let scale = scale(in: context)
     let cell = scale.isVertical ? "row" : "column"
@@ -235,7 +237,8 @@ struct SpaceTimePanel: Panel {
     ]
   }
 
-  /// Returns the first matching event after a trace index, or before it if `step` is -1.
+  /// Returns the nearest visible, clock-ticking event that matches, within `scanLimit` events after `index`
+  /// (before it if `step` is -1).
   private func next(
     from index: Int, _ step: Int, in context: ViewContext, where matches: (TraceEvent) -> Bool
   ) -> TraceEvent? {
@@ -265,7 +268,7 @@ struct SpaceTimePanel: Panel {
   mutating func select(_ event: TraceEvent, in context: ViewContext) -> [Intent] {
     selected = event
     playheadAtSelection = Playhead(context.world)
-    let stamp = context.viewpoint == nil ? pane(in: context, Theme()).labeledStamp(event) : nil
+    let stamp = context.viewpoint == nil ? pane(in: context, Theme()).labeledTimestamp(event) : nil
     // Numbering an event scans the trace up to it, which is too slow late in a long run.
     let name = event.index < Self.scanLimit ? context.world.name(of: event) : nil
     let details = (name.map { ": event \($0.text)" } ?? "") + (stamp.map { ", \($0)" } ?? "")

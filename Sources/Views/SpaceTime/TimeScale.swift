@@ -23,7 +23,7 @@ package struct TimeScale {
     /// Whether to rotate the time axis from the direction that suits the panel's shape.
     var isTurned = false
     /// The number of steps to zoom out. Negative values zoom in.
-    package var zoomOut = 0
+    package var zoomOutSteps = 0
     /// An instant to scroll back to, or nil to follow the current time.
     package var anchor: Instant?
     /// An instant that has to be visible together with the current time.
@@ -67,10 +67,10 @@ package struct TimeScale {
         cellDuration = Self.roundScale(cellDuration, 1)
       }
     }
-    microsecondsPerCell = Self.roundScale(cellDuration, options.zoomOut)
+    microsecondsPerCell = Self.roundScale(cellDuration, options.zoomOutSteps)
     let lead = leadCells(microsecondsPerCell)
     var startTime = max(0, now - microsecondsPerCell * (length - lead - 1))
-    if let earliest = options.earliest?.microseconds, options.zoomOut == 0 {
+    if let earliest = options.earliest?.microseconds, options.zoomOutSteps == 0 {
       startTime = max(0, min(startTime, earliest - 2 * microsecondsPerCell))
     }
     if let anchor = options.anchor?.microseconds, anchor < startTime {

@@ -3,8 +3,8 @@ import TUI
 extension String {
   package var capitalizedFirst: String { prefix(1).uppercased() + dropFirst() }
 
-  /// Truncates the string to `width` columns and appends an ellipsis, preferably at a word boundary outside
-  /// of brackets.
+  /// Shortens the string to fit in `width` columns, including an ellipsis. Prefers to cut at a space outside
+  /// brackets.
   package func truncatedAtWord(to width: Int) -> String {
     guard columns > width else { return self }
     var bracketDepth = 0

@@ -140,7 +140,7 @@ enum HistorySpecification {
         return try consistency.check(history, initial: { _ in initial }, within: bounds)
       } catch {
         switch error {
-        case .notARegister(_, let call): throw diagnostic(history.calls[call].line, error.description)
+        case .unsupportedOperation(_, let call): throw diagnostic(history.calls[call].line, error.description)
         }
       }
     case .transactions(let kind, let level):

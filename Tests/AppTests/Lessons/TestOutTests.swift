@@ -49,7 +49,7 @@ import Testing
     Self.type(Self.enoughMessengers, &app)
     let play = try #require(Self.run(app))
     #expect(
-      play.lesson?.taskState == .done && play.lesson?.hasReachedStretchUnaided == true, "\(play.status)")
+      play.lesson?.taskState == .done && play.lesson?.hasReachedStretchGoalUnaided == true, "\(play.status)")
     let progress = home.files.progressFile.read().progress
     for id in Self.chapter {
       #expect(progress.state(of: id) == .done && progress.isOnlyTestedOut(id), "\(id)")

@@ -126,8 +126,8 @@ struct LabelCommand: ForwardedCommand {
     reader.offer(.endpoint)
     var lookahead = reader
     _ = lookahead.take()
-    if lookahead.isAtEnd { return Self(payload: .labelPicks(try reader.choice(of: CausalOrder.self))) }
-    return Self(payload: .labelEvents(try EventLabel(&reader)))
+    if lookahead.isAtEnd { return Self(payload: .orderPickedEvents(try reader.choice(of: CausalOrder.self))) }
+    return Self(payload: .orderEvents(try EventLabel(&reader)))
   }
 }
 

@@ -7,13 +7,14 @@ extension Dynamo {
     typealias Request = Dynamo.Request
 
     enum Message: NamedKinds {
-      /// `op` is the call number of the client's request.
+      /// `op` is the call number that identifies the client's request.
       case get(key: String, op: Int)
       case getReply([Version], op: Int)
       /// `home` is the replica that the receiver is substituting for, or nil if the receiver is itself a
       /// home.
       case put(key: String, [Version], home: NodeID?)
       /// Acknowledges a `put`, and lists all the writes to the cart that the sender now knows about.
+      /// `home` is the replica that the sender is substituting for, or nil if the sender is itself a home.
       case stored(key: String, CausalContext, home: NodeID?)
     }
 
@@ -29,7 +30,7 @@ extension Dynamo {
       let versions: [Version]
     }
 
-    /// A cart that still has to be delivered to one of its homes.
+    /// A cart that still has to be delivered to one of its homes, by hinted handoff or ordinary replication.
     struct Handoff: Equatable, Sendable {
       let key: String
       let home: NodeID
@@ -181,8 +182,8 @@ extension Dynamo {
     }
 
     /// Contacts a substitute for each home that hasn't responded. The substitute is the next node on the ring
-    /// that the operation hasn't contacted yet. If there's no such node, or `handoff` is off, a read asks the
-    /// home again.
+    /// that the operation hasn't contacted yet. If there's no such node, or `settings.usesHandoff` is false,
+    /// a read asks the home again.
     private mutating func contactSubstitutes(_ index: Int, _ io: inout Effects<Self>) {
       let callNumber = pending[index].call.number
       let key = pending[index].request.cart

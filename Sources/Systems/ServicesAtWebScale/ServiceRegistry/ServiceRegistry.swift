@@ -84,7 +84,7 @@ struct ServiceRegistry: System {
       return .int(instances.count { $0.isServing && $0.version > 1 })
     },
     Metric("preserving", .bool, "whether the registry is in self-preservation") {
-      .bool($0.replicas.last?.process?.registry?.isPreserving ?? false)
+      .bool($0.replicas.last?.process?.registry?.isInSelfPreservation ?? false)
     },
   ]
 
@@ -190,7 +190,7 @@ struct ServiceRegistry: System {
     ]
 
     var badge: Badge {
-      if registry?.isPreserving == true { return Badge("PRSRV", tone: .waiting) }
+      if registry?.isInSelfPreservation == true { return Badge("PRSRV", tone: .waiting) }
       let text: String? = gateway?.badgeText ?? instance?.badgeText
       return Badge(text ?? "", tone: instance?.isServing == false ? .waiting : .plain)
     }

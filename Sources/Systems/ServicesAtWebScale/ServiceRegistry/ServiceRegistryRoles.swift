@@ -2,7 +2,7 @@ import Engine
 
 /// The three roles that a node in `ServiceRegistry` can have.
 extension ServiceRegistry {
-  /// Load-balances visitors across its cached copy of the instance list.
+  /// Load-balances requests from simulated visitors across its cached copy of the instance list.
   struct Gateway: Sendable {
     private let registry: NodeID
     private(set) var list: [NodeID] = []
@@ -12,14 +12,14 @@ extension ServiceRegistry {
     private var avoidedUntil: [NodeID: Instant] = [:]
     private var visitorCount = 0
     private(set) var outcomes = OutcomeCounter()
-    /// The number of requests to instances that timed out.
+    /// The number of requests that timed out.
     private(set) var timeoutCount = 0
     private static let visitorInterval = Duration.milliseconds(100)
 
     init(registry: NodeID) { self.registry = registry }
 
-    /// The listed instances' numbers run together, such as `13` for instances 1 and 3. Empty if any number is
-    /// above 5, because the text might not fit in a badge.
+    /// The numbers of the listed instances, concatenated, such as `13` for instances 1 and 3. Empty if any
+    /// number is above 5, because the text might not fit in a badge.
     var badgeText: String {
       if list.isEmpty { return "-" }
       return list.allSatisfy { $0.index <= 5 } ? list.map { String($0.index) }.joined() : ""
@@ -30,7 +30,7 @@ extension ServiceRegistry {
       timeoutCount = previous.timeoutCount
     }
 
-    /// Times the first fetch so that it comes after the first heartbeats, but before the first visitor.
+    /// Schedules the first fetch so that it comes after the first heartbeats, but before the first visitor.
     func start(_ io: inout Effects<Server>) {
       io.setTimer(.refresh, after: Self.visitorInterval / 2)
       io.setTimer(.visit, after: Self.visitorInterval)
@@ -52,42 +52,42 @@ extension ServiceRegistry {
       io.setTimer(.visit, after: Self.visitorInterval)
     }
 
-    mutating func handleResponse(_ visitor: Int, _ io: inout Effects<Server>) {
-      guard attempts.removeValue(forKey: visitor) != nil else { return }
-      io.cancel(.timeout(visitor))
+    mutating func handleResponse(_ visitorID: Int, _ io: inout Effects<Server>) {
+      guard attempts.removeValue(forKey: visitorID) != nil else { return }
+      io.cancel(.timeout(visitorID))
       outcomes.record(succeeded: true, at: io.monotonic)
     }
 
-    mutating func handleTimeout(_ visitor: Int, _ settings: ServiceRegistry, _ io: inout Effects<Server>) {
-      guard let triedInstances = attempts.removeValue(forKey: visitor), let instance = triedInstances.last
+    mutating func handleTimeout(_ visitorID: Int, _ settings: ServiceRegistry, _ io: inout Effects<Server>) {
+      guard let triedInstances = attempts.removeValue(forKey: visitorID), let instance = triedInstances.last
       else {
         return
       }
       timeoutCount += 1
       avoidedUntil[instance] = io.monotonic + settings.avoidanceTime
       if triedInstances.count <= settings.maxRetries {
-        sendRequest(for: visitor, excluding: triedInstances, &io)
+        sendRequest(for: visitorID, excluding: triedInstances, &io)
         return
       }
       outcomes.record(succeeded: false, at: io.monotonic)
     }
 
     private mutating func sendRequest(
-      for visitor: Int, excluding triedInstances: [NodeID], _ io: inout Effects<Server>
+      for visitorID: Int, excluding triedInstances: [NodeID], _ io: inout Effects<Server>
     ) {
-      let now = io.monotonic
+      let lastUpdateTime = io.monotonic
       let untriedInstances = list.filter { !triedInstances.contains($0) }
-      let trustedInstances = untriedInstances.filter { avoidedUntil[$0, default: .zero] <= now }
+      let trustedInstances = untriedInstances.filter { avoidedUntil[$0, default: .zero] <= lastUpdateTime }
       // An instance that recently timed out is still better than none.
       let candidates = trustedInstances.isEmpty ? untriedInstances : trustedInstances
       guard !candidates.isEmpty else {
-        outcomes.record(succeeded: false, at: now)
+        outcomes.record(succeeded: false, at: lastUpdateTime)
         return
       }
-      let target = candidates[visitor % candidates.count]
-      attempts[visitor] = triedInstances + [target]
-      io.send(.request(visitor), to: target)
-      io.setTimer(.timeout(visitor), after: ServiceRegistry.timeout)
+      let target = candidates[visitorID % candidates.count]
+      attempts[visitorID] = triedInstances + [target]
+      io.send(.request(visitorID), to: target)
+      io.setTimer(.timeout(visitorID), after: ServiceRegistry.timeout)
     }
   }
 
@@ -118,10 +118,10 @@ extension ServiceRegistry {
       io.setTimer(.heartbeat, after: settings.heartbeatInterval)
     }
 
-    mutating func respond(_ visitor: Int, to gateway: NodeID, _ io: inout Effects<Server>) {
+    mutating func respond(_ visitorID: Int, to gateway: NodeID, _ io: inout Effects<Server>) {
       guard isServing else { return }
       handledCount += 1
-      io.send(.response(visitor), to: gateway)
+      io.send(.response(visitorID), to: gateway)
     }
 
     mutating func upgrade(_ settings: ServiceRegistry, _ io: inout Effects<Server>) {
@@ -162,12 +162,12 @@ extension ServiceRegistry {
     /// Sorted by node.
     private var leases: [Lease] = []
     private var startTime = Instant.zero
-    private var now = Instant.zero
+    private var lastUpdateTime = Instant.zero
     /// Whether the registry serves its list. After a restart, this stays false until the instances have had a
     /// full lease period to register, because an empty list would overwrite the gateway's valid cache.
     private(set) var isWarm: Bool
     /// Whether evictions are suspended because too few instances have sent a recent heartbeat.
-    private(set) var isPreserving = false
+    private(set) var isInSelfPreservation = false
     private static let sweepInterval = Duration.milliseconds(250)
 
     init(isWarm: Bool) { self.isWarm = isWarm }
@@ -175,7 +175,9 @@ extension ServiceRegistry {
     private var activeLeases: [Lease] { leases.filter { $0.status == .up } }
     var list: [NodeID] { activeLeases.map(\.node) }
     /// The whole seconds since each listed instance's last heartbeat.
-    var heartbeatAges: [Int] { activeLeases.map { Int((now - $0.renewalTime).inMicroseconds / 1_000_000) } }
+    var heartbeatAges: [Int] {
+      activeLeases.map { Int((lastUpdateTime - $0.renewalTime).inMicroseconds / 1_000_000) }
+    }
 
     mutating func start(_ io: inout Effects<Server>) {
       startTime = io.monotonic
@@ -183,8 +185,8 @@ extension ServiceRegistry {
     }
 
     mutating func renew(_ node: NodeID, _ status: Status, version: Int, _ io: inout Effects<Server>) {
-      now = io.monotonic
-      let lease = Lease(node: node, status: status, version: version, renewalTime: now)
+      lastUpdateTime = io.monotonic
+      let lease = Lease(node: node, status: status, version: version, renewalTime: lastUpdateTime)
       if let index = leases.firstIndex(where: { $0.node == node }) {
         leases[index] = lease
       } else {
@@ -196,20 +198,21 @@ extension ServiceRegistry {
 
     /// Updates self-preservation, evicts expired leases, and tells the next outdated instance to upgrade.
     mutating func sweep(_ settings: ServiceRegistry, _ io: inout Effects<Server>) {
-      now = io.monotonic
-      if now - startTime >= settings.leaseDuration { isWarm = true }
-      let cutoff: Instant = now - settings.heartbeatInterval * 2
+      lastUpdateTime = io.monotonic
+      if lastUpdateTime - startTime >= settings.leaseDuration { isWarm = true }
+      let cutoff: Instant = lastUpdateTime - settings.heartbeatInterval * 2
       let renewalCount = leases.count { $0.renewalTime > cutoff }
-      let wasPreserving = isPreserving
-      isPreserving =
+      let wasInSelfPreservation = isInSelfPreservation
+      isInSelfPreservation =
         settings.usesSelfPreservation && renewalCount * 100 < leases.count * settings.renewalThreshold
-      if isPreserving, !wasPreserving {
+      if isInSelfPreservation, !wasInSelfPreservation {
         io.note("suspends evictions: \(renewalCount) of \(leases.count) renewed")
       }
-      if !isPreserving { evictLeases(renewedBefore: now - settings.leaseDuration, &io) }
+      if !isInSelfPreservation { evictLeases(renewedBefore: lastUpdateTime - settings.leaseDuration, &io) }
       if isWarm, leases.allSatisfy({ $0.status == .up }),
         let next = leases.first(where: { $0.version != settings.targetVersion })
       {
+        // This `ack` doesn't answer a heartbeat. It only tells the instance to upgrade.
         io.send(.ack(upgrade: true), to: next.node)
       }
       io.setTimer(.sweep, after: Self.sweepInterval)
@@ -217,7 +220,7 @@ extension ServiceRegistry {
 
     private mutating func evictLeases(renewedBefore cutoff: Instant, _ io: inout Effects<Server>) {
       for lease in leases where lease.renewalTime <= cutoff {
-        io.note("evicts \(lease.node): no heartbeat for \(now - lease.renewalTime)")
+        io.note("evicts \(lease.node): no heartbeat for \(lastUpdateTime - lease.renewalTime)")
         leases.removeAll { $0.node == lease.node }
       }
     }

@@ -2,7 +2,7 @@
 ///
 /// A task is a goal to reach, a replay to watch or a condition to wait for. A stretch goal is an optional
 /// extra challenge. A visit lasts from opening the lesson until leaving it.
-struct TaskRecord: Sendable {
+struct LessonTaskProgress: Sendable {
   /// The ids of the goals reached during this visit.
   private(set) var reachedGoals: [String] = []
   /// The `Page.taskID` of each replay that was played to the end during this visit.
@@ -10,16 +10,17 @@ struct TaskRecord: Sendable {
   /// The ids of the goals and replays that were completed on an earlier visit.
   ///
   /// They count as completed, but the learner is asked to do them again, because later pages may need their
-  /// runs and those runs weren't saved. Stretch goals are the exception: their pages open as done.
+  /// runs and those runs weren't saved. Stretch goals are the exception: their pages are already marked
+  /// complete when they open.
   var previouslyCompletedIDs: [String] = []
   /// The pages whose task was skipped during this visit and hasn't been done since.
   var skippedPages: Set<PagePosition> = []
   /// The number of hints that the learner asked for on all pages.
   private(set) var hintCount = 0
   /// Whether a stretch goal was reached without a hint.
-  private(set) var hasReachedStretchUnaided = false
+  private(set) var hasReachedStretchGoalUnaided = false
   /// Whether the learner has asked for a hint on a stretch goal.
-  private var hasUsedStretchHint = false
+  private var hasUsedStretchGoalHint = false
 
   /// Whether a page's task was ever completed, during this visit or an earlier one. A page without a goal or
   /// replay counts as completed unless it was skipped.
@@ -41,7 +42,7 @@ struct TaskRecord: Sendable {
 
   /// Records that a page's goal was reached, or that its replay was played to the end.
   mutating func recordCompletion(of page: Page) {
-    if page.isStretch, !hasUsedStretchHint { hasReachedStretchUnaided = true }
+    if page.isStretch, !hasUsedStretchGoalHint { hasReachedStretchGoalUnaided = true }
     guard let id = page.taskID else { return }
     if page.isReplay {
       if !finishedReplays.contains(id) { finishedReplays.append(id) }
@@ -52,6 +53,6 @@ struct TaskRecord: Sendable {
 
   mutating func recordHint(on page: Page) {
     hintCount += 1
-    if page.isStretch { hasUsedStretchHint = true }
+    if page.isStretch { hasUsedStretchGoalHint = true }
   }
 }
