@@ -70,7 +70,7 @@ package struct Direction: Hashable, Sendable {
 package struct Scene: Sendable {
   package var shape: Shape
 
-  /// The field that holds a node's epoch, such as Raft's term. It determines the node's color.
+  /// The field that holds a node's epoch, such as an election term. It determines the node's color.
   package let epochField: String?
 
   /// The list field, such as a log, that each node's card summarizes in one line, called a strip. See

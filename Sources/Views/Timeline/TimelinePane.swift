@@ -5,7 +5,7 @@ import Wording
 
 /// The timeline of a whole run.
 ///
-/// The top row shows epochs (such as Raft's terms) as colored bands. If the system has no epochs, it shows
+/// The top row shows epochs (such as election terms) as colored bands. If the system has no epochs, it shows
 /// fault intervals instead. The row below it has markers for commands and client requests. Given more height,
 /// epochs and faults each get a row, and so does each other branch.
 package struct TimelinePane: Pane {
