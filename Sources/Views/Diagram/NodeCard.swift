@@ -41,7 +41,8 @@ struct NodeCard {
     let isBadgeAtBottom = isTooLong && note(width: rect.width).isEmpty
     // A frozen or crashed node doesn't need its badge, because the bottom border says the same thing.
     let badge = isBadgeAtBottom || (isTooLong && node.condition != .up) ? "" : badge
-    let title = name.truncated(to: max(3, rect.width - 6 - (badge.isEmpty ? 0 : badge.columns + 3)))
+    let titleWidth = max(3, rect.width - 6 - (badge.isEmpty ? 0 : badge.columns + 3))
+    let title = name.truncatedKeepingNumber(to: titleWidth)
     let inner = rect.inset(by: 1)
     let width = inner.width - 2
     let (lines, hiddenCount) = isHidden ? ([], 0) : lines(width: width, count: inner.height)
@@ -385,5 +386,15 @@ struct NodeCard {
     let length = min(rect.width, spans.reduce(0) { $0 + $1.text.columns })
     let start = node.isClient ? rect.x + (rect.width - length) / 2 : rect.x
     canvas.write(spans, at: Point(start, rect.y), width: rect.width)
+  }
+}
+
+extension String {
+  /// Truncates a node's name but keeps its trailing number, so that `consumer1` and `consumer2` still differ.
+  fileprivate func truncatedKeepingNumber(to width: Int) -> String {
+    let number = String(reversed().prefix(while: \.isNumber).reversed())
+    let stemWidth = width - number.count
+    guard stemWidth >= 2 else { return truncated(to: width) }
+    return String(dropLast(number.count)).truncated(to: stemWidth) + number
   }
 }

@@ -203,7 +203,7 @@ package struct TimeScale {
 
   private func position(_ id: NodeID) -> Int { lanePosition(id.index - (lanes.first?.index ?? 0)) }
 
-  /// Returns whether a cell lies on a lane.
+  /// Returns whether a cell is on a lane.
   func isOnLane(_ cell: Point) -> Bool {
     let across = (isVertical ? cell.x - area.x : cell.y - area.y)
     return offsets.contains(across)

@@ -9,11 +9,13 @@ import Wording
 /// How a node card abbreviates its fields when they don't all fit.
 @Suite struct CardFieldsTests {
   /// Returns the text of a card with the given fields. `error` is the node's clock error in microseconds.
-  private static func card(_ size: Size, error: Int64 = 0, _ fields: KeyValuePairs<String, Value>) -> String {
+  private static func card(
+    _ size: Size, name: String = "X", error: Int64 = 0, _ fields: KeyValuePairs<String, Value>
+  ) -> String {
     var scene = Scenes.election
     scene.nodes = [
       NodeView(
-        id: NodeID(0), name: "X", isClient: false, condition: .up, since: .zero, slowdown: 1, clock: .zero,
+        id: NodeID(0), name: name, isClient: false, condition: .up, since: .zero, slowdown: 1, clock: .zero,
         clockError: .microseconds(error), driftPPM: 0, inspection: Inspection(badge: "BOTH", fields),
         timers: [], lamport: 1, vector: [], queueLength: 0)
     ]
@@ -23,6 +25,11 @@ import Wording
       rows: CardRows(scene, fields.map(\.key))
     ).draw(on: &canvas, in: Rect(size))
     return Golden.text(canvas)
+  }
+
+  @Test func `a truncated name keeps its number`() {
+    let card = Self.card(Size(13, 3), name: "consumer2", [:])
+    #expect(card.contains("consu…2"), "\(card)")
   }
 
   @Test func `two text values share one row and are truncated to fit`() {

@@ -219,15 +219,13 @@ extension CommandOutcome {
   }
 }
 
-/// Writes the run to a new file, as blocks to paste into a lesson.
-struct SaveScenarioCommand: NamedCommand {
-  static let name = "save-scenario"
-  static let bindings = [
-    KeyBinding.prompt(
-      "save-scenario ", "save this run as lesson blocks in a new file", example: "save-scenario my.md")
-  ]
+/// A command whose only argument is the path of a new file.
+protocol SaveCommand: NamedCommand {
+  var path: String { get }
+  init(path: String)
+}
 
-  let path: String
+extension SaveCommand {
   var arguments: String { path }
 
   static func parse(rawLine line: String) throws(Diagnostic) -> Self? { freeText(in: line).map(Self.init) }
@@ -235,6 +233,17 @@ struct SaveScenarioCommand: NamedCommand {
   static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
     throw reader.unexpected("the name of a new file")
   }
+}
+
+/// Writes the run to a new file, as blocks to paste into a lesson.
+struct SaveScenarioCommand: SaveCommand {
+  static let name = "save-scenario"
+  static let bindings = [
+    KeyBinding.prompt(
+      "save-scenario ", "save this run as lesson blocks in a new file", example: "save-scenario my.md")
+  ]
+
+  let path: String
 
   func run(in play: inout Play) -> CommandOutcome? {
     .request(
@@ -244,7 +253,7 @@ struct SaveScenarioCommand: NamedCommand {
 }
 
 /// Writes the run to a new file, as a recording to share.
-struct SaveRunCommand: NamedCommand {
+struct SaveRunCommand: SaveCommand {
   static let name = "save-run"
   static let bindings = [
     KeyBinding.prompt(
@@ -252,13 +261,6 @@ struct SaveRunCommand: NamedCommand {
   ]
 
   let path: String
-  var arguments: String { path }
-
-  static func parse(rawLine line: String) throws(Diagnostic) -> Self? { freeText(in: line).map(Self.init) }
-
-  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
-    throw reader.unexpected("the name of a new file")
-  }
 
   func run(in play: inout Play) -> CommandOutcome? {
     let text = play.player.fullRecording().joined(separator: "\n") + "\n"
