@@ -24,7 +24,8 @@ let package = Package(
     .target(name: "Engine", swiftSettings: crossModuleOptimized),
     .target(name: "Checkers", dependencies: ["Engine"]),
     .target(name: "HistoryAnalysis", dependencies: ["Checkers", "Engine"]),
-    .target(name: "Systems", dependencies: ["Engine"]),
+    .target(name: "Diagrams", dependencies: ["Engine"]),
+    .target(name: "Systems", dependencies: ["Diagrams", "Engine"]),
     .target(name: "Workloads", dependencies: ["Engine"]),
     .target(name: "Sessions", dependencies: ["Checkers", "Engine", "Platform"]),
     .target(name: "Wording", dependencies: ["Sessions", "Engine"]),
@@ -55,7 +56,7 @@ let package = Package(
     .target(name: "Curses", dependencies: ["TUI", "CTerminal", "Platform"]),
     .target(
       name: "Views",
-      dependencies: ["TUI", "Lessons", "Conditions", "Wording", "Sessions", "Checkers", "Engine"]),
+      dependencies: ["TUI", "Lessons", "Conditions", "Wording", "Sessions", "Diagrams", "Checkers", "Engine"]),
     .target(
       name: "App",
       dependencies: [

@@ -43,6 +43,9 @@ package final class DiagramCache {
 
   private(set) var backdrop: Backdrop?
 
+  /// The static part of the last frame, if the system declares its own diagram.
+  var stage: Views.Backdrop?
+
   /// The rows that traffic was last drawn on, which have to be restored before the next redraw.
   private var trafficRows = RowSet.all
 
@@ -62,10 +65,14 @@ package final class DiagramCache {
   }
 
   /// Whether there's a backdrop for `redraw` to use.
-  package var hasBackdrop: Bool { backdrop != nil }
+  package var hasBackdrop: Bool { backdrop != nil || stage != nil }
 
   /// Redraws only the traffic, using the messages currently in flight. Returns false if there's no backdrop.
   package func redraw(_ world: any World, on canvas: inout Canvas) -> Bool {
+    if let stage {
+      stage.draw(world.inFlightMessages, on: &canvas)
+      return true
+    }
     guard let rect = backdrop?.rect, let geometry = backdrop?.geometry else { return false }
     if let cells = backdrop?.cells { canvas.put(cells, at: Point(rect.x, rect.y), rows: trafficRows) }
     let restoredRows = canvas.dirtyRows
@@ -85,6 +92,7 @@ package final class DiagramCache {
   /// message indices are only stable within a generation.
   package func startFrame(generation: Int) {
     backdrop = nil
+    stage = nil
     guard generation != self.generation else { return }
     labels = [:]
     self.generation = generation

@@ -1,3 +1,4 @@
+import Diagrams
 import Engine
 import TUI
 import Wording
@@ -13,6 +14,13 @@ struct DiagramPanel: Panel {
   static func availability(in context: ViewContext) -> Availability { .all }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    if let diagram = context.diagram {
+      let pane = StagePane(diagram, scene: frame.scene, theme: frame.theme, options: context.stageOptions)
+      let backdrop = pane.backdrop(in: rect)
+      backdrop.draw(frame.scene.inFlightMessages, on: &canvas)
+      frame.cache.stage = backdrop
+      return
+    }
     // While the lesson asks the learner to predict the next run, label what's on screen as the previous one.
     let isPreviousRun = context.lesson?.awaitsPrediction == true && context.session.now > .zero
     DiagramPane(
@@ -21,6 +29,11 @@ struct DiagramPanel: Panel {
       partitionSides: context.partitionSides, viewpoint: context.viewpoint, isFocused: isFocused(in: context),
       title: isPreviousRun ? "Cluster · previous run" : "Cluster", cache: frame.cache
     ).draw(on: &canvas, in: rect)
+  }
+
+  func describe(in context: ViewContext) -> [String] {
+    guard let diagram = context.diagram else { return [] }
+    return (context.viewpoint.map(diagram.seen(by:)) ?? diagram).sentences(in: context.roster)
   }
 
   func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {

@@ -17,6 +17,7 @@ extension DiagramCache {
   /// Returns what a click at a point selects: a card, or else the nearest message or link within a few
   /// columns. Returns nil if the diagram shows only one node's knowledge.
   package func target(at point: Point, in world: any World) -> Selection? {
+    if let stage { return stage.target(at: point, among: world.inFlightMessages) }
     guard let backdrop, backdrop.rect.inset(by: 1).contains(point), backdrop.pane.viewpoint == nil else {
       return nil
     }

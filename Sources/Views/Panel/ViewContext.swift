@@ -1,3 +1,4 @@
+import Diagrams
 import Engine
 import Lessons
 import Sessions
@@ -76,6 +77,20 @@ package struct ViewContext {
 
   // Inlining this crashes the optimizer's CopyPropagation pass in Swift 6.3.1.
   @inline(never) var selectedNode: NodeID? { selection?.node }
+
+  // MARK: The stage
+
+  /// The system's own diagram of this moment, which ignores the viewpoint. Nil if it doesn't declare one.
+  var diagram: Diagram? { world.declaredDiagram(topics: lesson?.layout.fields ?? []) }
+
+  var stageOptions: StageOptions {
+    var options = StageOptions()
+    options.selection = selection
+    options.viewpoint = viewpoint
+    options.partitionSides = partitionSides
+    options.isPaused = !isPlaying
+    return options
+  }
 
   // MARK: The viewpoint
 

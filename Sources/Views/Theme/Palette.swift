@@ -6,6 +6,8 @@ package enum Role: CaseIterable, Sendable {
   case text
   /// Secondary text, such as field names, times and hints.
   case muted
+  /// Whatever should recede: empty slots, rules, and nodes outside the spotlight.
+  case faint
   /// Headings, the current time and the playhead.
   case accent
   case frame, focusedFrame
@@ -40,10 +42,10 @@ package struct Palette: Equatable, Sendable {
   package func identityColor(_ index: Int) -> Style {
     let colors: [Int16] =
       switch variant {
-      // The color closest to the accent comes last, because few runs have enough epochs or nodes to use it.
-      case .dark: [84, 87, 105, 36, 202, 226]
+      // Green, amber, red and the accent all mean something else.
+      case .dark: [69, 73, 140, 218, 144, 213, 110, 180]
       // No reds, because red means `bad`.
-      case .light: [29, 21, 54, 22, 60, 63]
+      case .light: [26, 30, 91, 162, 58, 127, 60, 95]
       // Red means `bad`, and yellow is the accent.
       case .eightColor: [2, 6, 5, 4]
       // Magenta means `waiting` here, because yellow is unreadable on a light background.
@@ -52,6 +54,15 @@ package struct Palette: Equatable, Sendable {
       }
     let count = colors.count
     return Style(foreground: colors[((index % count) + count) % count])
+  }
+
+  /// The style of a chip or a key cap that has no color of its own.
+  package var neutralFill: Style {
+    switch variant {
+    case .dark: Style(foreground: 253, background: 237)
+    case .light: Style(foreground: 235, background: 253)
+    case .eightColor, .eightColorLight, .mono: Style(attributes: .bold)
+    }
   }
 
   /// The style of everything behind a dialog.
@@ -67,15 +78,16 @@ package struct Palette: Equatable, Sendable {
     switch role {
     case .text: .plain
     case .muted: Style(foreground: 246)
-    case .accent: Style(foreground: 229)
+    case .faint: Style(foreground: 240)
+    case .accent: Style(foreground: 81)
     case .frame: Style(foreground: 242)
-    case .focusedFrame: Style(foreground: 117, attributes: .bold)
+    case .focusedFrame: Style(foreground: 81)
     case .wire: Style(foreground: 240)
     case .activeWire: Style(foreground: 250)
-    case .good: Style(foreground: 84)
-    case .waiting: Style(foreground: 221)
-    case .bad: Style(foreground: 204)
-    case .selection: Style(attributes: [.reverse, .bold])
+    case .good: Style(foreground: 78)
+    case .waiting: Style(foreground: 214)
+    case .bad: Style(foreground: 203)
+    case .selection: Style(foreground: 81, attributes: [.reverse, .bold])
     }
   }
 
@@ -83,7 +95,8 @@ package struct Palette: Equatable, Sendable {
     switch role {
     case .text: .plain
     case .muted: Style(foreground: 241)
-    case .accent: Style(foreground: 94, attributes: .bold)
+    case .faint: Style(foreground: 249)
+    case .accent: Style(foreground: 25, attributes: .bold)
     case .frame: Style(foreground: 246)
     case .focusedFrame: Style(foreground: 25, attributes: .bold)
     case .wire: Style(foreground: 247)
@@ -91,14 +104,14 @@ package struct Palette: Equatable, Sendable {
     case .good: Style(foreground: 28)
     case .waiting: Style(foreground: 130)
     case .bad: Style(foreground: 160)
-    case .selection: Style(attributes: [.reverse, .bold])
+    case .selection: Style(foreground: 25, attributes: [.reverse, .bold])
     }
   }
 
   private static func eightColor(_ role: Role) -> Style {
     switch role {
     case .text, .activeWire: .plain
-    case .muted, .frame, .wire: Style(attributes: .dim)
+    case .muted, .faint, .frame, .wire: Style(attributes: .dim)
     case .accent: Style(foreground: 3, attributes: .bold)
     case .focusedFrame: Style(foreground: 6, attributes: .bold)
     case .good: Style(foreground: 2)
@@ -120,7 +133,7 @@ package struct Palette: Equatable, Sendable {
   private static func mono(_ role: Role) -> Style {
     switch role {
     case .text, .good, .waiting, .activeWire: .plain
-    case .muted, .frame, .wire: Style(attributes: .dim)
+    case .muted, .faint, .frame, .wire: Style(attributes: .dim)
     case .accent, .focusedFrame, .bad: Style(attributes: .bold)
     case .selection: Style(attributes: .reverse)
     }

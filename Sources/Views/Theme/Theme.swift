@@ -1,3 +1,4 @@
+import Diagrams
 import TUI
 
 /// The look of the screen: its colors, the glyphs that the terminal can display, and the animation style.
@@ -26,6 +27,29 @@ package struct Theme: Equatable, Sendable {
   }
 
   package func style(_ role: Role) -> Style { palette.style(role) }
+
+  /// Returns the style of text or a shape in a state.
+  @_disfavoredOverload package func style(_ state: State) -> Style {
+    switch state {
+    case .normal: style(Role.text)
+    case .muted: style(Role.muted)
+    case .strong: style(Role.text).adding(.bold)
+    case .good: style(Role.good)
+    case .waiting: style(Role.waiting)
+    case .bad: style(Role.bad)
+    case .identity(let index): palette.identityColor(index)
+    }
+  }
+
+  /// Returns the style of text on a background in a state's color, as in a chip.
+  package func fill(_ state: State) -> Style {
+    switch state {
+    case .normal, .muted: palette.neutralFill
+    case .strong: palette.neutralFill.adding(.bold)
+    case .good, .waiting, .bad, .identity: style(state).adding(.reverse)
+    }
+  }
+
   package func glyph(_ glyph: Glyph) -> Unicode.Scalar { glyph.scalar(for: glyphs) }
 
   /// Returns the border for a panel.
@@ -64,7 +88,7 @@ package struct Theme: Equatable, Sendable {
       (">", "►→"), ("<", "◄←"),
       ("^", "▲↑"), ("v", "▼↓"), ("o", "○"), ("*", "●"), ("@", "◆"), ("%", "▪"), ("'", "′’‘‚"),
       ("\"", "“”„«»"),
-      ("!", "≠"),
+      ("!", "≠"), ("o", "•"), ("1", "¹"), ("2", "²"), ("3", "³"), ("#", "▇▆▅▀▌▐"), ("_", "▁▂▃▄"),
       // Accented letters lose their diacritics.
       ("a", "àáâãäå"), ("c", "ç"), ("e", "èéêë"), ("i", "ìíîï"), ("n", "ñ"), ("o", "òóôõöø"), ("s", "ß"),
       ("u", "ùúûü"), ("A", "ÀÁÂÃÄÅ"), ("C", "Ç"), ("E", "ÈÉÊË"), ("N", "Ñ"), ("O", "ÒÓÔÕÖØ"), ("U", "ÙÚÛÜ"),

@@ -1,0 +1,69 @@
+import Engine
+
+/// What a figure says about one node or client.
+///
+/// The views add whatever the engine knows about every node: that it's down, frozen, slow or selected.
+public struct Card: Equatable, Sendable {
+  /// One row inside a card.
+  public struct Line: Equatable, Sendable, ExpressibleByStringInterpolation {
+    public var caption: Caption
+
+    /// A gauge that follows the caption.
+    public var gauge: Gauge?
+
+    public init(_ caption: Caption, gauge: Gauge? = nil) {
+      self.caption = caption
+      self.gauge = gauge
+    }
+
+    public init(_ text: String, or shorter: String? = nil, state: State = .normal, gauge: Gauge? = nil) {
+      let caption = shorter.map { Caption(text, or: $0, state: state) } ?? Caption(text, state: state)
+      self.init(caption, gauge: gauge)
+    }
+
+    public init(stringLiteral text: String) { self.init(Caption(text)) }
+  }
+
+  public let node: NodeID
+
+  /// A short label in the top right corner, such as `term 3`.
+  public var tag: Caption?
+
+  /// The rows, most important first. A small card shows only the first few.
+  public var lines: [Line]
+
+  /// The color of the border.
+  public var state: State
+
+  public init(_ node: NodeID, tag: Caption? = nil, _ lines: [Line] = [], state: State = .normal) {
+    self.node = node
+    self.tag = tag
+    self.lines = lines
+    self.state = state
+  }
+
+  /// Returns the card itself if it belongs to `viewpoint`, and otherwise a blank one.
+  public func seen(by viewpoint: NodeID) -> Card { node == viewpoint ? self : Card(node) }
+
+  /// Returns the card's content as a sentence, or nil if it's blank.
+  public func sentence(in roster: Roster) -> String? {
+    let facts = lines.map { [$0.caption.text, $0.gauge?.text ?? ""].filter { !$0.isEmpty } }
+    let parts = (facts.map { $0.joined(separator: " ") } + [tag?.text ?? ""]).filter { !$0.isEmpty }
+    return parts.isEmpty ? nil : "\(roster.name(node)): \(parts.joined(separator: ", "))."
+  }
+}
+
+/// A quantity with a shape.
+public enum Gauge: Equatable, Sendable {
+  /// A bar that's filled to a fraction from 0 to 1, such as the time left on a timer.
+  case bar(Double, State)
+  /// One slot for each of a few things, such as votes or threads.
+  case slots(used: Int, of: Int, State)
+
+  var text: String {
+    switch self {
+    case .bar(let fraction, _): "\(Int((fraction * 100).rounded()))%"
+    case .slots(let used, let total, _): "\(used) of \(total)"
+    }
+  }
+}

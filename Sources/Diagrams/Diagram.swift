@@ -1,0 +1,66 @@
+import Engine
+
+/// What the stage shows for a system at one moment: a few headline numbers and one or two figures.
+///
+/// A diagram says what there is to see, never where it goes. The views lay it out for the space they have.
+public struct Diagram: Sendable {
+  /// One or two numbers that say how the system is doing, most important first.
+  public var headlines: [Headline]
+
+  /// The main figure, optionally followed by a second one that's drawn if there's room for it.
+  public var figures: [any Figure]
+
+  public init(headlines: [Headline] = [], _ figures: any Figure...) {
+    self.headlines = headlines
+    self.figures = figures
+  }
+
+  /// Returns the diagram without anything that `viewpoint` couldn't know.
+  public func seen(by viewpoint: NodeID) -> Diagram {
+    var diagram = self
+    diagram.headlines = headlines.filter { $0.knownTo == viewpoint }
+    diagram.figures = figures.map { $0.seen(by: viewpoint) }
+    return diagram
+  }
+
+  /// Returns the state that the diagram shows as sentences, for plain mode.
+  public func sentences(in roster: Roster) -> [String] {
+    headlines.map(\.sentence) + figures.flatMap { $0.sentences(in: roster) }
+  }
+}
+
+/// The content of one of the diagram types, such as a cluster or a hash ring.
+public protocol Figure: Sendable {
+  /// Returns the figure without anything that `viewpoint` couldn't know. The other nodes keep their places.
+  func seen(by viewpoint: NodeID) -> Self
+
+  /// Returns the state that the figure shows as sentences, for plain mode.
+  func sentences(in roster: Roster) -> [String]
+}
+
+/// A system that declares its own diagram.
+public protocol Illustrated: System {
+  /// Describes the current moment of a run.
+  ///
+  /// This is called about ten times a second, so its cost mustn't grow with the length of the run.
+  ///
+  /// - Parameter topics: The names on the lesson's `fields:` line, which say what the page is about. Empty in
+  ///   free play.
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram
+}
+
+/// A world whose system is `Illustrated`.
+protocol IllustratedWorld {
+  func diagram(topics: [String]) -> Diagram
+}
+
+extension Simulation: IllustratedWorld where S: Illustrated {
+  func diagram(topics: [String]) -> Diagram { S.diagram(of: self, topics: topics) }
+}
+
+extension World {
+  /// Returns the system's diagram of the current moment, or nil if it doesn't declare one.
+  public func declaredDiagram(topics: [String] = []) -> Diagram? {
+    (self as? any IllustratedWorld)?.diagram(topics: topics)
+  }
+}

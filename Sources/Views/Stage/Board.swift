@@ -1,0 +1,192 @@
+import Diagrams
+import Engine
+import TUI
+
+/// The surface that figures draw on.
+///
+/// A board keeps track of what's been drawn, so that every diagram type gets labels that avoid each other,
+/// moving messages, fault markers, selection and callouts without any code of its own. Draw wires first and
+/// text last, because text hides wires.
+struct Board {
+  /// Where text goes relative to the point it's written at.
+  enum Alignment { case left, center, right }
+
+  /// The canvas, for shapes that aren't text, such as bars and arcs.
+  var canvas: Canvas
+  var map = StageMap()
+
+  let bounds: Rect
+  var scene: Scene
+  let theme: Theme
+  let options: StageOptions
+
+  /// Whether each cell of `bounds` holds text or part of a card, in row-major order.
+  private var isTaken: [Bool]
+
+  init(_ canvas: consuming Canvas, bounds: Rect, scene: Scene, theme: Theme, options: StageOptions) {
+    self.canvas = canvas
+    self.bounds = bounds
+    self.scene = scene
+    self.theme = theme
+    self.options = options
+    isTaken = Array(repeating: false, count: bounds.width * bounds.height)
+  }
+
+  // MARK: Text
+
+  /// Writes one row of text, and returns the area that it covers. Records a defect if the text doesn't fit
+  /// or covers other text.
+  @discardableResult
+  mutating func write(_ spans: [Span], at point: Point, _ alignment: Alignment = .left) -> Rect {
+    let area = Self.area(width: spans.columns, at: point, alignment)
+    guard !area.isEmpty else { return area }
+    if area.intersection(bounds) != area {
+      map.defects.append(.truncated(spans.text))
+    } else if !isFree(area) {
+      map.defects.append(.overlap(spans.text))
+    }
+    var x = area.x
+    for span in spans { x = canvas.write(span.text, at: Point(x, area.y), style: span.style) }
+    reserve(area)
+    return area
+  }
+
+  @discardableResult
+  mutating func write(_ text: String, _ state: State, at point: Point, _ alignment: Alignment = .left) -> Rect
+  {
+    write([Span(text, theme.style(state))], at: point, alignment)
+  }
+
+  /// Writes the longest wording of a caption that fits in `width` columns. Records a defect if none does.
+  @discardableResult
+  mutating func write(_ caption: Caption, at point: Point, width: Int, _ alignment: Alignment = .left) -> Rect
+  {
+    write(fitting(caption, in: width), caption.state, at: point, alignment)
+  }
+
+  /// Returns the longest wording that fits. If none does, records a defect and returns a truncated one.
+  mutating func fitting(_ caption: Caption, in width: Int) -> String {
+    if let text = caption.wording(fitting: width) { return text }
+    map.defects.append(.truncated(caption.shortText))
+    return caption.shortText.truncated(to: max(0, width))
+  }
+
+  /// Writes an optional remark in blank space next to `anchor`. Returns its area, or nil if there's no room.
+  @discardableResult
+  mutating func annotate(_ caption: Caption, near anchor: Rect) -> Rect? {
+    for text in caption.wordings {
+      let spots = Self.spots(width: text.columns, around: anchor)
+      guard let spot = spots.first(where: isBlank) else { continue }
+      return write(text, caption.state, at: Point(spot.x, spot.y))
+    }
+    return nil
+  }
+
+  /// Returns the one-row areas that touch `anchor`, best first.
+  static func spots(width: Int, around anchor: Rect) -> [Rect] {
+    let columns = [anchor.x, anchor.x + (anchor.width - width) / 2, anchor.maxX - width]
+    let aboveAndBelow = [anchor.y - 1, anchor.maxY].flatMap { y in columns.map { Point($0, y) } }
+    let beside = (anchor.y..<anchor.maxY).flatMap { y in
+      [Point(anchor.maxX + 1, y), Point(anchor.x - 1 - width, y)]
+    }
+    return (aboveAndBelow + beside).map { Rect(x: $0.x, y: $0.y, width: width, height: 1) }
+  }
+
+  private static func area(width: Int, at point: Point, _ alignment: Alignment) -> Rect {
+    let x =
+      switch alignment {
+      case .left: point.x
+      case .center: point.x - width / 2
+      case .right: point.x - width + 1
+      }
+    return Rect(x: x, y: point.y, width: width, height: 1)
+  }
+
+  // MARK: Space
+
+  /// Marks an area as taken, so that labels, wires and messages stay out of it.
+  mutating func reserve(_ area: Rect) {
+    let area = area.intersection(bounds)
+    for y in area.y..<area.maxY {
+      let start = offset(of: Point(area.x, y))
+      for index in start..<start + area.width { isTaken[index] = true }
+    }
+  }
+
+  /// Returns whether a cell is on the board and holds no text or card. It may hold a wire or a shape.
+  func isFree(_ point: Point) -> Bool { bounds.contains(point) && !isTaken[offset(of: point)] }
+
+  func isFree(_ area: Rect) -> Bool {
+    (area.y..<area.maxY).allSatisfy { y in (area.x..<area.maxX).allSatisfy { isFree(Point($0, y)) } }
+  }
+
+  /// Returns whether nothing at all is drawn in a one-row area, and no text touches either end of it.
+  func isBlank(_ area: Rect) -> Bool {
+    let ends = [Point(area.x - 1, area.y), Point(area.maxX, area.y)]
+    return isFree(area) && ends.allSatisfy { !bounds.contains($0) || isFree($0) }
+      && (area.x..<area.maxX).allSatisfy { canvas[Point($0, area.y)].scalar == " " }
+  }
+
+  private func offset(of point: Point) -> Int { (point.y - bounds.y) * bounds.width + point.x - bounds.x }
+
+  // MARK: Links
+
+  /// Draws horizontal and vertical segments through the given corners, joining any wires that they meet.
+  /// Returns the cells in order.
+  @discardableResult
+  mutating func wire(through corners: [Point], style: Style? = nil) -> [Point] {
+    let cells = Wire.cells(through: corners)
+    for index in cells.indices where isFree(cells[index]) {
+      let scalar = Wire.scalar(at: index, of: cells, over: canvas[cells[index]].scalar, glyphs: theme.glyphs)
+      canvas[cells[index]] = Cell(scalar, style ?? theme.style(.wire))
+    }
+    return cells
+  }
+
+  /// Sends a link's messages along `cells`, in both directions.
+  ///
+  /// - Parameter isDrawn: Whether the figure shows the link while it's idle.
+  mutating func route(from: NodeID, to: NodeID, along cells: [Point], isDrawn: Bool = true) {
+    map.setRoute(Direction(from, to), cells: cells, isDrawn: isDrawn)
+  }
+
+  /// Draws the red wall of a partition through the given cells. Blocked messages stop at it.
+  mutating func wall(through cells: [Point]) {
+    for cell in cells where isFree(cell) {
+      canvas[cell] = Cell(theme.glyph(.partition), theme.style(Role.bad))
+      reserve(Rect(x: cell.x, y: cell.y, width: 1, height: 1))
+    }
+    map.wallCells.formUnion(cells)
+  }
+}
+
+/// What the learner and the lesson have asked the stage to show.
+package struct StageOptions: Equatable, Sendable {
+  package var selection: Selection?
+
+  /// The node whose knowledge limits what's shown, or nil to show everything.
+  package var viewpoint: NodeID?
+
+  /// The side that each node or client is on while a partition is being edited.
+  package var partitionSides: [NodeID: Int]?
+
+  package var spotlight = Spotlight()
+
+  /// Whether time is standing still, which leaves time to read the messages' labels.
+  package var isPaused = true
+
+  package init() {}
+
+  /// Returns whether a node's state is hidden because the stage shows another node's view.
+  func hides(_ node: NodeID) -> Bool { viewpoint != nil && viewpoint != node }
+}
+
+extension Caption {
+  /// Returns the longest wording that fits in `width` columns, or nil if none does.
+  func wording(fitting width: Int) -> String? { wordings.first { $0.columns <= width } }
+}
+
+extension [Span] {
+  var columns: Int { reduce(0) { $0 + $1.text.columns } }
+  var text: String { map(\.text).joined() }
+}

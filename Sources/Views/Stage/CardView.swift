@@ -1,0 +1,182 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Draws a node as a box, or as a one-row chip with just its name.
+///
+/// Every diagram type draws its nodes this way, so that a crash, the selection or a node's view looks the
+/// same everywhere.
+struct CardView {
+  private let card: Card
+  private let node: NodeView?
+  private let name: String
+  private let scene: Scene
+  private let theme: Theme
+  private let options: StageOptions
+
+  /// The width of a bar gauge, and the width that it can shrink to.
+  private static let barWidths = (full: 8, minimum: 4)
+
+  /// - Parameter title: What to call the node, if not by its name.
+  init(_ card: Card, title: String? = nil, on board: borrowing Board) {
+    self.card = card
+    node = board.scene.node(card.node)
+    name = title ?? board.scene.roster.name(card.node)
+    scene = board.scene
+    theme = board.theme
+    options = board.options
+  }
+
+  // MARK: Sizes
+
+  /// The width of a chip, which has one column on each side of the name.
+  var chipWidth: Int { name.columns + 2 }
+
+  /// Returns the width of a box that shows the first `rows` lines in full, or else in their shortest form.
+  func width(rows: Int, isCompact: Bool = false) -> Int {
+    func columns(_ caption: Caption) -> Int { (isCompact ? caption.shortText : caption.text).columns }
+    let lineWidths = lines.prefix(rows).map { line in
+      let gaugeWidth = line.gauge.map { Self.width(of: $0, isCompact: isCompact) } ?? 0
+      let textWidth = columns(line.caption)
+      return textWidth + gaugeWidth + (textWidth > 0 && gaugeWidth > 0 ? 1 : 0)
+    }
+    let topWidth = chipWidth + 2 + (card.tag.map { columns($0) + 3 } ?? 0)
+    return max(topWidth, (lineWidths.max() ?? 0) + 4)
+  }
+
+  private static func width(of gauge: Gauge, isCompact: Bool) -> Int {
+    let barWidth = isCompact ? barWidths.minimum : barWidths.full
+    guard case .slots(_, let total, _) = gauge else { return barWidth }
+    return min(total, isCompact ? barWidth : 2 * barWidth)
+  }
+
+  // MARK: Drawing
+
+  /// Draws the name alone, and returns its area.
+  @discardableResult
+  func drawChip(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
+    let style = isSelected ? theme.style(.selection) : isDimmed ? theme.style(.faint) : theme.fill(state)
+    let area = board.write([Span(title, style)], at: point, alignment)
+    register(area, on: &board)
+    return area
+  }
+
+  /// Draws the box with as many lines as fit in `rect`, which needs at least two rows.
+  func draw(on board: inout Board, in rect: Rect) {
+    if rect.intersection(board.bounds) != rect || rect.width < chipWidth + 2 {
+      board.map.defects.append(.truncated(name))
+    } else if !board.isFree(rect) {
+      board.map.defects.append(.overlap(name))
+    }
+    let isRunning = node?.condition == .up
+    Frame(kind: isRunning ? .rounded : .dashed, style: borderStyle)
+      .draw(on: &board.canvas, in: rect, glyphs: theme.glyphs)
+    let titleStyle = isSelected ? theme.style(.selection) : style(state).adding(.bold)
+    board.canvas.write(title, at: Point(rect.x + 1, rect.y), style: titleStyle)
+    if let tag = card.tag, let text = tag.wording(fitting: rect.width - chipWidth - 5) {
+      let point = Point(rect.maxX - text.columns - 4, rect.y)
+      board.canvas.write(" \(text) ", at: point, style: style(tag.state).adding(.bold))
+    }
+    if let text = footnote?.wording(fitting: rect.width - 4) {
+      board.canvas.write(" \(text) ", at: Point(rect.x + 1, rect.maxY - 1), style: style(.waiting))
+    }
+    for (row, line) in lines.prefix(max(0, rect.height - 2)).enumerated() {
+      draw(line, on: &board, at: Point(rect.x + 2, rect.y + 1 + row), width: rect.width - 4)
+    }
+    board.reserve(rect)
+    register(rect, on: &board)
+  }
+
+  private func draw(_ line: Card.Line, on board: inout Board, at point: Point, width: Int) {
+    let gaugeWidth = line.gauge.map { Self.width(of: $0, isCompact: true) + 1 } ?? 0
+    let caption = line.caption
+    let text =
+      caption.shortText.isEmpty && caption.wording(fitting: width - gaugeWidth) == nil
+      ? "" : board.fitting(caption, in: width - gaugeWidth)
+    var x = board.canvas.write(text, at: point, style: style(caption.state))
+    guard let gauge = line.gauge else { return }
+    if !text.isEmpty { x += 1 }
+    let gaugeColumns = min(Self.width(of: gauge, isCompact: false), point.x + width - x)
+    for span in theme.spans(of: gauge, width: gaugeColumns) {
+      x = board.canvas.write(span.text, at: Point(x, point.y), style: isDimmed ? style(.muted) : span.style)
+    }
+  }
+
+  private func register(_ area: Rect, on board: inout Board) {
+    board.map.place(card.node, at: area)
+    if isSelected { board.canvas.cursor = Point(area.x + 1, area.y) }
+  }
+
+  // MARK: Content
+
+  private var isSelected: Bool { options.selection == .node(card.node) }
+  private var isDimmed: Bool { options.spotlight.dims(card.node) }
+
+  /// The name between two markers. The first shows the selection or a fault, and the second shows the node's
+  /// side while a partition is being edited.
+  private var title: String {
+    let fault = node?.condition == .down ? "×" : node?.condition == .frozen ? "*" : " "
+    let side = options.partitionSides?[card.node].map { ["¹", "²", "³"][min($0, 2)] }
+    return (isSelected ? "►" : fault) + name + (side ?? (isSelected ? fault : " "))
+  }
+
+  private var state: State {
+    if options.hides(card.node) { return .muted }
+    return switch node?.condition {
+    case .down: .bad
+    case .frozen: .waiting
+    case .up, nil: card.state
+    }
+  }
+
+  private var borderStyle: Style {
+    if isSelected { return theme.style(.focusedFrame) }
+    return state == .normal && !isDimmed ? theme.style(.frame) : style(state)
+  }
+
+  private func style(_ state: State) -> Style { isDimmed ? theme.style(.faint) : theme.style(state) }
+
+  private var lines: [Card.Line] {
+    if options.hides(card.node) { return lastHeardLines }
+    guard let node, node.condition == .down else { return card.lines }
+    // A crashed node has lost its memory, so its last state would be misleading.
+    let damage = node.diskDamageText.map { Card.Line($0, or: "", state: .bad) }
+    return [Card.Line("crashed", or: "down", state: .bad)] + (damage.map { [$0] } ?? [])
+  }
+
+  /// All that a node knows about another: when it last heard from it, and what it heard.
+  private var lastHeardLines: [Card.Line] {
+    guard let message = scene.lastHeard[card.node] else {
+      return [Card.Line("no news", or: "?", state: .muted)]
+    }
+    let age = (scene.now - message.time).captionText
+    return [
+      Card.Line(Caption("heard \(age) ago", or: "\(age) ago", age, "", state: .muted)),
+      Card.Line(message.text, or: "", state: .muted),
+    ]
+  }
+
+  /// A fault that leaves the node's state intact, for the bottom border.
+  private var footnote: Caption? {
+    guard let node else { return nil }
+    if node.condition == .frozen { return "frozen" }
+    return node.slowdown > 1 ? Caption("\(node.slowdown)× slower", or: "slow") : nil
+  }
+}
+
+extension Theme {
+  /// Returns a gauge as exactly `width` cells. Slots that don't all fit are drawn to scale.
+  func spans(of gauge: Gauge, width: Int) -> [Span] {
+    let (fraction, state) =
+      switch gauge {
+      case .bar(let fraction, let state): (fraction, state)
+      case .slots(let used, let total, let state): (Double(used) / Double(max(1, total)), state)
+      }
+    let width = max(0, width)
+    let filled = min(width, max(0, Int((fraction * Double(width) - 1e-9).rounded(.up))))
+    return [
+      Span(String(repeating: "■", count: filled), style(state)),
+      Span(String(repeating: "□", count: width - filled), style(.faint)),
+    ]
+  }
+}

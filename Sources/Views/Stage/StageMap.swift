@@ -1,0 +1,79 @@
+import Engine
+import TUI
+
+/// Where everything ended up on the stage. Moving messages, the mouse, the arrow keys and tests all use it.
+package struct StageMap: Sendable {
+  /// Something that a reader would find wrong with a picture. The tests require that there are none.
+  package enum Defect: Hashable, Sendable {
+    /// Text was drawn over other text.
+    case overlap(String)
+    /// Text or a node didn't fit.
+    case truncated(String)
+  }
+
+  /// The places that stand for each node. A node that appears in two figures has two.
+  package private(set) var places: [NodeID: [Rect]] = [:]
+
+  /// The cells that a message passes through, from its sender to its receiver.
+  private var routes: [Direction: [Point]] = [:]
+
+  /// The links that are drawn even when they're idle.
+  package private(set) var drawnLinks: [Direction] = []
+
+  /// The cells of the walls between the sides of a partition.
+  var wallCells: Set<Point> = []
+
+  /// Messages and markers that a figure draws by itself, as a sequence diagram does with its arrows.
+  var targets: [(area: Rect, selection: Selection)] = []
+
+  package var defects: [Defect] = []
+
+  mutating func place(_ node: NodeID, at rect: Rect) { places[node, default: []].append(rect) }
+
+  /// Sets the route in one direction. It also serves the opposite one, unless that gets its own.
+  mutating func setRoute(_ direction: Direction, cells: [Point], isDrawn: Bool) {
+    guard !cells.isEmpty else { return }
+    routes[direction] = cells
+    if isDrawn { drawnLinks.append(direction) }
+  }
+
+  func route(_ direction: Direction) -> [Point]? {
+    routes[direction] ?? routes[direction.reversed]?.reversed()
+  }
+
+  /// Returns the index of the cell at which a blocked message stops: just before a wall, or else halfway.
+  func stop(on route: [Point]) -> Int {
+    route.firstIndex(where: wallCells.contains).map { max(0, $0 - 1) } ?? route.count / 2
+  }
+
+  /// Returns what a click selects: a node, or else the nearest message or link within a cell or two.
+  func target(at point: Point, among messages: [MessageView]) -> Selection? {
+    if let node = places.keys.sorted().first(where: {
+      places[$0, default: []].contains { $0.contains(point) }
+    }) {
+      return .node(node)
+    }
+    if let target = targets.last(where: { $0.area.contains(point) }) { return target.selection }
+    func isNear(_ cell: Point) -> Bool { abs(cell.x - point.x) <= 2 && abs(cell.y - point.y) <= 1 }
+    if let message = messages.first(where: { cell(of: $0, motion: .smooth).map(isNear) == true }) {
+      return .message(message.name)
+    }
+    let link =
+      drawnLinks.first { route($0)?.contains(point) == true }
+      ?? drawnLinks.first { route($0)?.contains(where: isNear) == true }
+    return link.map(Selection.link)
+  }
+
+  /// Returns the cell that a message is in, or nil if its link isn't on the stage.
+  func cell(of message: MessageView, motion: Motion) -> Point? {
+    route(Direction(message.name.from, message.name.to)).map {
+      $0[index(of: message, on: $0, motion: motion)]
+    }
+  }
+
+  /// Returns how far along its route a message is, as an index into the route.
+  func index(of message: MessageView, on route: [Point], motion: Motion) -> Int {
+    let index = min(route.count - 1, Int(motion.fraction(at: message.progress) * Double(route.count)))
+    return message.willBeBlocked ? min(index, stop(on: route)) : index
+  }
+}

@@ -1,0 +1,91 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Draws a system's diagram: the headlines, the figures, the lesson's callout and the moving messages.
+package struct StagePane: Pane {
+  let diagram: Diagram
+  let scene: Scene
+  let theme: Theme
+  let options: StageOptions
+
+  /// - Parameter scene: The same moment as `diagram`, from the viewpoint in `options`.
+  package init(_ diagram: Diagram, scene: Scene, theme: Theme, options: StageOptions = StageOptions()) {
+    self.diagram = options.viewpoint.map(diagram.seen(by:)) ?? diagram
+    self.scene = scene
+    self.theme = theme
+    self.options = options
+  }
+
+  package func draw(on canvas: inout Canvas, in rect: Rect) {
+    backdrop(in: rect).draw(scene.inFlightMessages, on: &canvas)
+  }
+
+  /// Draws everything that doesn't move, so that several frames can share it.
+  func backdrop(in rect: Rect) -> Backdrop {
+    let bounds = Rect(Size(rect.width, rect.height))
+    var board = Board(
+      Canvas(Size(rect.width, rect.height)), bounds: bounds, scene: scene, theme: theme, options: options)
+    let inside = Rect(x: 1, y: 0, width: bounds.width - 2, height: bounds.height)
+    let headlines = HeadlineBar(headlines: diagram.headlines)
+    let (top, rest) = inside.split(top: headlines.height(in: inside, glyphs: theme.glyphs))
+    headlines.draw(on: &board, in: top)
+    if !rest.isEmpty {
+      for (figure, area) in arrangeFigures(in: rest) { figure.draw(on: &board, in: area) }
+    }
+    drawCallout(on: &board)
+    // Holding on to the messages or the history would force a copy of the trace when it grows.
+    board.scene.inFlightMessages = []
+    board.scene.history = []
+    return Backdrop(board: board, origin: Point(rect.x, rect.y))
+  }
+
+  /// Puts the second figure below the main one if both fit, or else beside it, or else leaves it out.
+  private func arrangeFigures(in rect: Rect) -> [(any DrawableFigure, Rect)] {
+    let figures = diagram.figures.compactMap { $0 as? any DrawableFigure }
+    guard figures.count > 1 else { return figures.map { ($0, rect) } }
+    let main = figures[0].minimumSize(in: scene)
+    let second = figures[1].minimumSize(in: scene)
+    let spareRows = rect.height - main.height - second.height - 1
+    if spareRows >= 0, second.width <= rect.width {
+      let rows = min(second.height + spareRows / 2, figures[1].maximumHeight(in: scene) ?? .max)
+      let (upper, lower) = rect.split(bottom: rows)
+      return [(figures[0], upper.split(bottom: 1).0), (figures[1], lower)]
+    }
+    let spareColumns = rect.width - main.width - second.width - 2
+    guard spareColumns >= 0, second.height <= rect.height else { return [(figures[0], rect)] }
+    let (left, right) = rect.split(right: second.width + spareColumns / 3)
+    return [(figures[0], left.split(right: 2).0), (figures[1], right)]
+  }
+
+  private func drawCallout(on board: inout Board) {
+    guard let callout = options.spotlight.callout, options.viewpoint == nil else { return }
+    for place in board.map.places[callout.node] ?? [] {
+      if board.annotate(Caption(callout.text, state: .waiting), near: place) != nil { return }
+    }
+  }
+}
+
+/// The part of a frame that doesn't move.
+struct Backdrop {
+  let board: Board
+
+  /// Where the board's top left corner is on the screen.
+  let origin: Point
+
+  /// Draws the backdrop with messages on top of it.
+  func draw(_ messages: [MessageView], on canvas: inout Canvas) {
+    var board = board
+    Traffic(messages: board.options.viewpoint == nil ? messages : []).draw(on: &board)
+    board.theme.applyASCIIFallback(&board.canvas, in: board.bounds)
+    canvas.put(board.canvas, at: origin)
+    if let cursor = board.canvas.cursor { canvas.cursor = Point(origin.x + cursor.x, origin.y + cursor.y) }
+  }
+
+  /// Returns what a click at a point on the screen selects.
+  func target(at point: Point, among messages: [MessageView]) -> Selection? {
+    let point = Point(point.x - origin.x, point.y - origin.y)
+    guard board.bounds.contains(point), board.options.viewpoint == nil else { return nil }
+    return board.map.target(at: point, among: messages)
+  }
+}
