@@ -157,6 +157,10 @@ private func problems(_ text: String) -> [String] {
     ("n2 is down: n2.down", "n2 is down: n2.down and", ["40:24: found the end, expected a value"]),
     ("n2.down -> pause \"See?\"", "n2.down", ["43:17: expected \"->\" after this condition"]),
     ("pause \"See?\"", "stop", ["43:20: expected pause \"a sentence\" after \"->\""]),
+    (
+      "pause \"See?\"", "pause \"See?\" at n22 \"Here\"",
+      ["43:20: no node or client \"n22\"; did you mean \"n2\"?"]
+    ),
     ("2. Look again.", "3. Look again.", ["48:1: the next hint is number 2"]),
     ("when g1 -> start", "when g1 -> sart", ["51:12: there is no step \"sart\"; did you mean \"start\"?"]),
     ("when g1 -> start", "when g2 -> start", ["51:6: unknown name \"g2\"; did you mean \"n2\"?"]),

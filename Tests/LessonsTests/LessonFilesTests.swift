@@ -61,7 +61,7 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
       let text = try String(contentsOf: lessonFolder.appending(path: file), encoding: .utf8)
       for line in text.split(separator: "\n") {
         guard let start = line.range(of: "-> pause \"") else { continue }
-        let message = line[start.upperBound...].dropLast()
+        let message = line[start.upperBound...].dropLast().split(separator: "\" at ")[0]
         #expect(message.count <= 120, "\(file): \(message)")
       }
     }

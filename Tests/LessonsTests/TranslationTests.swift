@@ -153,7 +153,7 @@ private func blankingText(_ content: Block.Content) -> Block.Content {
   case .goal(let goal): return .goal(blanked(goal))
   case .stretch(let goal): return .stretch(blanked(goal))
   case .watch(var watch):
-    watch.message = ""
+    watch.pause = Pause(message: "")
     return .watch(watch)
   case .hint(var hints):
     hints.texts = hints.texts.map { _ in "" }
@@ -181,7 +181,7 @@ private func texts(_ lesson: Lesson) -> [String] {
     case .predict(let question), .quiz(let question):
       return [question.prompt] + question.options.flatMap { [$0.text, $0.reason] }
     case .goal(let goal), .stretch(let goal): return goal.parts.map(\.label)
-    case .watch(let watch): return [watch.message]
+    case .watch(let watch): return [watch.pause.message]
     case .hint(let hints): return hints.texts
     default: return []
     }

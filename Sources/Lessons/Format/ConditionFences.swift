@@ -98,10 +98,10 @@ extension LessonReader {
       }
       guard let (condition, action) = condition(rest, at: start, endsWithArrow: true) else { continue }
       let column = location.column + text.count - action.count
-      guard let message = pauseMessage(action, at: SourceLocation(location.line, column)) else { continue }
+      guard let pause = pause(action, at: SourceLocation(location.line, column)) else { continue }
       if let condition {
         rejectOtherRuns(in: condition, of: "watch", at: start)
-        watches.append((location.line, Watch(label: label, condition: condition, message: message)))
+        watches.append((location.line, Watch(label: label, condition: condition, pause: pause)))
       }
     }
     if statements(fence).isEmpty { report(fence.line, 1, "a watch needs a line") }
@@ -118,26 +118,13 @@ extension LessonReader {
     }
   }
 
-  private mutating func pauseMessage(_ text: String, at location: SourceLocation) -> String? {
+  private mutating func pause(_ text: String, at location: SourceLocation) -> Pause? {
     do {
-      return try Self.pauseMessage(text, at: location)
+      return try Pause(parsing: text, at: location, roster: scenario?.roster)
     } catch {
       report([error])
       return nil
     }
-  }
-
-  /// Parses `pause "message"` and returns the message.
-  static func pauseMessage(_ text: String, at location: SourceLocation) throws(Diagnostic) -> String {
-    var lexer = ConditionLexer(text, at: location)
-    let keyword = try lexer.next().token
-    let argument = try lexer.next().token
-    let end = try lexer.next().token
-    guard keyword == .name("pause"), case .value(.text(let message)) = argument, end == .end else {
-      throw lexer.error(0, "expected pause \"a sentence\" after \"->\"")
-    }
-    if !message.trimmed.isEmpty, message.count <= LessonLimits.maxPauseMessageLength { return message }
-    throw lexer.error(0, "the sentence of a pause has 1 to \(LessonLimits.maxPauseMessageLength) characters")
   }
 
   mutating func branches(_ fence: LessonSource.Fence) -> [Branch]? {

@@ -78,8 +78,8 @@ package struct FenceKind: Sendable {
         + "random scripts."
     ),
     FenceKind(
-      "watch", "watch", ["label: condition -> pause \"sentence\""],
-      "Pauses with the sentence when the condition first holds."),
+      "watch", "watch", ["label: condition -> pause \"sentence\" [at NODE \"callout\"]"],
+      "Pauses with the sentence when the condition first holds, and lights up the nodes that it names."),
     FenceKind(
       "hint", "hint", ["when: tries >= 2 or idle >= 90s", "1. A nudge.", "2. :the command"],
       "Progressive hints for the previous page. The last can be a command, which prefills the prompt."

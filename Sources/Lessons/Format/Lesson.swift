@@ -318,7 +318,7 @@ package struct Goal: Equatable, Sendable {
 package struct Watch: Equatable, Sendable {
   package var label: String
   package var condition: CheckedCondition
-  package var message: String
+  package var pause: Pause
 }
 
 /// Hints that are revealed one at a time.

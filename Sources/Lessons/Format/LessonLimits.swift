@@ -15,6 +15,7 @@ package enum LessonLimits {
   static let maxReasonLength = 400
   static let maxLabelLength = 76
   static let maxPauseMessageLength = 160
+  static let maxCalloutLength = 28
 
   /// The maximum number of words on a page. Authors should aim for about 120. The recap has no limit.
   package static let maxWordsPerPage = 140

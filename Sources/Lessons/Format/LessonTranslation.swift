@@ -29,7 +29,7 @@ package enum LessonTranslation {
     _ text: String, to lesson: Lesson, original: String, lang: String? = nil
   ) -> (lesson: Lesson?, problems: [Diagnostic], missing: [Diagnostic]) {
     let source = LessonSource(text)
-    var reader = TranslationReader(source, original: LessonSource(original))
+    var reader = TranslationReader(source, original: LessonSource(original), roster: lesson.scenario.roster)
     guard source.problems.isEmpty || !source.steps.isEmpty else { return (nil, source.problems, []) }
     var frontMatter = FrontMatter(source.frontMatter)
     var result = lesson
@@ -47,13 +47,15 @@ package enum LessonTranslation {
 struct TranslationReader {
   let source: LessonSource
   let original: LessonSource
+  let roster: Roster
   /// Parses the line syntax that lessons and translations share.
   let lineParser: LessonReader
   private(set) var problems: [Diagnostic]
   /// Notes about text that has no translation. These aren't errors.
   private(set) var missing: [Diagnostic] = []
 
-  init(_ source: LessonSource, original: LessonSource) {
+  init(_ source: LessonSource, original: LessonSource, roster: Roster) {
+    self.roster = roster
     self.source = source
     self.original = original
     lineParser = LessonReader(source, panelNames: [])

@@ -36,7 +36,7 @@ extension Block.Content {
     case .paragraph(let paragraph): [paragraph.markup()]
     case .predict(let question), .quiz(let question): [question.allText]
     case .goal(let goal), .stretch(let goal): goal.parts.map(\.label)
-    case .watch(let watch): [watch.message]
+    case .watch(let watch): [watch.pause.message]
     case .hint(let hints): hints.texts
     default: []
     }

@@ -282,8 +282,8 @@ extension TranslationReader {
       let column =
         location.column + text.distance(from: text.startIndex, to: arrow.upperBound) + action.indent
       do {
-        watch.message = try LessonReader.pauseMessage(
-          action.trimmed, at: SourceLocation(location.line, column))
+        watch.pause = try Pause(
+          parsing: action.trimmed, at: SourceLocation(location.line, column), roster: roster)
         step.blocks[indices[offset]].content = .watch(watch)
       } catch {
         report([error])

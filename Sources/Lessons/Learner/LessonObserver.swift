@@ -23,8 +23,8 @@ struct LessonObserver: Observer {
   var learnerState: LearnerState
   /// Whether all parts of the goal have held simultaneously at some point in this run.
   private(set) var isGoalReached = false
-  /// The message of the watch that has just fired, which pauses the run. `LessonRun.takeAlert` clears it.
-  var alert: String?
+  /// The pause of the watch that has just fired. `LessonRun.takeAlert` clears it.
+  var alert: Pause?
 
   init(goal: Goal?, watches: [Watch], columns: [RunColumn] = [], learnerState: LearnerState) {
     self.columns = columns.map { Evaluator($0.condition) }
@@ -43,7 +43,7 @@ struct LessonObserver: Observer {
       watchers[index].evaluator.observe(world, learnerState: learnerState)
       guard watchers[index].evaluator.holds(in: world, learnerState: learnerState) else { continue }
       watchers[index].hasFired = true
-      alert = watchers[index].watch.message
+      alert = watchers[index].watch.pause
     }
     checkGoal(in: world)
   }

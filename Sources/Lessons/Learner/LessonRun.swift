@@ -419,13 +419,13 @@ package struct LessonRun: Sendable {
 
   /// Returns and clears the message of a watch (a condition that pauses the run) that has just fired.
   package mutating func takeAlert(in session: inout Session) -> String? {
-    var message: String?
+    var pause: Pause?
     session.updateObserver { (observer: inout LessonObserver, _) in
-      message = observer.alert
+      pause = observer.alert
       observer.alert = nil
     }
-    pageState.alert = message.map { Alert(message: $0, time: session.now) }
-    return message
+    pageState.alert = pause.map { Alert(pause: $0, time: session.now) }
+    return pause?.message
   }
 
   /// Evaluates the `{...}` expressions in the page's prose, so that frames can reuse the values.

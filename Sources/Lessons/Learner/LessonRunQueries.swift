@@ -180,11 +180,10 @@ extension LessonRun {
   /// The alert that last paused the run on this page, if any.
   package var alert: Alert? { pageState.alert }
 
-  /// Returns the message of the alert that paused the run, or nil if the playhead has moved since.
-  package func pauseMessage(in session: Session) -> String? {
-    guard let alert, alert.time == session.now else { return nil }
-    return alert.message
-  }
+  /// Returns the pause at which the run has stopped, or nil if the playhead has moved since.
+  package func pause(in session: Session) -> Pause? { alert?.time == session.now ? alert?.pause : nil }
+
+  package func pauseMessage(in session: Session) -> String? { pause(in: session)?.message }
 
   // MARK: Questions
 

@@ -12,7 +12,8 @@ extension LessonRun {
   /// A message from a watch that paused the run. A watch is a condition that the lesson checks after every
   /// event.
   package struct Alert: Sendable {
-    package let message: String
+    package let pause: Pause
+    package var message: String { pause.message }
     /// The simulated time at which the watch fired.
     package let time: Instant
   }

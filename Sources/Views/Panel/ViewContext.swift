@@ -89,6 +89,7 @@ package struct ViewContext {
     options.viewpoint = viewpoint
     options.partitionSides = partitionSides
     options.isPaused = !isPlaying
+    if let pause = lesson?.pause(in: session) { options.spotlight = Spotlight(on: pause, in: roster) }
     return options
   }
 

@@ -33,7 +33,7 @@ package struct StagePane: Pane {
     if !rest.isEmpty {
       for (figure, area) in arrangeFigures(in: rest) { figure.draw(on: &board, in: area) }
     }
-    drawCallout(on: &board)
+    options.spotlight.drawCallout(on: &board)
     // Holding on to the messages or the history would force a copy of the trace when it grows.
     board.scene.inFlightMessages = []
     board.scene.history = []
@@ -56,13 +56,6 @@ package struct StagePane: Pane {
     guard spareColumns >= 0, second.height <= rect.height else { return [(figures[0], rect)] }
     let (left, right) = rect.split(right: second.width + spareColumns / 3)
     return [(figures[0], left.split(right: 2).0), (figures[1], right)]
-  }
-
-  private func drawCallout(on board: inout Board) {
-    guard let callout = options.spotlight.callout, options.viewpoint == nil else { return }
-    for place in board.map.places[callout.node] ?? [] {
-      if board.annotate(Caption(callout.text, state: .waiting), near: place) != nil { return }
-    }
   }
 }
 
