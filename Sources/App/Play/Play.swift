@@ -18,7 +18,7 @@ package struct Play: Sendable {
   var promptHistory = PromptHistory()
 
   var size = Size(80, 24) {
-    didSet { if size != oldValue { resize(from: oldValue) } }
+    didSet { if size != oldValue { refreshPanels() } }
   }
   /// False in plain mode, where nothing is drawn and every event is narrated.
   var hasScreen = true
@@ -191,11 +191,19 @@ package struct Play: Sendable {
     context.isBeforeRun = player.isBeforeScriptedRun
     context.isAtPlayEnd = player.isAtPlayEnd
     context.searchText = search.text
-    context.status = overlay?.isDialog == true ? nil : statusLine
+    context.status = overlay?.isDialog == true ? nil : visibleStatusLine
     context.partitionSides = overlay?.partitionEditor?.sides
     context.nextLessonTitle = nextLesson?.title
     context.authoringProblems = authoring?.problems
     return context
+  }
+
+  /// The status line, without a pause message that the lesson's page already shows.
+  var visibleStatusLine: StatusLine {
+    guard case .alert = lastOutcome, !workspace.isZoomed, !ScreenLayout.fitsOnlyOnePanel(size),
+      player.isWatchingRun, lesson?.pauseMessage(in: session) != nil
+    else { return statusLine }
+    return StatusLine(text: "")
   }
 
   var layout: ScreenLayout { workspace.layout(in: context) }
@@ -318,6 +326,7 @@ package struct Play: Sendable {
   mutating func showPage() {
     guard let lesson else { return }
     workspace.pageDidChange(in: context)
+    workspace.detail = nil
     if overlay?.partitionEditor != nil { overlay = nil }
     player.startPage(of: lesson)
     workspace.isZoomed = lesson.step.isRecap && !lesson.isFinished
@@ -344,24 +353,8 @@ package struct Play: Sendable {
     stagedStepIndex = lesson.stepIndex
     guard shouldReplacePanels else { return }
     if let kind = lesson.layout.timestamps { send(.timestampKindChanged(kind), to: .spaceTime) }
-    restoreLessonStage()
-  }
-
-  private mutating func restoreLessonStage() {
-    workspace.stage = workspace.lessonStage(for: size, in: context)
-    workspace.isSpaceTimeDismissed = false
+    workspace.stage = workspace.lessonStage(in: context)
     overlay?.partitionEditor?.replacedPanel = nil
-  }
-
-  /// Moves the lesson's panel on or off the stage (the large area that normally shows the cluster), depending
-  /// on whether the panel now fits next to the cluster.
-  private mutating func resize(from oldSize: Size) {
-    let oldStage = workspace.lessonStage(for: oldSize, in: context)
-    if workspace.stage == oldStage, workspace.lessonStage(for: size, in: context) != oldStage {
-      restoreLessonStage()
-      if workspace.focus == oldStage { workspace.focus = workspace.stage }
-    }
-    refreshPanels()
   }
 
   /// Shows a view on the stage, which is the large area that normally shows the cluster.

@@ -107,7 +107,7 @@ extension Play {
     switch mouse.action {
     // A comparison covers the panels.
     case .press where !player.mode.isComparing:
-      click(Click(at: mouse.point, target: target, loss: loss), on: panel)
+      return click(Click(at: mouse.point, target: target, loss: loss), on: panel)
     case .wheelUp: scroll(.up, over: panel)
     case .wheelDown: scroll(.down, over: panel)
     case .press, .drag, .release: break
@@ -115,14 +115,17 @@ extension Play {
     return []
   }
 
-  private mutating func click(_ click: Click, on panel: PanelID) {
-    guard let info = panel.info else { return }
+  private mutating func click(_ click: Click, on panel: PanelID) -> [Request] {
+    guard let info = panel.info else { return [] }
     let isDraggable = info.traits.contains(.draggable)
     let gainsFocus =
       !isDraggable && workspace.focus != panel && workspace.tabOrder(in: context).contains(panel)
     if isDraggable { workspace.draggedPanel = panel }
     if gainsFocus { workspace.focus = panel }
-    if send(.click(click), to: panel) == nil, gainsFocus { show(.focusChanged) }
+    let intents = send(.click(click), to: panel)
+    if intents == nil, gainsFocus { show(.focusChanged) }
+    guard case .press(let key) = intents?.first else { return [] }
+    return update(key)
   }
 
   /// Scrolls the panel under the pointer, or steps through time if that panel doesn't scroll.
@@ -151,9 +154,9 @@ extension Play {
     switch intent {
     case .status(let line): show(.status(line))
     case .focus(let panel): workspace.focus = panel
-    case .closeView:
-      putOnStage(.cluster)
-      workspace.isSpaceTimeDismissed = false
+    case .closeView: putOnStage(.cluster)
+    // Only a click leads to a key press, and `click(_:on:)` handles that, since it can return requests.
+    case .press: break
     case .prompt(let text): overlay = .prompt(Prompt(text))
     case .run(let command): perform(ForwardToPanelCommand(payload: command))
     case .select(let target): perform(SelectTargetCommand(target: target))

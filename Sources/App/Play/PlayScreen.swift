@@ -58,13 +58,6 @@ struct PlayScreen {
   }
 
   private var statusLine: StatusLine {
-    if let text = play.overlay?.statusText { return StatusLine(text: text) }
-    // The lesson panel already shows an alert during a scripted run.
-    if case .alert = play.lastOutcome, !play.workspace.isZoomed, play.player.isWatchingRun,
-      play.lesson?.pauseMessage(in: play.session) != nil
-    {
-      return StatusLine(text: "Paused. Press Space to continue.")
-    }
-    return play.statusLine
+    play.overlay?.statusText.map { StatusLine(text: $0) } ?? play.visibleStatusLine
   }
 }

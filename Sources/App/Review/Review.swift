@@ -23,8 +23,8 @@ package struct Review: Sendable {
   private var correctCount = 0
   private var answerCount = 0
   package var status = Review.instructions
-  /// The number of rows scrolled past.
-  package private(set) var offset = 0
+  /// The index of the visible sheet, on a page that doesn't fit on one.
+  package private(set) var sheet = 0
   package var size = Size(80, 24)
 
   private static let instructions = "Press a number, then Enter."
@@ -58,8 +58,8 @@ package struct Review: Sendable {
     case .down, .character("j"): moveSelection(by: 1)
     case .left, .character("h"): adjustConfidence(by: -1)
     case .right, .character("l"): adjustConfidence(by: 1)
-    case .pageUp: scroll(by: 3 - size.height / 2)
-    case .pageDown: scroll(by: size.height / 2 - 3)
+    case .pageUp: scroll(by: -1)
+    case .pageDown: scroll(by: 1)
     case .character(let scalar):
       guard let digit = Int(String(scalar)), digit > 0 else {
         status = "Press a number to answer, Enter to continue, or q to return to the course."
@@ -110,19 +110,17 @@ package struct Review: Sendable {
 
   private mutating func select(_ option: Int) {
     selectedOption = option
-    offset = LessonPane(view, offset: offset, theme: Theme())
-      .offset(revealingSelectionIn: ReviewPane.pageRect(in: size))
     status = "Press Enter to submit your answer."
   }
 
-  private mutating func scroll(by step: Int) { offset = (offset + step).clamped(toLast: maxOffset) }
+  private mutating func scroll(by step: Int) { sheet = (sheet + step).clamped(toLast: lastSheet) }
 
   /// Handles Enter: submits the answer, scrolls through the explanation, or moves to the next question.
   private mutating func proceed() -> [Request] {
     guard let question else { return [.openMenu] }
     if isScored {
-      if offset < maxOffset {
-        scroll(by: max(1, ReviewPane.pageRect(in: size).height - 3))
+      if sheet < lastSheet {
+        scroll(by: 1)
         status = "Press Enter to keep reading."
         return []
       }
@@ -130,7 +128,7 @@ package struct Review: Sendable {
       selectedOption = nil
       confidence = nil
       isScored = false
-      offset = 0
+      sheet = 0
       status = isFinished ? "Press Enter to return to the course." : Review.instructions
       return []
     }
@@ -140,7 +138,7 @@ package struct Review: Sendable {
     }
     let isCorrect = question.options[selectedOption - 1].isCorrect
     isScored = true
-    offset = 0
+    sheet = 0
     answerCount += 1
     if isCorrect { correctCount += 1 }
     status = "Press Enter to continue."
@@ -155,8 +153,8 @@ package struct Review: Sendable {
 
   // MARK: Display
 
-  private var maxOffset: Int {
-    LessonPane(view, theme: Theme()).maxOffset(in: ReviewPane.pageRect(in: size))
+  private var lastSheet: Int {
+    LessonPane(view, theme: Theme()).sheets(in: ReviewPane.pageRect(in: size)).count - 1
   }
 
   /// The page for the current question, or the summary after the last one.
@@ -189,14 +187,6 @@ package struct Review: Sendable {
 
   static let scheduleSummary =
     "Questions you get right come back less often. Missed ones return tomorrow or after two lessons."
-
-  /// The key hints shown on the page itself.
-  package var pageKeyHints: [String] {
-    guard let question else { return ["Enter back to the course"] }
-    if isScored { return ["Enter next", "q course"] }
-    if selectedOption == nil { return ["1-\(question.options.count) answer", "arrows choose", "q course"] }
-    return ["Enter submit", "1-\(question.options.count) change answer", "q course"]
-  }
 
   /// The key hints shown in the footer.
   var footerKeyHints: [(key: String, label: String)] {

@@ -18,23 +18,21 @@ package struct ReviewPane: Pane {
     let (title, below) = rect.split(top: 1)
     let (upper, footer) = below.split(bottom: 1)
     let (middle, status) = upper.split(bottom: upper.height > 4 ? 1 : 0)
-    // Limit the size, because a box much larger than a question would be mostly empty.
-    let width = min(middle.width, 100)
-    let page = Rect(
-      x: middle.x + (middle.width - width) / 2, y: middle.y, width: width, height: min(middle.height, 30))
-    return (title, page, status, footer)
+    return (title, middle.split(top: middle.height > 12 ? 1 : 0).1, status, footer)
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.withClip(to: rect) { canvas in
       canvas.fill(rect)
       let regions = Self.regions(in: rect)
+      let view = review.view
       let title = [
-        Span("netsplit", theme.style(.accent).adding(.bold)), Span("   review", theme.style(.muted)),
+        Span(view.lesson, Style(attributes: .bold)),
+        Span("   Question \(view.step) of \(view.stepCount)", theme.style(.muted)),
       ]
       canvas.write(title, at: Point(rect.x + 1, rect.y), width: regions.title.width - 2)
-      var pane = LessonPane(review.view, offset: review.offset, theme: theme, isFocused: true)
-      pane.keys = review.pageKeyHints
+      var pane = LessonPane(view, sheet: review.sheet, theme: theme)
+      pane.keys = []
       pane.draw(on: &canvas, in: regions.page)
       StatusBar(text: review.status, theme: theme).draw(on: &canvas, in: regions.status)
       FooterBar(items: review.footerKeyHints, pinnedCount: 1, theme: theme).draw(

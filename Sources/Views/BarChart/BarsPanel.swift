@@ -37,6 +37,10 @@ struct BarsPanel: Panel {
     return field.map { (table, $0) }
   }
 
+  func isEmpty(in context: ViewContext) -> Bool {
+    quantity(in: context).flatMap { context.world.rows(of: $0.table.name) }?.isEmpty ?? true
+  }
+
   mutating func refresh(in context: ViewContext) {
     guard !context.isPlaying, isOpen(in: context), let table = quantity(in: context)?.table else { return }
     let count = context.world.rows(of: table.name)?.count ?? 0

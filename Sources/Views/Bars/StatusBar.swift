@@ -1,6 +1,6 @@
 import TUI
 
-/// The bar that describes what just happened. It grows to two rows for a long message.
+/// The bar that describes what just happened. It grows to fit a long message.
 package struct StatusBar: Pane {
   private let text: String
   private let textWithoutHint: String
@@ -23,15 +23,17 @@ package struct StatusBar: Pane {
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     canvas.withClip(to: rect) { canvas in
       for (row, line) in lines(width: rect.width - 2, rows: rect.height).enumerated() {
-        canvas.write([Span(line)], at: Point(rect.x + 1, rect.y + row), width: rect.width - 2)
+        canvas.write(
+          [Span(line, theme.style(.muted))], at: Point(rect.x + 1, rect.y + row), width: rect.width - 2)
       }
       theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
-  /// Returns the number of rows that the message needs, 1 or 2. The hint alone doesn't justify a second row.
+  /// Returns the number of rows that the message needs, up to 4. The hint alone doesn't justify another row.
   package func preferredRows(width: Int) -> Int {
-    width < 3 || text.columns <= width - 2 || textWithoutHint.columns <= width - 2 ? 1 : 2
+    if width < 3 || textWithoutHint.columns <= width - 2 { return 1 }
+    return min(4, Self.wrapped(textWithoutHint, width: width - 2).count)
   }
 
   /// Fits the message into `rows` lines, by dropping the hint if necessary and truncating as a last resort.

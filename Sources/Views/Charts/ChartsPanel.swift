@@ -9,7 +9,7 @@ extension PanelID { package static let chart = PanelID("chart") }
 struct ChartsPanel: Panel {
   static let info = PanelInfo(
     id: .chart, title: "The charts panel", traits: [.primary, .scrollable],
-    view: ViewInfo(name: "charts", placement: .stage),
+    view: ViewInfo(name: "charts"),
     keys: [PanelKey(key: .enter, help: "jump to the time under the chart cursor", example: "seek 4s")])
 
   /// The maximum number of events that one refresh reads. A long run loads over several frames.
@@ -19,14 +19,9 @@ struct ChartsPanel: Panel {
   var cursor: Instant?
   private(set) var series = RunSeries()
 
-  static func availability(in context: ViewContext) -> Availability {
-    if context.stage == id || ScreenLayout.isHuge(context.size) { return .all }
-    return context.isRequested(id) ? .open : []
-  }
+  let preferredSize: PreferredSize? = PreferredSize(size: Size(70, 16), minimumWidth: 40)
 
-  private func mayBeVisible(in context: ViewContext) -> Bool {
-    isOpen(in: context) || ScreenLayout.mayShowCharts(context.size)
-  }
+  func isEmpty(in context: ViewContext) -> Bool { context.session.now == .zero }
 
   /// Returns the cursor, unless the run has been rewound to before it.
   private func validCursor(in context: ViewContext) -> Instant? {
@@ -34,13 +29,13 @@ struct ChartsPanel: Panel {
   }
 
   mutating func refresh(in context: ViewContext) {
-    guard mayBeVisible(in: context) else { return }
+    guard isOpen(in: context) else { return }
     series.update(
       from: context.world, generation: context.session.generation, maxRecords: Self.eventsPerRefresh)
   }
 
   func isLoading(in context: ViewContext) -> Bool {
-    mayBeVisible(in: context)
+    isOpen(in: context)
       && !series.isUpToDate(with: context.world, generation: context.session.generation)
   }
 

@@ -8,6 +8,8 @@ struct ConditionsPanel: Panel {
   static let info = PanelInfo(
     id: .conditions, title: "The conditions", traits: [.supportsViewpoint, .primary, .scrollable, .automatic])
 
+  let preferredSize: PreferredSize? = PreferredSize(size: Size(40, 14), minimumWidth: 30)
+
   static func availability(in context: ViewContext) -> Availability {
     context.authoringProblems == nil ? [] : .all
   }

@@ -11,8 +11,7 @@ struct CurvePanel: Panel {
     id: .curve, title: "The curve", traits: .scrollable,
     view: ViewInfo(
       name: "curve", help: "plot one metric against another, by run",
-      exampleArgument: "promote_after availability", parseArgument: parseArgument, cycle: { _ in [] },
-      placement: .stageOnSmallScreens))
+      exampleArgument: "promote_after availability", parseArgument: parseArgument, cycle: { _ in [] }))
 
   /// The x and y axes, such as `servers throughput`, or nil for the lesson's choice.
   private var requestedAxes: String?
@@ -39,6 +38,8 @@ struct CurvePanel: Panel {
     let metric = schema.metrics.first { $0.type.isNumeric }
     return (words.first ?? setting?.name ?? "now", words.dropFirst().first ?? metric?.name ?? "availability")
   }
+
+  func isEmpty(in context: ViewContext) -> Bool { pane.points.isEmpty }
 
   mutating func refresh(in context: ViewContext) {
     guard isOpen(in: context) else { return }

@@ -19,7 +19,9 @@ struct DeliveriesPanel: Panel {
   /// The index of the line under the cursor.
   private var selected = 0
   private var lines: [DeliveryLine] = []
-  let preferredSize: PreferredSize? = PreferredSize(size: Size(34, 9), minimumWidth: 30)
+  let preferredSize: PreferredSize? = .column(width: 34, rows: 11)
+
+  func isEmpty(in context: ViewContext) -> Bool { lines.isEmpty }
 
   mutating func refresh(in context: ViewContext) {
     guard isOpen(in: context) || isFocused(in: context) else { return }

@@ -36,7 +36,11 @@ struct EventsPanel: Panel {
   private(set) var filter = EventFilter.all
   private(set) var scan = EventScan()
 
+  let preferredSize: PreferredSize? = PreferredSize(size: Size(70, 12), minimumWidth: 56)
+
   static func availability(in context: ViewContext) -> Availability { .all }
+
+  func isEmpty(in context: ViewContext) -> Bool { context.world.traceCount == 0 }
 
   // MARK: The list
 

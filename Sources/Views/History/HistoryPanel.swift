@@ -27,11 +27,11 @@ struct HistoryPanel: Panel {
   /// The number of the operation under the cursor, or nil until the cursor is moved.
   var cursor: Int?
 
-  static func availability(in context: ViewContext) -> Availability {
-    let isRelevant =
-      context.lesson == nil || !context.roster.clients.isEmpty || context.lessonPanels.contains(id)
-    return isRelevant && !context.world.schema.requests.isEmpty ? .all : .focusable
-  }
+  let preferredSize: PreferredSize? = PreferredSize(size: Size(60, 10), minimumWidth: 40)
+
+  static func availability(in context: ViewContext) -> Availability { .all }
+
+  func isEmpty(in context: ViewContext) -> Bool { context.world.operationCount == 0 }
 
   mutating func refresh(in context: ViewContext) { checks.update(from: context.session) }
 

@@ -17,6 +17,8 @@ struct InspectorPanel: Panel {
   /// The index of the row under the cursor, not counting headings and blank rows.
   var cursor = 0
 
+  let preferredSize: PreferredSize? = .column(rows: 16)
+
   static func availability(in context: ViewContext) -> Availability { .all }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {

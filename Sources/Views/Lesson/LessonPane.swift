@@ -1,149 +1,179 @@
 import TUI
 
-/// Draws a lesson page: its heading, prose and task, with key hints on the border.
+/// Draws a lesson page: its heading, prose and task, and the keys that continue from it.
 ///
-/// The page gets the loosest spacing that fits. In a very short pane, feedback on the learner's last action
-/// goes above the prose. Anything that still doesn't fit scrolls.
+/// A page that doesn't fit is split into sheets, which the learner turns with Enter.
 package struct LessonPane: Pane {
+  /// How the heading and the keys are arranged around the text.
+  package enum Form {
+    /// Beside the diagram, behind a rule, with the heading at the top and the keys at the bottom.
+    case column
+    /// Across the screen, below one row that has both the heading and the keys.
+    case strip
+
+    /// The form for a pane in the given place on the screen.
+    init(_ rect: Rect) { self = rect.x > 0 ? .column : .strip }
+
+    /// The number of rows that the heading and the keys take.
+    fileprivate var chromeRows: Int { self == .column ? 4 : 1 }
+
+    fileprivate func textWidth(in width: Int) -> Int { self == .column ? width - 4 : min(96, width - 2) }
+  }
+
   package var view: LessonView
-  /// The number of rows scrolled off the top. It's clamped when drawing.
-  package var offset: Int
+  /// The index of the visible sheet. It's clamped when drawing.
+  package var sheet: Int
   package var theme: Theme
-  package var isFocused: Bool
-  /// The key hints on the border, or nil to use the page's own.
-  package var keys: [String]?
+  /// The keys to show, or nil to use the page's own.
+  package var keys: [(key: String, label: String)]?
 
-  package init(_ view: LessonView, offset: Int = 0, theme: Theme, isFocused: Bool = false) {
+  package init(_ view: LessonView, sheet: Int = 0, theme: Theme) {
     self.view = view
-    self.offset = offset
+    self.sheet = sheet
     self.theme = theme
-    self.isFocused = isFocused
   }
 
-  /// The maximum width of the text, in columns. Longer lines are hard to read.
-  private static let maxTextWidth = 74
-  /// At this height or less, a page that doesn't fit is abridged.
-  private static let abridgedHeight = 6
+  // MARK: Measuring
 
-  private func textWidth(in inside: Rect) -> Int { min(Self.maxTextWidth, inside.width - 2) }
-
-  /// Returns the height that the page needs without any blank lines, including the border.
-  package func minHeight(width: Int) -> Int {
-    let text = PageText(
-      view, theme: theme, width: min(Self.maxTextWidth, width - 4), density: .packed, feedbackOnly: true)
-    return text.content.rows.count + text.reservedRows + 2
+  /// Returns the height that shows the whole page at once.
+  func fullHeight(width: Int, form: Form) -> Int {
+    let text = tightText(width: width, form: form)
+    return form.chromeRows + text.joined(text.proseBlocks + text.taskBlocks).count
   }
 
-  /// Returns the offset at which the last row comes into view.
-  package func maxOffset(in rect: Rect) -> Int {
-    let inside = rect.inset(by: 1)
-    return max(0, rows(in: inside).text.rows.count - inside.height)
+  /// Returns the height that shows the page's task at once, such as a question with all of its options.
+  func taskHeight(width: Int, form: Form) -> Int {
+    let text = tightText(width: width, form: form)
+    return form.chromeRows + text.joined(text.taskBlocks).count
   }
 
-  /// Returns the content at the loosest density that fits, and whether its title goes on the border.
-  private func rows(in inside: Rect) -> (text: TextRows, isTitleInFrame: Bool) {
-    let width = textWidth(in: inside)
-    func text(_ density: PageText.Density, feedbackFirst: Bool = false, feedbackOnly: Bool = false)
-      -> PageText
-    {
-      PageText(
-        view, theme: theme, width: width, density: density, feedbackFirst: feedbackFirst,
-        feedbackOnly: feedbackOnly)
+  private func tightText(width: Int, form: Form) -> PageText {
+    PageText(
+      view, theme: theme, width: form.textWidth(in: width), density: form == .column ? .normal : .packed,
+      showsConfidence: form == .column)
+  }
+
+  /// Splits the page into sheets, at the loosest spacing that needs only one.
+  package func sheets(in rect: Rect) -> [[TextRows.Row]] {
+    let area = textArea(in: rect)
+    let form = Form(rect)
+    let isShort = area.height < 12
+    let densities: [PageText.Density] = isShort ? [.normal, .packed] : [.spacious, .normal]
+    var sheets: [[TextRows.Row]] = []
+    for density in densities where sheets.count != 1 {
+      let text = PageText(
+        view, theme: theme, width: area.width, density: density, showsConfidence: form == .column)
+      sheets = text.sheets(height: max(1, area.height), keepsProse: density != densities.last)
     }
-    if inside.height <= Self.abridgedHeight {
-      let packed = text(.packed)
-      if packed.isTitleInFrame, packed.content.rows.count + packed.reservedRows <= inside.height {
-        return (packed.content, true)
-      }
-      return (text(.abridged, feedbackFirst: true, feedbackOnly: true).content, true)
+    return sheets
+  }
+
+  private func textArea(in rect: Rect) -> Rect {
+    let form = Form(rect)
+    let width = form.textWidth(in: rect.width)
+    if form == .column {
+      return Rect(x: rect.x + 3, y: rect.y + 2, width: width, height: rect.height - form.chromeRows)
     }
-    for feedbackOnly in view.hasSeenProse ? [false, true] : [false] {
-      for density in [PageText.Density.spacious, .normal, .compact, .packed] {
-        let text = text(density, feedbackOnly: feedbackOnly)
-        let rows = text.content
-        if rows.rows.count + text.reservedRows <= inside.height { return (rows, text.isTitleInFrame) }
-      }
-    }
-    let fallback = text(.packed, feedbackFirst: true, feedbackOnly: true)
-    return (fallback.content, fallback.isTitleInFrame)
+    // When the page has the screen to itself, there's room for a blank row below the heading.
+    let top = form.chromeRows + (rect.height >= 16 ? 1 : 0)
+    return Rect(
+      x: rect.x + (rect.width - width) / 2, y: rect.y + top, width: width, height: rect.height - top)
   }
 
-  /// Returns the offset nearest to the current one at which the picked option is fully visible.
-  package func offset(revealingSelectionIn rect: Rect) -> Int {
-    let inside = rect.inset(by: 1)
-    let rows = rows(in: inside).text.rows
-    guard let first = rows.firstIndex(where: \.isSelected) else { return offset }
-    let end = rows[first...].firstIndex { $0.fill != rows[first].fill } ?? rows.count
-    return max(0, min(first, max(offset, end - inside.height)))
+  /// Returns the index of the sheet to draw. The picked option is always in view.
+  private func visibleIndex(among sheets: [[TextRows.Row]]) -> Int {
+    sheets.firstIndex { $0.contains(where: \.isSelected) } ?? sheet.clamped(toLast: sheets.count - 1)
   }
 
-  /// Returns the smallest offset at which the last hint is visible. When a page doesn't fit, its task and
-  /// hints come first, so only those are measured.
-  func offset(showingHintsIn rect: Rect) -> Int {
-    let inside = rect.inset(by: 1)
-    guard inside.height > Self.abridgedHeight, maxOffset(in: rect) > 0 else { return 0 }
-    var taskOnly = view
-    taskOnly.prose = []
-    taskOnly.instruction = nil
-    let text = PageText(
-      taskOnly, theme: theme, width: textWidth(in: inside), density: .packed, feedbackFirst: true,
-      feedbackOnly: true)
-    return max(0, text.content.rows.count - inside.height)
+  /// Returns whether Enter turns to another sheet.
+  func hasMore(in rect: Rect) -> Bool { hasMore(among: sheets(in: rect)) }
+
+  private func hasMore(among sheets: [[TextRows.Row]]) -> Bool {
+    !view.hasPickedOption && visibleIndex(among: sheets) < sheets.count - 1
   }
 
-  /// Returns the text of each row, for searching.
-  func text(in rect: Rect) -> [String] {
-    rows(in: rect.inset(by: 1)).text.rows.map { $0.spans.map(\.text).joined() }
-  }
+  // MARK: Drawing
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    guard rect.width >= 2, rect.height >= 2 else { return }
+    let area = textArea(in: rect)
+    guard !area.isEmpty else { return }
+    let sheets = sheets(in: rect)
+    let index = visibleIndex(among: sheets)
+    let (caps, capsOrigin) = keyCaps(in: rect, hasMore: hasMore(among: sheets))
+    let heading = heading(sheet: index, of: sheets.count, in: rect)
     canvas.withClip(to: rect) { canvas in
-      let inside = rect.inset(by: 1)
-      let (content, isTitleInFrame) = rows(in: inside)
-      let offset = min(max(0, offset), max(0, content.rows.count - inside.height))
-      let rowsBelow = content.rows.count - offset - inside.height
-      frame(rect, isTitleInFrame, rowsBelow: rowsBelow, isScrolled: offset > 0).draw(
-        on: &canvas, in: rect, glyphs: theme.glyphs)
-      let width = textWidth(in: inside)
-      guard width > 0 else { return }
-      let column = Rect(
-        x: inside.x + (inside.width - width) / 2, y: inside.y, width: width, height: inside.height)
-      canvas.withClip(to: column) { canvas in content.draw(on: &canvas, in: column, offset: offset) }
+      let ruleStyle = theme.style(.faint)
+      if Form(rect) == .column {
+        canvas.fill(rect.split(left: 1).0, with: Cell("│", ruleStyle))
+        drawColumnHeading(heading, on: &canvas, at: Point(area.x, rect.y), width: area.width)
+      } else {
+        let end = canvas.write(heading, at: Point(area.x, rect.y), width: capsOrigin.x - 1 - area.x)
+        let rule = Rect(x: end + 1, y: rect.y, width: capsOrigin.x - end - 2, height: 1)
+        canvas.fill(rule, with: Cell("─", ruleStyle))
+      }
+      caps.draw(on: &canvas, at: capsOrigin, theme: theme)
+      TextRows(sheets[ifPresent: index] ?? [], width: area.width, theme: theme).draw(on: &canvas, in: area)
       theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
-  private func frame(_ rect: Rect, _ isTitleInFrame: Bool, rowsBelow: Int, isScrolled: Bool) -> Frame {
-    let width = rect.width - 4
-    let step = "\(view.step)/\(view.stepCount)"
-    let right = [goalProgress, step].compactMap { $0 }.joined(separator: " · ")
-    let isShort = rect.height <= 8
-    let title = isTitleInFrame ? "\(view.lesson) > \(view.title)" : view.lesson
-    let key = scrollKey.map { ": \($0)" } ?? ""
-    let endNote = isScrolled ? "▲ end" : ""
-    let scrollNote = rowsBelow > 0 ? "▼ \(rowsBelow) more\(key)" : endNote
-    let scrollNoteWidth = scrollNote.isEmpty ? 0 : scrollNote.columns + 3
-    var keys = keys ?? PageText.keys(of: view, hasRowsBelow: rowsBelow > 0)
-    if isShort, rowsBelow > 0, isFocused { keys.insert("Z zoom", at: max(0, keys.count - 1)) }
-    var frame = theme.frame(
-      title.truncated(to: max(3, width - right.columns - 5)), right: right,
-      note: joinedToFit(keys, width: width - 2 - scrollNoteWidth), isFocused: isFocused)
-    frame.rightNote = scrollNote
-    return frame
+  private func heading(sheet index: Int, of count: Int, in rect: Rect) -> [Span] {
+    // A strip has no row to spare for the confidence rating.
+    if Form(rect) == .strip, view.hasPickedOption, let quiz = view.quiz {
+      return PageText.confidenceQuestion(theme: theme) + PageText.confidenceLevels(of: quiz, theme: theme)
+    }
+    let title = Span(view.title, Style(attributes: .bold))
+    return count > 1 ? [title, Span("  \(index + 1)/\(count)", theme.style(.muted))] : [title]
   }
 
-  /// The key that reveals the rows below the visible ones, or nil if the key hints already mention it or the
-  /// arrow keys are busy with a question.
-  private var scrollKey: String? {
-    if keys != nil || view.isTaskDone { return nil }
-    if view.quiz != nil { return isFocused ? nil : "Tab" }
-    return isFocused ? "down" : "Tab"
+  /// Draws the heading, which wraps into the blank row below it if it's long.
+  private func drawColumnHeading(_ heading: [Span], on canvas: inout Canvas, at point: Point, width: Int) {
+    let lines = TextFlow(heading[0].text, width: width).lines.prefix(2).map(\.text)
+    for (row, line) in lines.enumerated() {
+      let end = canvas.write(line, at: Point(point.x, point.y + row), style: heading[0].style)
+      guard row == lines.count - 1, let count = heading[ifPresent: 1],
+        end + count.text.columns <= point.x + width
+      else { continue }
+      canvas.write(count.text, at: Point(end, point.y + row), style: count.style)
+    }
   }
 
-  /// How many parts of the goal hold, such as `2 of 3`, or nil if the page has no goal.
-  private var goalProgress: String? {
-    guard !view.goalParts.isEmpty, !view.isLessonFinished else { return nil }
-    return "\(view.goalParts.count(where: \.holds)) of \(view.goalParts.count)"
+  // MARK: Keys
+
+  /// Returns the key that's drawn at a point, for the mouse.
+  func key(at point: Point, in rect: Rect) -> Key? {
+    let (caps, origin) = keyCaps(in: rect, hasMore: hasMore(in: rect))
+    return point.y == origin.y ? caps.key(atOffset: point.x - origin.x) : nil
+  }
+
+  private func keyCaps(in rect: Rect, hasMore: Bool) -> (caps: KeyCaps, origin: Point) {
+    let area = textArea(in: rect)
+    let items = keys ?? view.keys(hasMore: hasMore)
+    if Form(rect) == .column { return (KeyCaps(items, width: area.width), Point(area.x, rect.maxY - 1)) }
+    let caps = KeyCaps(items, width: max(20, area.width - view.title.columns - 8))
+    return (caps, Point(area.maxX - caps.width, rect.y))
+  }
+}
+
+extension LessonView {
+  /// Whether the learner has picked an answer but not submitted it yet.
+  var hasPickedOption: Bool { quiz?.state == .open && quiz?.picked != nil }
+
+  /// Returns the keys that continue from this page, most important first.
+  fileprivate func keys(hasMore: Bool) -> [KeyCaps.Item] {
+    let hint = hasMoreHints && !isTaskDone ? [("H", "hint")] : []
+    if hasMore { return [("enter", "more")] + hint }
+    if isLessonFinished { return [("enter", nextLessonTitle == nil ? "lessons" : "next lesson")] }
+    if isTaskDone { return [("enter", "next")] }
+    if let quiz {
+      return quiz.picked == nil ? [("1-\(quiz.options.count)", "answer")] : [("enter", "submit")]
+    }
+    if let run {
+      if isPlaying { return [("enter", "skip to the end")] }
+      return [("space", run.progress == 0 ? "play" : "continue")]
+    }
+    if let replay { return replay.isReady ? [("R", "replay")] : [("backspace", "back")] }
+    guard case .goal(_, let isStretch) = task else { return [("enter", "next")] + hint }
+    return hint + (isStretch ? [("enter", "skip")] : []) + (canRestart ? [("0", "restart")] : [])
   }
 }

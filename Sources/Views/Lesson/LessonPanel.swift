@@ -4,52 +4,75 @@ import TUI
 
 extension PanelID { package static let lesson = PanelID("lesson") }
 
-/// The current page of the lesson. The arrow keys scroll it, or choose an answer and a confidence level while
-/// a question is open.
+/// The current page of the lesson. The arrow keys turn its sheets, or choose an answer and a confidence level
+/// while a question is open.
 struct LessonPanel: Panel {
   static let info = PanelInfo(
     id: .lesson, title: "The lesson", traits: [.supportsViewpoint, .primary, .searchable, .automatic])
 
-  /// The number of rows scrolled off the top.
-  private(set) var offset = 0
-  /// The row of the last search match.
-  private var matchRow: Int?
+  /// The parts of a page's state that change what its first sheet shows.
+  private struct Phase: Equatable {
+    var isDone = false
+    var pauseMessage: String?
+    var hintCount = 0
+  }
+
+  /// The index of the visible sheet, on a page that doesn't fit on one.
+  private(set) var sheet = 0
+  private var phase = Phase()
+  /// The position of the last search match among the page's matches.
+  private var matchIndex: Int?
 
   static func availability(in context: ViewContext) -> Availability { context.lesson == nil ? [] : .all }
 
+  mutating func refresh(in context: ViewContext) {
+    guard let lesson = context.lesson else { return }
+    let current = Phase(
+      isDone: lesson.taskState == .done, pauseMessage: lesson.pauseMessage(in: context.session),
+      hintCount: lesson.revealedHints.count)
+    if current != phase { sheet = 0 }
+    phase = current
+  }
+
+  func pane(in context: ViewContext, theme: Theme = Theme()) -> LessonPane? {
+    guard let lesson = context.lesson else { return nil }
+    var view = LessonView(lesson, session: context.session, next: context.nextLessonTitle)
+    view.isPlaying = context.isPlaying
+    return LessonPane(view, sheet: sheet, theme: theme)
+  }
+
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
-    guard var pane = LessonPane(in: context, theme: frame.theme) else { return }
-    pane.offset = offset
-    pane.isFocused = isFocused(in: context)
-    pane.draw(on: &canvas, in: rect)
+    pane(in: context, theme: frame.theme)?.draw(on: &canvas, in: rect)
   }
 
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
     switch event {
     case .move(let direction): return move(direction, in: context)
     case .find(let step, let isNewSearch): return find(step, isNewSearch: isNewSearch, in: context)
-    case .scroll(let step): scroll(by: step, in: context)
+    case .scroll(let step): turn(by: step, in: context)
     case .advance:
-      guard context.lesson?.taskState == .done, offset < maxOffset(in: context) else { return nil }
-      scroll(by: context.pageHeight, in: context)
-    case .hintRevealed where isFocused(in: context):
-      offset = context.rect.flatMap { LessonPane(in: context)?.offset(showingHintsIn: $0) } ?? 0
-    // A hint that prefills the command prompt takes focus away from this panel. Scroll back to the top in
-    // that case, so that the goal is visible.
+      guard let rect = context.rect, pane(in: context)?.hasMore(in: rect) == true else { return nil }
+      sheet += 1
+    case .click(let click):
+      guard let rect = context.rect, let key = pane(in: context)?.key(at: click.point, in: rect) else {
+        return nil
+      }
+      return [.press(key)]
     case .hintRevealed, .pageChanged:
-      offset = 0
-      matchRow = nil
+      sheet = 0
+      matchIndex = nil
     default: return nil
     }
     return []
   }
 
-  private func maxOffset(in context: ViewContext) -> Int {
-    context.rect.flatMap { LessonPane(in: context)?.maxOffset(in: $0) } ?? 0
+  private func sheets(in context: ViewContext) -> [[TextRows.Row]] {
+    context.rect.flatMap { pane(in: context)?.sheets(in: $0) } ?? []
   }
 
-  private mutating func scroll(by rows: Int, in context: ViewContext) {
-    offset = (offset + rows).clamped(toLast: maxOffset(in: context))
+  private mutating func turn(by step: Int, in context: ViewContext) {
+    let last = sheets(in: context).count - 1
+    sheet = (sheet.clamped(toLast: last) + step).clamped(toLast: last)
   }
 
   private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
@@ -63,34 +86,22 @@ struct LessonPanel: Panel {
         return [.rate(confidence: LessonView.Quiz.adjustedConfidence(lesson.confidence, movedBy: move.step))]
       }
     }
-    let previous = offset
-    scroll(by: move.step, in: context)
-    return offset == previous ? [.showMessage(move.step > 0 ? "End of the page." : "Top of the page.")] : []
+    let previous = sheet
+    turn(by: move.step, in: context)
+    return sheet == previous ? [.showMessage(move.step > 0 ? "End of the page." : "Top of the page.")] : []
   }
 
   private mutating func find(_ step: Int, isNewSearch: Bool, in context: ViewContext) -> [Intent] {
-    guard let pane = LessonPane(in: context), let rect = context.rect else { return [] }
-    let rows = pane.text(in: rect)
     let needle = context.searchText.lowercased()
     let quoted = quotedForMessage(context.searchText)
-    let matches = rows.indices.filter { rows[$0].lowercased().contains(needle) }
-    let top = step > 0 ? offset - 1 : offset
-    let start = isNewSearch ? offset - 1 : (matchRow ?? top)
-    let next = step > 0 ? matches.first { $0 > start } : matches.last { $0 < start }
-    guard let row = next ?? (step > 0 ? matches.first : matches.last) else {
+    let sheetOfEachMatch = sheets(in: context).enumerated().flatMap { index, rows in
+      rows.filter { $0.spans.map(\.text).joined().lowercased().contains(needle) }.map { _ in index }
+    }
+    guard let index = sheetOfEachMatch.indices.cycle(from: isNewSearch ? nil : matchIndex, by: step) else {
       return [.showMessage("This page doesn't contain \(quoted).")]
     }
-    matchRow = row
-    offset = (row - 1).clamped(toLast: pane.maxOffset(in: rect))
-    let number = (matches.firstIndex(of: row) ?? 0) + 1
-    return [.showMessage("\(number) of \(matches.count) lines with \(quoted); n finds the next.")]
-  }
-}
-
-extension LessonPane {
-  /// Creates the pane for the current page, or returns nil outside a lesson.
-  init?(in context: ViewContext, theme: Theme = Theme()) {
-    guard let lesson = context.lesson else { return nil }
-    self.init(LessonView(lesson, session: context.session, next: context.nextLessonTitle), theme: theme)
+    matchIndex = index
+    sheet = sheetOfEachMatch[index]
+    return [.showMessage("\(index + 1) of \(sheetOfEachMatch.count) lines with \(quoted); n finds the next.")]
   }
 }

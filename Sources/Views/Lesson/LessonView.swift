@@ -113,6 +113,8 @@ package struct LessonView: Equatable, Sendable {
   package var goalParts: [GoalPart] = []
   package var run: Run?
   package var replay: Replay?
+  /// Whether simulated time is advancing.
+  package var isPlaying = false
   /// The commands that the learner is invited to try. If it's empty, any command is allowed.
   package var commands: [String] = []
   /// Whether the learner has completed this page's task.

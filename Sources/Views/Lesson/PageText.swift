@@ -5,91 +5,97 @@ import TUI
 struct PageText {
   /// How tightly the page is laid out, from loosest to tightest.
   enum Density {
-    /// Blank lines between all elements.
+    /// Blank lines between blocks, and between the items of a list.
     case spacious
-    /// Blank lines between paragraphs and sections.
+    /// Blank lines between blocks.
     case normal
-    /// Blank lines between sections only.
-    case compact
     /// No blank lines.
     case packed
-    /// No blank lines, and abridged for a pane of only a few rows.
-    case abridged
   }
+
+  /// Rows that belong together, such as a paragraph, or a question with its options.
+  typealias Block = [TextRows.Row]
 
   let view: LessonView
   let theme: Theme
   let width: Int
   let density: Density
 
-  /// Whether feedback, such as a picked option, a score or a reached goal, comes before the prose.
-  let feedbackFirst: Bool
-  /// Whether to show only the feedback, and omit the prose that the learner has already read.
-  let feedbackOnly: Bool
+  /// Whether an open question has rows for the confidence rating.
+  let showsConfidence: Bool
 
-  init(
-    _ view: LessonView, theme: Theme, width: Int, density: Density, feedbackFirst: Bool = false,
-    feedbackOnly: Bool = false
-  ) {
+  init(_ view: LessonView, theme: Theme, width: Int, density: Density, showsConfidence: Bool) {
     self.view = view
     self.theme = theme
     self.width = max(1, width)
     self.density = density
-    self.feedbackFirst = feedbackFirst
-    self.feedbackOnly = feedbackOnly && view.hasSeenProse && !view.isLessonFinished
+    self.showsConfidence = showsConfidence
   }
 
-  /// The whole page, in reading order.
-  var content: TextRows {
-    var rows = TextRows(width: width, theme: theme)
-    if feedbackOnly {
-      addTask(&rows)
-      rows.trimTrailingBlankRows()
-      return rows
+  // MARK: Sheets
+
+  /// Splits the page into sheets of at most `height` rows.
+  ///
+  /// If the page doesn't fit on one, then whatever just happened comes first, such as a pause or a verdict.
+  /// It replaces prose that the learner has already read, unless `keepsProse` is set.
+  func sheets(height: Int, keepsProse: Bool) -> [Block] {
+    let prose = proseBlocks
+    let task = taskBlocks
+    let whole = joined(prose + task)
+    if whole.count <= height { return [whole] }
+    if keepsProse { return paginate(prose + task, height: height) }
+    if view.hasSeenProse || view.hasPickedOption || view.run?.pauseMessage != nil && !view.isTaskDone {
+      return paginate(task.isEmpty ? prose : task, height: height)
     }
-    if !isTitleInFrame {
-      rows.add(view.title, style: theme.style(.accent).adding(.bold))
-      if density == .spacious { rows.addBlankRow() }
+    if !view.hints.isEmpty, !view.isTaskDone {
+      let newestFirst = view.hints.indices.reversed().map(hintBlock)
+      return paginate(newestFirst + prose, pinning: goalBlock, height: height)
     }
-    if view.isLessonFinished {
-      addResults(&rows)
-      return rows
+    if !view.goalParts.isEmpty, !view.isTaskDone {
+      return paginate(prose + hintBlocks, pinning: goalBlock, height: height)
     }
-    let sections: [(inout TextRows) -> Void] =
-      if !feedbackFirst || !hasFeedback {
-        [addProse, addTask, addHints]
-      } else if density == .abridged, !view.hints.isEmpty {
-        [addLastHint, addTask, addProse, addHints]
-      } else {
-        [addTask, addHints, addProse]
+    return paginate(prose + task, height: height)
+  }
+
+  /// Joins blocks, with a blank row between them if the density allows.
+  func joined(_ blocks: [Block]) -> Block {
+    Array(blocks.filter { !$0.isEmpty }.joined(separator: gap))
+  }
+
+  private var gap: Block { density == .packed ? [] : [TextRows.Row(spans: [])] }
+
+  /// Repeats `pinned` at the end of every sheet if that leaves enough room, or else puts it last.
+  private func paginate(_ blocks: [Block], pinning pinned: Block, height: Int) -> [Block] {
+    let freeRows = height - pinned.count - gap.count
+    guard freeRows >= max(3, height / 3) else { return paginate(blocks + [pinned], height: height) }
+    return paginate(blocks, height: freeRows).map { joined([$0, pinned]) }
+  }
+
+  /// Fills sheets with blocks. It splits a block only if that's too long for any sheet, or if moving it to
+  /// the next one would leave this one mostly empty. The last block, often a question, stays whole if it can.
+  private func paginate(_ blocks: [Block], height: Int) -> [Block] {
+    var sheets: [Block] = []
+    var current: Block = []
+    for (index, block) in blocks.enumerated() {
+      let freeRows = height - current.count - gap.count
+      let staysWhole = block.count <= height && (freeRows <= height / 2 || index == blocks.count - 1)
+      if !current.isEmpty, block.count > freeRows, staysWhole || freeRows < 2 {
+        sheets.append(current)
+        current = []
       }
-    for (index, addSection) in sections.enumerated() {
-      let needsGap = density == .spacious || density == .normal || (density == .compact && index > 0)
-      if needsGap { rows.addBlankRow() }
-      addSection(&rows)
+      current = joined([current, block])
+      while current.count > height {
+        sheets.append(Array(current.prefix(height)))
+        current = Array(current.dropFirst(height).drop { $0.spans.isEmpty })
+      }
     }
-    rows.trimTrailingBlankRows()
-    return rows
+    return current.isEmpty && !sheets.isEmpty ? sheets : sheets + [current]
   }
 
-  /// Whether the title goes on the border to save a row.
-  var isTitleInFrame: Bool { density == .abridged || density == .packed && width >= 70 }
-
-  private var hasFeedback: Bool {
-    if !view.scoredPredictions.isEmpty || view.run?.pauseMessage != nil { return true }
-    if let quiz = view.quiz { return quiz.picked != nil }
-    let isGoal = !view.goalParts.isEmpty
-    return (density == .abridged || isGoal) && !view.hints.isEmpty
-      || density == .abridged && view.goalParts.contains(where: \.holds)
-  }
-
-  /// The number of extra rows to reserve for an open question, so that the layout doesn't shift when the
-  /// learner picks an option.
-  var reservedRows: Int {
-    guard let quiz = view.quiz, quiz.state == .open else { return 0 }
-    let maxConfidenceRows = 2
-    return quiz.picked == nil
-      ? maxConfidenceRows + (density == .spacious ? 1 : 0) : maxConfidenceRows - confidenceRows
+  func block(_ build: (inout TextRows) -> Void) -> Block {
+    var rows = TextRows(width: width, theme: theme)
+    build(&rows)
+    return rows.rows
   }
 
   /// Adds a blank line, but only at the `spacious` density.
@@ -97,133 +103,127 @@ struct PageText {
 
   // MARK: Prose
 
-  private func addProse(_ rows: inout TextRows) {
-    for (index, paragraph) in view.prose.enumerated() {
-      if index > 0, density == .spacious || density == .normal { rows.addBlankRow() }
-      rows.add(paragraph)
-    }
-    rows.add(view.recap, theme: theme)
+  var proseBlocks: [Block] {
+    if view.isLessonFinished { return [] }
+    var blocks = view.prose.map { paragraph in block { $0.add(paragraph) } }
+    blocks += recapBlocks
     if let instruction = view.instruction, !view.isTaskDone || view.task == .experiment {
-      if density == .spacious || density == .normal { rows.addBlankRow() }
-      addLabeled("TRY", instruction, &rows)
+      blocks.append(block { $0.add(instruction) })
     }
+    return blocks
+  }
+
+  /// The recap's paragraphs. A heading is part of the paragraph after it, so that it never ends a sheet.
+  private var recapBlocks: [Block] {
+    var groups: [[ReferenceCard.Line]] = [[]]
+    for line in view.recap {
+      let followsHeading = if case .heading = groups.last?.last { true } else { false }
+      switch line {
+      case .text(""): if !followsHeading { groups.append([]) }
+      case .heading: groups.append([line])
+      default: groups[groups.count - 1].append(line)
+      }
+    }
+    return groups.filter { !$0.isEmpty }.map { lines in block { $0.add(lines, theme: theme) } }
   }
 
   // MARK: Task
 
-  private func addTask(_ rows: inout TextRows) {
-    for quiz in view.scoredPredictions {
-      addVerdict(quiz, &rows)
-      addOptionalGap(&rows)
+  var taskBlocks: [Block] {
+    if view.isLessonFinished { return resultBlocks }
+    var blocks = view.scoredPredictions.flatMap(verdictBlocks)
+    blocks += view.pendingPredictions.map { quiz in
+      block { $0.add("You predicted: \(quiz.pickedText)", style: theme.style(.muted)) }
     }
-    for quiz in view.pendingPredictions { addLabeled("YOU SAID", quiz.pickedText, &rows) }
-    if let quiz = view.quiz { addQuestion(quiz, &rows) }
+    if let quiz = view.quiz { blocks += questionBlocks(quiz) }
     if let run = view.run {
-      addRun(run, &rows)
-      return
+      // The pause message is the news, so it comes before the reminder of a prediction.
+      blocks.insert(runBlock(run), at: 0)
+    } else {
+      blocks += [block(addInvitation), goalBlock]
     }
-    if let replay = view.replay { addReplay(replay, &rows) }
+    return (blocks + hintBlocks).filter { !$0.isEmpty }
+  }
+
+  private func runBlock(_ run: LessonView.Run) -> Block {
+    // A learner who skipped to the end hasn't seen the pause message, so it stays until a verdict replaces it.
+    guard let message = run.pauseMessage, view.scoredPredictions.isEmpty else { return [] }
+    let bar = Span("▌ ", theme.style(view.isTaskDone ? .faint : .waiting))
+    var rows = TextRows(width: width - bar.text.columns, theme: theme)
+    rows.add(message, style: view.isTaskDone ? .plain : theme.style(.waiting))
+    return rows.rows.map { TextRows.Row(spans: [bar] + $0.spans) }
+  }
+
+  /// Adds what to do on a page whose task has no text of its own.
+  private func addInvitation(_ rows: inout TextRows) {
+    if let replay = view.replay {
+      if view.isTaskDone {
+        rows.add("That was the same run with `\(replay.command)`.")
+      } else if replay.isReady {
+        rows.add("Press <kbd>R</kbd> to replay the run with `\(replay.command)`.")
+      } else {
+        rows.add("There's no run to replay yet. <kbd>Backspace</kbd> goes back to it.")
+      }
+    }
+    guard !view.isTaskDone else { return }
     switch view.task {
-    case .experiment where view.isTaskDone || view.instruction != nil: break
-    case .experiment:
-      let commands = view.commands.isEmpty ? "anything goes" : view.commands.joined(separator: ", ")
-      addLabeled("TRY", commands, &rows)
-    case .await:
-      addLabeled("WAIT", view.isTaskDone ? "Done." : "Press <kbd>Space</kbd> to run the clock.", &rows)
-    case .goal(_, let isStretch): addGoal(isStretch, &rows)
-    case .read, .question, .run, .replay: break
+    case .experiment where view.instruction == nil:
+      let commands = view.commands.joined(separator: ", ")
+      rows.add(commands.isEmpty ? "Try anything you like." : "Try these: \(commands).")
+    case .await: rows.add("Press <kbd>Space</kbd> to run the clock.")
+    default: break
     }
   }
 
-  /// Adds labeled text, such as `GOAL  Elect a leader`, with a hanging indent.
-  private func addLabeled(_ label: String, _ text: String, _ rows: inout TextRows, style: Style = .plain) {
-    rows.add(text, prefix: [Span(label + "  ", theme.style(.accent))], style: style)
-  }
-
-  private func addRun(_ run: LessonView.Run, _ rows: inout TextRows) {
-    if view.isTaskDone {
-      guard view.scoredPredictions.isEmpty else { return }
-      // A learner who skipped to the end hasn't seen the pause message.
-      if let message = run.pauseMessage { addLabeled("EARLIER", message, &rows) }
-      addLabeled("RUN", "Finished. Rewind with <kbd>,</kbd> or <kbd><</kbd>.", &rows)
-      return
-    }
-    if let message = run.pauseMessage {
-      addLabeled("PAUSED", message, &rows)
-      // If the message wraps onto a second row, omit the progress bar so that the page keeps its height.
-      if message.columns + 8 > width { return }
-    } else {
-      let keys =
-        run.progress == 0
-        ? "Press <kbd>Space</kbd> to start."
-        : "<kbd>Space</kbd> plays or pauses. <kbd>Enter</kbd> skips to the end."
-      addLabeled("RUN", keys, &rows)
-    }
-    addOptionalGap(&rows)
-    let suffix = " of \(run.durationText)"
-    let length = max(4, min(30, width - suffix.columns))
-    rows.addRow([
-      Span(progressBar(run.progress, width: length), theme.style(.accent)), Span(suffix, theme.style(.muted)),
-    ])
-  }
-
-  private func addReplay(_ replay: LessonView.Replay, _ rows: inout TextRows) {
-    if view.isTaskDone {
-      addLabeled("COMPARE", "That was the same run with `\(replay.command)`.", &rows)
-    } else if replay.isReady {
-      addLabeled("COMPARE", "Press <kbd>R</kbd> to replay the run with `\(replay.command)`.", &rows)
-    } else {
-      addLabeled("COMPARE", "There's no run to replay yet. <kbd>Backspace</kbd> goes back to it.", &rows)
-    }
-  }
-
-  private func addGoal(_ isStretch: Bool, _ rows: inout TextRows) {
-    let label = isStretch ? "STRETCH" : "GOAL"
-    if view.isTaskDone {
-      addLabeled(label, "reached.", &rows, style: theme.style(.good).adding(.bold))
-    } else if density != .abridged || isStretch {
-      addLabeled(label, isStretch ? "(optional)" : "", &rows)
-    }
-    for part in view.goalParts {
-      let style = part.holds ? theme.style(.good) : .plain
-      let symbol = part.holds ? theme.glyph(.done) : theme.glyph(.pending)
-      rows.add(part.label, prefix: [Span(" \(symbol) ", style)], style: style)
+  private var goalBlock: Block {
+    guard case .goal(_, let isStretch) = view.task else { return [] }
+    return block { rows in
+      if view.isTaskDone {
+        rows.add("Goal reached.", style: theme.style(.good).adding(.bold))
+      } else if density != .packed || isStretch {
+        let count = view.goalParts.count
+        let title = isStretch ? "Optional goal" : "Goal"
+        let progress = count > 1 ? "  \(view.goalParts.count(where: \.holds)) of \(count)" : ""
+        rows.addRow([
+          Span(title + (count > 1 ? "s" : ""), Style(attributes: .bold)), Span(progress, theme.style(.muted)),
+        ])
+      }
+      for part in view.goalParts {
+        addOptionalGap(&rows)
+        let box = part.holds ? Span("■ ", theme.style(.good)) : Span("□ ")
+        rows.add(part.label, prefix: [box], style: part.holds ? theme.style(.muted) : .plain)
+      }
     }
   }
 
   // MARK: Hints
 
-  private func addHints(_ rows: inout TextRows) {
-    if view.hints.isEmpty {
-      if view.offersHint { rows.add("Stuck? Press <kbd>H</kbd> for a hint.", style: theme.style(.waiting)) }
-      return
+  private var hintBlocks: [Block] {
+    guard view.hints.isEmpty, view.offersHint else { return view.hints.indices.map(hintBlock) }
+    return [block { $0.add("Stuck? Press <kbd>H</kbd> for a hint.", style: theme.style(.waiting)) }]
+  }
+
+  private func hintBlock(_ index: Int) -> Block {
+    let label = "Hint \(index + 1):"
+    return block {
+      $0.add("\(label) \(view.hints[index])", labelWidth: label.columns, labelStyle: theme.style(.waiting))
     }
-    for index in view.hints.indices { addHint(index, isFirst: index == 0, &rows) }
-  }
-
-  private func addHint(_ index: Int, isFirst: Bool, _ rows: inout TextRows) {
-    let label = Span(isFirst ? "HINT  " : "      ", theme.style(.waiting))
-    rows.add(view.hints[index], prefix: [label, Span("\(index + 1)  ", theme.style(.muted))])
-  }
-
-  /// Adds the newest hint alone, so that a very short pane can show it first.
-  private func addLastHint(_ rows: inout TextRows) {
-    addHint(view.hints.count - 1, isFirst: true, &rows)
   }
 
   // MARK: The final page
 
-  private func addResults(_ rows: inout TextRows) {
-    addOptionalGap(&rows)
+  private var resultBlocks: [Block] {
     let style = theme.style(view.isFailed ? .bad : .good).adding(.bold)
-    let symbol = theme.glyph(view.isFailed ? .pending : .done)
-    rows.add(view.finalHeadline, prefix: [Span("\(symbol) ", style)], style: style)
-    addOptionalGap(&rows)
-    for line in view.results { rows.add(line, prefix: [Span("  ")]) }
-    addOptionalGap(&rows)
-    if let next = view.nextLessonTitle {
-      addLabeled("NEXT", "\(next)\(next.last == "?" ? "" : ".") Enter opens it.", &rows)
+    let headline = block {
+      $0.add(view.finalHeadline, prefix: [Span(view.isFailed ? "□ " : "■ ", style)], style: style)
     }
-    rows.add("Press <kbd>L</kbd> for the list of lessons, or stay and keep experimenting.")
+    let results = block { rows in
+      for line in view.results { rows.add(line, prefix: [Span("  ")]) }
+    }
+    let next = block { rows in
+      if let title = view.nextLessonTitle { rows.add("Up next: **\(title)**") }
+      rows.add("Press <kbd>L</kbd> for the list of lessons, or stay and keep experimenting.")
+    }
+    return [headline, results, next]
   }
 }

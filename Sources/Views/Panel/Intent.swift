@@ -1,5 +1,6 @@
 import Engine
 import Sessions
+import TUI
 
 /// A change that a panel asks its owner to make.
 package enum Intent: Sendable {
@@ -8,6 +9,8 @@ package enum Intent: Sendable {
   case focus(PanelID)
   /// Closes the current view, so that the main area shows the cluster diagram again.
   case closeView
+  /// Does what a key would do.
+  case press(Key)
   /// Opens the command prompt, prefilled with the given text.
   case prompt(String)
   /// Runs a command as if the learner had typed it, so that it counts toward the lesson's task.

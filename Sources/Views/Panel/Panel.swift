@@ -14,8 +14,11 @@ protocol Panel: Sendable {
   /// a lesson opens it.
   static func availability(in context: ViewContext) -> Availability
 
-  /// The space that the panel wants next to the cluster, or nil to leave that to the layout.
+  /// The space that the panel wants next to the diagram, or nil for a few rows below it.
   var preferredSize: PreferredSize? { get }
+
+  /// Returns whether the panel has nothing to show yet. An empty panel stays off the screen, and Tab skips it.
+  func isEmpty(in context: ViewContext) -> Bool
 
   /// Updates the panel's caches. This is called after every change to the run or the screen.
   mutating func refresh(in context: ViewContext)
@@ -39,6 +42,7 @@ protocol Panel: Sendable {
 extension Panel {
   static func availability(in context: ViewContext) -> Availability { context.isRequested(id) ? .all : [] }
   var preferredSize: PreferredSize? { nil }
+  func isEmpty(in context: ViewContext) -> Bool { false }
   mutating func refresh(in context: ViewContext) {}
   func isLoading(in context: ViewContext) -> Bool { false }
   func describe(in context: ViewContext) -> [String] { [] }
@@ -69,6 +73,20 @@ struct PreferredSize: Equatable, Sendable {
 
   /// The narrowest width at which the content is still readable.
   var minimumWidth: Int
+
+  /// Whether the panel is a column, which goes beside the diagram. Other panels go below it if they can.
+  var isNarrow = false
+
+  /// The fewest rows in which the content is still readable.
+  var minimumHeight: Int { min(size.height, max(5, size.height / 2)) }
+
+  /// The space for a panel that has no preference.
+  static let standard = PreferredSize(size: Size(60, 10), minimumWidth: 36)
+
+  /// Returns the space for a narrow panel.
+  static func column(width: Int = 36, rows: Int) -> PreferredSize {
+    PreferredSize(size: Size(width, rows), minimumWidth: width, isNarrow: true)
+  }
 }
 
 /// The state that all panels share while one frame is drawn.

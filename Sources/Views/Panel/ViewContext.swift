@@ -22,8 +22,6 @@ package struct ViewContext {
   /// The panel in the screen's main area. It's normally the cluster diagram.
   let stage: PanelID
 
-  private let isSpaceTimeDismissed: Bool
-
   /// The panels that the lesson opens besides the cluster, most important first.
   package let lessonPanels: [PanelID]
 
@@ -66,7 +64,6 @@ package struct ViewContext {
     self.progress = progress
     focus = workspace.focus
     stage = workspace.stage
-    isSpaceTimeDismissed = workspace.isSpaceTimeDismissed
     lessonPanels = (lesson?.layout.panels ?? []).compactMap(PanelID.init(named:)).filter { $0 != .diagram }
       .uniqued()
   }
@@ -117,15 +114,10 @@ package struct ViewContext {
   // MARK: The screen
 
   /// The panel that gets focus after something is selected.
-  package var homePanel: PanelID { focus == .spaceTime && showsSpaceTime ? .spaceTime : stage }
+  package var homePanel: PanelID { stage }
 
-  /// Whether the space-time diagram is visible. In free play, it opens automatically if it fits.
-  package var showsSpaceTime: Bool {
-    stage == .spaceTime || lesson == nil && !isSpaceTimeDismissed && stage == .diagram && fitsBothDiagrams
-  }
-
-  /// Whether the cluster and the space-time diagram fit on the screen together.
-  package var fitsBothDiagrams: Bool { ScreenLayout.fitsBothDiagrams(size, hasLesson: lesson != nil) }
+  /// Whether the space-time diagram is open.
+  package var showsSpaceTime: Bool { stage == .spaceTime }
 
   /// The number of rows that Page Up and Page Down move in the panel that's handling an event.
   var pageHeight: Int { max(1, (rect?.height ?? 10) - 3) }

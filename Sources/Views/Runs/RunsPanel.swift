@@ -40,6 +40,8 @@ struct RunsPanel: Panel {
   /// The table's size. It doesn't change during playback, so that the layout holds still.
   private(set) var preferredSize: PreferredSize? = PreferredSize(size: Size(24, 5), minimumWidth: 22)
 
+  func isEmpty(in context: ViewContext) -> Bool { context.session.bookmarks.isEmpty }
+
   private func tableRows(of session: Session) -> [RunTable.Row] {
     if let cache, cache.isValid(for: session) { return cache.rows }
     return table.rows(of: session)

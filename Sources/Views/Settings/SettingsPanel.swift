@@ -40,7 +40,7 @@ struct SettingsPanel: Panel {
     guard isOpen(in: context) else { return }
     let count = Self.settings(in: context).count
     selected = selected.clamped(toLast: count - 1)
-    preferredSize = PreferredSize(size: Size(26, count + 2), minimumWidth: 26)
+    preferredSize = .column(rows: count + 2)
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {

@@ -12,7 +12,7 @@ struct SpaceTimePanel: Panel {
     id: .spaceTime, title: "Space-time", traits: [.supportsViewpoint, .primary],
     view: ViewInfo(
       name: "space-time", parseArgument: { $0.take(word: "turned") ? "turned" : "" },
-      cycle: { _ in ["", "turned"] }, placement: .stage),
+      cycle: { _ in ["", "turned"] }),
     keys: [
       PanelKey(
         key: .enter, help: "pick two events, then 1 before, 2 after, 3 concurrent", label: "pick",
@@ -52,6 +52,8 @@ struct SpaceTimePanel: Panel {
       traceCount = world.traceCount
     }
   }
+
+  let preferredSize: PreferredSize? = PreferredSize(size: Size(100, 28), minimumWidth: 70)
 
   static func availability(in context: ViewContext) -> Availability { context.showsSpaceTime ? .all : [] }
 

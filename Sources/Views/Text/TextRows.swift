@@ -14,9 +14,10 @@ package struct TextRows {
 
   let width: Int
   private let theme: Theme
-  package private(set) var rows: [Row] = []
+  package private(set) var rows: [Row]
 
-  package init(width: Int, theme: Theme) {
+  package init(_ rows: [Row] = [], width: Int, theme: Theme) {
+    self.rows = rows
     self.width = max(1, width)
     self.theme = theme
   }
@@ -40,12 +41,24 @@ package struct TextRows {
     _ text: String, prefix: [Span] = [], style: Style = .plain, fill: Style? = nil, isSelected: Bool = false
   ) {
     let indent = prefix.reduce(0) { $0 + $1.text.columns }
-    for (index, line) in TextFlow(text, width: max(1, width - indent)).lines.enumerated() {
+    for (index, line) in TextFlow(Self.padKeys(in: text), width: max(1, width - indent)).lines.enumerated() {
       let margin = index == 0 ? prefix : [Span(String(repeating: " ", count: indent), fill ?? .plain)]
-      let body = line.runs.map { Span($0.text, theme.style($0.emphasis, on: style)) }
+      let body = line.runs.map { run in
+        let text = run.emphasis == .key ? run.text.replacing(Self.keyPadding, with: " ") : run.text
+        return Span(text, theme.style(run.emphasis, on: style))
+      }
       rows.append(
         Row(spans: indent > 0 ? margin + body : body, fill: fill, isSelected: isSelected && index == 0))
     }
+  }
+
+  /// A non-breaking space, which keeps a key cap in one piece while the text is wrapped.
+  private static let keyPadding = "\u{A0}"
+
+  private static func padKeys(in text: String) -> String {
+    guard text.utf8.contains(UInt8(ascii: "<")) else { return text }
+    return text.replacing("<kbd>", with: "<kbd>" + keyPadding).replacing(
+      "</kbd>", with: keyPadding + "</kbd>")
   }
 
   /// Wraps and appends text whose first `labelWidth` characters are a label in a different style.
@@ -87,7 +100,7 @@ extension Theme {
     case .none: base
     case .strong: base.adding(.bold)
     case .code: base.attributes.contains(.reverse) ? base : style(.focusedFrame)
-    case .key: style(.accent).adding(.bold).adding(.reverse)
+    case .key: palette.keyCap
     }
   }
 

@@ -65,6 +65,15 @@ package struct Palette: Equatable, Sendable {
     }
   }
 
+  /// The style of a key's name.
+  package var keyCap: Style {
+    switch variant {
+    case .dark, .light:
+      Style(foreground: style(.accent).foreground, background: neutralFill.background, attributes: .bold)
+    case .eightColor, .eightColorLight, .mono: Style(attributes: .reverse)
+    }
+  }
+
   /// The style of everything behind a dialog.
   package var dimmed: Style {
     switch variant {

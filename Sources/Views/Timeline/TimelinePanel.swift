@@ -27,7 +27,6 @@ struct TimelinePanel: Panel {
         bands: [], markers: [], now: context.now, latest: context.now, branch: context.session.branchName,
         theme: theme)
     pane.isFocused = isFocused
-    pane.isBottomBorderCovered = ScreenLayout.statusCoversBottomBorder(ofTimeline: rect, on: context.size)
     return pane
   }
 

@@ -8,7 +8,13 @@ import TUI
 /// The stage is the large area that normally shows the cluster diagram. In "a node's view", the screen shows
 /// only what one node, the viewpoint, could know.
 package struct Workspace: Sendable {
-  package var focus = PanelID.diagram
+  package var focus = PanelID.diagram {
+    didSet { if !Self.permanentPanels.contains(focus) { detail = focus == stage ? nil : focus } }
+  }
+
+  /// The last panel that appeared because it got focus. It stays when focus moves to the diagram, so that the
+  /// learner can select one node after another with the inspector open.
+  package var detail: PanelID?
 
   /// Whether the focused panel fills the screen.
   package var isZoomed = false
@@ -16,14 +22,14 @@ package struct Workspace: Sendable {
   /// The panel on the stage.
   package var stage = PanelID.diagram
 
-  /// Whether the learner closed the space-time diagram on a screen where it opens automatically.
-  package var isSpaceTimeDismissed = false
-
   /// The panel in which the mouse button is being held down.
   package var draggedPanel: PanelID?
 
   /// One instance of each of `panelTypes`, in the same order.
   var panels: [any Panel] = panelTypes.map { $0.init() }
+
+  /// The panels that have a place of their own in the layout.
+  private static let permanentPanels: [PanelID] = [.diagram, .lesson, .timeline]
 
   package init() {}
 
@@ -123,32 +129,46 @@ package struct Workspace: Sendable {
   /// Returns where each panel goes, on the context's screen unless another size is given.
   package func layout(for size: Size? = nil, in context: ViewContext) -> ScreenLayout {
     let size = size ?? context.size
-    let lessonPane = LessonPane(in: context)
-    var isTextPage = false
-    var isOpenGoal = false
-    switch context.lesson?.page.task {
-    case .question: isTextPage = true
-    case .read: isTextPage = context.lesson?.isFinished == false
-    case .goal: isOpenGoal = context.lesson?.taskState == .open
-    default: break
-    }
-    let isAuthoring = context.authoringProblems != nil
-    let world = context.world
-    // The timeline has an extra row for epochs, and one for each of the first three other branches.
-    let timelineRows =
-      (world.schema.description.epochField == nil ? 4 : 5) + min(3, context.session.branches.count - 1)
+    let fillsScreen = isZoomed || ScreenLayout.fitsOnlyOnePanel(size)
     return ScreenLayout(
-      size, open: Set(ids(.open, in: context)), focus: focus, isZoomed: isZoomed,
-      lessonRows: { lessonPane?.minHeight(width: $0) ?? 5 },
-      lessonMayWiden: isTextPage && !isAuthoring,
-      lessonMayFill: (isTextPage || isOpenGoal) && !isAuthoring,
-      stage: stage == .spaceTime ? .diagram : stage, lessonPanels: context.lessonPanels,
-      preferredSizes: context.lessonPanels.reduce(into: [:]) { sizes, id in
-        sizes[id] = id.index.flatMap { panels[$0].preferredSize }
-      },
-      statusRows: context.status.map { StatusBar($0, theme: Theme()).preferredRows(width: size.width) } ?? 1,
-      timelineRows: timelineRows,
-      cardSize: { Arrangement(Topology(world), in: $0.inset(by: 1)).size })
+      size, lesson: fillsScreen ? nil : lessonSpace(for: size, in: context),
+      companions: companions(in: context), zoomed: fillsScreen ? (focus == .timeline ? stage : focus) : nil,
+      statusRows: context.status.map { StatusBar($0, theme: Theme()).preferredRows(width: size.width) } ?? 1)
+  }
+
+  /// Returns how much room the lesson's page needs. Only questions and goals ask for more than usual.
+  private func lessonSpace(for size: Size, in context: ViewContext) -> ScreenLayout.LessonSpace? {
+    guard let lesson = context.lesson else { return nil }
+    var space = ScreenLayout.LessonSpace()
+    let isQuestion = if case .question = lesson.page.task { true } else { false }
+    guard isQuestion || lesson.goal != nil || lesson.isFinished, let pane = LessonPanel().pane(in: context)
+    else { return space }
+    func form(_ width: Int) -> LessonPane.Form { width < size.width ? .column : .strip }
+    if isQuestion || lesson.isFinished {
+      space.preferredRows = { pane.fullHeight(width: $0, form: form($0)) }
+    } else if pane.view.goalParts.count > 3 {
+      space.preferredRows = { _ in pane.view.goalParts.count + 4 }
+    }
+    if lesson.isQuestionOpen { space.requiredRows = { pane.taskHeight(width: $0, form: form($0)) } }
+    return space
+  }
+
+  /// Returns the panels to show with the diagram, most important first.
+  private func companions(in context: ViewContext) -> [ScreenLayout.Companion] {
+    let open = ids(.open, in: context)
+    let required = [focus, stage] + open.filter { $0 == .conditions }
+    // The picture matters most while a lesson's run is under way.
+    let isWatching = context.lesson?.taskState == .open && context.lesson?.runEnd != nil
+    let candidates = required + [detail].compactMap { $0 } + context.lessonPanels.filter(open.contains)
+    return candidates.uniqued().compactMap { id in
+      guard !Self.permanentPanels.contains(id), let panel = id.index.map({ panels[$0] }),
+        id == focus || !panel.isEmpty(in: context)
+      else { return nil }
+      let optionalPriority: ScreenLayout.Companion.Priority = isWatching && id != detail ? .low : .normal
+      return ScreenLayout.Companion(
+        id: id, space: panel.preferredSize ?? .standard,
+        priority: required.contains(id) ? .required : optionalPriority)
+    }
   }
 
   private func ids(_ availability: Availability, in context: ViewContext) -> [PanelID] {
@@ -160,20 +180,14 @@ package struct Workspace: Sendable {
   /// Puts a view on the stage and focuses it, unless the learner is in the middle of answering a question.
   package mutating func show(_ view: StagedView, in context: ViewContext) {
     stage = view.panel
-    isSpaceTimeDismissed = view == .cluster && context.showsSpaceTime && context.fitsBothDiagrams
+    detail = nil
     if focus != .lesson || context.lesson?.isQuestionOpen != true { focus = stage }
   }
 
-  /// Returns the panel that the lesson wants on the stage, on a screen of the given size.
-  package func lessonStage(for size: Size, in context: ViewContext) -> PanelID {
-    let layout = context.lesson?.layout
-    // Ordering a history by hand needs the whole stage.
-    if layout?.judge == .learner, context.lessonPanels.contains(.history) { return .history }
-    let panel = context.lessonPanels.first { id in
-      guard let view = id.info?.view else { return false }
-      return layout?.showsCluster == false || view.placement.takesStage(on: size)
-    }
-    return panel ?? .diagram
+  /// Returns the view that the lesson opens, even if it has to replace the diagram.
+  package func lessonStage(in context: ViewContext) -> PanelID {
+    if context.lesson?.layout.judge == .learner, context.lessonPanels.contains(.history) { return .history }
+    return context.lessonPanels.contains(.spaceTime) ? .spaceTime : .diagram
   }
 
   /// Returns the view that `v` switches to.
@@ -181,7 +195,7 @@ package struct Workspace: Sendable {
     var views = PanelInfo.all.flatMap { info in
       (info.view?.cycle(context) ?? []).map { StagedView(panel: info.id, argument: $0) }
     }
-    let lessonView = StagedView(panel: lessonStage(for: context.size, in: context))
+    let lessonView = StagedView(panel: lessonStage(in: context))
     if !views.contains(lessonView) { views.insert(lessonView, at: 1) }
     let current = StagedView(panel: stage, argument: status(of: stage, in: context).viewArgument)
     return views.cycle(from: current, by: 1) ?? .cluster
@@ -197,17 +211,16 @@ package struct Workspace: Sendable {
   /// Returns the panels that Tab visits: the one on the stage and those with the `primary` trait, then the
   /// lesson's, then the rest.
   package func tabOrder(in context: ViewContext) -> [PanelID] {
-    let focusable = ids(.focusable, in: context).filter { $0 != .diagram || showsCluster(in: context) }
+    let focusable = ids(.focusable, in: context).filter { id in
+      if id == .diagram { return stage == .diagram || layout(in: context)[.diagram] != nil }
+      return id == focus || !isEmpty(id, in: context)
+    }
     let primary = focusable.filter { $0 == stage || $0.info?.traits.contains(.primary) == true }
     return (primary + context.lessonPanels.filter(focusable.contains) + focusable).uniqued()
   }
 
-  private func showsCluster(in context: ViewContext) -> Bool {
-    switch stage {
-    case .diagram: true
-    case .spaceTime: context.fitsBothDiagrams
-    default: layout(in: context)[.diagram] != nil
-    }
+  private func isEmpty(_ id: PanelID, in context: ViewContext) -> Bool {
+    id.index.map { panels[$0].isEmpty(in: context) } ?? true
   }
 
   /// Describes how to reach a panel that the lesson opened but that doesn't fit on the screen. The result

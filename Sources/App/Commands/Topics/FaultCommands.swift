@@ -104,8 +104,7 @@ struct EditPartitionCommand: UserCommand {
   func run(in play: inout Play) -> CommandOutcome? {
     var editor = PartitionEditor(play.roster)
     let stage = play.workspace.stage
-    let showsCluster = stage == .diagram || stage == .spaceTime && play.context.fitsBothDiagrams
-    if !showsCluster {
+    if stage != .diagram, play.layout[.diagram] == nil {
       editor.replacedPanel = stage
       play.workspace.stage = .diagram
     }

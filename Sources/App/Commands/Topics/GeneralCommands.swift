@@ -98,6 +98,17 @@ struct CloseCommand: UserCommand {
       play.apply(.closeView)
       return nil
     }
+    if play.workspace.detail != nil, !play.workspace.isZoomed {
+      play.workspace.detail = nil
+      play.workspace.focus = play.context.homePanel
+      return .message("")
+    }
+    if play.workspace.stage != play.workspace.lessonStage(in: play.context), play.workspace.stage != .diagram,
+      focus == .diagram
+    {
+      play.apply(.closeView)
+      return nil
+    }
     if play.player.viewpoint != nil {
       play.player.viewpoint = nil
       return .message("Showing everything again.")

@@ -29,6 +29,7 @@ struct ConfirmCommand: UserCommand {
     {
       return .redirect(DeliverCommand(messages: [name], selectsNext: true))
     }
+    if play.hasScreen, play.send(.advance, to: .lesson) != nil { return nil }
     if let end = Self.pendingGradedRunEnd(in: play) {
       // The first press starts the graded run, and the second skips to its end.
       let hasStarted = play.session.now > .zero || play.player.isPlaying
@@ -64,9 +65,7 @@ struct NextCommand: SimpleCommand {
       return .message("Free play has no next step. Press L for the lessons.")
     }
     if lesson.isFinished { return .request(play.nextLesson?.request ?? .openMenu) }
-    if play.hasScreen, play.send(.advance, to: .lesson) != nil {
-      return .message("Press Enter to keep reading.")
-    }
+    if play.hasScreen, lesson.taskState == .done, play.send(.advance, to: .lesson) != nil { return nil }
     if lesson.isQuestionOpen {
       play.workspace.focus = .lesson
       return .redirect(SubmitAnswerCommand())
@@ -166,7 +165,6 @@ struct HintCommand: SimpleCommand {
       play.workspace.focus = .lesson
       play.show(problem.map { .message($0) } ?? .messageRepeatingPage("Press H for another hint."))
     }
-    // This comes last, because the status line's height affects how far the page has to scroll.
     play.send(.hintRevealed, to: .lesson)
     return nil
   }

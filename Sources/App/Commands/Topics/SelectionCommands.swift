@@ -104,6 +104,7 @@ struct CycleFocusCommand: UserCommand {
     if let outcome = play.player.mode.comparison?.highlightOtherRun() { return outcome }
     let order = play.workspace.tabOrder(in: play.context)
     let current = order.firstIndex(of: play.workspace.focus) ?? 0
+    play.workspace.detail = nil
     if let next = order.indices.cycle(from: current, by: step) { play.workspace.focus = order[next] }
     play.refreshPanels()
     return .focusChanged

@@ -52,6 +52,7 @@ struct AllEventsCommand: UserCommand {
     let isOpen = play.workspace.isZoomed && play.workspace.focus == .events
     play.workspace.isZoomed = !isOpen
     play.workspace.focus = isOpen ? play.context.homePanel : .events
+    play.workspace.detail = nil
     return nil
   }
 }
