@@ -10,6 +10,8 @@ public struct Diagram: Sendable {
   /// The main figure, optionally followed by a second one that's drawn if there's room for it.
   public var figures: [any Figure]
 
+  public var messages = MessageCaptions()
+
   public init(headlines: [Headline] = [], _ figures: any Figure...) {
     self.headlines = headlines
     self.figures = figures

@@ -88,6 +88,9 @@ package struct Scene: Sendable {
   /// The most recent loss in each direction, going back at most `lossDisplayDuration`.
   package var losses: [Loss] = []
 
+  /// The message that arrived most recently, unless that was more than a few events ago.
+  package var lastDelivery: MessageName?
+
   /// The links that have a fault or are partitioned.
   package var links: [Direction: LinkView] = [:]
 
@@ -161,6 +164,8 @@ package struct Scene: Sendable {
       losses.append(Loss(message: message, time: record.time, reason: record.lossReason ?? .random))
     }
     losses.reverse()
+    let delivery = (0..<world.traceCount).suffix(8).last { world.traceKind($0) == .receive }
+    lastDelivery = delivery.flatMap { world.traceEvent($0).message }
   }
 
   package func node(_ id: NodeID) -> NodeView? { index(of: id).map { nodes[$0] } }

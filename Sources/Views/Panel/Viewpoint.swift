@@ -11,6 +11,7 @@ extension Scene {
     nodes = nodes.map { $0.id == id ? $0.seenByItself(clock: localClock) : $0.redacted }
     inFlightMessages = []
     losses = []
+    lastDelivery = nil
     links = [:]
     sides = []
     history = history.filter { $0.client == id }.map { $0.withLocalTimes(from: localClock) }

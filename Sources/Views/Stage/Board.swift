@@ -73,9 +73,10 @@ struct Board {
 
   /// Writes an optional remark in blank space next to `anchor`. Returns its area, or nil if there's no room.
   @discardableResult
-  mutating func annotate(_ caption: Caption, near anchor: Rect) -> Rect? {
+  mutating func annotate(_ caption: Caption, near anchor: Rect, within area: Rect? = nil) -> Rect? {
     for text in caption.wordings {
       let spots = Self.spots(width: text.columns, around: anchor)
+        .filter { $0.intersection(area ?? bounds) == $0 }
       guard let spot = spots.first(where: isBlank) else { continue }
       return write(text, caption.state, at: Point(spot.x, spot.y))
     }
@@ -120,11 +121,16 @@ struct Board {
     (area.y..<area.maxY).allSatisfy { y in (area.x..<area.maxX).allSatisfy { isFree(Point($0, y)) } }
   }
 
-  /// Returns whether nothing at all is drawn in a one-row area, and no text touches either end of it.
+  /// Returns whether a one-row area holds nothing but dotted idle links, and no text touches either end.
   func isBlank(_ area: Rect) -> Bool {
     let ends = [Point(area.x - 1, area.y), Point(area.maxX, area.y)]
     return isFree(area) && ends.allSatisfy { !bounds.contains($0) || isFree($0) }
-      && (area.x..<area.maxX).allSatisfy { canvas[Point($0, area.y)].scalar == " " }
+      && (area.x..<area.maxX).allSatisfy { isBackground(canvas[Point($0, area.y)]) }
+  }
+
+  private func isBackground(_ cell: Cell) -> Bool {
+    let isDotted = cell.scalar == "·" || DottedLine.isBraille(cell.scalar)
+    return cell.scalar == " " || isDotted && cell.style == theme.style(.wire)
   }
 
   private func offset(of point: Point) -> Int { (point.y - bounds.y) * bounds.width + point.x - bounds.x }

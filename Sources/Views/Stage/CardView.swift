@@ -61,6 +61,15 @@ struct CardView {
     return area
   }
 
+  /// Draws as many lines as fit in `rect`, centered and without gauges, to go beneath a chip.
+  func drawCaptions(on board: inout Board, in rect: Rect) {
+    for (row, line) in lines.filter({ $0.gauge == nil }).prefix(rect.height).enumerated() {
+      guard let text = line.caption.wording(fitting: rect.width) else { continue }
+      let center = Point(rect.x + rect.width / 2, rect.y + row)
+      board.write([Span(text, style(line.caption.state))], at: center, .center)
+    }
+  }
+
   /// Draws the box with as many lines as fit in `rect`, which needs at least two rows.
   func draw(on board: inout Board, in rect: Rect) {
     if rect.intersection(board.bounds) != rect || rect.width < chipWidth + 2 {

@@ -17,6 +17,12 @@ package struct StageMap: Sendable {
   /// The cells that a message passes through, from its sender to its receiver.
   private var routes: [Direction: [Point]] = [:]
 
+  /// The boxes of nodes that have no fixed routes. Messages between two of them travel in a straight line.
+  var anchors: [NodeID: Rect] = [:]
+
+  /// The marks of lost messages.
+  var losses: [(cell: Point, loss: Loss)] = []
+
   /// The links that are drawn even when they're idle.
   package private(set) var drawnLinks: [Direction] = []
 
@@ -38,7 +44,14 @@ package struct StageMap: Sendable {
   }
 
   func route(_ direction: Direction) -> [Point]? {
-    routes[direction] ?? routes[direction.reversed]?.reversed()
+    routes[direction] ?? routes[direction.reversed]?.reversed() ?? line(direction)?.cells
+  }
+
+  /// Returns the straight line between two nodes, or nil unless both have anchors with space between them.
+  func line(_ direction: Direction) -> DottedLine? {
+    guard let source = anchors[direction.from], let target = anchors[direction.to] else { return nil }
+    let line = DottedLine(from: source, to: target)
+    return line.cells.isEmpty ? nil : line
   }
 
   /// Returns the index of the cell at which a blocked message stops: just before a wall, or else halfway.

@@ -34,10 +34,11 @@ package struct StagePane: Pane {
       for (figure, area) in arrangeFigures(in: rest) { figure.draw(on: &board, in: area) }
     }
     options.spotlight.drawCallout(on: &board)
+    LinkMarks.draw(on: &board)
     // Holding on to the messages or the history would force a copy of the trace when it grows.
     board.scene.inFlightMessages = []
     board.scene.history = []
-    return Backdrop(board: board, origin: Point(rect.x, rect.y))
+    return Backdrop(board: board, captions: diagram.messages, origin: Point(rect.x, rect.y))
   }
 
   /// Puts the second figure below the main one if both fit, or else beside it, or else leaves it out.
@@ -62,6 +63,7 @@ package struct StagePane: Pane {
 /// The part of a frame that doesn't move.
 struct Backdrop {
   let board: Board
+  let captions: MessageCaptions
 
   /// Where the board's top left corner is on the screen.
   let origin: Point
@@ -69,7 +71,7 @@ struct Backdrop {
   /// Draws the backdrop with messages on top of it.
   func draw(_ messages: [MessageView], on canvas: inout Canvas) {
     var board = board
-    Traffic(messages: board.options.viewpoint == nil ? messages : []).draw(on: &board)
+    Traffic(messages: board.options.viewpoint == nil ? messages : [], captions: captions).draw(on: &board)
     board.theme.applyASCIIFallback(&board.canvas, in: board.bounds)
     canvas.put(board.canvas, at: origin)
     if let cursor = board.canvas.cursor { canvas.cursor = Point(origin.x + cursor.x, origin.y + cursor.y) }

@@ -48,6 +48,8 @@ struct RaftServer<Host: RaftHost>: Sendable {
   private var lastHeartbeat = Instant.zero
   /// On a leader: when each follower last replied.
   private var lastReplyTimes: [NodeID: Instant] = [:]
+  /// On a leader: when it last sent a round of heartbeats.
+  private var lastRoundTime = Instant.zero
   private(set) var observations = RaftObservations()
 
   init(id: NodeID, servers: [NodeID], config: RaftConfig, disk: RaftDisk<Host.Command>) {
@@ -64,6 +66,12 @@ struct RaftServer<Host: RaftHost>: Sendable {
   /// leader or `peer` is this server.
   func matchIndex(of peer: NodeID) -> Int? {
     role == .leader && peer != id ? matchIndex[peer, default: 0] : nil
+  }
+
+  /// On a leader: the followers that had replied recently when it last sent heartbeats.
+  var responsivePeers: [NodeID] {
+    let window = max(config.electionTimeout, config.heartbeatInterval * 2)
+    return peers.filter { lastRoundTime - lastReplyTimes[$0, default: .zero] < window }
   }
 
   /// Returns the highest value that a majority has reached, given each peer's value and this server's own.
@@ -263,6 +271,7 @@ struct RaftServer<Host: RaftHost>: Sendable {
 
   private mutating func sendHeartbeats(_ io: inout Effects<Host>) {
     round += 1
+    lastRoundTime = io.monotonic
     for peer in peers { replicate(to: peer, &io) }
     io.setTimer(Host.timer(.heartbeat), after: config.heartbeatInterval)
   }

@@ -1,0 +1,130 @@
+import Engine
+
+/// Peers around a ring, with their clients outside it. A partition moves each one to its side of a wall.
+public struct Cluster: Figure {
+  /// A node or a client.
+  public struct Member: Equatable, Sendable {
+    public var card: Card
+
+    /// One character that stands in for the card's lines when only the name fits. The legend explains it.
+    public var mark: String
+
+    /// What this member believes about others. It's shown in this member's view, instead of the remarks.
+    public var beliefs: [Remark]
+
+    public init(_ card: Card, mark: String = "", beliefs: [Remark] = []) {
+      self.card = card
+      self.mark = mark
+      self.beliefs = beliefs
+    }
+  }
+
+  /// A few words next to a member, which are left out if there's no room.
+  public struct Remark: Equatable, Sendable {
+    public let node: NodeID
+    public let caption: Caption
+
+    public init(_ caption: Caption, about node: NodeID) {
+      self.node = node
+      self.caption = caption
+    }
+  }
+
+  /// A link that's in use, and so is drawn even between messages.
+  public struct Link: Hashable, Sendable {
+    public let from: NodeID
+    public let to: NodeID
+    public let state: State
+
+    public init(_ from: NodeID, _ to: NodeID, state: State = .muted) {
+      self.from = from
+      self.to = to
+      self.state = state
+    }
+  }
+
+  public var nodes: [Member]
+  public var clients: [Member] = []
+  public var links: [Link]
+  public var remarks: [Remark]
+
+  /// What the members' marks mean.
+  public var legend: [Caption] = []
+
+  /// The most lines that a node's card ever has. It's fixed so that the layout holds still as cards change.
+  public let lineCount: Int
+
+  /// Creates a cluster of the given nodes, and adds the world's clients with their latest requests.
+  public init(
+    _ nodes: [Member], lineCount: Int, links: [Link] = [], remarks: [Remark] = [], in world: any World
+  ) {
+    self.nodes = nodes
+    self.lineCount = lineCount
+    self.links = links
+    self.remarks = remarks
+    let roster = world.roster
+    let operations = roster.clients.isEmpty ? [] : world.latestOperations
+    for id in roster.ids where roster.isClient(id) {
+      let operation = operations.last { $0.client == id }
+      clients.append(Member(Card(client: id, latest: operation)))
+      let nearestNode = roster.client(id).flatMap { roster.id(named: $0.nearestNode) }
+      if let server = operation?.node ?? nearestNode { self.links.append(Link(id, server)) }
+    }
+  }
+
+  public func seen(by viewpoint: NodeID) -> Cluster {
+    func redacted(_ member: Member) -> Member {
+      member.card.node == viewpoint ? member : Member(Card(member.card.node))
+    }
+    var cluster = self
+    cluster.nodes = nodes.map(redacted)
+    cluster.clients = clients.map(redacted)
+    cluster.links = []
+    cluster.remarks = nodes.first { $0.card.node == viewpoint }?.beliefs ?? []
+    return cluster
+  }
+
+  public func sentences(in roster: Roster) -> [String] {
+    (nodes + clients).compactMap { $0.card.sentence(in: roster) }
+      + remarks.map { "\(roster.name($0.node)): \($0.caption.text)." }
+  }
+}
+
+extension World {
+  /// The last few dozen operations, oldest first. Unlike `history`, its cost doesn't grow with the run.
+  public var latestOperations: [Operation] { (0..<operationCount).suffix(48).map(operation) }
+}
+
+extension Card {
+  /// Creates a client's card, which says how its latest request went and what it was about.
+  fileprivate init(client: NodeID, latest operation: Operation?) {
+    guard let operation else {
+      self.init(client, [Line("idle client", or: "client", state: .muted)])
+      return
+    }
+    let arguments = operation.words.dropFirst().map(\.text)
+    let subject = arguments.joined(separator: operation.effect == .write ? "=" : " ")
+    let details = Line(Caption(subject, or: arguments.last ?? "", "", state: .muted))
+    self.init(client, [Line(operation.outcomeCaption)] + (subject.isEmpty ? [] : [details]))
+  }
+}
+
+extension Operation {
+  fileprivate var outcomeCaption: Caption {
+    switch status {
+    case .pending:
+      return attempts > 1
+        ? Caption("retrying \(kind)", or: "retrying", state: .waiting)
+        : Caption("\(kind) pending", or: "waiting", state: .waiting)
+    case .ok:
+      guard let output, output != .none else {
+        return effect == .read
+          ? Caption("read found nothing", or: "read ok", state: .good)
+          : Caption("\(kind) acknowledged", or: "\(kind) acked", "\(kind) ok", "ok", state: .good)
+      }
+      return Caption("\(kind) got \(output)", or: "got \(output)", "\(kind) ok", "ok", state: .good)
+    case .timeout: return Caption("\(kind) timed out", or: "timed out", state: .bad)
+    case .refused, .unknown, .other: return Caption("\(kind) \(status.text)", or: status.text, state: .bad)
+    }
+  }
+}

@@ -1,0 +1,174 @@
+import Diagrams
+import Engine
+
+extension Raft: Illustrated {
+  static func diagram(of run: Simulation<Raft>, topics: [String]) -> Diagram {
+    let overview = RaftOverview(run)
+    var diagram = Diagram(headlines: [overview.leadership, overview.writes], overview.cluster)
+    diagram.messages = MessageCaptions(caption: caption)
+    return diagram
+  }
+
+  @Sendable private static func caption(for message: MessageView) -> Caption? {
+    let isGranted = { message[field: "granted"] == .bool(true) }
+    switch message.name.kind {
+    case "requestVote": return Caption("RequestVote", state: .waiting)
+    case "preVote": return Caption("PreVote", state: .waiting)
+    case "voteReply", "preVoteReply":
+      return isGranted()
+        ? Caption("vote granted", or: "granted", state: .good)
+        : Caption("vote denied", or: "denied", state: .bad)
+    case "appendEntries":
+      return message[field: "entries"] == .list([])
+        ? Caption("heartbeat", state: .muted) : Caption("AppendEntries", or: "append", state: .strong)
+    case "appendReply":
+      return message[field: "ok"] == .bool(true)
+        ? Caption("ack", state: .muted) : Caption("rejected", state: .bad)
+    case "forward": return "forwarded"
+    default: return nil
+    }
+  }
+}
+
+/// Who leads a Raft cluster, and how its writes are doing.
+private struct RaftOverview {
+  private typealias Server = RaftServer<Raft.Store>
+
+  private let run: Simulation<Raft>
+
+  /// The servers that aren't down.
+  private let servers: [Server]
+
+  /// The servers that think they're the leader, from the oldest term to the newest.
+  private let leaders: [Server]
+
+  init(_ run: Simulation<Raft>) {
+    self.run = run
+    servers = run.replicas.compactMap(\.process?.raft)
+    leaders = servers.filter { $0.role == .leader }.sorted { $0.disk.currentTerm < $1.disk.currentTerm }
+  }
+
+  private var size: Int { run.roster.nodes.count }
+  private var majority: Int { size / 2 + 1 }
+  private func name(_ id: NodeID) -> String { run.roster.name(id) }
+
+  // MARK: Headlines
+
+  var leadership: Headline {
+    if leaders.count > 1 {
+      let terms = leaders.map { "\(name($0.id)) in term \($0.disk.currentTerm)" }
+      let isUnsafe = Set(leaders.map(\.disk.currentTerm)).count < leaders.count
+      return Headline(
+        "\(leaders.count)", "leaders at once", detail: terms.joined(separator: ", "),
+        state: isUnsafe ? .bad : .waiting)
+    }
+    let hasQuorum = leaders.contains { $0.responsivePeers.count + 1 >= majority }
+    let candidate = servers.filter { $0.role == .candidate }
+      .max { ($0.disk.currentTerm, $0.votes.count) < ($1.disk.currentTerm, $1.votes.count) }
+    if let candidate, !hasQuorum {
+      return Headline(
+        "\(candidate.votes.count)", unit: "of \(size)", "votes for \(name(candidate.id))",
+        detail: "it needs \(majority) to win", state: .waiting, knownTo: candidate.id)
+    }
+    guard let leader = leaders.last else {
+      return servers.count < majority
+        ? Headline("\(servers.count)", unit: "of \(size)", "servers up", detail: "no majority", state: .bad)
+        : Headline("0", "leaders", detail: "a timeout starts an election", state: .waiting)
+    }
+    return Headline(
+      "\(leader.responsivePeers.count + 1)", unit: "of \(size)", "servers with leader \(name(leader.id))",
+      detail: "a majority is \(majority)", state: hasQuorum ? .normal : .bad, knownTo: leader.id)
+  }
+
+  var writes: Headline {
+    let lostCount = lostWriteCount
+    if lostCount > 0 {
+      return Headline("\(lostCount)", "acknowledged \(lostCount == 1 ? "write" : "writes") lost", state: .bad)
+    }
+    if !run.violations.isEmpty {
+      let count = run.violations.count
+      return Headline("\(count)", "safety \(count == 1 ? "guarantee" : "guarantees") broken", state: .bad)
+    }
+    let backlogs = leaders.map { (leader: $0, count: $0.disk.log.count - $0.commitIndex) }
+    if run.system.config.sendTime > .zero, case .int(let rate)? = run.global("throughput") {
+      let backlog = backlogs.last?.count ?? 0
+      return Headline(
+        "\(rate)", "commits per second", detail: "backlog: \(backlog)", state: backlog > 10 ? .bad : .normal)
+    }
+    if let (leader, count) = backlogs.first(where: { $0.count > 0 }) {
+      let prefix = leader.disk.log.prefix(through: leader.disk.log.count)
+      let copies = run.replicas.count { $0.disk?.log.starts(with: prefix) == true }
+      return Headline(
+        "\(count)", "uncommitted \(count == 1 ? "entry" : "entries")",
+        detail: "on \(copies) of \(size) servers", state: .waiting)
+    }
+    let committed = servers.map(\.commitIndex).max() ?? 0
+    return Headline("\(committed)", "\(committed == 1 ? "entry" : "entries") committed")
+  }
+
+  /// How many of the latest acknowledged writes are missing from the most up-to-date log.
+  private var lostWriteCount: Int {
+    let log = run.replicas.compactMap(\.disk?.log).max { $0.lastPosition < $1.lastPosition }
+    let serials = Set(log?.entries.suffix(400).compactMap(\.serial) ?? [])
+    return run.latestOperations.count {
+      $0.effect == .write && $0.isAcknowledged && !serials.contains($0.number)
+    }
+  }
+
+  // MARK: The cluster
+
+  var cluster: Cluster {
+    let members = run.replicas.map { replica in
+      Cluster.Member(replica.process.map { card(for: $0.raft) } ?? Card(replica.id))
+    }
+    let links = servers.compactMap { server in
+      server.leader.flatMap { $0 == server.id ? nil : Cluster.Link($0, server.id) }
+    }
+    let newestTerm = leaders.last?.disk.currentTerm ?? 0
+    let remarks = leaders.compactMap { leader -> Cluster.Remark? in
+      if leader.disk.currentTerm < newestTerm {
+        let caption = Caption("Stale leader, can't commit", or: "Stale leader", "stale", state: .waiting)
+        return Cluster.Remark(caption, about: leader.id)
+      }
+      guard leader.responsivePeers.count + 1 < majority else { return nil }
+      let caption = Caption("No majority, can't commit", or: "No majority", state: .waiting)
+      return Cluster.Remark(caption, about: leader.id)
+    }
+    return Cluster(members, lineCount: 2, links: links, remarks: remarks, in: run)
+  }
+
+  private func card(for server: Server) -> Card {
+    let term = server.disk.currentTerm
+    let tag = Caption("term \(term)", or: "T\(term)", state: .identity(term))
+    let timeout = [Card.Line("election timeout", timer: "election", of: server.id, in: run)].compactMap(
+      \.self)
+    switch server.role {
+    case .leader:
+      return Card(
+        server.id, tag: tag, [Card.Line("LEADER", state: .strong), reach(of: server)], state: .strong)
+    case .candidate, .precandidate:
+      let role = server.role == .candidate ? "CANDIDATE" : "PRE-VOTE"
+      let votes = "\(server.votes.count)/\(majority)"
+      let caption = Caption("\(role) \(votes) votes", or: "\(role) \(votes)", role, state: .waiting)
+      return Card(server.id, tag: tag, [Card.Line(caption)] + timeout, state: .waiting)
+    case .follower:
+      var role = Caption("Follower")
+      if let vote = server.disk.votedFor, server.leader == nil {
+        role = Caption("Follower, voted for \(name(vote))", or: "Follower, voted", "Follower")
+      }
+      return Card(server.id, tag: tag, [Card.Line(role)] + timeout)
+    }
+  }
+
+  /// Says which followers a leader has heard from lately.
+  private func reach(of leader: Server) -> Card.Line {
+    let peers = leader.responsivePeers
+    if peers.count == leader.peers.count {
+      return Card.Line(Caption("reaches everyone", or: "reaches all", "has quorum", state: .muted))
+    }
+    let count = "reaches \(peers.count) of \(leader.peers.count)"
+    if peers.count + 1 >= majority { return Card.Line(count, or: "has quorum", state: .muted) }
+    let names = peers.isEmpty ? "nobody" : "only " + peers.map(name).joined(separator: ", ")
+    return Card.Line("reaches \(names)", or: "no quorum", state: .waiting)
+  }
+}

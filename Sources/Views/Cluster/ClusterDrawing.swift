@@ -1,0 +1,116 @@
+import Diagrams
+import Engine
+import TUI
+
+extension Cluster: DrawableFigure {
+  func minimumSize(in scene: Scene) -> Size { nodes.count <= 5 ? Size(48, 11) : Size(52, 12) }
+
+  func draw(on board: inout Board, in rect: Rect) {
+    let (area, legendRow) = rect.split(bottom: legend.isEmpty || rect.height < 8 ? 0 : 1)
+    let layout = ClusterLayout(self, in: area, scene: board.scene)
+    drawWalls(between: layout.sides, on: &board)
+    for member in nodes + clients {
+      guard let slot = layout.slots[member.card.node] else {
+        board.map.defects.append(.truncated(board.scene.roster.name(member.card.node)))
+        continue
+      }
+      draw(member, in: slot, on: &board)
+    }
+    let showsOnlyNames = nodes.first.flatMap { layout.slots[$0.card.node] }?.format.lines == 0
+    if showsOnlyNames { drawLegend(on: &board, in: legendRow) }
+    drawRemarks(showsOnlyNames ? roleRemarks + remarks : remarks, on: &board, in: rect)
+    drawLinks(on: &board)
+  }
+
+  private func draw(_ member: Member, in slot: ClusterLayout.Slot, on board: inout Board) {
+    var card = member.card
+    let format = slot.format
+    let rect = slot.rect
+    let width = format.isBoxed ? rect.width - 4 : rect.width
+    // A value can be any length, so leave out a line that can't be shortened enough.
+    card.lines.removeAll { $0.caption.wording(fitting: width) == nil }
+    if format.isBoxed {
+      if board.scene.roster.isClient(card.node) { card.tag = Caption("client", state: .muted) }
+      CardView(card, on: board).draw(on: &board, in: rect)
+      board.map.anchors[card.node] = rect
+      return
+    }
+    let name = board.scene.roster.name(card.node)
+    let tag = card.tag?.wording(fitting: rect.width - name.columns - 3).map { " " + $0 }
+    let title = name + (format.lines == 0 ? member.mark : tag ?? "")
+    let view = CardView(card, title: title, on: board)
+    let chip = view.drawChip(on: &board, at: Point(rect.x + rect.width / 2, rect.y), .center)
+    view.drawCaptions(on: &board, in: rect.split(top: 1).1)
+    board.map.anchors[card.node] = chip
+  }
+
+  /// What stands in for the first line of each notable card when there's only room for names.
+  private var roleRemarks: [Remark] {
+    guard legend.isEmpty else { return [] }
+    return nodes.filter { $0.card.state != .normal }.compactMap { member in
+      member.card.lines.first.map { Remark($0.caption, about: member.card.node) }
+    }
+  }
+
+  private func drawRemarks(_ remarks: [Remark], on board: inout Board, in rect: Rect) {
+    // A lesson's callout needs the same space.
+    for remark in remarks where remark.node != board.options.spotlight.callout?.node {
+      guard let anchor = board.map.anchors[remark.node] else { continue }
+      board.annotate(remark.caption, near: anchor, within: rect)
+    }
+  }
+
+  private func drawLegend(on board: inout Board, in row: Rect) {
+    guard !row.isEmpty, board.options.viewpoint == nil else { return }
+    let isRoomy = legend.reduce(0) { $0 + $1.text.columns + 3 } <= row.width
+    let spans = legend.map { Span(" \(isRoomy ? $0.text : $0.shortText)  ", board.theme.style($0.state)) }
+    guard spans.columns <= row.width else { return }
+    board.write(spans, at: Point(row.x + row.width / 2, row.y), .center)
+  }
+
+  // MARK: Partitions
+
+  private func drawWalls(between sides: [ClusterLayout.Side], on board: inout Board) {
+    guard sides.count > 1 else { return }
+    for side in sides.dropFirst() {
+      board.wall(through: (side.area.y - 1..<side.area.maxY).map { Point(side.area.x - 2, $0) })
+    }
+    for (index, side) in sides.enumerated() {
+      guard let caption = sizeCaption(of: side, firstVoter: board.scene.firstVoter),
+        let text = caption.wording(fitting: side.area.width)
+      else { continue }
+      let point = Point(index == 0 ? side.area.maxX - 1 : side.area.x, side.area.y - 1)
+      let label = board.write(text, caption.state, at: point, index == 0 ? .right : .left)
+      let name = "network partition"
+      if index == sides.count - 1, label.width + name.columns + 3 <= side.area.width {
+        board.write(name, .bad, at: Point(label.maxX + 3, label.y))
+      }
+    }
+  }
+
+  /// Returns a label such as `minority: 2 of 5`, or nil for a side that has only clients.
+  private func sizeCaption(of side: ClusterLayout.Side, firstVoter: Int?) -> Caption? {
+    guard !side.nodes.isEmpty else { return nil }
+    let count = side.nodes.count { $0.index >= firstVoter ?? 0 }
+    let total = nodes.count { $0.card.node.index >= firstVoter ?? 0 }
+    let size = "\(count) of \(total)"
+    guard firstVoter != nil else { return Caption("\(size) nodes", or: size, state: .muted) }
+    let status = 2 * count > total ? "majority" : 2 * count == total ? "half" : "minority"
+    return Caption("\(status): \(size)", or: status, size, state: .muted)
+  }
+
+  // MARK: Links
+
+  private func drawLinks(on board: inout Board) {
+    var drawn: Set<Direction> = []
+    for link in links {
+      let direction = Direction(link.from, link.to)
+      guard !drawn.contains(direction.reversed), drawn.insert(direction).inserted,
+        let line = board.map.line(direction), !line.cells.contains(where: board.map.wallCells.contains)
+      else { continue }
+      let style = link.state == .muted ? board.theme.style(.wire) : board.theme.style(link.state)
+      line.draw(line.cells.indices, style: style, on: &board)
+      board.route(from: link.from, to: link.to, along: line.cells)
+    }
+  }
+}

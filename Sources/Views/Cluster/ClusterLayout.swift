@@ -1,0 +1,198 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Decides where a cluster's members go, and how much of each card there's room for.
+///
+/// It depends only on the members, the partition and the area, so nothing moves while the cards change.
+struct ClusterLayout {
+  /// How a member is drawn: as a box, or as a chip with any lines beneath it.
+  struct Format {
+    var width: Int
+    var lines: Int
+    var isBoxed = true
+
+    var size: Size { Size(width, lines + (isBoxed ? 2 : 1)) }
+  }
+
+  /// A member's format and position.
+  struct Slot {
+    let format: Format
+    let rect: Rect
+  }
+
+  /// One side of a partition, or the whole cluster if there's no wall.
+  struct Side {
+    let nodes: [NodeID]
+    let clients: [NodeID]
+    var area = Rect(Size(0, 0))
+  }
+
+  private(set) var slots: [NodeID: Slot] = [:]
+
+  /// The sides from left to right. A wall runs two columns to the left of each one but the first.
+  private(set) var sides: [Side] = []
+
+  private let roster: Roster
+  private let lineCount: Int
+  private let nodeChip: Format
+  private let clientChip: Format
+
+  init(_ cluster: Cluster, in rect: Rect, scene: Scene) {
+    let roster = scene.roster
+    let nodes = cluster.nodes.map(\.card.node)
+    let clients = cluster.clients.map(\.card.node)
+    func chip(for ids: [NodeID], markWidth: Int) -> Format {
+      Format(
+        width: (ids.map { roster.name($0).columns }.max() ?? 0) + 2 + markWidth, lines: 0, isBoxed: false)
+    }
+    self.roster = roster
+    lineCount = cluster.lineCount
+    nodeChip = chip(for: nodes, markWidth: cluster.legend.isEmpty ? 0 : 1)
+    clientChip = chip(for: clients, markWidth: 0)
+    let parts = scene.sides.map { side in
+      Side(nodes: nodes.filter(side.contains), clients: clients.filter(side.contains))
+    }
+    let isDisjoint = parts.reduce(0) { $0 + $1.nodes.count + $1.clients.count } == nodes.count + clients.count
+    if parts.count > 1, isDisjoint, arrange(Self.spread(parts, across: rect.split(top: 1).1)) { return }
+    _ = arrange([Side(nodes: nodes, clients: clients, area: rect)])
+  }
+
+  /// Gives each side a strip of the area, wider for a side with more members.
+  private static func spread(_ sides: [Side], across rect: Rect) -> [Side] {
+    let sides = sides.filter { !$0.nodes.isEmpty || !$0.clients.isEmpty }
+      .sorted { ($0.nodes + $0.clients)[0] < ($1.nodes + $1.clients)[0] }
+    let weights = sides.map { side in
+      // Two nodes fit above each other.
+      let columns = side.nodes.count <= 2 ? 1 : Double(side.nodes.count).squareRoot()
+      return columns + (side.clients.isEmpty ? 0 : 0.5)
+    }
+    let scale = Double(rect.width - 3 * (sides.count - 1)) / weights.reduce(0, +)
+    var rest = rect
+    return zip(sides, weights).map { side, weight in
+      let (area, remainder) = rest.split(left: Int((weight * scale).rounded()))
+      rest = remainder.split(left: 3).1
+      return Side(nodes: side.nodes, clients: side.clients, area: area)
+    }
+  }
+
+  /// The formats to try for nodes, richest first, each with the space that it needs between two of them.
+  private var nodeFormats: [(format: Format, gap: Int)] {
+    let boxes = [
+      (30, 6, 12), (24, 6, 9), (24, 4, 6), (20, 4, 6), (20, 3, 3), (16, 3, 3), (20, 2, 6), (16, 2, 3),
+      (14, 2, 3), (16, 1, 3), (14, 1, 3),
+    ]
+    .map { (Format(width: max($0, nodeChip.width + 2), lines: min($1, lineCount)), $2) }
+    let labeled = [12, 9].map { (Format(width: max($0, nodeChip.width), lines: 1, isBoxed: false), 2) }
+    return boxes + labeled + [(nodeChip, 0)]
+  }
+
+  /// The formats to try for the clients of nodes in the given format, richest first.
+  private func clientFormats(beside node: Format) -> [Format] {
+    let formats = [
+      Format(width: 22, lines: 2), Format(width: 15, lines: 2, isBoxed: false),
+      Format(width: 9, lines: 2, isBoxed: false), Format(width: 9, lines: 1, isBoxed: false),
+    ]
+    let fitting = formats.filter { $0.width <= node.width && $0.width >= clientChip.width + 2 }
+    return fitting + (node.isBoxed && !fitting.isEmpty ? [] : [clientChip])
+  }
+
+  /// Places every side in the richest format that suits them all. Returns false if even a grid is too big.
+  private mutating func arrange(_ sides: [Side]) -> Bool {
+    self.sides = sides
+    for (format, gap) in nodeFormats {
+      let rings = sides.lazy.map { [self] in ring(of: $0, format: format, gap: gap) }
+      var placed: [[(NodeID, Slot)]] = []
+      for ring in rings {
+        // Chips are the last resort, so a crowded side falls back on rows by itself.
+        guard let ring = ring ?? (format.lines == 0 ? grid(of: sides[placed.count]) : nil) else { break }
+        placed.append(ring)
+      }
+      guard placed.count == sides.count else { continue }
+      slots = Dictionary(placed.joined()) { first, _ in first }
+      return true
+    }
+    return false
+  }
+
+  private func grid(of side: Side) -> [(NodeID, Slot)]? {
+    let ids = side.nodes + side.clients
+    let format = side.clients.isEmpty || nodeChip.width > clientChip.width ? nodeChip : clientChip
+    let boxes = ClusterRing(count: ids.count, box: format.size, area: side.area).grid()
+    return boxes.map { zip(ids, $0).map { ($0, Slot(format: format, rect: $1)) } }
+  }
+
+  /// Places a side's nodes in a ring and its clients around them, or returns nil if they don't fit.
+  private func ring(of side: Side, format: Format, gap: Int) -> [(NodeID, Slot)]? {
+    func nodeSlots(left: Int, right: Int) -> [(NodeID, Slot)]? {
+      let count = side.nodes.count
+      let room = side.area.split(left: left).1.split(right: right).0
+      // A few nodes in a large window would otherwise drift too far apart.
+      let width = min(room.width, max(count * (format.width + 14), format.width + 2 * room.height))
+      // Leave a row for remarks above and below the ring.
+      let margin = room.height >= 3 * format.size.height + 3 && format.isBoxed ? 1 : 0
+      let area = Rect(
+        x: room.x + (room.width - width) / 2, y: room.y + margin, width: width,
+        height: room.height - 2 * margin)
+      let ring = ClusterRing(
+        count: count, box: format.size, area: area, startsAtTop: roster.clients.count < 2)
+      let boxes = ring.boxes(gap: gap)
+      return boxes.map { zip(side.nodes, $0).map { ($0, Slot(format: format, rect: $1)) } }
+    }
+    guard let fullRing = nodeSlots(left: 0, right: 0) else { return nil }
+    if side.clients.isEmpty { return fullRing }
+    let isOnLeft = side.clients.map { client in
+      let server = fullRing.first { $0.0 == nearestNode(of: client) }?.1.rect ?? side.area
+      // Next to a wall, clients keep to the far side.
+      if sides.count == 2 { return side.area == sides[0].area }
+      return server.x + server.maxX <= side.area.x + side.area.maxX + 1
+    }
+    for client in clientFormats(beside: format) {
+      // Prefer a column of their own for the clients, and otherwise use the ring's corners.
+      let column = client.width + (client.isBoxed ? 8 : 4)
+      let inset = nodeSlots(
+        left: isOnLeft.contains(true) ? column : 0, right: isOnLeft.contains(false) ? column : 0)
+      for nodes in [inset, fullRing] {
+        if let nodes, let slots = adding(side.clients, as: client, to: nodes, in: side.area) { return slots }
+      }
+    }
+    return nil
+  }
+
+  private func nearestNode(of client: NodeID) -> NodeID? {
+    roster.client(client).flatMap { roster.id(named: $0.nearestNode) }
+  }
+
+  /// Puts each client on the edge of the area, near its node. Returns nil if one of them doesn't fit.
+  private func adding(_ clients: [NodeID], as format: Format, to nodes: [(NodeID, Slot)], in area: Rect)
+    -> [(NodeID, Slot)]?
+  {
+    let size = format.size
+    guard size.width <= area.width, size.height <= area.height else { return nil }
+    let columns = nodes.isEmpty ? [area.x + (area.width - size.width) / 2] : [area.x, area.maxX - size.width]
+    let spots = columns.flatMap { x in
+      (area.y...area.maxY - size.height).map { Rect(x: x, y: $0, width: size.width, height: size.height) }
+    }
+    // The links between nodes run through the area that their centers span.
+    let xs = nodes.map { $0.1.rect.x + $0.1.rect.width / 2 }
+    let ys = nodes.map { $0.1.rect.y + $0.1.rect.height / 2 }
+    let corner = Point(xs.min() ?? 0, ys.min() ?? 0)
+    let interior = Rect(
+      x: corner.x, y: corner.y, width: (xs.max() ?? 0) - corner.x + 1, height: (ys.max() ?? 0) - corner.y)
+    var slots = nodes
+    for client in clients {
+      let nearestNode = nearestNode(of: client)
+      let server = nodes.first { $0.0 == nearestNode }?.1.rect ?? area
+      func cost(_ spot: Rect) -> Int {
+        let dx = abs(spot.x + spot.maxX - server.x - server.maxX)
+        let dy = abs(spot.y + spot.maxY - server.y - server.maxY)
+        let crowding = max(0, 4 - spot.clearance(to: server))
+        return dx + 3 * dy + 6 * crowding + (spot.clearance(to: interior) < 0 ? 60 : 0)
+      }
+      let free = spots.filter { spot in slots.allSatisfy { $0.1.rect.clearance(to: spot) >= 2 } }
+      guard let spot = free.min(by: { cost($0) < cost($1) }) else { return nil }
+      slots.append((client, Slot(format: format, rect: spot)))
+    }
+    return slots
+  }
+}

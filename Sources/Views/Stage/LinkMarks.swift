@@ -1,0 +1,135 @@
+import Diagrams
+import Engine
+import TUI
+import Wording
+
+/// Draws what has happened to a figure's links: faults, lost messages, the selection and the last hop.
+enum LinkMarks {
+  /// The most faults or losses that get labels.
+  private static let maxLabels = 4
+
+  static func draw(on board: inout Board) {
+    if board.options.isPaused, board.scene.inFlightMessages.isEmpty { drawLastHop(on: &board) }
+    if case .link(let direction) = board.options.selection {
+      trace(direction, style: board.theme.style(.focusedFrame), on: &board)
+      drawArrowhead(direction, style: board.theme.style(.selection), on: &board)
+    }
+    drawFaults(on: &board)
+    drawLosses(on: &board)
+  }
+
+  /// Keeps the message that arrived last visible, so that a paused picture still shows what just happened.
+  private static func drawLastHop(on board: inout Board) {
+    guard let message = board.scene.lastDelivery else { return }
+    let direction = Direction(message.from, message.to)
+    trace(direction, style: board.theme.style(Role.muted), on: &board)
+    drawArrowhead(direction, style: board.theme.style(Role.muted), on: &board)
+  }
+
+  /// Colors the whole length of a link.
+  private static func trace(_ direction: Direction, style: Style, on board: inout Board) {
+    if let line = board.map.line(direction) {
+      line.draw(line.cells.indices, style: style, on: &board)
+      return
+    }
+    for cell in board.map.route(direction) ?? [] where board.isFree(cell) {
+      let scalar = board.canvas[cell].scalar
+      board.canvas[cell] = Cell(scalar == " " ? "·" : scalar, style)
+    }
+  }
+
+  private static func drawArrowhead(_ direction: Direction, style: Style, on board: inout Board) {
+    guard let route = board.map.route(direction), let end = route.lastIndex(where: board.isFree), end > 0
+    else { return }
+    let start = route[max(0, end - 3)]
+    let dx = route[end].x - start.x
+    let dy = route[end].y - start.y
+    let glyph: Glyph =
+      abs(dx) > abs(dy) ? (dx > 0 ? .arrowRight : .arrowLeft) : dy > 0 ? .arrowDown : .arrowUp
+    board.canvas[route[end]] = Cell(board.theme.glyph(glyph), style)
+  }
+
+  // MARK: Faults
+
+  /// Marks the links that are cut, clogged or degraded, and the partitioned ones that no wall crosses.
+  private static func drawFaults(on board: inout Board) {
+    let links = board.scene.links
+    guard !links.isEmpty else { return }
+    let hasWall = !board.map.wallCells.isEmpty
+    var faulty = links.filter { $0.value.hasOwnFault || !hasWall }.map(\.key)
+    // Marking every pair of a large cluster would bury it, so keep to the links that it shows anyway.
+    if faulty.count > 6 * maxLabels { faulty = [] }
+    faulty.sort { ($0.from, $0.to) < ($1.from, $1.to) }
+    var seen: Set<Direction> = []
+    var marks: [(cell: Point, caption: Caption)] = []
+    for direction in board.map.drawnLinks.flatMap({ [$0, $0.reversed] }) + faulty {
+      guard let link = links[direction], seen.insert(direction).inserted,
+        let route = board.map.route(direction), !route.contains(where: board.map.wallCells.contains)
+      else { continue }
+      let text = faultText(of: link, now: board.scene.now)
+      let isSymmetric = links[direction.reversed].map { faultText(of: $0, now: board.scene.now) } == text
+      if isSymmetric { seen.insert(direction.reversed) }
+      if let line = board.map.line(direction), link.hasOwnFault {
+        line.draw(line.cells.indices, style: board.theme.style(.wire), on: &board)
+      }
+      let free = route.filter(board.isFree)
+      guard !free.isEmpty else { continue }
+      let cell = free[free.count / (isSymmetric ? 2 : 3)]
+      let state: State = link.isCut || link.isPartitioned || !link.cutKinds.isEmpty ? .bad : .waiting
+      board.canvas[cell] = Cell(symbol(of: link, board.theme), board.theme.style(state))
+      let roster = board.scene.roster
+      let ends = isSymmetric ? "" : "\(roster.name(direction.from))→\(roster.name(direction.to)) "
+      marks.append((cell, Caption(ends + text, or: text, state: state)))
+    }
+    for mark in marks.prefix(marks.count > maxLabels ? 1 : maxLabels) {
+      board.label(mark.caption, at: mark.cell)
+    }
+  }
+
+  private static func symbol(of link: LinkView, _ theme: Theme) -> Unicode.Scalar {
+    if link.isCut || link.isPartitioned { return theme.glyph(.partition) }
+    if link.cloggedUntil != nil { return theme.glyph(.clog) }
+    return link.cutKinds.isEmpty ? "~" : theme.glyph(.partialCut)
+  }
+
+  /// Describes a link's faults, such as `cut`, `no vote`, `clogged 2.1s` or `200ms 1% lost`.
+  private static func faultText(of link: LinkView, now: Instant) -> String {
+    if link.isCut { return "cut" }
+    if link.isPartitioned { return "partition" }
+    var parts: [String] = []
+    if let end = link.cloggedUntil { parts.append("clogged \(secondsText(end - now))") }
+    if !link.cutKinds.isEmpty { parts.append("no \(link.cutKinds.joined(separator: ", "))") }
+    guard link.isChanged else { return parts.joined(separator: " ") }
+    parts.append(link.delay.abbreviated)
+    if link.lossPPM > 0 { parts.append("\(percentText(ppm: link.lossPPM)) lost") }
+    if link.duplicatePPM > 0 { parts.append("\(percentText(ppm: link.duplicatePPM)) twice") }
+    if link.reorderPPM > 0 { parts.append("\(percentText(ppm: link.reorderPPM)) late") }
+    return parts.joined(separator: " ")
+  }
+
+  // MARK: Losses
+
+  private static func drawLosses(on board: inout Board) {
+    let losses = board.scene.losses.suffix(4 * maxLabels)
+    for loss in losses {
+      let direction = Direction(loss.message.from, loss.message.to)
+      guard let route = board.map.route(direction) else { continue }
+      let isAtReceiver = [.receiverDown, .receiverCrashed, .corrupted].contains(loss.reason)
+      let end = isAtReceiver ? route.count - 1 : board.map.stop(on: route)
+      guard let index = route[...end].lastIndex(where: board.isFree),
+        board.canvas[route[index]].scalar != board.theme.glyph(.partition)
+      else { continue }
+      if losses.count <= 2 * maxLabels, let line = board.map.line(direction) {
+        line.draw(0..<index, style: board.theme.style(.wire), on: &board)
+        line.draw(max(0, index - 2)..<index, style: board.theme.style(Role.bad), on: &board)
+      }
+      board.canvas[route[index]] = Cell(board.theme.glyph(.lost), board.theme.style(Role.bad))
+      board.map.losses.append((route[index], loss))
+    }
+    // One label explains all the marks.
+    for (cell, loss) in board.map.losses {
+      let text = loss.reason == .partition ? "dropped" : "lost: \(loss.reason.label)"
+      if board.label(Caption(text, or: "lost", state: .bad), at: cell) { return }
+    }
+  }
+}
