@@ -59,11 +59,14 @@ public enum Gauge: Equatable, Sendable {
   case bar(Double, State)
   /// One slot for each of a few things, such as votes or threads.
   case slots(used: Int, of: Int, State)
+  /// One mark for each of a few things that differ, such as recent requests, and the same in words.
+  case marks([Mark], text: String)
 
   var text: String {
     switch self {
     case .bar(let fraction, _): "\(Int((fraction * 100).rounded()))%"
     case .slots(let used, let total, _): "\(used) of \(total)"
+    case .marks(_, let text): text
     }
   }
 }

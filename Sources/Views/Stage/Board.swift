@@ -93,7 +93,7 @@ struct Board {
     return (aboveAndBelow + beside).map { Rect(x: $0.x, y: $0.y, width: width, height: 1) }
   }
 
-  private static func area(width: Int, at point: Point, _ alignment: Alignment) -> Rect {
+  static func area(width: Int, at point: Point, _ alignment: Alignment) -> Rect {
     let x =
       switch alignment {
       case .left: point.x

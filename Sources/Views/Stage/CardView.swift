@@ -46,6 +46,7 @@ struct CardView {
 
   private static func width(of gauge: Gauge, isCompact: Bool) -> Int {
     let barWidth = isCompact ? barWidths.minimum : barWidths.full
+    if case .marks(let marks, _) = gauge { return min(marks.count, isCompact ? barWidth : 3 * barWidth) }
     guard case .slots(_, let total, _) = gauge else { return barWidth }
     return min(total, isCompact ? barWidth : 2 * barWidth)
   }
@@ -68,6 +69,27 @@ struct CardView {
       let center = Point(rect.x + rect.width / 2, rect.y + row)
       board.write([Span(text, style(line.caption.state))], at: center, .center)
     }
+  }
+
+  /// Draws the name without a chip's margins, and returns its area. The selection's marker goes to its left.
+  @discardableResult
+  func drawName(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
+    let style = isSelected ? theme.style(.selection) : isDimmed ? theme.style(.faint) : theme.fill(state)
+    let area = board.write([Span(name, style)], at: point, alignment)
+    if let marker = title.first, marker != " " {
+      board.canvas.write(String(marker), at: Point(area.x - 1, area.y), style: self.style(state))
+    }
+    register(area, on: &board)
+    return area
+  }
+
+  /// Draws the node as a single character, which may cover another node's.
+  func drawDot(on board: inout Board, at point: Point) {
+    let isTroubled = state == .waiting || state == .bad
+    let symbol = title.first.flatMap { $0 == " " ? nil : String($0) } ?? (isTroubled ? "!" : "■")
+    let state = state == .normal ? summary?.state ?? .muted : state
+    board.canvas.write(symbol, at: point, style: isSelected ? theme.style(.selection) : style(state))
+    register(Rect(x: point.x, y: point.y, width: 1, height: 1), on: &board)
   }
 
   /// Draws the box with as many lines as fit in `rect`, which needs at least two rows.
@@ -117,6 +139,20 @@ struct CardView {
   }
 
   // MARK: Content
+
+  /// The most important thing to say about the node, for a figure that has no room for its box.
+  var summary: Caption? {
+    var caption = lines.first?.caption
+    if var footnote, !options.hides(card.node) {
+      footnote.state = .waiting
+      caption = footnote
+    }
+    if isDimmed { caption?.state = .muted }
+    return caption
+  }
+
+  /// Whether the node is selected or in trouble.
+  var standsOut: Bool { isSelected || state == .waiting || state == .bad }
 
   private var isSelected: Bool { options.selection == .node(card.node) }
   private var isDimmed: Bool { options.spotlight.dims(card.node) }
@@ -176,12 +212,21 @@ struct CardView {
 extension Theme {
   /// Returns a gauge as exactly `width` cells. Slots that don't all fit are drawn to scale.
   func spans(of gauge: Gauge, width: Int) -> [Span] {
-    let (fraction, state) =
-      switch gauge {
-      case .bar(let fraction, let state): (fraction, state)
-      case .slots(let used, let total, let state): (Double(used) / Double(max(1, total)), state)
-      }
     let width = max(0, width)
+    switch gauge {
+    case .bar(let fraction, let state): return bar(fraction, state, width: width)
+    case .slots(let used, let total, let state):
+      return bar(Double(used) / Double(max(1, total)), state, width: width)
+    case .marks(let marks, _):
+      return marks.isEmpty ? [] : (0..<width).map { span(of: marks[(($0 + 1) * marks.count - 1) / width]) }
+    }
+  }
+
+  func span(of mark: Mark) -> Span {
+    Span(String(mark.symbol), mark == .free ? style(.faint) : style(mark.state))
+  }
+
+  private func bar(_ fraction: Double, _ state: State, width: Int) -> [Span] {
     let filled = min(width, max(0, Int((fraction * Double(width) - 1e-9).rounded(.up))))
     return [
       Span(String(repeating: "■", count: filled), style(state)),

@@ -186,10 +186,10 @@ extension WebTiers {
     private let nodes: [NodeID]
     private var settings: WebTiers
     /// Nil if the node is not in use.
-    private var tier: Tier?
+    private(set) var tier: Tier?
     /// The mean service time of a request, in microseconds.
     private var meanServiceTime: Int64 = 0
-    private var dispatcher: Dispatcher
+    private(set) var dispatcher: Dispatcher
     private(set) var station = Station()
     private(set) var users: Users?
 
@@ -231,7 +231,7 @@ extension WebTiers {
     private var isServer: Bool { tier == .web || tier == .databases }
 
     /// Whether a new request can expect to wait at least half a second.
-    private var isSaturated: Bool {
+    var isSaturated: Bool {
       Int64(station.queueLength) * meanServiceTime >= 500_000 * Int64(workerCount)
     }
 
@@ -242,7 +242,12 @@ extension WebTiers {
       return users.arrivedCount == users.finishedCount + dispatcher.outstandingCount
     }
 
-    private var workerCount: Int { tier == .web ? settings.workersPerServer : 1 }
+    var workerCount: Int { tier == .web ? settings.workersPerServer : 1 }
+
+    /// How many requests per second the workers can serve between them.
+    var capacity: Int { workerCount * 1_000_000 / Int(meanServiceTime) }
+
+    var isSlow: Bool { meanServiceTime > WebTiers.pageServiceTime }
 
     /// Applies new settings, which can change this node's tier and the servers that it forwards to.
     mutating func reconfigure(with settings: WebTiers) {
@@ -286,6 +291,7 @@ extension WebTiers {
       case .second:
         io.setTimer(.second, after: .seconds(1))
         station.measure(at: now, workers: workerCount)
+        dispatcher.measure()
         let timeout = settings.timeout.inMicroseconds
         let expiredCount = dispatcher.expireRequests(sentBefore: now - timeout)
         users?.recordTimeouts(expiredCount, after: timeout, at: now)

@@ -87,12 +87,15 @@ extension WebTiers {
     private(set) var outstandingCount = 0
     private(set) var servers: [NodeID] = []
     /// The servers that passed the last health check.
-    private var healthyServers: [NodeID] = []
+    private(set) var healthyServers: [NodeID] = []
     /// How many requests are outstanding at each server, by node index.
     private var outstandingByServer: [Int]
     /// Whether each server has responded to the current health check, by node index.
     private var hasResponded: [Bool]
     private var roundRobinIndex = 0
+    /// How many requests went to each server in this second and in the previous one.
+    private var sentThisSecond: [NodeID: Int] = [:]
+    private var sentLastSecond: [NodeID: Int] = [:]
 
     init(forwardedCount: Int, nodeCount: Int) {
       self.forwardedCount = forwardedCount
@@ -116,7 +119,17 @@ extension WebTiers {
       forwardedCount += 1
       outstandingCount += 1
       outstandingByServer[server.index] += 1
+      sentThisSecond[server, default: 0] += 1
       return server
+    }
+
+    /// Returns how many requests per second a server has been getting.
+    func rate(to server: NodeID) -> Int { sentLastSecond[server] ?? sentThisSecond[server, default: 0] }
+
+    /// Ends a second's count of requests, and starts the next.
+    mutating func measure() {
+      sentLastSecond = sentThisSecond
+      sentThisSecond = [:]
     }
 
     private mutating func pickServer(policy: Policy, _ random: inout Random) -> NodeID? {

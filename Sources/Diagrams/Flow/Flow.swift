@@ -1,0 +1,195 @@
+import Engine
+
+/// Requests moving through tiers of servers, from left to right.
+///
+/// Links between neighboring tiers share a bus and can point either way. A link that skips a tier, or that
+/// answers an earlier link, goes around the outside.
+public struct Flow: Figure, Equatable {
+  /// A node or a client, with whatever is waiting in front of it.
+  public struct Station: Equatable, Sendable {
+    public var card: Card
+
+    /// A longer name, such as `load balancer`, for when there's room.
+    public var title: String?
+
+    public var queue: Queue?
+
+    /// Requests that arrive from outside the system. They're only drawn in the first tier.
+    public var inflow: Inflow?
+
+    public init(_ card: Card, title: String? = nil, queue: Queue? = nil, inflow: Inflow? = nil) {
+      self.card = card
+      self.title = title
+      self.queue = queue
+      self.inflow = inflow
+    }
+
+    public var node: NodeID { card.node }
+  }
+
+  /// Stations that do the same job, drawn one above the other.
+  public struct Tier: Equatable, Sendable {
+    /// What the stations are, such as `4 web servers`. Every node's view shows it, so it can't tell any state.
+    public let title: Caption?
+
+    public fileprivate(set) var stations: [Station]
+
+    /// The columns to keep for the cards' text, so that the picture holds still while the text changes.
+    public let textWidth: Int
+
+    /// The columns to keep for the labels between this tier and the one before it.
+    public let labelWidth: Int
+
+    /// Whether the stations lie side by side, with the earlier tiers above them and the later ones below.
+    /// That suits a wide fan-out. Each station shows only its first line.
+    public let isFanOut: Bool
+
+    /// The most lines on any card.
+    public let lineCount: Int
+
+    /// The longest queue that's worth drawing item by item, or 0 if there are no queues.
+    public let queueScale: Int
+
+    public init(
+      _ stations: [Station], title: Caption? = nil, textWidth: Int = 9, labelWidth: Int = 0,
+      isFanOut: Bool = false
+    ) {
+      self.stations = stations
+      self.title = title
+      self.textWidth = textWidth
+      self.labelWidth = labelWidth
+      self.isFanOut = isFanOut
+      lineCount = stations.map(\.card.lines.count).max() ?? 0
+      queueScale = stations.compactMap(\.queue?.scale).max() ?? 0
+    }
+  }
+
+  /// The requests that are waiting for a station.
+  public struct Queue: Equatable, Sendable {
+    /// The requests in runs of the same kind, starting at the head of the queue.
+    public var runs: [(mark: Mark, count: Int)] { zip(marks, counts).map { ($0, $1) } }
+
+    public let label: Caption
+
+    /// The longest queue that's worth drawing item by item. A queue that outgrows its space is drawn to scale.
+    public let scale: Int
+
+    /// The length at which the queue is full, or nil if it has no limit worth showing.
+    public let capacity: Int?
+
+    private let marks: [Mark]
+    private let counts: [Int]
+
+    public init(runs: [(mark: Mark, count: Int)], label: Caption, scale: Int = 24, capacity: Int? = nil) {
+      marks = runs.map(\.mark)
+      counts = runs.map { max(0, $0.count) }
+      self.label = label
+      self.scale = scale
+      self.capacity = capacity
+    }
+
+    public init(length: Int, state: State = .normal) {
+      let label = Caption("\(length) queued", or: "\(length)", state: state == .normal ? .muted : state)
+      self.init(runs: [(Mark(state), length)], label: label)
+    }
+
+    public var length: Int { counts.reduce(0, +) }
+  }
+
+  /// Requests from people or machines that aren't nodes.
+  public struct Inflow: Equatable, Sendable {
+    public var label: Caption
+
+    /// In requests per second.
+    public var rate: Int
+
+    public init(_ label: Caption, rate: Int) {
+      self.label = label
+      self.rate = rate
+    }
+  }
+
+  /// A path that requests take. The sender's view shows all of it, so it holds only what the sender knows.
+  public struct Link: Equatable, Sendable {
+    public let from: NodeID
+    public let to: NodeID
+
+    /// In requests per second. It sets the density of the dots on the wire.
+    public var rate: Int
+
+    public var label: Caption?
+    public var breaker: Breaker?
+
+    /// The color of the arrow. A muted link is on standby, and its end is dashed.
+    public var state: State
+
+    public init(
+      _ from: NodeID, _ to: NodeID, rate: Int = 0, label: Caption? = nil, breaker: Breaker? = nil,
+      state: State = .normal
+    ) {
+      self.from = from
+      self.to = to
+      self.rate = rate
+      self.label = label
+      self.breaker = breaker
+      self.state = state
+    }
+  }
+
+  /// The position of a circuit breaker, which is drawn as a switch.
+  public enum Breaker: String, Sendable {
+    case closed, open
+    case halfOpen = "half-open"
+  }
+
+  /// A sentence about what's going on. It may end up far from its node, so it has to make sense by itself.
+  public struct Remark: Equatable, Sendable {
+    public let node: NodeID
+    public let caption: Caption
+
+    public init(at node: NodeID, _ caption: Caption) {
+      self.node = node
+      self.caption = caption
+    }
+  }
+
+  public private(set) var tiers: [Tier]
+  public private(set) var links: [Link]
+
+  /// Most important first.
+  public private(set) var remarks: [Remark]
+
+  /// Creates a flow, leaving out empty tiers and any links to nodes that aren't in a tier.
+  public init(tiers: [Tier], links: [Link], remarks: [Remark] = []) {
+    let nodes = Set(tiers.flatMap(\.stations).map(\.node))
+    self.tiers = tiers.filter { !$0.stations.isEmpty }
+    self.links = links.filter { $0.from != $0.to && nodes.contains($0.from) && nodes.contains($0.to) }
+    self.remarks = remarks
+  }
+
+  public func seen(by viewpoint: NodeID) -> Flow {
+    var flow = self
+    for index in tiers.indices {
+      flow.tiers[index].stations = tiers[index].stations.map { station in
+        station.node == viewpoint ? station : Station(Card(station.node), title: station.title)
+      }
+    }
+    flow.links = links.map { $0.from == viewpoint ? $0 : Link($0.from, $0.to) }
+    flow.remarks = []
+    return flow
+  }
+
+  public func sentences(in roster: Roster) -> [String] {
+    let stations = tiers.flatMap(\.stations).compactMap { station in
+      var card = station.card
+      card.lines += [station.queue?.label, station.inflow?.label].compactMap { $0.map { Card.Line($0) } }
+      return card.sentence(in: roster)
+    }
+    let links = links.compactMap { link -> String? in
+      let facts = [link.breaker.map { "circuit breaker \($0.rawValue)" }, link.label?.text].compactMap(\.self)
+      guard !facts.isEmpty else { return nil }
+      return "\(roster.name(link.from)) to \(roster.name(link.to)): \(facts.joined(separator: ", "))."
+    }
+    return stations + links + remarks.map { "\($0.caption.text)." }
+  }
+}

@@ -1,0 +1,147 @@
+import Diagrams
+import Engine
+
+extension WebTiers: Illustrated {
+  static func diagram(of run: Simulation<WebTiers>, topics: [String]) -> Diagram {
+    let picture = Picture(run: run)
+    return Diagram(headlines: picture.headlines, picture.flow)
+  }
+
+  /// Describes one moment of a run.
+  private struct Picture {
+    let run: Simulation<WebTiers>
+
+    private var settings: WebTiers { run.system }
+    private var users: Users? { run.latestProcess(at: NodeID(0))?.users }
+
+    private func nodes(_ tier: Tier) -> [NodeID] { settings.nodes(of: tier, in: run.replicas.map(\.id)) }
+
+    var headlines: [Headline] {
+      guard let users, let p99 = users.p99Latency, let median = users.medianLatency else {
+        return [
+          Headline("\(settings.rate)", unit: "req/s", "offered load"),
+          Headline(
+            "\(capacity)", unit: "req/s", "capacity", state: capacity < settings.rate ? .waiting : .normal),
+        ]
+      }
+      let latency = Headline(
+        .microseconds(p99), "p99 latency", detail: "p50 is \(Duration.microseconds(median).captionText)",
+        state: p99 >= 1_000_000 ? .bad : p99 >= 500_000 ? .waiting : .normal)
+      let throughput = Headline(
+        "\(users.averagePagesPerSecond)", unit: "req/s", "throughput", detail: "of \(settings.rate) offered",
+        state: users.averagePagesPerSecond * 100 < settings.rate * 85 ? .waiting : .normal,
+        trend: users.successes.completedSeconds(at: run.now), knownTo: NodeID(0))
+      return [latency, throughput]
+    }
+
+    /// The requests per second that the web servers can handle between them.
+    private var capacity: Int {
+      nodes(.web).reduce(0) { $0 + (run.latestProcess(at: $1)?.capacity ?? 0) }
+    }
+
+    var flow: Flow {
+      let web = nodes(.web)
+      let balancers = nodes(.balancers)
+      let databases = nodes(.databases)
+      let policy = Card.Line(settings.policy.caption)
+      let load = Card.Line("\(settings.rate) req/s", or: "\(settings.rate)/s")
+      let senders = nodes(.users).map { Flow.Station(Card($0, balancers.isEmpty ? [load, policy] : [load])) }
+      let balancerStations = balancers.map { node in
+        let title = balancers.count == 1 ? "load balancer" : "\(run.roster.name(node)) (balancer)"
+        return Flow.Station(Card(node, [policy], state: .strong), title: title)
+      }
+      let tiers = [
+        Flow.Tier(senders, textWidth: balancers.isEmpty ? 11 : 9),
+        Flow.Tier(balancerStations, textWidth: 11),
+        Flow.Tier(web.map(server), title: title(of: web, "web server")),
+        Flow.Tier(databases.map(server), title: title(of: databases, "database")),
+      ]
+      let links = (nodes(.users) + balancers + web).flatMap(links)
+      return Flow(tiers: tiers, links: links, remarks: remarks)
+    }
+
+    private func title(of nodes: [NodeID], _ noun: String) -> Caption {
+      nodes.count == 1 ? Caption(noun) : Caption("\(nodes.count) \(noun)s", or: "\(nodes.count)")
+    }
+
+    private func queueLength(at node: NodeID) -> Int {
+      (run.replicas[node.index].process?.station.queueLength ?? 0) + run.arrivalTimes(queuedAt: node).count
+    }
+
+    private func server(_ node: NodeID) -> Flow.Station {
+      guard let machine = run.latestProcess(at: node) else { return Flow.Station(Card(node)) }
+      let length = queueLength(at: node)
+      let isFull = settings.queueCap > 0 && length * 10 >= settings.queueCap * 9
+      let state: State = isFull ? .bad : machine.isSaturated ? .waiting : .normal
+      let station = machine.station
+      let percent = station.utilization ?? station.busyWorkerCount * 100 / machine.workerCount
+      var lines = [Card.Line("\(percent)% busy", or: "\(percent)%", state: state)]
+      if machine.workerCount > 1 {
+        let workers = Gauge.slots(used: station.busyWorkerCount, of: machine.workerCount, state)
+        lines.append(Card.Line("workers", or: "", state: .muted, gauge: workers))
+      }
+      if settings.hasCache, machine.tier == .web, settings.balancerCount == 0 {
+        lines.append(Card.Line("\(cacheHitPercent)% cached", or: "cache", state: .muted))
+      }
+      let tag = machine.isSlow ? Caption("\(slowdownFactor)× slower", or: "slow", state: .waiting) : nil
+      return Flow.Station(
+        Card(node, tag: tag, lines, state: state), queue: Flow.Queue(length: length, state: state))
+    }
+
+    private func links(from node: NodeID) -> [Flow.Link] {
+      guard let dispatcher = run.latestProcess(at: node)?.dispatcher else { return [] }
+      return dispatcher.servers.map { server in
+        let isHealthy = dispatcher.healthyServers.contains(server)
+        return Flow.Link(
+          node, server, rate: isHealthy ? dispatcher.rate(to: server) : 0, state: isHealthy ? .normal : .muted
+        )
+      }
+    }
+
+    private var remarks: [Flow.Remark] {
+      let servers = nodes(.web) + nodes(.databases)
+      let down = (nodes(.balancers) + servers).filter { run.condition(of: $0) == .down }
+      return (down.first.map { [outageRemark(at: $0)] } ?? []) + overloadRemarks(among: servers)
+    }
+
+    private func outageRemark(at node: NodeID) -> Flow.Remark {
+      let name = run.roster.name(node)
+      let dispatchers = run.replicas.compactMap(\.process?.dispatcher).filter { $0.servers.contains(node) }
+      let caption =
+        if dispatchers.contains(where: { $0.healthyServers.contains(node) }) {
+          Caption("\(name) is down, but still gets requests", or: "\(name) is down", state: .bad)
+        } else if dispatchers.allSatisfy(\.healthyServers.isEmpty) {
+          Caption("\(name) is down, and nothing can take over", or: "\(name) is down", state: .bad)
+        } else {
+          Caption("\(name) failed its health check", or: "\(name) is down", state: .waiting)
+        }
+      return Flow.Remark(at: node, caption)
+    }
+
+    /// Points at the server with the longest queue, if it's falling behind.
+    private func overloadRemarks(among servers: [NodeID]) -> [Flow.Remark] {
+      let saturated = servers.filter { run.replicas[$0.index].process?.isSaturated == true }
+      guard let node = saturated.max(by: { queueLength(at: $0) < queueLength(at: $1) }),
+        let machine = run.latestProcess(at: node)
+      else { return [] }
+      let name = run.roster.name(node)
+      let arrivals = run.replicas.reduce(0) { $0 + ($1.process?.dispatcher.rate(to: node) ?? 0) }
+      let text =
+        arrivals > machine.capacity
+        ? "\(name) gets \(arrivals) req/s but can only serve \(machine.capacity)"
+        : "\(name) is working off a backlog"
+      return [Flow.Remark(at: node, Caption(text, or: "\(name) is the bottleneck", state: .waiting))]
+    }
+  }
+}
+
+extension WebTiers.Policy {
+  fileprivate var caption: Caption {
+    switch self {
+    case .roundRobin: Caption("round robin", or: "in turn")
+    case .random: "random"
+    case .twoChoices: Caption("two choices", or: "2 picks")
+    case .leastConnections: Caption("least connections", or: "least conn.", "least")
+    }
+  }
+}

@@ -1,0 +1,136 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Draws a wide fan-out: the earlier tiers on top, the leaves side by side, and the later tiers below them,
+/// running back from right to left.
+struct FlowFan {
+  private let flow: Flow
+  private let leaves: Flow.Tier
+  private let upperTiers: [Flow.Tier]
+  private let lowerTiers: [Flow.Tier]
+
+  /// The rows that a comb needs, from the bus that scatters to the bus that gathers.
+  private static let combHeight = 6
+
+  /// The columns on the left that are kept for a link from the lower band back to the upper one.
+  private static let margin = 2
+
+  /// Returns nil if the flow has no fan-out.
+  init?(_ flow: Flow) {
+    guard let index = flow.tiers.firstIndex(where: \.isFanOut) else { return nil }
+    self.flow = flow
+    leaves = flow.tiers[index]
+    upperTiers = Array(flow.tiers[..<index])
+    lowerTiers = flow.tiers[(index + 1)...].reversed()
+  }
+
+  func draw(on board: inout Board, in rect: Rect) {
+    let areas = split(rect)
+    var wires = FlowWires()
+    var ports: [NodeID: FlowStations.Port] = [:]
+    for (tiers, area) in [(upperTiers, areas.upper), (lowerTiers, areas.lower)] {
+      let band = FlowBand(tiers, links: flow.links, in: area, on: board)
+      let bandPorts = FlowStations(band: band).draw(on: &board)
+      wires.add(flow.links, in: band, ports: bandPorts)
+      ports.merge(bandPorts) { first, _ in first }
+    }
+    let slots = combSlots(in: areas.leaves, on: board)
+    var frame = areas.leaves
+    if slots.isEmpty {
+      let height = FlowCrowd.height(of: leaves, width: frame.width, limit: frame.height)
+      frame = Rect(x: frame.x, y: frame.y + (frame.height - height) / 2, width: frame.width, height: height)
+      FlowCrowd(tier: leaves).draw(on: &board, in: frame)
+    }
+    let teeth = drawLeaves(in: slots, on: &board)
+    for link in flow.links {
+      let corners = corners(of: link, ports: ports, teeth: teeth, around: frame, leftEdge: rect.x)
+      if !corners.isEmpty { wires.add(link, through: corners) }
+    }
+    wires.draw(on: &board)
+    if let first = slots.first, let last = slots.last {
+      drawTitle(on: &board, in: Rect(x: first.x, y: frame.y, width: last.maxX - first.x, height: 1))
+    }
+  }
+
+  /// Divides the rows among the two bands and the leaves.
+  private func split(_ rect: Rect) -> (upper: Rect, leaves: Rect, lower: Rect) {
+    let upperHeight = rect.height >= 16 ? 3 : 1
+    let lineCount = lowerTiers.map(\.lineCount).max() ?? 1
+    let lowerHeight = rect.height >= 12 ? max(3, min(lineCount + 2, rect.height - 15)) : 1
+    let spare = rect.height - upperHeight - lowerHeight - Self.combHeight - 2
+    let gap = 1 + max(0, min(2, spare / 4))
+    let width = rect.width - Self.margin
+    let isComb = leaves.stations.count * 3 <= width
+    let wanted = isComb ? Self.combHeight + max(0, min(3, spare / 5)) : rect.height
+    let height = min(wanted, rect.height - upperHeight - lowerHeight - 2 * gap)
+    let top = rect.y + (rect.height - upperHeight - lowerHeight - height - 2 * gap) / 2
+    let leaves = Rect(x: rect.x + Self.margin, y: top + upperHeight + gap, width: width, height: height)
+    return (
+      Rect(x: rect.x, y: top, width: rect.width, height: upperHeight), leaves,
+      Rect(x: leaves.x, y: leaves.maxY + gap, width: width, height: lowerHeight)
+    )
+  }
+
+  /// Returns where each leaf's name goes, or nothing if the leaves don't fit in one row.
+  private func combSlots(in area: Rect, on board: borrowing Board) -> [Rect] {
+    let roster = board.scene.roster
+    let nameWidths = leaves.stations.map { roster.name($0.node).columns }
+    let evenPitch = min(8, (area.width + 1) / nameWidths.count)
+    let isEven = evenPitch > nameWidths.max() ?? 0
+    let pitches = nameWidths.map { isEven ? evenPitch : $0 + 1 }
+    let totalWidth = pitches.reduce(-1, +)
+    guard totalWidth <= area.width, area.height >= Self.combHeight else { return [] }
+    var x = area.x + (area.width - totalWidth) / 2
+    return pitches.map { pitch in
+      defer { x += pitch }
+      return Rect(x: x, y: area.y + 2, width: pitch - 1, height: 1)
+    }
+  }
+
+  /// Draws each leaf's name with its value below it, and returns the column of its wires.
+  private func drawLeaves(in slots: [Rect], on board: inout Board) -> [NodeID: Int] {
+    var teeth: [NodeID: Int] = [:]
+    for (station, slot) in zip(leaves.stations, slots) {
+      let view = CardView(station.card, on: board)
+      let center = slot.x + slot.width / 2
+      view.drawName(on: &board, at: Point(center, slot.y), .center)
+      teeth[station.node] = center
+      guard let summary = view.summary else { continue }
+      // A value that's wider than its slot drops a row, to stay clear of its neighbors.
+      if !board.writeIfBlank(summary, at: Point(center, slot.y + 1), width: slot.width, .center) {
+        board.writeIfBlank(summary, at: Point(center, slot.y + 2), width: slot.width + 2, .center)
+      }
+    }
+    return teeth
+  }
+
+  /// Returns the route of a link that leaves its band, or nothing for any other link.
+  private func corners(
+    of link: Flow.Link, ports: [NodeID: FlowStations.Port], teeth: [NodeID: Int], around frame: Rect,
+    leftEdge: Int
+  ) -> [Point] {
+    func clamped(_ x: Int) -> Int { max(frame.x + 1, min(frame.maxX - 2, x)) }
+    switch (ports[link.from], ports[link.to]) {
+    case (let from?, nil):
+      let start = Point(from.centerX, from.frame.maxY)
+      guard let x = teeth[link.to] else { return [start, Point(clamped(start.x), frame.y - 1)] }
+      return [start, Point(start.x, frame.y), Point(x, frame.y + 1)]
+    case (nil, let to?):
+      let end = Point(to.centerX, to.frame.y - 1)
+      guard let x = teeth[link.from] else { return [Point(clamped(end.x), frame.maxY), end] }
+      return [Point(x, frame.y + 3), Point(x, frame.maxY - 1), end]
+    case (let from?, let to?) where from.row > frame.y && to.row < frame.y:
+      let row = min(to.frame.maxY + 1, frame.y - 1)
+      return [Point(from.left - 1, from.row), Point(leftEdge, row), Point(to.centerX, to.frame.maxY)]
+    default: return []
+    }
+  }
+
+  /// Writes the leaves' title into the bus above them.
+  private func drawTitle(on board: inout Board, in row: Rect) {
+    guard let text = leaves.title?.wording(fitting: row.width * 2 / 3) else { return }
+    let area = Rect(x: row.x + 4, y: row.y, width: text.columns + 2, height: 1)
+    if board.isFree(area) { board.write(" \(text) ", .normal, at: Point(area.x, area.y)) }
+  }
+}

@@ -1,0 +1,142 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Draws the stations of a band, with their queues.
+struct FlowStations {
+  /// Where wires meet a station.
+  struct Port {
+    let column: Int
+
+    /// The station itself.
+    let frame: Rect
+
+    /// The first column of the station's queue, or of the station if nothing is queued.
+    let left: Int
+
+    /// Whether nothing in the same tier is above the station, and whether nothing is below it.
+    let isTop: Bool
+    let isBottom: Bool
+
+    var row: Int { FlowBand.portRow(of: frame) }
+    var centerX: Int { frame.x + frame.width / 2 }
+  }
+
+  let band: FlowBand
+
+  /// Draws every station, and returns where each one's wires attach.
+  func draw(on board: inout Board) -> [NodeID: Port] {
+    var ports: [NodeID: Port] = [:]
+    for (index, column) in band.columns.enumerated() {
+      if column.form == .crowd { FlowCrowd(tier: column.tier).draw(on: &board, in: column.frames[0]) }
+      for (station, slot) in zip(column.tier.stations, column.frames) {
+        let frame = draw(station, as: column.form, on: &board, in: slot)
+        var left = frame.x
+        if let queue = station.queue, column.queueWidth > 0,
+          board.scene.node(station.node)?.condition != .down
+        {
+          left = draw(queue, on: &board, before: frame, width: column.queueWidth)
+        }
+        ports[station.node] = Port(
+          column: index, frame: frame, left: left, isTop: slot.y == column.top,
+          isBottom: slot.maxY == column.bottom)
+      }
+    }
+    return ports
+  }
+
+  /// Adds the text that only goes where the wires have left room: the tiers' titles and the chips' states.
+  func annotate(on board: inout Board) {
+    for column in band.columns where column.form != .crowd {
+      if var title = column.tier.title {
+        title.state = .muted
+        board.writeIfBlank(title, at: Point(column.x + column.width / 2, column.top - 1), .center)
+      }
+      guard column.form == .chips else { continue }
+      for (station, frame) in zip(column.tier.stations, column.frames) {
+        guard let summary = CardView(station.card, on: board).summary else { continue }
+        let point = Point(frame.x + frame.width / 2, frame.maxY)
+        board.writeIfBlank(summary, at: point, width: frame.width + 2, .center)
+      }
+    }
+  }
+
+  /// Draws one station, and returns the area that it covers.
+  private func draw(_ station: Flow.Station, as form: FlowBand.Form, on board: inout Board, in slot: Rect)
+    -> Rect
+  {
+    let view = CardView(station.card, title: band.showsTitles ? station.title : nil, on: board)
+    switch form {
+    case .crowd: return slot
+    case .cards:
+      view.draw(on: &board, in: slot)
+      return slot
+    case .chips: return view.drawChip(on: &board, at: Point(slot.x, slot.y))
+    case .rows:
+      let chip = view.drawChip(on: &board, at: Point(slot.x, slot.y))
+      if let summary = view.summary, let text = summary.wording(fitting: slot.maxX - chip.maxX - 2) {
+        board.write(text, summary.state, at: Point(chip.maxX + 1, slot.y))
+      }
+      board.reserve(slot)
+      return slot
+    }
+  }
+
+  /// Draws a queue as a stack that grows away from its station, and returns the stack's first column.
+  private func draw(_ queue: Flow.Queue, on board: inout Board, before frame: Rect, width: Int) -> Int {
+    var area = Rect(x: frame.x - width, y: frame.y + 1, width: width, height: frame.height - 1)
+    var label = queue.label.wording(fitting: width - 1) ?? ""
+    if frame.height == 1 {
+      // The count and the stack share the only row.
+      label = queue.length > 0 && queue.label.shortText.columns < width ? queue.label.shortText : ""
+      area = Rect(x: area.x, y: frame.y, width: width - label.columns - 1, height: 1)
+    }
+    let pitch = frame.height > 1 && width >= 14 && queue.scale <= area.width * area.height ? 2 : 1
+    let marks = marks(of: queue, limit: area.width / pitch * area.height)
+    // Fill the wire's row first, so that a short queue sits on the wire.
+    let portRow = FlowBand.portRow(of: frame)
+    let rows = (area.y..<area.maxY).sorted { (abs($0 - portRow), $0) < (abs($1 - portRow), $1) }
+    var left = frame.x
+    for (index, mark) in marks.enumerated() {
+      left = frame.x - 1 - index / rows.count * pitch
+      let point = Point(left, rows[index % rows.count])
+      board.write([board.theme.span(of: mark)], at: point)
+      board.reserve(Rect(x: left, y: point.y, width: pitch, height: 1))
+    }
+    guard !label.isEmpty else { return left }
+    let labelEnd = frame.height == 1 ? left - 1 : frame.x - 2
+    let labelArea = board.write(label, queue.label.state, at: Point(labelEnd, frame.y), .right)
+    return frame.height == 1 ? labelArea.x : left
+  }
+
+  /// Returns a queue's items from head to tail, followed by its free places. It's drawn to scale if that
+  /// makes more than `limit`.
+  private func marks(of queue: Flow.Queue, limit: Int) -> [Mark] {
+    let runs = queue.runs + [(Mark.free, max(0, (queue.capacity ?? 0) - queue.length))]
+    let total = runs.reduce(0) { $0 + $1.count }
+    let shown = min(total, limit)
+    var marks: [Mark] = []
+    var sum = 0
+    for run in runs where run.count > 0 {
+      sum += run.count
+      marks += Array(repeating: run.mark, count: (sum * shown + total - 1) / total - marks.count)
+    }
+    return marks
+  }
+}
+
+extension Board {
+  /// Writes the longest wording of an optional caption that has blank space at `point`. Returns whether any
+  /// did.
+  @discardableResult
+  mutating func writeIfBlank(_ caption: Caption, at point: Point, width: Int = .max, _ alignment: Alignment)
+    -> Bool
+  {
+    for text in caption.wordings where text.columns <= width {
+      guard isBlank(Self.area(width: text.columns, at: point, alignment)) else { continue }
+      write(text, caption.state, at: point, alignment)
+      return true
+    }
+    return false
+  }
+}
