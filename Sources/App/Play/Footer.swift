@@ -2,110 +2,99 @@ import Lessons
 import TUI
 import Views
 
-/// Chooses the keys that the footer shows, most useful first. It leaves out keys that would be refused.
+/// Chooses the few keys that matter right now, most useful first. It leaves out keys that would be refused,
+/// and those that the lesson's page already shows.
 struct Footer {
   typealias Item = (key: String, label: String)
 
-  /// A position in the footer.
-  private enum Slot: Equatable {
-    case key(Key)
-    /// All of the focused panel's own keys.
-    case panelKeys
-
-    static let digits = Slot.key(.character("1"))
-    static let enter = Slot.key(.enter)
-    static let previousMarker = Slot.key(.character("["))
-    static let tab = Slot.key(.tab)
-
-    static func keys(_ names: String) -> [Slot] { Key.list(names).map(Slot.key) }
-  }
-
-  private static let playbackSlots = Slot.keys("space , .")
-  private static let messageSlots = Slot.keys("d u o")
-  private static let leadingSlots = playbackSlots + Slot.keys("[ 1 c")
-  private static let trailingSlots = Slot.keys("p P m d u o i a y t / V z H enter tab :")
-  /// Help and quit, which stay visible when the other keys don't fit.
-  private static let pinnedSlots = Slot.keys("? q")
-  /// The remaining global keys that have a label. They come just before help and quit.
-  private static let unrankedSlots = CommandTable.bindings
-    .filter { $0.panel == nil && $0.label != nil }
-    .compactMap { $0.keys.first.map(Slot.key) }
-    .filter { !(leadingSlots + trailingSlots + pinnedSlots).contains($0) }
+  private static let help = Key.character("?")
 
   private let play: Play
 
   init(_ play: Play) { self.play = play }
 
   func bar(theme: Theme) -> FooterBar {
-    FooterBar(items: items, pinnedCount: Self.pinnedSlots.count, theme: theme)
+    let items = items
+    // An overlay's last key is the one that closes it.
+    return FooterBar(items: items, pinnedCount: items.isEmpty ? 0 : 1, theme: theme)
   }
 
   var items: [Item] {
     if let overlay = play.overlay { return overlay.footer(in: play) }
-    let context = play.context
-    let focus = play.workspace.focus
-    if let panelItems = play.workspace.status(of: focus, in: context).footer { return panelItems }
-    let offscreenPanelLabel =
-      play.player.mode.isComparing ? nil : play.workspace.tabStopsToOffscreenPanel(in: context)
-    return slots(hasOffscreenPanel: offscreenPanelLabel != nil).flatMap { slot -> [Item] in
-      guard case .key(let key) = slot else {
-        return (focus.info?.keys ?? []).compactMap { item(for: $0.key, in: focus) }
-      }
-      guard let item = item(for: key, in: nil) else { return [] }
-      switch slot {
-      case .digits: return [digitsItem(label: item.label)].compactMap { $0 }
-      case .tab: return [(item.key, offscreenPanelLabel ?? item.label)]
-      default: return [item]
-      }
-    }
+    if let panelItems = play.workspace.status(of: focus, in: play.context).footer { return panelItems }
+    let items = play.player.mode.isComparing ? comparisonItems : lessonItems ?? runItems
+    return items + self.items(for: [Self.help])
   }
 
-  private func item(for key: Key, in panel: PanelID?) -> Item? {
-    guard let binding = CommandTable.binding(for: key, in: panel), let label = binding.label?(play),
-      binding.refusal(in: play) == nil
-    else { return nil }
-    return (key.description, label)
+  private var focus: PanelID { play.workspace.focus }
+
+  private var comparisonItems: [Item] {
+    items(for: Key.list("space , .")) + [("tab", "other run"), ("esc", "close")]
   }
 
-  /// Returns the item for the number keys. While a question is open, they pick an answer instead of a node.
-  private func digitsItem(label: String) -> Item? {
-    if let lesson = play.lesson, lesson.answerShortcut != nil || lesson.isQuestionOpen {
-      return lesson.answerShortcut
-    }
-    return (NodeNumberEntry.keyRangeText(in: play.roster), label)
+  /// The keys for a page that's only about its text, or nil on any other page.
+  private var lessonItems: [Item]? {
+    guard let lesson = play.lesson, focus == .lesson else { return nil }
+    let back = lesson.stepIndex == 0 && lesson.pageIndex == 0 ? [] : [("backspace", "back")]
+    if lesson.step.isRecap, !lesson.isFinished { return [("up down", "scroll")] + back + [("L", "lessons")] }
+    if lesson.isFinished { return back + [("L", "lessons")] + items(for: Key.list("space")) }
+    guard lesson.isQuestionOpen else { return nil }
+    let answer = lesson.answerShortcut.map { [$0] } ?? [("left right", "how sure"), ("esc", "clear")]
+    return answer + [("up down", "choose")] + offscreenPanelItems + back
   }
 
-  private func slots(hasOffscreenPanel: Bool) -> [Slot] {
-    let lesson = play.lesson
-    let isQuestionOpen = lesson?.isQuestionOpen == true
-    let hasNothingToPlay = play.player.hasNothingToPlay
-    var slots =
-      isQuestionOpen && play.workspace.focus == .lesson ? Slot.keys("H tab") + Self.pinnedSlots : defaultSlots
-
-    /// Moves slots to just before the `[` key, or to `fallbackIndex` if that key isn't listed.
-    func moveUp(_ movedSlots: [Slot], fallbackIndex: Int) {
-      slots.removeAll(where: movedSlots.contains)
-      slots.insert(contentsOf: movedSlots, at: slots.firstIndex(of: .previousMarker) ?? fallbackIndex)
-    }
-    func moveToFront(_ slot: Slot) { slots = [slot] + slots.filter { $0 != slot } }
-
-    if case .message = play.selection { moveUp(Self.messageSlots, fallbackIndex: 0) }
-    if hasNothingToPlay { slots.removeAll(where: Self.playbackSlots.contains) }
-    if isQuestionOpen {
-      moveToFront(lesson?.answerShortcut == nil ? .enter : .digits)
-    } else if lesson?.awaitsReplay == true {
-      moveToFront(.key(.character("R")))
-    } else if hasNothingToPlay || lesson?.isFinished == true {
-      moveToFront(.enter)
-    }
-    // Tab is the only way to reach a panel that the lesson mentions but that doesn't fit.
-    if hasOffscreenPanel, let index = slots.firstIndex(of: .tab) { moveUp([.tab], fallbackIndex: index) }
-    return slots
+  private var runItems: [Item] {
+    let isWide = play.size.width >= 100
+    var result = pendingQuestionItems + panelItems
+    if play.lesson?.awaitsReplay == true { result += items(for: Key.list("R")) }
+    if !play.player.hasNothingToPlay { result += items(for: Key.list(isWide ? "space , ." : "space .")) }
+    if case .message = play.selection { result += items(for: Key.list("d u o")) }
+    if play.player.viewpoint != nil { result.append(("V", "show everything")) }
+    result += offscreenPanelItems + items(for: keysThatThePageNames)
+    if focus == .diagram, isWide { result.append(("left right", "select")) }
+    result += items(for: Key.list(play.world.partitionSides.count > 1 ? "c P" : "c p"))
+    result += items(for: Key.list("i a"))
+    if play.lesson != nil { result.append(("backspace", "back")) }
+    result += items(for: Key.list("tab m y z t q"))
+    var seenKeys: Set<String> = []
+    return result.filter { seenKeys.insert($0.key).inserted }
   }
 
-  private var defaultSlots: [Slot] {
-    let hasSecondaryKeys = play.workspace.focus.info?.traits.contains(.secondaryKeys) == true
-    let leading = hasSecondaryKeys ? Self.leadingSlots + [.panelKeys] : [.panelKeys] + Self.leadingSlots
-    return leading + Self.trailingSlots + Self.unrankedSlots + Self.pinnedSlots
+  /// The keys that answer a question while another panel has focus.
+  private var pendingQuestionItems: [Item] {
+    guard let lesson = play.lesson, lesson.isQuestionOpen else { return [] }
+    return lesson.answerShortcut.map { [$0] } ?? items(for: [.enter])
+  }
+
+  /// The focused panel's own keys, and the one that closes it.
+  private var panelItems: [Item] {
+    let keys = (focus.info?.keys ?? []).map(\.key)
+    let isClosable =
+      focus == play.workspace.detail
+      || focus == play.workspace.stage && focus != play.workspace.lessonStage(in: play.context)
+        && focus != .diagram
+    return items(for: keys, in: focus) + (isClosable ? [("esc", "close")] : [])
+  }
+
+  /// Tab, if it's the only way to reach a panel that the lesson mentions.
+  private var offscreenPanelItems: [Item] {
+    play.workspace.tabStopsToOffscreenPanel(in: play.context).map { [("tab", $0)] } ?? []
+  }
+
+  /// The keys in the page's instruction, which may be on another sheet by the time they're needed.
+  private var keysThatThePageNames: [Key] {
+    guard let lesson = play.lesson, lesson.taskState == .open else { return [] }
+    let instruction = lesson.page.prose.last { $0.role == .instruction }?.markup { _ in "" } ?? ""
+    let names = instruction.split(separator: "<kbd>").map { $0.prefix { $0 != "<" } }
+    return names.filter { $0.count == 1 && $0.first?.isLetter == true }.compactMap { Key(String($0)) }
+  }
+
+  private func items(for keys: [Key], in panel: PanelID? = nil) -> [Item] {
+    keys.compactMap { key in
+      guard let binding = CommandTable.binding(for: key, in: panel), let label = binding.label?(play),
+        binding.refusal(in: play) == nil
+      else { return nil }
+      return (key.description, label)
+    }
   }
 }

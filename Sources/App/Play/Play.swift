@@ -339,9 +339,9 @@ package struct Play: Sendable {
     case .question, .replay, .read, .goal: workspace.focus = .lesson
     }
     let instructions = PageInstructions(
-      lesson: lesson, session: session, mainPanel: context.homePanel,
+      lesson: lesson, session: session,
       panelInstructions: workspace.status(of: actionPanel, in: context).actionPrompt)
-    if let text = instructions.text { status = text }
+    status = instructions.text
     selectionState.returnToNode(in: roster)
     refreshPanels()
   }

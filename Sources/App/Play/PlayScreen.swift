@@ -49,8 +49,7 @@ struct PlayScreen {
   func draw(_ panel: PanelID, on canvas: inout Canvas, in rect: Rect) {
     switch panel {
     case .title:
-      let title = RunTitle(player: play.player, scene: frame.scene)
-      title.bar(now: context.now, theme: theme).draw(on: &canvas, in: rect)
+      RunTitle(player: play.player).bar(now: context.now, theme: theme).draw(on: &canvas, in: rect)
     case .status: StatusBar(statusLine, theme: theme).draw(on: &canvas, in: rect)
     case .footer: Footer(play).bar(theme: theme).draw(on: &canvas, in: rect)
     default: play.workspace.draw(panel, on: &canvas, in: rect, context, frame)

@@ -6,42 +6,41 @@ import Views
 /// Builds the title bar for a run.
 struct RunTitle {
   let player: Player
-  let scene: Scene
 
   private var world: any World { player.session.world }
 
   /// - Parameter now: The time to show. In a node's view, that's the time on the node's own clock.
   func bar(now: Instant, theme: Theme) -> TitleBar {
-    let comparison = player.mode.comparison
-    let runFacts = comparison.map { [$0.title] } ?? leaderFacts + ["run \(player.session.name)"]
-    let isFastForwarding = player.isPlaying && player.viewpoint == nil && player.fastForwardEnd != nil
-    return TitleBar(
-      breadcrumbs: breadcrumbs, isPlaying: player.isPlaying, now: comparison?.runs.now ?? now,
-      speed: player.speed.text + (isFastForwarding ? " >>" : ""),
-      details: ["seed \(world.setup.seed)"] + runFacts, theme: theme)
+    let lesson = player.mode.lesson
+    var bar = TitleBar(
+      title: lesson?.lesson.header.title ?? world.schema.description.title, isPlaying: player.isPlaying,
+      now: player.mode.comparison?.runs.now ?? now, theme: theme)
+    bar.step = lesson.map { ($0.stepIndex + 1, $0.lesson.steps.count) }
+    bar.notices = notices
+    bar.details = details
+    bar.speed = speed
+    return bar
   }
 
-  private var breadcrumbs: [String] {
-    let system = world.schema.description.title
-    switch player.mode.withoutComparison {
-    case .lesson(let run): return [run.lesson.header.title, run.step.title]
-    case .replay(mismatch: nil): return [system, "recording"]
-    case .replay(let mismatch?):
-      return [system, mismatch.versions == nil ? "recording (out of sync)" : "recording (model changed)"]
-    case .free, .compare: return [system, "free play"]
+  private var notices: [String] {
+    if let comparison = player.mode.comparison { return [comparison.title] }
+    var notices = player.viewpoint.map { ["\(world.roster.name($0))'s view"] } ?? []
+    if case .replay(let mismatch?) = player.mode {
+      notices.append(mismatch.versions == nil ? "out of sync" : "model changed")
     }
+    if player.session.branches.count > 1 { notices.append("branch \(player.session.branchName)") }
+    return notices
   }
 
-  /// The current leader and epoch, such as `primary n2` and `epoch 2`. It's empty in a node's view, because
-  /// no single node can be sure of them.
-  private var leaderFacts: [String] {
-    let system = world.schema.description
-    guard player.viewpoint == nil, let epochName = system.epochField, let epoch = world.epoch else {
-      return []
-    }
-    guard let role = system.leaderRole else { return ["\(epochName) \(epoch)"] }
-    let leaders = scene.nodes.filter { $0.condition != .down && $0.inspection?["role"] == .text(role) }
-    let names = leaders.map(\.name).joined(separator: ", ")
-    return [leaders.isEmpty ? "no leader" : "\(role) \(names)", "\(epochName) \(epoch)"]
+  private var details: [String] {
+    guard player.mode.lesson == nil else { return [] }
+    return [player.mode.isReplay ? "Recording" : "Free play", "seed \(world.setup.seed)"]
+  }
+
+  /// The speed, unless the run is paused or plays in real time.
+  private var speed: String? {
+    guard player.isPlaying else { return nil }
+    if player.viewpoint == nil, player.fastForwardEnd != nil { return "fast-forward" }
+    return player.speed == .realTime ? nil : "\(player.speed.text)× speed"
   }
 }

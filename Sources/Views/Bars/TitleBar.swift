@@ -2,82 +2,83 @@ import Engine
 import TUI
 import Wording
 
-/// The top line of the screen: breadcrumbs, the playback state, the time, the speed and details of the run.
+/// The top line of the screen: where you are, whether the run is playing, and the time.
 /// ```
-///  RAFT > 3 Leader election      || PAUSED  00:04.182  x1/8   seed 42   run alone
+///  Leader election   ●●○○○○  Step 2 of 6  ─────────────────────  ▌▌ Paused   1.162 s
 /// ```
 package struct TitleBar: Pane {
-  /// The breadcrumbs, from the most general to the most specific.
-  package var breadcrumbs: [String]
+  package var title: String
+
+  /// The lesson's current step, counting from 1, or nil outside a lesson.
+  package var step: (number: Int, count: Int)?
+
+  /// Facts that change what the screen means, such as `n3's view`. They're the last thing to be dropped.
+  package var notices: [String] = []
+
+  /// Other facts, such as `seed 42`, most important first. They're dropped from the end when space is tight.
+  package var details: [String] = []
 
   package var isPlaying: Bool
   package var now: Instant
 
-  /// The playback speed, in simulated seconds per real second, such as `1/8`.
-  package var speed: String
-
-  /// Details such as `seed 42`, most important first. They're dropped from the end when space is tight.
-  package var details: [String]
+  /// The playback speed, such as `1/8 speed`, or nil if it isn't worth mentioning.
+  package var speed: String?
 
   package var theme: Theme
 
-  package init(
-    breadcrumbs: [String], isPlaying: Bool, now: Instant, speed: String, details: [String], theme: Theme
-  ) {
-    self.breadcrumbs = breadcrumbs
+  package init(title: String, isPlaying: Bool, now: Instant, theme: Theme) {
+    self.title = title
     self.isPlaying = isPlaying
     self.now = now
-    self.speed = speed
-    self.details = details
     self.theme = theme
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
     guard rect.width > 2, rect.height > 0 else { return }
+    let (leading, trailing) = fittedSpans(width: rect.width - 2)
+    let trailingX = max(rect.x + 1, rect.maxX - 1 - Self.width(of: trailing))
     canvas.withClip(to: rect) { canvas in
-      let state = isPlaying ? "> PLAYING" : "|| PAUSED"
-      let clockText = [state, stopwatchText(now), "x\(speed)".padded(to: 6)].joined(separator: "  ")
-      let availableWidth = rect.width - 2
-      let breadcrumbsWidth = Self.columns(of: breadcrumbs)
-      // The clock is always shown. Details are dropped before the breadcrumbs become unreadable.
-      let minBreadcrumbsWidth = min(breadcrumbsWidth, max(18, availableWidth * 2 / 5))
-      let maxDetailsWidth = availableWidth - minBreadcrumbsWidth - clockText.columns - 4
-      let detailsText = joinedToFit(details, by: "   ", width: maxDetailsWidth)
-      let trailingWidth = clockText.columns + (detailsText.isEmpty ? 0 : detailsText.columns + 2)
-      let preferredClockX = rect.x + rect.width * 38 / 100
-      let maxClockX = rect.maxX - 1 - trailingWidth
-      let breadcrumbsEnd = rect.x + 1 + breadcrumbsWidth + 3
-      let clockX = max(rect.x + 1, min(max(preferredClockX, breadcrumbsEnd), maxClockX))
-      drawBreadcrumbs(on: &canvas, from: rect.x + 1, to: clockX - 2, y: rect.y)
-      let stateStyle = theme.style(isPlaying ? .good : .accent).adding(.bold)
-      var x = canvas.write(state, at: Point(clockX, rect.y), style: stateStyle)
-      x = canvas.write("  \(stopwatchText(now))", at: Point(x, rect.y))
-      x = canvas.write("  x\(speed)".padded(to: 8), at: Point(x, rect.y), style: theme.style(.muted))
-      canvas.write("  \(detailsText)", at: Point(x, rect.y), style: theme.style(.muted))
+      let end = canvas.write(leading, at: Point(rect.x + 1, rect.y), width: trailingX - rect.x - 3)
+      let rule = Rect(x: end + 2, y: rect.y, width: trailingX - end - 4, height: 1)
+      canvas.fill(rule, with: Cell("─", theme.style(.faint)))
+      canvas.write(trailing, at: Point(trailingX, rect.y), width: rect.maxX - 1 - trailingX)
       theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
-  private static func columns(of names: [String]) -> Int {
-    names.reduce(3 * (names.count - 1)) { $0 + $1.columns }
+  /// Returns the text on each side of the rule, with as much detail as fits.
+  private func fittedSpans(width: Int) -> (leading: [Span], trailing: [Span]) {
+    let muted = theme.style(.muted)
+    let heading = [Span(title, Style(attributes: .bold))]
+    let notices = notices.map { Span($0 + "   ", theme.style(.waiting)) }
+    let speed = speed.map { [Span($0 + "   ", muted)] } ?? []
+    let places = progressVariants.map { heading + $0 }
+    var candidates = (0...details.count).reversed().map { count in
+      (places[0] + details.prefix(count).map { Span("   " + $0, muted) }, notices + speed + clock)
+    }
+    candidates += places.dropFirst().map { ($0, notices + speed + clock) }
+    candidates += [(places[places.count - 1], notices + clock), (heading, notices + clock)]
+    let fitting = candidates.first { Self.width(of: $0.0) + 3 + Self.width(of: $0.1) <= width }
+    return fitting ?? (heading, width >= 58 ? notices + clock : clock)
   }
 
-  /// Draws the breadcrumbs. If they don't fit, the most general ones are truncated or dropped first.
-  private func drawBreadcrumbs(on canvas: inout Canvas, from x: Int, to end: Int, y: Int) {
-    var names = breadcrumbs
-    while names.count > 1, Self.columns(of: names) > end - x {
-      let overflow = Self.columns(of: names) - (end - x)
-      if names[0].columns - overflow >= 8 {
-        names[0] = names[0].truncated(to: names[0].columns - overflow)
-      } else {
-        names.removeFirst()
-      }
-    }
-    var spans: [Span] = []
-    for (index, name) in names.enumerated() {
-      if index > 0 { spans.append(Span(" > ", theme.style(.muted))) }
-      spans.append(Span(name, index == 0 && names.count > 1 ? .plain : Style(attributes: .bold)))
-    }
-    canvas.write(spans, at: Point(x, y), width: max(0, end - x))
+  /// The ways to show the lesson's progress, from longest to shortest.
+  private var progressVariants: [[Span]] {
+    guard let step else { return [[]] }
+    let muted = theme.style(.muted)
+    let words = Span("Step \(step.number) of \(step.count)", muted)
+    let dots = [
+      Span("   " + String(repeating: "●", count: max(0, step.number))),
+      Span(String(repeating: "○", count: max(0, step.count - step.number)) + "  ", theme.style(.faint)),
+    ]
+    return [dots + [words], [Span("   "), words], [Span("  \(step.number)/\(step.count)", muted)]]
   }
+
+  private var clock: [Span] {
+    let symbol = isPlaying ? "► " : (theme.glyphs == .ascii ? "|| " : "▌▌ ")
+    let time = now.microseconds < 600_000_000 ? "\(timestampText(now)) s" : stopwatchText(now)
+    return [Span(symbol + (isPlaying ? "Playing   " : "Paused   ")), Span(time, Style(attributes: .bold))]
+  }
+
+  private static func width(of spans: [Span]) -> Int { spans.reduce(0) { $0 + $1.text.columns } }
 }

@@ -50,8 +50,7 @@ package struct ComparePane: Pane {
     canvas.withClip(to: rect) { canvas in
       let lines = rect.width > 2 ? TextFlow(summary, width: rect.width - 2).lines.map(\.text) : []
       let sections = Sections(
-        rect, summaryLines: rect.height < 18 ? 1 : min(2, lines.count),
-        hasFaultRows: sides.contains { !$0.timeline.bands.isEmpty && !$0.timeline.faultSpans.isEmpty })
+        rect, summaryLines: rect.height < 18 ? 1 : min(2, lines.count))
       for (row, line) in lines.prefix(sections.summary.height).enumerated() {
         let isLast = row == sections.summary.height - 1
         let text = isLast ? lines[row...].joined(separator: " ") : line
@@ -83,13 +82,10 @@ package struct ComparePane: Pane {
     /// Whether only one run fits at a time.
     let showsOneRun: Bool
 
-    /// - Parameter hasFaultRows: Whether the timelines could use a third row for faults. They get it only on
-    ///   a tall screen.
-    init(_ rect: Rect, summaryLines: Int, hasFaultRows: Bool = false) {
+    init(_ rect: Rect, summaryLines: Int) {
       showsOneRun = rect.width < 80
       let (top, rest) = rect.split(top: min(max(1, summaryLines), rect.height))
-      let rowsPerTimeline = hasFaultRows && rect.height >= 34 ? 3 : 2
-      let timelineRows = showsOneRun ? rowsPerTimeline : 2 * rowsPerTimeline
+      let timelineRows = showsOneRun ? 1 : 2
       let (upper, bottom) = rest.split(bottom: rest.height >= timelineRows + 8 ? timelineRows : 0)
       summary = top
       timelines = bottom

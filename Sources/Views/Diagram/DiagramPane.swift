@@ -84,7 +84,7 @@ package struct DiagramPane: Pane {
 
   // MARK: - The border
 
-  private func frame(width: Int, _ geometry: DiagramGeometry) -> Frame {
+  private func frame(width: Int, _ geometry: DiagramGeometry) -> PanelHeading {
     let movingCount = scene.inFlightMessages.count { $0.due != nil }
     let readyCount = scene.inFlightMessages.count(where: \.isAwaitingDelivery)
     let heldCount = scene.inFlightMessages.count(where: \.isHeld)

@@ -35,10 +35,11 @@ package struct LessonPane: Pane {
 
   // MARK: Measuring
 
-  /// Returns the height that shows the whole page at once.
-  func fullHeight(width: Int, form: Form) -> Int {
-    let text = tightText(width: width, form: form)
-    return form.chromeRows + text.joined(text.proseBlocks + text.taskBlocks).count
+  /// Returns the lowest of the given heights that shows the page in the fewest sheets, as a strip.
+  func bestHeight(among heights: ClosedRange<Int>, width: Int) -> Int {
+    let text = tightText(width: width, form: .strip)
+    let counts = heights.map { text.sheets(height: $0 - Form.strip.chromeRows, keepsProse: false).count }
+    return heights.lowerBound + (counts.indices.min { counts[$0] < counts[$1] } ?? 0)
   }
 
   /// Returns the height that shows the page's task at once, such as a question with all of its options.

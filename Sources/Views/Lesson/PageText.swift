@@ -146,7 +146,7 @@ struct PageText {
   }
 
   private func runBlock(_ run: LessonView.Run) -> Block {
-    // A learner who skipped to the end hasn't seen the pause message, so it stays until a verdict replaces it.
+    // The message stays after the run for a learner who skipped to the end, unless there's a verdict.
     guard let message = run.pauseMessage, view.scoredPredictions.isEmpty else { return [] }
     let bar = Span("▌ ", theme.style(view.isTaskDone ? .faint : .waiting))
     var rows = TextRows(width: width - bar.text.columns, theme: theme)

@@ -17,7 +17,7 @@ protocol Panel: Sendable {
   /// The space that the panel wants next to the diagram, or nil for a few rows below it.
   var preferredSize: PreferredSize? { get }
 
-  /// Returns whether the panel has nothing to show yet. An empty panel stays off the screen, and Tab skips it.
+  /// Returns whether the panel has nothing to show yet. An empty panel stays hidden, and Tab skips it.
   func isEmpty(in context: ViewContext) -> Bool
 
   /// Updates the panel's caches. This is called after every change to the run or the screen.

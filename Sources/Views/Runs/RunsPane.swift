@@ -61,7 +61,7 @@ struct RunsPane: Pane {
     return rows.indices.contains(row) ? row : nil
   }
 
-  private func frame(_ grid: RunGrid, _ rect: Rect) -> Frame {
+  private func frame(_ grid: RunGrid, _ rect: Rect) -> PanelHeading {
     let hiddenCount = columns.count - grid.visibleColumnCount
     let rowCount = rows.count == 1 ? "" : "\(rows.count)"
     let hiddenNote = "\(hiddenCount) more column\(hiddenCount == 1 ? "" : "s")"

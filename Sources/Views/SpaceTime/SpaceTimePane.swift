@@ -104,7 +104,7 @@ package struct SpaceTimePane: Pane {
     TimeScale(world, in: area, focus: selectedEvent?.node ?? node, scaleOptions)
   }
 
-  private func frame(_ scale: TimeScale) -> Frame {
+  private func frame(_ scale: TimeScale) -> PanelHeading {
     let arrow = scale.isVertical ? "▼" : "→"
     let cell = scale.isVertical ? "row" : "column"
     let title = viewpoint.map { "Space-time · what \(world.roster.name($0)) saw" } ?? "Space-time"

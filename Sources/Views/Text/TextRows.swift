@@ -109,8 +109,8 @@ extension Theme {
     -> Frame
   {
     Frame(
-      title, right: right, note: note, rightNote: rightNote, style: style(.focusedFrame),
-      noteStyle: style(.muted))
+      title, right: right, note: note, rightNote: rightNote, style: style(.frame),
+      titleStyle: Style(attributes: .bold), noteStyle: style(.muted))
   }
 }
 

@@ -52,13 +52,11 @@ package struct Theme: Equatable, Sendable {
 
   package func glyph(_ glyph: Glyph) -> Unicode.Scalar { glyph.scalar(for: glyphs) }
 
-  /// Returns the border for a panel.
-  package func frame(_ title: String, right: String = "", note: String = "", isFocused: Bool = false) -> Frame
+  /// Returns the title and notes that surround a panel.
+  package func frame(_ title: String, right: String = "", note: String = "", isFocused: Bool = false)
+    -> PanelHeading
   {
-    let style = style(isFocused ? .focusedFrame : .frame)
-    return Frame(
-      title, right: right, note: note, style: style,
-      titleStyle: isFocused ? style : self.style(.muted), noteStyle: self.style(.muted))
+    PanelHeading(title: title, rightTitle: right, note: note, isFocused: isFocused, theme: self)
   }
 
   /// Replaces non-ASCII characters in `rect` if the terminal can't display them.

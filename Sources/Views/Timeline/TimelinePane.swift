@@ -3,11 +3,12 @@ import Sessions
 import TUI
 import Wording
 
-/// The timeline of a whole run.
-///
-/// The top row shows epochs (such as election terms) as colored bands. If the system has no epochs, it shows
-/// fault intervals instead. The row below it has markers for commands and client requests. Given more height,
-/// epochs and faults each get a row, and so does each other branch.
+/// The timeline of a whole run, in one row.
+/// ```
+///  0 ━━━━━━ n1 crashed ×━━━━━━━ partition ╳━━━━●──────────────── 2 s
+/// ```
+/// The part that has been played is bold, and takes a fault's color while that's active. The most important
+/// markers get a label.
 package struct TimelinePane: Pane {
   /// What a marker stands for. When two markers share a column, the later case wins.
   package enum MarkerKind: Comparable, Sendable {
@@ -26,7 +27,7 @@ package struct TimelinePane: Pane {
       case .operation(let letter), .action(let letter): letter
       case .heal: "="
       case .restart: "+"
-      case .newEpoch: "E"
+      case .newEpoch: "▲"
       case .freeze: "f"
       case .partition: "╳"
       case .crash: "×"
@@ -37,19 +38,15 @@ package struct TimelinePane: Pane {
 
     func style(_ theme: Theme) -> Style {
       switch self {
-      case .operation: .plain
+      case .operation, .newEpoch: theme.style(.muted)
       case .action, .freeze: theme.style(.waiting)
       case .heal, .restart: theme.style(.good).adding(.bold)
-      case .newEpoch: theme.style(.waiting).adding(.bold)
       case .divergence: theme.style(.waiting).adding([.bold, .reverse])
       case .partition, .crash, .violation: theme.style(.bad).adding(.bold)
       }
     }
 
     var isOperation: Bool { if case .operation = self { true } else { false } }
-
-    /// A short legend for the most common fault markers.
-    static let legend = "× crash · f freeze · + back up · ╳ cut · = healed"
   }
 
   /// Every marker symbol and its meaning, for `netsplit help keys`.
@@ -72,23 +69,13 @@ package struct TimelinePane: Pane {
   package struct Marker: Equatable, Sendable {
     package var time: Instant
     package var kind: MarkerKind
+    /// What happened, such as `n2 crashed`, or an empty string if the symbol is enough.
+    package var label: String
 
-    package init(_ time: Instant, _ kind: MarkerKind) {
+    package init(_ time: Instant, _ kind: MarkerKind, label: String = "") {
       self.time = time
       self.kind = kind
-    }
-  }
-
-  /// An epoch, drawn as a band in the same color as its nodes. It lasts until the next band starts.
-  package struct Band: Equatable, Sendable {
-    package var start: Instant
-    package var label: String
-    package var colorIndex: Int
-
-    package init(_ start: Instant, _ label: String, colorIndex: Int) {
-      self.start = start
       self.label = label
-      self.colorIndex = colorIndex
     }
   }
 
@@ -97,143 +84,63 @@ package struct TimelinePane: Pane {
     package var kind: FaultInterval.Kind
     package var start: Instant
     package var end: Instant?
-    package var label: String
 
-    package init(_ kind: FaultInterval.Kind, _ start: Instant, _ end: Instant?, _ label: String) {
+    package init(_ kind: FaultInterval.Kind, _ start: Instant, _ end: Instant?) {
       self.kind = kind
       self.start = start
       self.end = end
-      self.label = label
     }
   }
 
-  /// Another branch of the run, from its fork point to its latest moment.
-  package struct OtherBranch: Equatable, Sendable {
-    package var name: String
-    package var start: Instant
-    package var end: Instant
+  /// With more requests than this, their markers would be noise, so they're left out.
+  private static let maxOperationMarkers = 8
 
-    package init(_ name: String, _ start: Instant, _ end: Instant) {
-      self.name = name
-      self.start = start
-      self.end = end
-    }
-  }
-
-  package var bands: [Band]
   package var markers: [Marker]
   package var faultSpans: [FaultSpan] = []
-  package var otherBranches: [OtherBranch] = []
   package var now: Instant
 
-  /// The latest moment that the run has reached.
+  /// The latest moment that the run has reached, or will reach if it's scripted.
   package var latest: Instant
 
   /// The timeline extends at least this far, so that two timelines can share a scale.
   package var minEnd = Instant.zero
 
-  /// The name of the current branch.
-  package var branch: String
-
   /// The name to show on the left when several timelines are stacked, and the width to reserve for it.
-  /// Setting a heading hides the border and the branch details.
   package var heading: (name: String, columns: Int)?
-
-  /// Whether the status bar covers the bottom border, which then lies just outside the pane's rectangle.
-  package var isBottomBorderCovered = false
 
   /// When this branch forked from its parent, or nil if it has no parent.
   package var fork: Instant?
 
-  package var otherBranchCount: Int
   package var theme: Theme
-  package var isFocused: Bool
+  package var isFocused = false
 
-  package init(
-    bands: [Band], markers: [Marker], now: Instant, latest: Instant, branch: String = "main",
-    fork: Instant? = nil, otherBranchCount: Int = 0, theme: Theme,
-    isFocused: Bool = false
-  ) {
-    self.bands = bands
+  package init(markers: [Marker], now: Instant, latest: Instant, theme: Theme) {
     self.markers = markers
     self.now = now
     self.latest = latest
-    self.branch = branch
-    self.fork = fork
-    self.otherBranchCount = otherBranchCount
     self.theme = theme
-    self.isFocused = isFocused
   }
 
   package func draw(on canvas: inout Canvas, in rect: Rect) {
-    guard !rect.isEmpty else { return }
+    let track = trackRect(in: rect)
+    guard !track.isEmpty else { return }
+    let endStyle = isFocused ? theme.style(.accent).adding(.bold) : theme.style(.muted)
     canvas.withClip(to: rect) { canvas in
-      let positionText = isAtLatest ? "live" : "latest \(secondsText(latest - .zero))"
-      let track = trackRect(in: rect)
+      if isFocused { canvas[Point(rect.x, rect.y)] = Cell(theme.glyph(.selection), endStyle) }
       if let heading {
-        let style = isFocused ? theme.style(.accent).adding(.bold) : Style(attributes: .bold)
-        canvas.write(heading.name.truncated(to: heading.columns), at: Point(rect.x + 1, rect.y), style: style)
-      } else if hasBorder(rect) {
-        theme.frame(
-          "Timeline", right: "\(branch)\(branchDetails) · \(positionText)",
-          note: isFocused ? MarkerKind.legend : "",
-          isFocused: isFocused
-        ).draw(on: &canvas, in: borderRect(for: rect), glyphs: theme.glyphs)
-      } else {
-        let (_, right) = rect.split(right: rect.width >= 60 ? 16 : 0)
-        let column = right.x + 1
-        if !right.isEmpty {
-          canvas.write(
-            shortBranchText.truncated(to: 15), at: Point(column, rect.y), style: theme.style(.muted))
-          canvas.write(
-            positionText.truncated(to: 15), at: Point(column, rect.y + 1), style: theme.style(.muted))
-        }
+        let name = heading.name.truncated(to: heading.columns)
+        canvas.write(name, at: Point(rect.x + 1, rect.y), style: isFocused ? endStyle : .plain)
       }
-      canvas.withClip(to: track) { canvas in
-        let rows = rows(track.height)
-        drawBaseline(rows.line, on: &canvas, in: track)
-        if rows.hasBands { drawBands(on: &canvas, in: track) }
-        if let row = rows.faults { drawFaultSpans(row, on: &canvas, in: track) }
-        drawPlayhead(rows.line, on: &canvas, in: track)
-        drawMarkers(rows.markers, on: &canvas, in: track)
-        drawOtherBranches(from: rows.markers + 1, on: &canvas, in: track)
-      }
+      canvas.write("0", at: Point(track.x - 2, rect.y), style: endStyle)
+      canvas.write(endText, at: Point(track.maxX + 1, rect.y), style: endStyle)
+      drawTrack(on: &canvas, in: track)
+      drawMarkers(on: &canvas, in: track)
+      canvas[Point(column(at: now, in: track), rect.y)] = Cell("●", theme.style(.accent))
       theme.applyASCIIFallback(&canvas, in: rect)
     }
   }
 
-  private var shortBranchText: String { otherBranchCount == 0 ? branch : "\(branch) +\(otherBranchCount)" }
-
-  /// The text after the branch name, such as ` from 2.0s, 1 other`.
-  private var branchDetails: String {
-    let start = fork.map { " from \(secondsText($0 - .zero))" } ?? ""
-    switch otherBranchCount {
-    case 0: return start
-    case 1: return start + ", 1 other"
-    default: return start + ", \(otherBranchCount) others"
-    }
-  }
-
-  private func hasBorder(_ rect: Rect) -> Bool { borderRect(for: rect).height >= 4 }
-
-  /// Returns the rectangle for the border, including a bottom edge that the status bar covers.
-  private func borderRect(for rect: Rect) -> Rect {
-    Rect(x: rect.x, y: rect.y, width: rect.width, height: rect.height + (isBottomBorderCovered ? 1 : 0))
-  }
-
-  /// Returns the area for the track itself, without the border, margins and text around it.
-  private func trackRect(in rect: Rect) -> Rect {
-    if let heading {
-      let (_, afterHeading) = rect.split(left: min(heading.columns + 3, rect.width / 2))
-      return afterHeading.split(right: 1).0
-    }
-    if hasBorder(rect) {
-      let inside = borderRect(for: rect).inset(by: 1)
-      return Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
-    }
-    let (left, _) = rect.split(right: rect.width >= 60 ? 16 : 0)
-    return Rect(x: left.x + 1, y: left.y, width: left.width - 2, height: left.height)
-  }
+  // MARK: The scale
 
   /// Returns the time at a screen column, clamped to the ends of the track.
   package func time(at column: Int, in rect: Rect) -> Instant {
@@ -242,174 +149,97 @@ package struct TimelinePane: Pane {
     return Instant(microseconds: endMicroseconds * Int64(offset) / Int64(max(1, track.width - 1)))
   }
 
-  private var isAtLatest: Bool { now >= latest }
+  /// Returns the area for the track itself, without the text at its ends.
+  private func trackRect(in rect: Rect) -> Rect {
+    let start = rect.x + 3 + (heading.map { $0.columns + 2 } ?? 0)
+    let end = rect.maxX - endText.columns - 2
+    return Rect(x: start, y: rect.y, width: end - start, height: min(1, rect.height))
+  }
 
-  /// The time at the right end of the track, which is the end of the run so far but at least 10 ms. Before
-  /// the run starts, it's one second.
+  /// The time at the right end of the track, which is at least 10 ms. Before the run starts, it's one second.
   private var endMicroseconds: Int64 {
     let runEnd = max(latest, now, minEnd).microseconds
     return runEnd == 0 ? 1_000_000 : max(10_000, runEnd)
   }
 
-  private func column(at time: Instant, in rect: Rect) -> Int {
-    let last = max(0, rect.width - 1)
-    return rect.x + Int(min(endMicroseconds, max(0, time.microseconds)) * Int64(last) / endMicroseconds)
+  private var endText: String {
+    if endMicroseconds < 1_000_000 { return "\(endMicroseconds / 1_000) ms" }
+    return secondsText(.microseconds(endMicroseconds)).replacing(".0 ", with: " ")
   }
 
-  /// Assigns the rows of the track. Faults take the top row if there are no epochs. Otherwise they get their
-  /// own row if there's space, and are left out if not.
-  private func rows(_ height: Int) -> (line: Int, hasBands: Bool, faults: Int?, markers: Int) {
-    if bands.isEmpty { return (line: 0, hasBands: false, faults: 0, markers: 1) }
-    if height < 3 { return (line: 0, hasBands: true, faults: nil, markers: 1) }
-    return (line: 0, hasBands: true, faults: 1, markers: 2)
+  private func column(at time: Instant, in track: Rect) -> Int {
+    let last = max(0, track.width - 1)
+    return track.x + Int(min(endMicroseconds, max(0, time.microseconds)) * Int64(last) / endMicroseconds)
   }
 
-  private func drawBaseline(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
-    let playhead = column(at: now, in: rect)
-    let latestColumn = column(at: max(latest, now), in: rect)
-    for x in rect.x..<rect.maxX where x <= latestColumn {
-      canvas[Point(x, rect.y + row)] = Cell(x <= playhead ? "─" : "░", theme.style(.wire))
+  // MARK: Drawing
+
+  private func drawTrack(on canvas: inout Canvas, in track: Rect) {
+    func fill(from start: Instant, to end: Instant, with cell: Cell) {
+      let x = column(at: start, in: track)
+      canvas.fill(Rect(x: x, y: track.y, width: column(at: end, in: track) - x + 1, height: 1), with: cell)
+    }
+    canvas.fill(track, with: Cell("╌", theme.style(.faint)))
+    fill(from: .zero, to: latest, with: Cell("─", theme.style(.faint)))
+    fill(from: .zero, to: now, with: Cell("━", theme.style(.frame)))
+    // Where faults overlap, the most severe one wins.
+    for fault in faultSpans.sorted(by: { $0.kind < $1.kind }) where fault.start <= now {
+      let style = theme.style(fault.kind == .down || fault.kind == .partition ? Role.bad : .waiting)
+      fill(from: fault.start, to: min(now, fault.end ?? now), with: Cell("━", style))
     }
   }
 
-  private func drawBands(on canvas: inout Canvas, in rect: Rect) {
-    let playhead = column(at: now, in: rect)
-    let latestColumn = column(at: max(latest, now), in: rect)
-    for (index, band) in bands.enumerated() {
-      let start = column(at: band.start, in: rect)
-      let nextStart =
-        index + 1 < bands.count ? column(at: bands[index + 1].start, in: rect) : latestColumn + 1
-      guard start < nextStart else { continue }
-      let color = theme.palette.identityColor(band.colorIndex)
-      let block = Cell(index % 2 == 0 ? "█" : "▓", color)
-      for x in start..<nextStart {
-        canvas[Point(x, rect.y)] = x > playhead ? Cell("░", theme.style(.muted)) : block
-      }
-      drawLabel(
-        band.label, from: start, to: nextStart, row: rect.y, color.adding(.bold), on: &canvas, in: rect)
+  /// Returns the most important marker in each column that has any.
+  private func visibleMarkers(in track: Rect) -> [(x: Int, marker: Marker)] {
+    let showsOperations = markers.count(where: \.kind.isOperation) <= Self.maxOperationMarkers
+    var winners = [Marker?](repeating: nil, count: track.width)
+    for marker in markers where showsOperations || !marker.kind.isOperation {
+      let index = column(at: marker.time, in: track) - track.x
+      if winners[index].map({ $0.kind <= marker.kind }) ?? true { winners[index] = marker }
     }
+    return winners.enumerated().compactMap { index, marker in marker.map { (track.x + index, $0) } }
   }
 
-  /// Draws a label at the start of a band if it fits. Where possible, the label shifts right to avoid the
-  /// playhead and the fork symbol, which are drawn on top.
-  private func drawLabel(
-    _ label: String, from start: Int, to nextStart: Int, row: Int, _ style: Style, on canvas: inout Canvas,
-    in rect: Rect
-  ) {
-    let label = " \(label) "
-    let playhead = column(at: now, in: rect)
-    guard label.columns + 1 <= nextStart - start else { return }
-    let isCovered = (start..<start + label.columns).contains(playhead)
-    var x = start
-    for obstacle in [playhead, fork.map { column(at: $0, in: rect) } ?? playhead].sorted()
-    where (x..<x + label.columns).contains(obstacle) && obstacle + label.columns < nextStart {
-      x = obstacle + 1
+  private func drawMarkers(on canvas: inout Canvas, in track: Rect) {
+    let visible = visibleMarkers(in: track)
+    for (x, marker) in visible where marker.kind.isOperation {
+      canvas[Point(x, track.y)] = Cell(marker.kind.symbol, style(of: marker))
     }
-    let isInFuture = x > playhead && !isCovered
-    canvas.write(label, at: Point(x, row), style: isInFuture ? theme.style(.muted) : style)
-  }
-
-  /// Draws the intervals in which nodes were down, frozen or slow, or links were cut. Where they overlap, the
-  /// most severe one wins.
-  private func drawFaultSpans(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
-    let playhead = column(at: now, in: rect)
-    let y = rect.y + row
-    let latestColumn = column(at: max(latest, now), in: rect)
-    let faultsBySeverity = faultSpans.sorted { ($0.kind, $0.start) < ($1.kind, $1.start) }
-    var faultIndexByColumn: [Int: Int] = [:]
-    for (index, fault) in faultsBySeverity.enumerated() {
-      let first = column(at: fault.start, in: rect)
-      let last = min(latestColumn, fault.end.map { max(first, column(at: $0, in: rect) - 1) } ?? latestColumn)
-      for x in first...max(first, last) { faultIndexByColumn[x] = index }
-    }
-    for x in rect.x...max(rect.x, latestColumn) {
-      guard let fault = faultIndexByColumn[x].map({ faultsBySeverity[$0] }) else { continue }
-      let style = theme.style(fault.kind == .down || fault.kind == .partition ? .bad : .waiting)
-      let block = Cell(fault.kind == .down ? "█" : "▓", style)
-      canvas[Point(x, y)] = x > playhead ? Cell("░", theme.style(.muted)) : block
-    }
-    var start = rect.x
-    while start <= latestColumn {
-      var next = start + 1
-      while next <= latestColumn, faultIndexByColumn[next] == faultIndexByColumn[start] { next += 1 }
-      if let fault = faultIndexByColumn[start].map({ faultsBySeverity[$0] }) {
-        let style = theme.style(fault.kind == .down || fault.kind == .partition ? .bad : .waiting).adding(
-          .bold)
-        drawLabel(fault.label, from: start, to: next, row: y, style, on: &canvas, in: rect)
-      }
-      start = next
-    }
-  }
-
-  /// Draws the playhead and the point where this branch forked.
-  private func drawPlayhead(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
+    let landmarks = visible.filter { !$0.marker.kind.isOperation }
+    var obstacles = Set(landmarks.map(\.x) + [column(at: now, in: track)])
     if let fork {
-      // Everything before this point is shared with the parent branch.
-      canvas[Point(column(at: fork, in: rect), rect.y + row)] = Cell("┬", theme.style(.waiting).adding(.bold))
+      canvas[Point(column(at: fork, in: track), track.y)] = Cell("┬", theme.style(.waiting))
+      obstacles.insert(column(at: fork, in: track))
     }
-    canvas[Point(column(at: now, in: rect), rect.y + row)] = Cell("│", theme.style(.accent).adding(.bold))
+    for (x, marker) in landmarks { canvas[Point(x, track.y)] = Cell(marker.kind.symbol, style(of: marker)) }
+    drawLabels(for: landmarks, avoiding: obstacles, on: &canvas, in: track)
   }
 
-  private func drawMarkers(_ row: Int, on canvas: inout Canvas, in rect: Rect) {
-    let row = rect.y + row
-    var kindByColumn: [Int: MarkerKind] = [:]
-    for marker in markers {
-      let x = column(at: marker.time, in: rect)
-      kindByColumn[x] = max(kindByColumn[x] ?? marker.kind, marker.kind)
-    }
-    let playhead = column(at: now, in: rect)
-    drawTimeLabels(row, on: &canvas, in: rect, occupiedColumns: Set(kindByColumn.keys).union([playhead]))
-    for (x, kind) in kindByColumn { canvas[Point(x, row)] = Cell(kind.symbol, kind.style(theme)) }
-    canvas[Point(playhead, row)] = Cell("▲", theme.style(.accent).adding(.bold))
-  }
-
-  /// Draws as many of the other branches as fit, one per row.
-  private func drawOtherBranches(from row: Int, on canvas: inout Canvas, in rect: Rect) {
-    for (index, sibling) in otherBranches.enumerated() where rect.y + row + index < rect.maxY {
-      let y = rect.y + row + index
-      let style = theme.style(.muted)
-      let start = column(at: sibling.start, in: rect)
-      let end = column(at: sibling.end, in: rect)
-      for x in start...max(start, end) { canvas[Point(x, y)] = Cell("─", style) }
-      canvas[Point(start, y)] = Cell("└", style)
-      let name = " \(sibling.name) "
-      let fitsOnLine = end - start >= name.columns + 2
-      let preferredX = fitsOnLine ? start + 2 : max(end, start) + 1
-      let x = preferredX + name.columns <= rect.maxX ? preferredX : max(rect.x, start - name.columns)
-      canvas.write(name, at: Point(x, y), style: style)
+  /// Labels the most important markers, on the left of the symbol if there's room, or else on the right.
+  private func drawLabels(
+    for markers: [(x: Int, marker: Marker)], avoiding obstacles: Set<Int>, on canvas: inout Canvas,
+    in track: Rect
+  ) {
+    var obstacles = obstacles
+    var remainingCount = max(1, track.width / 22)
+    for (x, marker) in markers.sorted(by: { ($0.marker.kind, $0.x) > ($1.marker.kind, $1.x) })
+    where remainingCount > 0 && !marker.label.isEmpty {
+      let text = " \(marker.label) "
+      let spans = [x - text.columns..<x, x + 1..<x + 1 + text.columns]
+      let free = spans.first { span in
+        span.lowerBound >= track.x && span.upperBound <= track.maxX && obstacles.isDisjoint(with: span)
+      }
+      guard let free else { continue }
+      var labelStyle = style(of: marker)
+      labelStyle.attributes.remove(.bold)
+      canvas.write(text, at: Point(free.lowerBound, track.y), style: labelStyle)
+      obstacles.formUnion(free)
+      remainingCount -= 1
     }
   }
 
-  /// Draws time labels at round intervals, skipping any that would touch a marker.
-  private func drawTimeLabels(_ row: Int, on canvas: inout Canvas, in rect: Rect, occupiedColumns: Set<Int>) {
-    // Candidate steps, in milliseconds.
-    let subsecondSteps: [Int64] = [1, 2, 5, 10, 20, 50, 100, 200, 500]
-    let wholeSecondSteps: [Int64] = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1800, 3600].map { $0 * 1_000 }
-    // Use steps of less than a second only for short runs.
-    var steps = wholeSecondSteps
-    if endMicroseconds < 1_000_000 {
-      steps = subsecondSteps + wholeSecondSteps
-    } else if endMicroseconds < 3_000_000 {
-      steps = subsecondSteps.suffix(3) + wholeSecondSteps
-    }
-    let step = steps.map { $0 * 1_000 }.first { step in
-      rect.width * Int(step) / Int(endMicroseconds) >= (step < 1_000_000 ? 12 : 8)
-    }
-    for time in stride(from: Int64(0), through: endMicroseconds, by: Int64.Stride(step ?? endMicroseconds)) {
-      let label = Self.timeLabel(time, step: step ?? endMicroseconds)
-      let x = min(column(at: Instant(microseconds: time), in: rect), rect.maxX - label.columns)
-      guard !(x - 1...x + label.columns).contains(where: occupiedColumns.contains) else { continue }
-      canvas.write(label, at: Point(x, row), style: theme.style(.muted))
-    }
-  }
-
-  /// Formats a time in microseconds with no more precision than the step needs: `20ms`, `0.4s`, `3s` or `2m`.
-  private static func timeLabel(_ time: Int64, step: Int64) -> String {
-    if time == 0 { return "0s" }
-    if step >= 1_000_000 {
-      return time % 60_000_000 == 0 ? "\(time / 60_000_000)m" : "\(time / 1_000_000)s"
-    }
-    return step < 100_000
-      ? "\(time / 1_000)ms" : "\(time / 1_000_000).\(time / 100_000 % 10)s"
+  /// Returns a marker's style, which is muted until the playhead gets there.
+  private func style(of marker: Marker) -> Style {
+    marker.time > now && marker.kind != .divergence ? theme.style(.muted) : marker.kind.style(theme)
   }
 }

@@ -14,20 +14,26 @@ struct TimelinePanel: Panel {
   static func availability(in context: ViewContext) -> Availability { .all }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
-    Self.pane(in: context, frame.theme, in: rect, isFocused: isFocused(in: context))
-      .draw(on: &canvas, in: rect)
+    pane(in: context, frame.theme).draw(on: &canvas, in: rect)
   }
 
-  static func pane(in context: ViewContext, _ theme: Theme, in rect: Rect, isFocused: Bool) -> TimelinePane {
+  private func pane(in context: ViewContext, _ theme: Theme) -> TimelinePane {
     // A node knows what time it is, but not about markers or other branches.
     var pane =
       context.viewpoint == nil
       ? TimelinePane(context.session, lesson: context.lesson, theme: theme)
-      : TimelinePane(
-        bands: [], markers: [], now: context.now, latest: context.now, branch: context.session.branchName,
-        theme: theme)
-    pane.isFocused = isFocused
+      : TimelinePane(markers: [], now: context.now, latest: context.now, theme: theme)
+    pane.isFocused = isFocused(in: context)
+    if context.lesson?.runEnd == nil, !context.isReplay { pane.minEnd = Self.roundedUp(pane.latest) }
     return pane
+  }
+
+  /// Returns the next round time. An open-ended run grows toward it, so that its markers hold still.
+  private static func roundedUp(_ time: Instant) -> Instant {
+    let seconds: [Int64] = [1, 2, 5, 10, 20, 30, 60, 120, 300, 600, 1_200, 1_800, 3_600]
+    let ends = [100_000, 200_000, 500_000] + seconds.map { $0 * 1_000_000 }
+    guard time > .zero else { return time }
+    return Instant(microseconds: ends.first { $0 >= time.microseconds } ?? time.microseconds)
   }
 
   func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
@@ -36,7 +42,7 @@ struct TimelinePanel: Panel {
     case .move(let move): return [.step(isForward: move == .right)]
     case .click(let click):
       guard let rect = context.rect else { return [] }
-      let time = Self.pane(in: context, Theme(), in: rect, isFocused: false).time(at: click.point.x, in: rect)
+      let time = pane(in: context, Theme()).time(at: click.point.x, in: rect)
       // Dragging never extends the run past its latest moment.
       return [.seek(min(time, context.session.end))]
     case .why: return [.explain(Explainer(context).explainLastMarker())]
@@ -78,31 +84,47 @@ extension TimelinePane {
   /// Creates the full timeline of a run. While a lesson's run is in progress, it extends to that run's end.
   package init(_ session: Session, lesson: LessonRun?, theme: Theme) {
     let world = session.world
-    let epochLetter = world.schema.description.epochField?.prefix(1).uppercased() ?? ""
     let latest = lesson?.taskState == .open ? max(session.end, lesson?.runEnd ?? session.end) : session.end
-    self.init(
-      bands: session.markers.epochs.map {
-        Band($0.instant, "\(epochLetter)\($0.epoch)", colorIndex: $0.epoch)
-      },
-      markers: session.markers.all.map { Marker($0.instant, TimelinePanel.markerKind(of: $0.kind)) },
-      now: session.now, latest: latest, branch: session.branchName,
-      fork: session.branches.forkPosition?.instant,
-      otherBranchCount: session.branches.count - 1, theme: theme)
-    faultSpans = session.markers.faultIntervals.map { fault in
-      let name = fault.node.map { world.roster.name($0) + " " } ?? ""
-      return FaultSpan(fault.kind, fault.start, fault.end, name + Self.faultLabel(for: fault.kind))
+    let epochName = world.schema.description.epochField ?? "epoch"
+    let epochMarkers = session.markers.epochs.dropFirst().map {
+      Marker($0.instant, .newEpoch, label: "\(epochName) \($0.epoch)")
     }
-    otherBranches = session.branches.otherBranches.map {
-      OtherBranch(session.branchName($0.number), $0.start, $0.end)
+    let roster = world.roster
+    let otherMarkers = session.markers.all.filter { $0.kind != .epoch }.map {
+      Marker($0.instant, TimelinePanel.markerKind(of: $0.kind), label: Self.label(for: $0.kind, in: roster))
+    }
+    self.init(markers: epochMarkers + otherMarkers, now: session.now, latest: latest, theme: theme)
+    fork = session.branches.forkPosition?.instant
+    faultSpans = session.markers.faultIntervals.map { FaultSpan($0.kind, $0.start, $0.end) }
+  }
+
+  private static func label(for kind: TimelineMarkers.Kind, in roster: Roster) -> String {
+    switch kind {
+    case .violation: "violation"
+    case .command(.fault(let fault)): label(for: fault, in: roster)
+    case .command(.set(let parameter, _)): "\(parameter) changed"
+    case .command(.call), .operation, .epoch: ""
     }
   }
 
-  private static func faultLabel(for kind: FaultInterval.Kind) -> String {
-    switch kind {
-    case .down: "down"
-    case .frozen: "frozen"
-    case .partition: "partition"
-    case .slow: "slow"
+  private static func label(for fault: Fault, in roster: Roster) -> String {
+    switch fault {
+    case .crash(let node, _): "\(roster.name(node)) crashed"
+    case .restart(let node): "\(roster.name(node)) restarted"
+    case .freeze(let node, _): "\(roster.name(node)) frozen"
+    case .thaw(let node): "\(roster.name(node)) resumed"
+    case .slow(let node, let factor): "\(roster.name(node)) \(factor == 1 ? "recovered" : "slowed")"
+    case .clock(let node, _, _): "\(roster.name(node))'s clock"
+    case .isolate(let nodes) where nodes.count == 1: "\(roster.name(nodes[0])) cut off"
+    case .partition, .isolate: "partition"
+    case .cut: "link cut"
+    case .heal, .restore: "healed"
+    case .link: "link changed"
+    case .clog: "link clogged"
+    case .drop: "dropped"
+    case .duplicate: "duplicated"
+    case .hold: "held"
+    case .fire, .release, .deliver, .corrupt: ""
     }
   }
 }

@@ -23,12 +23,12 @@ package struct ScreenLayout: Equatable, Sendable {
     var priority = Priority.normal
   }
 
-  /// Measures the lesson's page. Each closure returns a number of rows for a given width.
+  /// Measures the lesson's page.
   struct LessonSpace {
-    /// The height that the page would like, if it has more to show than most pages.
-    var preferredRows: (Int) -> Int = { _ in 0 }
+    /// Chooses the height of a strip below the diagram, from the usual height to the greatest one.
+    var preferredRows: (ClosedRange<Int>) -> Int = { $0.lowerBound }
 
-    /// The height of the part that has to be visible all at once, such as a question with its options.
+    /// Returns the rows that have to be visible together at a given width, such as a whole question.
     var requiredRows: (Int) -> Int = { _ in 0 }
   }
 
@@ -116,9 +116,9 @@ package struct ScreenLayout: Equatable, Sendable {
   private mutating func placeLessonStrip(_ lesson: LessonSpace, in content: Rect, extraStatusRows: Int) {
     let height = content.height + extraStatusRows
     let usualRows = 7 + max(0, height - 20) / 3
-    let preferredRows = min(lesson.preferredRows(size.width), height - Self.smallDiagram.height)
+    let preferredRows = lesson.preferredRows(usualRows...max(usualRows, height - Self.smallDiagram.height))
     let requiredRows = min(lesson.requiredRows(size.width), content.height - 5)
-    let rows = max(max(usualRows, preferredRows) - extraStatusRows, requiredRows)
+    let rows = max(preferredRows - extraStatusRows, requiredRows)
     divide(content.split(bottom: rows), between: .diagram, and: .lesson)
   }
 

@@ -143,13 +143,15 @@ package struct Workspace: Sendable {
     let isQuestion = if case .question = lesson.page.task { true } else { false }
     guard isQuestion || lesson.goal != nil || lesson.isFinished, let pane = LessonPanel().pane(in: context)
     else { return space }
-    func form(_ width: Int) -> LessonPane.Form { width < size.width ? .column : .strip }
     if isQuestion || lesson.isFinished {
-      space.preferredRows = { pane.fullHeight(width: $0, form: form($0)) }
-    } else if pane.view.goalParts.count > 3 {
-      space.preferredRows = { _ in pane.view.goalParts.count + 4 }
+      space.preferredRows = { pane.bestHeight(among: $0, width: size.width) }
+    } else {
+      // Leave room for the heading and three lines of prose above the goals.
+      space.preferredRows = { min($0.upperBound, max($0.lowerBound, pane.view.goalParts.count + 4)) }
     }
-    if lesson.isQuestionOpen { space.requiredRows = { pane.taskHeight(width: $0, form: form($0)) } }
+    if lesson.isQuestionOpen {
+      space.requiredRows = { pane.taskHeight(width: $0, form: $0 < size.width ? .column : .strip) }
+    }
     return space
   }
 

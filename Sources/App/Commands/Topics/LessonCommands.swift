@@ -131,7 +131,7 @@ struct AnswerCommand: NamedCommand {
 struct SubmitAnswerCommand: UserCommand {
   func run(in play: inout Play) -> CommandOutcome? {
     if let problem = play.player.changeLesson({ $0.submitAnswer(in: &$1) }) { return .message(problem) }
-    play.show(.message("Answered."))
+    play.show(.message(play.hasScreen ? "" : "Answered."))
     // A prediction has no feedback yet, so go straight to the run that tests it.
     if play.lesson?.isPrediction == true { play.turnPage { _ = $0.nextPage(in: &$1) } }
     return nil
