@@ -35,7 +35,7 @@ struct Footer {
   /// The keys for a page that's only about its text, or nil on any other page.
   private var lessonItems: [Item]? {
     guard let lesson = play.lesson, focus == .lesson else { return nil }
-    let back = lesson.stepIndex == 0 && lesson.pageIndex == 0 ? [] : [("backspace", "back")]
+    let back = lesson.stepIndex == 0 && lesson.pageIndex == 0 ? [] : [("backspace", "previous page")]
     if lesson.step.isRecap, !lesson.isFinished { return [("up down", "scroll")] + back + [("L", "lessons")] }
     if lesson.isFinished { return back + [("L", "lessons")] + items(for: Key.list("space")) }
     guard lesson.isQuestionOpen else { return nil }
@@ -54,7 +54,7 @@ struct Footer {
     if focus == .diagram, isWide { result.append(("left right", "select")) }
     result += items(for: Key.list(play.world.partitionSides.count > 1 ? "c P" : "c p"))
     result += items(for: Key.list("i a"))
-    if play.lesson != nil { result.append(("backspace", "back")) }
+    if play.lesson != nil { result.append(("backspace", "previous page")) }
     result += items(for: Key.list("tab m y z t q"))
     var seenKeys: Set<String> = []
     return result.filter { seenKeys.insert($0.key).inserted }

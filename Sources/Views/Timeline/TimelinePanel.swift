@@ -90,12 +90,20 @@ extension TimelinePane {
       Marker($0.instant, .newEpoch, label: "\(epochName) \($0.epoch)")
     }
     let roster = world.roster
-    let otherMarkers = session.markers.all.filter { $0.kind != .epoch }.map {
+    let otherMarkers = session.markers.all.filter { $0.kind != .epoch && !Self.isSetup($0) }.map {
       Marker($0.instant, TimelinePanel.markerKind(of: $0.kind), label: Self.label(for: $0.kind, in: roster))
     }
     self.init(markers: epochMarkers + otherMarkers, now: session.now, latest: latest, theme: theme)
     fork = session.branches.forkPosition?.instant
     faultSpans = session.markers.faultIntervals.map { FaultSpan($0.kind, $0.start, $0.end) }
+  }
+
+  /// Returns whether a marker only configures the network or the system before the run starts.
+  private static func isSetup(_ marker: TimelineMarkers.Marker) -> Bool {
+    guard marker.instant == .zero, case .action = TimelinePanel.markerKind(of: marker.kind) else {
+      return false
+    }
+    return true
   }
 
   private static func label(for kind: TimelineMarkers.Kind, in roster: Roster) -> String {

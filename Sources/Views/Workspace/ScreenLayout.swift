@@ -151,7 +151,7 @@ package struct ScreenLayout: Equatable, Sendable {
 
   /// Puts a narrow panel at the bottom of the lesson's column. Returns false if there's no room there.
   private mutating func placeBelowLesson(_ companion: Companion) -> Bool {
-    let minLessonRows = 14
+    let minLessonRows = 16
     guard companion.space.isNarrow, let diagram = panels[.diagram], let lesson = panels[.lesson],
       lesson.x == diagram.maxX, lesson.height == diagram.height
     else { return false }
@@ -161,7 +161,9 @@ package struct ScreenLayout: Equatable, Sendable {
     let both = Rect(x: 0, y: lesson.y, width: size.width, height: lesson.height)
     let (left, column) = both.split(right: width)
     panels[.diagram] = left
-    divide(column.split(bottom: rows), between: .lesson, and: companion.id)
+    let (upper, lower) = column.split(bottom: rows)
+    panels[.lesson] = upper.split(bottom: 1).0
+    panels[companion.id] = lower
     return true
   }
 

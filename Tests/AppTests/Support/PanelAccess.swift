@@ -15,6 +15,8 @@ extension Play {
     refreshPanels()
   }
 
-  /// How far the lesson's page can scroll, which is 0 if it fits.
-  var maxLessonOffset: Int { layout[.lesson].flatMap { LessonPane(in: context)?.maxOffset(in: $0) } ?? 0 }
+  /// The sheets that the lesson's page is split into. There's just one if it fits.
+  var lessonSheets: [[TextRows.Row]] {
+    layout[.lesson].flatMap { self[LessonPanel.self].pane(in: context)?.sheets(in: $0) } ?? []
+  }
 }

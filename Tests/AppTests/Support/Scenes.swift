@@ -217,44 +217,38 @@ enum Scenes {
 struct ScreenFixture {
   var scene: Scene
   var trace: [TraceView]
-  var bands: [TimelinePane.Band]
   var markers: [TimelinePane.Marker]
   /// The run's latest moment, in milliseconds.
   var end: Int64
   var selection: Selection?
-  var openPanels: Set<PanelID>
+  var openPanels: [PanelID]
 
   static let all: [String: ScreenFixture] = [
     "election": ScreenFixture(
       scene: Scenes.election, trace: Scenes.electionTrace,
-      bands: [
-        .init(Scenes.at(250), "T1", colorIndex: 1), .init(Scenes.at(1450), "T2", colorIndex: 2),
-        .init(Scenes.at(4151), "T3", colorIndex: 3),
-      ],
       markers: [
         .init(Scenes.at(250), .newEpoch), .init(Scenes.at(800), .operation("w")),
         .init(Scenes.at(1450), .newEpoch),
         .init(Scenes.at(2300), .operation("w")), .init(Scenes.at(3282), .crash),
         .init(Scenes.at(4151), .newEpoch),
-      ], end: 6000, selection: .node(NodeID(1)), openPanels: [.lesson]),
+      ], end: 6000, selection: .node(NodeID(1)), openPanels: [.events]),
     "failover": ScreenFixture(
       scene: Scenes.failover, trace: Scenes.failoverTrace,
-      bands: [.init(.zero, "E1", colorIndex: 1), .init(Scenes.at(4600), "E2", colorIndex: 2)],
       markers: [
         .init(Scenes.at(4000), .partition), .init(Scenes.at(4600), .newEpoch),
         .init(Scenes.at(5000), .operation("w")),
         .init(Scenes.at(6000), .operation("w")), .init(Scenes.at(6600), .operation("w")),
       ], end: 7310, selection: .node(NodeID(0)), openPanels: [.history]),
     "lane": ScreenFixture(
-      scene: Scenes.lane, trace: Scenes.laneTrace, bands: [], markers: [.init(Scenes.at(300), .action("·"))],
+      scene: Scenes.lane, trace: Scenes.laneTrace, markers: [.init(Scenes.at(300), .action("·"))],
       end: 700,
       selection: .message(
-        MessageName(from: NodeID(0), to: NodeID(1), kind: "data", number: 5)), openPanels: []),
+        MessageName(from: NodeID(0), to: NodeID(1), kind: "data", number: 5)), openPanels: [.inspector]),
   ]
 
   func draw(_ size: Size, _ theme: Theme) -> Canvas {
     var canvas = Canvas(size)
-    let layout = ScreenLayout(size, open: openPanels)
+    let layout = ScreenLayout(size, companions: openPanels.map { .init(id: $0, space: .standard) })
     for (panel, rect) in layout.panels {
       switch panel {
       case .diagram:
@@ -262,7 +256,7 @@ struct ScreenFixture {
       case .events:
         EventsPane(trace, count: 61, roster: scene.roster, theme: theme).draw(on: &canvas, in: rect)
       case .timeline:
-        TimelinePane(bands: bands, markers: markers, now: scene.now, latest: Scenes.at(end), theme: theme)
+        TimelinePane(markers: markers, now: scene.now, latest: Scenes.at(end), theme: theme)
           .draw(
             on: &canvas, in: rect)
       case .inspector: InspectorPane(scene, selection: selection, theme: theme).draw(on: &canvas, in: rect)

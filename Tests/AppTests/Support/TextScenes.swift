@@ -159,10 +159,11 @@ enum TextScenes {
   }
 
   static func bars(_ theme: Theme) -> [any Pane] {
-    [
-      TitleBar(
-        breadcrumbs: ["Two captains", "Cut the cable"], isPlaying: false, now: Scenes.at(4182), speed: "1/8",
-        details: ["seed 21", "run alone"], theme: theme),
+    var title = TitleBar(title: "Two captains", isPlaying: false, now: Scenes.at(4182), theme: theme)
+    title.step = (2, 6)
+    title.details = ["seed 21"]
+    return [
+      title,
       StatusBar(text: "n3 says yes; the answer is still on the way.", theme: theme),
       FooterBar(
         items: [

@@ -189,7 +189,7 @@ enum ViewExamples {
     var scene = DiagramTests.regions
     if let shape = Shape(rawValue: shape) { scene.shape = shape }
     return ScreenFixture(
-      scene: scene, trace: Scenes.electionTrace, bands: [.init(.zero, "T4", colorIndex: 4)], markers: [],
+      scene: scene, trace: Scenes.electionTrace, markers: [],
       end: 7310, selection: .node(NodeID(0)), openPanels: [.history, .inspector])
   }
 }
