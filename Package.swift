@@ -60,7 +60,8 @@ let package = Package(
     .target(
       name: "App",
       dependencies: [
-        "Views", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Checkers", "Engine", "Platform",
+        "Views", "TUI", "Lessons", "Conditions", "Wording", "Sessions", "Diagrams", "Checkers", "Engine",
+        "Platform",
       ],
       swiftSettings: unoptimized),
     .target(

@@ -10,6 +10,8 @@ package enum StatusSentence {
     case .set("scheduling", .text("manual")):
       return "Manual delivery: press m to select a message, then Enter to deliver it."
     case .set("scheduling", _): return "Messages are delivered automatically again."
+    case .set("workload", .bool(true)): return "The workload is running again."
+    case .set("workload", _): return "The workload is off. Press W to switch it back on."
     case .set(let parameter, let value): return "\(parameter) is now \(value)."
     case .call(let id, let request):
       return "\(name(id)) requests: \(request.map(\.text).joined(separator: " "))."

@@ -14,8 +14,8 @@ enum Refusal: Equatable, Sendable {
 
   // The command has nothing to act on.
   case needsNode, needsNonClient, needsLink, needsMessage, needsMessageInFlight
-  case needsLesson, needsSpaceTime
-  case noRequests, noSettings, noHint, nothingToUndo, nothingToRedo
+  case needsLesson, needsFreePlay, needsSpaceTime
+  case noRequests, noSettings, noWorkload, noHint, nothingToUndo, nothingToRedo
   case replayIsEarlier, replayIsLater, noReplay
   /// A panel can't handle one of its keys right now. The text is used as the `reason`.
   case panelRequirement(String)
@@ -37,9 +37,11 @@ enum Refusal: Equatable, Sendable {
     case .needsMessage: return "needs a selected message: press m"
     case .needsMessageInFlight: return "needs a message in flight"
     case .needsLesson: return "only works in a lesson: press L to pick one"
+    case .needsFreePlay: return "only works in free play: press L to pick a system"
     case .needsSpaceTime: return "needs the space-time diagram: press t"
     case .noRequests: return "isn't available: this system takes no requests"
     case .noSettings: return "isn't available: this system has no settings"
+    case .noWorkload: return "isn't available: this run has no background workload"
     case .noHint: return "has no hint on this page"
     case .nothingToUndo: return "has nothing to undo"
     case .nothingToRedo: return "has nothing to redo"

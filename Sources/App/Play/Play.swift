@@ -76,6 +76,7 @@ package struct Play: Sendable {
   /// Continues a recording that `session` has already replayed. Without a lesson, it continues in free play.
   init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?) {
     self.init(session)
+    if session.scenario.hasWorkload { player.speed = .watchable(for: world) }
     if let lesson, let step = recording.lesson?.step {
       player.mode = .lesson(lesson)
       workspace.focus = .lesson
@@ -105,9 +106,10 @@ package struct Play: Sendable {
   }
 
   /// Applies the user's preferred speed and kind of logical timestamps. A lesson's choice of timestamps takes
-  /// precedence.
+  /// precedence. With reduced motion, free play opens paused.
   mutating func applyDefaults(from settings: Settings) {
     if let speed = settings.speed { player.speed = speed }
+    if !settings.isMotionSmooth, lesson == nil { player.isPlaying = false }
     if let kind = settings.timestampKind, lesson?.layout.timestamps == nil {
       send(.timestampKindChanged(kind), to: .spaceTime)
     }
@@ -275,6 +277,7 @@ package struct Play: Sendable {
   /// Advances a playing run by the given wall-clock time.
   mutating func tick(_ elapsed: Duration) {
     guard isAnimating, let span = player.simulatedTime(for: elapsed) else { return }
+    show(player.restartIfFinished())
     advance(by: span, maxEvents: Player.maxEventsPerUpdate)
   }
 

@@ -25,6 +25,8 @@ struct Player: Sendable {
   }
   /// The last client request on this page, which the request picker preselects.
   private(set) var lastRequest: Command?
+  /// The last experiment, whose commands undo and redo treat as one action.
+  var experiment: ExperimentRun?
   /// The run and lesson state from before the last restart or `open(_:)`, so that undo can bring them back.
   private var beforeRestart: (run: Run, lesson: LessonRun?)?
   /// Wall-clock time that's carried over until it adds up to a microsecond of simulated time.
@@ -127,9 +129,13 @@ struct Player: Sendable {
   private var reasonToStop: CommandOutcome? {
     if isAtPlayEnd { return endOfRunOutcome }
     if mode.isReplay { return session.now >= session.end ? .message("End of the recording.") : nil }
+    if awaitsRestart { return nil }
     guard session.isAtLatest, session.nextTime == nil, lesson?.runEnd == nil || lesson?.taskState == .done
     else {
       return nil
+    }
+    if let experiment, experiment.commands.last == session.branches.commands.last {
+      return .message(experiment.watch, hint: "W restarts the workload.")
     }
     return world.inFlightMessages.contains(where: \.isAwaitingDelivery)
       ? .stalled("Messages are waiting. Press m to select one, then Enter to deliver it.")
@@ -256,7 +262,7 @@ struct Player: Sendable {
   /// Undoes the last command. If there is none, it undoes the last restart.
   mutating func undo() -> CommandOutcome {
     if let undoneCommand = session.branches.commands.last, session.undo() {
-      while session.branches.commands.last?.isDelivered(with: undoneCommand) == true, session.undo() {}
+      while let last = session.branches.commands.last, isOneAction(last, undoneCommand), session.undo() {}
       return .message("Undone. You're back at the moment before that action.")
     }
     guard let (run, earlierLesson) = beforeRestart else { return .message("Nothing to undo.") }
@@ -268,12 +274,18 @@ struct Player: Sendable {
 
   mutating func redo() -> CommandOutcome {
     guard session.redo() else { return .message("Nothing to redo.") }
-    if let redoneCommand = session.branches.commands.last, redoneCommand.isDelivery {
-      while session.branches.nextRedoCommand?.isDelivered(with: redoneCommand) == true, session.redo() {}
+    if let redoneCommand = session.branches.commands.last {
+      while let next = session.branches.nextRedoCommand, isOneAction(next, redoneCommand), session.redo() {}
+      if isPartOfExperiment(redoneCommand) { session.seek(to: redoneCommand.position.instant) }
       // Let the receivers respond again.
-      session.advance(by: .zero)
+      if redoneCommand.isDelivery { session.advance(by: .zero) }
     }
     return .message("Redone.")
+  }
+
+  /// Returns whether two commands are part of one manual delivery or one experiment.
+  private func isOneAction(_ command: Timed<Command>, _ other: Timed<Command>) -> Bool {
+    command.isDelivered(with: other) || (isPartOfExperiment(command) && isPartOfExperiment(other))
   }
 
   /// Restarts the lesson's current step, or in free play the whole run, with the same seed.
@@ -290,7 +302,7 @@ struct Player: Sendable {
   /// Starts a new run for a setting that changes the number of nodes, which is fixed during a run.
   private mutating func restart(with setting: Command, nodeCount: Int) -> CommandOutcome {
     saveForUndo()
-    isPlaying = false
+    if !session.scenario.hasWorkload { isPlaying = false }
     if lesson == nil {
       session.start(session.scenario.starting(with: setting), name: session.name)
     } else {
@@ -306,7 +318,7 @@ struct Player: Sendable {
     session.open(run)
   }
 
-  private mutating func saveForUndo() { beforeRestart = (session.run, lesson) }
+  mutating func saveForUndo() { beforeRestart = (session.run, lesson) }
 
   /// The names of the bookmarked runs, followed by the current run's.
   var runNames: [String] { session.bookmarks.map(\.name).filter { $0 != session.name } + [session.name] }

@@ -69,12 +69,14 @@ package struct App {
     load(try launcher.lesson(name, step: step))
   }
 
-  /// Opens a system for free play, with its default nodes and settings.
-  package mutating func open(system name: String, seed: UInt64 = 1) throws {
-    open(try launcher.scenario(ofSystem: name, seed: seed), named: name)
+  /// Opens a system for free play, already running under its background workload.
+  ///
+  /// - Parameter settings: The `set` commands to start with.
+  package mutating func open(system name: String, seed: UInt64 = 1, settings: [Command] = []) throws {
+    show(try launcher.playground(ofSystem: name, seed: seed, settings: settings))
   }
 
-  /// Opens a scenario for free play.
+  /// Opens a scenario for free play, paused at its start.
   ///
   /// - Parameters:
   ///   - name: What the recording is named after.

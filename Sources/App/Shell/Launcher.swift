@@ -89,12 +89,11 @@ struct Launcher {
     return Launch(play: play)
   }
 
-  /// Returns a scenario with a system's default nodes and settings.
-  func scenario(ofSystem name: String, seed: UInt64) throws -> Scenario {
-    let system = try library.systems.entry(named: name)
-    let description = system.schema.description
-    let roster = Roster(nodes: description.nodes, clients: description.clients)
-    return Scenario(system: system, version: description.version, seed: seed, roster: roster)
+  /// Prepares a system for free play, with some of its initial settings changed.
+  func playground(ofSystem name: String, seed: UInt64, settings: [Command]) throws -> Launch {
+    let standard = Scenario(playground: try library.systems.entry(named: name), seed: seed)
+    let scenario = settings.reduce(standard) { $0.starting(with: $1) }
+    return Launch(play: Play(playground: scenario), destination: .newFile(named: name))
   }
 
   /// Returns the path of a lesson's newest recording, provided that it ends in the given step.

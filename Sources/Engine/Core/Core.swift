@@ -67,6 +67,8 @@ struct Core: Sendable {
 
   /// Whether scheduling is manual, so that messages are only delivered by command.
   var isManual = false
+  /// False after `set workload off`.
+  var isWorkloadOn = true
   /// For each manual delivery, the number of messages that had been sent by then.
   var manualDeliveries: [UInt32] = []
   /// How long a node takes to handle one event, in microseconds.

@@ -290,7 +290,9 @@ extension Core {
   }
 
   private mutating func timerDidFire(node: Int, timer timerIndex: Int) -> HandlerCall {
-    dispatch(.timer(timerIndex, sequence: nodes[node].timers[timerIndex].fire()), to: node)
+    let sequence = nodes[node].timers[timerIndex].fire()
+    if _slowPath(!isWorkloadOn), isWorkloadTimer(timerIndex, of: node) { return .none }
+    return dispatch(.timer(timerIndex, sequence: sequence), to: node)
   }
 
   // MARK: Trace
@@ -311,7 +313,8 @@ extension Core {
 
   mutating func record(_ command: Command, by origin: Origin) {
     trace.commands.append(command)
-    trace.landmarks.append(UInt32(truncatingIfNeeded: trace.records.count))
+    // A workload never ends, so its requests would bury the other landmarks.
+    if origin != .workload { trace.landmarks.append(UInt32(truncatingIfNeeded: trace.records.count)) }
     record(
       .command, detail: origin.rawValue, content: UInt32(truncatingIfNeeded: trace.commands.count - 1),
       lamport: 0)

@@ -9,6 +9,7 @@ extension Core {
     // A script may set a parameter to its default at the start of a run, just to be explicit.
     case .set where now == .zero: return false
     case .set(schedulingParameter.name, let value): return isManual(whenSetTo: value) == isManual
+    case .set(ParameterSchema.workload.name, let value): return value == .bool(isWorkloadOn)
     case .set(let name, let value): return setting(name) == value
     case .fault(let fault): return isRedundant(fault)
     }

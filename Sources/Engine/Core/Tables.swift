@@ -283,6 +283,7 @@ extension Origin {
     case .learner: "learner"
     case .script: "script"
     case .faultInjector: "monkey"
+    case .workload: "workload"
     }
   }
 }

@@ -85,7 +85,7 @@ public struct ParameterSchema: Equatable, Sendable {
   public let rangeText: String
   public let value: Value
   /// The allowed range of an integer, or of a duration in microseconds. Nil for other types.
-  let limits: ClosedRange<Int64>?
+  package let limits: ClosedRange<Int64>?
   /// Whether this is the number of nodes, which is fixed for the whole run.
   public let isNodeCount: Bool
 

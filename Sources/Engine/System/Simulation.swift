@@ -305,6 +305,7 @@ public struct Simulation<S: System>: Sendable {
   private func validate(_ command: Command) throws(CommandError) {
     if let stopReason { throw stopReason }
     switch command {
+    case .set(ParameterSchema.workload.name, .bool): break
     case .set(let name, let value) where name != core.schedulingParameter.name:
       guard let parameter = S.parameters.first(where: { $0.name == name }) else {
         throw .noSuchParameter(name, known: S.parameters.map(\.name))
@@ -325,6 +326,7 @@ public struct Simulation<S: System>: Sendable {
 
   private mutating func execute(_ command: Command) throws(CommandError) {
     switch command {
+    case .set(ParameterSchema.workload.name, .bool(let isOn)): core.setWorkload(isOn: isOn)
     case .set(let name, let value):
       if name == core.schedulingParameter.name {
         core.setManual(core.isManual(whenSetTo: value) ?? isManualScheduling)

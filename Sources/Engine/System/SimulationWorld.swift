@@ -7,6 +7,7 @@ extension Simulation: World {
   public var eventsAtNow: Int { core.eventsAtNow }
   public var nextEventTime: Instant? { core.nextEventTime }
   public var isManualScheduling: Bool { core.isManual }
+  public var isWorkloadOn: Bool { core.isWorkloadOn }
   public var stateBytes: Int { core.stateBytes }
 
   public var stopReason: CommandError? {

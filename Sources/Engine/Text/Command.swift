@@ -7,7 +7,7 @@ public enum Command: Hashable, Sendable {
   /// requests.
   case call(NodeID, [Word])
 
-  /// Sets one of the system's parameters, or the built-in `scheduling` parameter.
+  /// Sets one of the system's parameters, or the built-in `scheduling` or `workload` parameter.
   case set(parameter: String, to: Value)
 }
 

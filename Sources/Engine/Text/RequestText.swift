@@ -59,11 +59,11 @@ extension CommandText {
   /// Parses the arguments of `set`: a parameter name and a value.
   func setting(_ reader: inout TokenReader) throws(Diagnostic) -> Command {
     reader.offer(.parameter)
-    let scheduling = ParameterSchema.scheduling(isManual: false)
-    if reader.take(word: scheduling.name) {
-      let value = try value(&reader, of: scheduling)
+    for builtIn in [ParameterSchema.scheduling(isManual: false), .workload] {
+      guard reader.take(word: builtIn.name) else { continue }
+      let value = try value(&reader, of: builtIn)
       try reader.expectEnd()
-      return .set(parameter: scheduling.name, to: value)
+      return .set(parameter: builtIn.name, to: value)
     }
     let parameterNames = schema?.parameters.map(\.name) ?? []
     let expected = parameterNames.isEmpty ? "a setting" : "a setting (\(truncatedList(parameterNames)))"

@@ -82,6 +82,8 @@ public struct Roster: Equatable, Sendable {
 public struct Setup: Equatable, Sendable {
   public var seed: UInt64
   public var roster: Roster
+  /// The names of the timers that generate the system's own load, which `set workload off` suspends.
+  public var workloadTimers: [String] = []
 
   public init(seed: UInt64, roster: Roster) {
     self.seed = seed

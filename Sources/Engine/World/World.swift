@@ -13,6 +13,9 @@ public protocol World: Sendable {
   /// Whether messages wait at their receiver until a command delivers them.
   var isManualScheduling: Bool { get }
 
+  /// Whether the background workload is running, which is true until `set workload off`.
+  var isWorkloadOn: Bool { get }
+
   /// How long the system needs to recover fully after the last fault, given its current parameters.
   var recoveryTime: Duration { get }
 
@@ -191,8 +194,8 @@ public protocol World: Sendable {
   mutating func replay(_ command: Command, by origin: Origin)
 }
 
-/// Who issued a command: the learner, a script, or random fault injection.
-public enum Origin: UInt8, Sendable, CaseIterable { case learner, script, faultInjector }
+/// Who issued a command: the learner, a script, random fault injection, or the background workload.
+public enum Origin: UInt8, Sendable, CaseIterable { case learner, script, faultInjector, workload }
 
 extension World {
   public var operationCount: Int { history.count }
@@ -204,6 +207,7 @@ extension World {
   public var ignoredCommands: [IgnoredCommand] { [] }
   public var roster: Roster { setup.roster }
   public var isManualScheduling: Bool { false }
+  public var isWorkloadOn: Bool { true }
   public var stopReason: CommandError? { nil }
   public var stateBytes: Int { 0 }
   public func digest(stride: Int) -> UInt64 { digest }

@@ -9,6 +9,7 @@ package struct Scenario: Equatable, Sendable {
   package var roster: Roster
   /// The scripted commands, sorted by position. Commands without a time execute at the start.
   package var script: [Timed<Command>]
+  package var workload = BackgroundWorkload()
 
   package init(
     system: SystemEntry, version: Int? = nil, seed: UInt64 = 1, roster: Roster, script: [Timed<Command>] = []
@@ -20,7 +21,13 @@ package struct Scenario: Equatable, Sendable {
     self.script = script
   }
 
-  package var setup: Setup { Setup(seed: seed, roster: roster) }
+  package var setup: Setup {
+    var setup = Setup(seed: seed, roster: roster)
+    setup.workloadTimers = workload.timers
+    return setup
+  }
+
+  package var hasWorkload: Bool { workload != BackgroundWorkload() }
 
   /// A copy of the scenario with `version` set to the system's current version.
   var withCurrentVersion: Scenario {
@@ -36,6 +43,8 @@ package struct Scenario: Equatable, Sendable {
     copy.script = script.removingInitialSettings(replacedBy: command)
     if let newRoster = system.schema.resized(roster, by: command) {
       copy.script = copy.script.translated(from: roster, to: newRoster)
+      let requests = workload.requests.map { Timed(.start, $0) }
+      copy.workload.requests = requests.translated(from: roster, to: newRoster).map(\.content)
       copy.roster = newRoster
       return copy
     }

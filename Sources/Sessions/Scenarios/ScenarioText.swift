@@ -3,8 +3,8 @@ import Engine
 /// Parses a scenario line by line, whether it comes from a lesson, a recording or its own file.
 ///
 /// A scenario starts with `system`, followed by `nodes`, then any `client`, `region` and `rack` statements,
-/// and finally the commands. `seed` can appear anywhere. Commands without a time execute at the start, in
-/// order.
+/// and finally the commands and `workload` statements. `seed` can appear anywhere. Commands without a time
+/// execute at the start, in order.
 package struct ScenarioReader {
   private let systems: Catalog
   private var system: SystemEntry?
@@ -16,6 +16,7 @@ package struct ScenarioReader {
   private var clients: [Client]?
   private var groups: [Group] = []
   private var script: [Timed<Command>] = []
+  private var workload = BackgroundWorkload()
   /// The parser for commands. It stays nil until the first command, at which point the roster (the list of
   /// nodes, clients and groups) is final.
   private var commandText: CommandText?
@@ -38,6 +39,7 @@ package struct ScenarioReader {
     clients = scenario.roster.clients
     groups = scenario.roster.groups
     script = scenario.script
+    workload = scenario.workload
     base = scenario
     commandText = CommandText(roster: scenario.roster, schema: scenario.system.schema)
   }
@@ -63,6 +65,9 @@ package struct ScenarioReader {
     case "client": try readClient(&reader, keyword)
     case "region": try readGroup(.region, &reader, keyword)
     case "rack": try readGroup(.rack, &reader, keyword)
+    case nil where reader.take(word: "workload"):
+      let parser = try finishRoster(at: lineStart)
+      try workload.read(&reader, with: parser)
     default:
       if keyword.text == "until" {
         throw reader.diagnostic("until belongs in a run or a script; a scenario has no end", at: keyword)
@@ -92,9 +97,11 @@ package struct ScenarioReader {
       throw Diagnostic(
         line: lastLine, column: 1, "expected a system line, found the end of the scenario")
     }
-    return Scenario(
+    var scenario = Scenario(
       system: system, version: version, seed: seed ?? base?.seed ?? 1,
       roster: base?.roster ?? roster(of: system.schema), script: sortedByPosition(script))
+    scenario.workload = workload
+    return scenario
   }
 
   /// Returns the roster so far, with the system's defaults filled in. Specifying `nodes` also drops the
@@ -309,6 +316,6 @@ package enum ScenarioText {
       let timePrefix = timed.position == .start ? "" : "at \(timed.position.text) "
       lines.append(timePrefix + printer.print(timed.content))
     }
-    return lines
+    return lines + scenario.workload.lines(with: printer)
   }
 }

@@ -16,8 +16,8 @@ extension Observer {
 /// Drives a world forward, applying a run's commands as they come due and notifying an observer. `Playback`
 /// is a value type, so a copy serves as a snapshot.
 ///
-/// Commands come from two sources. The scenario's script is stored here. The user's commands can change
-/// during a run, so the caller passes them to each method as `commands`.
+/// Commands come from three sources. The scenario's script and its workload are stored here. The user's
+/// commands can change during a run, so the caller passes them to each method as `commands`.
 package struct Playback: Sendable {
   package internal(set) var world: any World
   package var observer: (any Observer)?
@@ -25,11 +25,15 @@ package struct Playback: Sendable {
   private(set) var scriptIndex = 0
   /// The index of the next command issued by the user.
   private(set) var commandIndex = 0
+  /// The number of the workload's next request.
+  private var requestNumber = 0
   private let script: [Timed<Command>]
+  private let workload: BackgroundWorkload
 
   package init(_ scenario: Scenario, observer: (any Observer)? = nil) {
     world = scenario.system.makeWorld(scenario.setup)
     script = scenario.script
+    workload = scenario.workload
     self.observer = observer
     notifyObserver()
   }
@@ -58,13 +62,17 @@ package struct Playback: Sendable {
     return world.nextEventTime.map { $0 > target.instant } ?? true
   }
 
-  /// Executes the commands that are due. Scripted commands go first, because the user had already seen their
-  /// effects before acting at the same position.
+  /// Executes the commands that are due. The scenario's commands go first, because the user had already seen
+  /// their effects before acting at the same position.
   package mutating func applyDueCommands(_ commands: [Timed<Command>]) {
     while true {
       if scriptIndex < script.count, hasReached(script[scriptIndex].position) {
         scriptIndex += 1
         world.replay(script[scriptIndex - 1].content, by: .script)
+      } else if let number = nextRequestNumber, hasReached(Position(workload.time(ofRequest: number))) {
+        requestNumber = number + 1
+        // A sender that's down just misses its turn.
+        try? world.apply(workload.request(number), by: .workload)
       } else if commandIndex < commands.count, hasReached(commands[commandIndex].position) {
         commandIndex += 1
         world.replay(commands[commandIndex - 1].content, by: .learner)
@@ -75,12 +83,23 @@ package struct Playback: Sendable {
     }
   }
 
-  /// Returns the time of the next command, whether scripted or issued by the user.
+  /// The number of the workload's next request, skipping any that came due while it was off. Nil if the
+  /// workload is off or has no requests.
+  private var nextRequestNumber: Int? {
+    guard !workload.requests.isEmpty, world.isWorkloadOn else { return nil }
+    return max(requestNumber, workload.firstRequest(from: world.now))
+  }
+
+  /// Returns the time of the next command from any source.
   private func nextCommandTime(_ commands: [Timed<Command>]) -> Instant? {
     let userTime = commandIndex < commands.count ? commands[commandIndex].position.instant : nil
     let scriptTime = scriptIndex < script.count ? script[scriptIndex].position.instant : nil
-    guard let userTime, let scriptTime else { return userTime ?? scriptTime }
-    return min(userTime, scriptTime)
+    return earlier(earlier(userTime, scriptTime), nextRequestNumber.map(workload.time))
+  }
+
+  private func earlier(_ first: Instant?, _ second: Instant?) -> Instant? {
+    guard let first, let second else { return first ?? second }
+    return min(first, second)
   }
 
   /// Executes a new user command. The caller must also add it to the `commands` passed to later calls.
@@ -92,10 +111,7 @@ package struct Playback: Sendable {
 
   /// Returns the time of the next event or command, or nil if nothing is scheduled.
   func nextTime(_ commands: [Timed<Command>]) -> Instant? {
-    let commandTime = nextCommandTime(commands)
-    guard let eventTime = world.nextEventTime else { return commandTime }
-    guard let commandTime else { return eventTime }
-    return min(commandTime, eventTime)
+    earlier(nextCommandTime(commands), world.nextEventTime)
   }
 
   /// Executes the next event, along with any commands that are due before or after it. If a command is

@@ -36,6 +36,10 @@ struct PlayCommand: ParsableCommand {
     let settingCommands = try settings.map {
       try parseSetting($0, CommandText(roster: schema.roster(), schema: schema))
     }
+    if script == nil, faults == nil, kinds == nil, until == nil {
+      try screen.run { try $0.open(system: system, seed: seed, settings: settingCommands) }
+      return
+    }
     let commandText = CommandText(roster: schema.roster(with: settingCommands), schema: schema)
     var script = try script.map { try loadScript($0, commandText) } ?? Script()
     if let until {

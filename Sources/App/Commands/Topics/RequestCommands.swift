@@ -6,7 +6,8 @@ import Views
 extension CommandTopic {
   /// Sending requests to the system, and changing its settings.
   static let requests = CommandTopic(
-    "Requests and settings", [PickRequestCommand.self, PickSettingCommand.self])
+    "Requests and settings",
+    [ExperimentCommand.self, WorkloadKey.self, PickRequestCommand.self, PickSettingCommand.self])
 }
 
 /// Opens a picker of requests to send.

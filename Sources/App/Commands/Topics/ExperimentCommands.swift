@@ -1,0 +1,51 @@
+import Diagrams
+import Engine
+import Views
+
+/// Carries out one of the system's experiments, or opens a picker of them.
+struct ExperimentCommand: NamedCommand {
+  static let name = "experiment"
+  static let bindings = [
+    KeyBinding(
+      "E", "in free play: try an experiment", label: "experiments", example: "experiment 1",
+      ExperimentCommand(number: nil)
+    )
+    .refused { $0.lesson == nil ? nil : .needsFreePlay }
+  ]
+
+  /// The experiment's number, starting at 1; nil to let the learner pick one.
+  let number: Int?
+  var arguments: String { number.map(String.init) ?? "" }
+  var traits: CommandTraits { [.changesRun, .omittedFromPlainHelp] }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(number: reader.isAtEnd ? nil : try reader.integer("the number of an experiment", in: 1...9))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard play.lesson == nil else { return .refused(.needsFreePlay, command: Self.name) }
+    let experiments = play.world.playground.experiments
+    guard let number else {
+      let rows = experiments.enumerated().map { index, experiment in
+        Picker.Row(title: experiment.title, detail: "", command: ExperimentCommand(number: index + 1))
+      }
+      let hint = "Press a number to run one. Afterward, z undoes it."
+      return .present(.picker(Picker(title: "Try an experiment", rows: rows, hint: hint)))
+    }
+    guard let experiment = experiments[ifPresent: number - 1] else {
+      return .invalid("There's no experiment \(number). Press E to see the list.")
+    }
+    return play.player.run(experiment)
+  }
+}
+
+/// The key that switches the background workload off and on.
+enum WorkloadKey: CommandDefinition {
+  static let bindings = [
+    KeyBinding("W", "in free play: switch the workload off or on", example: "set workload off") {
+      SubmitCommand(.workload(isOn: !$0.world.isWorkloadOn))
+    }
+    .withLabel { $0.world.isWorkloadOn ? "stop load" : "start load" }
+    .refused { $0.session.scenario.hasWorkload ? nil : .noWorkload }
+  ]
+}

@@ -1,0 +1,80 @@
+import Engine
+
+/// How a system opens in free play: what keeps it busy, how fast it plays, and what to try first.
+public struct Playground: Sendable {
+  /// One source of activity. The learner switches all of them off and on with one key.
+  public enum Activity: Sendable {
+    /// Requests that take turns, one per interval. Each is a sender followed by a request, as in the `op`
+    /// command. `$n` stands for the number of its turn, so `user pay o$n 5` pays for a new order each time.
+    case requests(every: Duration, [String])
+    /// A timer with which the system generates its own load.
+    case timer(String)
+    /// For a system that finishes its work: a new run, with a new seed, after this much time.
+    case restart(after: Duration)
+
+    fileprivate var statements: [String] {
+      switch self {
+      case .requests(let interval, let requests): ["every \(interval.text)"] + requests.map { "op \($0)" }
+      case .timer(let name): ["timer \(name)"]
+      case .restart(let delay): ["restart \(delay.text)"]
+      }
+    }
+  }
+
+  /// How many times slower than real time the system plays. Nil derives the speed from its message delays.
+  public let slowdown: Int?
+  /// The commands that run at the start, such as `set count 20`.
+  public let setup: [String]
+  public let workload: [Activity]
+  /// Two or three experiments, starting with the system's signature failure.
+  public let experiments: [Experiment]
+
+  public init(slowdown: Int?, setup: [String] = [], workload: [Activity], experiments: [Experiment]) {
+    self.slowdown = slowdown
+    self.setup = setup
+    self.workload = workload
+    self.experiments = experiments
+  }
+
+  /// Creates the playground of a system that doesn't declare one, in which its clients take turns sending
+  /// its example requests.
+  public init(defaultFor system: SystemDescription) {
+    let senders = system.clients.isEmpty ? system.nodes : system.clients.map(\.name)
+    let requests = system.examples.enumerated().map { "\(senders[$0 % senders.count]) \($1)" }
+    let target = system.leaderRole.map { "{\($0)}" } ?? system.nodes.first ?? ""
+    let name = system.leaderRole.map { "the \($0)" } ?? target
+    self.init(
+      slowdown: nil, workload: requests.isEmpty ? [] : [.requests(every: .milliseconds(200), requests)],
+      experiments: [
+        Experiment(
+          "Crash \(name)", watch: "\(target) is down. Do the others carry on?", steps: ["crash \(target)"]),
+        Experiment(
+          "Freeze \(name) for 2 s", watch: "\(target) will wake up unaware that any time has passed.",
+          steps: ["freeze \(target) for 2s"]),
+      ])
+  }
+
+  /// The setup and the workload as lines of a scenario.
+  public var scenarioLines: [String] { setup + workload.flatMap(\.statements).map { "workload \($0)" } }
+}
+
+/// A system that declares how it opens in free play.
+public protocol Playable: System {
+  static var playground: Playground { get }
+}
+
+/// A world whose system is `Playable`.
+protocol PlayableWorld {
+  var declaredPlayground: Playground { get }
+}
+
+extension Simulation: PlayableWorld where S: Playable {
+  var declaredPlayground: Playground { S.playground }
+}
+
+extension World {
+  /// The system's playground, or a default one if it doesn't declare any.
+  public var playground: Playground {
+    (self as? any PlayableWorld)?.declaredPlayground ?? Playground(defaultFor: schema.description)
+  }
+}

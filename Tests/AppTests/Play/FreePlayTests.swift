@@ -1,0 +1,148 @@
+import Diagrams
+import Engine
+import Sessions
+import Systems
+import TUI
+import Testing
+
+@testable import App
+
+@Suite struct FreePlayTests {
+  private func open(_ name: String) throws -> Play {
+    Play(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+  }
+
+  /// Plays for some seconds of wall-clock time, and returns how many messages were sent.
+  @discardableResult
+  private func watch(_ play: inout Play, seconds: Int) -> Int {
+    var sendCount = 0
+    for _ in 0..<seconds * 2 {
+      let generation = play.session.generation
+      let start = play.world.traceCount
+      play.tick(.milliseconds(500))
+      let world = play.world
+      let newRecords = (play.session.generation == generation ? start : 0)..<world.traceCount
+      sendCount += newRecords.count { world.traceKind($0) == .send }
+    }
+    return sendCount
+  }
+
+  @Test(arguments: Catalog.netsplit.names)
+  func everySystemOpensRunningAndStaysActive(name: String) throws {
+    var play = try open(name)
+    #expect(play.session.scenario.hasWorkload)
+    #expect(
+      play.world.playground.slowdown.map { play.player.speed.realTimePerSecond == .seconds($0) } == true)
+    for _ in 0..<4 { #expect(watch(&play, seconds: 12) > 0) }
+    #expect(play.player.isPlaying)
+    #expect(play.world.violations.isEmpty)
+    #expect(play.world.history.allSatisfy { $0.status != .refused && $0.status != .timeout })
+    #expect(play.session.branches.commands.isEmpty)
+  }
+
+  @Test(arguments: Catalog.netsplit.names)
+  func everyExperimentIsAcceptedAndChangesWhatHappens(name: String) throws {
+    let original = try open(name)
+    let experiments = original.world.playground.experiments
+    #expect((2...3).contains(experiments.count))
+    for (index, experiment) in experiments.enumerated() {
+      var play = original
+      play.perform(ExperimentCommand(number: index + 1))
+      #expect(play.lastOutcome?.isFailure == false, "\(experiment.title)")
+      #expect(!play.status.contains("{"))
+
+      var control = original.session
+      let hasEffect = (1...12).contains { _ in
+        play.player.session.advance(by: play.player.speed.simulatedTime(in: .seconds(1)))
+        control.advance(by: play.session.now - control.now)
+        return observations(of: play.world) != observations(of: control.world)
+      }
+      #expect(hasEffect, "\(experiment.title)")
+    }
+  }
+
+  /// What the nodes have done, as opposed to the commands that they were given.
+  private func observations(of world: any World) -> [String] {
+    world.nodes.map { "\($0.lamport) \($0.clockError) \($0.inspection?.fields ?? [])" }
+  }
+
+  @Test(arguments: ["raft", "queue-server"])
+  func oneKeySwitchesTheWorkloadOffAndOn(name: String) throws {
+    var play = try open(name)
+    func load(in world: any World) -> Int {
+      name == "raft" ? world.operationCount : world.lamport(of: NodeID(0))
+    }
+    play.advance(by: .seconds(1))
+    _ = play.update(.character("W"))
+    play.advance(by: .seconds(3))
+    let loadWhileOff = load(in: play.world)
+    play.advance(by: .seconds(2))
+    #expect(load(in: play.world) == loadWhileOff)
+
+    _ = play.update(.character("W"))
+    play.advance(by: .seconds(1))
+    #expect(load(in: play.world) - loadWhileOff >= 5)
+  }
+
+  @Test func rewindingAndRecordingsReproduceTheRun() throws {
+    var play = try open("raft")
+    for key in ["W", "W", "c"] as [Character] {
+      play.advance(by: .milliseconds(600))
+      _ = play.update(try #require(Key(String(key))))
+    }
+    play.perform(ExperimentCommand(number: 2))
+    play.advance(by: .seconds(1))
+    let digest = play.world.digest
+    let end = play.session.now
+
+    play.player.session.seek(to: .zero)
+    play.advance(by: end - .zero)
+    #expect(play.world.digest == digest)
+    #expect(play.session.branches.count == 1)
+
+    play.player.session.finish()
+    let text = ([RecordingText.header] + play.player.session.takeLines()).joined(separator: "\n") + "\n"
+    let run = try #require(try RecordingText.read(text, systems: .netsplit).recording.runs.last)
+    #expect(Playback(playing: run).world.digest == digest)
+  }
+
+  @Test func theWorkloadLeavesNoMarkersAndNothingToUndo() throws {
+    var play = try open("quorum-kv")
+    play.advance(by: .seconds(2))
+    #expect(play.world.operationCount > 10)
+    #expect(play.session.markers.all.isEmpty)
+    #expect(!play.player.canUndo)
+  }
+
+  @Test func undoRevertsAWholeExperiment() throws {
+    var play = try open("primary-backup")
+    play.perform(ExperimentCommand(number: 1))
+    let commands = play.session.branches.commands
+    #expect(commands.count > 1)
+    play.advance(by: .seconds(3))
+    play.perform(UndoCommand())
+    #expect(play.session.branches.commands.isEmpty)
+    play.perform(RedoCommand())
+    #expect(play.session.branches.commands == commands)
+  }
+
+  @Test func theLeaderIsWhoeverLeadsNow() throws {
+    var play = try open("raft")
+    play.advance(by: .seconds(1))
+    let first = try #require(Experiment.resolve("leader", in: play.world))
+    _ = play.run(line: "isolate \(first)")
+    play.advance(by: .seconds(1))
+    play.perform(ExperimentCommand(number: 1))
+    let crashed = play.world.nodes.filter { $0.condition == .down }.map(\.name)
+    #expect(crashed.count == 1 && crashed != [first])
+  }
+
+  @Test(arguments: Catalog.netsplit.all.filter { !$0.schema.description.examples.isEmpty }.map(\.name))
+  func theDefaultPlaygroundSendsTheExamples(name: String) throws {
+    let system = try Catalog.netsplit.entry(named: name)
+    let lines = ["system \(name)"] + Playground(defaultFor: system.schema.description).scenarioLines
+    var session = Session(try ScenarioText.read(lines, systems: .netsplit))
+    session.advance(by: .seconds(1))
+    #expect(session.world.operationCount == 5)
+  }
+}
