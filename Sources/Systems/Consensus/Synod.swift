@@ -83,12 +83,12 @@ struct Synod: System {
 
   static let defaultRecoveryTime = Duration.seconds(3)
 
-  private static let proposerCount = 2
+  static let proposerCount = 2
 
   /// Returns the proposals that a majority has accepted, in ballot order.
   ///
   /// - Parameter histories: For each acceptor, every proposal it has ever accepted.
-  private static func decidedProposals(in histories: [[Proposal]], majority: Int) -> [Proposal] {
+  static func decidedProposals(in histories: [[Proposal]], majority: Int) -> [Proposal] {
     var chosenProposals: [Proposal] = []
     for history in histories {
       for proposal in history where !chosenProposals.contains(proposal) {
@@ -160,7 +160,7 @@ struct Synod: System {
       fileprivate(set) var accepted: Proposal?
       /// Every proposal that an acceptor has ever accepted. Only invariants and tables read this; the
       /// protocol doesn't.
-      fileprivate var acceptedHistory: [Proposal] = []
+      fileprivate(set) var acceptedHistory: [Proposal] = []
 
       var fields: [Field] {
         [
@@ -179,7 +179,7 @@ struct Synod: System {
     fileprivate(set) var settings: Synod
     private(set) var disk: Disk
     /// The value in the first client request that this proposer received.
-    private var requestedValue: String?
+    private(set) var requestedValue: String?
     /// The client requests that are waiting for a decision.
     private var waitingCalls: [CallID] = []
     private var phase = Phase.none
@@ -192,7 +192,7 @@ struct Synod: System {
     /// The highest ballot reported in any rejection.
     private var highestRivalBallot = 0
     /// The chosen value, once this proposer has learned it.
-    fileprivate private(set) var decision: String?
+    private(set) var decision: String?
 
     init(id: NodeID, proposers: [NodeID], acceptors: [NodeID], settings: Synod, disk: Disk) {
       self.id = id
@@ -204,7 +204,7 @@ struct Synod: System {
 
     fileprivate var majority: Int { acceptors.count / 2 + 1 }
     /// Whether this proposer has been asked to propose a value but hasn't learned the outcome yet.
-    fileprivate var isWaiting: Bool { requestedValue != nil && decision == nil }
+    var isWaiting: Bool { requestedValue != nil && decision == nil }
 
     static let fields: [NodeField<Server>] = [
       NodeField("ballot", .int, "a proposer's latest ballot, or the ballot an acceptor has promised") {

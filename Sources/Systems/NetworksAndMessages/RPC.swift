@@ -108,7 +108,7 @@ struct RPC: System {
   /// The `check` request returns the amounts paid for an order, so an unpaid order reads as an empty list.
   static func initialValue(of key: String) -> Value { .list([]) }
 
-  fileprivate static func name(ofKey number: Int) -> String { "k\(number + 1)" }
+  static func name(ofKey number: Int) -> String { "k\(number + 1)" }
 
   enum Request: ClientRequest {
     case pay(order: String, amount: Int)
@@ -196,7 +196,7 @@ struct RPC: System {
     private(set) var disk: Disk
     /// Payments that have been applied but not yet acknowledged. They're only in memory, so a crash loses
     /// them.
-    fileprivate private(set) var unacknowledged: [(call: CallID, result: StoredResult)] = []
+    private(set) var unacknowledged: [(call: CallID, result: StoredResult)] = []
 
     init(settings: RPC, disk: Disk) {
       self.settings = settings

@@ -96,7 +96,7 @@ struct TwoGenerals: System {
 extension Simulation<TwoGenerals> {
   /// The number of dawns at which both generals decided, and how many of those ended in a lone attack or a
   /// joint one.
-  fileprivate var dawns: (count: Int, loneAttacks: Int, victories: Int) {
+  var dawns: (count: Int, loneAttacks: Int, victories: Int) {
     let decisions = replicas.prefix(2).compactMap(\.disk?.decisions)
     guard decisions.count == 2 else { return (0, 0, 0) }
     let g1 = decisions[0]

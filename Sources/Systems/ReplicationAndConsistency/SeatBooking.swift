@@ -191,7 +191,7 @@ struct SeatBooking: System {
     private(set) var disk: Disk
     fileprivate private(set) var pending: [PendingRequest] = []
     /// The last seat status that this server saw, for display, such as `12A free`.
-    private var lastSeenStatus: String?
+    private(set) var lastSeenStatus: String?
 
     init(id: NodeID, nodes: [NodeID], settings: SeatBooking, disk: Disk) {
       self.id = id

@@ -1,3 +1,4 @@
+import Diagrams
 import Engine
 
 /// The events, messages and outages in the time window that a space-time diagram shows.
@@ -35,15 +36,6 @@ struct SpaceTimeEvents {
     static let earlyLossProgress = 0.3
   }
 
-  /// An interval during which a node is crashed or frozen.
-  struct Outage: Equatable {
-    var node: NodeID
-    var from: Instant
-    /// When the node resumed, or nil if it hasn't yet.
-    var to: Instant?
-    var isCrash: Bool
-  }
-
   private(set) var events: [TraceEvent] = []
   private(set) var arrows: [Arrow] = []
   private(set) var outages: [Outage] = []
@@ -65,7 +57,8 @@ struct SpaceTimeEvents {
       events.removeAll { $0.node != viewpoint }
       return
     }
-    let holds = readCommands(world, since: start)
+    outages = Outage.recent(in: world, since: start)
+    let holds = Self.holds(in: world)
     readArrows(records, world, isTruncated: last + Self.margin < count)
     for index in arrows.indices {
       arrows[index].holds = holds.filter { $0.name == arrows[index].name }.compactMap { hold in
@@ -165,62 +158,19 @@ struct SpaceTimeEvents {
 
   private typealias Hold = (name: MessageName, from: Instant, to: Instant?)
 
-  /// The number of recent landmarks (the trace's commands and violations) to read.
-  private static let commandLimit = 100
-
-  /// Collects crashes and freezes from the run's recent commands, and returns the intervals in which messages
-  /// were held.
-  private mutating func readCommands(_ world: any World, since start: Instant) -> [Hold] {
+  /// Returns the intervals in which messages were held recently.
+  private static func holds(in world: any World) -> [Hold] {
     var holds: [Hold] = []
-    let count = world.landmarkCount
-    for landmark in max(0, count - Self.commandLimit)..<count {
-      let index = world.traceIndex(ofLandmark: landmark)
-      let record = world.traceView(index)
-      guard let fault = record.fault else { continue }
-      switch fault {
+    for record in world.recentFaults {
+      switch record.fault {
       case .hold(let name): holds.append((name, record.time, nil))
       case .release(let name), .deliver(let name), .drop(let name):
         if let openHold = holds.lastIndex(where: { $0.name == name && $0.to == nil }) {
           holds[openHold].to = record.time
         }
-      default: recordOutage(fault, at: record.time, now: world.now)
+      default: break
       }
     }
-    outages.removeAll { ($0.to ?? start) < start }
     return holds
-  }
-
-  private mutating func recordOutage(_ fault: Fault, at time: Instant, now: Instant) {
-    switch fault {
-    case .crash(let node, _):
-      if let index = ongoingOutage(node), outages[index].isCrash { return }
-      endOutage(of: node, at: time)
-      outages.append(Outage(node: node, from: time, to: nil, isCrash: true))
-    case .freeze(let node, let length):
-      guard ongoingOutage(node) == nil else { return }
-      let thaw = length.map { time + $0 }
-      outages.append(
-        Outage(node: node, from: time, to: thaw.flatMap { $0 <= now ? $0 : nil }, isCrash: false))
-    case .restart(let node), .thaw(let node): endOutage(of: node, at: time)
-    default: break
-    }
-  }
-
-  /// Returns the index of a node's ongoing outage, if it has one.
-  private func ongoingOutage(_ node: NodeID) -> Int? { outages.lastIndex { $0.node == node && $0.to == nil } }
-
-  private mutating func endOutage(of node: NodeID, at time: Instant) {
-    if let index = ongoingOutage(node) {
-      outages[index].to = time
-    } else if let index = outages.lastIndex(where: { $0.node == node && ($0.to ?? time) > time }) {
-      outages[index].to = time
-    }
-  }
-}
-
-extension World {
-  /// Returns the index of the first event after an instant, or `traceCount` if there is none.
-  package func firstTraceIndex(after time: Instant) -> Int {
-    (0..<traceCount).partitioningIndex { traceEvent($0).time > time }
   }
 }

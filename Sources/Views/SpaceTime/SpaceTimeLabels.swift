@@ -1,3 +1,4 @@
+import Diagrams
 import Engine
 import TUI
 import Wording
@@ -62,8 +63,8 @@ extension SpaceTimePicture {
   private func outageMarkers() -> [Marker] {
     guard scale.isVertical else { return [] }
     return window.outages.compactMap { outage in
-      guard let lane = scale.lane(of: outage.node), outage.from < scale.end else { return nil }
-      let point = scale.cell(max(outage.from, scale.start), lane)
+      guard let lane = scale.lane(of: outage.node), outage.start.time < scale.end else { return nil }
+      let point = scale.cell(max(outage.start.time, scale.start), lane)
       return Marker(
         point: point, symbol: nil, labels: [outage.isCrash ? "down" : "frozen"],
         style: theme.style(outage.isCrash ? .bad : .waiting))

@@ -1,3 +1,4 @@
+import Diagrams
 import Engine
 import TUI
 import Wording
@@ -151,19 +152,19 @@ struct SpaceTimePicture {
     }
   }
 
-  private func draw(_ outage: SpaceTimeEvents.Outage, _ lane: Int, on canvas: inout Canvas) {
+  private func draw(_ outage: Outage, _ lane: Int, on canvas: inout Canvas) {
     let bad = theme.style(.bad)
-    let end = min(outage.to ?? now, scale.end)
-    guard end >= scale.start, outage.from < scale.end else { return }
+    let end = min(outage.end?.time ?? now, scale.end)
+    guard end >= scale.start, outage.start.time < scale.end else { return }
     let dashed: Unicode.Scalar = scale.isVertical ? "╎" : "╌"
     let symbol = outage.isCrash ? dashed : "░"
-    fillLane(lane, outage.from, end, symbol, outage.isCrash ? bad : theme.style(.waiting), &canvas)
-    if outage.isCrash, scale.contains(outage.from) {
-      canvas[scale.cell(outage.from, lane)] = Cell("×", bad.adding(.bold))
+    fillLane(lane, outage.start.time, end, symbol, outage.isCrash ? bad : theme.style(.waiting), &canvas)
+    if outage.isCrash, scale.contains(outage.start.time) {
+      canvas[scale.cell(outage.start.time, lane)] = Cell("×", bad.adding(.bold))
     }
     guard !scale.isVertical else { return }
     let label = outage.isCrash ? "down" : "frozen"
-    let first = max(scale.area.x, scale.timePosition(outage.from) + 2)
+    let first = max(scale.area.x, scale.timePosition(outage.start.time) + 2)
     if scale.timePosition(end) - first > label.count + 1 {
       let style = outage.isCrash ? bad : theme.style(.waiting)
       canvas.write(label, at: Point(first, scale.lanePosition(lane)), style: style)

@@ -22,6 +22,7 @@ package struct Spotlight: Equatable, Sendable {
   /// Writes the callout next to its node. If there's no room there, it goes in the nearest blank space, with
   /// the node's name in front. Failing that, it's left out, since the pause's message says the same thing.
   func drawCallout(on board: inout Board) {
+    guard !board.map.hasCallout else { return }
     guard let callout, board.options.viewpoint == nil, let places = board.map.places[callout.node] else {
       return
     }

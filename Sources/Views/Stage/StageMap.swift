@@ -23,6 +23,12 @@ package struct StageMap: Sendable {
   /// The marks of lost messages.
   var losses: [(cell: Point, loss: Loss)] = []
 
+  /// The routes of messages that have an arrow of their own, which already carries a label.
+  private(set) var messageRoutes: [MessageName: [Point]] = [:]
+
+  /// Whether a figure has drawn the lesson's callout itself.
+  var hasCallout = false
+
   /// The links that are drawn even when they're idle.
   package private(set) var drawnLinks: [Direction] = []
 
@@ -41,6 +47,14 @@ package struct StageMap: Sendable {
     guard !cells.isEmpty else { return }
     routes[direction] = cells
     if isDrawn { drawnLinks.append(direction) }
+  }
+
+  mutating func setRoute(of message: MessageName, cells: [Point]) {
+    if !cells.isEmpty { messageRoutes[message] = cells }
+  }
+
+  func route(of message: MessageName) -> [Point]? {
+    messageRoutes[message] ?? route(Direction(message.from, message.to))
   }
 
   func route(_ direction: Direction) -> [Point]? {
@@ -79,7 +93,7 @@ package struct StageMap: Sendable {
 
   /// Returns the cell that a message is in, or nil if its link isn't on the stage.
   func cell(of message: MessageView, motion: Motion) -> Point? {
-    route(Direction(message.name.from, message.name.to)).map {
+    route(of: message.name).map {
       $0[index(of: message, on: $0, motion: motion)]
     }
   }

@@ -36,7 +36,7 @@ struct Traffic {
     dots =
       dots.filter(\.isRoutine) + dots.filter { !$0.isRoutine && !$0.isSelected } + dots.filter(\.isSelected)
     for dot in dots { draw(dot, isSmall: isDense || dot.isRoutine, on: &board) }
-    drawLabels(of: dots, on: &board)
+    drawLabels(of: dots.filter { board.map.messageRoutes[$0.message.name] == nil }, on: &board)
   }
 
   /// A message and the cell that it's in.
@@ -74,7 +74,7 @@ struct Traffic {
   private func place(_ message: MessageView, trail: State?, on board: inout Board) -> Point? {
     let direction = Direction(message.name.from, message.name.to)
     let line = board.map.line(direction)
-    guard let route = line?.cells ?? board.map.route(direction) else { return nil }
+    guard let route = line?.cells ?? board.map.route(of: message.name) else { return nil }
     var index = board.map.index(of: message, on: route, motion: board.theme.motion)
     // Wait at the edge of any text that's in the way, so that a message is never invisible.
     index = route[...index].lastIndex(where: board.isFree) ?? route.firstIndex(where: board.isFree) ?? index

@@ -101,7 +101,7 @@ struct TwoPhaseCommit: System {
   static let hasOrderedReads = false
 
   /// The initial balance of each branch, in node order.
-  private static let openingBalances = [600, 400]
+  static let openingBalances = [600, 400]
 
   /// Whether the balances add up to the initial total. Also true while a node is down.
   private static func isMoneyConserved(in servers: [Server]) -> Bool {

@@ -74,6 +74,9 @@ extension TwoPhaseCommit {
     private var coordinator: NodeID { nodes[0] }
     private var branches: [NodeID] { Array(nodes.dropFirst().prefix(2)) }
 
+    /// Whether this node, as the coordinator, has a transfer that it hasn't finished or finished undoing.
+    var isWorkingOnTransfer: Bool { !activeTransfers.isEmpty || disk.log.last?.state == .undoing }
+
     /// The prepared transfer that holds the lock on this branch's account, if any.
     var lockHolder: Transfer? { disk.log.last { $0.state == .prepared }?.transfer }
 

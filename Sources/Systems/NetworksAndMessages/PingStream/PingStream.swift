@@ -79,9 +79,9 @@ struct PingStream: System {
     private(set) var sent: [Int] = []
     private(set) var received: [Int] = []
     /// The sending end of the stream, or nil on the receiver.
-    fileprivate private(set) var sendingEnd: StreamSender?
+    private(set) var sendingEnd: StreamSender?
     /// The receiving end of the stream, or nil on the sender.
-    fileprivate private(set) var receivingEnd: StreamReceiver?
+    private(set) var receivingEnd: StreamReceiver?
 
     init(receiver: NodeID?, settings: PingStream) {
       self.receiver = receiver

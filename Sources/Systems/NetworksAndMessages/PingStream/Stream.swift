@@ -132,6 +132,9 @@ struct StreamReceiver: Sendable {
   private var outOfOrder: [(sequence: Int, number: Int)] = []
   private var nextSequence: Int { delivered.count + 1 }
 
+  /// The numbers that have arrived, but can't be delivered yet.
+  var bufferedNumbers: [Int] { outOfOrder.map(\.number) }
+
   init() {}
 
   /// Handles a message, and returns the response to send along with any numbers that are now deliverable.

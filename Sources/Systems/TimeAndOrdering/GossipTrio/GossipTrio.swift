@@ -136,7 +136,7 @@ struct GossipTrio: System {
     private let peers: [NodeID]
     fileprivate(set) var settings: GossipTrio
     private(set) var disk: Disk
-    fileprivate private(set) var mutex: LamportMutex
+    private(set) var mutex: LamportMutex
     /// False after a restart, when the node must release any request it made before the crash.
     private let isFirstBoot: Bool
     private var isChatScheduled = false

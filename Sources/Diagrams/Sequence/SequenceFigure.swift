@@ -1,0 +1,73 @@
+import Engine
+
+/// A sequence diagram: a lifeline for each node and client, and an arrow for each recent message.
+///
+/// Everything on it is ordered by trace index rather than by time, so a quiet second takes up no space.
+public struct SequenceFigure: Figure {
+  /// One node or client.
+  public struct Lifeline: Sendable {
+    public var card: Card
+
+    /// The node's state in a word or two, shown where its lifeline meets the present.
+    public var status: Caption?
+
+    /// Whether the node exchanges messages with the one before it. If not, the two can sit closer together.
+    public var talksToPrevious = true
+
+    public init(_ card: Card, status: Caption? = nil, talksToPrevious: Bool = true) {
+      self.card = card
+      self.status = status
+      self.talksToPrevious = talksToPrevious
+    }
+  }
+
+  /// How faithfully the arrows show when each message was sent and received.
+  public enum Detail: Sendable {
+    /// Every arrow is straight, and each lifeline shows its messages in the order in which they arrived.
+    case arrivalOrder
+    /// A message that was held or overtaken also shows where it left its sender.
+    case reordering
+    /// Every send and receive is in its true place, with its Lamport timestamp.
+    case lamportTimestamps
+  }
+
+  /// From left to right.
+  public var lifelines: [Lifeline]
+
+  public private(set) var story: SequenceStory
+  public let detail: Detail
+
+  /// A sentence about what's happening or going wrong.
+  public var remark: Caption?
+
+  public init(_ lifelines: [Lifeline], story: SequenceStory, detail: Detail = .reordering, remark: Caption?) {
+    self.lifelines = lifelines
+    self.story = story
+    self.detail = detail
+    self.remark = remark
+  }
+
+  public func seen(by viewpoint: NodeID) -> SequenceFigure {
+    var figure = self
+    for index in lifelines.indices where lifelines[index].card.node != viewpoint {
+      figure.lifelines[index].card = lifelines[index].card.seen(by: viewpoint)
+      figure.lifelines[index].status = nil
+    }
+    figure.story = story.seen(by: viewpoint)
+    figure.remark = nil
+    return figure
+  }
+
+  public func sentences(in roster: Roster) -> [String] {
+    let nodes = lifelines.compactMap { lifeline in
+      var card = lifeline.card
+      if let status = lifeline.status { card.lines.append(Card.Line(status)) }
+      return card.sentence(in: roster)
+    }
+    let messages = story.messages.suffix(4).map { message in
+      let link = "\(roster.name(message.name.from)) to \(roster.name(message.name.to))"
+      return "\(link): \(message.label.text) (\(message.fate.text))."
+    }
+    return nodes + messages + (remark.map { ["\($0.text)."] } ?? [])
+  }
+}

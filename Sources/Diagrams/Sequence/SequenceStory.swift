@@ -1,0 +1,119 @@
+import Engine
+
+/// The recent past of a run, as a sequence diagram tells it.
+public struct SequenceStory: Sendable {
+  /// A point in the trace.
+  public struct Moment: Equatable, Sendable {
+    public let index: Int
+    public let time: Instant
+
+    /// The Lamport timestamp of the event, or nil if it isn't known.
+    public var lamport: Int?
+
+    init(index: Int, time: Instant) {
+      self.index = index
+      self.time = time
+    }
+
+    init(_ event: TraceEvent) {
+      self.init(index: event.index, time: event.time)
+      lamport = event.lamport
+    }
+  }
+
+  /// What has become of a message.
+  public enum Fate: Equatable, Sendable {
+    case delivered, inFlight
+    case lost(LossReason)
+    /// Stopped on the link by a hold or a clog.
+    case held
+    /// Waiting for a busy or frozen receiver, or to be delivered by hand.
+    case queued
+    /// Sent by the node whose view this is, which can't tell what happened next.
+    case unknown
+
+    public var isLost: Bool { if case .lost = self { true } else { false } }
+
+    var text: String {
+      switch self {
+      case .delivered: "delivered"
+      case .inFlight: "in flight"
+      case .lost: "lost"
+      case .held: "held"
+      case .queued: "waiting to be handled"
+      case .unknown: "sent"
+      }
+    }
+  }
+
+  /// One arrow.
+  public struct Message: Sendable {
+    public fileprivate(set) var name: MessageName
+    public let label: Caption
+    public fileprivate(set) var sent: Moment
+
+    /// When the message was delivered or lost, or nil if that hasn't happened yet.
+    public internal(set) var ended: Moment?
+
+    public internal(set) var fate = Fate.queued
+  }
+
+  /// A few words about something that a node did.
+  public struct Mark: Sendable {
+    public let node: NodeID
+
+    /// The event that caused it.
+    public let moment: Moment
+
+    /// A muted caption is left out if it would need a row of its own.
+    public let caption: Caption
+  }
+
+  /// A stretch of a lifeline during which the node holds a lock or waits for something.
+  public struct Span: Sendable {
+    public let node: NodeID
+    public let caption: Caption
+
+    /// The trace index of the event that began the span.
+    public let start: Int
+
+    /// The trace index of the event that ended it, or nil if it's still going on.
+    public internal(set) var end: Int?
+  }
+
+  /// The start or the end of a partition.
+  public struct NetworkChange: Sendable {
+    public let moment: Moment
+    public let isHealed: Bool
+  }
+
+  /// In the order in which they were sent.
+  public internal(set) var messages: [Message] = []
+
+  public internal(set) var marks: [Mark] = []
+  public internal(set) var spans: [Span] = []
+  public internal(set) var outages: [Outage] = []
+  public internal(set) var networkChanges: [NetworkChange] = []
+
+  /// Returns only what happened at one node. It sees just its own end of each message, and it can't tell that
+  /// it was frozen or that a message is a copy.
+  func seen(by viewpoint: NodeID) -> SequenceStory {
+    var story = SequenceStory()
+    for var message in messages {
+      if message.name.from == viewpoint, message.name.copy == nil {
+        message.ended = nil
+        message.fate = .unknown
+        story.messages.append(message)
+      } else if message.name.to == viewpoint, message.fate == .delivered, let ended = message.ended {
+        message.name = message.name.original
+        message.sent = Moment(index: ended.index, time: ended.time)
+        story.messages.append(message)
+      }
+    }
+    story.messages.sort { $0.sent.index < $1.sent.index }
+    story.marks = marks.filter { $0.node == viewpoint }
+    story.spans = spans.filter { $0.node == viewpoint }
+    story.outages = outages.filter { $0.node == viewpoint && $0.isCrash }
+    return story
+  }
+}

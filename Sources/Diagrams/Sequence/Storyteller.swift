@@ -1,0 +1,138 @@
+import Engine
+
+/// Puts one system's trace into words for a sequence diagram.
+public protocol Storyteller {
+  /// Returns the label of a message's arrow.
+  func label(of payload: Payload, in record: TraceView) -> Caption
+
+  /// Returns what a record adds to the lifeline of its node. Records are presented oldest first, starting
+  /// somewhere in the middle of the run.
+  mutating func cues(for record: TraceView) -> [LifelineCue]
+}
+
+/// Something to show on a lifeline.
+public enum LifelineCue: Sendable {
+  case mark(Caption)
+  /// Ends the node's current span and begins another, unless the two have the same caption.
+  case beginSpan(Caption)
+  case endSpan
+}
+
+extension SequenceStory {
+  /// Reads the end of a run's trace.
+  public init(of world: some World, toldBy storyteller: some Storyteller) {
+    var reader = StoryReader(storyteller: storyteller)
+    self = reader.read(world)
+  }
+}
+
+/// Builds a story from the last records of a trace.
+private struct StoryReader<Teller: Storyteller> {
+  /// The most records and messages to read. That's enough to fill a tall window.
+  private static var limits: (records: Int, messages: Int) { (600, 90) }
+
+  private var storyteller: Teller
+  private var story = SequenceStory()
+
+  /// Each message's index in `story.messages`.
+  private var messageIndices: [MessageName: Int] = [:]
+
+  /// The event that each node handled last.
+  private var causes: [NodeID: TraceEvent] = [:]
+
+  init(storyteller: Teller) { self.storyteller = storyteller }
+
+  mutating func read(_ world: some World) -> SequenceStory {
+    let first = Self.firstIndex(in: world)
+    guard first < world.traceCount else { return story }
+    for index in first..<world.traceCount { read(world.traceView(index)) }
+    for message in world.inFlightMessages { read(message, in: world, firstIndex: first) }
+    story.messages.sort { ($0.sent.index, $0.name.copy ?? 0) < ($1.sent.index, $1.name.copy ?? 0) }
+    story.outages = Outage.recent(in: world, since: world.traceEvent(first).time)
+    return story
+  }
+
+  private static func firstIndex(in world: some World) -> Int {
+    var index = world.traceCount
+    var messageCount = 0
+    while index > max(0, world.traceCount - limits.records), messageCount < limits.messages {
+      index -= 1
+      if world.traceKind(index) == .send { messageCount += 1 }
+    }
+    return index
+  }
+
+  private mutating func read(_ record: TraceView) {
+    let moment = SequenceStory.Moment(record.event)
+    switch record.fault {
+    case .partition, .isolate: story.networkChanges.append(.init(moment: moment, isHealed: false))
+    case .heal: story.networkChanges.append(.init(moment: moment, isHealed: true))
+    default: break
+    }
+    if let name = record.message, let payload = record.payload { read(name, payload, in: record) }
+    guard let node = record.node, record.kind != .lost, record.kind != .violation else { return }
+    var cues = storyteller.cues(for: record)
+    switch record.content {
+    case .retry, .outcome(_, .timeout, _, _):
+      causes[node] = record.event
+      cues.append(.mark(Caption("timed out", state: .bad)))
+    default: if record.event.ticksLogicalClock, record.kind != .send { causes[node] = record.event }
+    }
+    // A client sends without handling an event first.
+    let isReaction = !(record.kind == .send && record.roster.isClient(node))
+    let cause = causes[node].flatMap { isReaction && $0.time == record.time ? $0 : nil } ?? record.event
+    for cue in cues { apply(cue, to: node, at: SequenceStory.Moment(cause)) }
+  }
+
+  private mutating func read(_ name: MessageName, _ payload: Payload, in record: TraceView) {
+    let moment = SequenceStory.Moment(record.event)
+    guard record.kind != .send else {
+      add(.init(name: name, label: storyteller.label(of: payload, in: record), sent: moment))
+      return
+    }
+    guard let index = index(of: name) else { return }
+    story.messages[index].ended = moment
+    story.messages[index].fate = record.lossReason.map { .lost($0) } ?? .delivered
+  }
+
+  private mutating func read(_ message: MessageView, in world: some World, firstIndex: Int) {
+    if index(of: message.name) == nil {
+      // It was sent before the records that were read, but it has to stay selectable.
+      let name = message.name
+      let event = TraceEvent(
+        index: firstIndex - 1, time: message.sentAt, kind: .send, node: name.from, peer: name.to,
+        message: name, lamport: 0)
+      let record = TraceView(event, .message(message.payload), roster: world.roster)
+      let label = storyteller.label(of: message.payload, in: record)
+      add(.init(name: name, label: label, sent: .init(index: event.index, time: event.time)))
+    }
+    guard let index = messageIndices[message.name], !message.isAwaitingDelivery else { return }
+    story.messages[index].fate = message.due == nil ? .held : .inFlight
+  }
+
+  /// Returns a message's index, or nil if its send wasn't read. A duplicate has no send of its own, so it's
+  /// added when it first turns up.
+  private mutating func index(of name: MessageName) -> Int? {
+    if messageIndices[name] == nil, let original = messageIndices[name.original].map({ story.messages[$0] }) {
+      add(.init(name: name, label: original.label, sent: original.sent))
+    }
+    return messageIndices[name]
+  }
+
+  private mutating func add(_ message: SequenceStory.Message) {
+    messageIndices[message.name] = story.messages.count
+    story.messages.append(message)
+  }
+
+  private mutating func apply(_ cue: LifelineCue, to node: NodeID, at moment: SequenceStory.Moment) {
+    let openSpan = story.spans.lastIndex { $0.node == node && $0.end == nil }
+    switch cue {
+    case .mark(let caption): story.marks.append(.init(node: node, moment: moment, caption: caption))
+    case .beginSpan(let caption):
+      if let openSpan, story.spans[openSpan].caption == caption { return }
+      apply(.endSpan, to: node, at: moment)
+      story.spans.append(.init(node: node, caption: caption, start: moment.index))
+    case .endSpan: if let openSpan { story.spans[openSpan].end = moment.index }
+    }
+  }
+}

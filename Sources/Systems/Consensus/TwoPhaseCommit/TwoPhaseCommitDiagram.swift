@@ -1,0 +1,186 @@
+import Diagrams
+import Engine
+
+extension TwoPhaseCommit: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    let operations = run.latestOperations
+    func client(_ id: NodeID) -> SequenceFigure.Lifeline {
+      SequenceFigure.Lifeline(client: id, latest: operations.last { $0.client == id }) { operation in
+        Caption(operation.output.flatMap { $0 == .none ? nil : "€\($0)" } ?? "done", state: .good)
+      }
+    }
+    let customers = run.replicas.dropFirst().flatMap { run.roster.clients(attachedTo: $0.id) }
+    var lifelines = run.roster.clients(attachedTo: NodeID(0)).map(client)
+    lifelines += run.replicas.map { lifeline(of: $0, in: run) } + customers.map(client)
+    for index in lifelines.indices.suffix(max(0, customers.count - 1)) {
+      lifelines[index].talksToPrevious = false
+    }
+    let story = SequenceStory(of: run, toldBy: CommitStoryteller())
+    return Diagram(
+      headlines: headlines(of: run), SequenceFigure(lifelines, story: story, remark: remark(on: run)))
+  }
+
+  private static func headlines(of run: Simulation<Self>) -> [Headline] {
+    let locked = run.lockedBranches
+    let surplus = run.surplus
+    let money = Headline(
+      "\(run.openingTotal + surplus)", "euros in total",
+      detail: surplus == 0 ? "" : "\(abs(surplus)) \(surplus < 0 ? "missing" : "too many")",
+      state: surplus == 0 ? .normal : run.isTransferInProgress ? .waiting : .bad)
+    let age = locked.compactMap(run.timeInDoubt).max() ?? .zero
+    let locks = Headline(
+      "\(locked.count)", locked.count == 1 ? "account locked" : "accounts locked",
+      detail: age > run.system.timeout ? "blocked for \(age.captionText)" : "",
+      state: locked.isEmpty ? .normal : .waiting)
+    return [locks, money]
+  }
+
+  private static func lifeline(of replica: Replica<Server>, in run: Simulation<Self>)
+    -> SequenceFigure.Lifeline
+  {
+    let entry = replica.disk?.log.last
+    let log = Card.Line(entry.map { "\($0)" } ?? "log empty", or: "", state: .muted)
+    guard replica.id.index > 0 else {
+      let role = run.system.mode == .saga ? "saga runner" : "coordinator"
+      let status: Caption? =
+        switch entry?.state {
+        case .voting: Caption("collecting votes", or: "waiting", state: .waiting)
+        case .undoing: Caption("compensating", or: "undoing", state: .waiting)
+        case .committed: Caption("committed", state: .good)
+        case .aborted: Caption("aborted")
+        case .prepared, nil: nil
+        }
+      return SequenceFigure.Lifeline(Card(replica.id, [Card.Line(role), log]), status: status)
+    }
+    let balance = run.latestProcess(at: replica.id)?.disk.balance.map { Caption("€\($0)", state: .strong) }
+    var card = Card(replica.id, [Card.Line("participant"), log])
+    guard let age = run.timeInDoubt(at: replica.id) else {
+      return SequenceFigure.Lifeline(card, status: balance)
+    }
+    card.state = .waiting
+    let word = age > run.system.timeout ? "BLOCKED" : "in doubt"
+    return SequenceFigure.Lifeline(
+      card, status: Caption("\(balance?.text ?? "") \(word)", or: word, state: .waiting))
+  }
+
+  private static func remark(on run: Simulation<Self>) -> Caption {
+    let locked = run.lockedBranches.map(run.roster.name)
+    let isCoordinatorDown = run.condition(of: NodeID(0)) == .down
+    if !locked.isEmpty {
+      let subject =
+        locked.count == 1 ? "\(locked[0]) voted yes, so it can't" : "Both voted yes, so neither can"
+      guard isCoordinatorDown else {
+        return Caption("\(subject) unlock before the decision arrives", or: "In doubt", state: .waiting)
+      }
+      return Caption(
+        "The coordinator is down. \(subject) back out", or: "The coordinator is down, so the locks stay",
+        "Blocked", state: .bad)
+    }
+    if run.surplus != 0 {
+      let amount = "€\(abs(run.surplus))"
+      return run.isTransferInProgress
+        ? Caption("Only one side has applied the transfer so far", or: "Half applied", state: .waiting)
+        : Caption(
+          "Not atomic: only one side applied the transfer, so \(amount) \(run.surplus < 0 ? "vanished" : "appeared")",
+          or: "Not atomic: off by \(amount)", state: .bad)
+    }
+    return switch run.system.mode {
+    case .twoPhase: Caption("Two-phase commit: prepare and vote, then commit or abort", or: "", state: .muted)
+    case .replicated: Caption("Any two of the three servers can decide the outcome", or: "", state: .muted)
+    case .saga:
+      Caption("A saga: each side commits at once, and compensates on failure", or: "", state: .muted)
+    case .naive:
+      Caption("No commit protocol: debit one account, then credit the other", or: "", state: .muted)
+    }
+  }
+}
+
+extension Simulation<TwoPhaseCommit> {
+  fileprivate var lockedBranches: [NodeID] { replicas.map(\.id).filter { timeInDoubt(at: $0) != nil } }
+
+  /// Returns the age of the transfer that has locked a branch's account, or nil if the account is unlocked.
+  fileprivate func timeInDoubt(at branch: NodeID) -> Duration? {
+    // A locked branch refuses other transfers, so a long lock can be far from the end of its log.
+    let entry = replicas[branch.index].disk?.log.suffix(500).last { $0.state == .prepared }
+    return entry.map { now - operation($0.transfer.number).invoked }
+  }
+
+  fileprivate var openingTotal: Int { TwoPhaseCommit.openingBalances.prefix(replicas.count - 1).reduce(0, +) }
+
+  /// How much more money there is than at the start. Negative if some is missing.
+  fileprivate var surplus: Int {
+    replicas.reduce(-openingTotal) { $0 + (latestProcess(at: $1.id)?.disk.balance ?? 0) }
+  }
+
+  /// Whether a running node is still working on a transfer, so that the total may yet be put right.
+  fileprivate var isTransferInProgress: Bool {
+    replicas.contains { $0.process?.isWorkingOnTransfer == true || timeInDoubt(at: $0.id) != nil }
+  }
+}
+
+private struct CommitStoryteller: Storyteller {
+  /// The transfer that each branch has been asked to prepare, and has yet to vote on.
+  var preparing: [NodeID: String] = [:]
+
+  /// The transfer that holds each branch's lock.
+  var locks: [NodeID: String] = [:]
+
+  /// The transfers whose outcome each branch knows.
+  var resolved: [NodeID: Set<String>] = [:]
+
+  func label(of payload: Payload, in record: TraceView) -> Caption {
+    switch payload.name {
+    case "transfer", "return":
+      Caption("\(payload.name) €\(payload.word(0))", or: payload.name, "€\(payload.word(0))")
+    case "balance": Caption("balance?", or: "read")
+    case "reply" where payload.word(0) == "ok": Caption("ok", state: .good)
+    case "reply": Caption(Int(payload.word(0)).map { "€\($0)" } ?? payload.word(0), or: "reply")
+    case "yes", "commit": Caption(payload.name, state: .good)
+    case "no", "abort", "undo": Caption(payload.name, state: .waiting)
+    case "getDecision": Caption("commit or abort?", or: "decision?", "ask")
+    case "nextBallot": Caption("new ballot \(payload.word(1))", or: "ballot \(payload.word(1))", "ballot")
+    case "accept":
+      Caption("accept \(payload.word(0).contains("committed") ? "commit" : "abort")", or: "accept")
+    default: Caption(payload.name)
+    }
+  }
+
+  mutating func cues(for record: TraceView) -> [LifelineCue] {
+    guard let node = record.node else { return [] }
+    guard let payload = record.payload else { return cues(forNote: record.noteWords, at: node) }
+    let transfer = payload.word(0)
+    switch (record.kind, payload.name) {
+    case (.receive, "prepare"): preparing[node] = transfer
+    case (.send, "yes") where preparing[node] == transfer, (.send, "getDecision"):
+      guard resolved[node]?.contains(transfer) != true else { break }
+      locks[node] = transfer
+      return [.beginSpan(Caption("locked", state: .waiting))]
+    case (.receive, "commit"), (.receive, "abort"): return unlock(node, after: transfer)
+    default: break
+    }
+    return []
+  }
+
+  private mutating func cues(forNote words: [String], at node: NodeID) -> [LifelineCue] {
+    switch words.first {
+    case "logs":
+      let decision = words.last == "committed" ? "commit" : "abort"
+      return [
+        .mark(Caption("logs \(decision)", or: decision, state: decision == "commit" ? .good : .waiting))
+      ]
+    case "commits", "compensates":
+      let change = (Int(words[words.count - 1]) ?? 0) - (Int(words[words.count - 3]) ?? 0)
+      return [.mark(Caption("\(change < 0 ? "-" : "+")€\(abs(change))", state: .strong))]
+    case "aborts":
+      return unlock(node, after: words[1]) + [.mark(Caption("aborts alone", or: "aborts", state: .bad))]
+    case "learns": return unlock(node, after: words[2])
+    case "times": return [.mark(Caption("timed out", state: .waiting))]
+    default: return []
+    }
+  }
+
+  private mutating func unlock(_ node: NodeID, after transfer: String) -> [LifelineCue] {
+    resolved[node, default: []].insert(transfer)
+    return locks[node] == transfer ? [.endSpan] : []
+  }
+}

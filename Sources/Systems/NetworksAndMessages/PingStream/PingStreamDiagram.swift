@@ -1,0 +1,146 @@
+import Diagrams
+import Engine
+
+extension PingStream: Illustrated {
+  static func diagram(of run: Simulation<PingStream>, topics: [String]) -> Diagram {
+    let sent = run.latestProcess(at: NodeID(0))?.sent ?? []
+    let receiver = run.replicas.dropFirst().first?.process
+    let received = receiver?.received ?? []
+    let anomalies = Anomalies(in: received)
+    let isTCP = run.system.transport == .tcp
+    let lifelines = run.replicas.map { lifeline(of: $0, isTCP: isTCP) }
+    let story = SequenceStory(of: run, toldBy: StreamStoryteller())
+    let remark = remark(
+      anomalies, buffered: receiver?.receivingEnd?.bufferedNumbers ?? [], story, isTCP: isTCP)
+    let faultCount = anomalies.late.count + anomalies.repeated.count + anomalies.missing.count
+    let headlines = [
+      Headline(
+        "\(Set(received).count)", unit: "of \(sent.count)", "messages received",
+        detail: isTCP ? "over TCP" : "over UDP"),
+      Headline("\(faultCount)", "out of sequence", state: faultCount > 0 ? .bad : .normal),
+    ]
+    return Diagram(headlines: headlines, SequenceFigure(lifelines, story: story, remark: remark))
+  }
+
+  /// The ways in which the numbers that were received differ from 1, 2, 3 and so on.
+  private struct Anomalies {
+    var late: [Int] = []
+    var repeated: [Int] = []
+    var missing: [Int]
+
+    init(in received: [Int]) {
+      var seen: Set<Int> = []
+      var highest = 0
+      for number in received {
+        if !seen.insert(number).inserted {
+          repeated.append(number)
+        } else if number < highest {
+          late.append(number)
+        }
+        highest = max(highest, number)
+      }
+      missing = (0..<highest).filter { $0 > 0 && !seen.contains($0) }
+    }
+  }
+
+  private static func lifeline(of replica: Replica<Peer>, isTCP: Bool) -> SequenceFigure.Lifeline {
+    let isSender = replica.id.index == 0
+    let numbers = (isSender ? replica.process?.sent : replica.process?.received) ?? []
+    let verb = isSender ? "sent" : "received"
+    func list(_ count: Int) -> String { numbers.suffix(count).map(String.init).joined(separator: " ") }
+    let line =
+      numbers.isEmpty
+      ? Caption("\(verb) nothing", or: "none", state: .muted)
+      : Caption(numbers.count <= 8 ? "\(verb) \(list(8))" : "last \(verb) \(list(4))", or: list(7), list(3))
+    var status: Caption?
+    if let end = replica.process?.sendingEnd, isTCP, end.state != .closed {
+      let unacknowledged = end.written.count - end.acknowledgedCount
+      status = Caption("all acked", state: .good)
+      if unacknowledged > 0 { status = Caption("\(unacknowledged) unacked", state: .waiting) }
+      if end.state == .opening { status = Caption("connecting", state: .waiting) }
+    } else if let buffered = replica.process?.receivingEnd?.bufferedNumbers, !buffered.isEmpty {
+      let numbers = buffered.map(String.init).joined(separator: " ")
+      status = Caption("buffering \(numbers)", or: "buffering", state: .waiting)
+    }
+    let tag = Caption(isSender ? "sender" : "receiver", state: .muted)
+    return SequenceFigure.Lifeline(Card(replica.id, tag: tag, [Card.Line(line)]), status: status)
+  }
+
+  private static func remark(_ anomalies: Anomalies, buffered: [Int], _ story: SequenceStory, isTCP: Bool)
+    -> Caption
+  {
+    if let number = buffered.min() {
+      return Caption(
+        "Head-of-line blocking: TCP holds back message \(number) until the gap is filled",
+        or: "Head-of-line blocking", state: .waiting)
+    }
+    if isTCP, let number = anomalies.repeated.last {
+      return Caption(
+        "A new connection resent message \(number), so it was delivered twice",
+        or: "A new connection resent message \(number)", "Delivered twice",
+        state: .bad)
+    }
+    let faults = [
+      anomalies.late.last.map { "\($0) arrived out of order" },
+      anomalies.repeated.last.map { "\($0) arrived twice" },
+      anomalies.missing.last.map { "\($0) is late or lost" },
+    ].compactMap { $0 }
+    if let first = faults.first {
+      return Caption("Message \(faults.joined(separator: ", "))", or: "Message \(first)", state: .bad)
+    }
+    guard isTCP else {
+      return Caption(
+        "Datagrams can be delayed, reordered, duplicated or lost", or: "Best-effort delivery", state: .muted)
+    }
+    if story.messages.last(where: { $0.ended != nil })?.fate.isLost == true {
+      return Caption(
+        "Without an ack, the sender can't tell what arrived", or: "The sender can't tell", state: .waiting)
+    }
+    return Caption("TCP acknowledges, retransmits and restores the order", or: "TCP", state: .muted)
+  }
+}
+
+private struct StreamStoryteller: Storyteller {
+  /// The highest sequence number that the receiver has seen on its current connection.
+  var highestSequence = 0
+
+  func label(of payload: Payload, in record: TraceView) -> Caption {
+    switch payload.name {
+    case "number": Caption("message \(payload.word(0))", or: payload.word(0))
+    case "segment":
+      Caption("segment: message \(payload.word(0))", or: "message \(payload.word(0))", payload.word(0))
+    case "ack": Caption("ack, expects \(payload.word(0))", or: "ack", state: .muted)
+    case "syn": Caption("SYN (new connection)", or: "SYN", state: .muted)
+    case "synack": Caption("SYN-ACK", state: .muted)
+    default: Caption(payload.name, state: .waiting)
+    }
+  }
+
+  mutating func cues(for record: TraceView) -> [LifelineCue] {
+    if record.content == .timer("retransmit") {
+      return [.mark(Caption("retransmits", or: "resend", state: .waiting))]
+    }
+    guard let payload = record.payload else { return cues(forNote: record.noteWords) }
+    switch (record.kind, payload.name) {
+    case (.receive, "segment"): highestSequence = max(highestSequence, Int(payload.word(1)) ?? 0)
+    case (.send, "ack") where highestSequence >= Int(payload.word(0)) ?? .max:
+      return [.beginSpan(Caption("buffered", state: .waiting))]
+    case (.send, "ack"): return [.endSpan]
+    case (.send, "synack"), (.send, "reset"):
+      highestSequence = 0
+      return [.endSpan]
+    default: break
+    }
+    return []
+  }
+
+  private func cues(forNote words: [String]) -> [LifelineCue] {
+    switch (words.first, words.last) {
+    case ("reads", "again"): [.mark(Caption("reads \(words[1]) again", or: "again", state: .bad))]
+    case ("reads", "order"): [.mark(Caption("\(words[1]) out of order", or: "late", state: .bad))]
+    case ("reads", _): [.mark(Caption("reads \(words[1])", state: .muted))]
+    case (_, "reconnects"): [.mark(Caption("reconnects", state: .bad))]
+    default: []
+    }
+  }
+}

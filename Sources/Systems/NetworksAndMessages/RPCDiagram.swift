@@ -1,0 +1,159 @@
+import Diagrams
+import Engine
+
+extension RPC: Illustrated {
+  static func diagram(of run: Simulation<RPC>, topics: [String]) -> Diagram {
+    let operations = run.latestOperations
+    let clients = run.roster.ids.filter(run.roster.isClient).map { id in
+      clientLifeline(id, latest: operations.last { $0.client == id }, in: run)
+    }
+    let teller = PaymentStoryteller(operations: operations, showsKeys: usesKeys(run))
+    let figure = SequenceFigure(
+      clients + run.replicas.map { serverLifeline($0, in: run) },
+      story: SequenceStory(of: run, toldBy: teller), remark: remark(on: operations.last, in: run))
+    return Diagram(headlines: headlines(operations.last, in: run), figure)
+  }
+
+  /// Whether idempotency keys matter, which takes a client that retries and a server that checks them.
+  private static func usesKeys(_ run: Simulation<RPC>) -> Bool {
+    run.system.dedupe != .off && run.roster.clients.contains { $0.maxAttempts > 1 }
+  }
+
+  /// Returns the recent ledger entries that an operation caused.
+  private static func charges(for operation: Operation, in run: Simulation<RPC>) -> [Server.LedgerEntry] {
+    run.replicas.flatMap { $0.disk?.ledger.suffix(100) ?? [] }.filter { $0.key == operation.number }
+  }
+
+  private static func headlines(_ operation: Operation?, in run: Simulation<RPC>) -> [Headline] {
+    let charges = operation.map { self.charges(for: $0, in: run) } ?? []
+    let order = operation?.key.map { "for order \($0)" } ?? "so far"
+    let limit = operation.flatMap { run.roster.client($0.client) } ?? run.roster.clients.first
+    let attempts = operation?.attempts ?? 0
+    return [
+      Headline(
+        "\(charges.count)", "\(charges.count == 1 ? "charge" : "charges") \(order)",
+        detail: "$\(charges.reduce(0) { $0 + $1.amount }) debited", state: charges.count > 1 ? .bad : .normal),
+      Headline(
+        "\(attempts)", attempts == 1 ? "RPC attempt" : "RPC attempts",
+        detail: limit.map { "\($0.timeout.captionText) timeout" } ?? "",
+        state: operation?.status == .timeout ? .bad : attempts > 1 ? .waiting : .normal,
+        knownTo: operation?.client),
+    ]
+  }
+
+  private static func clientLifeline(_ id: NodeID, latest: Operation?, in run: Simulation<RPC>)
+    -> SequenceFigure.Lifeline
+  {
+    var lifeline = SequenceFigure.Lifeline(client: id, latest: latest) { operation in
+      Caption(operation.effect == .write ? "paid" : "answered", or: "ok", state: .good)
+    }
+    guard let client = run.roster.client(id) else { return lifeline }
+    let retries = client.maxAttempts == 1 ? "never retries" : "tries up to \(client.maxAttempts) times"
+    lifeline.card.tag = Caption("client", state: .muted)
+    lifeline.card.lines = [
+      Card.Line("\(client.timeout.captionText) timeout", or: "client"),
+      Card.Line(retries, or: "", state: .muted),
+    ]
+    if let latest, latest.status == .pending {
+      let waited = run.now - latest.invoked - client.timeout * (latest.attempts - 1)
+      let fraction = Double(waited.inMicroseconds) / Double(max(1, client.timeout.inMicroseconds))
+      lifeline.card.lines[0] = Card.Line("timeout", gauge: .bar(min(1, max(0, 1 - fraction)), .waiting))
+    }
+    return lifeline
+  }
+
+  private static func serverLifeline(_ replica: Replica<Server>, in run: Simulation<RPC>)
+    -> SequenceFigure.Lifeline
+  {
+    let disk = replica.disk ?? Server.Disk(balance: run.system.openingBalance)
+    let entries = disk.ledger.suffix(2).map { "\($0.order) $\($0.amount)" }.joined(separator: ", ")
+    let keys = disk.keys.suffix(3).map { name(ofKey: $0.key) }.joined(separator: " ")
+    var lines = [
+      Card.Line("balance $\(disk.balance)", or: "$\(disk.balance)"),
+      Card.Line(Caption("ledger \(entries.isEmpty ? "empty" : entries)", or: entries, "", state: .muted)),
+    ]
+    var status: Caption?
+    if usesKeys(run) {
+      lines.append(Card.Line("dedupe \(run.system.dedupe.rawValue)", or: "", state: .muted))
+      status =
+        keys.isEmpty ? Caption("no keys stored", or: "no keys") : Caption("keys stored: \(keys)", or: keys)
+    } else if replica.process?.unacknowledged.isEmpty == false {
+      status = Caption("charged, no reply yet", or: "busy", state: .waiting)
+    }
+    let card = Card(replica.id, tag: Caption("payments", state: .muted), lines)
+    return SequenceFigure.Lifeline(card, status: status)
+  }
+
+  private static func remark(on operation: Operation?, in run: Simulation<RPC>) -> Caption {
+    guard let operation else {
+      return Caption("A remote procedure call: one request, one response", or: "No calls yet", state: .muted)
+    }
+    let chargeCount = charges(for: operation, in: run).count
+    let client = run.roster.name(operation.client)
+    if chargeCount > 1 {
+      let times = chargeCount == 2 ? "twice" : "\(chargeCount) times"
+      return Caption(
+        "Charged \(times): the server took a repeated request for a new payment",
+        or: "Charged \(times) for one order", state: .bad)
+    }
+    switch operation.status {
+    case .timeout:
+      let truth = chargeCount > 0 ? "The payment went through" : "Nothing has been charged"
+      return Caption(
+        "\(truth), but all that \(client) sees is a timeout", or: "\(truth), but \(client) can't tell",
+        "\(client) timed out", state: .bad)
+    case .pending where operation.attempts > 1:
+      return Caption(
+        "No response in time, so \(client) retries the same request", or: "Retrying", state: .waiting)
+    case .pending where chargeCount > 0:
+      return Caption("The money has moved, but \(client) doesn't know yet", or: "Charged", state: .waiting)
+    case .pending: return Caption("\(client) is waiting for a response", state: .muted)
+    case .ok where operation.attempts > 1 && chargeCount == 1:
+      return Caption("\(operation.attempts) attempts, but only one charge", state: .good)
+    default: return Caption("\(client) got its response", state: .muted)
+    }
+  }
+}
+
+private struct PaymentStoryteller: Storyteller {
+  let operations: [Operation]
+  let showsKeys: Bool
+
+  /// The calls that have been charged for, by key.
+  var chargedKeys: Set<String> = []
+
+  func label(of payload: Payload, in record: TraceView) -> Caption {
+    switch payload.name {
+    case "pay":
+      let request = "pay $\(payload.word(1))"
+      let operation = operations.last {
+        $0.client == record.node && $0.startTraceIndex <= record.index && $0.key == payload.word(0)
+          && $0.effect == .write
+      }
+      guard showsKeys, let key = operation.map({ RPC.name(ofKey: $0.number) }) else {
+        return Caption("\(request) for \(payload.word(0))", or: request, "pay")
+      }
+      return Caption("\(request) for \(payload.word(0)), key \(key)", or: "\(request), \(key)", "pay")
+    case "reply" where Int(payload.word(0)) != nil:
+      return Caption("reply: $\(payload.word(0)) left", or: "reply", state: .good)
+    default: return Caption(payload.description, or: payload.name)
+    }
+  }
+
+  mutating func cues(for record: TraceView) -> [LifelineCue] {
+    if record.kind == .outcome { return [.endSpan] }
+    if record.kind == .send, record.node.map(record.roster.isClient) == true {
+      return [.beginSpan(Caption("waiting", state: .muted))]
+    }
+    let words = record.noteWords
+    switch words.first {
+    case "pays" where chargedKeys.insert(words[4]).inserted:
+      return [.mark(Caption("charges $\(words[1])", or: "-$\(words[1])", state: .strong))]
+    case "pays":
+      return [.mark(Caption("charges $\(words[1]) again", or: "charges again", "again", state: .bad))]
+    case "recognizes":
+      return [.mark(Caption("knows \(words[1]): no charge", or: "deduplicated", "deduped", state: .good))]
+    default: return []
+    }
+  }
+}

@@ -1,0 +1,111 @@
+import Diagrams
+import Engine
+
+extension GossipTrio: Illustrated {
+  static func diagram(of run: Simulation<GossipTrio>, topics: [String]) -> Diagram {
+    let clients = run.roster.ids.filter(run.roster.isClient).map { id in
+      SequenceFigure.Lifeline(client: id, latest: run.latestOperations.last { $0.client == id }) { _ in "ok" }
+    }
+    let story = SequenceStory(of: run, toldBy: ClockStoryteller())
+    let figure = SequenceFigure(
+      run.replicas.map { lifeline(of: $0, in: run) } + clients, story: story, detail: .lamportTimestamps,
+      remark: lockRemark(in: run) ?? clockRemark(story, in: run))
+    let clocks = run.replicas.map { run.lamport(of: $0.id) }
+    let highest = clocks.max() ?? 0
+    let waitingCount = run.replicas.count { $0.process?.isWaitingForLock == true }
+    let second =
+      waitingCount > 0
+      ? Headline("\(waitingCount)", "waiting for the lock", state: .waiting)
+      : Headline("\(highest - (clocks.min() ?? 0))", "ticks between the clocks")
+    return Diagram(headlines: [Headline("\(highest)", "highest Lamport timestamp"), second], figure)
+  }
+
+  private static func lifeline(of replica: Replica<Member>, in run: Simulation<GossipTrio>)
+    -> SequenceFigure.Lifeline
+  {
+    let time = run.lamport(of: replica.id)
+    let queue = (replica.process?.mutex.queue ?? []).prefix(3).map {
+      "\(run.roster.name($0.node))@\($0.time)"
+    }
+    let lines = [
+      Card.Line("Lamport clock \(time)", or: "L=\(time)", state: .strong),
+      Card.Line(
+        Caption(
+          "lock queue \(queue.isEmpty ? "empty" : queue.joined(separator: " "))",
+          or: queue.joined(separator: " "), "", state: .muted)),
+    ]
+    var status: Caption?
+    if replica.process?.mutex.isInCriticalSection == true {
+      status = Caption("holds the lock", or: "lock", state: .good)
+    } else if replica.process?.isWaitingForLock == true {
+      status = Caption("wants the lock", or: "waiting", state: .waiting)
+    }
+    return SequenceFigure.Lifeline(Card(replica.id, lines), status: status)
+  }
+
+  private static func lockRemark(in run: Simulation<GossipTrio>) -> Caption? {
+    let holders = run.replicas.filter { $0.process?.mutex.isInCriticalSection == true }
+    if holders.count > 1 {
+      let names = holders.map { run.roster.name($0.id) }.joined(separator: " and ")
+      return Caption("\(names) hold the lock at the same time", or: "Two lock holders", state: .bad)
+    }
+    guard let waiter = run.replicas.first(where: { $0.process?.isWaitingForLock == true }),
+      let blockers = waiter.process?.mutex.blockingPeers, !blockers.isEmpty
+    else { return nil }
+    let name = run.roster.name(waiter.id)
+    if let down = blockers.first(where: { run.condition(of: $0) == .down }) {
+      return Caption(
+        "\(name) can't take the lock until it hears from \(run.roster.name(down)), which is down",
+        or: "\(name) needs every node's ack", "\(name) is blocked", state: .bad)
+    }
+    let names = blockers.map(run.roster.name).joined(separator: " and ")
+    return Caption("\(name) needs a later timestamp from \(names)", or: "\(name) is waiting", state: .waiting)
+  }
+
+  private static func clockRemark(_ story: SequenceStory, in run: Simulation<GossipTrio>) -> Caption {
+    guard run.partitionSides.isEmpty else {
+      return Caption(
+        "Events on different sides are concurrent, whatever their timestamps say",
+        or: "The sides are concurrent",
+        state: .waiting)
+    }
+    return Caption(
+      "On receive: clock = max(own clock, message's timestamp) + 1", or: "receive: max(own, message) + 1",
+      state: .muted)
+  }
+}
+
+extension GossipTrio.Member {
+  fileprivate var isWaitingForLock: Bool { mutex.ownRequest != nil && !mutex.isInCriticalSection }
+}
+
+private struct ClockStoryteller: Storyteller {
+  /// Each node's Lamport clock after its latest event.
+  var clocks: [NodeID: Int] = [:]
+
+  func label(of payload: Payload, in record: TraceView) -> Caption {
+    guard let time = Int(payload.word(0)), payload.parts.first?.label == "time" else {
+      return Caption(payload.name)
+    }
+    let name = payload.name == "request" ? "lock request" : payload.name
+    return Caption(
+      "\(name), L=\(time)", or: name, payload.name, state: payload.name == "ack" ? .muted : .normal)
+  }
+
+  mutating func cues(for record: TraceView) -> [LifelineCue] {
+    guard let node = record.node else { return [] }
+    defer { if record.event.ticksLogicalClock { clocks[node] = record.lamport } }
+    if record.kind == .receive, let own = clocks[node], record.payload?.name == "chat",
+      let time = record.payload?.word(0)
+    {
+      return [.mark(Caption("max(\(own), \(time)) + 1", or: "max(\(own),\(time))+1", state: .muted))]
+    }
+    if record.kind == .boot { return [.endSpan] }
+    return switch record.noteWords.first {
+    case "requests", "resends": [.beginSpan(Caption("waiting", state: .waiting))]
+    case "enters": [.beginSpan(Caption("has the lock", or: "lock", state: .good))]
+    case "leaves": [.endSpan]
+    default: []
+    }
+  }
+}

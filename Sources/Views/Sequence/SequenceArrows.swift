@@ -1,0 +1,321 @@
+import Diagrams
+import Engine
+import TUI
+import Wording
+
+/// Draws the messages of a sequence diagram.
+struct SequenceArrows {
+  private let layout: SequenceLayout
+
+  /// The columns of the walls between the sides of a partition.
+  private let walls: [Int]
+
+  /// Where each bent arrow leaves its sender's row and turns downward.
+  private var bends: [MessageName: Point] = [:]
+
+  init(_ layout: SequenceLayout, walls: [Int]) {
+    self.layout = layout
+    self.walls = walls
+    // Arrows that are on their way down at the same time get different columns.
+    var busyUntil: [Int: Int] = [:]
+    for (index, row) in layout.rows.enumerated() {
+      for message in row.departures {
+        let from = x(message.name.from)
+        let direction = direction(of: message)
+        let room = abs(layout.columns.next(after: from, direction: direction) - from)
+        let lanes = stride(from: 3, through: max(3, room / 3), by: 2).map { from + $0 * direction }
+        let lane = lanes.first { busyUntil[$0, default: -1] < index } ?? lanes[0]
+        bends[message.name] = Point(lane, layout.y(ofRow: index))
+        busyUntil[lane] = layout.rows[index...].firstIndex {
+          $0.messages.contains { $0.name == message.name }
+        }
+      }
+    }
+  }
+
+  func draw(on board: inout Board) {
+    // Vertical segments go first, so that the arrows that cross them stay unbroken.
+    for index in layout.visibleRows {
+      for arrow in layout.rows[index].arrows {
+        drawDescent(of: arrow, to: layout.y(ofRow: index), on: &board)
+      }
+    }
+    for index in layout.visibleRows {
+      let row = layout.rows[index]
+      let y = layout.y(ofRow: index)
+      for arrow in row.arrows { draw(arrow, y: y, on: &board) }
+      for message in row.departures { drawDeparture(of: message, in: row, on: &board) }
+    }
+  }
+
+  // MARK: Geometry
+
+  private func x(_ node: NodeID) -> Int { layout.columns.x(of: node) ?? 0 }
+  private func direction(of message: SequenceStory.Message) -> Int {
+    (x(message.name.to) - x(message.name.from)).signum()
+  }
+
+  /// Returns the first cell beside a lifeline that isn't shaded or covered by a timestamp.
+  private func edge(of node: NodeID, direction: Int, y: Int, on board: borrowing Board) -> Int {
+    var x = x(node) + direction
+    while board.bounds.contains(Point(x, y)), abs(x - self.x(node)) < 4,
+      !board.isFree(Point(x, y)) || abs(x - self.x(node)) == 1 && board.canvas[Point(x, y)].scalar == "░"
+    {
+      x += direction
+    }
+    return x
+  }
+
+  /// Returns the column at which a message's line ends.
+  private func tip(of message: SequenceStory.Message, y: Int, on board: borrowing Board) -> Int {
+    let direction = direction(of: message)
+    let end = edge(of: message.name.to, direction: -direction, y: y, on: board)
+    guard case .lost(let reason) = message.fate, reason != .receiverDown, reason != .receiverCrashed else {
+      return end
+    }
+    let from = x(message.name.from)
+    let crossedWalls = walls.filter { ($0 - from) * direction > 0 && (end - $0) * direction > 0 }
+    if reason == .partition, let wall = crossedWalls.min(by: { abs($0 - from) < abs($1 - from) }) {
+      return wall - direction
+    }
+    let gap = abs(layout.columns.next(after: x(message.name.to), direction: -direction) - end)
+    return end - direction * (gap >= 28 ? gap / 3 : min(2, gap / 4))
+  }
+
+  private func style(of messages: [SequenceStory.Message], on board: borrowing Board) -> Style {
+    let theme = board.theme
+    let selection = board.options.selection
+    let isSelected = messages.contains {
+      selection == .message($0.name) || selection == .link(Direction($0.name.from, $0.name.to))
+    }
+    if isSelected { return theme.style(.focusedFrame) }
+    if messages.allSatisfy(\.fate.isLost) { return theme.style(Role.bad) }
+    if messages[0].fate == .held || messages[0].name.copy != nil { return theme.style(Role.waiting) }
+    let state = messages[0].label.state
+    return state == .normal ? theme.style(.activeWire) : theme.style(state)
+  }
+
+  // MARK: Lines
+
+  private func put(_ scalar: Unicode.Scalar, _ style: Style, at point: Point, on board: inout Board) {
+    guard board.isFree(point) else { return }
+    var style = style
+    // Keep a tint where a line crosses a span, so that neither looks broken.
+    let cell = board.canvas[point]
+    if cell.scalar == "░" || cell.style.background >= 0 {
+      style.background = board.theme.palette.neutralFill.background
+    }
+    board.canvas[point] = Cell(scalar, style)
+  }
+
+  private func corner(_ rounded: Unicode.Scalar, _ square: Unicode.Scalar, on board: borrowing Board)
+    -> Unicode.Scalar
+  {
+    board.theme.glyphs == .braille ? rounded : square
+  }
+
+  private func drawDescent(of arrow: SequenceArrow, to y: Int, on board: inout Board) {
+    guard let bend = bends[arrow.first.name], bend.y < y else { return }
+    let style = style(of: arrow.messages, on: board)
+    for row in max(layout.body.lowerBound, bend.y + 1)..<y {
+      put("│", style, at: Point(bend.x, row), on: &board)
+    }
+  }
+
+  private func drawDeparture(of message: SequenceStory.Message, in row: SequenceRow, on board: inout Board) {
+    guard let bend = bends[message.name] else { return }
+    let style = style(of: [message], on: board)
+    let direction = direction(of: message)
+    guard row.arrows.isEmpty, row.departures.first?.name == message.name else {
+      put("┬", style, at: bend, on: &board)
+      return
+    }
+    drawStart(of: message, y: bend.y, style, on: &board)
+    let start = edge(of: message.name.from, direction: direction, y: bend.y, on: board)
+    let last =
+      row.departures.compactMap { bends[$0.name]?.x }.max { $0 * direction < $1 * direction } ?? bend.x
+    for x in stride(from: start, to: last, by: direction) {
+      put("─", style, at: Point(x, bend.y), on: &board)
+    }
+    let scalar = direction > 0 ? corner("╮", "┐", on: board) : corner("╭", "┌", on: board)
+    put(scalar, style, at: Point(last, bend.y), on: &board)
+    let limit = layout.columns.next(after: last, direction: direction) - 2 * direction
+    write(
+      message.label.wordings, style, from: Point(last + 2 * direction, bend.y), to: limit, direction,
+      on: &board)
+  }
+
+  /// Joins an arrow to its sender's lifeline.
+  private func drawStart(of message: SequenceStory.Message, y: Int, _ style: Style, on board: inout Board) {
+    let point = Point(x(message.name.from), y)
+    if layout.figure.detail == .lamportTimestamps, let stamp = message.sent.lamport {
+      drawTimestamp(stamp, at: point, on: &board)
+    } else if board.canvas[point].scalar == "│" {
+      put(direction(of: message) > 0 ? "├" : "┤", board.canvas[point].style, at: point, on: &board)
+    }
+  }
+
+  private func drawTimestamp(_ stamp: Int, at point: Point, on board: inout Board) {
+    let text = " \(stamp) "
+    let area = Rect(x: point.x - text.columns / 2, y: point.y, width: text.columns, height: 1)
+    if board.isFree(area) { board.write([Span(text, board.theme.fill(.strong))], at: Point(area.x, area.y)) }
+  }
+
+  private func draw(_ arrow: SequenceArrow, y: Int, on board: inout Board) {
+    let direction = direction(of: arrow.first)
+    let style = style(of: arrow.messages, on: board)
+    let bend = bends[arrow.first.name]
+    for message in arrow.messages {
+      if bend == nil { drawStart(of: message, y: y, style, on: &board) }
+      guard layout.figure.detail == .lamportTimestamps, message.fate == .delivered else { continue }
+      drawTimestamp(message.ended?.lamport ?? 0, at: Point(x(message.name.to), y), on: &board)
+    }
+    let starts = arrow.messages.map { message in
+      bend.map { $0.x + direction } ?? edge(of: message.name.from, direction: direction, y: y, on: board)
+    }
+    let tips = arrow.messages.map { tip(of: $0, y: y, on: board) }
+    // Where lines overlap, the solid ones win.
+    for isPending in [true, false] {
+      for (index, message) in arrow.messages.enumerated() where (message.ended == nil) == isPending {
+        for x in stride(from: starts[index], to: tips[index], by: direction) {
+          put(isPending ? "╌" : "─", style, at: Point(x, y), on: &board)
+        }
+      }
+    }
+    if let bend {
+      let scalar = direction > 0 ? corner("╰", "└", on: board) : corner("╯", "┘", on: board)
+      put(scalar, style, at: Point(bend.x, y), on: &board)
+    }
+    for (message, tip) in zip(arrow.messages, tips) {
+      drawEnds(of: message, in: arrow, at: Point(tip, y), on: &board)
+    }
+    // The label goes on the stretch that all of the arrow's messages travel.
+    let start = starts.max { $0 * direction < $1 * direction } ?? 0
+    let end = tips.min { $0 * direction < $1 * direction } ?? 0
+    drawLabel(of: arrow, style, from: Point(start, y), to: end, on: &board)
+    for (index, message) in arrow.messages.enumerated() {
+      register(
+        message, along: Wire.cells(through: [Point(starts[index], y), Point(tips[index], y)]), on: &board)
+    }
+    if let last = arrow.messages.indices.max(by: { tips[$0] * direction < tips[$1] * direction }) {
+      drawFate(of: arrow.messages[last], after: Point(tips[last], y), on: &board)
+    }
+  }
+
+  private func drawEnds(
+    of message: SequenceStory.Message, in arrow: SequenceArrow, at tip: Point, on board: inout Board
+  ) {
+    let theme = board.theme
+    let style = style(of: [message], on: board)
+    if arrow.messages.contains(where: { $0.name.from != message.name.from }) {
+      put("•", style, at: Point(x(message.name.from), tip.y), on: &board)
+    }
+    switch message.fate {
+    case .delivered:
+      put(theme.glyph(direction(of: message) > 0 ? .arrowRight : .arrowLeft), style, at: tip, on: &board)
+    case .lost: put(theme.glyph(.lost), theme.style(Role.bad).adding(.bold), at: tip, on: &board)
+    case .queued: put(theme.glyph(.held), theme.style(Role.waiting), at: tip, on: &board)
+    case .unknown: put("?", theme.style(Role.muted), at: tip, on: &board)
+    case .inFlight, .held: put("╌", style, at: tip, on: &board)
+    }
+  }
+
+  /// Lets a message that's still on its way move along its arrow and be selected.
+  private func register(_ message: SequenceStory.Message, along cells: [Point], on board: inout Board) {
+    guard let first = cells.first, let last = cells.last else { return }
+    let area = Rect(x: min(first.x, last.x), y: first.y, width: cells.count, height: 1)
+    guard board.scene.inFlightMessages.contains(where: { $0.name == message.name }) else {
+      board.map.targets.insert((area, .link(Direction(message.name.from, message.name.to))), at: 0)
+      return
+    }
+    let route = cells.filter { board.isFree($0) }
+    board.map.setRoute(of: message.name, cells: route)
+    // A broadcast's lines overlap, and the last target wins, so the shortest has to come last.
+    let index = board.map.targets.firstIndex { $0.area.y == area.y && $0.area.width < area.width }
+    board.map.targets.insert((area, .message(message.name)), at: index ?? board.map.targets.count)
+  }
+
+  // MARK: Text
+
+  private func drawLabel(
+    of arrow: SequenceArrow, _ style: Style, from start: Point, to tip: Int, on board: inout Board
+  ) {
+    let message = arrow.first
+    let direction = direction(of: message)
+    var wordings = message.label.wordings
+    if message.name.copy != nil {
+      wordings = wordings.map { "\($0) (duplicate)" } + wordings.map { "\($0) (dup)" } + ["dup"]
+    } else if message.fate == .held {
+      wordings = wordings.map { "\($0) (held)" } + wordings
+    } else if arrow.isBent, wasOvertaken(message) {
+      wordings = wordings.map { "\($0) (delayed)" } + wordings
+    } else if arrow.repeatCount > 1 {
+      wordings = wordings.map { "\($0) ×\(arrow.repeatCount)" } + wordings
+    }
+    let style = message.label.state == .normal && style == board.theme.style(.activeWire) ? .plain : style
+    let gapEnd = layout.columns.next(after: start.x, direction: direction) - direction
+    let above = Point(start.x + direction, start.y - 1)
+    if layout.pitch > 1, write(wordings, style, from: above, to: gapEnd - direction, direction, on: &board) {
+      return
+    }
+    // Keep some of the line on each side of the label if there's room.
+    for text in wordings {
+      for (inset, padding) in [(2, " "), (1, " "), (0, " "), (0, "")] {
+        let from = Point(start.x + inset * direction, start.y)
+        let limit = tip - (1 + inset) * direction
+        if write([padding + text + padding], style, from: from, to: limit, direction, on: &board) { return }
+      }
+    }
+    let limit = layout.columns.next(after: x(message.name.to) - direction, direction: direction)
+    write(
+      wordings, style, from: Point(tip + 3 * direction, start.y), to: limit - direction, direction, on: &board
+    )
+  }
+
+  /// Returns whether a later message on the same link arrived first.
+  private func wasOvertaken(_ message: SequenceStory.Message) -> Bool {
+    layout.figure.story.messages.contains { other in
+      other.name.from == message.name.from && other.name.to == message.name.to && other.fate == .delivered
+        && other.sent.index > message.sent.index && other.ended?.index ?? .max < message.ended?.index ?? .max
+    }
+  }
+
+  /// Says why a message was lost.
+  private func drawFate(of message: SequenceStory.Message, after tip: Point, on board: inout Board) {
+    guard case .lost(let reason) = message.fate else { return }
+    let direction = direction(of: message)
+    let start = Point(tip.x + 2 * direction, tip.y)
+    let wordings = reason == .random || reason == .dropped ? ["lost"] : ["lost: \(reason.label)", "lost"]
+    let style = board.theme.style(Role.bad)
+    let receiver = x(message.name.to)
+    let wallWidth = reason == .partition ? direction : 0
+    if write(
+      wordings, style, from: Point(start.x + wallWidth, start.y), to: receiver - 2 * direction, direction,
+      on: &board)
+    {
+      return
+    }
+    let limit = layout.columns.next(after: receiver, direction: direction) - 2 * direction
+    if abs(receiver - tip.x) <= 4 {
+      write(["lost"], style, from: Point(receiver + 3 * direction, tip.y), to: limit, direction, on: &board)
+    }
+  }
+
+  /// Writes the first wording that fits between `start` and the column `limit`, going right if `direction` is
+  /// 1 and left if it's -1. Returns false if none does.
+  @discardableResult
+  private func write(
+    _ wordings: [String], _ style: Style, from start: Point, to limit: Int, _ direction: Int,
+    on board: inout Board
+  )
+    -> Bool
+  {
+    for text in wordings where text.columns <= (limit - start.x) * direction + 1 {
+      let left = direction > 0 ? start.x : start.x - text.columns + 1
+      guard board.isFree(Rect(x: left, y: start.y, width: text.columns, height: 1)) else { continue }
+      board.write([Span(text, style)], at: Point(left, start.y))
+      return true
+    }
+    return false
+  }
+}

@@ -1,0 +1,122 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Where a sequence diagram's lifelines and cards go, from left to right.
+struct SequenceColumns {
+  struct Column {
+    let lifeline: SequenceFigure.Lifeline
+    /// The column of the lifeline itself.
+    var x = 0
+    /// The width of the card or chip.
+    var width: Int
+
+    var node: NodeID { lifeline.card.node }
+  }
+
+  private(set) var columns: [Column]
+
+  /// The area that the lifelines and their labels may use, which excludes the times on the left.
+  let area: Rect
+
+  /// The number of lines in each card, or 0 if there's only room for chips.
+  let cardRows: Int
+
+  /// The column at which each row's time starts, or nil if times aren't shown.
+  let timeX: Int?
+
+  private static let timeWidth = 8
+
+  /// The most columns that a lifeline gets, so that arrows stay short enough to follow.
+  private static let maxShare = 46
+
+  init(_ figure: SequenceFigure, on board: borrowing Board, in rect: Rect) {
+    let lifelines = Self.grouped(figure.lifelines, by: board.scene.sides)
+    let cards = lifelines.map { CardView($0.card, on: board) }
+    let count = max(1, lifelines.count)
+    let margin = max(0, rect.width - count * Self.maxShare - Self.timeWidth) / 2
+    let used = Rect(x: rect.x + margin, y: rect.y, width: rect.width - 2 * margin, height: rect.height)
+    // A node's view has no times, because the node can't know the true ones.
+    let showsTimes = used.width >= max(56, count * 17)
+    timeX = showsTimes && board.options.viewpoint == nil ? used.x : nil
+    let area = used.split(left: showsTimes ? Self.timeWidth : 0).1
+    self.area = area
+    let lineCount = max(1, figure.lifelines.map(\.card.lines.count).max() ?? 0)
+    let maxRows = min(lineCount, rect.height >= 22 ? 3 : rect.height >= 17 ? 2 : rect.height >= 10 ? 1 : 0)
+    let rows =
+      (0...maxRows).last { rows in
+        cards.reduce(-1) { $0 + $1.width(rows: rows, isCompact: true) + 1 } <= area.width
+      } ?? 0
+    cardRows = rows
+    columns = zip(lifelines, cards).map { lifeline, card in
+      Column(lifeline: lifeline, width: rows > 0 ? card.width(rows: rows, isCompact: true) : card.chipWidth)
+    }
+    if rows > 0 {
+      // A crashed node's card keeps its width, so that the lifelines stay put.
+      let textWidths = lifelines.map {
+        $0.card.lines.prefix(rows).map { $0.caption.text.columns + 4 }.max() ?? 0
+      }
+      widenCards(to: zip(cards, textWidths).map { max($0.width(rows: rows), $1) })
+    }
+    dropColumnsThatDoNotFit(keeping: board.options.selection?.node)
+    spreadOut()
+  }
+
+  /// Reorders the lifelines if that's the only way to keep each side of a partition together.
+  private static func grouped(_ lifelines: [SequenceFigure.Lifeline], by sides: [[NodeID]])
+    -> [SequenceFigure.Lifeline]
+  {
+    func side(_ lifeline: SequenceFigure.Lifeline) -> Int? {
+      sides.firstIndex { $0.contains(lifeline.card.node) }
+    }
+    let grouped = lifelines.map(side).uniqued().flatMap { index in lifelines.filter { side($0) == index } }
+    guard grouped.map(\.card.node) != lifelines.map(\.card.node) else { return lifelines }
+    return grouped.map { SequenceFigure.Lifeline($0.card, status: $0.status) }
+  }
+
+  private var spareWidth: Int { area.width - columns.reduce(-1) { $0 + $1.width + 1 } }
+
+  /// Gives each card room for its full wording if possible. Nodes come before clients.
+  private mutating func widenCards(to widths: [Int]) {
+    for index in columns.indices.sorted(by: { columns[$0].node < columns[$1].node }) {
+      if widths[index] - columns[index].width <= spareWidth { columns[index].width = widths[index] }
+    }
+    // A card that's wider than its text keeps its size, and the lifelines their places, as the text changes.
+    let evenWidth = min(26, area.width / max(1, columns.count) - 4)
+    for index in columns.indices where evenWidth > columns[index].width {
+      columns[index].width += min(spareWidth, evenWidth - columns[index].width)
+    }
+  }
+
+  private mutating func dropColumnsThatDoNotFit(keeping node: NodeID?) {
+    while spareWidth < 0, let last = columns.last {
+      columns.remove(at: last.node == node ? 0 : columns.count - 1)
+    }
+  }
+
+  /// Widens the narrowest gaps that carry labels, then centers the result.
+  private mutating func spreadOut() {
+    guard let first = columns.first else { return }
+    var gaps = zip(columns, columns.dropFirst()).map { ($0.width + 1) / 2 + $1.width / 2 + 1 }
+    // With few lifelines, leave room for notes outside them.
+    let margins = columns.count <= 3 ? area.width / (2 * columns.count) - first.width / 2 : 0
+    var spare = spareWidth
+    func cost(_ index: Int) -> Int { gaps[index] * (columns[index + 1].lifeline.talksToPrevious ? 1 : 2) }
+    while spare > max(0, 2 * margins), let index = gaps.indices.min(by: { cost($0) < cost($1) }) {
+      gaps[index] += 1
+      spare -= 1
+    }
+    columns[0].x = area.x + spare / 2 + first.width / 2
+    for (index, gap) in gaps.enumerated() { columns[index + 1].x = columns[index].x + gap }
+  }
+
+  /// Returns the column of a node's lifeline, or nil if it isn't shown.
+  func x(of node: NodeID) -> Int? { columns.first { $0.node == node }?.x }
+
+  /// Returns the column of the next lifeline to the right (`direction` is 1) or left (-1). If there is none,
+  /// returns a column just outside the area.
+  func next(after x: Int, direction: Int) -> Int {
+    if direction > 0 { return columns.first { $0.x > x }?.x ?? area.maxX + 1 }
+    return columns.last { $0.x < x }?.x ?? area.x - 2
+  }
+}

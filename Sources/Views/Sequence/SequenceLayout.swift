@@ -1,0 +1,60 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Where everything in a sequence diagram goes: the cards at the top, the most recent rows that fit below
+/// them, and the present at the bottom.
+struct SequenceLayout {
+  let figure: SequenceFigure
+  let columns: SequenceColumns
+  private let arrangement: SequenceRows
+
+  /// The screen rows between the cards and the present.
+  let body: Range<Int>
+
+  /// The screen row of the line that marks the present.
+  var nowY: Int { body.upperBound }
+
+  /// The number of screen rows per row. If it's more than 1, labels go above their arrows.
+  let pitch: Int
+
+  /// The index of the first row that hasn't scrolled off.
+  private let firstRow: Int
+
+  /// The number of rows that a window has to show, with a blank line between them, to afford those lines.
+  private static let minSpacedRows = 16
+
+  /// - Parameter footerHeight: The rows to leave below the present.
+  init(_ figure: SequenceFigure, on board: borrowing Board, in rect: Rect, footerHeight: Int) {
+    let columns = SequenceColumns(figure, on: board, in: rect)
+    let top = rect.y + (columns.cardRows > 0 ? columns.cardRows + 2 : 1)
+    let body = top..<max(top, rect.maxY - footerHeight - 1)
+    let steps = figure.steps
+    var arrangement = SequenceRows(steps, columns: columns, isCompact: false)
+    // Every event has its own timestamp, so those can't share an arrow.
+    if arrangement.rows.count * 2 >= body.count, figure.detail != .lamportTimestamps {
+      arrangement = SequenceRows(steps, columns: columns, isCompact: true)
+    }
+    let isSpaced = min(arrangement.rows.count, Self.minSpacedRows) * 2 <= body.count
+    let isSparse = max(arrangement.rows.count, 8) * 3 < body.count
+    self.figure = figure
+    self.columns = columns
+    self.body = body
+    self.arrangement = arrangement
+    pitch = isSparse ? 3 : isSpaced ? 2 : 1
+    firstRow = max(0, arrangement.rows.count - body.count / pitch)
+  }
+
+  var rows: [SequenceRow] { arrangement.rows }
+  var visibleRows: Range<Int> { firstRow..<rows.count }
+
+  /// Returns a row's screen row. It's above `body` if the row has scrolled off.
+  func y(ofRow index: Int) -> Int { body.lowerBound + (index - firstRow + 1) * pitch - 1 }
+
+  /// Returns the visible screen rows from one trace index to another, or to the present if `end` is nil.
+  func extent(from start: Int, to end: Int?) -> Range<Int> {
+    let top = min(nowY - 1, y(ofRow: arrangement.row(at: start)))
+    let bottom = end.map { y(ofRow: arrangement.row(at: $0)) + 1 } ?? nowY
+    return (min(top, bottom)..<bottom).clamped(to: body)
+  }
+}

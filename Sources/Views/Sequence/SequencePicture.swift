@@ -1,0 +1,238 @@
+import Diagrams
+import Engine
+import TUI
+
+extension SequenceFigure: DrawableFigure {
+  func minimumSize(in scene: Scene) -> Size { Size(12 * lifelines.count, 10) }
+
+  func draw(on board: inout Board, in rect: Rect) {
+    guard rect.height >= 3, rect.width >= 8 else { return }
+    let hasCallout = board.options.spotlight.callout != nil && board.options.viewpoint == nil
+    let footerHeight = rect.height < 7 ? 0 : hasCallout && rect.height >= 16 ? 2 : 1
+    let layout = SequenceLayout(self, on: board, in: rect, footerHeight: footerHeight)
+    SequencePicture(layout: layout, rect: rect).draw(on: &board)
+  }
+}
+
+/// Draws a sequence diagram, layer by layer from back to front.
+private struct SequencePicture {
+  let layout: SequenceLayout
+  let rect: Rect
+
+  private var columns: [SequenceColumns.Column] { layout.columns.columns }
+  private var story: SequenceStory { layout.figure.story }
+
+  func draw(on board: inout Board) {
+    guard !columns.isEmpty else { return }
+    let walls = wallColumns(sides: board.scene.sides)
+    drawNowLine(on: &board)
+    for column in columns {
+      drawCard(column, on: &board)
+      drawLifeline(column, on: &board)
+    }
+    for index in layout.visibleRows { drawText(ofRow: index, on: &board) }
+    SequenceArrows(layout, walls: walls).draw(on: &board)
+    for column in columns { drawStatus(column, on: &board) }
+    drawWalls(at: walls, on: &board)
+    drawLinkFaults(on: &board)
+    drawNowLabel(on: &board)
+    for span in story.spans { drawCaption(of: span, on: &board) }
+    drawFooter(on: &board)
+  }
+
+  // MARK: Lifelines
+
+  private func drawCard(_ column: SequenceColumns.Column, on board: inout Board) {
+    let card = CardView(column.lifeline.card, on: board)
+    let left = column.x - column.width / 2
+    guard layout.columns.cardRows > 0 else {
+      card.drawChip(on: &board, at: Point(left, rect.y))
+      return
+    }
+    let area = Rect(x: left, y: rect.y, width: column.width, height: layout.columns.cardRows + 2)
+    card.draw(on: &board, in: area)
+    let joint = Point(column.x, area.maxY - 1)
+    if ["─", "╌", "-"].contains(board.canvas[joint].scalar) { board.canvas[joint].scalar = "┬" }
+  }
+
+  private func drawLifeline(_ column: SequenceColumns.Column, on board: inout Board) {
+    let theme = board.theme
+    let isHidden = board.options.hides(column.node)
+    let line = Cell(isHidden ? "┊" : "│", theme.style(isHidden ? .faint : .frame))
+    board.canvas.fill(
+      Rect(x: column.x, y: layout.body.lowerBound, width: 1, height: layout.body.count + 1), with: line)
+    for span in story.spans where span.node == column.node {
+      let rows = layout.extent(from: span.start, to: span.end)
+      board.canvas.fill(
+        Rect(x: column.x - 1, y: rows.lowerBound, width: 3, height: rows.count),
+        with: Cell("░", theme.style(span.caption.state)))
+    }
+    for outage in story.outages where outage.node == column.node {
+      let rows = layout.extent(from: outage.start.index, to: outage.end?.index)
+      board.canvas.fill(
+        Rect(x: column.x, y: rows.lowerBound, width: 1, height: rows.count),
+        with: Cell("╎", theme.style(outage.isCrash ? Role.bad : .waiting)))
+    }
+  }
+
+  /// Names a span in the first row that has room beside it.
+  private func drawCaption(of span: SequenceStory.Span, on board: inout Board) {
+    guard let x = layout.columns.x(of: span.node) else { return }
+    let directions = x == columns[0].x ? [-1, 1] : [1, -1]
+    for text in span.caption.wordings {
+      for y in layout.extent(from: span.start, to: span.end) {
+        for direction in directions {
+          let spot = Rect(
+            x: direction > 0 ? x + 3 : x - 2 - text.columns, y: y, width: text.columns, height: 1)
+          guard spot.x >= layout.columns.area.x, spot.maxX <= rect.maxX, board.isBlank(spot) else { continue }
+          board.write(text, span.caption.state, at: Point(spot.x, y))
+          return
+        }
+      }
+    }
+  }
+
+  // MARK: Rows
+
+  private func drawText(ofRow index: Int, on board: inout Board) {
+    let row = layout.rows[index]
+    let y = layout.y(ofRow: index)
+    let isNewTime = index == layout.visibleRows.lowerBound || layout.rows[index - 1].time != row.time
+    if let x = layout.columns.timeX, let time = row.time, isNewTime {
+      board.write(Self.text(of: time), .muted, at: Point(x, y))
+    }
+    for label in row.labels {
+      let style = label.isChip ? board.theme.fill(label.state) : board.theme.style(label.state)
+      board.write([Span(label.text, style)], at: Point(label.x, y))
+    }
+    guard let isHealed = row.isHealed, let first = columns.first, let last = columns.last else { return }
+    let caption =
+      isHealed
+      ? Caption(" network healed ", or: " healed ", state: .good)
+      : Caption(" network partitioned ", or: " partition ", state: .bad)
+    let rule = Rect(x: first.x, y: y, width: last.x - first.x + 1, height: 1)
+    board.canvas.fill(rule, with: Cell("╌", board.theme.style(caption.state)))
+    if let text = caption.wording(fitting: rule.width) {
+      board.write(text, caption.state, at: Point(rule.x + rule.width / 2, y), .center)
+    }
+  }
+
+  /// Formats a time in seconds, in at most seven columns.
+  private static func text(of time: Instant) -> String {
+    let milliseconds = time.microseconds / 1_000
+    guard milliseconds < 100_000 else { return (time - .zero).captionText.truncated(to: 7) }
+    return "\(milliseconds / 1_000).\(String(1_000 + milliseconds % 1_000).dropFirst())s"
+  }
+
+  // MARK: The present
+
+  private func drawNowLine(on board: inout Board) {
+    let area = layout.columns.area
+    let left = layout.columns.timeX ?? area.x
+    board.canvas.fill(
+      Rect(x: left, y: layout.nowY, width: area.maxX - left, height: 1),
+      with: Cell("╌", board.theme.style(.faint)))
+  }
+
+  /// Names the line that marks the present, if a chip hasn't taken the place.
+  private func drawNowLabel(on board: inout Board) {
+    let area = Rect(x: layout.columns.timeX ?? layout.columns.area.x, y: layout.nowY, width: 4, height: 1)
+    if board.isFree(area) { board.write("now ", .strong, at: Point(area.x, area.y)) }
+  }
+
+  /// Returns the widest chip that fits on a lifeline without touching its neighbors' chips.
+  private func statusWidth(of column: SequenceColumns.Column) -> Int {
+    let area = layout.columns.area
+    let gaps = columns.filter { $0.x != column.x }.map { abs($0.x - column.x) - 1 }
+    let room = min(gaps.min() ?? .max, 2 * (column.x - area.x) + 1, 2 * (area.maxX - column.x) - 1)
+    return column.lifeline.status?.wording(fitting: room - 2).map { $0.columns + 2 } ?? min(room, 8)
+  }
+
+  private func drawStatus(_ column: SequenceColumns.Column, on board: inout Board) {
+    let status: Caption? =
+      switch board.scene.node(column.node)?.condition {
+      case .down: Caption("down", state: .bad)
+      case .frozen where column.lifeline.status == nil: Caption("frozen", state: .waiting)
+      default: column.lifeline.status
+      }
+    let room = max(statusWidth(of: column), min(6, column.width))
+    guard let status, let text = status.wording(fitting: room - 2) else { return }
+    let area = Rect(x: column.x - (text.columns + 2) / 2, y: layout.nowY, width: text.columns + 2, height: 1)
+    guard board.isFree(area) else { return }
+    board.write([Span(" \(text) ", board.theme.fill(status.state))], at: Point(area.x, area.y))
+  }
+
+  private func wallColumns(sides: [[NodeID]]) -> [Int] {
+    zip(columns, columns.dropFirst()).compactMap { left, right in
+      let isListed = [left, right].allSatisfy { column in sides.contains { $0.contains(column.node) } }
+      let isTogether = sides.contains { $0.contains(left.node) && $0.contains(right.node) }
+      return isListed && !isTogether ? (left.x + right.x) / 2 : nil
+    }
+  }
+
+  private func drawWalls(at walls: [Int], on board: inout Board) {
+    let start = story.networkChanges.last?.moment.index ?? -1
+    let top = start < 0 ? layout.body.lowerBound : layout.extent(from: start, to: nil).lowerBound
+    for x in walls {
+      let cells = (top...layout.nowY).map { Point(x, $0) }
+      board.wall(through: cells.filter { $0.y == layout.nowY || board.canvas[$0].scalar == " " })
+    }
+  }
+
+  /// Names the links that are cut or selected, on the line that marks the present.
+  private func drawLinkFaults(on board: inout Board) {
+    let roster = board.scene.roster
+    for (index, left) in columns.enumerated() {
+      for right in columns[(index + 1)...] {
+        let link = Direction(left.node, right.node)
+        let cuts = [link, link.reversed].filter { board.scene.links[$0]?.isCut == true }
+        let selected = [link, link.reversed].filter { board.options.selection == .link($0) }
+        guard let shown = selected.first ?? cuts.first else { continue }
+        let arrow = cuts.count == 2 && selected.isEmpty ? "-" : "→"
+        let name = roster.name(shown.from) + arrow + roster.name(shown.to)
+        let wordings = cuts.contains(shown) ? [" ╳ \(name) cut ", " ╳\(name) "] : [" \(name) ", "→"]
+        let style = board.theme.style(selected.isEmpty ? Role.bad : .selection)
+        writeOnNowLine(wordings, style, between: left.x, and: right.x, on: &board)
+      }
+    }
+  }
+
+  private func writeOnNowLine(
+    _ wordings: [String], _ style: Style, between left: Int, and right: Int, on board: inout Board
+  ) {
+    for text in wordings {
+      let middle = (left + right - text.columns) / 2
+      let starts = (left..<max(left, right - text.columns)).sorted { abs($0 - middle) < abs($1 - middle) }
+      guard
+        let x = starts.first(where: {
+          board.isFree(Rect(x: $0, y: layout.nowY, width: text.columns + 1, height: 1))
+        })
+      else { continue }
+      board.write([Span(text, style)], at: Point(x + 1, layout.nowY))
+      return
+    }
+  }
+
+  /// Draws the lesson's callout under its node's lifeline, and the remark if there's still room.
+  private func drawFooter(on board: inout Board) {
+    var area = Rect(x: rect.x, y: layout.nowY + 1, width: rect.width, height: rect.maxY - layout.nowY - 1)
+    guard !area.isEmpty else { return }
+    if let callout = board.options.spotlight.callout, board.options.viewpoint == nil,
+      let x = layout.columns.x(of: callout.node), callout.text.columns + 4 <= rect.width
+    {
+      let width = callout.text.columns + 4
+      let fitsOnRight = x - 1 + width <= rect.maxX
+      let text = fitsOnRight ? " ▲ \(callout.text) " : " \(callout.text) ▲ "
+      let left = max(rect.x, fitsOnRight ? x - 1 : x + 2 - width)
+      board.write([Span(text, board.theme.fill(.waiting))], at: Point(left, area.y))
+      board.map.hasCallout = true
+      let before = area.split(left: left - area.x - 1).0
+      let after = area.split(left: left - area.x + width + 1).1
+      area = area.height > 1 ? area.split(top: 1).1 : before.width > after.width ? before : after
+    }
+    guard let remark = layout.figure.remark, let text = remark.wording(fitting: area.width) else {
+      return
+    }
+    board.write(text, remark.state, at: Point(area.x + (area.width - text.columns) / 2, area.y))
+  }
+}
