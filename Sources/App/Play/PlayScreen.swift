@@ -12,7 +12,7 @@ struct PlayScreen {
   private var theme: Theme { frame.theme }
 
   init(_ play: Play, theme: Theme, cache: DiagramCache = DiagramCache()) {
-    cache.startFrame(generation: play.player.session.generation)
+    cache.startFrame()
     self.play = play
     context = play.context
     frame = PanelFrame(scene: context.scene, theme: theme, cache: cache)

@@ -46,7 +46,7 @@ public struct Cluster: Figure {
   public var nodes: [Member]
   public var clients: [Member] = []
   public var links: [Link]
-  public var remarks: [Remark]
+  public var remarks: [Remark] = []
 
   /// What the members' marks mean.
   public var legend: [Caption] = []
@@ -58,12 +58,15 @@ public struct Cluster: Figure {
   public init(
     _ nodes: [Member], lineCount: Int, links: [Link] = [], remarks: [Remark] = [], in world: any World
   ) {
+    self.init(nodes, lineCount: lineCount, links: links, roster: world.roster, operations: world.latestOperations)
+    self.remarks = remarks
+  }
+
+  /// Creates a cluster of the given nodes, and adds the roster's clients with the last of their operations.
+  public init(_ nodes: [Member], lineCount: Int, links: [Link], roster: Roster, operations: [Operation]) {
     self.nodes = nodes
     self.lineCount = lineCount
     self.links = links
-    self.remarks = remarks
-    let roster = world.roster
-    let operations = roster.clients.isEmpty ? [] : world.latestOperations
     for id in roster.ids where roster.isClient(id) {
       let operation = operations.last { $0.client == id }
       clients.append(Member(Card(client: id, latest: operation)))

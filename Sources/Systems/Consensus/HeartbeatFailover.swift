@@ -152,7 +152,7 @@ struct HeartbeatFailover: System {
     fileprivate(set) var settings: HeartbeatFailover
     private(set) var disk: Disk
     private(set) var role: Role
-    private var primary: NodeID?
+    private(set) var primary: NodeID?
     private var votes: [NodeID] = []
     /// The number of the latest heartbeat that this node has sent.
     private var round = 0

@@ -167,6 +167,8 @@ struct SWIM: System {
     fileprivate(set) var incarnation = 0
     /// When the entry last changed, on the local clock.
     fileprivate(set) var since = Instant.zero
+    /// The member whose gossip last changed the entry, or nil if this member found out for itself.
+    fileprivate(set) var source: NodeID?
   }
 
   /// A membership update that spreads by gossip.
@@ -224,7 +226,7 @@ struct SWIM: System {
     }
 
     /// The membership list, by node index. This member's own entry holds its incarnation number.
-    fileprivate private(set) var membership: [MemberStatus]
+    private(set) var membership: [MemberStatus]
     private(set) var suspects: [NodeID] = []
     private(set) var deadMembers: [NodeID] = []
     /// The other members that aren't considered dead, in the order they'll be pinged.
@@ -232,14 +234,14 @@ struct SWIM: System {
     /// The index in `probeOrder` of the next member to ping.
     private var probeIndex: Int
     /// The member that was pinged in this period, or nil once its ack has arrived.
-    private var probeTarget: NodeID?
+    private(set) var probeTarget: NodeID?
     /// The number of the current protocol period.
     private var round = 0
     /// The subjects of recent rumors, and how many more times to send each rumor.
     private var gossipQueue: [(member: NodeID, sendsLeft: Int)] = []
     /// With `all_to_all`: when each member's last heartbeat arrived, by node index.
     private var lastHeartbeats: [Instant] = []
-    fileprivate private(set) var sentMessages = PerSecondSeries()
+    private(set) var sentMessages = PerSecondSeries()
 
     init(id: NodeID, nodes: [NodeID], settings: SWIM) {
       self.id = id
@@ -392,14 +394,15 @@ struct SWIM: System {
 
     private mutating func merge(_ gossip: Gossip, from sender: NodeID, _ io: inout Effects<Self>) {
       merge(Rumor(member: sender, state: .alive, incarnation: gossip.incarnation), &io)
-      for rumor in gossip.rumors { merge(rumor, &io) }
+      for rumor in gossip.rumors { merge(rumor, from: sender, &io) }
     }
 
-    private mutating func merge(_ rumor: Rumor, _ io: inout Effects<Self>) {
+    private mutating func merge(_ rumor: Rumor, from source: NodeID? = nil, _ io: inout Effects<Self>) {
       if rumor.member == id {
         if rumor.state != .alive, settings.refute { refute(rumor, &io) }
       } else if rumor.overrides(membership[rumor.member.index]) {
         apply(rumor, &io)
+        membership[rumor.member.index].source = source
         enqueueRumor(about: rumor.member)
       }
     }

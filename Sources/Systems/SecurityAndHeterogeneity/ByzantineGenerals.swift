@@ -147,8 +147,8 @@ struct ByzantineGenerals: System {
 
     enum Timer: String, CaseIterable, NamedKinds { case begin, report, decide }
 
-    private let id: NodeID
-    private let nodes: [NodeID]
+    let id: NodeID
+    let nodes: [NodeID]
     fileprivate var settings: ByzantineGenerals
     /// The settings at the start of this battle, so that no general switches sides midway.
     private var battleSettings: ByzantineGenerals
@@ -157,9 +157,11 @@ struct ByzantineGenerals: System {
     /// The claim received from each general in this battle, indexed by node.
     private var claims: [Claim?]
     /// Nil until the general has decided, and always nil for a traitor, whose decision doesn't matter.
-    fileprivate private(set) var decision: Order?
+    private(set) var decision: Order?
     fileprivate private(set) var decisionCount = 0
-    private var exposedTraitor: NodeID?
+    private(set) var exposedTraitor: NodeID?
+    /// What this general has told each lieutenant in this battle.
+    private(set) var sentOrders: [(to: NodeID, order: Order?)] = []
     /// The order that this general sent to each lieutenant in this battle, with nil for no message. The whole
     /// array is nil if the general didn't lie.
     private var currentLie: [Order?]?
@@ -175,8 +177,8 @@ struct ByzantineGenerals: System {
       claims = nodes.map { _ in nil }
     }
 
-    fileprivate var isCommander: Bool { id.index == 0 }
-    private var isLoyal: Bool { (battle == 0 ? settings : battleSettings).isLoyal(id) }
+    var isCommander: Bool { id.index == 0 }
+    var isLoyal: Bool { (battle == 0 ? settings : battleSettings).isLoyal(id) }
     private var peers: [NodeID] { nodes.filter { $0 != id } }
 
     static let fields: [NodeField<General>] = [
@@ -197,7 +199,7 @@ struct ByzantineGenerals: System {
 
     var badge: Badge { isLoyal ? Badge() : Badge("LIAR", tone: .bad) }
 
-    private func voteLetter(from general: NodeID) -> String {
+    func voteLetter(from general: NodeID) -> String {
       guard let claim = claims[general.index] else { return "?" }
       if battleSettings.isSigned, !claim.isGenuine { return "X" }
       return claim.order == .attack ? "A" : "R"
@@ -221,6 +223,7 @@ struct ByzantineGenerals: System {
         decision = nil
         exposedTraitor = nil
         currentLie = nil
+        sentOrders = []
         claims = nodes.map { _ in nil }
         if isCommander {
           sendToLieutenants(battleSettings.order, &io)
@@ -247,18 +250,19 @@ struct ByzantineGenerals: System {
     private mutating func sendToLieutenants(_ trueOrder: Order?, _ io: inout Effects<Self>) {
       // Traitors share their keys, so a traitorous lieutenant can sign for a traitorous commander.
       let hasCommanderKey = isCommander || (!isLoyal && battleSettings.traitor == .both)
-      var sentOrders: [Order?] = []
+      sentOrders = []
       for lieutenant in peers where lieutenant.index > 0 {
         let order = isLoyal ? trueOrder : battleSettings.falseOrder(for: lieutenant, &io.random)
-        sentOrders.append(order)
+        sentOrders.append((lieutenant, order))
         guard let order else { continue }
         let claim = Claim(
           battle: battle, order: order, signature: hasCommanderKey ? order : claims[0]?.signature)
         io.send(isCommander ? .order(claim) : .report(claim), to: lieutenant)
       }
       // A commander is free to give any order, so it only lies by giving conflicting ones.
-      let isLie = isCommander ? Set(sentOrders).count > 1 : sentOrders.contains { $0 != trueOrder }
-      if isLie { currentLie = sentOrders }
+      let orders = sentOrders.map(\.order)
+      let isLie = isCommander ? Set(orders).count > 1 : orders.contains { $0 != trueOrder }
+      if isLie { currentLie = orders }
     }
 
     private mutating func decide(_ io: inout Effects<Self>) {

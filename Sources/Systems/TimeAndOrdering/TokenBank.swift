@@ -159,7 +159,7 @@ struct TokenBank: System {
     }
 
     /// This branch's part of a snapshot.
-    private struct LocalSnapshot: Sendable {
+    struct LocalSnapshot: Sendable {
       /// The call number of the request that started the audit.
       let auditNumber: Int
       let initiator: NodeID
@@ -172,10 +172,12 @@ struct TokenBank: System {
     private let id: NodeID
     private let peers: [NodeID]
     /// The total number of coins that the bank started with.
-    fileprivate let totalCoins: Int
+    let totalCoins: Int
     fileprivate(set) var settings: TokenBank
     private(set) var disk: Disk
-    private var snapshots: [LocalSnapshot] = []
+    private(set) var snapshots: [LocalSnapshot] = []
+    /// The balance that this branch gave in the latest naive audit. Only the diagram reads it.
+    private(set) var lastReport: (audit: Int, balance: Int)?
     private var isTransferScheduled = false
 
     fileprivate init(_ id: NodeID, _ nodes: [NodeID], _ settings: TokenBank, _ disk: Disk) {
@@ -245,7 +247,9 @@ struct TokenBank: System {
         }
       case .marker(let audit, let initiator):
         receiveMarker(for: audit, startedBy: initiator, from: sender, &io)
-      case .request(let audit): io.send(.report(audit: audit, held: disk.coins, moving: 0), to: sender)
+      case .request(let audit):
+        lastReport = (audit, disk.coins)
+        io.send(.report(audit: audit, held: disk.coins, moving: 0), to: sender)
       case .report(let audit, let balance, let inFlight):
         addReport(balance: balance, inFlight: inFlight, to: audit, &io)
       }
@@ -276,6 +280,7 @@ struct TokenBank: System {
       switch settings.auditRule {
       case .markers: recordState(for: call.number, startedBy: id, from: nil, &io)
       case .naive:
+        lastReport = (call.number, disk.coins)
         io.broadcast(.request(audit: call.number), to: peers)
         addReport(balance: disk.coins, inFlight: 0, to: call.number, &io)
       }

@@ -1,3 +1,4 @@
+import Diagrams
 import Engine
 import Sessions
 import TUI
@@ -13,13 +14,15 @@ package struct ComparePane: Pane {
     /// The commands that only this run has, such as `with set rule majority`.
     var uniqueCommands: String
 
+    var diagram: Diagram
     var scene: Scene
     var timeline: TimelinePane
 
-    package init(name: String, uniqueCommands: String, scene: Scene, timeline: TimelinePane) {
+    package init(name: String, uniqueCommands: String, world: any World, topics: [String], timeline: TimelinePane) {
       self.name = name
       self.uniqueCommands = uniqueCommands
-      self.scene = scene
+      diagram = world.diagram(topics: topics)
+      scene = Scene(world)
       self.timeline = timeline
     }
   }
@@ -119,17 +122,14 @@ package struct ComparePane: Pane {
   private func drawDiagram(_ index: Int, on canvas: inout Canvas, in rect: Rect) {
     let side = sides[index]
     let title = side.uniqueCommands.isEmpty ? side.name : "\(side.name) \(side.uniqueCommands)"
-    let pane = DiagramPane(side.scene, theme: theme, isFocused: index == focusedIndex, title: title)
-    let linkLayer = pane.drawBackdrop(on: &canvas, in: rect)
-    pane.drawTraffic(on: &canvas, in: rect, linkLayer, pane.endpointColors)
-    canvas.withClip(to: linkLayer.geometry.bounds) { canvas in
-      for id in Set(differences.compactMap(\.node)) {
-        guard let card = linkLayer.geometry.arrangement.cards[id.index], card.width > 0 else { continue }
-        // Mark the top right corner of the node's card (its box), or the end of its text if it has no border.
-        let lastColumn = (card.x..<card.maxX).last { canvas[Point($0, card.y)].scalar != " " } ?? card.x
-        let position = Point(min(card.maxX - 1, lastColumn + 2), card.y)
-        canvas[position] = Cell("≠", theme.style(.waiting).adding([.bold, .reverse]))
-      }
+    let inside = theme.frame(title, isFocused: index == focusedIndex).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+    let backdrop = StagePane(side.diagram, scene: side.scene, theme: theme).backdrop(in: inside)
+    backdrop.draw(side.scene.inFlightMessages, on: &canvas)
+    for id in Set(differences.compactMap(\.node)) {
+      guard let place = backdrop.board.map.places[id]?.first else { continue }
+      // Mark the top right corner of the node's box, or the end of its chip.
+      canvas[Point(inside.x + place.maxX - 1, inside.y + place.y)] =
+        Cell("≠", theme.style(.waiting).adding([.bold, .reverse]))
     }
   }
 

@@ -5,39 +5,64 @@ import Wording
 
 extension PanelID { package static let diagram = PanelID("diagram") }
 
-/// The cluster: its nodes, its links and the messages in flight.
+/// The system's diagram. `view cluster nodes` swaps it for the node diagram, which lists every node's fields.
 struct DiagramPanel: Panel {
   static let info = PanelInfo(
-    id: .diagram, title: "The cluster", aliases: ["messages"],
-    traits: [.supportsViewpoint, .primary], view: ViewInfo(name: "cluster"))
+    id: .diagram, title: "The cluster", aliases: ["messages"], traits: [.supportsViewpoint, .primary],
+    view: ViewInfo(
+      name: "cluster", parseArgument: parseArgument,
+      cycle: { $0.world.declaredDiagram() == nil ? [""] : ["", nodesArgument] }))
+
+  private static let nodesArgument = "nodes"
+
+  private var showsNodes = false
 
   static func availability(in context: ViewContext) -> Availability { .all }
 
+  private static func parseArgument(_ reader: inout TokenReader) throws(Diagnostic) -> String {
+    reader.offer(words: [nodesArgument])
+    return reader.isAtEnd ? "" : try reader.choice(of: [nodesArgument])
+  }
+
+  private func diagram(in context: ViewContext) -> Diagram {
+    showsNodes ? NodeDiagram(context.world).diagram : context.diagram
+  }
+
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
-    if let diagram = context.diagram {
-      let pane = StagePane(diagram, scene: frame.scene, theme: frame.theme, options: context.stageOptions)
-      let backdrop = pane.backdrop(in: rect)
-      backdrop.draw(frame.scene.inFlightMessages, on: &canvas)
-      frame.cache.stage = backdrop
-      return
-    }
-    // While the lesson asks the learner to predict the next run, label what's on screen as the previous one.
-    let isPreviousRun = context.lesson?.awaitsPrediction == true && context.session.now > .zero
-    DiagramPane(
-      frame.scene, theme: frame.theme, fields: context.lesson?.layout.fields ?? [],
-      selection: context.selection,
-      partitionSides: context.partitionSides, viewpoint: context.viewpoint, isFocused: isFocused(in: context),
-      title: isPreviousRun ? "Cluster · previous run" : "Cluster", cache: frame.cache
-    ).draw(on: &canvas, in: rect)
+    let pane = StagePane(
+      diagram(in: context), scene: frame.scene, theme: frame.theme, options: context.stageOptions)
+    let backdrop = pane.backdrop(in: rect)
+    backdrop.draw(frame.scene.inFlightMessages, on: &canvas)
+    frame.cache.stage = backdrop
+  }
+
+  /// Returns where everything is when the panel is drawn in `rect`.
+  func map(in rect: Rect, _ context: ViewContext) -> StageMap {
+    StagePane(diagram(in: context), scene: context.scene, theme: Theme(), options: context.stageOptions)
+      .backdrop(in: rect).board.map
   }
 
   func describe(in context: ViewContext) -> [String] {
-    guard let diagram = context.diagram else { return [] }
+    // Plain mode already lists every node's fields.
+    guard let diagram = context.world.declaredDiagram(topics: context.topics) else { return [] }
     return (context.viewpoint.map(diagram.seen(by:)) ?? diagram).sentences(in: context.roster)
   }
 
-  func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
-    guard case .click(let click) = event else { return nil }
+  func status(in context: ViewContext) -> PanelStatus {
+    showsNodes ? PanelStatus(title: "Each node's state", viewArgument: Self.nodesArgument) : PanelStatus()
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show(let argument): showsNodes = argument == Self.nodesArgument
+    case .close, .pageChanged: showsNodes = false
+    case .click(let click): return handle(click, in: context)
+    default: break
+    }
+    return nil
+  }
+
+  private func handle(_ click: Click, in context: ViewContext) -> [Intent] {
     if context.partitionSides != nil { return click.target?.node.map { [.switchSide($0)] } ?? [] }
     if let loss = click.loss, let intents = inspect(loss, in: context.world) { return intents }
     return click.target.map { [.select($0)] } ?? []
@@ -57,5 +82,13 @@ struct DiagramPanel: Panel {
         "\(timestampText(record.time)) s, \(record.sentence) Press y for the cause.",
         hint: StatusHint.jumpToCause),
     ]
+  }
+}
+
+extension Workspace {
+  /// Returns the node that an arrow key leads to on the stage, or nil if the stage doesn't show `node`.
+  package func neighbor(of node: NodeID, toward move: Move, in context: ViewContext) -> NodeID? {
+    guard let rect = layout(in: context)[.diagram], let index = PanelID.diagram.index else { return nil }
+    return (panels[index] as? DiagramPanel)?.map(in: rect, context).neighbor(of: node, toward: move)
   }
 }

@@ -19,14 +19,6 @@ extension LinkView {
 
   /// Whether the link has a fault or is partitioned.
   package var isFaulty: Bool { hasOwnFault || isPartitioned }
-
-  /// A copy of the link without its clog.
-  var unclogged: LinkView {
-    LinkView(
-      delay: delay, defaultDelay: defaultDelay, lossPPM: lossPPM, duplicatePPM: duplicatePPM,
-      reorderPPM: reorderPPM,
-      isCut: isCut, cutKinds: cutKinds, isPartitioned: isPartitioned, isChanged: isChanged)
-  }
 }
 
 extension NodeView {
@@ -68,13 +60,10 @@ package struct Direction: Hashable, Sendable {
 
 /// A snapshot of the world at one instant, in the system-independent form that panes draw.
 package struct Scene: Sendable {
-  package var shape: Shape
-
   /// The field that holds a node's epoch, such as an election term. It determines the node's color.
   package let epochField: String?
 
-  /// The list field, such as a log, that each node's card summarizes in one line, called a strip. See
-  /// `Strip`.
+  /// The list field, such as a log, that the inspector lists entry by entry.
   package let stripField: String?
 
   /// The prefix of epoch labels, such as `T` for "term".
@@ -102,21 +91,13 @@ package struct Scene: Sendable {
 
   package var history: [Operation] = []
 
-  /// The crashed nodes that store `stripField` on disk, so that its value survives the crash.
-  package var nodesWithDurableStrip: Set<NodeID> = []
-
   /// When showing only what one node knows, the last message that the node received from each peer.
   package var lastHeard: [NodeID: HeardMessage] = [:]
 
-  /// When showing only what one node knows, the name of its field that mentions each peer, such as
-  /// `suspects`.
-  package var mentioningFields: [NodeID: String] = [:]
-
   package init(
-    shape: Shape, epochField: String? = nil, stripField: String? = nil, roster: Roster, now: Instant,
+    epochField: String? = nil, stripField: String? = nil, roster: Roster, now: Instant,
     nodes: [NodeView]
   ) {
-    self.shape = shape
     self.epochField = epochField
     self.stripField = stripField
     epochLetter = epochField?.prefix(1).uppercased() ?? ""
@@ -131,7 +112,7 @@ package struct Scene: Sendable {
   package init(_ world: any World) {
     let description = world.schema.description
     self.init(
-      shape: description.shape, epochField: description.epochField, stripField: description.stripField,
+      epochField: description.epochField, stripField: description.stripField,
       roster: world.roster,
       now: world.now,
       nodes: world.nodes)
@@ -139,11 +120,6 @@ package struct Scene: Sendable {
     sides = world.partitionSides.map { $0.filter { node($0)?.isSpare != true } }
     firstVoter = description.firstVoter
     history = world.history
-    for node in nodes where node.condition == .down {
-      if world.disk(of: node.id).contains(where: { $0.name == stripField }) {
-        nodesWithDurableStrip.insert(node.id)
-      }
-    }
     // Skip the quadratic scan in the common case that no link has a fault.
     for from in world.hasDefaultLinks ? [] : roster.ids {
       for to in roster.ids where from != to {

@@ -77,8 +77,11 @@ package struct ViewContext {
 
   // MARK: The stage
 
-  /// The system's own diagram of this moment, which ignores the viewpoint. Nil if it doesn't declare one.
-  var diagram: Diagram? { world.declaredDiagram(topics: lesson?.layout.fields ?? []) }
+  /// The names on the lesson's `fields:` line, which say what the page is about.
+  var topics: [String] { lesson?.layout.fields ?? [] }
+
+  /// The diagram of this moment, which ignores the viewpoint.
+  var diagram: Diagram { world.diagram(topics: topics) }
 
   var stageOptions: StageOptions {
     var options = StageOptions()

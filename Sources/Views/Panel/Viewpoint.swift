@@ -16,22 +16,6 @@ extension Scene {
     sides = []
     history = history.filter { $0.client == id }.map { $0.withLocalTimes(from: localClock) }
     lastHeard = Self.lastMessages(to: id, localClock, in: world)
-    mentioningFields = Self.mentions(by: id, in: world)
-  }
-
-  /// Maps each node that appears in one of the given node's list fields to the name of the first such field.
-  private static func mentions(by id: NodeID, in world: any World) -> [NodeID: String] {
-    let inspection = world.node(id).inspection
-    var fieldNames: [NodeID: String] = [:]
-    for field in world.schema.nodeFields where field.type == .list(.node) {
-      guard case .list(let names)? = inspection?[field.name] else { continue }
-      for case .text(let name) in names {
-        if let other = world.roster.id(named: name), fieldNames[other] == nil {
-          fieldNames[other] = field.name
-        }
-      }
-    }
-    return fieldNames
   }
 
   /// Returns the last message received from each peer. Only recent events are searched, to keep frames fast.

@@ -74,7 +74,7 @@ struct SpaceTimePicture {
     let description = pane.world.schema.description
     let nodes = pane.viewpoint.map { [pane.world.node($0)] } ?? pane.world.nodes
     let scene = Scene(
-      shape: description.shape, epochField: description.epochField, roster: pane.world.roster,
+      epochField: description.epochField, roster: pane.world.roster,
       now: pane.world.now,
       nodes: nodes)
     return scale.lanes.map { id in

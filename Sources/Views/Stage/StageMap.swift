@@ -91,6 +91,21 @@ package struct StageMap: Sendable {
     return link.map(Selection.link)
   }
 
+  /// Returns the node that an arrow key leads to, or nil if `node` isn't on the stage.
+  ///
+  /// Left and Right visit every node, column by column, and wrap around. Up and Down pick the nearest node in
+  /// that direction, or stay put.
+  func neighbor(of node: NodeID, toward move: Move) -> NodeID? {
+    // Doubling the coordinates keeps the centers whole.
+    let centers = places.compactMapValues { $0.first.map { Point($0.x + $0.maxX, $0.y + $0.maxY) } }
+    guard let origin = centers[node] else { return nil }
+    let order = centers.sorted { ($0.value.x, $0.value.y, $0.key) < ($1.value.x, $1.value.y, $1.key) }
+    guard move.isVertical else { return order.map(\.key).cycle(from: node, by: move.step) }
+    func distance(_ point: Point) -> Int { abs(point.x - origin.x) + 2 * abs(point.y - origin.y) }
+    let ahead = order.filter { ($0.value.y - origin.y) * move.step > 0 }
+    return ahead.min { distance($0.value) < distance($1.value) }?.key ?? node
+  }
+
   /// Returns the cell that a message is in, or nil if its link isn't on the stage.
   func cell(of message: MessageView, motion: Motion) -> Point? {
     route(of: message.name).map {

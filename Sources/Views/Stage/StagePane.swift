@@ -68,13 +68,27 @@ struct Backdrop {
   /// Where the board's top left corner is on the screen.
   let origin: Point
 
-  /// Draws the backdrop with messages on top of it.
-  func draw(_ messages: [MessageView], on canvas: inout Canvas) {
+  /// Draws the backdrop with messages on top of it, and returns the screen rows that the messages touch.
+  ///
+  /// - Parameter staleRows: The rows of `canvas` that don't already show the bare backdrop.
+  @discardableResult
+  func draw(_ messages: [MessageView], on canvas: inout Canvas, restoring staleRows: RowSet = .all) -> RowSet {
     var board = board
+    board.canvas.dirtyRows = .none
     Traffic(messages: board.options.viewpoint == nil ? messages : [], captions: captions).draw(on: &board)
+    var trafficRows = RowSet.none
+    for y in 0..<board.bounds.height where board.canvas.dirtyRows.contains(y) { trafficRows.insert(origin.y + y) }
+    var rows = staleRows
+    rows.formUnion(trafficRows)
     board.theme.applyASCIIFallback(&board.canvas, in: board.bounds)
-    canvas.put(board.canvas, at: origin)
+    canvas.put(board.canvas, at: origin, rows: rows)
     if let cursor = board.canvas.cursor { canvas.cursor = Point(origin.x + cursor.x, origin.y + cursor.y) }
+    return trafficRows
+  }
+
+  /// Returns the lost message whose mark is at or next to a point on the screen.
+  func loss(at point: Point) -> Loss? {
+    board.map.losses.last { $0.cell.y + origin.y == point.y && abs($0.cell.x + origin.x - point.x) <= 1 }?.loss
   }
 
   /// Returns what a click at a point on the screen selects.

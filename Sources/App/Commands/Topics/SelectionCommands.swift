@@ -76,15 +76,11 @@ struct MoveCommand: UserCommand {
     return .redirect(SelectTargetCommand(target: .node(destination(in: play))))
   }
 
-  /// Returns the node or client to select. In a large cluster, Up and Down pick the nearest one above or
-  /// below.
+  /// Returns the node or client to select, by its position on the stage or else in the roster's order.
   func destination(in play: Play) -> NodeID {
     let current = play.selection?.node
-    if move.isVertical, play.hasScreen, let current, let rect = play.layout[.diagram]?.inset(by: 1) {
-      let arrangement = Arrangement(Topology(play.world), in: DiagramCache.cardArea(inside: rect))
-      if arrangement.isCrowd {
-        return arrangement.neighbor(of: current.index, isAbove: move == .up).map(NodeID.init) ?? current
-      }
+    if play.hasScreen, let current, let neighbor = play.workspace.neighbor(of: current, toward: move, in: play.context) {
+      return neighbor
     }
     return NodeID((0..<play.roster.count).cycle(from: current?.index, by: move.step) ?? 0)
   }

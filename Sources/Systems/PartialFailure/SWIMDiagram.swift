@@ -1,0 +1,155 @@
+import Diagrams
+import Engine
+
+extension SWIM: Illustrated {
+  static func diagram(of run: Simulation<SWIM>, topics: [String]) -> Diagram {
+    let overview = MembershipOverview(run)
+    var diagram = Diagram(headlines: [overview.spread, overview.load], overview.cluster)
+    diagram.messages = MessageCaptions { message in
+      let kind = message.name.kind
+      if kind == "pingReq" { return Caption("ping-req", state: .strong) }
+      guard kind != "heartbeat", message.payload.description.contains("rumors") else {
+        return Caption(kind, state: .muted)
+      }
+      return Caption("\(kind) + gossip", or: "gossip", state: .waiting)
+    }
+    return diagram
+  }
+}
+
+/// Who suspects whom in a SWIM group, and how far the news has spread.
+private struct MembershipOverview {
+  /// How many live members suspect one member, and how many have declared it dead.
+  private struct Tally {
+    let subject: NodeID
+    var suspecting = 0
+    var dead = 0
+
+    var total: Int { suspecting + dead }
+  }
+
+  /// How long the link that carried a rumor stays lit.
+  private static let afterglow = Duration.milliseconds(700)
+
+  private let run: Simulation<SWIM>
+
+  /// The members that aren't down.
+  private let members: [SWIM.Member]
+
+  /// The members that there are rumors about, the best known first.
+  private let tallies: [Tally]
+
+  init(_ run: Simulation<SWIM>) {
+    self.run = run
+    members = run.replicas.compactMap(\.process)
+    var tallies = run.roster.nodes.indices.map { Tally(subject: NodeID($0)) }
+    for member in members {
+      for id in member.suspects { tallies[id.index].suspecting += 1 }
+      for id in member.deadMembers { tallies[id.index].dead += 1 }
+    }
+    self.tallies = tallies.filter { $0.total > 0 }.sorted { ($0.total, $1.subject) > ($1.total, $0.subject) }
+  }
+
+  private func name(_ id: NodeID) -> String { run.roster.name(id) }
+  private func isUp(_ id: NodeID) -> Bool { run.condition(of: id) != .down }
+
+  // MARK: Headlines
+
+  var spread: Headline {
+    let size = run.roster.nodes.count
+    guard let tally = tallies.first else {
+      let isHealthy = members.count == size
+      return Headline(
+        "\(members.count)", unit: "of \(size)", "members up",
+        detail: isHealthy ? "nobody is suspected" : "nobody has noticed yet", state: isHealthy ? .normal : .waiting)
+    }
+    let wronglyDead = tallies.count { $0.dead > 0 && isUp($0.subject) }
+    if wronglyDead > 1 { return Headline("\(wronglyDead)", "live members declared dead", state: .bad) }
+    let subject = name(tally.subject)
+    let isAlive = isUp(tally.subject)
+    let unit = "of \(members.count - (isAlive ? 1 : 0))"
+    guard tally.dead > 0 else {
+      return Headline(
+        "\(tally.suspecting)", unit: unit, "suspect \(subject)", detail: "spreading by gossip", state: .waiting)
+    }
+    return Headline(
+      "\(tally.dead)", unit: unit, "say \(subject) is dead", detail: isAlive ? "a false positive" : "and it is",
+      state: isAlive ? .bad : .normal)
+  }
+
+  var load: Headline {
+    let seconds = Int(run.now.microseconds / 1_000_000)
+    let lastSecond = members.reduce(0) { sum, member in
+      let counts = member.sentMessages.values
+      return sum + (counts.indices.contains(seconds - 1) ? counts[seconds - 1] : 0)
+    }
+    guard seconds > 0 else { return Headline(SWIM.period, "between a member's pings") }
+    let rate = (lastSecond + members.count / 2) / max(1, members.count)
+    return Headline("\(rate)", "messages/s per member", state: rate > 20 ? .waiting : .normal)
+  }
+
+  // MARK: The cluster
+
+  var cluster: Cluster {
+    let nodes = run.replicas.map { $0.process.map(member) ?? Cluster.Member(Card($0.id)) }
+    var cluster = Cluster(nodes, lineCount: 1, links: links, remarks: remarks, in: run)
+    let subject = tallies.count == 1 ? name(tallies[0].subject) : "a peer"
+    cluster.legend = [
+      Caption("• ping or ack", or: "• ping", state: .muted),
+      Caption("? suspects \(subject)", or: "? suspects", state: .waiting),
+      Caption("! says \(subject) is dead", or: "! says dead", state: .identity(2)),
+    ]
+    return cluster
+  }
+
+  private func member(_ member: SWIM.Member) -> Cluster.Member {
+    let beliefs =
+      member.suspects.map { Cluster.Remark(Caption("suspected", or: "?", state: .waiting), about: $0) }
+      + member.deadMembers.map { Cluster.Remark(Caption("dead", or: "!", state: .bad), about: $0) }
+    func names(_ ids: [NodeID]) -> String { ids.count == 1 ? name(ids[0]) : "\(ids.count)" }
+    let line: Caption
+    let mark: String
+    if !member.suspects.isEmpty {
+      let suspects = names(member.suspects)
+      line = Caption("suspects \(suspects)", or: "suspects", state: .waiting)
+      mark = "?"
+    } else if !member.deadMembers.isEmpty {
+      let dead = names(member.deadMembers)
+      line = Caption("says \(dead) dead", or: "\(dead) dead", state: .identity(2))
+      mark = "!"
+    } else {
+      let size = member.nodes.count
+      let ping = member.probeTarget.map { Caption("pinging \(name($0))", or: "pinging") }
+      line = ping ?? Caption("sees \(size) alive", or: "\(size) alive", state: .muted)
+      mark = ""
+    }
+    let card = Card(member.id, [Card.Line(line)], state: mark.isEmpty ? .normal : line.state)
+    return Cluster.Member(card, mark: mark, beliefs: beliefs)
+  }
+
+  /// The pings that await an ack, and the links over which the main rumor has just spread.
+  private var links: [Cluster.Link] {
+    let pings = members.compactMap { member in member.probeTarget.map { Cluster.Link(member.id, $0) } }
+    guard let subject = tallies.first?.subject else { return pings.suffix(12) }
+    let hops = members.compactMap { member -> Cluster.Link? in
+      let status = member.membership[subject.index]
+      guard let source = status.source, status.state != .alive, run.now - status.since < Self.afterglow
+      else { return nil }
+      return Cluster.Link(source, member.id, state: status.state == .dead ? .identity(2) : .waiting)
+    }
+    return hops.suffix(12) + pings.filter { $0.to == subject }
+  }
+
+  private var remarks: [Cluster.Remark] {
+    tallies.prefix(tallies.count <= 3 ? 3 : 0).map { tally in
+      let subject = name(tally.subject)
+      let caption =
+        switch (tally.dead > 0, isUp(tally.subject)) {
+        case (true, true): Caption("\(subject) is alive, but declared dead", or: "declared dead", state: .bad)
+        case (true, false): Caption("\(subject) is declared dead", or: "declared dead", "dead", state: .bad)
+        case (false, _): Caption("\(subject) is suspected", or: "suspected", state: .waiting)
+        }
+      return Cluster.Remark(caption, about: tally.subject)
+    }
+  }
+}

@@ -1,0 +1,103 @@
+import Diagrams
+import Engine
+
+extension ByzantineGenerals: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    let roster = run.roster
+    let generals = run.replicas.compactMap(\.process)
+    let members = run.replicas.map { replica in
+      replica.process.map { member(for: $0, in: roster) } ?? Cluster.Member(Card(replica.id))
+    }
+    let ids = run.replicas.map(\.id)
+    let links = ids.flatMap { from in ids.filter { $0 > from }.map { Cluster.Link(from, $0) } }
+    let remarks = members.lazy.flatMap(\.beliefs).prefix(1)
+    var diagram = Diagram(
+      headlines: [outcome(among: generals), traitors(among: generals, in: run)],
+      Cluster(members, lineCount: 3, links: links, remarks: Array(remarks), in: run))
+    diagram.messages = MessageCaptions(areShownWhilePlaying: true) { message in
+      let order = message.payload.description.contains("attack") ? Order.attack : .retreat
+      return Caption(order.rawValue, state: order.color)
+    }
+    return diagram
+  }
+
+  private static func outcome(among generals: [General]) -> Headline {
+    let loyal = generals.filter(\.isLoyal)
+    let attackers = loyal.count { $0.decision == .attack }
+    let retreaters = loyal.count { $0.decision == .retreat }
+    let unit = "of \(loyal.count)"
+    if attackers > 0, retreaters > 0 {
+      return Headline(
+        "\(attackers)", unit: unit, "loyal generals attack", detail: "no agreement", state: .bad)
+    }
+    guard attackers + retreaters > 0 else { return Headline("0", unit: unit, "loyal generals decided") }
+    return Headline(
+      "\(attackers + retreaters)", unit: unit, "loyal generals \(attackers > 0 ? "attack" : "retreat")",
+      detail: "they agree", state: .good)
+  }
+
+  private static func traitors(among generals: [General], in run: Simulation<Self>) -> Headline {
+    let count = generals.count { !$0.isLoyal }
+    let size = run.roster.nodes.count
+    let needed = run.system.isSigned ? size : 3 * count + 1
+    let detail = run.system.isSigned ? "orders are signed" : count == 0 ? "" : "3f+1 needs \(needed)"
+    return Headline(
+      "\(count)", "\(count == 1 ? "traitor" : "traitors") among \(size)", detail: detail,
+      state: needed > size ? .waiting : .normal)
+  }
+
+  private static func member(for general: General, in roster: Roster) -> Cluster.Member {
+    guard general.isLoyal else {
+      let told = general.sentOrders.map { (roster.name($0.to), $0.order?.rawValue ?? "nothing") }
+      let lines = [Card.Line("TRAITOR", state: .bad)] + lines(for: told, verb: "to")
+      return Cluster.Member(Card(general.id, lines, state: .bad))
+    }
+    let order = general.decision ?? (general.isCommander ? general.sentOrders.first?.order : nil)
+    let verb = general.isCommander ? "orders" : "decides to"
+    let status = order.map {
+      let word = $0.rawValue.uppercased()
+      return Card.Line("\(verb) \(word)", or: word, state: $0.color)
+    }
+    let rank = general.isCommander ? "general" : "lieutenant"
+    let heard = general.nodes.filter { $0 != general.id && !general.isCommander }
+      .map { (roster.name($0), general.word(from: $0)) }
+    let card = Card(
+      general.id, tag: Caption("loyal \(rank)", or: "loyal", state: .muted),
+      [status ?? Card.Line("undecided", state: .muted)] + lines(for: heard, verb: "from"))
+    let beliefs = general.exposedTraitor.map {
+      [Cluster.Remark(Caption("Exposed by signatures", or: "Exposed", state: .bad), about: $0)]
+    }
+    return Cluster.Member(card, beliefs: beliefs ?? [])
+  }
+
+  /// Lists what was said to or by each general, on at most two lines.
+  private static func lines(for words: [(name: String, word: String)], verb: String) -> [Card.Line] {
+    func initial(_ word: String) -> String { word == "forged" ? "X" : word.prefix(1).uppercased() }
+    let groups = [words.prefix(1), words.dropFirst()].filter { !$0.isEmpty }
+    return groups.map { group in
+      let full = group.map { "\($0.name): \($0.word)" }.joined(separator: " ")
+      let short = group.map { "\($0.name): \(initial($0.word))" }.joined(separator: " ")
+      let initials = group.map { initial($0.word) }.joined(separator: " ")
+      let distinctWords = Set(group.map(\.word))
+      let order = distinctWords.count == 1 ? distinctWords.first.flatMap(Order.init) : nil
+      let state = distinctWords.contains("forged") ? .bad : order?.color ?? .normal
+      return Card.Line(Caption("\(verb) \(full)", or: full, "\(verb) \(short)", short, initials, state: state))
+    }
+  }
+}
+
+extension ByzantineGenerals.Order {
+  fileprivate var color: State { .identity(self == .attack ? 3 : 0) }
+}
+
+extension ByzantineGenerals.General {
+  /// Returns what this general has heard from another in this battle.
+  fileprivate func word(from general: NodeID) -> String {
+    switch voteLetter(from: general) {
+    case "A": "attack"
+    case "R": "retreat"
+    case "X": "forged"
+    default: "?"
+    }
+  }
+}
