@@ -11,7 +11,7 @@ extension SWIM: Illustrated {
       guard kind != "heartbeat", message.payload.description.contains("rumors") else {
         return Caption(kind, state: .muted)
       }
-      return Caption("\(kind) + gossip", or: "gossip", state: .waiting)
+      return Caption("gossip", state: .waiting)
     }
     return diagram
   }
@@ -130,14 +130,15 @@ private struct MembershipOverview {
   /// The pings that await an ack, and the links over which the main rumor has just spread.
   private var links: [Cluster.Link] {
     let pings = members.compactMap { member in member.probeTarget.map { Cluster.Link(member.id, $0) } }
-    guard let subject = tallies.first?.subject else { return pings.suffix(12) }
-    let hops = members.compactMap { member -> Cluster.Link? in
+    guard let subject = tallies.first?.subject else { return pings.suffix(8) }
+    let newest = members.sorted { $0.membership[subject.index].since > $1.membership[subject.index].since }
+    let hops = newest.prefix(4).compactMap { member -> Cluster.Link? in
       let status = member.membership[subject.index]
       guard let source = status.source, status.state != .alive, run.now - status.since < Self.afterglow
       else { return nil }
       return Cluster.Link(source, member.id, state: status.state == .dead ? .identity(2) : .waiting)
     }
-    return hops.suffix(12) + pings.filter { $0.to == subject }
+    return hops + pings.filter { $0.to == subject }
   }
 
   private var remarks: [Cluster.Remark] {

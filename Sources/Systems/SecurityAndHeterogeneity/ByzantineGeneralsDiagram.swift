@@ -47,8 +47,8 @@ extension ByzantineGenerals: Illustrated {
   }
 
   private static func member(for general: General, in roster: Roster) -> Cluster.Member {
+    let told = general.sentOrders.map { (roster.name($0.to), $0.order?.rawValue ?? "nothing") }
     guard general.isLoyal else {
-      let told = general.sentOrders.map { (roster.name($0.to), $0.order?.rawValue ?? "nothing") }
       let lines = [Card.Line("TRAITOR", state: .bad)] + lines(for: told, verb: "to")
       return Cluster.Member(Card(general.id, lines, state: .bad))
     }
@@ -59,11 +59,12 @@ extension ByzantineGenerals: Illustrated {
       return Card.Line("\(verb) \(word)", or: word, state: $0.color)
     }
     let rank = general.isCommander ? "general" : "lieutenant"
-    let heard = general.nodes.filter { $0 != general.id && !general.isCommander }
+    let heard = general.nodes.filter { $0 != general.id }
       .map { (roster.name($0), general.word(from: $0)) }
+    let details = general.isCommander ? lines(for: told, verb: "to") : lines(for: heard, verb: "from")
     let card = Card(
       general.id, tag: Caption("loyal \(rank)", or: "loyal", state: .muted),
-      [status ?? Card.Line("undecided", state: .muted)] + lines(for: heard, verb: "from"))
+      [status ?? Card.Line("undecided", state: .muted)] + details)
     let beliefs = general.exposedTraitor.map {
       [Cluster.Remark(Caption("Exposed by signatures", or: "Exposed", state: .bad), about: $0)]
     }
@@ -77,11 +78,12 @@ extension ByzantineGenerals: Illustrated {
     return groups.map { group in
       let full = group.map { "\($0.name): \($0.word)" }.joined(separator: " ")
       let short = group.map { "\($0.name): \(initial($0.word))" }.joined(separator: " ")
+      let words = group.map(\.word).joined(separator: ", ")
       let initials = group.map { initial($0.word) }.joined(separator: " ")
       let distinctWords = Set(group.map(\.word))
       let order = distinctWords.count == 1 ? distinctWords.first.flatMap(Order.init) : nil
       let state = distinctWords.contains("forged") ? .bad : order?.color ?? .normal
-      return Card.Line(Caption("\(verb) \(full)", or: full, "\(verb) \(short)", short, initials, state: state))
+      return Card.Line(Caption("\(verb) \(full)", or: full, words, short, initials, state: state))
     }
   }
 }

@@ -35,6 +35,10 @@ extension Cluster: DrawableFigure {
       board.map.anchors[card.node] = rect
       return
     }
+    // Among many chips, color shows which one a remark is about.
+    if let remark = remarks.first(where: { $0.node == card.node }), format.lines == 0 {
+      card.state = remark.caption.state
+    }
     let name = board.scene.roster.name(card.node)
     let tag = card.tag?.wording(fitting: rect.width - name.columns - 3).map { " " + $0 }
     let title = name + (format.lines == 0 ? member.mark : tag ?? "")

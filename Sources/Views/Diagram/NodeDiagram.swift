@@ -21,10 +21,14 @@ struct NodeDiagram {
     let names = fieldNames(of: shown)
     let hasBadges = shown.contains { $0.inspection?.badge.isEmpty == false }
     let members = shown.map { member(for: $0, fields: names, hasBadge: hasBadges) }
-    return Diagram(
-      Cluster(
-        members, lineCount: max(1, names.count + (hasBadges ? 1 : 0)), links: links, roster: roster,
-        operations: operations))
+    var cluster = Cluster(
+      members, lineCount: max(1, names.count + (hasBadges ? 1 : 0)), links: links, roster: roster,
+      operations: operations)
+    cluster.remarks = shown.filter { $0.clockError != .zero }.map { node in
+      let error = (node.clockError > .zero ? "+" : "") + node.clockError.captionText
+      return Cluster.Remark(Caption("clock \(error)", or: error, state: .waiting), about: node.id)
+    }
+    return Diagram(cluster)
   }
 
   /// Returns the fields that the cards show, in the same order on every card so that the rows line up.
@@ -50,6 +54,7 @@ struct NodeDiagram {
       let role = inspection["role"].map(abbreviated) ?? inspection.badge
       card.lines.insert(Card.Line(role, or: inspection.badge, state: state), at: 0)
     }
+    card.tag = roster.groups.first { $0.members.contains(node.name) }.map { Caption($0.name, state: .muted) }
     if let epochField, case .int(let epoch)? = inspection[epochField] {
       let initial = epochField.prefix(1).uppercased()
       card.tag = Caption("\(epochField) \(epoch)", or: "\(initial)\(epoch)", state: .identity(epoch))

@@ -6,13 +6,16 @@ import Wording
 /// Draws what has happened to a figure's links: faults, lost messages, the selection and the last hop.
 enum LinkMarks {
   /// The most faults or losses that get labels.
-  private static let maxLabels = 4
+  private static let maxLabels = 6
 
   static func draw(on board: inout Board) {
     if board.options.isPaused, board.scene.inFlightMessages.isEmpty { drawLastHop(on: &board) }
     if case .link(let direction) = board.options.selection {
       trace(direction, style: board.theme.style(.focusedFrame), on: &board)
       drawArrowhead(direction, style: board.theme.style(.selection), on: &board)
+      if board.scene.links[direction] == nil, let route = board.map.route(direction) {
+        board.label(Caption(name(of: direction, in: board.scene.roster)), at: route[route.count / 2])
+      }
     }
     drawFaults(on: &board)
     drawLosses(on: &board)
@@ -58,7 +61,7 @@ enum LinkMarks {
     let hasWall = !board.map.wallCells.isEmpty
     var faulty = links.filter { $0.value.hasOwnFault || !hasWall }.map(\.key)
     // Marking every pair of a large cluster would bury it, so keep to the links that it shows anyway.
-    if faulty.count > 6 * maxLabels { faulty = [] }
+    if faulty.count > 4 * maxLabels { faulty = [] }
     faulty.sort { ($0.from, $0.to) < ($1.from, $1.to) }
     var seen: Set<Direction> = []
     var marks: [(cell: Point, caption: Caption)] = []
@@ -77,13 +80,16 @@ enum LinkMarks {
       let cell = free[free.count / (isSymmetric ? 2 : 3)]
       let state: State = link.isCut || link.isPartitioned || !link.cutKinds.isEmpty ? .bad : .waiting
       board.canvas[cell] = Cell(symbol(of: link, board.theme), board.theme.style(state))
-      let roster = board.scene.roster
-      let ends = isSymmetric ? "" : "\(roster.name(direction.from))→\(roster.name(direction.to)) "
+      let ends = isSymmetric ? "" : name(of: direction, in: board.scene.roster) + " "
       marks.append((cell, Caption(ends + text, or: text, state: state)))
     }
     for mark in marks.prefix(marks.count > maxLabels ? 1 : maxLabels) {
       board.label(mark.caption, at: mark.cell)
     }
+  }
+
+  private static func name(of direction: Direction, in roster: Roster) -> String {
+    "\(roster.name(direction.from))→\(roster.name(direction.to))"
   }
 
   private static func symbol(of link: LinkView, _ theme: Theme) -> Unicode.Scalar {
@@ -110,7 +116,7 @@ enum LinkMarks {
   // MARK: Losses
 
   private static func drawLosses(on board: inout Board) {
-    let losses = board.scene.losses.suffix(4 * maxLabels)
+    let losses = board.scene.losses.suffix(3 * maxLabels)
     for loss in losses {
       let direction = Direction(loss.message.from, loss.message.to)
       guard let route = board.map.route(direction) else { continue }
@@ -119,15 +125,15 @@ enum LinkMarks {
       guard let index = route[...end].lastIndex(where: board.isFree),
         board.canvas[route[index]].scalar != board.theme.glyph(.partition)
       else { continue }
-      if losses.count <= 2 * maxLabels, let line = board.map.line(direction) {
+      if losses.count <= maxLabels, let line = board.map.line(direction) {
         line.draw(0..<index, style: board.theme.style(.wire), on: &board)
         line.draw(max(0, index - 2)..<index, style: board.theme.style(Role.bad), on: &board)
       }
       board.canvas[route[index]] = Cell(board.theme.glyph(.lost), board.theme.style(Role.bad))
       board.map.losses.append((route[index], loss))
     }
-    // One label explains all the marks.
-    for (cell, loss) in board.map.losses {
+    // One label explains all the marks, and a cut link already has one.
+    for (cell, loss) in board.map.losses where loss.reason != .cut {
       let text = loss.reason == .partition ? "dropped" : "lost: \(loss.reason.label)"
       if board.label(Caption(text, or: "lost", state: .bad), at: cell) { return }
     }

@@ -30,6 +30,7 @@ package struct StagePane: Pane {
     let headlines = HeadlineBar(headlines: diagram.headlines)
     let (top, rest) = inside.split(top: headlines.height(in: inside, glyphs: theme.glyphs))
     headlines.draw(on: &board, in: top)
+    board.reserve(top.split(top: top.height > 2 ? 3 : 1).0)
     if !rest.isEmpty {
       for (figure, area) in arrangeFigures(in: rest) { figure.draw(on: &board, in: area) }
     }

@@ -119,7 +119,14 @@ struct Traffic {
       labeled += notable.filter { $0.message.due == nil || $0.message.isCorrupt }.prefix(Self.maxLabels)
     }
     if notable.isEmpty, labeled.isEmpty, board.options.isPaused { labeled = Array(dots.prefix(1)) }
-    for dot in labeled { board.label(dot.caption, at: dot.cell) }
+    var labeledCells: Set<Point> = []
+    for dot in labeled where labeledCells.insert(dot.cell).inserted {
+      let count = dot.isSelected ? 1 : notable.count { $0.cell == dot.cell }
+      let caption = dot.caption
+      let isUniform = notable.allSatisfy { $0.cell != dot.cell || $0.caption.shortText == caption.shortText }
+      let group = Caption("\(count) \(isUniform ? "× " + caption.shortText : "messages")", state: caption.state)
+      board.label(count > 1 ? group : caption, at: dot.cell)
+    }
   }
 }
 

@@ -54,28 +54,6 @@ import Testing
       ])
   }
 
-  @Test(.long) func `cached message labels match freshly computed ones in every system`() {
-    for entry in Catalog.netsplit.all {
-      let description = entry.schema.description
-      var world = entry.makeWorld(
-        Setup(seed: 3, roster: Roster(nodes: description.nodes, clients: description.clients)))
-      let cache = DiagramCache()
-      cache.startFrame(generation: 1)
-      for milliseconds in stride(from: Int64(0), through: 6_000, by: 20) {
-        world.run(until: Scenes.at(milliseconds))
-        for message in world.inFlightMessages {
-          for isCrowded in [false, true] {
-            let freshLabels = message.labels.candidates(preferringValue: isCrowded)
-            #expect(
-              cache.labels(of: message, preferringValue: isCrowded) == freshLabels,
-              "\(description.name) at \(milliseconds) ms"
-            )
-          }
-        }
-      }
-    }
-  }
-
   @Test func `a condition matches a message name with or without the hash sign`() throws {
     let (play, message) = try Self.scene()
     let name = play.commandText.print(message.name)

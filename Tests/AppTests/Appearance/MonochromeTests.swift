@@ -41,7 +41,7 @@ import Wording
       scene.nodes[2] = Scenes.node(
         2, "n3", badge: "ROLE", tone: tone, condition: condition, since: 3000, now: 4182,
         ["role": .text("x")])
-      return DiagramPane(scene, theme: Self.theme)
+      return StagePane(scene, theme: Self.theme)
     }
     expectDistinct([
       ("up", scene(.up, .plain)), ("down", scene(.down, .plain)), ("frozen", scene(.frozen, .plain)),
@@ -73,7 +73,7 @@ import Wording
       scene.inFlightMessages = []
       scene.losses = []
       change(&scene)
-      return DiagramPane(scene, theme: Self.theme)
+      return StagePane(scene, theme: Self.theme)
     }
     let message = Scenes.message(2, 3, "Vote", progress: 0.5)
     expectDistinct([
@@ -101,7 +101,7 @@ import Wording
     func pane(_ link: LinkView?) -> any Pane {
       var scene = Scenes.election
       if let link { scene.links[Direction(NodeID(2), NodeID(3))] = link }
-      return DiagramPane(scene, theme: Self.theme)
+      return StagePane(scene, theme: Self.theme)
     }
     expectDistinct([
       ("healthy", pane(nil)), ("cut", pane(Scenes.link(cut: true))),
@@ -112,9 +112,9 @@ import Wording
 
   @Test func `the selection is visible in every list and in the cluster`() {
     let nodes: [(String, any Pane)] = (0..<5).map { index in
-      ("n\(index + 1)", DiagramPane(Scenes.election, theme: Self.theme, selection: .node(NodeID(index))))
+      ("n\(index + 1)", StagePane(Scenes.election, theme: Self.theme, selection: .node(NodeID(index))))
     }
-    expectDistinct(nodes + [("none", DiagramPane(Scenes.election, theme: Self.theme))])
+    expectDistinct(nodes + [("none", StagePane(Scenes.election, theme: Self.theme))])
     let rows: [(String, any Pane)] = (0..<6).map { row in
       ("row \(row)", MenuPane(TextScenes.menu(selected: row), theme: Self.theme))
     }

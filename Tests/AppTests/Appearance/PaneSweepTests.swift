@@ -15,10 +15,10 @@ import Testing
       .compactMap { $0 }
     return screens.flatMap { screen -> [any Pane] in
       [
-        DiagramPane(screen.scene, theme: theme, selection: screen.selection, isFocused: true),
-        DiagramPane(screen.scene, theme: theme, partitionSides: [NodeID(0): 0, NodeID(1): 1]),
-        DiagramPane(screen.scene, theme: theme, viewpoint: NodeID(1)),
-        DiagramPane(screen.scene, theme: theme, selection: .link(Direction(NodeID(1), NodeID(0)))),
+        StagePane(screen.scene, theme: theme, selection: screen.selection),
+        StagePane(screen.scene, theme: theme, partitionSides: [NodeID(0): 0, NodeID(1): 1]),
+        StagePane(screen.scene, theme: theme, viewpoint: NodeID(1)),
+        StagePane(screen.scene, theme: theme, selection: .link(Direction(NodeID(1), NodeID(0)))),
         EventsPane(screen.trace, count: 61, roster: screen.scene.roster, theme: theme, selected: 60),
         TimelinePane(
           bands: screen.bands, markers: screen.markers, now: screen.scene.now, latest: Scenes.at(screen.end),
@@ -62,48 +62,6 @@ import Testing
     }
   }
 
-  @Test(.long) func `cards never overlap with up to nine nodes and six clients in any shape`() {
-    let rects = [(38, 10), (61, 17), (78, 11), (78, 16), (98, 30), (130, 44), (20, 4)].map {
-      Rect(x: 1, y: 1, width: $0.0, height: $0.1)
-    }
-    for shape in [Shape.ring, .row, .tiers, .regions, .tree] {
-      for count in 1...9 {
-        for clients in 0...6 {
-          let near = (0..<clients).map { $0 % count }
-          let half = (count + 1) / 2
-          let groups = [
-            (name: "eu", members: Array(0..<half)), (name: "us", members: Array(half..<count)),
-          ].filter { !$0.members.isEmpty }
-          for grouping in [[], groups] {
-            for rect in rects {
-              let members = Topology(shape: shape, nodeCount: count, nearestNodes: near, groups: grouping)
-              let arrangement = Arrangement(members, in: rect)
-              let cards = Array(arrangement.cards.values)
-              #expect(
-                cards.allSatisfy { $0.intersection(rect) == $0 }, "\(shape) \(count) \(clients) \(rect)")
-              for (index, card) in cards.enumerated() {
-                for other in cards[(index + 1)...] {
-                  #expect(card.intersection(other).isEmpty, "\(shape) \(count) \(clients) \(rect)")
-                }
-              }
-            }
-          }
-        }
-      }
-    }
-  }
-
-  @Test func `up to nine nodes and two clients all get a card at 80x24`() {
-    let area = Rect(x: 2, y: 2, width: 76, height: 11)
-    for shape in [Shape.ring, .row, .tiers, .regions, .tree] {
-      for count in 1...9 {
-        let arrangement = Arrangement(
-          Topology(shape: shape, nodeCount: count, nearestNodes: [0, count - 1]), in: area)
-        #expect(arrangement.cards.count == count + 2, "\(shape) \(count)")
-      }
-    }
-  }
-
   @Test(.long) func `every system in the catalog can be drawn while it runs`() {
     for entry in Catalog.netsplit.all {
       let description = entry.schema.description
@@ -113,7 +71,7 @@ import Testing
         world.run(until: Scenes.at(milliseconds))
         for size in ScreenTests.sizes {
           var canvas = Canvas(size)
-          DiagramPane(Scene(world), theme: Theme()).draw(on: &canvas, in: Rect(size))
+          StagePane(NodeDiagram(world).diagram, scene: Scene(world), theme: Theme()).draw(on: &canvas, in: Rect(size))
           let picture = canvas.rows.joined(separator: "\n")
           let missingNodes = world.nodes.filter {
             $0.inspection?.isSpare == false && !picture.contains($0.name)

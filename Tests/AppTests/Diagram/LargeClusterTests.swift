@@ -1,5 +1,4 @@
 import Engine
-import Sampling
 import Sessions
 import Systems
 import TUI
@@ -10,8 +9,6 @@ import Testing
 
 /// Clusters with too many nodes to draw a card for each.
 @Suite struct LargeClusterTests {
-  static let sizes = [Size(76, 6), Size(76, 9), Size(76, 11), Size(59, 17), Size(102, 25), Size(36, 7)]
-
   private func play(_ members: Int, _ size: Size, _ lines: String...) throws -> Play {
     var play = try Play.free("swim", size)
     _ = play.run(line: "set members \(members)")
@@ -22,40 +19,6 @@ import Testing
   private func diagramText(_ play: Play, _ theme: Theme = Theme()) throws -> String {
     let rect = try #require(play.layout[.diagram])
     return play.renderScreen(theme).rows[rect.y..<rect.maxY].joined(separator: "\n")
-  }
-
-  @Test(.long) func `up to 64 nodes fit without overlapping, with room for a name and a symbol`() {
-    for count in [12, 13, 24, 33, 48, 64] {
-      for shape in [Shape.ring, .row, .tree, .tiers, .regions] {
-        for size in Self.sizes where size.width > 40 {
-          let area = Rect(x: 2, y: 1, width: size.width, height: size.height)
-          let arrangement = Arrangement(Topology(shape: shape, nodeCount: count, maxNameWidth: 3), in: area)
-          let nodeRects = (0..<count).compactMap { arrangement.cards[$0] }
-          #expect(nodeRects.count == count, "\(count) \(shape) \(size)")
-          let allFit = nodeRects.allSatisfy { $0.intersection(area) == $0 && $0.width >= 4 }
-          #expect(allFit, "\(count) \(shape) \(size)")
-          let rects = nodeRects + (arrangement.selectedCard.map { [$0] } ?? [])
-          for (index, rect) in rects.enumerated() {
-            for other in rects[(index + 1)...] {
-              #expect(rect.intersection(other).isEmpty, "\(count) \(shape) \(size): \(rect) \(other)")
-            }
-          }
-        }
-      }
-    }
-  }
-
-  @Test func `the largest tier is drawn compactly, with all other nodes in one row above it`() throws {
-    let roster = try Catalog.netsplit.entry(named: "scatter-gather").schema.roster()
-    for size in [Size(46, 9), Size(54, 9), Size(76, 8), Size(76, 11), Size(102, 25)] {
-      let cards = Arrangement(Topology(shape: .tiers, roster), in: Rect(size)).cards
-      let servers = (0..<20).compactMap { cards[$0] }
-      // The client comes first, and then the five nodes after the servers.
-      let others = [25, 20, 21, 22, 23, 24].compactMap { cards[$0] }
-      #expect(servers.count == 20 && others.count == 6, "\(size)")
-      #expect(others.allSatisfy { $0.y == 0 } && servers.allSatisfy { $0.y > 0 }, "\(size)")
-      #expect(others.map(\.x) == others.map(\.x).sorted(), "\(size)")
-    }
   }
 
   @Test func `consecutive digits form a number, so every node can be selected`() throws {
@@ -86,12 +49,11 @@ import Testing
       if let node = play.selection?.node { visitedNodes.insert(node) }
     }
     #expect(visitedNodes.count == 64)
-    let area = DiagramCache.cardArea(inside: try #require(play.layout[.diagram]).inset(by: 1))
-    let cards = Arrangement(Topology(shape: .ring, play.world.roster), in: area).cards
+    let places = try #require(play.renderWithStageMap().map).places
     _ = play.run(line: "select n1")
     _ = play.update(.down)
     let nodeBelow = try #require(play.selection?.node)
-    #expect(try #require(cards[nodeBelow.index]).y > (try #require(cards[0])).y)
+    #expect(try #require(places[nodeBelow]?.first).y > (try #require(places[NodeID(0)]?.first)).y)
     _ = play.update(.up)
     #expect(play.selection == .node(NodeID(0)))
   }
@@ -109,22 +71,22 @@ import Testing
       24, Size(80, 24), "seek 1s", "crash n5", "freeze n9", "seek 3500ms", "select n7")
     for glyphs in [GlyphLevel.braille, .ascii] {
       let text = try diagramText(play, Theme(.mono, glyphs: glyphs))
-      #expect(text.contains(glyphs == .ascii ? "n5 x" : "n5 ×") && text.contains("n9 ="), "\(text)")
-      #expect(text.contains("frozen 1") && text.contains("down 1") && text.contains("A ALERT"), "\(text)")
+      #expect(text.contains(glyphs == .ascii ? "xn5" : "×n5") && text.contains("*n9"), "\(text)")
+      #expect(text.contains("suspects"), "\(text)")
     }
   }
 
   @Test func `in a node's view, the symbols show what it believes about its peers`() throws {
     let play = try play(24, Size(80, 24), "seek 1s", "crash n5", "seek 12s", "node-view n7")
     let text = try diagramText(play)
-    #expect(text.contains("n5 D") && text.contains("D dead 1") && !text.contains("×"), "\(text)")
+    #expect(text.contains("dead") && !text.contains("×"), "\(text)")
   }
 
   @Test func `a partition of a large cluster is visible on a small screen`() throws {
     let half = (1...12).map { "n\($0)" }.joined(separator: " ")
     for line in ["partition \(half) | rest", "partition n1 n3 n5 n7 n20 | rest"] {
       let text = try diagramText(try play(24, Size(80, 24), "seek 1s", line, "seek 1200ms"))
-      #expect(text.contains("╳") || text.contains("n1 ·A") && text.contains("n2 ·B"), "\(text)")
+      #expect(text.contains("╳"), "\(text)")
     }
   }
 

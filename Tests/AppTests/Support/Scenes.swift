@@ -106,7 +106,7 @@ enum Scenes {
         ])
     }
     var scene = Scene(
-      shape: .ring, epochField: "term", stripField: "log",
+      epochField: "term", stripField: "log",
       roster: Roster(nodes: ["n1", "n2", "n3", "n4", "n5"]),
       now: at(now),
       nodes: [
@@ -143,7 +143,7 @@ enum Scenes {
       nodes: ["n1", "n2", "n3"],
       clients: [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")])
     var scene = Scene(
-      shape: .ring, epochField: "epoch", stripField: "log", roster: roster, now: at(now),
+      epochField: "epoch", stripField: "log", roster: roster, now: at(now),
       nodes: [
         node(
           0, "n1", badge: "PRIM", tone: .strong, now: now, timer: ("heartbeat", 7200, 7400),
@@ -192,7 +192,7 @@ enum Scenes {
   static var lane: Scene {
     let now: Int64 = 700
     var scene = Scene(
-      shape: .row, stripField: "received", roster: Roster(nodes: ["n1", "n2"]), now: at(now),
+      stripField: "received", roster: Roster(nodes: ["n1", "n2"]), now: at(now),
       nodes: [
         node(0, "n1", badge: "SEND", now: now, timer: ("next", 650, 750), ["sent": .int(5)]),
         node(1, "n2", badge: "RECV", now: now, ["received": .list([.int(1), .int(3)]), "count": .int(2)]),
@@ -252,7 +252,7 @@ struct ScreenFixture {
     for (panel, rect) in layout.panels {
       switch panel {
       case .diagram:
-        DiagramPane(scene, theme: theme, selection: selection, isFocused: true).draw(on: &canvas, in: rect)
+        StagePane(scene, theme: theme, selection: selection).draw(on: &canvas, in: rect)
       case .events:
         EventsPane(trace, count: 61, roster: scene.roster, theme: theme).draw(on: &canvas, in: rect)
       case .timeline:
@@ -267,5 +267,21 @@ struct ScreenFixture {
       }
     }
     return canvas
+  }
+}
+
+extension StagePane {
+  /// Creates the node diagram of a hand-built scene.
+  init(
+    _ scene: Scene, theme: Theme, selection: Selection? = nil, partitionSides: [NodeID: Int]? = nil,
+    viewpoint: NodeID? = nil
+  ) {
+    var options = StageOptions()
+    options.selection = selection
+    options.partitionSides = partitionSides
+    options.viewpoint = viewpoint
+    let nodes = NodeDiagram(
+      roster: scene.roster, nodes: scene.nodes, epochField: scene.epochField, operations: scene.history)
+    self.init(nodes.diagram, scene: scene, theme: theme, options: options)
   }
 }

@@ -167,7 +167,7 @@ enum ViewExamples {
   }
 }
 
-/// Compares every view and cluster shape with its golden file.
+/// Compares every view with its golden file.
 @Suite struct ViewTests {
   /// The views whose golden files no other suite checks.
   static let goldenNames = ViewExamples.recipes.filter { !$0.value.isCoveredElsewhere }.keys.sorted()
@@ -176,20 +176,5 @@ enum ViewExamples {
     try Golden.checkScene(named: "view-\(name)", sizes: [Size(80, 24)]) {
       try ViewExamples.content(name, $0).canvas($0, $1)
     }
-  }
-
-  @Test(.long, arguments: ["tree", "tiers", "regions"])
-  func `every cluster shape matches its golden file`(_ shape: String) throws {
-    let screen = Self.screen(shape)
-    try Golden.checkScene(named: "shape-\(shape)") { screen.draw($0, $1) }
-  }
-
-  /// Returns a screen with five nodes in two regions, arranged in the given shape.
-  static func screen(_ shape: String) -> ScreenFixture {
-    var scene = DiagramTests.regions
-    if let shape = Shape(rawValue: shape) { scene.shape = shape }
-    return ScreenFixture(
-      scene: scene, trace: Scenes.electionTrace, markers: [],
-      end: 7310, selection: .node(NodeID(0)), openPanels: [.history, .inspector])
   }
 }
