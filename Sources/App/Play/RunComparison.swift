@@ -84,7 +84,8 @@ struct RunComparison: Sendable {
       }
       let subtitle = Self.summary(of: uniqueCommands, in: session)
       return ComparePane.Side(
-        name: session.name, uniqueCommands: subtitle, world: session.world, topics: lesson?.layout.fields ?? [], timeline: timeline)
+        name: session.name, uniqueCommands: subtitle, world: session.world,
+        topics: lesson?.layout.fields ?? [], timeline: timeline)
     }
     let commands = runs.uniqueCommands
     var pane = ComparePane(

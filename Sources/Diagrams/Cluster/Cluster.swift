@@ -58,7 +58,8 @@ public struct Cluster: Figure {
   public init(
     _ nodes: [Member], lineCount: Int, links: [Link] = [], remarks: [Remark] = [], in world: any World
   ) {
-    self.init(nodes, lineCount: lineCount, links: links, roster: world.roster, operations: world.latestOperations)
+    self.init(
+      nodes, lineCount: lineCount, links: links, roster: world.roster, operations: world.latestOperations)
     self.remarks = remarks
   }
 

@@ -37,7 +37,8 @@ extension HeartbeatFailover: Illustrated {
       return Headline("0", "primaries", detail: "waiting for a failover", state: .bad)
     }
     guard primaries.count > 1 else {
-      return Headline("1", "primary", detail: "\(run.roster.name(primary.id)), in epoch \(primary.disk.epoch)")
+      return Headline(
+        "1", "primary", detail: "\(run.roster.name(primary.id)), in epoch \(primary.disk.epoch)")
     }
     let isSafe = run.system.rule == .majority
     return Headline(
@@ -67,7 +68,9 @@ extension HeartbeatFailover: Illustrated {
     let newestEpoch = disks.map(\.logEpoch).max()
     let logs = (primaries.map(\.disk) + disks.filter { $0.logEpoch == newestEpoch }).map(\.log)
     let stored = Set(logs.flatMap { $0.suffix(100).compactMap(\.callNumber) })
-    return run.latestOperations.filter { $0.effect == .write && $0.isAcknowledged && !stored.contains($0.number) }
+    return run.latestOperations.filter {
+      $0.effect == .write && $0.isAcknowledged && !stored.contains($0.number)
+    }
   }
 
   private static func card(for server: Server, in run: Simulation<Self>) -> Card {
@@ -98,6 +101,7 @@ extension Card.Line {
     let values = log.suffix(2).map(\.value).joined(separator: ", ")
     let earlier = log.count > 2 ? "+\(log.count - 2), " : ""
     let full = log.count == 1 ? last.text : earlier + values
-    self.init(Caption("log: \(full)", or: "log: \(earlier)\(values)", earlier + values, "\(log.count) writes"))
+    self.init(
+      Caption("log: \(full)", or: "log: \(earlier)\(values)", earlier + values, "\(log.count) writes"))
   }
 }

@@ -44,7 +44,8 @@ extension ReplicatedKV: Illustrated {
   private static func card(for server: Server) -> Card {
     let role =
       server.isLeader
-      ? Card.Line("LEADER replica", or: "LEADER", state: .strong) : Card.Line("Follower replica", or: "Follower")
+      ? Card.Line("LEADER replica", or: "LEADER", state: .strong)
+      : Card.Line("Follower replica", or: "Follower")
     let value = server.disk.log.last.map { Caption($0.text, or: $0.value, "1 value") }
     return Card(
       server.id, [role, Card.Line(value ?? Caption("no data", state: .bad))],
@@ -55,7 +56,8 @@ extension ReplicatedKV: Illustrated {
   private static func staleness(of log: [Entry], comparedTo leaderLog: [Entry]) -> Caption? {
     let missing = leaderLog.count - log.count
     if missing > 0 {
-      return Caption("Stale: \(missing) \(missing == 1 ? "write" : "writes") behind", or: "stale", state: .waiting)
+      return Caption(
+        "Stale: \(missing) \(missing == 1 ? "write" : "writes") behind", or: "stale", state: .waiting)
     }
     return log.last?.text == leaderLog.last?.text
       ? nil : Caption("Differs from the leader", or: "differs", state: .bad)

@@ -61,7 +61,8 @@ private struct MembershipOverview {
       let isHealthy = members.count == size
       return Headline(
         "\(members.count)", unit: "of \(size)", "members up",
-        detail: isHealthy ? "nobody is suspected" : "nobody has noticed yet", state: isHealthy ? .normal : .waiting)
+        detail: isHealthy ? "nobody is suspected" : "nobody has noticed yet",
+        state: isHealthy ? .normal : .waiting)
     }
     let wronglyDead = tallies.count { $0.dead > 0 && isUp($0.subject) }
     if wronglyDead > 1 { return Headline("\(wronglyDead)", "live members declared dead", state: .bad) }
@@ -70,10 +71,12 @@ private struct MembershipOverview {
     let unit = "of \(members.count - (isAlive ? 1 : 0))"
     guard tally.dead > 0 else {
       return Headline(
-        "\(tally.suspecting)", unit: unit, "suspect \(subject)", detail: "spreading by gossip", state: .waiting)
+        "\(tally.suspecting)", unit: unit, "suspect \(subject)", detail: "spreading by gossip",
+        state: .waiting)
     }
     return Headline(
-      "\(tally.dead)", unit: unit, "say \(subject) is dead", detail: isAlive ? "a false positive" : "and it is",
+      "\(tally.dead)", unit: unit, "say \(subject) is dead",
+      detail: isAlive ? "a false positive" : "and it is",
       state: isAlive ? .bad : .normal)
   }
 

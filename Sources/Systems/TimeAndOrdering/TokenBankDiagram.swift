@@ -44,11 +44,13 @@ extension TokenBank: Illustrated {
     let method = audit.rule == .markers ? "snapshot" : "audit"
     guard audit.isComplete else { return Headline("\(count)", "in the \(method) so far", state: .waiting) }
     let error = count - expected
-    let label = error == 0 ? "in the \(method)" : "in the \(method): \(abs(error)) too \(error < 0 ? "few" : "many")"
+    let label =
+      error == 0 ? "in the \(method)" : "in the \(method): \(abs(error)) too \(error < 0 ? "few" : "many")"
     return Headline("\(count)", label, state: error == 0 ? .good : .bad)
   }
 
-  private static func card(for branch: Branch, _ id: NodeID, _ audit: Branch.Audit?, _ roster: Roster) -> Card {
+  private static func card(for branch: Branch, _ id: NodeID, _ audit: Branch.Audit?, _ roster: Roster) -> Card
+  {
     let coins = branch.disk.coins
     let share = Gauge.bar(Double(coins) / Double(max(1, branch.totalCoins)), .identity(7))
     let balance = Card.Line("\(coins) coins", or: "\(coins)", state: .strong)
@@ -56,18 +58,22 @@ extension TokenBank: Illustrated {
     guard let snapshot = branch.snapshots.last, snapshot.auditNumber == audit?.call.number else {
       var lines = [balance, Card.Line("", gauge: share)]
       if let report = branch.lastReport, report.audit == audit?.call.number {
-        lines.insert(Card.Line("reported \(report.balance)", or: "said \(report.balance)", state: .muted), at: 1)
+        lines.insert(
+          Card.Line("reported \(report.balance)", or: "said \(report.balance)", state: .muted), at: 1)
       }
       return Card(id, tag: tag, lines)
     }
-    let recorded = Card.Line("recorded \(snapshot.balance)", or: "saved \(snapshot.balance)", state: .identity(3))
+    let recorded = Card.Line(
+      "recorded \(snapshot.balance)", or: "saved \(snapshot.balance)", state: .identity(3))
     let open = snapshot.awaitingMarkerFrom.map(roster.name)
     let inTransit = "+ \(snapshot.coinsInFlight)"
     let channels =
       open.isEmpty
       ? Caption("\(inTransit) in transit", or: inTransit, state: .identity(3))
       : Caption(
-        "recording from \(open.joined(separator: ", "))", or: "recording channels", "recording", state: .waiting)
-    return Card(id, tag: tag, [balance, recorded, Card.Line(channels)], state: open.isEmpty ? .normal : .waiting)
+        "recording from \(open.joined(separator: ", "))", or: "recording channels", "recording",
+        state: .waiting)
+    return Card(
+      id, tag: tag, [balance, recorded, Card.Line(channels)], state: open.isEmpty ? .normal : .waiting)
   }
 }

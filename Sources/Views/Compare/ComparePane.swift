@@ -18,7 +18,9 @@ package struct ComparePane: Pane {
     var scene: Scene
     var timeline: TimelinePane
 
-    package init(name: String, uniqueCommands: String, world: any World, topics: [String], timeline: TimelinePane) {
+    package init(
+      name: String, uniqueCommands: String, world: any World, topics: [String], timeline: TimelinePane
+    ) {
       self.name = name
       self.uniqueCommands = uniqueCommands
       diagram = world.diagram(topics: topics)
@@ -122,7 +124,8 @@ package struct ComparePane: Pane {
   private func drawDiagram(_ index: Int, on canvas: inout Canvas, in rect: Rect) {
     let side = sides[index]
     let title = side.uniqueCommands.isEmpty ? side.name : "\(side.name) \(side.uniqueCommands)"
-    let inside = theme.frame(title, isFocused: index == focusedIndex).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+    let inside = theme.frame(title, isFocused: index == focusedIndex).draw(
+      on: &canvas, in: rect, glyphs: theme.glyphs)
     let backdrop = StagePane(side.diagram, scene: side.scene, theme: theme).backdrop(in: inside)
     backdrop.draw(side.scene.inFlightMessages, on: &canvas)
     for id in Set(differences.compactMap(\.node)) {

@@ -91,7 +91,8 @@ extension NodeDiagram {
     let sends = (0..<world.traceCount).suffix(300).filter { world.traceKind($0) == .send }
     let links = sends.compactMap { world.traceEvent($0).message }.map { Cluster.Link($0.from, $0.to) }
     self.init(
-      roster: world.roster, nodes: world.nodes, epochField: world.schema.description.epochField, fields: fields,
+      roster: world.roster, nodes: world.nodes, epochField: world.schema.description.epochField,
+      fields: fields,
       operations: world.latestOperations, links: links.reversed().uniqued().prefix(24).map(\.self))
   }
 }

@@ -73,12 +73,15 @@ struct Backdrop {
   ///
   /// - Parameter staleRows: The rows of `canvas` that don't already show the bare backdrop.
   @discardableResult
-  func draw(_ messages: [MessageView], on canvas: inout Canvas, restoring staleRows: RowSet = .all) -> RowSet {
+  func draw(_ messages: [MessageView], on canvas: inout Canvas, restoring staleRows: RowSet = .all) -> RowSet
+  {
     var board = board
     board.canvas.dirtyRows = .none
     Traffic(messages: board.options.viewpoint == nil ? messages : [], captions: captions).draw(on: &board)
     var trafficRows = RowSet.none
-    for y in 0..<board.bounds.height where board.canvas.dirtyRows.contains(y) { trafficRows.insert(origin.y + y) }
+    for y in 0..<board.bounds.height where board.canvas.dirtyRows.contains(y) {
+      trafficRows.insert(origin.y + y)
+    }
     var rows = staleRows
     rows.formUnion(trafficRows)
     board.theme.applyASCIIFallback(&board.canvas, in: board.bounds)
@@ -89,7 +92,8 @@ struct Backdrop {
 
   /// Returns the lost message whose mark is at or next to a point on the screen.
   func loss(at point: Point) -> Loss? {
-    board.map.losses.last { $0.cell.y + origin.y == point.y && abs($0.cell.x + origin.x - point.x) <= 1 }?.loss
+    board.map.losses.last { $0.cell.y + origin.y == point.y && abs($0.cell.x + origin.x - point.x) <= 1 }?
+      .loss
   }
 
   /// Returns what a click at a point on the screen selects.

@@ -124,7 +124,8 @@ struct Traffic {
       let count = dot.isSelected ? 1 : notable.count { $0.cell == dot.cell }
       let caption = dot.caption
       let isUniform = notable.allSatisfy { $0.cell != dot.cell || $0.caption.shortText == caption.shortText }
-      let group = Caption("\(count) \(isUniform ? "× " + caption.shortText : "messages")", state: caption.state)
+      let group = Caption(
+        "\(count) \(isUniform ? "× " + caption.shortText : "messages")", state: caption.state)
       board.label(count > 1 ? group : caption, at: dot.cell)
     }
   }

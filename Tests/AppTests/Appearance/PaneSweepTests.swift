@@ -71,7 +71,8 @@ import Testing
         world.run(until: Scenes.at(milliseconds))
         for size in ScreenTests.sizes {
           var canvas = Canvas(size)
-          StagePane(NodeDiagram(world).diagram, scene: Scene(world), theme: Theme()).draw(on: &canvas, in: Rect(size))
+          StagePane(NodeDiagram(world).diagram, scene: Scene(world), theme: Theme()).draw(
+            on: &canvas, in: Rect(size))
           let picture = canvas.rows.joined(separator: "\n")
           let missingNodes = world.nodes.filter {
             $0.inspection?.isSpare == false && !picture.contains($0.name)

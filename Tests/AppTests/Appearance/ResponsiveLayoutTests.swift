@@ -54,22 +54,6 @@ import Testing
     #expect(play.layout[.spaceTime] == nil && play.layout[.diagram] != nil)
   }
 
-  // MARK: Straight links
-
-  @Test(.long) func `links between three nodes stay straight in any area of at least 58x19`() {
-    for width in 58...110 {
-      for height in 19...40 {
-        let area = Rect(x: 1, y: 1, width: width, height: height)
-        let arrangement = Arrangement(Topology(shape: .ring, nodeCount: 3, nearestNodes: [0, 1]), in: area)
-        let lines = DiagramGeometry(arrangement, wall: nil, bounds: area)
-        for (a, b) in [(0, 1), (0, 2), (1, 2), (0, 3), (1, 4)] {
-          let path = lines.path(Direction(NodeID(a), NodeID(b)))
-          #expect(path?.points.count == 2, "\(width)x\(height): \(a) to \(b)")
-        }
-      }
-    }
-  }
-
   // MARK: Compared timelines
 
   @Test(

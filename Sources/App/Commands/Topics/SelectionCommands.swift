@@ -79,7 +79,9 @@ struct MoveCommand: UserCommand {
   /// Returns the node or client to select, by its position on the stage or else in the roster's order.
   func destination(in play: Play) -> NodeID {
     let current = play.selection?.node
-    if play.hasScreen, let current, let neighbor = play.workspace.neighbor(of: current, toward: move, in: play.context) {
+    if play.hasScreen, let current,
+      let neighbor = play.workspace.neighbor(of: current, toward: move, in: play.context)
+    {
       return neighbor
     }
     return NodeID((0..<play.roster.count).cycle(from: current?.index, by: move.step) ?? 0)
