@@ -1,3 +1,4 @@
+import Diagrams
 import Engine
 
 /// Consistent hashing: keys and nodes hash to positions on a ring, and a key belongs to the nodes that follow
@@ -16,7 +17,7 @@ struct HashRing: Sendable {
   }
 
   /// Sorted by position.
-  private let tokens: [Token]
+  let tokens: [Token]
 
   init(tokens: [Token]) {
     self.tokens = tokens.sorted { ($0.position, $0.node) < ($1.position, $1.node) }
@@ -58,5 +59,29 @@ struct HashRing: Sendable {
     for byte in text.utf8 { hash = (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
     var mixer = SplitMix64(state: hash)
     return mixer.next()
+  }
+}
+
+extension HashRing {
+  /// Returns a position as a fraction of a turn, from 0 to 1.
+  static func fraction(of position: UInt64) -> Double { Double(position) / 0x1p64 }
+
+  /// Returns the ring as a figure shows it. Each node's name goes on whichever of its virtual nodes comes
+  /// closest to spacing the names evenly.
+  ///
+  /// - Parameters:
+  ///   - order: The nodes in the order that their names should appear. Some may not be on the ring.
+  ///   - start: Where the first name should be, as a fraction of a turn.
+  func placement(labeling order: [NodeID], from start: Double = 0) -> RingFigure.Placement {
+    let all = tokens.map { RingFigure.Token($0.node, at: Self.fraction(of: $0.position)) }
+    let byNode = Dictionary(grouping: all, by: \.node)
+    let labeled = order.enumerated().compactMap { rank, node in
+      let target = start + Double(rank) / Double(order.count)
+      func distance(_ token: RingFigure.Token) -> Double {
+        abs((token.position - target).remainder(dividingBy: 1))
+      }
+      return byNode[node]?.min { distance($0) < distance($1) }
+    }
+    return .hashed(tokens: all, labeled: labeled)
   }
 }

@@ -1,3 +1,4 @@
+import Diagrams
 import Engine
 
 /// Mutual exclusion with a token: at most one station holds it, and only the holder may use the shared
@@ -147,5 +148,50 @@ struct TokenRing: System {
       waitingCalls = []
       io.setTimer(.pass, after: settings.holdTime)
     }
+  }
+}
+
+/// What the stage shows. A diagram only describes the state, and the views lay it out.
+extension TokenRing: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    let stations = run.replicas
+    let cards = run.roster.ids.map { id in
+      stations.first { $0.id == id }?.disk.map { card(of: id, disk: $0) } ?? Card(id)
+    }
+    var ring = RingFigure(
+      .cycle(stations.map(\.id)), members: cards.map { RingFigure.Member($0) },
+      inscription: [Caption("Token ring", state: .strong), "only the holder may", "use the resource"])
+    let holderCount = stations.count { $0.disk?.state == .holds }
+    ring.remark = holderCount > 1 ? Caption("The token was duplicated", state: .bad) : obstacle(in: run)
+    let passCount = max(0, (stations.compactMap(\.disk?.number).max() ?? 0) - 1)
+    let holders = Headline(
+      "\(holderCount)", holderCount == 1 ? "token holder" : "token holders", detail: "at most 1 is safe",
+      state: holderCount > 1 ? .bad : .normal)
+    return Diagram(headlines: [holders, Headline("\(passCount)", passCount == 1 ? "pass" : "passes")], ring)
+  }
+
+  private static func card(of id: NodeID, disk: Station.Disk) -> Card {
+    switch disk.state {
+    case .holds: Card(id, [Card.Line("◆ holds token \(disk.number)", or: "◆ token", state: .good)], state: .good)
+    case .passes: Card(id, [Card.Line("passing it on", state: .waiting)], state: .waiting)
+    case .waits: Card(id, [Card.Line("waiting its turn", state: .muted)])
+    }
+  }
+
+  /// Says what's keeping the token from moving on, if anything.
+  private static func obstacle(in run: Simulation<Self>) -> Caption? {
+    let active = run.replicas.filter { $0.disk?.state == .holds || $0.disk?.state == .passes }
+    if active.isEmpty, run.now > .zero { return Caption("The token is lost", state: .bad) }
+    for station in active {
+      let next = NodeID((station.id.index + 1) % run.roster.nodes.count)
+      let link = run.link(from: station.id, to: next)
+      let isBlocked = link.isCut || link.isPartitioned || run.condition(of: next) != .up
+      let stuck = "The token is stuck at \(run.roster.name(station.id))"
+      if run.condition(of: station.id) != .up { return Caption(stuck, state: .bad) }
+      if isBlocked, station.disk?.state == .passes {
+        return Caption("\(stuck), which can't reach \(run.roster.name(next))", or: stuck, state: .bad)
+      }
+    }
+    return nil
   }
 }

@@ -154,6 +154,19 @@ struct CardView {
   /// Whether the node is selected or in trouble.
   var standsOut: Bool { isSelected || state == .waiting || state == .bad }
 
+  /// What's wrong with the node, if anything, for a figure that draws it as a chip.
+  var fault: Caption? {
+    if node?.condition == .down { return Caption("crashed", or: "down", state: .bad) }
+    var caption = footnote
+    caption?.state = .waiting
+    return caption
+  }
+
+  /// What the box would say, for a figure that writes it next to the chip.
+  var captions: [Caption] {
+    (node?.condition == .down ? [] : [fault].compactMap { $0 }) + lines.map(\.caption)
+  }
+
   private var isSelected: Bool { options.selection == .node(card.node) }
   private var isDimmed: Bool { options.spotlight.dims(card.node) }
 

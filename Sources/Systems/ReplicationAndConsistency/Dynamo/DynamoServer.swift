@@ -74,7 +74,7 @@ extension Dynamo {
     let nodes: [NodeID]
     var settings: Dynamo
     private(set) var disk: Disk
-    private let ring: HashRing
+    let ring: HashRing
     private var pending: [PendingOperation] = []
     private var isRetryScheduled = false
 
@@ -88,6 +88,11 @@ extension Dynamo {
 
     /// Returns the cart's home replicas: the first N nodes that follow its key on the ring.
     func homes(of key: String) -> [NodeID] { Array(ring.nodes(after: key).prefix(settings.n)) }
+
+    /// The oldest request that this node is coordinating, and how close it is to a quorum.
+    var oldestQuorum: (call: CallID, responses: Int, needed: Int)? {
+      pending.first.map { ($0.call, $0.responses.count, $0.isWriting ? settings.w : settings.r) }
+    }
 
     static let fields: [NodeField<Server>] = [
       NodeField("cart", .text, "the items under the key cart") { node in

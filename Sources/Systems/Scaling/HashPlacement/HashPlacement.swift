@@ -133,72 +133,6 @@ struct HashPlacement: System {
   func reconfigure(_ node: inout Server) { node.settings = self }
 }
 
-/// The cluster membership as one server knows it. Two lists merge entry by entry. The higher version wins,
-/// and the higher weight breaks ties.
-struct MembershipList: Equatable, Sendable, Inspectable {
-  private struct Entry: Equatable, Sendable {
-    /// How many times the weight has been set.
-    var version = 0
-    var weight: Int
-  }
-
-  private var entries: [Entry]
-
-  fileprivate init(nodes: [NodeID], memberCount: Int) {
-    entries = nodes.map { Entry(weight: $0.index < memberCount ? 1 : 0) }
-  }
-
-  /// A server's weight, or 0 if it isn't a member.
-  fileprivate subscript(server: NodeID) -> Int {
-    get { entries[server.index].weight }
-    set { entries[server.index] = Entry(version: entries[server.index].version + 1, weight: newValue) }
-  }
-
-  fileprivate var servers: [NodeID] { entries.indices.filter { entries[$0].weight > 0 }.map(NodeID.init) }
-
-  /// The total number of changes, which is higher for a later list.
-  fileprivate var version: Int { entries.reduce(0) { $0 + $1.version } }
-
-  fileprivate func merged(with other: MembershipList) -> MembershipList {
-    var result = self
-    for (index, entry) in other.entries.enumerated() {
-      let localEntry = entries[index]
-      if (entry.version, entry.weight) > (localEntry.version, localEntry.weight) {
-        result.entries[index] = entry
-      }
-    }
-    return result
-  }
-
-  var fields: [Field] { [Field(name: "servers", value: .list(servers.map(Value.node)))] }
-}
-
-/// The owner of every key. Servers with the same membership list and settings compute the same map without
-/// having to communicate.
-private struct KeyMap: Sendable {
-  private let servers: [NodeID]
-  private let ring: HashRing?
-  /// The keys that each server owns, by node index.
-  private var keys: [KeySet]
-
-  init(membership: MembershipList, settings: HashPlacement) {
-    servers = membership.servers
-    let tokens = servers.flatMap { HashRing.tokens(of: $0, count: settings.virtualNodes * membership[$0]) }
-    ring = settings.placement == .ring ? HashRing(tokens: tokens) : nil
-    keys = Array(repeating: KeySet(), count: (servers.last?.index ?? 0) + 1)
-    for (key, position) in HashPlacement.keyPositions.enumerated() {
-      if let server = owner(at: position) { keys[server.index].insert(key) }
-    }
-  }
-
-  func owner(at position: UInt64) -> NodeID? {
-    if let ring { return ring.node(at: position) }
-    return servers.isEmpty ? nil : servers[Int(position % UInt64(servers.count))]
-  }
-
-  func keys(of server: NodeID) -> KeySet { server.index < keys.count ? keys[server.index] : KeySet() }
-}
-
 extension HashPlacement {
   /// A client's request to change the membership or to look up a key's owner.
   enum Request: ClientRequest {
@@ -268,7 +202,9 @@ extension HashPlacement {
     }
 
     private(set) var disk: Disk
-    private var keyMap: KeyMap
+    private(set) var keyMap: KeyMap
+    /// The members before the last change to the key map.
+    private(set) var previousMembers: [NodeID] = []
     /// The batch that's waiting for an ack, if any.
     private var unackedKeys: KeySet?
     /// The recipient of the last batch. Recipients take turns, so the search for the next recipient starts
@@ -415,6 +351,7 @@ extension HashPlacement {
     }
 
     private mutating func rebuildKeyMap() {
+      previousMembers = keyMap.servers
       keyMap = KeyMap(membership: disk.membership, settings: settings)
       receivedKeys = nodes.map { _ in KeySet() }
       // Forget the batch in flight. Under the new map, its keys may be sent back here, and a late ack for the
@@ -453,13 +390,13 @@ extension HashPlacement {
 
 extension Simulation<HashPlacement> {
   /// Every server, including those that are down.
-  fileprivate var servers: [HashPlacement.Server] {
+  var servers: [HashPlacement.Server] {
     setup.roster.nodes.indices.compactMap { latestProcess(at: NodeID($0)) }
   }
 
   /// The keys that have moved between each pair of servers since the last membership change. Servers that
   /// haven't learned of that change yet are skipped, because they've received nothing since.
-  fileprivate var keyTransfers: [(from: NodeID, to: NodeID, keys: KeySet)] {
+  var keyTransfers: [(from: NodeID, to: NodeID, keys: KeySet)] {
     let latestVersion = servers.map(\.disk.membership.version).max()
     return servers.filter { $0.disk.membership.version == latestVersion }.flatMap { server in
       server.receivedKeys.enumerated().filter { !$0.element.isEmpty }.map { (NodeID($0), server.id, $1) }

@@ -1,0 +1,160 @@
+import Engine
+
+/// Nodes on a circle, such as a hash ring with the arcs and the keys that each node owns.
+///
+/// Positions are fractions of a turn from 0 to 1, clockwise from the top.
+public struct RingFigure: Figure {
+  /// One of a node's positions on the ring.
+  public struct Token: Equatable, Sendable {
+    public let node: NodeID
+    public let position: Double
+
+    public init(_ node: NodeID, at position: Double) {
+      self.node = node
+      self.position = position
+    }
+  }
+
+  /// The rule that arranges the nodes.
+  public enum Placement: Equatable, Sendable {
+    /// Each token ends an arc that its node owns. `tokens` is sorted by position, and `labeled` has the one
+    /// token per node that bears its name.
+    case hashed(tokens: [Token], labeled: [Token])
+    /// The nodes are evenly spaced, and each sends messages only to its neighbors.
+    case cycle([NodeID])
+    /// There's no ring. A key belongs to the node whose index is the key's hash modulo the number of nodes.
+    /// `previous` is the list before the last change, or empty.
+    case modulo([NodeID], previous: [NodeID])
+
+    /// The nodes that have a place.
+    public var nodes: [NodeID] {
+      switch self {
+      case .hashed(_, let labeled): labeled.map(\.node)
+      case .cycle(let nodes), .modulo(let nodes, _): nodes
+      }
+    }
+  }
+
+  /// A stored key, and what the last rebalancing means for it.
+  public struct Key: Equatable, Sendable {
+    public enum Status: Sendable { case stays, mustMove, moved, lost }
+
+    public let position: Double
+    public let status: Status
+
+    public init(at position: Double, _ status: Status) {
+      self.position = position
+      self.status = status
+    }
+  }
+
+  /// The number of keys that a node stores, by their status.
+  public struct Share: Equatable, Sendable {
+    public let staying: Int
+    public let arrived: Int
+    public let leaving: Int
+
+    public init(staying: Int, arrived: Int, leaving: Int) {
+      self.staying = staying
+      self.arrived = arrived
+      self.leaving = leaving
+    }
+
+    public var total: Int { staying + arrived + leaving }
+  }
+
+  /// A node or a client.
+  public struct Member: Equatable, Sendable {
+    public var card: Card
+
+    /// What every node knows about this one, such as its rank on a preference list.
+    public var role: Caption?
+
+    public var share: Share?
+
+    /// The placement that this member believes in, if it isn't the figure's.
+    public var belief: Placement?
+
+    public init(_ card: Card, role: Caption? = nil, share: Share? = nil, belief: Placement? = nil) {
+      self.card = card
+      self.role = role
+      self.share = share
+      self.belief = belief
+    }
+  }
+
+  /// Data that one node still has to deliver to another.
+  public struct Handoff: Equatable, Sendable {
+    public let from: NodeID
+    public let to: NodeID
+    public let caption: Caption
+
+    public init(from: NodeID, to: NodeID, _ caption: Caption) {
+      self.from = from
+      self.to = to
+      self.caption = caption
+    }
+  }
+
+  public var placement: Placement
+  public var members: [Member]
+
+  /// A few short rows for the middle of the ring, starting with its name.
+  public var inscription: [Caption]
+
+  /// The heading of a table with a row for each member. Without one, the members' cards sit on the ring.
+  public var tableTitle: Caption?
+
+  /// The stored keys, sorted by position.
+  public var keys: [Key] = []
+
+  /// The one key that the figure follows.
+  public var namedKey: (name: String, position: Double)?
+
+  public var handoffs: [Handoff] = []
+
+  /// What's happening or going wrong.
+  public var remark: Caption?
+
+  public init(_ placement: Placement, members: [Member], inscription: [Caption]) {
+    self.placement = placement
+    self.members = members
+    self.inscription = inscription
+  }
+
+  public func seen(by viewpoint: NodeID) -> RingFigure {
+    var figure = self
+    figure.placement = members.first { $0.card.node == viewpoint }?.belief ?? placement
+    figure.members = members.map {
+      $0.card.node == viewpoint ? $0 : Member($0.card.seen(by: viewpoint), role: $0.role)
+    }
+    figure.keys = []
+    figure.handoffs = handoffs.filter { $0.from == viewpoint }
+    figure.remark = nil
+    return figure
+  }
+
+  public func sentences(in roster: Roster) -> [String] {
+    let facts = members.flatMap { member in
+      let name = roster.name(member.card.node)
+      return [
+        member.role.map { "\(name) is \($0.text)." },
+        member.share.map { "\(name) stores \($0.total) keys, and has to hand off \($0.leaving)." },
+        member.card.sentence(in: roster),
+      ]
+    }
+    return ([placementSentence(in: roster)] + facts + [remark.map { "\($0.text)." }]).compactMap { $0 }
+  }
+
+  private func placementSentence(in roster: Roster) -> String? {
+    func list(_ nodes: [NodeID]) -> String { nodes.map(roster.name).joined(separator: ", ") }
+    if placement.nodes.isEmpty { return nil }
+    switch placement {
+    case .hashed(let tokens, let labeled) where tokens.count > labeled.count:
+      return "The hash ring has \(tokens.count) virtual nodes, which belong to \(list(placement.nodes))."
+    case .hashed(let tokens, _): return "Clockwise, the hash ring has \(list(tokens.map(\.node)))."
+    case .cycle(let nodes): return "Clockwise, the ring has \(list(nodes))."
+    case .modulo(let nodes, _): return "A key's hash mod \(nodes.count) picks one of \(list(nodes))."
+    }
+  }
+}

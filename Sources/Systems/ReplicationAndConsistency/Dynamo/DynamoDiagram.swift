@@ -1,0 +1,140 @@
+import Diagrams
+import Engine
+
+extension Dynamo: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    guard let cart = FollowedCart(run) else { return Diagram() }
+    return Diagram(headlines: cart.headlines, cart.figure)
+  }
+}
+
+/// The one cart that the diagram follows, on every node.
+private struct FollowedCart {
+  /// How far back to look for each client's last request.
+  private static let recentOperationCount = 30
+
+  private let run: Simulation<Dynamo>
+  private let key: String
+  private let ring: HashRing
+  private let preferenceList: [NodeID]
+
+  /// The versions that nothing on any node has superseded.
+  private let siblings: [Dynamo.Version]
+
+  private let disks: [Dynamo.Server.Disk?]
+
+  init?(_ run: Simulation<Dynamo>) {
+    guard let server = run.latestProcess(at: NodeID(0)) else { return nil }
+    self.run = run
+    disks = run.replicas.map(\.disk)
+    let keys = disks.flatMap { $0?.carts.map(\.key) ?? [] }
+    let key = keys.contains("cart") ? "cart" : keys.min() ?? "cart"
+    self.key = key
+    ring = server.ring
+    preferenceList = ring.nodes(after: key)
+    siblings = disks.flatMap { $0?.versions(of: key) ?? [] }.withoutSuperseded
+  }
+
+  private var hints: [(holder: NodeID, home: NodeID)] {
+    disks.enumerated().flatMap { index, disk in
+      (disk?.handoffs ?? []).filter { $0.isHint && $0.key == key }.map { (NodeID(index), $0.home) }
+    }
+  }
+
+  var headlines: [Headline] {
+    let hintCount = hints.count
+    return [
+      Headline(
+        "\(siblings.count)", siblings.count == 1 ? "version of the cart" : "versions of the cart",
+        detail: siblings.count > 1 ? "concurrent siblings" : "", state: siblings.count > 1 ? .waiting : .normal),
+      Headline(
+        "\(hintCount)", hintCount == 1 ? "hinted handoff pending" : "hinted handoffs pending",
+        state: hintCount > 0 ? .waiting : .normal),
+    ]
+  }
+
+  var figure: RingFigure {
+    let system = run.system
+    let position = HashRing.fraction(of: HashRing.position(of: key))
+    let clients = run.roster.ids.filter(run.roster.isClient)
+    var figure = RingFigure(
+      ring.placement(labeling: preferenceList, from: position + 0.05),
+      members: preferenceList.enumerated().map(replica) + clients.map { RingFigure.Member(card(ofClient: $0)) },
+      inscription: [
+        Caption("Hash ring", state: .strong), "N=\(system.n) R=\(system.r) W=\(system.w)",
+        system.usesHandoff ? "sloppy quorum" : "strict quorum", "8 virtual nodes per server",
+      ])
+    figure.tableTitle = Caption("Preference list for \"\(key)\"", or: "Replicas")
+    figure.namedKey = (key, position)
+    figure.handoffs = hints.map {
+      RingFigure.Handoff(from: $0, to: $1, Caption("hint for \(run.roster.name($1))", or: "hint", state: .waiting))
+    }
+    figure.remark = missingQuorum ?? divergence
+    return figure
+  }
+
+  private func replica(rank: Int, node: NodeID) -> RingFigure.Member {
+    let isHome = rank < run.system.n
+    let versions = disks[node.index]?.versions(of: key) ?? []
+    var lines: [Card.Line] = []
+    if !versions.isEmpty {
+      let items = versions.map(\.itemsText).joined(separator: " | ")
+      let full = versions.map(\.description).joined(separator: " | ")
+      let isSplit = versions.count > 1
+      let count = versions[0].items.count
+      let brief = isSplit ? "\(versions.count) siblings" : count == 1 ? "1 item" : "\(count) items"
+      let shortest = items.count <= brief.count ? items : brief
+      lines.append(Card.Line(Caption(full, or: items, shortest, state: isSplit ? .waiting : .normal)))
+    } else if isHome {
+      lines.append(Card.Line("no cart yet", or: "empty", state: .muted))
+    }
+    let homes = hints.filter { $0.holder == node }.map { run.roster.name($0.home) }.joined(separator: ",")
+    if !homes.isEmpty { lines.append(Card.Line("hint for \(homes)", state: .waiting)) }
+    let role =
+      isHome
+      ? Caption("home node \(rank + 1) on the preference list", or: "home", state: .strong)
+      : run.system.usesHandoff
+        ? Caption("a fallback node", or: "fallback", state: .muted)
+        : Caption("not a home node", or: "not home", state: .muted)
+    return RingFigure.Member(Card(node, lines, state: .identity(node.index)), role: role)
+  }
+
+  /// Returns a card with the client's last request and its outcome.
+  private func card(ofClient client: NodeID) -> Card {
+    let recent = (0..<run.operationCount).suffix(Self.recentOperationCount).reversed()
+    guard let operation = recent.lazy.map(run.operation).first(where: { $0.client == client }) else {
+      return Card(client)
+    }
+    let request = operation.words.map(\.text).filter { $0 != key }.joined(separator: " ")
+    var outcome = operation.status.text
+    if case .list(let items)? = operation.output {
+      outcome = items.isEmpty ? "nothing" : items.map { "\($0)" }.joined(separator: "+")
+    }
+    let state: State = operation.isAcknowledged ? .good : operation.status == .pending ? .waiting : .bad
+    return Card(client, [Card.Line("\(request) → \(outcome)", or: operation.status.text, state: state)])
+  }
+
+  private var missingQuorum: Caption? {
+    for replica in run.replicas {
+      guard let quorum = replica.process?.oldestQuorum, quorum.call.number < run.operationCount,
+        run.now - run.operation(quorum.call.number).invoked > run.system.timeout * 4
+      else { continue }
+      let name = run.roster.name(replica.id)
+      let tally = "\(quorum.responses) of the \(quorum.needed) responses"
+      return Caption("No quorum: \(name) has only \(tally) it needs", or: "\(name) has no quorum", state: .bad)
+    }
+    return nil
+  }
+
+  private var divergence: Caption? {
+    if siblings.count > 1 {
+      let brief = "\(siblings.count) concurrent versions"
+      let cause = run.system.sendsContext ? "Concurrent writes" : "Writes without a context"
+      return Caption("\(cause) left siblings, which a read merges by union", or: brief, state: .waiting)
+    }
+    return hints.first.map {
+      let brief = "\(run.roster.name($0)) stands in for \(run.roster.name($1))"
+      return Caption("Sloppy quorum: \(brief) until it can hand off the cart", or: brief, state: .waiting)
+    }
+  }
+}

@@ -1,0 +1,187 @@
+import Diagrams
+import Engine
+
+extension HashPlacement: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    guard let rebalancing = Rebalancing(run) else { return Diagram() }
+    return Diagram(headlines: rebalancing.headlines, rebalancing.figure)
+  }
+}
+
+/// Where the keys are, compared with where the newest membership list says that they belong.
+private struct Rebalancing {
+  /// Every key with its position as a fraction of a turn, in ring order.
+  private static let ringOrder = HashPlacement.keyPositions.enumerated()
+    .map { (key: $0, position: HashRing.fraction(of: $1)) }.sorted { $0.position < $1.position }
+
+  private let run: Simulation<HashPlacement>
+  private let servers: [HashPlacement.Server]
+
+  /// A server with the newest membership list.
+  private let newest: HashPlacement.Server
+
+  private let transfers: [(from: NodeID, to: NodeID, keys: KeySet)]
+
+  /// The keys on each server's disk, by node index.
+  private let stored: [KeySet]
+
+  private var moved = KeySet()
+  private var misplaced = KeySet()
+  private var surviving = KeySet()
+
+  init?(_ run: Simulation<HashPlacement>) {
+    self.run = run
+    servers = run.servers
+    guard let newest = servers.max(by: { $0.disk.membership.version < $1.disk.membership.version }) else {
+      return nil
+    }
+    self.newest = newest
+    transfers = run.keyTransfers
+    stored = run.replicas.map { $0.disk?.keys ?? $0.process?.disk.keys ?? KeySet() }
+    for transfer in transfers { moved.formUnion(transfer.keys) }
+    for (index, keys) in stored.enumerated() {
+      surviving.formUnion(keys)
+      misplaced.formUnion(leavingKeys(of: NodeID(index)))
+    }
+    misplaced.subtract(moved)
+  }
+
+  private var keyCount: Int { HashPlacement.keyPositions.count }
+  private var members: [NodeID] { newest.keyMap.servers }
+  private var isModulo: Bool { newest.keyMap.ring == nil }
+
+  private func leavingKeys(of node: NodeID) -> KeySet {
+    var keys = stored[node.index]
+    keys.subtract(newest.keyMap.keys(of: node))
+    return keys
+  }
+
+  // MARK: Headlines
+
+  var headlines: [Headline] {
+    let count = moved.count + misplaced.count
+    let percent = (100 * count + keyCount / 2) / keyCount
+    let movement = Headline(
+      "\(percent)", unit: "%", misplaced.isEmpty ? "of keys moved" : "of keys must move",
+      detail: count == 0 ? "" : "\(count) of 1,000",
+      state: percent > 50 ? .bad : misplaced.isEmpty ? .normal : .waiting)
+    let fullest = stored.map(\.count).max() ?? 0
+    let fairShare = keyCount / max(1, members.count)
+    let load = Headline(
+      "\(fullest)", "keys on the fullest server", detail: "an even share is \(fairShare)",
+      state: 2 * fullest > 3 * fairShare ? .waiting : .normal)
+    return [movement, load]
+  }
+
+  // MARK: The figure
+
+  var figure: RingFigure {
+    let virtualNodes = run.system.virtualNodes
+    var figure = RingFigure(
+      placement(knownTo: newest), members: run.roster.ids.map(member),
+      inscription: [
+        Caption("Hash ring", state: .strong), "a key belongs to the", "next server clockwise",
+        Caption(
+          virtualNodes == 1 ? "" : "\(virtualNodes) virtual nodes per server",
+          or: virtualNodes == 1 ? "" : "\(virtualNodes) vnodes each"),
+      ])
+    figure.tableTitle = Caption("Keys per server", or: "Keys")
+    figure.keys = Self.ringOrder.map { RingFigure.Key(at: $1, status(of: $0)) }
+    let handoffs = handoffs
+    // With virtual nodes, nearly every pair of servers has a handoff, and the lines would hide the ring.
+    figure.handoffs = handoffs.count <= 2 ? handoffs : []
+    figure.remark = problem(with: handoffs) ?? progress
+    return figure
+  }
+
+  private func placement(knownTo server: HashPlacement.Server) -> RingFigure.Placement {
+    server.keyMap.ring?.placement(labeling: server.nodes, from: 0.06)
+      ?? .modulo(server.keyMap.servers, previous: server.previousMembers)
+  }
+
+  private func status(of key: Int) -> RingFigure.Key.Status {
+    if misplaced.contains(key) { return .mustMove }
+    if moved.contains(key) { return .moved }
+    // Without confirmations, a batch in flight is on no disk, but it isn't lost yet.
+    return surviving.contains(key) ? .stays : run.hasInFlightMessages ? .mustMove : .lost
+  }
+
+  private func member(_ id: NodeID) -> RingFigure.Member {
+    guard let server = servers.first(where: { $0.id == id }) else {
+      // A client doesn't know the membership.
+      return RingFigure.Member(Card(id), belief: .hashed(tokens: [], labeled: evenlySpacedServers))
+    }
+    let isCurrent = server.disk.membership == newest.disk.membership
+    let keys = stored[id.index]
+    let leaving = keys.count - keys.intersection(server.keyMap.keys(of: id)).count
+    let arrived = min(keys.count - leaving, keys.intersection(moved).count)
+    let share = RingFigure.Share(staying: keys.count - leaving - arrived, arrived: arrived, leaving: leaving)
+    let gain = transfers.reduce(0) { $0 + ($1.to == id ? $1.keys.count : $1.from == id ? -$1.keys.count : 0) }
+    let change = gain > 0 ? "+\(gain)" : "−\(-gain)"
+    let lines = gain == 0 ? [] : [Card.Line("\(change) keys", or: change, state: .muted)]
+    return RingFigure.Member(
+      Card(id, lines, state: .identity(id.index)),
+      share: members.contains(id) || !keys.isEmpty || gain != 0 ? share : nil,
+      belief: isCurrent ? nil : placement(knownTo: server))
+  }
+
+  private var evenlySpacedServers: [RingFigure.Token] {
+    servers.map { RingFigure.Token($0.id, at: Double($0.id.index) / Double(servers.count)) }
+  }
+
+  private var handoffs: [RingFigure.Handoff] {
+    guard !misplaced.isEmpty else { return [] }
+    return servers.flatMap { server -> [RingFigure.Handoff] in
+      let leaving = leavingKeys(of: server.id)
+      return (leaving.isEmpty ? [] : members).compactMap { owner in
+        let count = leaving.intersection(newest.keyMap.keys(of: owner)).count
+        let caption = Caption("\(count) keys → \(run.roster.name(owner))", state: .waiting)
+        return count == 0 ? nil : RingFigure.Handoff(from: server.id, to: owner, caption)
+      }
+    }
+  }
+
+  // MARK: Remarks
+
+  private func problem(with handoffs: [RingFigure.Handoff]) -> Caption? {
+    let lostCount = keyCount - surviving.count
+    if lostCount > 0, !run.hasInFlightMessages { return Caption("\(lostCount) keys are lost", state: .bad) }
+    let downCount = servers.filter { run.condition(of: $0.id) != .up }.reduce(into: KeySet()) {
+      $0.formUnion(stored[$1.id.index])
+    }.count
+    if downCount > 0 {
+      let text = "\(downCount) keys are unavailable"
+      return Caption("\(text), because no other server has a copy", or: text, state: .bad)
+    }
+    let blocked = handoffs.first {
+      let link = run.link(from: $0.from, to: $0.to)
+      return link.isCut || link.isPartitioned || run.condition(of: $0.to) != .up
+    }
+    return blocked.map {
+      Caption("\(run.roster.name($0.from)) can't hand its keys to \(run.roster.name($0.to))", state: .bad)
+    }
+  }
+
+  private var progress: Caption? {
+    let count = moved.count + misplaced.count
+    let previous = newest.previousMembers
+    let verb = misplaced.isEmpty ? "moved" : "must move"
+    let brief = "\(count) keys \(verb)"
+    guard count > 0 else { return nil }
+    if isModulo, !previous.isEmpty, previous.count != members.count {
+      let cause = "Going from mod \(previous.count) to mod \(members.count) changes most remainders"
+      return Caption("\(cause): \(brief)", or: brief, state: .bad)
+    }
+    let state: State = misplaced.isEmpty ? .normal : .waiting
+    if let joined = members.first(where: { !previous.contains($0) }), !previous.isEmpty {
+      let name = run.roster.name(joined)
+      return Caption("\(name) joined, and \(brief) to it. The other keys stay put", or: brief, state: state)
+    }
+    guard let left = previous.first(where: { !members.contains($0) }) else {
+      return Caption("Rebalancing: \(brief)", or: brief, state: state)
+    }
+    let heirs = transfers.filter { $0.from == left }.map { run.roster.name($0.to) }
+    let destination = heirs.count == 1 && run.system.virtualNodes == 1 ? ", all to its successor \(heirs[0])" : ""
+    return Caption("\(run.roster.name(left)) left, and \(brief)\(destination)", or: brief, state: state)
+  }
+}

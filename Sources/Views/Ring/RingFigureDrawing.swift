@@ -1,0 +1,66 @@
+import Diagrams
+import Engine
+import TUI
+
+extension RingFigure: DrawableFigure {
+  func minimumSize(in scene: Scene) -> Size { Size(38, 11) }
+
+  func draw(on board: inout Board, in rect: Rect) {
+    if case .modulo(let nodes, let previous) = placement {
+      BucketsView(figure: self, nodes: nodes, previous: previous).draw(on: &board, in: rect)
+      return
+    }
+    guard let tableTitle else {
+      RingView(self, in: drawRemark(on: &board, below: rect)).draw(on: &board)
+      return
+    }
+    let isNarrow = rect.width < 60
+    let body = isNarrow ? drawRemark(on: &board, below: rect) : rect
+    // The ring gets a margin on each side for the names that stick out of it.
+    let leastTableWidth = isNarrow ? 12 : members.contains { $0.role != nil } ? 37 : 31
+    let ringWidth = min(2 * body.height + 18, body.width - leastTableWidth - 1)
+    let tableWidth = min(56, body.width - ringWidth - 1)
+    let margin = (body.width - ringWidth - tableWidth - 1) / 2
+    let (ring, rest) = body.split(left: margin).1.split(left: ringWidth)
+    let table = Rect(x: rest.x + 1, y: rest.y, width: tableWidth, height: rest.height)
+    RingView(self, in: ring).draw(on: &board)
+    RingTable(figure: self, title: tableTitle, remark: isNarrow ? nil : remark).draw(on: &board, in: table)
+  }
+
+  /// Writes the remark in the last row of `rect`, and returns the rows above it.
+  func drawRemark(on board: inout Board, below rect: Rect) -> Rect {
+    let (rest, row) = rect.split(bottom: 1)
+    if let remark, let text = remark.wording(fitting: row.width) {
+      board.write(text, remark.state, at: row.middle, .center)
+    }
+    return rest
+  }
+}
+
+extension RingFigure.Key.Status {
+  /// The mark that stands for some keys.
+  var mark: String {
+    switch self {
+    case .stays: "•"
+    case .mustMove: "○"
+    case .moved: "●"
+    case .lost: "×"
+    }
+  }
+
+  var state: State {
+    switch self {
+    case .stays: .muted
+    case .mustMove: .waiting
+    case .moved: .strong
+    case .lost: .bad
+    }
+  }
+
+  /// Returns a legend for the statuses that occur, in which one mark stands for `scale` keys.
+  static func legend(of statuses: [Self], scale: Int, theme: Theme) -> [Span] {
+    let meanings: [(Self, String)] = [(.mustMove, "must move"), (.moved, "moved"), (.lost, "lost")]
+    return [Span("\(stays.mark) = \(scale) keys", theme.style(Role.muted))]
+      + meanings.filter { statuses.contains($0.0) }.map { Span("  \($0.mark) \($1)", theme.style($0.state)) }
+  }
+}

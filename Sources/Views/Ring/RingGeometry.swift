@@ -1,0 +1,48 @@
+import TUI
+
+/// The largest circle that fits in an area. Lengths are in braille dots, which are about square, and
+/// positions are fractions of a turn, clockwise from the top.
+struct RingGeometry {
+  let radius: Double
+  private let center: Point
+
+  init(in rect: Rect) {
+    radius = Double(max(1, min(rect.height * 2, rect.width) - 3))
+    center = Point(rect.x * 2 + rect.width, rect.y * 4 + rect.height * 2)
+  }
+
+  var centerCell: Point { Point(center.x / 2, center.y / 4) }
+
+  /// The number of dots around the circle.
+  var circumference: Int { Int(2 * .pi * radius) }
+
+  /// Returns the dot at a position, `offset` dots outside the circle.
+  func dot(at position: Double, offset: Double = 0) -> Point {
+    let x = (radius + offset) * Self.sine(turns: position)
+    let y = (radius + offset) * Self.sine(turns: position + 0.25)
+    return Point(center.x + Int(x.rounded(.down)), center.y + Int((-y).rounded(.down)))
+  }
+
+  func cell(at position: Double, offset: Double = 0) -> Point {
+    let dot = dot(at: position, offset: offset)
+    return Point(dot.x / 2, dot.y / 4)
+  }
+
+  /// Returns the cells along the circle between two positions, of which `end` is the greater.
+  func cells(from start: Double, to end: Double) -> [Point] {
+    var cells: [Point] = []
+    for position in stride(from: start, to: end, by: 1 / Double(circumference)) {
+      let cell = cell(at: position)
+      if cell != cells.last { cells.append(cell) }
+    }
+    return cells
+  }
+
+  /// Bhaskara's approximation, which is within 0.2% and spares the views a math library.
+  private static func sine(turns: Double) -> Double {
+    let halfTurns = 2 * (turns - turns.rounded(.down))
+    let fraction = halfTurns < 1 ? halfTurns : halfTurns - 1
+    let product = fraction * (1 - fraction)
+    return (halfTurns < 1 ? 16 : -16) * product / (5 - 4 * product)
+  }
+}

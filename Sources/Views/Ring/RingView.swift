@@ -1,0 +1,224 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Draws the circle of a ring figure, with its arcs, keys and nodes.
+struct RingView {
+  private let figure: RingFigure
+  private let area: Rect
+  private let circle: RingGeometry
+
+  /// The tokens that own arcs, sorted by position.
+  private var tokens: [RingFigure.Token] = []
+
+  /// Where each node on the ring is drawn.
+  private var labeled: [RingFigure.Token] = []
+
+  private var isCycle = false
+
+  init(_ figure: RingFigure, in area: Rect) {
+    self.figure = figure
+    self.area = area
+    // A large ring can spare rows for the labels above and below it.
+    let margin = area.height >= 24 ? 2 : area.height >= 15 || figure.tableTitle == nil ? 1 : 0
+    circle = RingGeometry(
+      in: Rect(x: area.x + 1, y: area.y + margin, width: area.width - 2, height: area.height - margin * 3 / 2))
+    if case .hashed(let tokens, let labeled) = figure.placement {
+      self.tokens = tokens
+      self.labeled = labeled
+    } else {
+      let nodes = figure.placement.nodes
+      labeled = nodes.enumerated().map { RingFigure.Token($1, at: Double($0) / Double(nodes.count)) }
+      isCycle = true
+    }
+  }
+
+  func draw(on board: inout Board) {
+    guard !area.isEmpty else { return }
+    drawArcs(on: &board)
+    drawKeys(on: &board)
+    for token in labeled { drawNode(at: token, on: &board) }
+    drawNamedKey(on: &board)
+    drawClients(on: &board)
+    if isCycle { routeAlongCircle(on: &board) } else { routeAcrossCircle(on: &board) }
+    board.wallOffSides(in: area)
+    let top = circle.cell(at: 0)
+    if !isCycle { write("hash 0 →", ifBlankAt: Point(top.x + 3, top.y - 1), on: &board) }
+    if board.scene.sides.count < 2 { drawInscription(on: &board) }
+  }
+
+  // MARK: Arcs and keys
+
+  /// Draws each arc in its owner's color, and thicker where keys are changing hands.
+  private func drawArcs(on board: inout Board) {
+    let theme = board.theme
+    let width = isCycle ? 1 : circle.radius < 28 ? 2 : 3
+    // If each node has few tokens, a gap after each one shows where the arcs end without relying on color.
+    let gap = tokens.count * 6 < circle.circumference ? 1.5 / Double(circle.circumference) : 0
+    var dots = DotCanvas(area, glyphs: .braille)
+    var cells: [(point: Point, style: Style, isThick: Bool)] = []
+    var token = 0
+    var key = 0
+    for position in stride(from: 0, to: 1, by: 0.7 / Double(circle.circumference)) {
+      while token < tokens.count, tokens[token].position < position { token += 1 }
+      while key < figure.keys.count - 1, figure.keys[key].position < position { key += 1 }
+      if token > 0, position - tokens[token - 1].position < gap { continue }
+      let isThick = !figure.keys.isEmpty && figure.keys[key].status != .stays
+      let style = theme.style(tokens.isEmpty ? .muted : .identity(tokens[token % tokens.count].node.index))
+      for layer in isThick ? -1..<width + 1 : 0..<width {
+        let dot = circle.dot(at: position, offset: 1 - Double(layer))
+        dots.plot(dot)
+        if theme.glyphs == .braille || layer == 0 {
+          cells.append((Point(dot.x / 2, dot.y / 4), style, isThick))
+        }
+      }
+    }
+    if theme.glyphs == .braille { dots.draw(on: &board.canvas, style: .plain) }
+    for cell in cells where area.contains(cell.point) {
+      let scalar = theme.glyphs == .braille ? board.canvas[cell.point].scalar : cell.isThick ? "█" : "▪"
+      board.canvas[cell.point] = Cell(scalar, cell.style)
+    }
+  }
+
+  /// Draws an even sample of the keys just inside the circle.
+  private func drawKeys(on board: inout Board) {
+    let scale = figure.keysPerMark(in: area)
+    let sample = stride(from: scale / 2, to: figure.keys.count, by: scale).map { figure.keys[$0] }
+    for key in sample.filter({ $0.status == .stays }) + sample.filter({ $0.status != .stays }) {
+      let cell = circle.cell(at: key.position, offset: circle.radius < 28 ? -5 : -7)
+      board.canvas.write(key.status.mark, at: cell, style: board.theme.style(key.status.state))
+    }
+  }
+
+  private func drawNamedKey(on board: inout Board) {
+    guard let key = figure.namedKey else { return }
+    let cell = circle.cell(at: key.position, offset: -5)
+    let text = cell.x > circle.centerCell.x ? "\(key.name) ◆" : "◆ \(key.name)"
+    let point = Point(cell.x + (cell.x > circle.centerCell.x ? -1 : 1) * (text.columns / 2), cell.y)
+    guard let spot = board.freeArea(Size(text.columns, 1), near: point, in: area) else { return }
+    board.write(text, .strong, at: Point(spot.x, spot.y))
+  }
+
+  private func drawInscription(on board: inout Board) {
+    let width = Int(circle.radius) - (figure.keys.isEmpty ? 3 : 7)
+    let rows = figure.inscription.compactMap { caption in
+      caption.wording(fitting: width).map { Caption($0, state: caption.state) }
+    }
+    for (index, row) in rows.enumerated() {
+      write(
+        row, ifBlankAt: Point(circle.centerCell.x, circle.centerCell.y - rows.count / 2 + index), on: &board)
+    }
+  }
+
+  /// Writes an optional label centered on `point`.
+  private func write(_ caption: Caption, ifBlankAt point: Point, on board: inout Board) {
+    let spot = Rect(x: point.x - caption.text.columns / 2, y: point.y, width: caption.text.columns, height: 1)
+    guard spot.intersection(area) == spot, board.isBlank(spot) else { return }
+    board.write(caption.text, caption.state == .normal ? .muted : caption.state, at: Point(spot.x, spot.y))
+  }
+
+  // MARK: Nodes
+
+  private func drawNode(at token: RingFigure.Token, on board: inout Board) {
+    guard let member = figure.members.first(where: { $0.card.node == token.node }) else { return }
+    let view = CardView(member.card, on: board)
+    let point = circle.cell(at: token.position)
+    if figure.tableTitle == nil, circle.circumference >= 36 * labeled.count, area.width >= 44 {
+      let rows = area.height >= 16 ? 2 : 1
+      let size = Size(max(20, view.width(rows: rows, isCompact: true)), rows + 2)
+      if let spot = board.freeArea(size, near: point, in: area) { return view.draw(on: &board, in: spot) }
+    }
+    // A node that's crowded by its neighbor steps off the circle, so that it keeps its true angle.
+    let spots = [0, 4, 7, -4, -7].map { offset in
+      let cell = circle.cell(at: token.position, offset: offset)
+      return Rect(x: cell.x - view.chipWidth / 2, y: cell.y, width: view.chipWidth, height: 1)
+    }
+    let spot =
+      spots.first { $0.intersection(area) == $0 && board.isFree($0) }
+      ?? board.freeArea(Size(view.chipWidth, 1), near: point, in: area) ?? spots[0]
+    view.drawChip(on: &board, at: Point(spot.x, spot.y))
+  }
+
+  /// Puts each client outside the ring, next to the node that it talks to.
+  private func drawClients(on board: inout Board) {
+    let roster = board.scene.roster
+    for member in figure.members {
+      guard let client = roster.client(member.card.node) else { continue }
+      let server = roster.id(named: client.nearestNode)
+      let position = labeled.first { $0.node == server }?.position ?? 0.875
+      let serverArea = server.flatMap { board.map.places[$0]?.first }
+      let view = CardView(member.card, on: board)
+      let size = Size(view.chipWidth, 1)
+      let point = circle.cell(at: position, offset: 18)
+      let spot =
+        board.freeArea(size, near: point, in: area) { spot in
+          let surroundings = Rect(x: spot.x - 4, y: spot.y - 1, width: spot.width + 8, height: 3)
+          return board.isBlank(spot) && serverArea?.intersection(surroundings).isEmpty != false
+            && isOutside(spot.middle)
+        } ?? board.freeArea(size, near: point, in: area)
+      guard let spot else { continue }
+      view.drawChip(on: &board, at: Point(spot.x, spot.y))
+      for token in labeled {
+        guard let end = board.map.places[token.node]?.first?.middle else { continue }
+        let bow = Bow(start: spot.middle, end: end, control: spot.middle)
+        if token.node == server { bow.draw(on: &board, style: board.theme.style(Role.wire)) }
+        let cells = bow.cells.filter(board.isFree)
+        board.route(from: member.card.node, to: token.node, along: cells, isDrawn: token.node == server)
+      }
+    }
+  }
+
+  private func isOutside(_ cell: Point) -> Bool {
+    let dx = Double(2 * (cell.x - circle.centerCell.x))
+    let dy = Double(4 * (cell.y - circle.centerCell.y))
+    return dx * dx + dy * dy > circle.radius * circle.radius
+  }
+
+  // MARK: Links
+
+  /// Sends messages around the circle, and marks its direction with arrowheads.
+  private func routeAlongCircle(on board: inout Board) {
+    for (index, token) in labeled.enumerated() where labeled.count > 1 {
+      let span = 1 / Double(labeled.count)
+      let cells = circle.cells(from: token.position, to: token.position + span).filter(board.isFree)
+      board.route(from: token.node, to: labeled[(index + 1) % labeled.count].node, along: cells)
+      guard cells.count > 3 else { continue }
+      let quadrant = Int((token.position + span / 2) * 4 + 0.5) % 4
+      board.canvas.write(
+        ["►", "▼", "◄", "▲"][quadrant], at: cells[cells.count / 2], style: board.theme.style(Role.muted))
+    }
+  }
+
+  /// Sends messages through the inside of the circle. Only handoffs and faulty links get a line.
+  private func routeAcrossCircle(on board: inout Board) {
+    let center = circle.centerCell
+    var labels: [(caption: Caption, cell: Point)] = []
+    for (index, first) in labeled.enumerated() {
+      for second in labeled[(index + 1)...] {
+        guard let start = board.map.places[first.node]?.first?.middle,
+          let end = board.map.places[second.node]?.first?.middle
+        else { continue }
+        let control = Point((start.x + end.x + 2 * center.x) / 4, (start.y + end.y + 2 * center.y) / 4)
+        let bow = Bow(start: start, end: end, control: control)
+        let cells = bow.cells.filter(board.isFree)
+        let link = Direction(first.node, second.node)
+        let handoff = figure.handoffs.first { [link, link.reversed].contains(Direction($0.from, $0.to)) }
+        let isFaulty = [link, link.reversed].contains { board.scene.links[$0]?.isCut == true }
+        let isDrawn = handoff != nil || isFaulty
+        if isDrawn { bow.draw(on: &board, style: board.theme.style(isFaulty ? Role.bad : .waiting)) }
+        board.route(from: first.node, to: second.node, along: cells, isDrawn: isDrawn)
+        if let handoff, !cells.isEmpty { labels.append((handoff.caption, cells[cells.count / 2])) }
+      }
+    }
+    for label in labels {
+      board.annotate(label.caption, near: Rect(x: label.cell.x, y: label.cell.y, width: 1, height: 1))
+    }
+  }
+}
+
+extension RingFigure {
+  /// Returns how many keys one mark stands for on a ring in an area of this height.
+  func keysPerMark(in area: Rect) -> Int {
+    [1, 2, 5, 10, 20, 25, 50].first { keys.count <= $0 * 3 * area.height } ?? 100
+  }
+}
