@@ -99,7 +99,7 @@ public struct RingFigure: Figure {
   public var placement: Placement
   public var members: [Member]
 
-  /// A few short rows for the middle of the ring, starting with its name.
+  /// A few phrases for the middle of the ring, starting with its name.
   public var inscription: [Caption]
 
   /// The heading of a table with a row for each member. Without one, the members' cards sit on the ring.

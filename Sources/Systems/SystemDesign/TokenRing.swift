@@ -160,7 +160,7 @@ extension TokenRing: Illustrated {
     }
     var ring = RingFigure(
       .cycle(stations.map(\.id)), members: cards.map { RingFigure.Member($0) },
-      inscription: [Caption("Token ring", state: .strong), "only the holder may", "use the resource"])
+      inscription: [Caption("Token ring", state: .strong), "only the holder may use the resource"])
     let holderCount = stations.count { $0.disk?.state == .holds }
     ring.remark = holderCount > 1 ? Caption("The token was duplicated", state: .bad) : obstacle(in: run)
     let passCount = max(0, (stations.compactMap(\.disk?.number).max() ?? 0) - 1)
@@ -172,7 +172,8 @@ extension TokenRing: Illustrated {
 
   private static func card(of id: NodeID, disk: Station.Disk) -> Card {
     switch disk.state {
-    case .holds: Card(id, [Card.Line("◆ holds token \(disk.number)", or: "◆ token", state: .good)], state: .good)
+    case .holds:
+      Card(id, [Card.Line("◆ holds token \(disk.number)", or: "◆ token", state: .good)], state: .good)
     case .passes: Card(id, [Card.Line("passing it on", state: .waiting)], state: .waiting)
     case .waits: Card(id, [Card.Line("waiting its turn", state: .muted)])
     }

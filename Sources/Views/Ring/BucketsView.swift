@@ -16,7 +16,7 @@ struct BucketsView {
   func draw(on board: inout Board, in rect: Rect) {
     let roster = board.scene.roster
     let servers = figure.members.filter { !roster.isClient($0.card.node) }
-    let height = min(rect.height, 28)
+    let height = min(rect.height, 22)
     let width = min(rect.width, max(110, 4 * servers.count))
     let area = Rect(
       x: rect.x + (rect.width - width) / 2, y: rect.y + (rect.height - height) / 2, width: width,
@@ -26,9 +26,8 @@ struct BucketsView {
     guard buckets.height >= 3, !servers.isEmpty else { return }
     drawRemainders(on: &board, in: table)
     let pitch = buckets.width / servers.count
-    let inside = Size(max(1, pitch - 4), max(1, buckets.height - 3))
     let fullest = max(figure.keys.count * 3 / 10, servers.compactMap(\.share?.total).max() ?? 0)
-    let capacity = (inside.width + 1) / 2 * inside.height
+    let capacity = max(1, (pitch - 4) / 2) * max(1, buckets.height - 4)
     let scale = [1, 2, 5, 10, 20, 25, 50, 100].first { fullest <= $0 * capacity } ?? 250
     for (index, server) in servers.enumerated() {
       let bucket = Rect(x: buckets.x + index * pitch, y: buckets.y, width: pitch, height: buckets.height)
@@ -39,7 +38,7 @@ struct BucketsView {
       x = CardView(client.card, on: board).drawChip(on: &board, at: Point(x, footer.y)).maxX + 1
     }
     let legend = Status.legend(of: figure.keys.map(\.status), scale: scale, theme: board.theme)
-    if pitch >= 5, legend.columns <= footer.maxX - x {
+    if pitch >= 6, legend.columns <= footer.maxX - x {
       board.write(legend, at: Point(footer.maxX - 1, footer.y), .right)
     }
     route(on: &board, along: buckets.maxY - 1)
@@ -75,7 +74,8 @@ struct BucketsView {
     }
     let rule = "mod \(nodes.count)"
     write(Caption(hasChanged ? "now: \(rule)" : "hash \(rule)", or: rule), row: hasChanged ? 2 : 1) {
-      owner(of: $0, among: nodes, isLit: hasChanged && previous[$0 % previous.count] != nodes[$0 % nodes.count])
+      owner(
+        of: $0, among: nodes, isLit: hasChanged && previous[$0 % previous.count] != nodes[$0 % nodes.count])
     }
   }
 
@@ -83,25 +83,27 @@ struct BucketsView {
   private func drawBucket(of server: RingFigure.Member, scale: Int, on board: inout Board, in rect: Rect) {
     let floor = rect.maxY - 3
     let view = CardView(server.card, on: board)
-    if rect.width >= 5 {
-      let right = rect.maxX - 2
-      let top = min(floor, rect.y + (rect.height > 8 ? 1 : 0))
+    let columns = (rect.width - 4) / 2
+    let right = columns > 0 ? rect.x + 2 + 2 * columns : rect.maxX - 1
+    let middle = (rect.x + right) / 2
+    if columns > 0 {
+      let top = rect.y
       board.wire(through: [Point(rect.x, top), Point(rect.x, floor), Point(right, floor), Point(right, top)])
       let share = server.share ?? RingFigure.Share(staying: 0, arrived: 0, leaving: 0)
       let counts: [(Status, Int)] = [
         (.stays, share.staying), (.moved, share.arrived), (.mustMove, share.leaving),
       ]
       let marks = counts.flatMap { Array(repeating: $0, count: ($1 + scale / 2) / scale) }
-      let columns = (rect.width - 3) / 2
-      for (index, mark) in marks.prefix(columns * (floor - rect.y)).enumerated() {
+      for (index, mark) in marks.prefix(columns * max(0, floor - rect.y - 1)).enumerated() {
         let cell = Point(rect.x + 2 + index % columns * 2, floor - 1 - index / columns)
         board.canvas.write(mark.mark, at: cell, style: board.theme.style(mark.state))
       }
     }
-    let middle = rect.x + (rect.width - 1) / 2
-    let chip = view.drawChip(on: &board, at: Point(middle, floor), .center)
-    if let total = server.share?.total, chip.maxX + 5 <= rect.maxX - 2 {
-      board.write(" \(total) ", .normal, at: Point(chip.maxX, floor))
+    view.drawChip(on: &board, at: Point(middle, floor), .center)
+    if let total = server.share?.total, floor > rect.y,
+      let text = Caption("\(total) keys", or: "\(total)").wording(fitting: right - rect.x - 1)
+    {
+      board.write(text, .normal, at: Point(middle, rect.y), .center)
     }
     let remainder = nodes.firstIndex(of: server.card.node).map {
       Caption("hash mod \(nodes.count) = \($0)", or: "mod \(nodes.count) = \($0)", "= \($0)", state: .muted)

@@ -22,10 +22,11 @@ struct RingView {
     // A large ring can spare rows for the labels above and below it.
     let margin = area.height >= 24 ? 2 : area.height >= 15 || figure.tableTitle == nil ? 1 : 0
     circle = RingGeometry(
-      in: Rect(x: area.x + 1, y: area.y + margin, width: area.width - 2, height: area.height - margin * 3 / 2))
+      in: Rect(x: area.x + 1, y: area.y + margin, width: area.width - 2, height: area.height - margin * 3 / 2)
+    )
     if case .hashed(let tokens, let labeled) = figure.placement {
       self.tokens = tokens
-      self.labeled = labeled
+      self.labeled = Self.spread(labeled, gap: 7.5 / Double(circle.circumference))
     } else {
       let nodes = figure.placement.nodes
       labeled = nodes.enumerated().map { RingFigure.Token($1, at: Double($0) / Double(nodes.count)) }
@@ -100,21 +101,30 @@ struct RingView {
   }
 
   private func drawInscription(on board: inout Board) {
-    let width = Int(circle.radius) - (figure.keys.isEmpty ? 3 : 7)
-    let rows = figure.inscription.compactMap { caption in
-      caption.wording(fitting: width).map { Caption($0, state: caption.state) }
+    let width = Int(circle.radius) - (figure.keys.isEmpty ? 5 : 11)
+    var rows: [Caption] = []
+    for caption in figure.inscription where width >= 9 {
+      let lines = TextFlow(caption.wording(fitting: width) ?? caption.shortText, width: width).lines
+      guard rows.count + lines.count <= Int(circle.radius) / 6 else { continue }
+      rows += lines.map { Caption($0.text, state: caption.state) }
     }
-    for (index, row) in rows.enumerated() {
-      write(
-        row, ifBlankAt: Point(circle.centerCell.x, circle.centerCell.y - rows.count / 2 + index), on: &board)
+    let top = circle.centerCell.y - rows.count / 2
+    let block = rows.enumerated().map { spot(for: $1, at: Point(circle.centerCell.x, top + $0)) }
+    // Half a sentence would be worse than none.
+    for (row, spot) in zip(rows, block).prefix(block.allSatisfy(board.isBlank) ? rows.count : 1) {
+      write(row, ifBlankAt: spot.middle, on: &board)
     }
   }
 
   /// Writes an optional label centered on `point`.
   private func write(_ caption: Caption, ifBlankAt point: Point, on board: inout Board) {
-    let spot = Rect(x: point.x - caption.text.columns / 2, y: point.y, width: caption.text.columns, height: 1)
+    let spot = spot(for: caption, at: point)
     guard spot.intersection(area) == spot, board.isBlank(spot) else { return }
     board.write(caption.text, caption.state == .normal ? .muted : caption.state, at: Point(spot.x, spot.y))
+  }
+
+  private func spot(for caption: Caption, at point: Point) -> Rect {
+    Rect(x: point.x - caption.text.columns / 2, y: point.y, width: caption.text.columns, height: 1)
   }
 
   // MARK: Nodes
@@ -124,19 +134,28 @@ struct RingView {
     let view = CardView(member.card, on: board)
     let point = circle.cell(at: token.position)
     if figure.tableTitle == nil, circle.circumference >= 36 * labeled.count, area.width >= 44 {
-      let rows = area.height >= 16 ? 2 : 1
-      let size = Size(max(20, view.width(rows: rows, isCompact: true)), rows + 2)
+      let size = Size(max(20, view.width(rows: 1, isCompact: true)), 3)
       if let spot = board.freeArea(size, near: point, in: area) { return view.draw(on: &board, in: spot) }
     }
-    // A node that's crowded by its neighbor steps off the circle, so that it keeps its true angle.
-    let spots = [0, 4, 7, -4, -7].map { offset in
-      let cell = circle.cell(at: token.position, offset: offset)
-      return Rect(x: cell.x - view.chipWidth / 2, y: cell.y, width: view.chipWidth, height: 1)
+    let spot = board.freeArea(Size(view.chipWidth, 1), near: point, in: area)
+    view.drawChip(on: &board, at: spot.map { Point($0.x, $0.y) } ?? point)
+  }
+
+  /// Moves names that would collide apart along the circle, keeping their order.
+  private static func spread(_ tokens: [RingFigure.Token], gap: Double) -> [RingFigure.Token] {
+    let sorted = tokens.sorted { $0.position < $1.position }
+    let gap = min(gap, 1 / Double(max(1, sorted.count)))
+    var positions = sorted.map(\.position)
+    for _ in 0..<2 * sorted.count {
+      for index in positions.indices {
+        let next = (index + 1) % positions.count
+        let shortfall = gap - (positions[next] - positions[index] + (next == 0 ? 1 : 0))
+        guard shortfall > 0 else { continue }
+        positions[index] -= shortfall / 2
+        positions[next] += shortfall / 2
+      }
     }
-    let spot =
-      spots.first { $0.intersection(area) == $0 && board.isFree($0) }
-      ?? board.freeArea(Size(view.chipWidth, 1), near: point, in: area) ?? spots[0]
-    view.drawChip(on: &board, at: Point(spot.x, spot.y))
+    return zip(sorted, positions).map { RingFigure.Token($0.node, at: $1) }
   }
 
   /// Puts each client outside the ring, next to the node that it talks to.

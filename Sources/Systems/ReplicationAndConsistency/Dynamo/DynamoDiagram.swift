@@ -46,7 +46,8 @@ private struct FollowedCart {
     return [
       Headline(
         "\(siblings.count)", siblings.count == 1 ? "version of the cart" : "versions of the cart",
-        detail: siblings.count > 1 ? "concurrent siblings" : "", state: siblings.count > 1 ? .waiting : .normal),
+        detail: siblings.count > 1 ? "concurrent siblings" : "",
+        state: siblings.count > 1 ? .waiting : .normal),
       Headline(
         "\(hintCount)", hintCount == 1 ? "hinted handoff pending" : "hinted handoffs pending",
         state: hintCount > 0 ? .waiting : .normal),
@@ -59,7 +60,8 @@ private struct FollowedCart {
     let clients = run.roster.ids.filter(run.roster.isClient)
     var figure = RingFigure(
       ring.placement(labeling: preferenceList, from: position + 0.05),
-      members: preferenceList.enumerated().map(replica) + clients.map { RingFigure.Member(card(ofClient: $0)) },
+      members: preferenceList.enumerated().map(replica)
+        + clients.map { RingFigure.Member(card(ofClient: $0)) },
       inscription: [
         Caption("Hash ring", state: .strong), "N=\(system.n) R=\(system.r) W=\(system.w)",
         system.usesHandoff ? "sloppy quorum" : "strict quorum", "8 virtual nodes per server",
@@ -67,7 +69,8 @@ private struct FollowedCart {
     figure.tableTitle = Caption("Preference list for \"\(key)\"", or: "Replicas")
     figure.namedKey = (key, position)
     figure.handoffs = hints.map {
-      RingFigure.Handoff(from: $0, to: $1, Caption("hint for \(run.roster.name($1))", or: "hint", state: .waiting))
+      RingFigure.Handoff(
+        from: $0, to: $1, Caption("hint for \(run.roster.name($1))", or: "hint", state: .waiting))
     }
     figure.remark = missingQuorum ?? divergence
     return figure
@@ -79,7 +82,7 @@ private struct FollowedCart {
     var lines: [Card.Line] = []
     if !versions.isEmpty {
       let items = versions.map(\.itemsText).joined(separator: " | ")
-      let full = versions.map(\.description).joined(separator: " | ")
+      let full = versions.map { "\($0.itemsText) \(vector(of: $0))" }.joined(separator: " | ")
       let isSplit = versions.count > 1
       let count = versions[0].items.count
       let brief = isSplit ? "\(versions.count) siblings" : count == 1 ? "1 item" : "\(count) items"
@@ -97,6 +100,12 @@ private struct FollowedCart {
         ? Caption("a fallback node", or: "fallback", state: .muted)
         : Caption("not a home node", or: "not home", state: .muted)
     return RingFigure.Member(Card(node, lines, state: .identity(node.index)), role: role)
+  }
+
+  /// Returns a version vector such as `{A:1, D:1}`.
+  private func vector(of version: Dynamo.Version) -> String {
+    let counters = zip(run.roster.nodes, version.clock.causalHistory.counts).filter { $1 > 0 }
+    return "{\(counters.map { "\($0):\($1)" }.joined(separator: ", "))}"
   }
 
   /// Returns a card with the client's last request and its outcome.
@@ -121,7 +130,8 @@ private struct FollowedCart {
       else { continue }
       let name = run.roster.name(replica.id)
       let tally = "\(quorum.responses) of the \(quorum.needed) responses"
-      return Caption("No quorum: \(name) has only \(tally) it needs", or: "\(name) has no quorum", state: .bad)
+      return Caption(
+        "No quorum: \(name) has only \(tally) it needs", or: "\(name) has no quorum", state: .bad)
     }
     return nil
   }

@@ -79,18 +79,18 @@ private struct Rebalancing {
     let virtualNodes = run.system.virtualNodes
     var figure = RingFigure(
       placement(knownTo: newest), members: run.roster.ids.map(member),
-      inscription: [
-        Caption("Hash ring", state: .strong), "a key belongs to the", "next server clockwise",
-        Caption(
-          virtualNodes == 1 ? "" : "\(virtualNodes) virtual nodes per server",
-          or: virtualNodes == 1 ? "" : "\(virtualNodes) vnodes each"),
-      ])
+      inscription: [Caption("Hash ring", state: .strong), "each key goes to the next server clockwise"])
+    if virtualNodes > 1 {
+      let caption = Caption(
+        "\(virtualNodes) virtual nodes per server", or: "\(virtualNodes) virtual nodes each")
+      figure.inscription.insert(caption, at: 1)
+    }
     figure.tableTitle = Caption("Keys per server", or: "Keys")
     figure.keys = Self.ringOrder.map { RingFigure.Key(at: $1, status(of: $0)) }
     let handoffs = handoffs
     // With virtual nodes, nearly every pair of servers has a handoff, and the lines would hide the ring.
     figure.handoffs = handoffs.count <= 2 ? handoffs : []
-    figure.remark = problem(with: handoffs) ?? progress
+    figure.remark = problem(with: handoffs) ?? progress ?? imbalance
     return figure
   }
 
@@ -162,6 +162,15 @@ private struct Rebalancing {
     }
   }
 
+  private var imbalance: Caption? {
+    let byLoad = members.sorted { stored[$0.index].count < stored[$1.index].count }
+    guard let least = byLoad.first, let most = byLoad.last,
+      stored[most.index].count > 2 * stored[least.index].count
+    else { return nil }
+    let loads = [most, least].map { "\(run.roster.name($0)) has \(stored[$0.index].count) keys" }
+    return Caption("Uneven arcs: \(loads[0]), but \(loads[1])", or: "Uneven arcs", state: .waiting)
+  }
+
   private var progress: Caption? {
     let count = moved.count + misplaced.count
     let previous = newest.previousMembers
@@ -181,7 +190,8 @@ private struct Rebalancing {
       return Caption("Rebalancing: \(brief)", or: brief, state: state)
     }
     let heirs = transfers.filter { $0.from == left }.map { run.roster.name($0.to) }
-    let destination = heirs.count == 1 && run.system.virtualNodes == 1 ? ", all to its successor \(heirs[0])" : ""
+    let destination =
+      heirs.count == 1 && run.system.virtualNodes == 1 ? ", all to its successor \(heirs[0])" : ""
     return Caption("\(run.roster.name(left)) left, and \(brief)\(destination)", or: brief, state: state)
   }
 }
