@@ -167,7 +167,12 @@ extension TokenRing: Illustrated {
     let holders = Headline(
       "\(holderCount)", holderCount == 1 ? "token holder" : "token holders", detail: "at most 1 is safe",
       state: holderCount > 1 ? .bad : .normal)
-    return Diagram(headlines: [holders, Headline("\(passCount)", passCount == 1 ? "pass" : "passes")], ring)
+    let passes = Headline("\(passCount)", passCount == 1 ? "handoff so far" : "handoffs so far")
+    var diagram = Diagram(headlines: [holders, passes], ring)
+    diagram.messages = MessageCaptions(areShownWhilePlaying: true) { message in
+      ["token": Caption("token", state: .good), "taken": Caption("ack", state: .muted)][message.name.kind]
+    }
+    return diagram
   }
 
   private static func card(of id: NodeID, disk: Station.Disk) -> Card {

@@ -96,7 +96,7 @@ struct BucketsView {
       let marks = counts.flatMap { Array(repeating: $0, count: ($1 + scale / 2) / scale) }
       for (index, mark) in marks.prefix(columns * max(0, floor - rect.y - 1)).enumerated() {
         let cell = Point(rect.x + 2 + index % columns * 2, floor - 1 - index / columns)
-        board.canvas.write(mark.mark, at: cell, style: board.theme.style(mark.state))
+        board.canvas.write(mark.mark(in: board.theme), at: cell, style: board.theme.style(mark.state))
       }
     }
     view.drawChip(on: &board, at: Point(middle, floor), .center)

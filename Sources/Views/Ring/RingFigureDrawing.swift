@@ -39,9 +39,9 @@ extension RingFigure: DrawableFigure {
 
 extension RingFigure.Key.Status {
   /// The mark that stands for some keys.
-  var mark: String {
+  func mark(in theme: Theme) -> String {
     switch self {
-    case .stays: "•"
+    case .stays: theme.glyphs == .ascii ? "." : "•"
     case .mustMove: "○"
     case .moved: "●"
     case .lost: "×"
@@ -60,7 +60,9 @@ extension RingFigure.Key.Status {
   /// Returns a legend for the statuses that occur, in which one mark stands for `scale` keys.
   static func legend(of statuses: [Self], scale: Int, theme: Theme) -> [Span] {
     let meanings: [(Self, String)] = [(.mustMove, "must move"), (.moved, "moved"), (.lost, "lost")]
-    return [Span("\(stays.mark) = \(scale) keys", theme.style(Role.muted))]
-      + meanings.filter { statuses.contains($0.0) }.map { Span("  \($0.mark) \($1)", theme.style($0.state)) }
+    return [Span("\(stays.mark(in: theme)) = \(scale) keys", theme.style(Role.muted))]
+      + meanings.filter { statuses.contains($0.0) }.map {
+        Span("  \($0.mark(in: theme)) \($1)", theme.style($0.state))
+      }
   }
 }

@@ -42,7 +42,9 @@ struct RingView {
     drawNamedKey(on: &board)
     drawClients(on: &board)
     if isCycle { routeAlongCircle(on: &board) } else { routeAcrossCircle(on: &board) }
-    board.wallOffSides(in: area)
+    let reach = Int(circle.radius) / 2 + 8
+    let surroundings = Rect(x: circle.centerCell.x - reach, y: area.y, width: 2 * reach, height: area.height)
+    board.wallOffSides(in: surroundings.intersection(area))
     let top = circle.cell(at: 0)
     if !isCycle { write("hash 0 →", ifBlankAt: Point(top.x + 3, top.y - 1), on: &board) }
     if board.scene.sides.count < 2 { drawInscription(on: &board) }
@@ -55,7 +57,7 @@ struct RingView {
     let theme = board.theme
     let width = isCycle ? 1 : circle.radius < 28 ? 2 : 3
     // If each node has few tokens, a gap after each one shows where the arcs end without relying on color.
-    let gap = tokens.count * 6 < circle.circumference ? 1.5 / Double(circle.circumference) : 0
+    let gap = tokens.count * 6 < circle.circumference ? 1 / Double(circle.circumference) : 0
     var dots = DotCanvas(area, glyphs: .braille)
     var cells: [(point: Point, style: Style, isThick: Bool)] = []
     var token = 0
@@ -87,7 +89,8 @@ struct RingView {
     let sample = stride(from: scale / 2, to: figure.keys.count, by: scale).map { figure.keys[$0] }
     for key in sample.filter({ $0.status == .stays }) + sample.filter({ $0.status != .stays }) {
       let cell = circle.cell(at: key.position, offset: circle.radius < 28 ? -5 : -7)
-      board.canvas.write(key.status.mark, at: cell, style: board.theme.style(key.status.state))
+      board.canvas.write(
+        key.status.mark(in: board.theme), at: cell, style: board.theme.style(key.status.state))
     }
   }
 
@@ -101,7 +104,7 @@ struct RingView {
   }
 
   private func drawInscription(on board: inout Board) {
-    let width = Int(circle.radius) - (figure.keys.isEmpty ? 5 : 11)
+    let width = min(28, Int(circle.radius) - (figure.keys.isEmpty ? 5 : 11))
     var rows: [Caption] = []
     for caption in figure.inscription where width >= 9 {
       let lines = TextFlow(caption.wording(fitting: width) ?? caption.shortText, width: width).lines

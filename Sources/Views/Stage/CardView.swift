@@ -56,7 +56,7 @@ struct CardView {
   /// Draws the name alone, and returns its area.
   @discardableResult
   func drawChip(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
-    let style = isSelected ? theme.style(.selection) : isDimmed ? theme.style(.faint) : theme.fill(state)
+    let style = isSelected ? theme.style(.selection) : isDimmed ? dimmedFill : theme.fill(state)
     let area = board.write([Span(title, style)], at: point, alignment)
     register(area, on: &board)
     return area
@@ -185,6 +185,13 @@ struct CardView {
     case .frozen: .waiting
     case .up, nil: card.state
     }
+  }
+
+  /// A dimmed chip keeps its shape, so that it can still be found on a busy figure.
+  private var dimmedFill: Style {
+    let text = theme.style(Role.muted)
+    return Style(
+      foreground: text.foreground, background: theme.fill(.muted).background, attributes: text.attributes)
   }
 
   private var borderStyle: Style {

@@ -4,7 +4,15 @@ import Engine
 extension Dynamo: Illustrated {
   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
     guard let cart = FollowedCart(run) else { return Diagram() }
-    return Diagram(headlines: cart.headlines, cart.figure)
+    var diagram = Diagram(headlines: cart.headlines, cart.figure)
+    diagram.messages = MessageCaptions { message in
+      switch message.name.kind {
+      case "get", "put", "stored": Caption(message.name.kind)
+      case "getReply": "versions"
+      default: nil
+      }
+    }
+    return diagram
   }
 }
 

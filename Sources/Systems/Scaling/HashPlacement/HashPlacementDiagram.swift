@@ -4,7 +4,16 @@ import Engine
 extension HashPlacement: Illustrated {
   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
     guard let rebalancing = Rebalancing(run) else { return Diagram() }
-    return Diagram(headlines: rebalancing.headlines, rebalancing.figure)
+    var diagram = Diagram(headlines: rebalancing.headlines, rebalancing.figure)
+    diagram.messages = MessageCaptions { message in
+      switch message.name.kind {
+      case "keys": message[field: "count"].map { Caption("\($0) keys", or: "keys", state: .waiting) }
+      case "list": Caption("member list", state: .muted)
+      case "listAck", "ack": Caption("ack", state: .muted)
+      default: nil
+      }
+    }
+    return diagram
   }
 }
 
@@ -151,7 +160,7 @@ private struct Rebalancing {
     }.count
     if downCount > 0 {
       let text = "\(downCount) keys are unavailable"
-      return Caption("\(text), because no other server has a copy", or: text, state: .bad)
+      return Caption("\(text): no other server has a copy", or: text, state: .bad)
     }
     let blocked = handoffs.first {
       let link = run.link(from: $0.from, to: $0.to)
