@@ -25,6 +25,8 @@ package struct Menu: Sendable {
     var keywords: [String] = []
     /// Whether the row is one of the interview prep lessons, which make up the fast track.
     var isOnFastTrack = false
+    /// What the preview shows, for an item that isn't itself a lesson or a system.
+    var previewSubject: MenuPreview.Subject?
   }
 
   /// A titled group of rows, such as a chapter.
@@ -49,6 +51,8 @@ package struct Menu: Sendable {
   package private(set) var query: String?
   /// The reference card that's open over the list, if any.
   private(set) var card: OpenCard?
+  /// The live picture of the selected row, if it has one.
+  private(set) var preview: MenuPreview?
   /// A welcome message above the list, for first-time users.
   package internal(set) var welcome: String?
   /// The learner's overall progress, such as `2 of 44 lessons done`.
@@ -59,6 +63,7 @@ package struct Menu: Sendable {
   package init(sections: [Section], status: String) {
     self.sections = sections
     self.status = status
+    updatePreview()
   }
 
   /// The sections currently listed: the search results, the fast track, or everything.
@@ -125,6 +130,7 @@ package struct Menu: Sendable {
   /// Selects the row at `index`, clamped to the list, and describes it in the status line.
   package mutating func select(_ index: Int) {
     selectedIndex = index.clamped(toLast: rows.count - 1)
+    updatePreview()
     guard let item = selectedItem else { return }
     status =
       switch item {
@@ -329,6 +335,26 @@ package struct Menu: Sendable {
     return []
   }
 
+  // MARK: The preview
+
+  /// Whether frames have to be drawn even without input.
+  var isAnimating: Bool { card == nil && preview?.isAnimating == true }
+
+  /// Advances the preview by the given wall-clock time.
+  mutating func tick(_ elapsed: Duration, library: LessonLibrary, settings: Settings) {
+    preview?.advance(by: elapsed, library: library, isMotionSmooth: settings.isMotionSmooth)
+  }
+
+  private mutating func updatePreview() {
+    let subject: MenuPreview.Subject? =
+      switch selectedItem {
+      case .lesson(let id), .glossaryTerm(_, lesson: let id): .lesson(id: id)
+      case .system(let name): .system(name)
+      default: rows[ifPresent: selectedIndex]?.previewSubject
+      }
+    if subject != preview?.subject { preview = subject.map(MenuPreview.init(of:)) }
+  }
+
   // MARK: Drawing
 
   mutating func resize(to size: Size, theme: Theme) { card?.resize(to: size, theme: theme) }
@@ -337,7 +363,7 @@ package struct Menu: Sendable {
     if let card {
       CardPane(card.card, offset: card.offset, status: status, theme: theme).draw(on: &canvas, in: rect)
     } else {
-      MenuPane(view, theme: theme).draw(on: &canvas, in: rect)
+      MenuPane(view, picture: preview?.pane(theme: theme), theme: theme).draw(on: &canvas, in: rect)
     }
   }
 }

@@ -107,8 +107,8 @@ extension Menu {
     return Row(
       item: .system(description.name),
       view: MenuView.Row(
-        description.name,
-        details: ["\(description.title). \(description.summary)", "Left out: \(description.omissions)."]
+        description.name, subtitle: description.title,
+        details: [description.summary, "Left out: \(description.omissions)."]
           + description.sources.map { "Source: \($0)." }),
       keywords: [description.title, description.summary])
   }
@@ -174,7 +174,8 @@ extension Menu {
         "Resume \(subject)", note: "Enter / n", marker: .inProgress,
         details: [
           "You left off at \(stopwatchText(summary.end)).", "Press Enter to resume, or n to dismiss.",
-        ]))
+        ]),
+      previewSubject: summary.lesson.map { .lesson(id: $0) } ?? .system(summary.system))
     sections.insert(Section(title: "", rows: [row]), at: 0)
     select(0)
     status = "Resume \(subject)? Press Enter to resume, or n to dismiss."

@@ -48,12 +48,13 @@ struct Footer {
     var result = pendingQuestionItems + panelItems
     if play.lesson?.awaitsReplay == true { result += items(for: Key.list("R")) }
     if !play.player.hasNothingToPlay { result += items(for: Key.list(isWide ? "space , ." : "space .")) }
+    if play.lesson == nil { result += items(for: Key.list("E")) }
     if case .message = play.selection { result += items(for: Key.list("d u o")) }
     if play.player.viewpoint != nil { result.append(("V", "show everything")) }
     result += offscreenPanelItems + items(for: keysThatThePageNames)
     if focus == .diagram, isWide { result.append(("left right", "select")) }
     result += items(for: Key.list(play.world.partitionSides.count > 1 ? "c P" : "c p"))
-    result += items(for: Key.list("i a"))
+    result += items(for: Key.list(play.session.scenario.hasWorkload ? "a W i" : "i a"))
     if play.lesson != nil { result.append(("backspace", "previous page")) }
     result += items(for: Key.list("tab m y z t q"))
     var seenKeys: Set<String> = []

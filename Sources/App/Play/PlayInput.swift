@@ -88,7 +88,7 @@ extension Play {
     if let draggedPanel = workspace.draggedPanel, layout[draggedPanel] != nil {
       if mouse.action == .release { workspace.draggedPanel = nil }
       if mouse.action == .drag {
-        send(.click(Click(at: mouse.point)), to: draggedPanel)
+        send(.click(Click(at: mouse.point, isDrag: true)), to: draggedPanel)
         return []
       }
     }
@@ -169,9 +169,7 @@ extension Play {
     case .jump(let index): perform(JumpCommand(destination: .event(index)))
     case .switchBranch(let isNext): perform(SwitchBranchCommand(isNext: isNext))
     case .compare(let left, let right): perform(CompareCommand.runs(left, right))
-    case .set(let parameter, let value, let confirmation):
-      perform(SubmitCommand(.set(parameter: parameter, to: value)))
-      if world.global(parameter) == value { status = confirmation }
+    case .set(let parameter, let value): perform(SubmitCommand(.set(parameter: parameter, to: value)))
     case .deliver(let messages): perform(DeliverCommand(messages: messages))
     case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])
     case .record(let claim): player.record(claim)

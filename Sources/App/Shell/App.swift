@@ -52,8 +52,10 @@ package struct App {
   package var review: Review? { screen.review }
   package var isInMenu: Bool { if case .menu = screen { true } else { false } }
   package var theme: Theme { terminalTheme.applying(settings) }
-  /// Whether a run is playing and no job is running, so frames have to be drawn even without input.
-  package var isAnimating: Bool { !jobs.isRunning && play?.isAnimating == true }
+  /// Whether a run or the menu's preview is playing, so frames have to be drawn even without input.
+  package var isAnimating: Bool {
+    !jobs.isRunning && (isInMenu ? menu.isAnimating : play?.isAnimating == true)
+  }
   /// Whether `doPendingWork()` has anything to do: a long task, or panels that are still loading.
   package var hasPendingWork: Bool {
     !jobs.isRunning && (play?.hasLongTask == true || play?.isLoadingPanels == true)
@@ -262,9 +264,10 @@ package struct App {
     return perform(requests)
   }
 
-  /// Advances a playing run by the given wall-clock time.
+  /// Advances a playing run, or the menu's preview, by the given wall-clock time.
   package mutating func tick(_ elapsed: Duration) {
     guard isAnimating else { return }
+    if isInMenu { return menu.tick(elapsed, library: library, settings: settings) }
     guard play?.lesson != nil else {
       screen.updatePlay { $0.tick(elapsed) }
       finishTick(elapsed)

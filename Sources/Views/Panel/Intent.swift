@@ -36,8 +36,8 @@ package enum Intent: Sendable {
   case compare(String, with: String)
 
   // The run
-  /// Changes one of the system's settings, and shows `confirmation` if that worked.
-  case set(parameter: String, to: Value, confirmation: String)
+  /// Changes one of the system's settings.
+  case set(parameter: String, to: Value)
   case deliver([MessageName])
   /// Moves a node to the other side of the partition that's being edited.
   case switchSide(NodeID)

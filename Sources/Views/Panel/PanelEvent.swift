@@ -63,11 +63,14 @@ package struct Click: Sendable {
   let target: Selection?
   /// The lost message whose marker is at the point.
   let loss: Loss?
+  /// Whether the button went down earlier, and the pointer has moved here since.
+  let isDrag: Bool
 
-  package init(at point: Point, target: Selection? = nil, loss: Loss? = nil) {
+  package init(at point: Point, target: Selection? = nil, loss: Loss? = nil, isDrag: Bool = false) {
     self.point = point
     self.target = target
     self.loss = loss
+    self.isDrag = isDrag
   }
 }
 

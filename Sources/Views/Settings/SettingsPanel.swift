@@ -4,66 +4,136 @@ import Wording
 
 extension PanelID { package static let settings = PanelID("settings") }
 
-/// The system's settings, one per line. Up and down select one, and left and right change it.
+/// The system's settings as controls, one per row, above the description of the selected one.
 struct SettingsPanel: Panel {
   static let info = PanelInfo(
-    id: .settings, title: "The settings", traits: [.supportsViewpoint, .scrollable],
-    view: ViewInfo(name: "settings", help: "all settings; arrows change them", cycle: { _ in [] }))
+    id: .settings, title: "The settings", traits: [.supportsViewpoint, .scrollable, .draggable],
+    view: ViewInfo(name: "settings", help: "all settings; arrows change them", cycle: { _ in [] }),
+    keys: [PanelKey(key: .enter, help: "switch the selected setting, or type an exact value")])
+
+  private static let width = 36
 
   /// The index of the setting under the cursor.
   private var selected = 0
+  private var firstVisible = 0
+  /// Whether the mouse button went down on the selected setting's slider.
+  private var isDraggingSlider = false
+  /// The identifiers in the lesson's prose so far, from the current page backward.
+  private var mentionedNames: [String] = []
+  /// The rows that the longest description needs, so that the list holds still as the selection moves.
+  private var descriptionRows = 0
+  private var measuredSchema: Schema?
   private(set) var preferredSize: PreferredSize?
 
+  static func availability(in context: ViewContext) -> Availability {
+    context.isRequested(id) || context.focus == id ? .all : []
+  }
+
+  // MARK: Content
+
   /// Returns the names of the settings and metrics that the lesson's layout asks this panel to show.
-  private static func names(in context: ViewContext) -> [String] {
+  private static func requestedNames(in context: ViewContext) -> [String] {
     context.lessonArgument(for: Self.id)?.split(separator: " ").map(String.init) ?? []
   }
 
-  private static func settings(in context: ViewContext) -> [ParameterSchema] {
+  private static func requestedSettings(in context: ViewContext) -> [ParameterSchema] {
     let all = context.world.parameters
-    let requested = names(in: context).flatMap { name in all.filter { $0.name == name } }
-    return requested.isEmpty ? all : requested
+    return requestedNames(in: context).flatMap { name in all.filter { $0.name == name } }
+  }
+
+  /// Returns every setting: those that the lesson asks for, those that it has mentioned, and then the rest.
+  private func settings(in context: ViewContext) -> [ParameterSchema] {
+    let world = context.world
+    // Once scheduling is manual, it's already among the parameters.
+    let all = world.parameters + (world.isManualScheduling ? [] : [.scheduling(isManual: false)])
+    let names = (Self.requestedNames(in: context) + mentionedNames + all.map(\.name)).uniqued()
+    return names.compactMap { name in all.first { $0.name == name } }
   }
 
   private static func metrics(in context: ViewContext) -> [String] {
     let metricNames = context.world.schema.metrics.map(\.name)
-    return names(in: context).filter(metricNames.contains).map {
+    return requestedNames(in: context).filter(metricNames.contains).map {
       "\($0) \(abbreviated(context.world.global($0) ?? .none))"
     }
   }
 
-  private static func summary(of setting: ParameterSchema) -> String {
-    "\(setting.name): \(setting.summary)."
+  private static func control(for setting: ParameterSchema, in context: ViewContext) -> SettingControl {
+    let defaults = context.world.schema.parameters
+    return SettingControl(setting, defaultValue: defaults.first { $0.name == setting.name }?.value)
+  }
+
+  private static func description(of setting: ParameterSchema, width: Int, theme: Theme) -> TextRows {
+    var text = TextRows(width: width, theme: theme)
+    let sentence = setting.summary.capitalizedFirst
+    text.add(sentence.hasSuffix(".") ? sentence : sentence + ".", style: theme.style(.muted))
+    return text
   }
 
   mutating func refresh(in context: ViewContext) {
-    guard isOpen(in: context) else { return }
-    let count = Self.settings(in: context).count
-    selected = selected.clamped(toLast: count - 1)
-    preferredSize = .column(rows: count + 2)
+    let schema = context.world.schema
+    if measuredSchema !== schema {
+      measuredSchema = schema
+      let heights = settings(in: context).map {
+        Self.description(of: $0, width: Self.width - 3, theme: Theme()).rows.count
+      }
+      descriptionRows = heights.max() ?? 0
+    }
+    preferredSize = .column(width: Self.width, rows: schema.parameters.count + descriptionRows + 4)
+  }
+
+  // MARK: Drawing
+
+  /// The parts of the panel, which drawing and the mouse share.
+  private struct Regions {
+    let list: Rect
+    let description: Rect
+    let nameWidth: Int
+    /// The indices of the settings that are in view.
+    let visible: Range<Int>
+
+    func row(of index: Int) -> Rect {
+      Rect(x: list.x, y: list.y + index - visible.lowerBound, width: list.width, height: 1)
+    }
+
+    func controlArea(of index: Int) -> Rect { row(of: index).split(left: nameWidth + 2).1 }
+  }
+
+  private func regions(for settings: [ParameterSchema], in rect: Rect) -> Regions {
+    let inside = rect.inset(by: 1)
+    let rows = min(settings.count, max(min(3, inside.height), inside.height - descriptionRows - 1))
+    let content = inside.split(left: 50).0
+    let (list, rest) = content.split(top: rows)
+    let first = max(0, min(max(firstVisible, selected - list.height + 1), selected, settings.count - rows))
+    return Regions(
+      list: list, description: rest.split(top: 1).1.split(left: 1).1,
+      nameWidth: settings.map(\.name.columns).max() ?? 0,
+      visible: first..<min(settings.count, first + list.height))
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
     let theme = frame.theme
     let isFocused = self.isFocused(in: context)
-    let settings = Self.settings(in: context)
-    let grid = Grid(settings, selected: selected, in: rect.inset(by: 1))
-    let hiddenCount = settings.indices.count { grid.cell(of: $0) == nil }
+    let settings = settings(in: context)
+    let regions = regions(for: settings, in: rect)
+    let isScrolling = regions.visible.count < settings.count
     canvas.withClip(to: rect) { canvas in
       theme.frame(
-        "Settings", right: hiddenCount > 0 ? "\(hiddenCount) more" : "",
+        "Settings", right: isScrolling ? "\(selected + 1) of \(settings.count)" : "",
         note: Self.metrics(in: context).joined(separator: ", "), isFocused: isFocused
       ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
-      for (index, setting) in settings.enumerated() {
-        guard let cell = grid.cell(of: index) else { continue }
+      for index in regions.visible {
+        let row = regions.row(of: index)
         let isSelected = isFocused && index == selected
-        let start = Point(cell.x, cell.y)
-        let value = isSelected ? "< \(setting.value) >" : "  \(setting.value)"
-        let text = " \(setting.name.padded(to: grid.nameWidth)) \(value)".truncated(to: cell.width)
-        let style = setting.value == .bool(false) ? theme.style(.muted) : .plain
-        canvas.write(
-          text.padded(to: cell.width), at: start, style: isSelected ? theme.style(.selection) : style)
-        if isSelected { canvas.moveCursor(to: start) }
+        let marker = isSelected ? String(theme.glyph(.selection)) : " "
+        let style = isSelected ? theme.style(.selection) : .plain
+        canvas.write(marker + settings[index].name, at: Point(row.x, row.y), style: style)
+        Self.control(for: settings[index], in: context)
+          .draw(on: &canvas, in: regions.controlArea(of: index), isSelected: isSelected, theme: theme)
+        if isSelected { canvas.moveCursor(to: Point(row.x, row.y)) }
+      }
+      if let setting = settings[ifPresent: selected] {
+        Self.description(of: setting, width: regions.description.width, theme: theme)
+          .draw(on: &canvas, in: regions.description)
       }
       theme.applyASCIIFallback(&canvas, in: rect)
     }
@@ -71,99 +141,81 @@ struct SettingsPanel: Panel {
 
   func describe(in context: ViewContext) -> [String] {
     guard isOpen(in: context) else { return [] }
-    let settings = Self.settings(in: context).map {
+    let requested = Self.requestedSettings(in: context)
+    let settings = (requested.isEmpty ? context.world.parameters : requested).map {
       "- \($0.name) \($0.value) (\($0.rangeText)): \($0.summary)"
     }
     return ["Settings (change one with set NAME VALUE):"] + settings + Self.metrics(in: context)
   }
 
   func status(in context: ViewContext) -> PanelStatus {
+    // On a page that's all about the settings, Enter has to keep moving the lesson along.
+    let belongsToLesson = context.lessonPanels.contains(Self.id)
     var footer = [("up down", "choose"), ("left right", "change")]
-    if !context.isAtPlayEnd { footer += [("space", "play"), (">", "+1 s")] }
-    if context.lesson != nil { footer.append(("enter", "next")) }
-    footer += [("?", "help"), ("q", "quit")]
-    return PanelStatus(footer: footer, actionPrompt: Self.settings(in: context).first.map(Self.summary))
+    if !context.isAtPlayEnd { footer.append(("space", context.isPlaying ? "pause" : "play")) }
+    if belongsToLesson {
+      footer += (context.isAtPlayEnd ? [] : [(">", "+1 s")]) + [("enter", "next")]
+    } else {
+      footer += [("esc", "close"), ("enter", "edit")]
+    }
+    return PanelStatus(
+      footer: footer + [("?", "help")], handlesEnter: !belongsToLesson,
+      actionPrompt: "Use the arrow keys to change the settings.")
   }
+
+  // MARK: Input
 
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
     switch event {
     case .move(let direction): return move(direction, in: context)
-    case .click(let click): return select(at: click.point, in: context)
+    case .key(.enter): return edit(in: context)
+    case .click(let click): return handle(click, in: context)
     case .pageChanged:
       selected = 0
+      mentionedNames = context.lesson?.identifiersInProse.uniqued() ?? []
       return []
     default: return nil
     }
   }
 
   private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
-    let settings = Self.settings(in: context)
-    guard let index = settings.indices.cycle(from: selected, by: move.isVertical ? move.step : 0) else {
-      return [.showMessage("This system has no settings.")]
-    }
-    selected = index
-    let setting = settings[index]
-    if move.isVertical { return [.showMessage(Self.summary(of: setting))] }
-    guard let value = setting.stepped(by: move.step) else {
-      return [.showMessage("\(setting.name) takes \(setting.rangeText).")]
-    }
-    return [.set(parameter: setting.name, to: value, confirmation: Self.summary(of: setting))]
-  }
-
-  private mutating func select(at point: Point, in context: ViewContext) -> [Intent] {
-    guard let rect = context.rect else { return [] }
-    let settings = Self.settings(in: context)
-    let grid = Grid(settings, selected: selected, in: rect.inset(by: 1))
-    guard let index = settings.indices.first(where: { grid.cell(of: $0)?.contains(point) == true }) else {
+    let settings = settings(in: context)
+    guard let setting = settings[ifPresent: selected] else { return [] }
+    if move.isVertical {
+      selected = settings.indices.cycle(from: selected, by: move.step) ?? selected
+      if let rect = context.rect { firstVisible = regions(for: settings, in: rect).visible.lowerBound }
       return []
     }
-    selected = index
-    return [.showMessage(Self.summary(of: settings[index]))]
+    guard let value = Self.control(for: setting, in: context).value(after: move.step) else {
+      return [.showMessage("\(setting.name) takes \(setting.rangeText).")]
+    }
+    return [.set(parameter: setting.name, to: value)]
   }
 
-  /// Lays out the settings in as many columns as fit, scrolled so that the selected one is in view.
-  private struct Grid {
-    let nameWidth: Int
-    private let area: Rect
-    private let columnWidth: Int
-    private let capacity: Int
-    private let firstVisible: Int
-
-    init(_ settings: [ParameterSchema], selected: Int, in area: Rect) {
-      self.area = area
-      nameWidth = settings.map(\.name.columns).max() ?? 0
-      columnWidth = max(1, min(area.width, nameWidth + 18))
-      capacity = max(0, area.width / columnWidth * area.height)
-      firstVisible = max(0, selected - capacity + 1)
-    }
-
-    /// Returns the area of the setting at an index, or nil if it's scrolled out of view.
-    func cell(of index: Int) -> Rect? {
-      guard (0..<capacity).contains(index - firstVisible) else { return nil }
-      let (column, row) = (index - firstVisible).quotientAndRemainder(dividingBy: area.height)
-      return Rect(x: area.x + column * columnWidth, y: area.y + row, width: columnWidth, height: 1)
-    }
+  private mutating func edit(in context: ViewContext) -> [Intent] {
+    guard let setting = settings(in: context)[ifPresent: selected] else { return [] }
+    let isSlider = Self.control(for: setting, in: context).isSlider
+    return isSlider ? [.prompt("set \(setting.name) ")] : move(.right, in: context)
   }
-}
 
-extension ParameterSchema {
-  /// Returns the next value up or down, or nil at the end of the range. Booleans and choices wrap around. A
-  /// number changes by one in its leading digit, so 200 steps up to 300.
-  fileprivate func stepped(by step: Int) -> Value? {
-    func next(_ number: Int) -> Int {
-      var unit = 1
-      while unit * 10 <= number + min(0, step) { unit *= 10 }
-      return number + step * unit
+  private mutating func handle(_ click: Click, in context: ViewContext) -> [Intent] {
+    guard let rect = context.rect else { return [] }
+    let settings = settings(in: context)
+    let regions = regions(for: settings, in: rect)
+    if !click.isDrag {
+      isDraggingSlider = false
+      guard let index = regions.visible.first(where: { regions.row(of: $0).contains(click.point) }) else {
+        return [.focus(Self.id)]
+      }
+      selected = index
     }
-    let stepped: Value
-    switch (value, type) {
-    case (.bool(let isOn), _): stepped = .bool(!isOn)
-    case (.int(let number), _): stepped = .int(next(number))
-    case (.time(let time), _): stepped = .time(.milliseconds(next(Int(time.inMicroseconds / 1_000))))
-    case (.text(let choice), .symbol(let choices)):
-      stepped = .text(choices.cycle(from: choice, by: step) ?? choice)
-    default: return nil
-    }
-    return isInRange(stepped) ? stepped : nil
+    guard let setting = settings[ifPresent: selected] else { return [] }
+    let control = Self.control(for: setting, in: context)
+    let area = regions.controlArea(of: selected)
+    let isOnControl = click.isDrag ? isDraggingSlider : control.contains(column: click.point.x, in: area)
+    isDraggingSlider = isOnControl && control.isSlider
+    guard isOnControl, let value = control.value(atColumn: click.point.x, in: area), value != setting.value
+    else { return [.focus(Self.id)] }
+    return [.focus(Self.id), .set(parameter: setting.name, to: value)]
   }
 }

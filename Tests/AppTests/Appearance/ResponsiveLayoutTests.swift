@@ -138,18 +138,15 @@ import Testing
     #expect(text.contains("TRY") && !text.contains("more ─"), "\(text)")
   }
 
-  @Test func `settings that a step mentions come first in the picker and in completion`() throws {
+  @Test func `settings that a step mentions come first in the panel and in completion`() throws {
     let moment = LessonMoment(
       path: "01-networks-and-messages/04-failure-detectors", step: "tune", run: "tuned", time: "6s")
     var play = try moment.play(try TextScenes.lesson(moment.path), Size(100, 30))
     #expect(play.player.parameters.map(\.name).first == "timeout")
     #expect(play.player.parameters.map(\.name).sorted() == play.world.parameters.map(\.name).sorted())
     try Self.press("a", &play)
-    guard case .picker(let picker) = play.overlay else {
-      Issue.record("pressing a didn't open the settings picker")
-      return
-    }
-    #expect(picker.rows[0].title.hasPrefix("timeout ") && picker.rows.count > 3)
+    let panel = try #require(play.layout[.settings])
+    #expect(play.renderScreen().rows[panel.y + 1].contains("►timeout "))
     let names = Prompt("set ").completions(in: play)
     #expect(names.first == "timeout")
     let freePlay = try Play.free("heartbeat-fd")

@@ -64,14 +64,10 @@ import Testing
     #expect(play.world.inFlightMessages.map(\.name.kind) == ["accept", "accept", "accept"], "\(play.status)")
   }
 
-  @Test func `manual scheduling is offered in the settings picker and by completion`() throws {
+  @Test func `manual scheduling is offered in the settings and by completion`() throws {
     var play = try Play.free("ping-stream")
-    try SpaceTimeTests.press("a", &play)
-    guard case .picker(let picker) = play.overlay else {
-      Issue.record("the picker didn't open")
-      return
-    }
-    #expect(picker.rows.map(play.line).contains("set scheduling manual"))
+    try SpaceTimeTests.press("a up right", &play)
+    #expect(play.world.isManualScheduling)
     #expect(Prompt("set sch").completions(in: play) == ["scheduling"])
     #expect(Prompt("set scheduling m").completions(in: play) == ["manual"])
   }

@@ -200,7 +200,7 @@ import Testing
     #expect(help.rows(in: play).allSatisfy { $0.heading == nil })
   }
 
-  @Test(arguments: ["?", "i", "a", "ctrl-p"])
+  @Test(arguments: ["?", "i", "E", "ctrl-p"])
   func `a dialog dims the background and takes over the footer`(_ key: String) throws {
     var play = try Play.free("heartbeat-failover", Size(140, 40))
     _ = play.run(line: "seek 1s")

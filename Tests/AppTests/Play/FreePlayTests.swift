@@ -7,6 +7,7 @@ import Testing
 
 @testable import App
 
+/// The workloads and experiments with which systems open for free play.
 @Suite struct FreePlayTests {
   private func open(_ name: String) throws -> Play {
     Play(playground: try Catalog.netsplit.entry(named: name), seed: 1)
@@ -28,7 +29,7 @@ import Testing
   }
 
   @Test(arguments: Catalog.netsplit.names)
-  func everySystemOpensRunningAndStaysActive(name: String) throws {
+  func `every system opens running and stays active`(name: String) throws {
     var play = try open(name)
     #expect(play.session.scenario.hasWorkload)
     #expect(
@@ -41,7 +42,7 @@ import Testing
   }
 
   @Test(arguments: Catalog.netsplit.names)
-  func everyExperimentIsAcceptedAndChangesWhatHappens(name: String) throws {
+  func `every experiment is accepted and changes what happens`(name: String) throws {
     let original = try open(name)
     let experiments = original.world.playground.experiments
     #expect((2...3).contains(experiments.count))
@@ -67,7 +68,7 @@ import Testing
   }
 
   @Test(arguments: ["raft", "queue-server"])
-  func oneKeySwitchesTheWorkloadOffAndOn(name: String) throws {
+  func `one key switches the workload off and on`(name: String) throws {
     var play = try open(name)
     func load(in world: any World) -> Int {
       name == "raft" ? world.operationCount : world.lamport(of: NodeID(0))
@@ -84,7 +85,7 @@ import Testing
     #expect(load(in: play.world) - loadWhileOff >= 5)
   }
 
-  @Test func rewindingAndRecordingsReproduceTheRun() throws {
+  @Test func `rewinding and recordings reproduce the run`() throws {
     var play = try open("raft")
     for key in ["W", "W", "c"] as [Character] {
       play.advance(by: .milliseconds(600))
@@ -106,7 +107,7 @@ import Testing
     #expect(Playback(playing: run).world.digest == digest)
   }
 
-  @Test func theWorkloadLeavesNoMarkersAndNothingToUndo() throws {
+  @Test func `the workload leaves no markers and nothing to undo`() throws {
     var play = try open("quorum-kv")
     play.advance(by: .seconds(2))
     #expect(play.world.operationCount > 10)
@@ -114,7 +115,7 @@ import Testing
     #expect(!play.player.canUndo)
   }
 
-  @Test func undoRevertsAWholeExperiment() throws {
+  @Test func `undo reverts a whole experiment`() throws {
     var play = try open("primary-backup")
     play.perform(ExperimentCommand(number: 1))
     let commands = play.session.branches.commands
@@ -126,7 +127,7 @@ import Testing
     #expect(play.session.branches.commands == commands)
   }
 
-  @Test func theLeaderIsWhoeverLeadsNow() throws {
+  @Test func `the leader is whoever leads now`() throws {
     var play = try open("raft")
     play.advance(by: .seconds(1))
     let first = try #require(Experiment.resolve("leader", in: play.world))
@@ -138,7 +139,7 @@ import Testing
   }
 
   @Test(arguments: Catalog.netsplit.all.filter { !$0.schema.description.examples.isEmpty }.map(\.name))
-  func theDefaultPlaygroundSendsTheExamples(name: String) throws {
+  func `the default playground sends the examples`(name: String) throws {
     let system = try Catalog.netsplit.entry(named: name)
     let lines = ["system \(name)"] + Playground(defaultFor: system.schema.description).scenarioLines
     var session = Session(try ScenarioText.read(lines, systems: .netsplit))

@@ -7,7 +7,7 @@ extension CommandTopic {
   /// Sending requests to the system, and changing its settings.
   static let requests = CommandTopic(
     "Requests and settings",
-    [ExperimentCommand.self, WorkloadKey.self, PickRequestCommand.self, PickSettingCommand.self])
+    [ExperimentCommand.self, WorkloadKey.self, PickRequestCommand.self, ToggleSettingsCommand.self])
 }
 
 /// Opens a picker of requests to send.
@@ -102,12 +102,12 @@ struct PickRequestCommand: UserCommand {
   }
 }
 
-/// Opens a picker of the system's settings.
-struct PickSettingCommand: UserCommand {
+/// Opens the system's settings beside the stage, or closes them again.
+struct ToggleSettingsCommand: UserCommand {
   static let bindings = [
     KeyBinding(
-      "a", "change one of the system's settings", label: "settings", example: "set rule majority",
-      PickSettingCommand()
+      "a", "open or close the system's settings", label: "settings", example: "set rule majority",
+      ToggleSettingsCommand()
     )
     .refused { $0.world.schema.parameters.isEmpty ? .noSettings : nil }
     .withExample { $0.world.parameters.first.map { "set \($0.name) \($0.value)" } },
@@ -116,14 +116,13 @@ struct PickSettingCommand: UserCommand {
   ]
 
   func run(in play: inout Play) -> CommandOutcome? {
-    // Once scheduling is manual, it's already among the parameters.
-    let scheduling = play.world.isManualScheduling ? [] : [ParameterSchema.scheduling(isManual: false)]
-    let rows = (play.player.parameters + scheduling).flatMap { parameter in
-      parameter.pickerRows(command: SubmitCommand.init, promptPrefix: "")
+    guard play.workspace.focus == .settings else {
+      play.workspace.focus = .settings
+      return .message("A change applies from this moment on, and z undoes it.")
     }
-    return .present(
-      .picker(
-        Picker(title: "Change a setting", rows: rows, hint: "The new value applies from this moment on.")))
+    play.workspace.detail = nil
+    play.workspace.focus = play.context.homePanel
+    return .message("")
   }
 }
 

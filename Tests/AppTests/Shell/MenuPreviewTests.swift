@@ -1,0 +1,61 @@
+import Foundation
+import TUI
+import Testing
+
+@testable import App
+
+/// The live picture beside the menu's list.
+@Suite struct MenuPreviewTests {
+  private static let size = Size(80, 24)
+
+  /// Returns the text of the area in which the picture goes.
+  private static func picture(in app: inout App) -> [Substring] {
+    app.frame(size).rows[4..<15].map { $0.dropFirst(38) }
+  }
+
+  private static func isBlank(_ picture: [Substring]) -> Bool { picture.joined().allSatisfy(\.isWhitespace) }
+
+  private static func waitForPicture(in app: inout App) {
+    while app.isAnimating, isBlank(picture(in: &app)) {
+      app.tick(.milliseconds(33))
+      Thread.sleep(forTimeInterval: 0.01)
+    }
+  }
+
+  @Test func `the preview moves, and then stops by itself`() {
+    let home = AppFlowTests.Home()
+    var app = home.app()
+    Self.waitForPicture(in: &app)
+    var pictures: Set<[Substring]> = []
+    for _ in 0..<Int(MenuPreview.playTime / .milliseconds(250)) {
+      app.tick(.milliseconds(250))
+      pictures.insert(Self.picture(in: &app))
+    }
+    #expect(pictures.count > 5)
+    #expect(!app.isAnimating && !Self.isBlank(Self.picture(in: &app)))
+  }
+
+  @Test func `moving through the list doesn't wait for a preview`() {
+    let home = AppFlowTests.Home()
+    var app = home.app()
+    for index in 1...5 {
+      _ = app.update(.down)
+      app.tick(.milliseconds(33))
+      #expect(app.menu.selectedIndex == index && !app.jobs.isRunning)
+      #expect(Self.isBlank(Self.picture(in: &app)))
+    }
+  }
+
+  @Test(.long) func `every lesson and system has a picture and its whole summary at 80x24`() throws {
+    let home = AppFlowTests.Home()
+    var app = home.app()
+    for row in app.menu.rows {
+      Self.waitForPicture(in: &app)
+      #expect(!Self.isBlank(Self.picture(in: &app)), "\(row.view.title)")
+      let details = app.frame(Self.size).rows.map { $0.dropFirst(38) }.joined().filter(\.isLetter)
+      let summary = try #require(row.view.details.first)
+      #expect(details.contains(summary.filter(\.isLetter)), "\(row.view.title)")
+      _ = app.update(.down)
+    }
+  }
+}
