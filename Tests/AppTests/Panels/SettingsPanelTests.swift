@@ -42,7 +42,7 @@ import Testing
       (.press, knob), (.drag, Point(0, knob.y + 2)), (.release, knob),
       (.press, toggle), (.drag, toggle), (.release, toggle),
     ]
-    for (action, point) in gestures { _ = play.update(Mouse(action, at: point), on: nil) }
+    for (action, point) in gestures { _ = play.update(Mouse(action, point), on: nil) }
     #expect(play.world.global("spread") == .time(.zero))
     #expect(play.world.global("noop") == .bool(false))
     #expect(play.session.branches.commands.count == 2)

@@ -45,6 +45,7 @@ import Testing
     "partition n1 | n2", "heal", "cut n1>n2", "clog n1>n2 for 1s", "link n1-n2 200ms loss 5%", "hold",
     "drop", "duplicate", "release", "corrupt", "slow n1 10", "clock n2 +400ms drift 50ppm", "freeze n1",
     "restart n1", "undo", "redo", "reset step", "select n1>n2", "zoom", "help", "lessons", "crash n9",
+    "experiment 1", "experiment 9", "set workload off",
     "partition", "", "answer 1 sure 3", "next", "hint", "speed 60", "play", "pause", "isolate n1",
   ]
   private static let sizes = [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60), Size(300, 100)]
