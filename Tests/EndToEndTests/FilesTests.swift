@@ -57,7 +57,8 @@ import Testing
     #expect(pty.screen.text.contains("contains no run"), "\(pty.screenshot)")
   }
 
-  @Test(.long, arguments: [[], ["learn", "what-is-a-distributed-system"], ["play", "ping-stream"]])
+  @Test(
+    .long, arguments: [[], ["learn", "what-is-a-distributed-system"], ["play", "ping-stream", "--idle"]])
   func `an unwritable state folder is reported, and netsplit still works`(_ arguments: [String]) throws {
     let home = try Home()
     let file = try home.write("file", "in the way")

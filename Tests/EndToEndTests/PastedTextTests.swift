@@ -20,7 +20,7 @@ import Testing
   }
 
   @Test func `pasted lines appear in the prompt one at a time and wait for Enter`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.wait(forText: "Press Space to play")
     pty.send(Self.bracketed("# a failure\r\n:seek 2s\r\ncrash n2\r\n\r\nrestart n2"))
     try pty.wait(forText: ":seek 2s")
@@ -37,7 +37,7 @@ import Testing
   }
 
   @Test func `an invalid pasted command stays in the prompt for editing`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.wait(forText: "Press Space to play")
     try pty.type(Self.bracketed(Self.text), until: ":question of the day")
     try pty.type("\r", until: "expected a command")
@@ -47,7 +47,7 @@ import Testing
   }
 
   @Test func `pasting into an open prompt adds to the line`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.wait(forText: "Press Space to play")
     try pty.type(":seek ", until: ":seek")
     try pty.type(Self.bracketed("3s"), until: ":seek 3s")

@@ -8,7 +8,7 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct ScreenTests {
   @Test func `crashing a node is recorded immediately and can be undone and redone`() throws {
     let home = try Home()
-    let pty = try home.launch(["play", "heartbeat-failover"])
+    let pty = try home.launch(["play", "heartbeat-failover", "--idle"])
     try pty.type(">", until: "At 00:01.000.")
     try pty.type("2c", until: "DOWN")
     #expect(try home.recording().contains(" crash n2\n"))
@@ -18,8 +18,18 @@ import Testing
     #expect(try home.recording().hasSuffix(" crash n2\nundo\nredo\n"))
   }
 
+  @Test func `free play opens running, and an experiment's recording replays`() throws {
+    let home = try Home()
+    let pty = try home.launch(["play", "raft"])
+    try pty.wait(for: "time to pass") { ($0.displayedMilliseconds ?? 0) > 0 }
+    try pty.type("E1", until: "is down")
+    pty.send("qq")
+    #expect(try pty.exitStatus() == .exited(0))
+    #expect(try home.run(["replay", "--headless"] + home.recordings).status == .exited(0))
+  }
+
   @Test func `acting in the past starts a branch, and z restores the old one`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     for second in 1...3 { try pty.type(">", until: "At 00:0\(second).000.") }
     try pty.type("1c", until: "DOWN")
     try pty.type(">", until: "At 00:04.000.")
@@ -35,7 +45,7 @@ import Testing
   }
 
   @Test func `an invalid command stays in the prompt with the error marked`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.type(":", until: "Tab completes")
     try pty.type("crash n9", until: ":crash n9")
     try pty.type("\r", until: "n9")
@@ -47,7 +57,7 @@ import Testing
   }
 
   @Test func `help can be opened, filtered, used to run a command, and closed`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.type("?", until: "play / pause")
     try pty.type("wipe", until: "crash the node and wipe its disk")
     try pty.type("\r", until: "DOWN")
@@ -57,7 +67,7 @@ import Testing
   }
 
   @Test func `esc closes the topmost layer, and only q leaves the run`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.wait(forText: "Press Space to play")
     try pty.type("1V", until: "what n1 can know")
     try pty.type("Z", until: "what n1 can know")
@@ -75,15 +85,15 @@ import Testing
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test(.long, arguments: ["E", "\u{1B}[15~", "\u{1B}[3~", "é"])
+  @Test(.long, arguments: ["Q", "\u{1B}[15~", "\u{1B}[3~", "é"])
   func `an unbound key says that it does nothing`(_ key: String) throws {
-    let pty = try Home().launch(["play", "ping-stream"])
+    let pty = try Home().launch(["play", "ping-stream", "--idle"])
     try pty.wait(forText: "Press Space to play")
     try pty.type(key, until: "does nothing here. Press ? for help.")
   }
 
   @Test func `resizing redraws immediately, with a message if the window is too small`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.wait(forText: "What happened")
     pty.resize(Size(60, 20))
     try pty.wait(for: "one panel") { $0.row(1).contains("Cluster") && !$0.text.contains("What happened") }
@@ -99,7 +109,7 @@ import Testing
   }
 
   @Test func `ctrl-l repaints the screen, even while the prompt is open`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.wait(forText: "Press Space to play")
     var clearCount = pty.screen.clearCount
     pty.send("\u{C}")
@@ -111,7 +121,7 @@ import Testing
   }
 
   @Test func `stray combining characters do not break the prompt`() throws {
-    let pty = try Home().launch(["play", "ping-stream"])
+    let pty = try Home().launch(["play", "ping-stream", "--idle"])
     try pty.type(":", until: "Tab completes")
     pty.send("e\u{301}\u{301}xyz\u{1F1E9}\u{1F1EA}\u{7F}\u{7F}\u{200D}x")
     try pty.wait(forText: "xy?x")
@@ -128,7 +138,7 @@ import Testing
   @Test(.long, arguments: asciiEnvironments)
   func `a terminal without Unicode receives only ASCII`(_ environment: [String: String]) throws {
     let glyphs = environment["GLYPHS"].map { ["--glyphs", $0] } ?? []
-    let pty = try Home(environment).launch(["play", "heartbeat-failover"] + glyphs)
+    let pty = try Home(environment).launch(["play", "heartbeat-failover", "--idle"] + glyphs)
     try pty.type(">", until: "At 00:01.000.")
     try pty.type("1c", until: "DOWN")
     #expect(pty.received.allSatisfy { $0 < 128 })
@@ -139,7 +149,7 @@ import Testing
 
   @Test func `plain glyphs have box drawing but no braille, and the default has both`() throws {
     func screenText(_ arguments: [String]) throws -> String {
-      let pty = try Home().launch(["play", "heartbeat-failover"] + arguments)
+      let pty = try Home().launch(["play", "heartbeat-failover", "--idle"] + arguments)
       try pty.type(">", until: "At 00:01.000.")
       return pty.screen.text
     }
@@ -154,7 +164,7 @@ import Testing
 
   @Test(.long, arguments: [["NO_COLOR": "1"], ["TERM": "vt100"]])
   func `no color is sent with NO_COLOR or on a monochrome terminal`(_ environment: [String: String]) throws {
-    let pty = try Home(environment).launch(["play", "heartbeat-failover"])
+    let pty = try Home(environment).launch(["play", "heartbeat-failover", "--idle"])
     try pty.type(">", until: "At 00:01.000.")
     try pty.type("1c", until: "DOWN")
     try pty.settle()
@@ -190,18 +200,18 @@ import Testing
 
   @Test func `a terminal with double-width box characters falls back to ASCII`() throws {
     let pty = try Home().launch(
-      ["play", "heartbeat-failover"], traits: VirtualTerminal.Traits(hasWideSymbols: true))
+      ["play", "heartbeat-failover", "--idle"], traits: VirtualTerminal.Traits(hasWideSymbols: true))
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.cells.allSatisfy { $0.scalar.isASCII }, "\(pty.screenshot)")
     // An explicit option overrides the detection.
     let explicitGlyphs = try Home().launch(
-      ["play", "heartbeat-failover", "--glyphs", "plain"],
+      ["play", "heartbeat-failover", "--idle", "--glyphs", "plain"],
       traits: VirtualTerminal.Traits(hasWideSymbols: true))
     try explicitGlyphs.wait(for: "boxes") { $0.text.contains("┌") }
   }
 
   @Test func `non-Latin letters act as the Latin letter on the same key`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.wait(forText: "Press Space to play")
     try pty.type("2с", until: "DOWN")  // This is the Cyrillic letter on the C key.
     try pty.type("ק", until: " isn't a shortcut. Switch the keyboard to Latin letters (English).")

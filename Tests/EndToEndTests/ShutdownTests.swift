@@ -10,7 +10,7 @@ import Testing
 @Suite(.timeLimit(.minutes(10))) struct ShutdownTests {
   @Test func `pressing q twice exits with 0 and restores the terminal`() throws {
     let home = try Home()
-    let (shell, modes) = try home.launchFromShell("play heartbeat-failover")
+    let (shell, modes) = try home.launchFromShell("play heartbeat-failover --idle")
     try shell.type(">", until: "At 00:01.000.")
     #expect(shell.screen.isOnAlternateScreen && shell.modes != modes)
     try shell.type("q", until: "lessons done")
@@ -21,7 +21,7 @@ import Testing
   }
 
   @Test func `ctrl-c quits from anywhere`() throws {
-    let (shell, modes) = try Home().launchFromShell("play heartbeat-failover")
+    let (shell, modes) = try Home().launchFromShell("play heartbeat-failover --idle")
     try shell.type(":", until: "Tab completes")
     try shell.type("\u{3}", until: "ended 0")
     shell.expectRestored(modes)
@@ -29,7 +29,7 @@ import Testing
 
   @Test(.long) func `ctrl-z restores the terminal, and no time passes while suspended`() throws {
     let (shell, modes) = try Home().launchFromShell(
-      "play heartbeat-failover", then: "; echo stopped; read go; fg")
+      "play heartbeat-failover --idle", then: "; echo stopped; read go; fg")
     try shell.type(":speed 1\r", until: "Speed x1:")
     try shell.type(" ", until: "PLAYING")
     shell.send("\u{1A}")
@@ -51,7 +51,7 @@ import Testing
   @Test(.long, arguments: [SIGTERM, SIGHUP])
   func `a termination signal is re-raised after the recording is finished`(_ signal: Int32) throws {
     let home = try Home()
-    let (shell, modes) = try home.launchFromShell("play heartbeat-failover")
+    let (shell, modes) = try home.launchFromShell("play heartbeat-failover --idle")
     try shell.type(">", until: "At 00:01.000.")
     try shell.type("2c", until: "DOWN")
     kill(try shell.child(), signal)
@@ -65,7 +65,7 @@ import Testing
   @Test(.long, arguments: [SIGTRAP, SIGILL, SIGABRT, SIGSEGV])
   func `a crash restores the terminal`(_ signal: Int32) throws {
     let home = try Home()
-    let (shell, modes) = try home.launchFromShell("play heartbeat-failover")
+    let (shell, modes) = try home.launchFromShell("play heartbeat-failover --idle")
     try shell.type("2c", until: "DOWN")
     kill(try shell.child(), signal)
     try shell.wait(forText: "ended \(128 + signal)")
@@ -100,7 +100,7 @@ import Testing
 
   @Test func `a position reached by stepping survives SIGKILL`() throws {
     let home = try Home()
-    let pty = try home.launch(["play", "heartbeat-failover"])
+    let pty = try home.launch(["play", "heartbeat-failover", "--idle"])
     for second in 1...2 { try pty.type(">", until: "At 00:0\(second).000.") }
     pty.signal(SIGKILL)
     #expect(try pty.exitStatus() == .killed(by: SIGKILL))
@@ -115,7 +115,7 @@ import Testing
   }
 
   @Test(.long) func `a paused run writes nothing and uses no CPU`() throws {
-    let pty = try Home().launch(["play", "heartbeat-failover"])
+    let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.type(">", until: "At 00:01.000.")
     try pty.settle(seconds: 0.3)
     let byteCount = pty.received.count

@@ -34,7 +34,7 @@ import Testing
   static let traits = VirtualTerminal.Traits(background: "rgb:0000/0000/0000", supportsSync: true)
 
   @Test(.long, arguments: kinds) func `drawing, keys and resizing work`(_ kind: Kind) throws {
-    let pty = try kind.makeHome().launch(["play", "ping-stream"], traits: Self.traits)
+    let pty = try kind.makeHome().launch(["play", "ping-stream", "--idle"], traits: Self.traits)
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.reportsMouse == kind.hasMouse)
     #expect(pty.screen.isOnAlternateScreen == kind.hasAlternateScreen)
@@ -75,7 +75,8 @@ import Testing
   @Test(.long, arguments: kinds, ExitMethod.allCases)
   func `every way of exiting restores the terminal`(_ kind: Kind, _ method: ExitMethod) throws {
     let (shell, modes) = try kind.makeHome().launchFromShell(
-      "play ping-stream", then: method == .suspend ? "; echo stopped; read go; fg" : "", traits: Self.traits)
+      "play ping-stream --idle", then: method == .suspend ? "; echo stopped; read go; fg" : "",
+      traits: Self.traits)
     try shell.wait(forText: "Press Space to play")
     try shell.settle()
     let enabledModes = shell.screen.enabledModes
@@ -111,7 +112,7 @@ import Testing
   }
 
   @Test func `turning off the mouse during a resize takes effect`() throws {
-    let pty = try Home().launch(["play", "ping-stream"])
+    let pty = try Home().launch(["play", "ping-stream", "--idle"])
     try pty.wait(forText: "Press Space to play")
     #expect(pty.screen.reportsMouse)
     try pty.type(":", until: "Tab completes")
@@ -162,7 +163,7 @@ import Testing
       _ = try home.write("config/netsplit/config", "theme \(name)\n")
     }
     let pty = try home.launch(
-      ["play", "ping-stream"] + (theme.flag.map { ["--theme", $0] } ?? []),
+      ["play", "ping-stream", "--idle"] + (theme.flag.map { ["--theme", $0] } ?? []),
       traits: VirtualTerminal.Traits(background: theme.background))
     try pty.wait(forText: "Press Space to play")
     // The focused panel's border is color 25 in the light theme and 117 in the dark one.
@@ -190,7 +191,7 @@ import Testing
 
   @Test(.long) func `a flood of mouse and resize events draws few frames and leaves no artifacts`() throws {
     let home = try Home()
-    let (shell, modes) = try home.launchFromShell("play heartbeat-failover", traits: Self.traits)
+    let (shell, modes) = try home.launchFromShell("play heartbeat-failover --idle", traits: Self.traits)
     try shell.wait(forText: "Press Space to play")
     let initialFrameCount = shell.screen.synchronizedUpdateCount
     var flood = Flood()
@@ -238,7 +239,7 @@ import Testing
 
   @Test(.long) func `a stalled terminal blocks neither the run nor input`() throws {
     let home = try Home()
-    let pty = try home.launch(["play", "heartbeat-failover"], size: Size(200, 60))
+    let pty = try home.launch(["play", "heartbeat-failover", "--idle"], size: Size(200, 60))
     try pty.type(":speed 1\r", until: "Speed x1:")
     try pty.type(" ", until: "PLAYING")
     for _ in 0..<50 { pty.send("\u{C}") }

@@ -9,8 +9,10 @@ struct PlayCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "play", abstract: "Open a system for free play.",
     discussion:
-      "With a script or a fault plan, the run opens at time 0, with timeline markers at any "
-      + "violations. `netsplit chaos` prints the `netsplit play` command that reproduces a failure.")
+      "The system opens running under a background workload: press W to switch that off, or E to try an "
+      + "experiment. With a script or a fault plan, there's no workload, and the run opens paused at time "
+      + "0 with timeline markers at any violations. `netsplit chaos` prints the `netsplit play` command that "
+      + "reproduces a failure.")
 
   @Argument(help: "The system's name, as listed by `netsplit systems`.") var system: String
   @Option(help: "The random seed.") var seed: UInt64 = 1
@@ -24,6 +26,7 @@ struct PlayCommand: ParsableCommand {
   var kinds: String?
   @Option(help: "How much to simulate in advance, such as 10s. Playback still starts at 0.")
   var until: String?
+  @Flag(help: "Open paused, without the background workload.") var idle = false
   @OptionGroup var screen: ScreenOptions
 
   func run() throws {
@@ -36,7 +39,7 @@ struct PlayCommand: ParsableCommand {
     let settingCommands = try settings.map {
       try parseSetting($0, CommandText(roster: schema.roster(), schema: schema))
     }
-    if script == nil, faults == nil, kinds == nil, until == nil {
+    if !idle, script == nil, faults == nil, kinds == nil, until == nil {
       try screen.run { try $0.open(system: system, seed: seed, settings: settingCommands) }
       return
     }

@@ -17,7 +17,7 @@ import Wording
   private func app() throws -> App {
     var app = home.app()
     app.resize(to: Self.size)
-    try app.open(system: "heartbeat-failover")
+    try app.openIdle(system: "heartbeat-failover")
     app.resize(to: Self.size)
     _ = app.frame(Self.size)
     return app

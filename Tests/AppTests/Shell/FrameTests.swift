@@ -19,7 +19,7 @@ import Testing
     var app = home.app()
     var random = Splitmix(seed)
     app.resize(to: size)
-    try app.open(system: "heartbeat-failover", seed: seed)
+    try app.openIdle(system: "heartbeat-failover", seed: seed)
     for key in AppFlowTests.randomKeys(count: 300, using: &random) {
       _ = app.update(key)
       for _ in 0..<random.next(8) {
@@ -38,7 +38,7 @@ import Testing
     let home = AppFlowTests.Home()
     var app = home.app()
     app.resize(to: Self.size)
-    try app.open(system: "heartbeat-failover")
+    try app.openIdle(system: "heartbeat-failover")
     _ = app.update(.character(" "))
     var titles: Set<String> = []
     var clusterFrames: Set<[String]> = []
@@ -55,7 +55,7 @@ import Testing
   @Test func `nothing is redrawn while the app is idle`() throws {
     let home = AppFlowTests.Home()
     var app = home.app()
-    try app.open(system: "heartbeat-failover")
+    try app.openIdle(system: "heartbeat-failover")
     var terminal = MemoryTerminal(Self.size, input: [.character("c")])
     _ = EventLoop.run(&app, on: &terminal, maxWait: .seconds(600))
     #expect(terminal.frames.count == 2, "one frame at the start and one after the key")

@@ -27,7 +27,7 @@ import Testing
   @Test func `a run that is open in another process continues in a copy`() throws {
     let home = AppFlowTests.Home()
     var first = home.app()
-    try first.open(system: "heartbeat-failover")
+    try first.openIdle(system: "heartbeat-failover")
     Self.type("seek 1s", &first)
     Self.type("crash n1", &first)
     let path = try #require(home.files.listRecordings().first).path
@@ -57,7 +57,7 @@ import Testing
   {
     let home = AppFlowTests.Home()
     var first = home.app()
-    try first.open(system: "heartbeat-failover")
+    try first.openIdle(system: "heartbeat-failover")
     for line in ["seek 1s", "crash n1"] { Self.type(line, &first) }
     let path = try #require(home.files.listRecordings().first).path
 
@@ -87,7 +87,7 @@ import Testing
   @Test(.long) func `a recording rolls over to a new file before it exceeds the size limit`() throws {
     let home = AppFlowTests.Home()
     var app = home.app()
-    try app.open(system: "heartbeat-failover")
+    try app.openIdle(system: "heartbeat-failover")
     for line in ["seek 1s", "crash n1", "bookmark first", "crash n2"] { Self.type(line, &app) }
     app.close()
     let path = try #require(home.files.listRecordings().first).path
@@ -121,7 +121,7 @@ import Testing
   @Test func `recordings are readable only by their owner`() throws {
     let home = AppFlowTests.Home()
     var app = home.app()
-    try app.open(system: "heartbeat-failover")
+    try app.openIdle(system: "heartbeat-failover")
     Self.type("crash n1", &app)
     let path = try #require(home.files.listRecordings().first).path
     for (path, expectedMode) in [(path, 0o600), (home.files.recordingsPath, 0o700)] {

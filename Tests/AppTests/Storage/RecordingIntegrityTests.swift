@@ -44,7 +44,7 @@ import Testing
   /// Records two seconds of free play with one crash, and returns the file's path.
   private func recordFreePlay() throws -> String {
     var app = home.app()
-    try app.open(system: "heartbeat-failover")
+    try app.openIdle(system: "heartbeat-failover")
     type("seek 1s", "crash n1", "bookmark crashed", "seek 2s", in: &app)
     app.close()
     return try #require(home.files.listRecordings().first).path
@@ -70,7 +70,7 @@ import Testing
       app.close()
     }
     var app = home.app()
-    try app.open(system: name)
+    try app.openIdle(system: name)
     type("set \(setting.name) \(otherCount)", "seek 300ms", in: &app)
     app.close()
     #expect(home.files.listRecordings().count == 4)
@@ -82,7 +82,7 @@ import Testing
 
   @Test func `save-run writes the digest of the whole run, wherever the playhead is`() throws {
     var app = home.app()
-    try app.open(system: "heartbeat-failover")
+    try app.openIdle(system: "heartbeat-failover")
     type("seek 1s", "crash n1", "seek 2s", in: &app)
     let digest = try #require(app.play?.world.digest)
     let path = home.folder + "/saved"

@@ -80,7 +80,7 @@ import Testing
     #expect(try Self.resumed(home, after: ["node-view q"]).player.viewpoint == NodeID(1))
     #expect(try Self.resumed(home, after: ["node-view q", "node-view off"]).player.viewpoint == nil)
     var app = home.app()
-    try app.open(system: "gossip-trio")
+    try app.openIdle(system: "gossip-trio")
     Self.type(["seek 2s", "op p tell q", "node-view r"], &app)
     app.close()
     var resumedApp = home.app()

@@ -41,3 +41,11 @@ extension NamedCommand {
   /// Returns whether parsing the command's text gives the same command.
   func roundTrips() throws -> Bool { try CommandParser.parseNamed(text) as? Self == self }
 }
+
+extension App {
+  /// Opens a system paused and without its workload, like `netsplit play --idle`.
+  mutating func openIdle(system name: String, seed: UInt64 = 1) throws {
+    let system = try library.systems.entry(named: name)
+    open(Scenario(system: system, seed: seed, roster: system.schema.roster()), named: name)
+  }
+}
