@@ -39,6 +39,8 @@ package struct Spotlight: Equatable, Sendable {
   }
 
   private static func nearestBlankSpot(width: Int, to anchor: Rect, on board: Board) -> Rect? {
+    // Any farther, and the callout would seem to belong to something else.
+    let maxDistance = 8
     func distance(_ spot: Rect) -> Int {
       let columns = max(0, spot.x - anchor.maxX, anchor.x - spot.maxX)
       let rows = max(0, spot.y - anchor.maxY, anchor.y - spot.maxY)
@@ -50,6 +52,8 @@ package struct Spotlight: Equatable, Sendable {
         Rect(x: $0, y: y, width: width, height: 1)
       }
     }
-    return spots.filter(board.isBlank).min { distance($0) < distance($1) }
+    return spots.filter { distance($0) <= maxDistance && board.isBlank($0) }.min {
+      distance($0) < distance($1)
+    }
   }
 }

@@ -95,11 +95,11 @@ struct Bigtable: System {
 // MARK: - Metrics and tables
 
 extension [Replica<Bigtable.Server>] {
-  fileprivate func disk(of node: NodeID) -> Bigtable.Server.Disk {
+  func disk(of node: NodeID) -> Bigtable.Server.Disk {
     self[node.index].process?.disk ?? self[node.index].disk ?? Bigtable.Server.Disk()
   }
 
-  fileprivate var logs: [Bigtable.Log] { disk(of: Bigtable.gfs).logs }
+  var logs: [Bigtable.Log] { disk(of: Bigtable.gfs).logs }
 }
 
 extension Bigtable {

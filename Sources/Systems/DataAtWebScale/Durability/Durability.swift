@@ -152,7 +152,7 @@ struct Durability: System {
 
 extension Simulation<Durability> {
   /// The copies on all disks, including those in data centers that are down.
-  fileprivate var storedCopies: Durability.CopySet {
+  var storedCopies: Durability.CopySet {
     var settings = system
     settings.dataCenterCount = min(settings.dataCenterCount, replicas.count - 1)
     return replicas.reduce(into: Durability.CopySet(settings)) { copies, replica in
@@ -160,7 +160,7 @@ extension Simulation<Durability> {
     }
   }
 
-  fileprivate var estimate: Durability.Estimate {
+  var estimate: Durability.Estimate {
     latestProcess(at: NodeID(0))?.estimate ?? Durability.Estimate(of: system, dataCenters: replicas.count - 1)
   }
 }
@@ -206,9 +206,12 @@ extension Durability {
     /// The photos that have at least one copy in this set.
     var allPhotos: KeySet { KeySet.inAtLeast(1, of: photosByCopy) }
 
+    /// Returns how many of a photo's copies are in this set.
+    func copyCount(of photo: Int) -> Int { photosByCopy.count { $0.contains(photo) } }
+
     /// Returns `.` if the photo has all its copies, `x` if it's lost, and otherwise the number remaining.
     func symbol(of photo: Int) -> String {
-      let remaining = photosByCopy.count { $0.contains(photo) }
+      let remaining = copyCount(of: photo)
       if remaining < minFragments { return "x" }
       return remaining == copiesPerPhoto ? "." : "\(remaining)"
     }
@@ -266,7 +269,7 @@ extension Durability {
     /// When `overdueCopies` was last empty or last shrank, in microseconds.
     private var lastRepairProgress: Int64 = 0
     /// On the users' node, how many photos were readable last week.
-    fileprivate private(set) var readablePhotoCount: Int?
+    private(set) var readablePhotoCount: Int?
     /// The time of this node's latest event, in microseconds.
     private var now: Int64 = 0
     /// When the next week starts, in microseconds.

@@ -197,17 +197,17 @@ extension [Replica<GFS.Server>] {
 }
 
 extension GFS {
-  /// The state of one server's replica of a chunk. The raw value is its symbol in the `disks` table.
-  fileprivate enum ReplicaState: Character {
-    case readable = "■"
-    case serverDown = "×"
-    case corrupt = "?"
-    case copying = "+"
-    case absent = "·"
+  /// The state of one server's replica of a chunk.
+  enum ReplicaState {
+    case readable
+    case serverDown
+    case corrupt
+    case copying
+    case absent
   }
 
   /// The condition of a chunk's replicas, as shown in tables and metrics.
-  fileprivate struct ChunkHealth {
+  struct ChunkHealth {
     enum Status: String { case healthy, degraded, offline, lost }
 
     let chunk: Int
@@ -225,7 +225,7 @@ extension GFS {
   }
 
   /// Returns the health of every chunk, in chunk order.
-  fileprivate static func chunkHealth(in replicas: [Replica<Server>]) -> [ChunkHealth] {
+  static func chunkHealth(in replicas: [Replica<Server>]) -> [ChunkHealth] {
     // Metrics may be read after every event, so look up each disk only once.
     let disks = servers.map { replicas.disk(of: $0) }
     let isDown = servers.map { replicas[$0.index].process == nil }
@@ -266,46 +266,6 @@ extension GFS {
       chunkHealth(in: run.replicas).map {
         [.int($0.chunk), .int($0.readableCount), .text($0.status.rawValue)]
       }
-    },
-    Table(
-      "disks", "which chunks are on which disk",
-      [
-        FieldSchema("server", .text, "its name; the all row counts each chunk's readable replicas"),
-        FieldSchema("rack", .text, "its rack"),
-        FieldSchema(
-          "chunks", .text,
-          "1 to 24: ■ a replica, × server down, ? corrupted, + being copied"
-        ),
-        FieldSchema("note", .text, "anything unusual about the server or its chunks"),
-      ]
-    ) { run in
-      let replicas = run.replicas
-      let health = chunkHealth(in: replicas)
-      let rows = servers.map { server -> [Value] in
-        let process = replicas[server.index].process
-        let incomingChunk = process?.transfers.first?.location.chunk
-        let note = process == nil ? "down" : incomingChunk.map { "copying chunk \($0)" } ?? ""
-        return [
-          .node(server), .text("\(rack(of: server))"),
-          .text(grouped(health.map { $0.replicaStates[server.index].rawValue })),
-          .text(note),
-        ]
-      }
-      let replicaCounts = grouped(health.map { Character("\($0.readableCount)") })
-      return rows + [[.text("all"), .text(""), .text(replicaCounts), .text(healthSummary(health))]]
-    },
+    }
   ]
-
-  /// Joins the symbols in groups of eight, which makes a chunk's column easier to find.
-  private static func grouped(_ symbols: [Character]) -> String {
-    stride(from: 0, to: symbols.count, by: 8).map { String(symbols[$0..<min($0 + 8, symbols.count)]) }
-      .joined(separator: " ")
-  }
-
-  private static func healthSummary(_ health: [ChunkHealth]) -> String {
-    let lostCount = health.count { $0.status == .lost }
-    if lostCount > 0 { return "\(lostCount) lost" }
-    let degradedCount = health.count { $0.readableCount < replicationFactor }
-    return degradedCount > 0 ? "\(degradedCount) degraded" : "all have 3"
-  }
 }

@@ -157,7 +157,7 @@ extension GFS {
     ]
 
     var badge: Badge { transfers.isEmpty ? Badge() : Badge("COPY", tone: .waiting) }
-    private var deadServers: [NodeID] { servers.filter { !liveServers.contains($0) } }
+    var deadServers: [NodeID] { servers.filter { !liveServers.contains($0) } }
 
     // MARK: Handlers
 

@@ -1,0 +1,39 @@
+import Engine
+
+/// Placement for too many items to label: a box for each site, with a dot for each item that it stores.
+public struct StorageSites: Figure {
+  /// The node that reads from the sites.
+  public var reader: Card
+
+  /// The sites. An item has the same index in all of them.
+  public var sites: [PlacementGrid.Row]
+
+  /// What's stored, such as `photo`.
+  public let itemName: String
+
+  public init(of itemName: String, reader: Card, sites: [PlacementGrid.Row]) {
+    self.itemName = itemName
+    self.reader = reader
+    self.sites = sites
+  }
+
+  public func seen(by viewpoint: NodeID) -> StorageSites {
+    let sites = sites.map { site in
+      let copies = site.card.node == viewpoint ? site.copies.map { $0?.seenByItsServer } : []
+      return PlacementGrid.Row(site.card.seen(by: viewpoint), copies: copies)
+    }
+    return StorageSites(of: itemName, reader: reader.seen(by: viewpoint), sites: sites)
+  }
+
+  public func sentences(in roster: Roster) -> [String] {
+    let contents = sites.compactMap { site -> String? in
+      let counts = StoredCopy.Condition.allCases.compactMap { condition -> String? in
+        let count = site.copies.count { $0?.condition == condition }
+        return count == 0 ? nil : "\(count) \(condition == .intact ? "safe" : condition.name)"
+      }
+      return counts.isEmpty
+        ? nil : "\(roster.name(site.card.node))'s \(itemName)s: \(counts.joined(separator: ", "))."
+    }
+    return [reader.sentence(in: roster)].compactMap(\.self) + contents
+  }
+}

@@ -1,0 +1,112 @@
+import Diagrams
+import Engine
+
+extension GFS: Illustrated {
+  static func diagram(of run: Simulation<GFS>, topics: [String]) -> Diagram {
+    let replicas = run.replicas
+    let health = chunkHealth(in: replicas)
+    let transfer = transfer(in: run)
+    let racks = stride(from: 0, to: servers.count, by: 2).map { first in
+      let members = Array(servers[first..<first + 2])
+      let rows = members.map { server in
+        PlacementGrid.Row(
+          Card(server), copies: health.map { copy(of: $0, on: server, in: replicas, run.system) })
+      }
+      let remark = remark(about: members, transfer: transfer, health: health, in: run)
+      return PlacementGrid.Rack("rack \(rack(of: members[0]))", rows: rows, remark: remark)
+    }
+    var grid = PlacementGrid(
+      of: "chunk", columns: health.map { Caption("\($0.chunk)", state: state(of: $0)) }, racks: racks,
+      others: run.clientCards + [appCard, masterCard(in: run)])
+    grid.copyCounts = health.map { Caption("\($0.readableCount)", state: state(of: $0)) }
+    grid.transfer = transfer
+    let degradedCount = health.count { $0.status == .degraded }
+    let lostCount = health.count { $0.status == .lost }
+    let offlineCount = health.count { $0.status == .offline }
+    let headlines = [
+      Headline(
+        "\(degradedCount)", "chunks under-replicated", detail: "each should have 3 replicas",
+        state: degradedCount > 0 ? .waiting : .normal),
+      Headline(
+        "\(lostCount)", "chunks lost", detail: offlineCount > 0 ? "\(offlineCount) unreachable" : "",
+        state: lostCount + offlineCount > 0 ? .bad : .normal),
+    ]
+    return Diagram(headlines: headlines, grid)
+  }
+
+  private static func state(of chunk: ChunkHealth) -> State {
+    switch chunk.status {
+    case .healthy: .muted
+    case .degraded: chunk.readableCount == 1 ? .bad : .waiting
+    case .offline, .lost: .bad
+    }
+  }
+
+  private static func copy(
+    of chunk: ChunkHealth, on server: NodeID, in replicas: [Replica<Server>], _ settings: GFS
+  ) -> StoredCopy? {
+    let isOriginal = settings.initialReplicas(of: chunk.chunk).contains(server)
+    switch chunk.replicaStates[server.index] {
+    case .readable: return StoredCopy(!isOriginal ? .repaired : chunk.status == .healthy ? .intact : .atRisk)
+    case .serverDown: return StoredCopy(.unreachable)
+    case .corrupt: return StoredCopy(.corrupt)
+    case .copying: return StoredCopy(.arriving)
+    case .absent:
+      // Keep marking a lost replica until it's been replaced.
+      return isOriginal && chunk.status != .healthy ? StoredCopy(.destroyed) : nil
+    }
+  }
+
+  /// The re-replication that's in progress, if any.
+  private static func transfer(in run: Simulation<GFS>) -> PlacementGrid.Transfer? {
+    for server in servers where run.condition(of: server) != .down {
+      guard let location = run.latestProcess(at: server)?.transfers.first?.location,
+        let source = location.holders.last(where: { $0 != server }),
+        let timer = run.timers(of: server).first(where: { $0.name == Server.Timer.copy.rawValue })
+      else { continue }
+      let progress = (run.now - timer.setAt) / max(.microseconds(1), timer.due - timer.setAt)
+      return PlacementGrid.Transfer(column: location.chunk - 1, from: source, to: server, progress: progress)
+    }
+    return nil
+  }
+
+  private static func remark(
+    about rack: [NodeID], transfer: PlacementGrid.Transfer?, health: [ChunkHealth], in run: Simulation<GFS>
+  ) -> Caption? {
+    let name = run.roster.name
+    let failures = rack.filter { run.condition(of: $0) == .down }.map { server in
+      run.node(server).crash == .wipe ? "\(name(server))'s disk is dead" : "\(name(server)) is down"
+    }
+    let corruptions = rack.flatMap { server in
+      health.filter { $0.replicaStates[server.index] == .corrupt }.prefix(1)
+        .map { "chunk \($0.chunk) is corrupt on \(name(server))" }
+    }
+    let problems = failures + corruptions
+    if let first = problems.first { return Caption(problems.joined(separator: ", "), or: first, state: .bad) }
+    guard let transfer, rack.contains(transfer.destination) else { return nil }
+    let chunk = "chunk \(transfer.column + 1)"
+    return Caption(
+      "copying \(chunk) from \(name(transfer.source)) to \(name(transfer.destination))",
+      or: "copying \(chunk)",
+      state: .strong)
+  }
+
+  private static var appCard: Card {
+    Card(app, [Card.Line("client library", or: "", state: .muted)])
+  }
+
+  private static func masterCard(in run: Simulation<GFS>) -> Card {
+    let process = run.latestProcess(at: master)
+    let dead = (process?.deadServers ?? []).map(run.roster.name)
+    let job =
+      if let location = process?.disk.locations.first(where: { $0.joining != nil }) {
+        Card.Line("re-replicating chunk \(location.chunk)", or: "repairing", state: .waiting)
+      } else {
+        Card.Line("tracks chunk locations", or: "metadata", state: .muted)
+      }
+    let verdict = Card.Line(
+      Caption("declared dead: \(dead.joined(separator: " "))", or: "\(dead.count) declared dead", state: .bad)
+    )
+    return Card(master, dead.isEmpty ? [job] : [job, verdict])
+  }
+}

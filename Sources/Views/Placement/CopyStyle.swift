@@ -1,0 +1,56 @@
+import Diagrams
+import Engine
+import TUI
+
+extension StoredCopy.Condition {
+  var state: State {
+    switch self {
+    case .intact: .muted
+    case .repaired: .good
+    case .atRisk, .arriving: .waiting
+    case .unreachable, .corrupt, .destroyed: .bad
+    }
+  }
+
+  /// Returns the character for a copy, given the one for an intact copy.
+  func symbol(intact: Character, _ theme: Theme) -> Character {
+    switch self {
+    case .intact, .repaired: intact
+    case .atRisk: theme.palette.variant == .mono ? "!" : intact
+    case .arriving: "+"
+    case .unreachable: "░"
+    case .corrupt: "?"
+    case .destroyed: "×"
+    }
+  }
+}
+
+/// The key to the symbols that a placement figure is using.
+struct CopyLegend {
+  let copies: [StoredCopy]
+  let intactSymbol: Character
+
+  /// What an intact copy is, such as `replica`.
+  let intactName: String
+
+  /// Writes as many entries as fit in one row, leaving out the least serious ones first.
+  func draw(on board: inout Board, in row: Rect) {
+    let theme = board.theme
+    let conditions = Set(copies.filter { $0.label == nil }.map(\.condition)).sorted()
+    var entries = conditions.map { condition in
+      [
+        Span(String(condition.symbol(intact: intactSymbol, theme)), theme.style(condition.state)),
+        Span(" \(condition == .intact ? intactName : condition.name)   ", theme.style(Role.muted)),
+      ]
+    }
+    while entries.flatMap(\.self).columns > row.width { entries.removeFirst() }
+    board.write(entries.flatMap(\.self), at: Point(row.x + row.width / 2, row.y), .center)
+  }
+}
+
+extension Scene {
+  /// Returns whether a node is on any side of a partition but the largest.
+  func isCutOff(_ node: NodeID) -> Bool {
+    sides.max { $0.count < $1.count }.map { !$0.contains(node) } ?? false
+  }
+}
