@@ -9,6 +9,9 @@ public struct MessageCaptions: Sendable {
   /// Whether the labels stay on during playback, for systems in which the messages are the story.
   public let areShownWhilePlaying: Bool
 
+  /// For systems with so much traffic that no single message matters.
+  public static let routine = MessageCaptions { Caption($0.name.kind, state: .muted) }
+
   public init(
     areShownWhilePlaying: Bool = false, caption: @escaping @Sendable (MessageView) -> Caption? = { _ in nil }
   ) {

@@ -109,7 +109,7 @@ public struct Flow: Figure, Equatable {
     }
   }
 
-  /// A path that requests take. The sender's view shows all of it, so it holds only what the sender knows.
+  /// A path that requests take.
   public struct Link: Equatable, Sendable {
     public let from: NodeID
     public let to: NodeID
@@ -123,10 +123,14 @@ public struct Flow: Figure, Equatable {
     /// The color of the arrow. A muted link is on standby, and its end is dashed.
     public var state: State
 
+    /// The node whose view shows the link's rate, label, breaker and state. By default, it's the sender.
+    public let knownTo: NodeID
+
     public init(
       _ from: NodeID, _ to: NodeID, rate: Int = 0, label: Caption? = nil, breaker: Breaker? = nil,
-      state: State = .normal
+      state: State = .normal, knownTo: NodeID? = nil
     ) {
+      self.knownTo = knownTo ?? from
       self.from = from
       self.to = to
       self.rate = rate
@@ -174,7 +178,7 @@ public struct Flow: Figure, Equatable {
         station.node == viewpoint ? station : Station(Card(station.node), title: station.title)
       }
     }
-    flow.links = links.map { $0.from == viewpoint ? $0 : Link($0.from, $0.to) }
+    flow.links = links.map { $0.knownTo == viewpoint ? $0 : Link($0.from, $0.to) }
     flow.remarks = []
     return flow
   }

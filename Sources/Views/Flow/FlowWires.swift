@@ -45,7 +45,11 @@ struct FlowWires {
     let detours = Self.detours(among: links, in: band.columns.map(\.tier))
     for link in links where !detours.contains(where: { $0.link == link }) {
       guard let from = ports[link.from], let to = ports[link.to], from.frame != to.frame else { continue }
-      paths.append(from.column == to.column ? sibling(link, from, to) : direct(link, from, to, in: band))
+      if from.column == to.column {
+        paths.append(sibling(link, from, to))
+      } else {
+        paths.append(separate(link, from, to, in: band) ?? direct(link, from, to, in: band))
+      }
     }
     var lanes: [(row: Int, span: ClosedRange<Int>)] = []
     for (link, isAbove) in detours {
@@ -97,6 +101,30 @@ struct FlowWires {
     return Path(link: link, cells: from.column < to.column ? cells : cells.reversed(), stretch: stretch)
   }
 
+  /// Gives a link between two pairs of stations a wire of its own, so that each of the four can fail visibly.
+  /// Returns nil for any other tiers, or if there's no room.
+  private func separate(_ link: Flow.Link, _ from: FlowStations.Port, _ to: FlowStations.Port, in band: FlowBand) -> Path? {
+    let left = from.column < to.column ? from : to
+    let right = from.column < to.column ? to : from
+    let columns = band.columns[left.column...right.column]
+    let gap = band.columns[right.column].gap
+    guard gap >= 9, columns.allSatisfy({ $0.frames.count == 2 && $0.frames[0].height >= 4 && $0.queueWidth == 0 })
+    else { return nil }
+    // Straight wires take the outer rows of their cards, and the two that cross take the inner ones.
+    func row(_ port: FlowStations.Port) -> Int {
+      port.isTop == (left.isTop == right.isTop) ? port.frame.y + 1 : port.frame.maxY - 2
+    }
+    let middle = left.frame.maxX + gap / 2
+    var corners = [Point(left.frame.maxX, row(left)), Point(middle, row(right)), Point(right.left - 1, row(right))]
+    if left.isTop, !right.isTop {
+      corners[1] = Point(middle + 2, row(right))
+      corners.insert(Point(middle - 2, (row(left) + row(right)) / 2), at: 1)
+    }
+    let cells = Wire.cells(through: corners)
+    let stretch = left.isTop == right.isTop ? cells.filter { $0.y == row(right) } : []
+    return Path(link: link, cells: from.column < to.column ? cells : cells.reversed(), stretch: stretch)
+  }
+
   /// Connects two stations of one tier: directly if only a gap separates them, and otherwise along the side.
   private func sibling(_ link: Flow.Link, _ from: FlowStations.Port, _ to: FlowStations.Port) -> Path {
     let isDownward = from.row < to.row
@@ -136,9 +164,7 @@ struct FlowWires {
       board.route(from: path.link.from, to: path.link.to, along: path.cells)
     }
     for (cells, _) in inflows { board.wire(through: cells) }
-    // An arrowhead that several links share takes the color of one that's in trouble.
-    let troubled = paths.filter { $0.link.state != .normal && $0.link.state != .muted }
-    for path in paths + troubled { drawEnd(of: path, on: &board) }
+    drawStates(on: &board)
     drawWalls(on: &board)
     for path in paths { drawLabel(of: path, on: &board) }
     for (cells, inflow) in inflows {
@@ -146,7 +172,7 @@ struct FlowWires {
       board.writeIfBlank(inflow.label, at: Point(cells[0].x, cells[0].y - 1), .left)
       drawDots(along: cells, rate: inflow.rate, offset: cells[0].y, on: &board)
     }
-    for (index, path) in paths.enumerated() where board.scene.node(path.link.from)?.condition == .up {
+    for (index, path) in paths.enumerated() where board.scene.node(path.link.from)?.condition ?? .up == .up {
       let isOpen = path.link.breaker == .open
       guard !isOpen, !isBlocked(path.link, in: board.scene) else { continue }
       drawDots(along: path.cells, rate: path.link.rate, offset: 7 * index, on: &board)
@@ -157,16 +183,27 @@ struct FlowWires {
     if board.isFree(cell) { board.canvas[cell] = Cell(scalar, board.theme.style(role)) }
   }
 
-  /// Draws the arrowhead, and gives the link's own stretch its color or its dashes.
-  private func drawEnd(of path: Path, on board: inout Board) {
-    guard let tip = path.cells.last else { return }
-    let state = path.link.state
-    let style = state == .normal || state == .muted ? board.theme.style(.wire) : board.theme.style(state)
-    let isUnused = paths.allSatisfy { $0.stretch != path.stretch || $0.link.state == .muted }
-    for cell in path.stretch where state != .normal && board.canvas[cell].scalar == "─" && board.isFree(cell)
-    {
-      if state != .muted || isUnused { board.canvas[cell] = Cell(isUnused ? "╌" : "─", style) }
+  /// Colors the wires and adds their arrowheads. Where links share a cell, the healthiest one decides.
+  private func drawStates(on board: inout Board) {
+    let order: [State] = [.muted, .bad, .waiting, .good, .normal]
+    func rank(_ path: Path) -> Int { order.firstIndex(of: path.link.state) ?? order.count }
+    let plain = Set(paths.filter { rank($0) >= order.count - 1 }.flatMap(\.cells))
+    var solid: [Point: Unicode.Scalar] = [:]
+    for path in paths.sorted(by: { rank($0) < rank($1) }) {
+      let state = path.link.state
+      let style = state == .normal || state == .muted ? board.theme.style(.wire) : board.theme.style(state)
+      for cell in path.cells where state != .normal && !plain.contains(cell) && board.isFree(cell) {
+        let scalar = solid[cell] ?? board.canvas[cell].scalar
+        solid[cell] = scalar
+        let isDashed = state == .muted || state == .bad
+        board.canvas[cell] = Cell(isDashed ? ["─": "╌", "│": "╎"][scalar] ?? scalar : scalar, style)
+      }
+      drawArrowhead(of: path, style: style, on: &board)
     }
+  }
+
+  private func drawArrowhead(of path: Path, style: Style, on board: inout Board) {
+    guard let tip = path.cells.last else { return }
     let target = board.map.places[path.link.to]?.last ?? Rect(x: tip.x, y: tip.y + 1, width: 1, height: 1)
     let before = path.cells.dropLast().last ?? Point(tip.x, tip.y + (target.y > tip.y ? -1 : 1))
     let isUnder = tip.y == target.maxY && (target.x..<target.maxX).contains(tip.x)

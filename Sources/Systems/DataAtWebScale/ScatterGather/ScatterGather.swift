@@ -140,7 +140,7 @@ extension Simulation<ScatterGather> {
     return index < 0 ? nil : latestProcess(at: NodeID(index))?.frontEnd
   }
 
-  fileprivate var searchLog: ScatterGather.SearchLog { frontEnd?.log ?? ScatterGather.SearchLog() }
+  var searchLog: ScatterGather.SearchLog { frontEnd?.log ?? ScatterGather.SearchLog() }
 }
 
 extension ScatterGather {
@@ -201,6 +201,12 @@ extension ScatterGather {
     private var lastJobNumber = 0
     /// On the aggregator, the partial results of each pending search.
     private var partialResults: [SearchResults] = []
+    /// On the aggregator, the reply times of each pending search, in the order of `partialResults`.
+    private(set) var pendingReplyTimes: [ReplyTimes] = []
+    /// On the aggregator, the reply times of the search that finished last.
+    private(set) var lastReplyTimes: ReplyTimes?
+    /// On the ranker, the best pages of the search that it ranked last.
+    private(set) var lastRankedPages: [Hit] = []
     private(set) var frontEnd: FrontEnd?
 
     init(id: NodeID, nodes: [NodeID], settings: ScatterGather) {
@@ -273,8 +279,15 @@ extension ScatterGather {
         if role == .frontEnd { startSearch(search, &io) } else { scatter(search, &io) }
       case .request(let shard, let search): startJob(search, shard: shard, &io)
       case .gather(let search, let shardCount): gather(SearchResults(search, shardCount: shardCount), &io)
-      case .response(let shard, let search, let hits): add(hits, of: shard, to: search, &io)
-      case .merged(let results): send(.ranked(results.ranked), to: .frontEnd, &io)
+      case .response(let shard, let search, let hits):
+        if let index = pendingReplyTimes.firstIndex(where: { $0.searchNumber == search.number }) {
+          pendingReplyTimes[index].record(shard: shard, from: sender, at: io.monotonic.microseconds)
+        }
+        add(hits, of: shard, to: search, &io)
+      case .merged(let results):
+        let ranked = results.ranked
+        lastRankedPages = ranked.pages
+        send(.ranked(ranked), to: .frontEnd, &io)
       case .ranked(let results): respond(results, &io)
       }
     }
@@ -351,6 +364,8 @@ extension ScatterGather {
       let number = results.search.number
       guard !partialResults.contains(where: { $0.search.number == number }) else { return }
       partialResults.append(results)
+      pendingReplyTimes.append(
+        ReplyTimes(searchNumber: number, shardCount: results.shardCount, start: io.monotonic.microseconds))
       if results.shardCount == 0 {
         finishGathering(at: partialResults.count - 1, &io)
         return
@@ -385,6 +400,7 @@ extension ScatterGather {
 
     private mutating func finishGathering(at index: Int, _ io: inout Effects<Self>) {
       let results = partialResults.remove(at: index)
+      lastReplyTimes = pendingReplyTimes.remove(at: index)
       io.cancel(.hedge(results.search.number))
       io.cancel(.deadline(results.search.number))
       send(.merged(results), to: .ranker, &io)

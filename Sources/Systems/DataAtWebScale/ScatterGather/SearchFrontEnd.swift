@@ -84,6 +84,32 @@ extension ScatterGather {
     }
   }
 
+  /// The aggregator's record of when each shard answered one search. Times are in microseconds.
+  struct ReplyTimes: Sendable {
+    /// A shard's first response.
+    struct Reply: Sendable {
+      let server: NodeID
+      let delay: Int64
+    }
+
+    let searchNumber: Int
+    let start: Int64
+
+    /// Shard 1 is at index 0.
+    private(set) var replies: [Reply?]
+
+    init(searchNumber: Int, shardCount: Int, start: Int64) {
+      self.searchNumber = searchNumber
+      self.start = start
+      replies = Array(repeating: nil, count: shardCount)
+    }
+
+    mutating func record(shard: Int, from server: NodeID, at now: Int64) {
+      guard replies.indices.contains(shard - 1), replies[shard - 1] == nil else { return }
+      replies[shard - 1] = Reply(server: server, delay: now - start)
+    }
+  }
+
   /// The front end's state: its pending searches, and the outcomes of recent ones.
   struct FrontEnd: Sendable {
     /// The searches in progress, each with its start time in microseconds.
@@ -147,7 +173,7 @@ extension ScatterGather {
     private static let slowThreshold: Int64 = 100_000
 
     private var entries = Deque<Entry>()
-    private var slowCount = 0
+    private(set) var slowCount = 0
     private var responseCount = 0
     private var shardCount = 0
     private var hedgeCount = 0

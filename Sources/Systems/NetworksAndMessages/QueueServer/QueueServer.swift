@@ -223,10 +223,10 @@ extension Simulation<QueueServer> {
   var clients: QueueServer.Clients? { replicas.first?.process?.clients }
   var server: QueueServer.Server? { replicas.dropFirst().first?.process?.server }
   /// The clients' current state or, if their node is down, their state when it crashed.
-  fileprivate var measuredClients: QueueServer.Clients? { latestProcess(at: NodeID(0))?.clients }
+  var measuredClients: QueueServer.Clients? { latestProcess(at: NodeID(0))?.clients }
   /// The server's current state or, if it's down, its state when it crashed.
-  fileprivate var measuredServer: QueueServer.Server? { latestProcess(at: serverID)?.server }
-  fileprivate var serverID: NodeID { NodeID(1) }
+  var measuredServer: QueueServer.Server? { latestProcess(at: serverID)?.server }
+  var serverID: NodeID { NodeID(1) }
 
   /// The queue length at the end of each second, including requests that arrived while the server was frozen.
   fileprivate var queueLengths: [Int] {

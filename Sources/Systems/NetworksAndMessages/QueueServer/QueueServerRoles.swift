@@ -9,6 +9,8 @@ extension QueueServer {
       let client: NodeID
       let arrivalTime: Int64
       let timeout: Int64
+      /// When the client gives up. Unlike `arrivalTime`, it accounts for any time that the server was frozen.
+      let expiry: Int64
     }
 
     var settings: QueueServer
@@ -20,7 +22,7 @@ extension QueueServer {
     private var isRejecting = false
     /// The number of consecutive rejected requests that arrived while the server was frozen.
     private var rejectedWhileFrozen = 0
-    private var recentResponses = SlidingWindowCounter()
+    private(set) var recentResponses = SlidingWindowCounter()
     /// This node's clock reading at its latest event, in microseconds.
     private var clock: Int64 = 0
     /// The length of the queue over time.
@@ -31,6 +33,9 @@ extension QueueServer {
     var isBusy: Bool { currentJob != nil }
     var responsesInLastSecond: Int { recentResponses.count(at: clock) }
     private var isFull: Bool { settings.queueCap > 0 && queue.count >= settings.queueCap }
+
+    /// Returns how many of the queued requests have timed out by `now`.
+    func expiredCount(at now: Int64) -> Int { (0..<queue.count).partitioningIndex { queue[$0].expiry > now } }
 
     var badge: Badge {
       if isFull { return Badge("FULL", tone: .bad) }
@@ -65,7 +70,7 @@ extension QueueServer {
       }
       isRejecting = false
       queue.append(
-        Job(number: number, client: sender, arrivalTime: clock, timeout: timeout.inMicroseconds))
+        Job(number: number, client: sender, arrivalTime: clock, timeout: timeout.inMicroseconds, expiry: arrival + timeout.inMicroseconds))
       if currentJob == nil { startNextJob(&io) }
     }
 
@@ -138,7 +143,10 @@ extension QueueServer {
     private(set) var pendingCount = 0
     private(set) var retryCount = 0
     private(set) var lateResponseCount = 0
-    private var recentCalls = SlidingWindowCounter()
+    private(set) var recentCalls = SlidingWindowCounter()
+    private(set) var recentRetries = SlidingWindowCounter()
+    private(set) var recentLateResponses = SlidingWindowCounter()
+    private(set) var recentRejections = SlidingWindowCounter()
     private(set) var recentOnTimeResponses = SlidingWindowCounter()
     /// This node's clock reading at its latest event, in microseconds.
     private(set) var clock: Int64 = 0
@@ -211,6 +219,7 @@ extension QueueServer {
       case .response(let number):
         guard closeAttempt(number) != nil else {
           lateResponseCount += 1
+          recentLateResponses.record(clock)
           wasted.increment(at: clock)
           return
         }
@@ -219,6 +228,7 @@ extension QueueServer {
         goodput.increment(at: clock)
         rescheduleArrivalIfClosedLoop(&io)
       case .reject(let number):
+        recentRejections.record(clock)
         if let ordinal = closeAttempt(number) { retryOrGiveUp(after: ordinal, &disk, &io) }
         rescheduleArrivalIfClosedLoop(&io)
       }
@@ -249,7 +259,10 @@ extension QueueServer {
       if attempts.isEmpty { io.setTimer(.timeout, after: delay(until: deadline)) }
       attempts.append(Attempt(deadline: deadline, ordinal: ordinal))
       pendingCount += 1
-      if ordinal > 1 { retryCount += 1 }
+      if ordinal > 1 {
+retryCount += 1
+recentRetries.record(clock)
+}
       offered.increment(at: clock)
       io.send(.request(disk.tries, timeout: settings.timeout), to: server)
       disk.tries += 1

@@ -210,6 +210,9 @@ struct Microservices: System {
     private(set) var visits = Visits()
     private var pendingPages: [Page] = []
     private var handledCount = 0
+    private(set) var recentRequests = SlidingWindowCounter()
+    /// On a web server, the instances that have timed out and haven't responded since.
+    private(set) var unresponsive: [NodeID] = []
 
     fileprivate init(
       service: Service?, dbInstances: [NodeID], recsInstances: [NodeID], settings: Microservices
@@ -270,12 +273,16 @@ struct Microservices: System {
       switch message {
       case .request(let number):
         handledCount += 1
+        recentRequests.record(io.monotonic.microseconds)
         io.send(.response(number), to: sender)
       case .response(let number):
         let service = dbInstances.contains(sender) ? Service.db : .recs
         // A late response is still useful as long as the page hasn't been sent.
         guard let index = pendingPages.firstIndex(where: { $0.number == number }) else { return }
         io.cancel(.timeout(service, number))
+        // Once an instance answers, the spares behind it are no longer called.
+        let instances = service == .db ? dbInstances : recsInstances
+        unresponsive.removeAll { instances.contains($0) && $0 >= sender }
         pendingPages[index][service] = .received
         finishPageIfReady(at: index, &io)
       }
@@ -319,6 +326,8 @@ struct Microservices: System {
       guard let index = pendingPages.firstIndex(where: { $0.number == number }),
         case .requested(let instanceIndex) = pendingPages[index][service]
       else { return }
+      let instance = (service == .db ? dbInstances : recsInstances)[instanceIndex]
+      if !unresponsive.contains(instance) { unresponsive.append(instance) }
       if settings.retry {
         call(service, instanceIndex: instanceIndex + 1, for: number, &io)
         return

@@ -4,7 +4,9 @@ import Engine
 extension WebTiers: Illustrated {
   static func diagram(of run: Simulation<WebTiers>, topics: [String]) -> Diagram {
     let picture = Picture(run: run)
-    return Diagram(headlines: picture.headlines, picture.flow)
+    var diagram = Diagram(headlines: picture.headlines, picture.flow)
+    diagram.messages = .routine
+    return diagram
   }
 
   /// Describes one moment of a run.

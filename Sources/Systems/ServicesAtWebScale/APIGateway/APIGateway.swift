@@ -141,9 +141,11 @@ extension APIGateway {
       sleepWindow: sleepWindow.inMicroseconds)
   }
 
+  func meanServiceTime(of service: NodeID) -> Duration { service == Self.recs ? recsLatency : .milliseconds(50) }
+
   /// Returns the range of a service's processing time, in microseconds.
   private func serviceTime(of service: NodeID) -> ClosedRange<Int64> {
-    let mean = service == Self.recs ? recsLatency.inMicroseconds : 50_000
+    let mean = meanServiceTime(of: service).inMicroseconds
     let spread = mean / 5
     return (mean - spread)...(mean + spread)
   }
@@ -174,7 +176,7 @@ extension APIGateway {
     }
 
     /// An outstanding call to a service.
-    private struct Call: Sendable {
+    struct Call: Sendable {
       let number: Int
       let start: Int64
       /// Nil if breakers were disabled when the call started.
@@ -182,17 +184,19 @@ extension APIGateway {
     }
 
     /// The gateway's state for one service. Each outstanding call holds a thread.
-    private struct Dependency: Sendable {
+    struct Dependency: Sendable {
       let node: NodeID
       var calls: [Call] = []
       var breaker = CircuitBreaker()
+      var recentCalls = SlidingWindowCounter()
+      var recentFailures = SlidingWindowCounter()
     }
 
     private(set) var settings: APIGateway
     /// The number of calls made so far. It's persisted so that a late response can't match a newer call.
     private(set) var disk: Int
-    private var dependencies: [Dependency] = []
-    private var workers = WorkerPool<Int>()
+    private(set) var dependencies: [Dependency] = []
+    private(set) var workers = WorkerPool<Int>()
     private var now: Int64 = 0
     private var playbackRequests = SlidingWindowCounter()
     private var playbackStarts = SlidingWindowCounter()
@@ -214,7 +218,7 @@ extension APIGateway {
 
     mutating func inheritStatistics(from previous: Server) { tallies = previous.tallies }
 
-    private var busyThreadCount: Int { dependencies.reduce(0) { $0 + $1.calls.count } }
+    var busyThreadCount: Int { dependencies.reduce(0) { $0 + $1.calls.count } }
 
     /// Whether a call has held its thread for nearly all of `recoveryTime`, and so is presumed stuck.
     fileprivate var hasLeakedThread: Bool {
@@ -240,7 +244,7 @@ extension APIGateway {
         $0.dependencies.isEmpty ? .none : .text($0.poolDiagram)
       },
       NodeField("plays", .percent, "successful playback requests in the last second") {
-        $0.dependencies.isEmpty ? .none : $0.playbackSuccessRate
+        $0.playbackPercent.map { .percent(ppm: $0 * 10_000) } ?? .none
       },
       NodeField("circuit", .text, "the breaker for recs: closed, open or half-open") { node in
         node.dependencies.first.map { .text($0.breaker.state.rawValue) } ?? .none
@@ -257,10 +261,10 @@ extension APIGateway {
       return Badge(state == .open ? "OPEN" : "TRIAL", tone: isFailing ? .bad : .waiting)
     }
 
-    private var playbackSuccessRate: Value {
+    /// The percentage of the last second's playback requests that succeeded, or nil if there were none.
+    var playbackPercent: Int? {
       let total = playbackRequests.count(at: now)
-      let successes = playbackStarts.count(at: now)
-      return total == 0 ? .none : .percent(ppm: successes * 100 / total * 10_000)
+      return total == 0 ? nil : playbackStarts.count(at: now) * 100 / total
     }
 
     mutating func start(_ io: inout Effects<Self>) {
@@ -319,6 +323,7 @@ extension APIGateway {
         return
       }
       disk += 1
+      dependencies[index].recentCalls.record(now)
       dependencies[index].calls.append(Call(number: disk, start: now, permit: permit))
       io.send(.request(disk), to: dependencies[index].node)
       if settings.timeout > .zero { io.setTimer(.timeout(disk), after: settings.timeout) }
@@ -348,6 +353,7 @@ extension APIGateway {
         playbackRequests.record(now)
         if succeeded { playbackStarts.record(now) }
       }
+      if !succeeded { dependencies[index].recentFailures.record(now) }
       tallies[outcome.rawValue].total += 1
       tallies[outcome.rawValue].perSecond.increment(at: now)
       guard let permit, settings.usesBreakers else { return }
