@@ -8,8 +8,8 @@ struct FlowCrowd {
   let tier: Flow.Tier
 
   /// The columns for a name and the gap after it, and the extra ones for a short value.
-  private static let nameWidth = 7
-  private static let valueWidth = 5
+  private static let nameWidth = 8
+  private static let valueWidth = 4
 
   /// Returns the rows that the frame needs at a width, with as much detail as `limit` rows allow.
   static func height(of tier: Flow.Tier, width: Int, limit: Int) -> Int {

@@ -13,8 +13,9 @@ struct FlowRemarks {
       guard let anchor = board.map.places[remark.node]?.last else { continue }
       // The lesson's callout is drawn later, and needs the space next to its node.
       if remark.node == callout?.node { continue }
-      if !drawWithLeader(remark.caption, from: anchor, on: &board) {
-        drawNearby(remark.caption, anchor, on: &board)
+      _ = remark.caption.wordings.first { text in
+        let caption = Caption(text, state: remark.caption.state)
+        return drawWithLeader(caption, from: anchor, on: &board) || drawNearby(caption, anchor, on: &board)
       }
     }
   }
@@ -69,8 +70,8 @@ struct FlowRemarks {
     return false
   }
 
-  /// Writes the remark in the blank space that's closest to its node, if there is any.
-  private func drawNearby(_ caption: Caption, _ anchor: Rect, on board: inout Board) {
+  /// Writes the remark in the blank space that's closest to its node. Returns whether there was any.
+  private func drawNearby(_ caption: Caption, _ anchor: Rect, on board: inout Board) -> Bool {
     let rows = (rect.y..<rect.maxY).sorted { (abs($0 - anchor.maxY), $0) < (abs($1 - anchor.maxY), $1) }
     for lines in layouts(of: caption) {
       let width = lines.map(\.columns).max() ?? 0
@@ -80,22 +81,21 @@ struct FlowRemarks {
           let area = Rect(x: x, y: y, width: width, height: lines.count)
           guard isBlank(area, on: board) else { continue }
           write(lines, caption.state, in: area, on: &board)
-          return
+          return true
         }
       }
     }
+    return false
   }
 
-  /// Returns each wording on one line and then on two, longest first.
+  /// Returns a remark on one line, and then on two of about the same length.
   private func layouts(of caption: Caption) -> [[String]] {
-    caption.wordings.flatMap { text -> [[String]] in
-      let words = text.split(separator: " ")
-      let halves = (1..<max(1, words.count)).map {
-        [words[..<$0].joined(separator: " "), words[$0...].joined(separator: " ")]
-      }
-      let best = halves.min { max($0[0].columns, $0[1].columns) < max($1[0].columns, $1[1].columns) }
-      return [[text]] + (best.map { [$0] } ?? [])
+    let words = caption.text.split(separator: " ")
+    let halves = (1..<max(1, words.count)).map {
+      [words[..<$0].joined(separator: " "), words[$0...].joined(separator: " ")]
     }
+    let best = halves.min { max($0[0].columns, $0[1].columns) < max($1[0].columns, $1[1].columns) }
+    return [[caption.text]] + (best.map { [$0] } ?? [])
   }
 
   /// Returns whether an area is empty, along with a column on each side of it.

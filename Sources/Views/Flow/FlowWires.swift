@@ -103,19 +103,24 @@ struct FlowWires {
 
   /// Gives a link between two pairs of stations a wire of its own, so that each of the four can fail visibly.
   /// Returns nil for any other tiers, or if there's no room.
-  private func separate(_ link: Flow.Link, _ from: FlowStations.Port, _ to: FlowStations.Port, in band: FlowBand) -> Path? {
+  private func separate(
+    _ link: Flow.Link, _ from: FlowStations.Port, _ to: FlowStations.Port, in band: FlowBand
+  ) -> Path? {
     let left = from.column < to.column ? from : to
     let right = from.column < to.column ? to : from
     let columns = band.columns[left.column...right.column]
     let gap = band.columns[right.column].gap
-    guard gap >= 9, columns.allSatisfy({ $0.frames.count == 2 && $0.frames[0].height >= 4 && $0.queueWidth == 0 })
+    guard gap >= 9,
+      columns.allSatisfy({ $0.frames.count == 2 && $0.frames[0].height >= 4 && $0.queueWidth == 0 })
     else { return nil }
     // Straight wires take the outer rows of their cards, and the two that cross take the inner ones.
     func row(_ port: FlowStations.Port) -> Int {
       port.isTop == (left.isTop == right.isTop) ? port.frame.y + 1 : port.frame.maxY - 2
     }
     let middle = left.frame.maxX + gap / 2
-    var corners = [Point(left.frame.maxX, row(left)), Point(middle, row(right)), Point(right.left - 1, row(right))]
+    var corners = [
+      Point(left.frame.maxX, row(left)), Point(middle, row(right)), Point(right.left - 1, row(right)),
+    ]
     if left.isTop, !right.isTop {
       corners[1] = Point(middle + 2, row(right))
       corners.insert(Point(middle - 2, (row(left) + row(right)) / 2), at: 1)
@@ -159,6 +164,7 @@ struct FlowWires {
 
   /// Draws everything that's been routed. The stations have to be on the board already.
   func draw(on board: inout Board) {
+    board.map.hasDirectedWires = true
     for path in paths {
       board.wire(through: path.cells)
       board.route(from: path.link.from, to: path.link.to, along: path.cells)
@@ -238,7 +244,7 @@ struct FlowWires {
   private func drawLabel(of path: Path, on board: inout Board) {
     guard path.stretch.count >= 3 else { return }
     let center = path.stretch[(path.stretch.count - 1) / 2]
-    let width = path.stretch.count
+    let width = path.stretch.count - 1
     var rows = [center.y - 1, center.y + 1]
     if let breaker = path.link.breaker {
       let state: State = breaker == .closed ? .muted : breaker == .open ? .bad : .waiting

@@ -23,7 +23,7 @@ enum LinkMarks {
 
   /// Keeps the message that arrived last visible, so that a paused picture still shows what just happened.
   private static func drawLastHop(on board: inout Board) {
-    guard let message = board.scene.lastDelivery else { return }
+    guard let message = board.scene.lastDelivery, !board.map.hasDirectedWires else { return }
     let direction = Direction(message.from, message.to)
     trace(direction, style: board.theme.style(Role.muted), on: &board)
     drawArrowhead(direction, style: board.theme.style(Role.muted), on: &board)

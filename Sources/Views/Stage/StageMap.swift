@@ -32,6 +32,9 @@ package struct StageMap: Sendable {
   /// The links that are drawn even when they're idle.
   package private(set) var drawnLinks: [Direction] = []
 
+  /// Whether the wires have arrowheads and colors of their own, which marking the last hop would contradict.
+  var hasDirectedWires = false
+
   /// The cells of the walls between the sides of a partition.
   var wallCells: Set<Point> = []
 

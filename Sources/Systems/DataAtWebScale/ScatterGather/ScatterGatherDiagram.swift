@@ -31,14 +31,20 @@ extension ScatterGather: Illustrated {
       let nodes = run.replicas.map(\.id)
       servers = Array(nodes.prefix(run.system.shardCount(in: nodes)))
       let aggregator = run.replicas[Role.aggregator.index(nodeCount: nodes.count)].process
-      let pending = aggregator?.pendingReplyTimes.first
-      search = pending ?? aggregator?.lastReplyTimes
+      // Stay on partial results for a moment, because the next search would hide them at once.
+      let last = aggregator?.lastReplyTimes
+      let lingerEnd = (last?.start ?? 0) + (run.system.deadline + Self.stragglerDelay).inMicroseconds
+      let isLingering = last?.replies.contains { $0 == nil } == true && run.now.microseconds < lingerEnd
+      let pending = isLingering ? nil : aggregator?.pendingReplyTimes.first
+      search = pending ?? last
       wait = pending.map { .microseconds(max(0, run.now.microseconds - $0.start)) }
     }
 
     private func node(_ role: Role) -> NodeID { NodeID(role.index(nodeCount: run.replicas.count)) }
 
-    private func reply(of server: NodeID) -> ReplyTimes.Reply? { search?.replies.dropFirst(server.index).first ?? nil }
+    private func reply(of server: NodeID) -> ReplyTimes.Reply? {
+      search?.replies.dropFirst(server.index).first ?? nil
+    }
 
     private var missing: [NodeID] { search == nil ? [] : servers.filter { reply(of: $0) == nil } }
 
@@ -46,7 +52,9 @@ extension ScatterGather: Illustrated {
     private var missingState: State { wait.map { $0 > Self.stragglerDelay ? .waiting : .muted } ?? .bad }
 
     var headlines: [Headline] {
-      guard let search else { return [Headline("\(servers.count)", "shards per search", detail: "no search yet")] }
+      guard let search else {
+        return [Headline("\(servers.count)", "shards per search", detail: "no search yet")]
+      }
       let answered = Headline(
         "\(servers.count - missing.count)", unit: "of \(servers.count)", "shards answered",
         state: missing.isEmpty || missingState == .muted ? .normal : missingState, knownTo: node(.aggregator))
@@ -62,7 +70,10 @@ extension ScatterGather: Illustrated {
       let longest = wait ?? delays.last ?? .zero
       let median = delays.isEmpty ? "" : "median \(delays[delays.count / 2].captionText)"
       let label = wait == nil ? "for the slowest shard" : "so far"
-      return [answered, Headline(longest, label, detail: median, state: longest > Self.stragglerDelay ? .waiting : .normal)]
+      return [
+        answered,
+        Headline(longest, label, detail: median, state: longest > Self.stragglerDelay ? .waiting : .normal),
+      ]
     }
 
     var flow: Flow {
@@ -72,18 +83,25 @@ extension ScatterGather: Illustrated {
       let title = Caption(
         "\(servers.count) index servers, reply times in ms", or: "\(servers.count) index servers", "index")
       let tiers = [
-        Flow.Tier(clients.map { Flow.Station(Card($0, [Card.Line(query.map { "“\($0)”" } ?? "idle", or: "waiting")])) }),
+        Flow.Tier(
+          clients.map {
+            Flow.Station(Card($0, [Card.Line(query.map { "“\($0)”" } ?? "idle", or: "waiting")]))
+          }),
         tier(.loadBalancer, "load balancer", [Card.Line("forwards", or: "", state: .muted)]),
-        tier(.frontEnd, "frontend", [Card.Line("\(pendingCount) pending", or: "\(pendingCount)", state: .muted)]),
-        tier(.queryProcessor, "query processor", [Card.Line("fan-out \(servers.count)", or: "", state: .muted)]),
+        tier(
+          .frontEnd, "frontend", [Card.Line("\(pendingCount) pending", or: "\(pendingCount)", state: .muted)]),
+        tier(
+          .queryProcessor, "query processor", [Card.Line("fan-out \(servers.count)", or: "", state: .muted)]),
         Flow.Tier(servers.map(indexServer), title: title, isFanOut: true),
         tier(.aggregator, "aggregator", aggregatorLines, textWidth: 18),
         tier(.ranker, "ranker", rankerLines, textWidth: 33),
       ]
       let chain: [(Role, Role)] = [
-        (.loadBalancer, .frontEnd), (.frontEnd, .queryProcessor), (.aggregator, .ranker), (.ranker, .frontEnd),
+        (.loadBalancer, .frontEnd), (.frontEnd, .queryProcessor), (.aggregator, .ranker),
+        (.ranker, .frontEnd),
       ]
-      var links = clients.map { Flow.Link($0, node(.loadBalancer)) } + chain.map { Flow.Link(node($0), node($1)) }
+      var links =
+        clients.map { Flow.Link($0, node(.loadBalancer)) } + chain.map { Flow.Link(node($0), node($1)) }
       for server in servers {
         let state = reply(of: server) != nil ? .good : search == nil ? .normal : missingState
         links.append(Flow.Link(node(.queryProcessor), server))
@@ -119,10 +137,12 @@ extension ScatterGather: Illustrated {
         } else if wait == nil {
           Card.Line("partial results", or: "partial", state: .bad)
         } else {
-          Card.Line("\(count) \(count == 1 ? "reply" : "replies") missing", or: "waiting", state: missingState)
+          Card.Line(
+            "\(count) \(count == 1 ? "reply" : "replies") missing", or: "waiting", state: missingState)
         }
       let settings = run.system
-      let hedging = settings.replicationFactor > 1 ? "hedge after \(settings.hedgeDelay.captionText)" : "no hedging"
+      let hedging =
+        settings.replicationFactor > 1 ? "hedge after \(settings.hedgeDelay.captionText)" : "no hedging"
       return [
         status, Card.Line("deadline \(settings.deadline.captionText)", or: "", state: .muted),
         Card.Line(hedging, or: "", state: .muted),
@@ -133,7 +153,9 @@ extension ScatterGather: Illustrated {
     private var rankerLines: [Card.Line] {
       let pages = run.latestProcess(at: node(.ranker))?.lastRankedPages ?? []
       return (0..<3).map { rank in
-        guard rank < pages.count else { return Card.Line(rank == 0 ? "no results yet" : "", or: "", state: .muted) }
+        guard rank < pages.count else {
+          return Card.Line(rank == 0 ? "no results yet" : "", or: "", state: .muted)
+        }
         let server = run.roster.name(pages[rank].server)
         return Card.Line(
           Caption(
@@ -144,7 +166,9 @@ extension ScatterGather: Illustrated {
 
     private var remarks: [Flow.Remark] {
       if let server = missing.first, missingState != .muted {
-        let who = missing.count > 2 ? "\(missing.count) shards" : missing.map(run.roster.name).joined(separator: " and ")
+        let who =
+          missing.count > 2
+          ? "\(missing.count) shards" : missing.map(run.roster.name).joined(separator: " and ")
         let caption =
           wait == nil
           ? Caption("\(who) missed the deadline", or: "\(who) left out", state: .bad)

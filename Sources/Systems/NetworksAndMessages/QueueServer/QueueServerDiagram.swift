@@ -34,7 +34,8 @@ extension QueueServer: Illustrated {
     var headlines: [Headline] {
       [
         Headline(
-          "\(goodput)", unit: "req/s", "goodput", detail: "answered in time", state: isStarved ? .bad : .normal,
+          "\(goodput)", unit: "req/s", "goodput", detail: "answered in time",
+          state: isStarved ? .bad : .normal,
           trend: clients.goodput.completedSeconds(at: run.now), knownTo: clientsID),
         Headline(
           "\(offered)", unit: "req/s", "offered load", detail: "capacity is \(settings.capacity)",
@@ -46,11 +47,12 @@ extension QueueServer: Illustrated {
     var flow: Flow {
       let load = Caption("\(offered) req/s", or: "\(offered)/s", state: isOverloaded ? .waiting : .muted)
       let links = [
-        Flow.Link(clientsID, run.serverID, rate: offered, label: load, state: isOverloaded ? .waiting : .normal),
+        Flow.Link(
+          clientsID, run.serverID, rate: offered, label: load, state: isOverloaded ? .waiting : .normal),
         responses,
       ]
       let tiers = [
-        Flow.Tier([Flow.Station(clientsCard)], textWidth: 14),
+        Flow.Tier([Flow.Station(clientsCard)], textWidth: 15),
         Flow.Tier([Flow.Station(serverCard, queue: queue)], textWidth: 12, labelWidth: 7),
       ]
       return Flow(tiers: tiers, links: links, remarks: remarks)
@@ -61,7 +63,8 @@ extension QueueServer: Illustrated {
       let retryState: State = retries == 0 ? .muted : .waiting
       var lines = [
         Card.Line("\(calls) new req/s", or: "\(calls) new"),
-        Card.Line(Caption("+ \(retries) retries/s", or: "\(retries) retry", "+\(retries)", state: retryState)),
+        Card.Line(
+          Caption("+ \(retries) retries/s", or: "\(retries) retries", "+\(retries)", state: retryState)),
         Card.Line("timeout \(settings.timeout.captionText)", or: "", state: .muted),
       ]
       if settings.usesRetryBudget {
@@ -69,7 +72,9 @@ extension QueueServer: Illustrated {
         let budget = Gauge.slots(used: tokens, of: 10, .normal)
         lines.append(Card.Line("budget", or: "", state: tokens == 0 ? .waiting : .muted, gauge: budget))
       }
-      if settings.backoff == .exponential { lines.append(Card.Line("with backoff", or: "backoff", state: .muted)) }
+      if settings.backoff == .exponential {
+        lines.append(Card.Line("with backoff", or: "backoff", state: .muted))
+      }
       return Card(clientsID, lines)
     }
 
@@ -82,7 +87,9 @@ extension QueueServer: Illustrated {
         Card.Line(settings.order == .fifo ? "oldest first" : "newest first", or: "", state: .muted),
       ]
       if settings.queueCap > 0 {
-        lines.append(Card.Line(Caption("queue limit \(settings.queueCap)", or: "limit \(settings.queueCap)", "", state: .muted)))
+        lines.append(
+          Card.Line(
+            Caption("queue limit \(settings.queueCap)", or: "limit \(settings.queueCap)", "", state: .muted)))
       }
       if settings.dropsLateRequests { lines.append(Card.Line("drops late", or: "", state: .muted)) }
       return Card(run.serverID, lines)
@@ -117,7 +124,8 @@ extension QueueServer: Illustrated {
         parts.isEmpty ? "no responses" : "responses: \(parts.joined(separator: ", "))",
         or: parts.last ?? "none", state: state == .normal ? .muted : state)
       return Flow.Link(
-        run.serverID, clientsID, rate: goodput + late + rejected, label: label, state: state, knownTo: clientsID)
+        run.serverID, clientsID, rate: goodput + late + rejected, label: label, state: state,
+        knownTo: clientsID)
     }
 
     private var remarks: [Flow.Remark] {
@@ -127,11 +135,13 @@ extension QueueServer: Illustrated {
       }
       if isStarved, isOverloaded, retries > settings.rate / 2 {
         let caption = Caption(
-          "Retry storm: timeouts cause retries, and retries lengthen the queue", or: "Retry storm", state: .bad)
+          "Retry storm: timeouts cause retries, and retries lengthen the queue", or: "Retry storm",
+          state: .bad)
         return [Flow.Remark(at: clientsID, caption)]
       }
       if condition == .up, rate(clients.recentRejections) > 0 {
-        let caption = Caption("Load shedding: a full queue rejects requests", or: "Load shedding", state: .waiting)
+        let caption = Caption(
+          "Load shedding: a full queue rejects requests", or: "Load shedding", state: .waiting)
         return [Flow.Remark(at: run.serverID, caption)]
       }
       guard condition == .up, rate(clients.recentLateResponses) > goodput else { return [] }

@@ -70,7 +70,9 @@ extension QueueServer {
       }
       isRejecting = false
       queue.append(
-        Job(number: number, client: sender, arrivalTime: clock, timeout: timeout.inMicroseconds, expiry: arrival + timeout.inMicroseconds))
+        Job(
+          number: number, client: sender, arrivalTime: clock, timeout: timeout.inMicroseconds,
+          expiry: arrival + timeout.inMicroseconds))
       if currentJob == nil { startNextJob(&io) }
     }
 
@@ -260,9 +262,9 @@ extension QueueServer {
       attempts.append(Attempt(deadline: deadline, ordinal: ordinal))
       pendingCount += 1
       if ordinal > 1 {
-retryCount += 1
-recentRetries.record(clock)
-}
+        retryCount += 1
+        recentRetries.record(clock)
+      }
       offered.increment(at: clock)
       io.send(.request(disk.tries, timeout: settings.timeout), to: server)
       disk.tries += 1

@@ -47,16 +47,21 @@ extension Microservices: Illustrated {
         ? Caption("recommendations (optional)", or: "recs (optional)", "recs")
         : Caption("recommendations (required)", or: "recs (required)", "recs")
       let tiers = [
-        Flow.Tier(nodes(of: .db).map(backend), title: Caption("database (required)", or: "database"), textWidth: 10),
-        Flow.Tier(web.map(webServer), title: isMonolith ? "monolith" : "web servers", textWidth: 14, labelWidth: 6),
-        Flow.Tier(nodes(of: .recs).map(backend), title: recsTitle, textWidth: 10, labelWidth: 6),
+        Flow.Tier(
+          nodes(of: .db).map(backend),
+          title: isMonolith ? nil : Caption("database (required)", or: "database"), textWidth: 10),
+        Flow.Tier(
+          web.map(webServer), title: isMonolith ? "monolith" : "web servers", textWidth: 14, labelWidth: 6),
+        Flow.Tier(
+          nodes(of: .recs).map(backend), title: isMonolith ? nil : recsTitle, textWidth: 10, labelWidth: 6),
       ]
       return Flow(tiers: tiers, links: isMonolith ? [] : web.flatMap(links), remarks: remarks)
     }
 
     private func backend(_ node: NodeID) -> Flow.Station {
       guard !isMonolith, let instance = run.latestProcess(at: node), let service = instance.service else {
-        return Flow.Station(Card(node, [Card.Line("not in use", or: "unused", state: .muted), ""], state: .muted))
+        return Flow.Station(
+          Card(node, [Card.Line("not in use", or: "unused", state: .muted), ""], state: .muted))
       }
       let rate = instance.recentRequests.count(at: run.now.microseconds)
       let role = nodes(of: service).first == node ? "primary" : "spare"
@@ -73,7 +78,9 @@ extension Microservices: Illustrated {
         Card.Line(outcome?.caption ?? Caption("no visitors yet", or: "ready", state: .muted)),
         Card.Line("", gauge: .marks(marks, text: text)),
       ]
-      if isMonolith { lines.append(Card.Line(Caption("web + db + recs", or: "all in one", "", state: .muted))) }
+      if isMonolith {
+        lines.append(Card.Line(Caption("web + db + recs", or: "all in one", "", state: .muted)))
+      }
       return Flow.Station(Card(node, lines, state: outcome == .failed ? .bad : .normal))
     }
 
@@ -107,9 +114,12 @@ extension Microservices: Illustrated {
       let caption =
         switch outcome(at: web) {
         case .failed:
-          Caption("No reply from \(silent), so \(run.roster.name(web))'s pages fail", or: "Pages fail", state: .bad)
-        case .degraded: Caption("Fallback: popular movies replace recommendations", or: "Fallback", state: .waiting)
-        case .full, nil: Caption("Failover: \(silent) timed out, so a spare answers", or: "Failover", state: .waiting)
+          Caption(
+            "No reply from \(silent), so \(run.roster.name(web))'s pages fail", or: "Pages fail", state: .bad)
+        case .degraded:
+          Caption("Fallback: popular movies replace recommendations", or: "Fallback", state: .waiting)
+        case .full, nil:
+          Caption("Failover: \(silent) timed out, so a spare answers", or: "Failover", state: .waiting)
         }
       return [Flow.Remark(at: web, caption)]
     }

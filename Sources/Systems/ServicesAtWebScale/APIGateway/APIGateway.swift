@@ -141,7 +141,9 @@ extension APIGateway {
       sleepWindow: sleepWindow.inMicroseconds)
   }
 
-  func meanServiceTime(of service: NodeID) -> Duration { service == Self.recs ? recsLatency : .milliseconds(50) }
+  func meanServiceTime(of service: NodeID) -> Duration {
+    service == Self.recs ? recsLatency : .milliseconds(50)
+  }
 
   /// Returns the range of a service's processing time, in microseconds.
   private func serviceTime(of service: NodeID) -> ClosedRange<Int64> {

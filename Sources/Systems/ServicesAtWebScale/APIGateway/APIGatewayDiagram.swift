@@ -50,7 +50,8 @@ extension APIGateway: Illustrated {
       let rate = 15 * server.dependencies.count
       let inflow = Flow.Inflow(Caption("\(rate) req/s", or: "\(rate)/s", state: .muted), rate: rate)
       let tiers = [
-        Flow.Tier([Flow.Station(gatewayCard, title: "API gateway", inflow: inflow)], textWidth: 19, labelWidth: 9),
+        Flow.Tier(
+          [Flow.Station(gatewayCard, title: "API gateway", inflow: inflow)], textWidth: 19, labelWidth: 9),
         Flow.Tier(server.dependencies.map(service), textWidth: 14, labelWidth: 17),
       ]
       return Flow(tiers: tiers, links: server.dependencies.map(link), remarks: remarks)
@@ -71,7 +72,9 @@ extension APIGateway: Illustrated {
         lines = [
           Card.Line("shared thread pool", or: "threads"),
           Card.Line("", gauge: threads(of: server.dependencies, size: settings.threadCount)),
-          blocked.map { Card.Line("\($0.calls.count) blocked on \(name($0))", or: "blocked", state: .waiting) }
+          blocked.map {
+            Card.Line("\($0.calls.count) blocked on \(name($0))", or: "blocked", state: .waiting)
+          }
             ?? Card.Line("none blocked", or: "", state: .muted),
         ]
       }
@@ -93,7 +96,8 @@ extension APIGateway: Illustrated {
       let latency = settings.meanServiceTime(of: dependency.node)
       let isSlow = latency.inMicroseconds > Self.blockedAge
       var lines = [
-        Card.Line("\(latency.captionText) per call", or: latency.captionText, state: isSlow ? .waiting : .normal),
+        Card.Line(
+          "\(latency.captionText) per call", or: latency.captionText, state: isSlow ? .waiting : .normal),
         Card.Line("\(count) in progress", or: "\(count) busy", state: count > 5 ? .waiting : .muted),
       ]
       if dependency.node == recs, settings.recsErrorPercent > 0 {
@@ -108,15 +112,16 @@ extension APIGateway: Illustrated {
       let failures = dependency.recentFailures.count(at: now)
       var label = Caption("\(calls) calls/s", or: "\(calls)/s", state: .muted)
       if failures > 0, dependency.node == recs, settings.usesFallback {
-        label = Caption("\(failures)/s get the fallback", or: "\(failures)/s fall back", "fallback", state: .waiting)
+        label = Caption(
+          "\(failures)/s get the fallback", or: "\(failures)/s fall back", "fallback", state: .waiting)
       } else if failures > 0 {
-        let verb = dependency.breaker.state == .closed ? "fail" : "fail fast"
-        label = Caption("\(failures)/s \(verb)", or: "errors", state: .bad)
+        let verb = dependency.breaker.state != .closed ? "fail fast" : calls == 0 ? "get no thread" : "fail"
+        label = Caption("\(failures)/s \(verb)", or: "\(failures)/s fail", "errors", state: .bad)
       }
       let breaker = settings.usesBreakers ? Flow.Breaker(rawValue: dependency.breaker.state.rawValue) : nil
       return Flow.Link(
         gateway, dependency.node, rate: calls, label: label, breaker: breaker,
-        state: breaker == .open ? .muted : failures > 0 ? label.state : .normal)
+        state: breaker == .open ? .muted : failures == 0 ? .normal : calls > 0 ? .waiting : .bad)
     }
 
     private var remarks: [Flow.Remark] {
@@ -124,7 +129,8 @@ extension APIGateway: Illustrated {
       if let tripped = server.dependencies.first(where: { $0.breaker.state != .closed }) {
         let text =
           tripped.breaker.state == .open
-          ? "Calls to \(name(tripped)) fail fast and hold no threads" : "One trial call is testing \(name(tripped))"
+          ? "Calls to \(name(tripped)) fail fast and hold no threads"
+          : "One trial call is testing \(name(tripped))"
         return [Flow.Remark(at: gateway, Caption(text, state: .waiting))]
       }
       guard let blocked = server.dependencies.first(where: isBlocked) else { return [] }

@@ -1,0 +1,80 @@
+import Diagrams
+import Engine
+import TUI
+import Testing
+
+@testable import App
+@testable import Views
+
+struct FlowTests {
+  private static let systems = [
+    "queue-server", "web-tiers", "microservices", "api-gateway", "scatter-gather",
+  ]
+
+  private func play(_ system: String, _ lines: [String], _ size: Size = Size(80, 24)) throws -> Play {
+    var play = try Play.free(system, size)
+    for line in lines { _ = play.run(line: line) }
+    return play
+  }
+
+  private func flow(of play: Play) throws -> Flow {
+    try #require(play.player.session.world.declaredDiagram()?.figures.first as? Flow)
+  }
+
+  @Test(arguments: systems)
+  func `every station has a place, and any size can be drawn`(_ system: String) throws {
+    let play = try play(system, ["seek 2s"])
+    let world = play.player.session.world
+    let diagram = try #require(world.declaredDiagram())
+    let nodes = try flow(of: play).tiers.flatMap(\.stations).map(\.node)
+    let pane = StagePane(diagram, scene: Scene(world), theme: Theme())
+    for size in [Size(39, 14), Size(44, 14), Size(80, 11), Size(80, 13), Size(85, 30), Size(200, 55)] {
+      let map = pane.backdrop(in: Rect(size)).board.map
+      #expect(map.defects == [], "\(size)")
+      #expect(nodes.allSatisfy { map.places[$0] != nil }, "\(size)")
+    }
+    for width in [0, 3, 9, 24] {
+      for height in 0..<9 { _ = pane.backdrop(in: Rect(Size(width, height))) }
+    }
+  }
+
+  @Test(arguments: systems)
+  func `a node's view shows nothing about the other stations`(_ system: String) throws {
+    let viewpoint = NodeID(0)
+    let flow = try flow(of: play(system, ["seek 2s"])).seen(by: viewpoint)
+    for station in flow.tiers.flatMap(\.stations) where station.node != viewpoint {
+      #expect(station.card == Card(station.node) && station.queue == nil)
+    }
+    #expect(flow.remarks.isEmpty)
+    #expect(flow.links.allSatisfy { $0.knownTo == viewpoint || $0 == Flow.Link($0.from, $0.to) })
+  }
+
+  @Test func `requests for a frozen server count as queued, and then as timed out`() throws {
+    let play = try play("queue-server", ["seek 1s", "freeze server for 3s", "seek 3s"])
+    let queue = try #require(try flow(of: play).tiers[1].stations[0].queue)
+    #expect(play.player.session.world.global("queue") == .int(queue.length))
+    #expect(queue.runs[0].mark == .failed && (1..<queue.length).contains(queue.runs[0].count))
+  }
+
+  @Test func `only the slow service's breaker opens`() throws {
+    let play = try play("api-gateway", ["set recs_latency 10s", "seek 4s"])
+    #expect(try flow(of: play).links.map(\.breaker) == [.open, .closed])
+  }
+
+  @Test func `a cut link fails for one web server, which switches to the spare`() throws {
+    let play = try play("microservices", ["cut web2-db1", "seek 2s"])
+    let toDatabases = try flow(of: play).links.filter { $0.to.index < 2 }
+    #expect(toDatabases.map(\.state) == [.normal, .muted, .bad, .normal])
+  }
+
+  @Test func `a crashed shard holds up a search until the deadline`() throws {
+    var play = try play(
+      "scatter-gather", ["set replicas 1", "crash n3", "op user search slow", "seek 400ms"])
+    func unansweredStates() throws -> [State] {
+      try flow(of: play).links.filter { $0.from == NodeID(2) }.map(\.state)
+    }
+    #expect(try unansweredStates() == [.waiting])
+    _ = play.run(line: "seek 600ms")
+    #expect(try unansweredStates() == [.bad])
+  }
+}
