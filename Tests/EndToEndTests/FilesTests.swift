@@ -26,10 +26,10 @@ import Testing
     #expect(pty.displayedMilliseconds == 0)
     try pty.type(">", until: "At 00:01.000.")
     try pty.type(">", until: "At 00:02.000.")
-    pty.expect("DOWN")
+    pty.expect("crashed")
     try pty.type("<", until: "At 00:01.000.")
     try pty.type("g", until: "At 00:00.000.")
-    #expect(!pty.screen.text.contains("DOWN"))
+    #expect(!pty.screen.rows.dropLast(3).joined().contains("crashed"), "only the timeline knows yet")
     try pty.press(".")
     let clock = try #require(pty.displayedMilliseconds)
     try pty.press(",")
@@ -37,7 +37,7 @@ import Testing
     try pty.type("G", until: "At 00:03.000.")
     for key in ["c", "p", "P", "i", "z", "0", "b"] {
       try pty.press(key)
-      let status = pty.screen.row(pty.screen.size.height - 2)
+      let status = pty.screen.row(pty.screen.size.height - 3)
       #expect(status.contains("recording") || status.contains("undo"), "\(key): \(pty.screenshot)")
     }
     try pty.type("g:speed 2\r", until: "Speed x2:")
@@ -65,14 +65,14 @@ import Testing
     let pty = try home.launch(arguments, ["XDG_STATE_HOME": file])
     try pty.wait(forText: "Nothing from this session")
     if arguments.isEmpty { pty.send("\r") }
-    try pty.wait(forText: "seed")
+    try pty.wait(for: "a run") { $0.displayedMilliseconds != nil }
     // The first lesson starts with its clock running.
     if arguments.first == "play" {
       try pty.type(">", until: "At 00:01.000.")
     } else {
-      try pty.wait(forText: "PLAYING")
+      try pty.wait(forText: "Playing")
     }
-    try pty.type("1c", until: "DOWN")
+    try pty.type("1c", until: "crashed")
     pty.send("qq")
     #expect(try pty.exitStatus() == .exited(66))
     pty.expect("netsplit: Nothing from this session will be saved: ")

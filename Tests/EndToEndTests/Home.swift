@@ -132,13 +132,9 @@ extension Pty {
 }
 
 extension VirtualTerminal {
-  /// The time in the title bar, such as `00:04.182`, in milliseconds.
+  /// The time in the title bar, such as `4.182 s`, in milliseconds.
   var displayedMilliseconds: Int? {
-    let words = row(0).split(separator: " ")
-    guard let word = words.first(where: { $0.count == 9 && $0.contains(":") && $0.contains(".") }) else {
-      return nil
-    }
-    let parts = word.split(whereSeparator: { $0 == ":" || $0 == "." }).compactMap { Int($0) }
-    return parts.count == 3 ? (parts[0] * 60 + parts[1]) * 1000 + parts[2] : nil
+    guard let match = row(0).firstMatch(of: #/(\d+)\.(\d{3}) s/#) else { return nil }
+    return Int(match.1 + match.2)
   }
 }

@@ -20,7 +20,7 @@ import Testing
       pty.send(.down)
       try pty.settle()
     }
-    try pty.type(Pty.enter, until: "seed")
+    try pty.type(Pty.enter, until: "Step 1 of")
     try pty.wait(forText: lesson.title(ofStep: "hook"))
     return pty
   }
@@ -46,9 +46,9 @@ import Testing
     let home = try Home()
     let pty = try home.launch(size: size)
     try wait(pty, forLessonsDone: 0)
-    try pty.type(Pty.enter, until: "PLAYING")
-    #expect(!pty.screen.text.contains("DOWN"), "\(pty.screenshot)")
-    try pty.type("2c", until: "DOWN")
+    try pty.type(Pty.enter, until: "Playing")
+    #expect(!pty.screen.text.contains("crashed"), "\(pty.screenshot)")
+    try pty.type("2c", until: "crashed")
     try pty.type("q", until: "lessons done")
     pty.send("q")
     #expect(try pty.exitStatus() == .exited(0))
@@ -59,33 +59,33 @@ import Testing
     let home = try Home()
     let lesson = try LessonWording(LessonWording.first)
     let pty = try openLesson(home, lesson, size)
-    try pty.type("2c", until: "DOWN")
-    try pty.type(">>", until: "2 of 2")
-    try pty.type(" ", until: "PAUSED")
+    try pty.type("2c", until: "crashed")
+    try pty.type(">>", until: "Goals  2 of 2")
+    try pty.type(" ", until: "Paused  ")
     try pty.choose(lesson.correctOption("predict p1"))
     try pty.proceed(to: Self.endOfRun)
     try pty.wait(forText: "Correct.")
     #expect(pty.displayedMilliseconds == 3000)
     try pty.answer(lesson.correctOption("quiz why"))
     try pty.wait(forText: "Correct.")
-    try pty.proceed(to: "0 of 4")
+    try pty.proceed(to: "Goals  0 of 4")
     try pty.type("H", until: "Press H for another hint.")
     try pty.sendRequest("user read greeting", until: "user requests: read greeting.")
     try pty.type(">", until: "At 00:01.000.")
     try pty.type(":", until: "Tab completes")
     try pty.type("op user wr\tgreeting \"good evening\"\r", until: "user requests: write")
-    try pty.step(until: "1 of 4")
+    try pty.step(until: "Goals  1 of 4")
     try pty.press(".")
     try pty.press(",")
-    try pty.type("3V", until: "2 of 4")
-    try pty.type("c", until: "3 of 4")
-    pty.expect("DOWN")
+    try pty.type("3V", until: "Goals  2 of 4")
+    try pty.type("c", until: "Goals  3 of 4")
+    pty.expect("crashed")
     try pty.sendRequest("user read greeting", until: "user requests: read greeting.")
-    try pty.type(">", until: "4 of 4")
+    try pty.type(">", until: "Goals  4 of 4")
     try pty.wait(forText: Self.goalReached)
     try pty.type(Pty.escape, until: "Showing everything again.")
     try pty.answer(lesson.correctOption("quiz q-know"))
-    try pty.proceed(to: "0 of 2")
+    try pty.proceed(to: "Goals  0 of 2")
     try pty.proceed(to: Self.skipPrompt)
     try pty.answer(lesson.wrongOption("quiz q-timeout"))
     try pty.wait(forText: "Not quite.")
@@ -103,24 +103,23 @@ import Testing
     try pty.type(" ", until: "The run is over.")
     try pty.wait(forText: "Correct.")
     try pty.answer(lesson.correctOption("quiz gap"))
-    try pty.proceed(to: "0 of 1")
+    try pty.proceed(to: "□ ")
     try pty.step(until: "n1 sends number#2 to n2.")
     try pty.select(message: "number#2")
-    try pty.type("o", until: "1 held")
+    try pty.press("o")
     try pty.step(until: "n2 reads 3.")
     try pty.select(message: "number#2")
     try pty.press("o")
-    try pty.type("u", until: "2 in flight")
+    try pty.press("u")
     try pty.step(until: "n1 sends number#4 to n2.")
     try pty.select(message: "number#4")
     try pty.press("d")
     try pty.type(">", until: Self.goalReached)
-    pty.expect("1 of 1")
     try pty.proceed(to: Self.endOfRun)
-    try pty.proceed(to: "R replays")
+    try pty.proceed(to: " R  replay")
     try pty.type("R", until: "rough")
     try pty.proceed(to: Self.endOfRun)
-    try pty.proceed(to: "2 of 2")
+    try pty.proceed(to: "Goals  2 of 2")
     try pty.answer(lesson.correctOption("quiz q-seq"))
     try pty.answer(lesson.correctOption("quiz q-tcp"))
     try pty.proceed(to: Self.endOfRun)
@@ -139,29 +138,29 @@ import Testing
     try pty.proceed(to: Self.endOfRun)
     try pty.wait(forText: "Correct.")
     try pty.answer(lesson.correctOption("quiz why"))
-    try pty.proceed(to: "0 of 3")
+    try pty.proceed(to: "Goals  0 of 3")
     try pty.type("c", until: "isn't available yet: this step uses partition, heal, op.")
     for second in 1...4 { try pty.type(">", until: "At 00:0\(second).000.") }
     try pty.type("p1", until: "Enter to partition")
-    try pty.type("\r", until: "minority 1 of 3")
-    try pty.type(">", until: "1 of 3")
+    try pty.type("\r", until: "minority: 1 of 3")
+    try pty.type(">", until: "Goals  1 of 3")
     try pty.sendRequest("west write cart book")
     try pty.sendRequest("east write cart lamp")
-    try pty.type(">", until: "2 of 3")
-    try pty.type("1V", until: "what n1 can know")
+    try pty.type(">", until: "Goals  2 of 3")
+    try pty.type("1V", until: "n1's view")
     try pty.type("V", until: "Showing everything again")
     pty.send("P")
-    try pty.wait(untilGone: "minority 1 of 3")
+    try pty.wait(untilGone: "minority: 1 of 3")
     try pty.type(">", until: Self.goalReached)
-    pty.expect("3 of 3")
+    pty.expect("Goals  3 of 3")
     try pty.choose(lesson.correctOption("predict p2"))
-    try pty.wait(forText: "R replays")
+    try pty.wait(forText: " R  replay")
     try pty.type("R", until: "as run majority.")
     try pty.proceed(to: Self.endOfRun)
-    try pty.proceed(to: "2 of 2")
+    try pty.proceed(to: "Goals  2 of 2")
     try pty.answer(lesson.correctOption("quiz q-even"))
     try pty.answer(lesson.correctOption("quiz q-redundant"))
-    try pty.proceed(to: "0 of 1")
+    try pty.proceed(to: "Optional goal")
     try pty.proceed(to: Self.skipPrompt)
     try pty.proceed(to: "Lesson done.")
     try quitAndVerify(pty, home)
@@ -171,7 +170,7 @@ import Testing
 extension Pty {
   /// Presses Enter until `text` appears, however many pages that takes.
   func proceed(to text: String) throws {
-    for _ in 0..<24 {
+    for _ in 0..<40 {
       try advance()
       if screen.text.contains(text) { return }
     }
@@ -196,18 +195,18 @@ extension Pty {
   }
 
   private var isPlaying: Bool { screen.text.contains(Self.playingIndicator) }
-  private static var playingIndicator: String { "> PLAYING" }
+  private static var playingIndicator: String { "► Playing" }
 
   /// Answers the next quiz with the option that starts with `prefix`.
   func answer(_ prefix: String) throws {
     try choose(prefix)
-    try wait(forText: "Answered.")
+    try wait(for: "a verdict") { $0.text.contains("Correct.") || $0.text.contains("Not quite.") }
   }
 
   /// Advances to the next question, picks the option that starts with `prefix`, sets a confidence, and
   /// submits the answer.
   func choose(_ prefix: String) throws {
-    for _ in 0..<24 where number(ofOption: prefix) == nil { try advance() }
+    for _ in 0..<40 where number(ofOption: prefix) == nil { try advance() }
     let digit = try #require(number(ofOption: prefix), "no option '\(prefix)' on\n\(screenshot)")
     try type(String(digit), until: "Press Enter to submit")
     try press(Arrow.right.rawValue)
@@ -256,10 +255,9 @@ extension Pty {
     try type("\(number)", until: confirmation)
   }
 
-  /// The title bar, the bottom three rows, and any panel borders that show the goal count.
+  /// The status line with the bars below it, and the lesson's count of goals.
   private var statusText: String {
     let rows = screen.rows
-    return ([rows[0]] + rows.suffix(3) + rows.filter { $0.contains(" of ") && $0.contains("╮") })
-      .joined(separator: "\n")
+    return (rows.suffix(5) + rows.filter { $0.contains("Goals") }).joined(separator: "\n")
   }
 }

@@ -131,7 +131,7 @@ import Testing
     let pty = try Pty(["/bin/sh", "-c", command], environment: home.environment, size: Size(150, 30))
     pty.retainedObject = home
     try pty.wait(forText: "Resume")
-    try pty.type("\r", until: "quit")
+    try pty.type("\r", until: "help")
     try pty.type("2c", until: "The recording of this run is incomplete: cannot write")
     pty.send("\u{3}")
     #expect(try pty.exitStatus() == .exited(66))

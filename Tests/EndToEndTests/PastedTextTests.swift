@@ -29,11 +29,11 @@ import Testing
     pty.expect("then  crash n2")
     pty.expect("Esc discards all 3")
     try pty.type("\r", until: ":crash n2")
-    #expect(pty.displayedMilliseconds == 2000 && !pty.screen.text.contains("DOWN"), "\(pty.screenshot)")
-    try pty.type("\r", until: "DOWN")
+    #expect(pty.displayedMilliseconds == 2000 && !pty.screen.text.contains("crashed"), "\(pty.screenshot)")
+    try pty.type("\r", until: "crashed")
     pty.expect(":restart n2")
-    try pty.type("\u{1B}", until: "quit")
-    pty.expect("DOWN")
+    try pty.type("\u{1B}", until: "help")
+    pty.expect("crashed")
   }
 
   @Test func `an invalid pasted command stays in the prompt for editing`() throws {
@@ -42,7 +42,7 @@ import Testing
     try pty.type(Self.bracketed(Self.text), until: ":question of the day")
     try pty.type("\r", until: "expected a command")
     pty.expect(":question of the day")
-    try pty.type("\u{1B}", until: "quit")
+    try pty.type("\u{1B}", until: "help")
     #expect(pty.displayedMilliseconds == 0)
   }
 
@@ -51,7 +51,7 @@ import Testing
     try pty.wait(forText: "Press Space to play")
     try pty.type(":seek ", until: ":seek")
     try pty.type(Self.bracketed("3s"), until: ":seek 3s")
-    try pty.type("\r", until: "00:03.000")
+    try pty.type("\r", until: "Paused   3.000 s")
   }
 
   /// The Linux console has no bracketed paste, so the leading q quits and the rest has to be discarded.

@@ -301,7 +301,7 @@ import Testing
     let pty = try home.launch(size: .init(220, 30))
     try pty.wait(forText: "The progress file could not be read")
     pty.send("\r")
-    try pty.wait(forText: "seed")
+    try pty.wait(forText: "Step 1 of")
     pty.send("qq")
     #expect(try pty.exitStatus() == .exited(0))
     #expect(try String(contentsOfFile: file + ".kept-1", encoding: .utf8) == "netsplit progress 9\nnews\n")

@@ -10,11 +10,11 @@ import Testing
     let home = try Home()
     let pty = try home.launch(["play", "heartbeat-failover", "--idle"])
     try pty.type(">", until: "At 00:01.000.")
-    try pty.type("2c", until: "DOWN")
+    try pty.type("2c", until: "crashed")
     #expect(try home.recording().contains(" crash n2\n"))
     pty.send("z")
-    try pty.wait(untilGone: "DOWN")
-    try pty.type("\u{12}", until: "DOWN")
+    try pty.wait(untilGone: "crashed")
+    try pty.type("\u{12}", until: "crashed")
     #expect(try home.recording().hasSuffix(" crash n2\nundo\nredo\n"))
   }
 
@@ -31,16 +31,17 @@ import Testing
   @Test func `acting in the past starts a branch, and z restores the old one`() throws {
     let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     for second in 1...3 { try pty.type(">", until: "At 00:0\(second).000.") }
-    try pty.type("1c", until: "DOWN")
+    try pty.type("1c", until: "crashed")
     try pty.type(">", until: "At 00:04.000.")
     try pty.type("<", until: "At 00:03.000.")
     try pty.type("<", until: "At 00:02.000.")
-    pty.expect("latest 4.0 s")
+    pty.expect("n1 crashed")
     try pty.type("3c", until: "New branch (z to undo). n3 is down")
-    try pty.wait(untilGone: "latest 4.0 s")
-    try pty.type("z", until: "latest 4.0 s")
+    try pty.wait(forText: "n3 crashed")
+    pty.send("z")
+    try pty.wait(untilGone: "n3 crashed")
     try pty.type("G", until: "At 00:04.000.")
-    pty.expect("DOWN")
+    pty.expect("crashed")
     #expect(pty.displayedMilliseconds == 4000)
   }
 
@@ -53,14 +54,14 @@ import Testing
       screen.rows.contains { $0.prefix(9).hasSuffix("▼") }
     }
     pty.expect(":crash n9")
-    try pty.type("\u{7F}2\r", until: "DOWN")
+    try pty.type("\u{7F}2\r", until: "crashed")
   }
 
   @Test func `help can be opened, filtered, used to run a command, and closed`() throws {
     let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.type("?", until: "play / pause")
     try pty.type("wipe", until: "crash the node and wipe its disk")
-    try pty.type("\r", until: "DOWN")
+    try pty.type("\r", until: "crashed")
     try pty.type("\u{1B}OP", until: "play / pause")
     pty.send("q")
     try pty.wait(untilGone: "play / pause")
@@ -69,8 +70,8 @@ import Testing
   @Test func `esc closes the topmost layer, and only q leaves the run`() throws {
     let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.wait(forText: "Press Space to play")
-    try pty.type("1V", until: "what n1 can know")
-    try pty.type("Z", until: "what n1 can know")
+    try pty.type("1V", until: "n1's view")
+    try pty.type("Z", until: "n1's view")
     try pty.type("p", until: "Enter to partition.")
     try pty.type("\u{1B}", until: "Partition canceled.")
     try pty.type("\u{1B}", until: "Showing everything again.")
@@ -78,14 +79,14 @@ import Testing
     pty.send("\u{1B}")
     try pty.wait(untilGone: "play / pause")
     pty.send("\u{1B}")
-    try pty.wait(forText: "What happened")
+    try pty.settle()
     try pty.type("\u{1B}\u{1B}m", until: "in flight")
     try pty.type("q", until: "lessons done")
     pty.send("q")
     #expect(try pty.exitStatus() == .exited(0))
   }
 
-  @Test(.long, arguments: ["Q", "\u{1B}[15~", "\u{1B}[3~", "é"])
+  @Test(.long, arguments: ["&", "\u{1B}[15~", "\u{1B}[3~", "é"])
   func `an unbound key says that it does nothing`(_ key: String) throws {
     let pty = try Home().launch(["play", "ping-stream", "--idle"])
     try pty.wait(forText: "Press Space to play")
@@ -94,9 +95,9 @@ import Testing
 
   @Test func `resizing redraws immediately, with a message if the window is too small`() throws {
     let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
-    try pty.wait(forText: "What happened")
+    try pty.wait(for: "a footer") { $0.row(29).contains("help") }
     pty.resize(Size(60, 20))
-    try pty.wait(for: "one panel") { $0.row(1).contains("Cluster") && !$0.text.contains("What happened") }
+    try pty.wait(for: "a smaller frame") { $0.row(19).contains("help") }
     pty.resize(Size(39, 11))
     try pty.wait(for: "only the size warning") {
       $0.text.trimmed == "39x11 is too small: at least 40x12"
@@ -104,8 +105,7 @@ import Testing
     pty.resize(Size(38, 11))
     try pty.wait(forText: "38x11 is too small")
     pty.resize(Size(100, 30))
-    try pty.wait(forText: "What happened")
-    try pty.wait(forText: "quit")
+    try pty.wait(for: "a full frame") { $0.row(29).contains("help") }
   }
 
   @Test func `ctrl-l repaints the screen, even while the prompt is open`() throws {
@@ -140,7 +140,7 @@ import Testing
     let glyphs = environment["GLYPHS"].map { ["--glyphs", $0] } ?? []
     let pty = try Home(environment).launch(["play", "heartbeat-failover", "--idle"] + glyphs)
     try pty.type(">", until: "At 00:01.000.")
-    try pty.type("1c", until: "DOWN")
+    try pty.type("1c", until: "crashed")
     #expect(pty.received.allSatisfy { $0 < 128 })
     #expect(pty.screen.unknownSequences == [])
     pty.send("qq")
@@ -166,7 +166,7 @@ import Testing
   func `no color is sent with NO_COLOR or on a monochrome terminal`(_ environment: [String: String]) throws {
     let pty = try Home(environment).launch(["play", "heartbeat-failover", "--idle"])
     try pty.type(">", until: "At 00:01.000.")
-    try pty.type("1c", until: "DOWN")
+    try pty.type("1c", until: "crashed")
     try pty.settle()
     #expect(pty.screen.cells.allSatisfy { $0.style.foreground == -1 && $0.style.background == -1 })
     let text = String(decoding: pty.received, as: UTF8.self)
@@ -213,7 +213,7 @@ import Testing
   @Test func `non-Latin letters act as the Latin letter on the same key`() throws {
     let pty = try Home().launch(["play", "heartbeat-failover", "--idle"])
     try pty.wait(forText: "Press Space to play")
-    try pty.type("2с", until: "DOWN")  // This is the Cyrillic letter on the C key.
+    try pty.type("2с", until: "crashed")  // This is the Cyrillic letter on the C key.
     try pty.type("ק", until: " isn't a shortcut. Switch the keyboard to Latin letters (English).")
     try pty.type("й", until: "lessons done")
     pty.send("ｑ")

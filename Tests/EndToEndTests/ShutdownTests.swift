@@ -31,7 +31,7 @@ import Testing
     let (shell, modes) = try Home().launchFromShell(
       "play heartbeat-failover --idle", then: "; echo stopped; read go; fg")
     try shell.type(":speed 1\r", until: "Speed x1:")
-    try shell.type(" ", until: "PLAYING")
+    try shell.type(" ", until: "Playing")
     shell.send("\u{1A}")
     try shell.wait(forText: "stopped")
     shell.expectRestored(modes)
@@ -53,7 +53,7 @@ import Testing
     let home = try Home()
     let (shell, modes) = try home.launchFromShell("play heartbeat-failover --idle")
     try shell.type(">", until: "At 00:01.000.")
-    try shell.type("2c", until: "DOWN")
+    try shell.type("2c", until: "crashed")
     kill(try shell.child(), signal)
     try shell.wait(forText: "ended \(128 + signal)")
     shell.expectRestored(modes)
@@ -66,7 +66,7 @@ import Testing
   func `a crash restores the terminal`(_ signal: Int32) throws {
     let home = try Home()
     let (shell, modes) = try home.launchFromShell("play heartbeat-failover --idle")
-    try shell.type("2c", until: "DOWN")
+    try shell.type("2c", until: "crashed")
     kill(try shell.child(), signal)
     try shell.wait(forText: "ended \(128 + signal)")
     shell.expectRestored(modes)
@@ -78,7 +78,7 @@ import Testing
     let home = try Home()
     let pty = try home.launch(["learn", "split-brain", "--step", "see"])
     try pty.type(":speed 1\r", until: "Speed x1:")
-    try pty.type(" ", until: "PLAYING")
+    try pty.type(" ", until: "Playing")
     try pty.wait(for: "2.5 s of the run") { ($0.displayedMilliseconds ?? 0) >= 2500 }
     let displayedTime = try #require(pty.displayedMilliseconds)
     pty.signal(SIGKILL)
@@ -95,7 +95,7 @@ import Testing
     try relaunch.wait(forText: "Resume \(lesson.title)?")
     try relaunch.type("\r", until: lesson.title(ofStep: "see"))
     #expect(relaunch.displayedMilliseconds == Int(savedTime.microseconds / 1000), "\(relaunch.screenshot)")
-    try relaunch.type(" ", until: "PLAYING")
+    try relaunch.type(" ", until: "Playing")
   }
 
   @Test func `a position reached by stepping survives SIGKILL`() throws {
@@ -106,8 +106,8 @@ import Testing
     #expect(try pty.exitStatus() == .killed(by: SIGKILL))
     let relaunch = try home.launch()
     try relaunch.wait(forText: "Resume heartbeat-failover?")
-    try relaunch.type("\r", until: "00:02.000")
-    try relaunch.type("2c", until: "DOWN")
+    try relaunch.type("\r", until: "Paused   2.000 s")
+    try relaunch.type("2c", until: "crashed")
     try relaunch.type("qq", until: "")
     #expect(try relaunch.exitStatus() == .exited(0))
     #expect(try home.recording().contains("crash n2"))

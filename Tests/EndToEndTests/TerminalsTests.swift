@@ -40,10 +40,10 @@ import Testing
     #expect(pty.screen.isOnAlternateScreen == kind.hasAlternateScreen)
     try pty.type(":", until: "Tab completes")
     try pty.type("speed 1\r", until: "Speed x1:")
-    try pty.type(" ", until: "PLAYING")
+    try pty.type(" ", until: "Playing")
     pty.resize(Size(90, 26))
     try pty.wait(for: "a frame at 90x26") { screen in
-      screen.row(0).contains("PLAYING") && screen.row(25).contains("quit")
+      screen.row(0).contains("Playing") && screen.row(25).contains("help")
     }
     try pty.type(" ", until: "Paused.")
     #expect(pty.screen.unknownSequences == [])
@@ -96,7 +96,7 @@ import Testing
       shell.resize(Size(90, 26))
       shell.send("\n")
       try shell.wait(for: "a frame after resuming") {
-        $0.row(25).contains("quit") && !$0.text.contains("stopped")
+        $0.row(25).contains("help") && !$0.text.contains("stopped")
       }
       try shell.settle()
       #expect(shell.screen.enabledModes == enabledModes)
@@ -121,7 +121,7 @@ import Testing
     pty.resize(Size(90, 26))
     pty.send("\r")
     pty.signal(SIGCONT)
-    try pty.wait(for: "a redrawn frame") { $0.row(25).contains("quit") && !$0.text.contains(":set") }
+    try pty.wait(for: "a redrawn frame") { $0.row(25).contains("help") && !$0.text.contains(":set") }
     try pty.settle()
     #expect(!pty.screen.reportsMouse)
   }
@@ -166,9 +166,9 @@ import Testing
       ["play", "ping-stream", "--idle"] + (theme.flag.map { ["--theme", $0] } ?? []),
       traits: VirtualTerminal.Traits(background: theme.background))
     try pty.wait(forText: "Press Space to play")
-    // The focused panel's border is color 25 in the light theme and 117 in the dark one.
+    // The accent is color 25 in the light theme and 81 in the dark one.
     let colors = Set(pty.screen.cells.map(\.style.foreground))
-    #expect(colors.contains(25) == theme.isLight && colors.contains(117) == !theme.isLight)
+    #expect(colors.contains(25) == theme.isLight && colors.contains(81) == !theme.isLight)
   }
 
   /// A deterministic random source for a worst-case stream of mouse events and window resizes.
@@ -214,7 +214,7 @@ import Testing
     try shell.waitUntilInputIsRead()
     shell.resize(Size(100, 30))
     shell.send("\u{1B}\u{1B}")
-    try shell.wait(for: "a redrawn frame") { $0.row(29).contains("quit") }
+    try shell.wait(for: "a redrawn frame") { $0.row(29).contains("help") }
     // The final escape only counts as a key press once nothing has followed it for a while.
     try shell.waitUntilInputIsRead()
     try shell.settle(seconds: 0.5)
@@ -241,16 +241,16 @@ import Testing
     let home = try Home()
     let pty = try home.launch(["play", "heartbeat-failover", "--idle"], size: Size(200, 60))
     try pty.type(":speed 1\r", until: "Speed x1:")
-    try pty.type(" ", until: "PLAYING")
+    try pty.type(" ", until: "Playing")
     for _ in 0..<50 { pty.send("\u{C}") }
     usleep(1_500_000)
     pty.send("2c")
     for _ in 0..<200 where !(try home.recording().contains(" crash n2\n")) { usleep(10_000) }
     #expect(try home.recording().contains(" crash n2\n"))
     try pty.wait(for: "the newest frame") {
-      $0.text.contains("DOWN") && ($0.displayedMilliseconds ?? 0) >= 1500
+      $0.text.contains("crashed") && ($0.displayedMilliseconds ?? 0) >= 1500
     }
-    try pty.type(" ", until: "PAUSED")
+    try pty.type(" ", until: "Paused  ")
     #expect(pty.screen.unknownSequences == [])
   }
 }

@@ -360,7 +360,7 @@ package struct Play: Sendable {
     overlay?.partitionEditor?.replacedPanel = nil
   }
 
-  /// Shows a view on the stage, which is the large area that normally shows the cluster.
+  /// Opens a view, which shares the stage with the diagram.
   mutating func putOnStage(_ view: StagedView) {
     workspace.show(view, in: context)
     if send(.show(argument: view.argument), to: view.panel) == nil {

@@ -37,7 +37,7 @@ struct FrameCache {
       return nil
     }
     // Only the cluster diagram supports partial redraws.
-    guard play.context.homePanel == .diagram, !play.player.mode.isComparing else { return nil }
+    guard !play.context.showsSpaceTime, !play.player.mode.isComparing else { return nil }
     canvas.dirtyRows = .none
     if clusterAge < Self.clusterInterval, diagram.redraw(play.world, on: &canvas) { return canvas }
     clusterAge = .zero

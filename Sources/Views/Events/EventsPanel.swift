@@ -9,7 +9,7 @@ extension PanelID { package static let events = PanelID("events") }
 struct EventsPanel: Panel {
   static let info = PanelInfo(
     id: .events, title: "What happened",
-    traits: [.supportsViewpoint, .searchable, .scrollable, .secondaryKeys],
+    traits: [.supportsViewpoint, .searchable, .scrollable],
     keys: [
       PanelKey(key: .enter, help: "jump to the selected event", label: "go there"),
       PanelKey(

@@ -10,7 +10,7 @@ extension PanelID { package static let history = PanelID("history") }
 struct HistoryPanel: Panel {
   static let info = PanelInfo(
     id: .history, title: "The client history", aliases: ["acked-writes"],
-    traits: [.supportsViewpoint, .secondaryKeys], view: ViewInfo(name: "history", cycle: { _ in [] }),
+    traits: .supportsViewpoint, view: ViewInfo(name: "history", cycle: { _ in [] }),
     keys: [
       PanelKey(key: .enter, help: "jump to the end of the selected operation", label: "go there"),
       PanelKey(

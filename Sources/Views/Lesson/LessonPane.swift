@@ -124,7 +124,12 @@ package struct LessonPane: Pane {
       return PageText.confidenceQuestion(theme: theme) + PageText.confidenceLevels(of: quiz, theme: theme)
     }
     let title = Span(view.title, Style(attributes: .bold))
-    return count > 1 ? [title, Span("  \(index + 1)/\(count)", theme.style(.muted))] : [title]
+    var notes = count > 1 ? ["  \(index + 1)/\(count)"] : []
+    // The same goes for the heading above the goals.
+    if Form(rect) == .strip, rect.height < 13, let progress = view.goalProgress {
+      notes.append("   Goals  \(progress)")
+    }
+    return [title] + notes.map { Span($0, theme.style(.muted)) }
   }
 
   /// Draws the heading, which wraps into the blank row below it if it's long.
@@ -151,7 +156,8 @@ package struct LessonPane: Pane {
     let area = textArea(in: rect)
     let items = keys ?? view.keys(hasMore: hasMore)
     if Form(rect) == .column { return (KeyCaps(items, width: area.width), Point(area.x, rect.maxY - 1)) }
-    let caps = KeyCaps(items, width: max(20, area.width - view.title.columns - 8))
+    let headingWidth = view.title.columns + (view.goalProgress == nil ? 8 : 24)
+    let caps = KeyCaps(items, width: max(24, area.width - headingWidth))
     return (caps, Point(area.maxX - caps.width, rect.y))
   }
 }
@@ -159,6 +165,12 @@ package struct LessonPane: Pane {
 extension LessonView {
   /// Whether the learner has picked an answer but not submitted it yet.
   var hasPickedOption: Bool { quiz?.state == .open && quiz?.picked != nil }
+
+  /// How many parts of the goal hold, such as `1 of 3`, or nil unless there are several.
+  var goalProgress: String? {
+    goalParts.count > 1 && !isLessonFinished
+      ? "\(goalParts.count(where: \.holds)) of \(goalParts.count)" : nil
+  }
 
   /// Returns the keys that continue from this page, most important first.
   fileprivate func keys(hasMore: Bool) -> [KeyCaps.Item] {
@@ -174,7 +186,8 @@ extension LessonView {
       return [("space", run.progress == 0 ? "play" : "continue")]
     }
     if let replay { return replay.isReady ? [("R", "replay")] : [("backspace", "back")] }
-    guard case .goal(_, let isStretch) = task else { return [("enter", "next")] + hint }
-    return hint + (isStretch ? [("enter", "skip")] : []) + (canRestart ? [("0", "restart")] : [])
+    let restart = canRestart ? [("0", "restart")] : []
+    guard case .goal(_, let isStretch) = task else { return [("enter", "next")] + restart + hint }
+    return hint + restart + (isStretch ? [("enter", "skip")] : [])
   }
 }

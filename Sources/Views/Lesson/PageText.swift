@@ -178,15 +178,13 @@ struct PageText {
   private var goalBlock: Block {
     guard case .goal(_, let isStretch) = view.task else { return [] }
     return block { rows in
-      if view.isTaskDone {
+      let progress = Span(view.goalProgress.map { "  " + $0 } ?? "", theme.style(.muted))
+      let title = (isStretch ? "Optional goal" : "Goal") + (view.goalParts.count > 1 ? "s" : "")
+      if view.isTaskDone, view.goalParts.count <= 1 || density == .packed {
         rows.add("Goal reached.", style: theme.style(.good).adding(.bold))
       } else if density != .packed || isStretch {
-        let count = view.goalParts.count
-        let title = isStretch ? "Optional goal" : "Goal"
-        let progress = count > 1 ? "  \(view.goalParts.count(where: \.holds)) of \(count)" : ""
-        rows.addRow([
-          Span(title + (count > 1 ? "s" : ""), Style(attributes: .bold)), Span(progress, theme.style(.muted)),
-        ])
+        let style = view.isTaskDone ? theme.style(.good) : .plain
+        rows.addRow([Span(title, style.adding(.bold)), progress])
       }
       for part in view.goalParts {
         addOptionalGap(&rows)

@@ -85,15 +85,12 @@ package struct PanelInfo: Sendable {
     /// A click doesn't focus the panel, and dragging repeats the click.
     package static let draggable = Traits(rawValue: 1 << 4)
 
-    /// The footer lists the panel's keys after the playback keys.
-    package static let secondaryKeys = Traits(rawValue: 1 << 5)
-
     /// The panel appears whenever it's needed, so a lesson can't ask for it.
-    static let automatic = Traits(rawValue: 1 << 6)
+    static let automatic = Traits(rawValue: 1 << 5)
   }
 }
 
-/// Describes how to put a panel on the stage, the large area that normally shows the cluster.
+/// Describes how the `view` command opens a panel.
 package struct ViewInfo: Sendable {
   /// The name in `view NAME`.
   package let name: String

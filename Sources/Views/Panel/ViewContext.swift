@@ -19,7 +19,7 @@ package struct ViewContext {
   let progress: any ProgressReporting
   package var focus: PanelID
 
-  /// The panel in the screen's main area. It's normally the cluster diagram.
+  /// The open view, or the diagram if there is none.
   let stage: PanelID
 
   /// The panels that the lesson opens besides the cluster, most important first.

@@ -17,7 +17,7 @@ struct TimelinePanel: Panel {
     pane(in: context, frame.theme).draw(on: &canvas, in: rect)
   }
 
-  private func pane(in context: ViewContext, _ theme: Theme) -> TimelinePane {
+  func pane(in context: ViewContext, _ theme: Theme) -> TimelinePane {
     // A node knows what time it is, but not about markers or other branches.
     var pane =
       context.viewpoint == nil

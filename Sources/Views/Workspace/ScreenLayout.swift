@@ -70,7 +70,10 @@ package struct ScreenLayout: Equatable, Sendable {
     }
     panels[.diagram] = content
     if let lesson {
-      if size.width >= 100 {
+      // If a column of text and a narrow panel would squeeze out the diagram, the text goes below both.
+      let isCrowded =
+        size.width < 112 && companions.contains { $0.priority == .required && $0.space.isNarrow }
+      if size.width >= 100, !isCrowded {
         placeLessonColumn(lesson, in: content)
       } else {
         placeLessonStrip(lesson, in: content, extraStatusRows: statusRows - 1)

@@ -3,10 +3,9 @@ import Lessons
 import Sessions
 import TUI
 
-/// The panels of a run and how they're arranged, including which one has focus and which one is on the stage.
+/// The panels of a run and how they're arranged, including which one has focus and which view is open.
 ///
-/// The stage is the large area that normally shows the cluster diagram. In "a node's view", the screen shows
-/// only what one node, the viewpoint, could know.
+/// In "a node's view", the screen shows only what one node, the viewpoint, could know.
 package struct Workspace: Sendable {
   package var focus = PanelID.diagram {
     didSet { if !Self.permanentPanels.contains(focus) { detail = focus == stage ? nil : focus } }
@@ -19,7 +18,7 @@ package struct Workspace: Sendable {
   /// Whether the focused panel fills the screen.
   package var isZoomed = false
 
-  /// The panel on the stage.
+  /// The open view. It shares the stage with the diagram, or replaces the diagram if there's no room.
   package var stage = PanelID.diagram
 
   /// The panel in which the mouse button is being held down.
@@ -213,12 +212,16 @@ package struct Workspace: Sendable {
   /// Returns the panels that Tab visits: the one on the stage and those with the `primary` trait, then the
   /// lesson's, then the rest.
   package func tabOrder(in context: ViewContext) -> [PanelID] {
-    let focusable = ids(.focusable, in: context).filter { id in
-      if id == .diagram { return stage == .diagram || layout(in: context)[.diagram] != nil }
-      return id == focus || !isEmpty(id, in: context)
-    }
+    let focusable = focusablePanels(in: context).filter { $0 == focus || !isEmpty($0, in: context) }
     let primary = focusable.filter { $0 == stage || $0.info?.traits.contains(.primary) == true }
     return (primary + context.lessonPanels.filter(focusable.contains) + focusable).uniqued()
+  }
+
+  /// Returns the panels that can get focus, including the empty ones that Tab skips.
+  package func focusablePanels(in context: ViewContext) -> [PanelID] {
+    ids(.focusable, in: context).filter {
+      $0 != .diagram || stage == .diagram || layout(in: context)[.diagram] != nil
+    }
   }
 
   private func isEmpty(_ id: PanelID, in context: ViewContext) -> Bool {

@@ -1,5 +1,5 @@
-import TUI
 import Sampling
+import TUI
 import Testing
 
 @testable import App
@@ -7,36 +7,42 @@ import Testing
 
 /// How the screen is divided among panels.
 @Suite struct LayoutTests {
+  private static var lesson: ScreenLayout.LessonSpace { .init() }
+
   @Test(.long) func `panels are inside the screen and never overlap, at every size`() {
-    let panelSets: [Set<PanelID>] = [
-      [], [.lesson], [.spaceTime], [.spaceTime, .lesson, .history], [.history], [.lesson, .history, .chart],
-    ]
-    let cases = panelSets.map { ($0, PanelID.diagram) } + panelSets.map { ($0.union([.chart]), .chart) }
+    let inspector = ScreenLayout.Companion(id: .inspector, space: .column(rows: 16), priority: .required)
+    let history = ScreenLayout.Companion(id: .history, space: .standard)
+    let longQuestion = ScreenLayout.LessonSpace(preferredRows: \.upperBound, requiredRows: { 1_200 / $0 })
     for width in 0...250 {
       // Outside a sweep, each width gets every third height, and the neighboring widths cover the rest.
       for height in 0...80 where isSweep || (width + height) % 3 == 0 {
-        for (openPanels, stage) in cases {
-          let layout = ScreenLayout(Size(width, height), open: openPanels, stage: stage)
-          let screen = Rect(layout.size)
-          let rects = Array(layout.panels.values)
-          var area = 0
-          for (index, rect) in rects.enumerated() {
-            guard rect.intersection(screen) == rect, !rect.isEmpty else {
-              Issue.record("\(width)x\(height): \(rect) is empty or outside")
-              return
-            }
-            area += rect.width * rect.height
-            for other in rects[(index + 1)...] where !rect.intersection(other).isEmpty {
-              Issue.record("\(width)x\(height): \(rect) and \(other) overlap")
-              return
-            }
-          }
-          // The panels must cover the whole screen.
-          if layout.tooSmallMessage == nil {
-            #expect(area == width * height, "\(width)x\(height) \(openPanels) \(stage)")
+        let size = Size(width, height)
+        let lessons = ScreenLayout.fitsOnlyOnePanel(size) ? [nil] : [nil, Self.lesson, longQuestion]
+        for lesson in lessons {
+          for companions in [[], [inspector], [history], [inspector, history]] {
+            let statusRows = 1 + height % 4
+            expectTiling(ScreenLayout(size, lesson: lesson, companions: companions, statusRows: statusRows))
           }
         }
       }
+    }
+  }
+
+  private func expectTiling(_ layout: ScreenLayout) {
+    let screen = Rect(layout.size)
+    let rects = Array(layout.panels.values)
+    for (index, rect) in rects.enumerated() {
+      if rect.intersection(screen) != rect || rect.isEmpty {
+        Issue.record("\(layout.size): \(rect) is empty or outside")
+      }
+      for other in rects[(index + 1)...] where !rect.intersection(other).isEmpty {
+        Issue.record("\(layout.size): \(rect) and \(other) overlap")
+      }
+    }
+    // Only the margins below the title bar and the lesson are unused.
+    let unusedCells = screen.width * screen.height - rects.reduce(0) { $0 + $1.width * $1.height }
+    if layout.tooSmallMessage == nil, unusedCells >= 2 * screen.width {
+      Issue.record("\(layout.size): \(unusedCells) cells are unused")
     }
   }
 
@@ -46,44 +52,74 @@ import Testing
     #expect(ScreenLayout(Size(40, 12)).tooSmallMessage == nil)
   }
 
-  @Test func `80x24 fits the title, diagram, lesson, timeline, status line and footer`() {
-    let layout = ScreenLayout(Size(80, 24), open: [.lesson])
+  @Test func `80x24 puts the lesson below the diagram, and gives each bar one row`() {
+    let layout = ScreenLayout(Size(80, 24), lesson: Self.lesson)
     #expect(layout[.title] == Rect(x: 0, y: 0, width: 80, height: 1))
     #expect(layout[.diagram] == Rect(x: 0, y: 1, width: 80, height: 13))
-    #expect(layout[.lesson] == Rect(x: 0, y: 14, width: 80, height: 5))
-    #expect(layout[.timeline] == Rect(x: 0, y: 19, width: 80, height: 2))
+    #expect(layout[.lesson] == Rect(x: 0, y: 14, width: 80, height: 7))
     #expect(layout[.status] == Rect(x: 0, y: 21, width: 80, height: 1))
-    #expect(layout[.footer] == Rect(x: 0, y: 22, width: 80, height: 2))
-    #expect(ScreenLayout(Size(80, 24))[.diagram]?.height == 18)
+    #expect(layout[.timeline] == Rect(x: 0, y: 22, width: 80, height: 1))
+    #expect(layout[.footer] == Rect(x: 0, y: 23, width: 80, height: 1))
+    #expect(ScreenLayout(Size(80, 24))[.diagram]?.height == 20)
   }
 
-  @Test func `100x30 puts the lesson beside the diagram, with the events below`() {
-    let layout = ScreenLayout(Size(100, 30), open: [.lesson])
-    #expect(layout[.diagram] == Rect(x: 0, y: 1, width: 63, height: 19))
-    #expect(layout[.lesson] == Rect(x: 63, y: 1, width: 37, height: 19))
-    #expect(layout[.events] == Rect(x: 0, y: 20, width: 100, height: 4))
-    #expect(layout[.timeline] == Rect(x: 0, y: 24, width: 100, height: 4))
+  @Test(arguments: [
+    (Size(120, 35), Size(85, 30)), (Size(140, 40), Size(100, 35)), (Size(200, 60), Size(150, 55)),
+  ])
+  func `the diagram grows with the window, and the lesson stays beside it`(_ size: Size, _ diagram: Size) {
+    let layout = ScreenLayout(size, lesson: Self.lesson)
+    #expect(layout[.diagram] == Rect(x: 0, y: 2, width: diagram.width, height: diagram.height))
+    #expect(layout[.lesson]?.x == diagram.width && layout[.lesson]?.maxX == size.width)
   }
 
-  @Test func `moving the charts to the stage swaps them with the cluster and moves nothing else`() {
-    for size in [Size(140, 40), Size(200, 60), Size(300, 100)] {
-      for openPanels: Set<PanelID> in [[.chart], [.chart, .history]] {
-        let before = ScreenLayout(size, open: openPanels)
-        let after = ScreenLayout(size, open: openPanels, focus: .chart, stage: .chart)
-        #expect(after[.chart] == before[.diagram] && after[.diagram] == before[.chart])
-        for panel in PanelID.allCases where panel != .chart && panel != .diagram {
-          #expect(after[panel] == before[panel], "\(panel)")
-        }
-      }
+  @Test(arguments: [Size(80, 24), Size(120, 35), Size(200, 60)])
+  func `free play shows only the diagram until another panel is requested`(_ size: Size) throws {
+    var play = try Play.free("heartbeat-failover", size)
+    for line in ["op west write cart book", "seek 1s"] { _ = play.run(line: line) }
+    #expect(Set(play.layout.panels.keys) == Set(PanelID.bars + [.diagram, .timeline]))
+    for panel in [PanelID.inspector, .events, .history] {
+      _ = play.run(line: "focus \(panel.rawValue)")
+      _ = play.update(.character("2"))
+      #expect(play.layout[panel] != nil && play.layout[.diagram] != nil, "selecting a node keeps \(panel)")
+      _ = play.update(.escape)
+      #expect(play.layout[panel] == nil)
     }
   }
 
-  @Test func `a narrow screen and a zoomed screen each show a single panel`() {
-    let narrow = ScreenLayout(Size(60, 20), open: [.lesson], focus: .lesson)
-    #expect(narrow[.lesson] == Rect(x: 0, y: 1, width: 60, height: 15))
-    #expect(narrow[.diagram] == nil)
-    let zoomed = ScreenLayout(Size(140, 40), open: [.lesson], focus: .events, isZoomed: true)
-    #expect(zoomed[.events]?.width == 140)
-    #expect(zoomed[.diagram] == nil)
+  @Test(arguments: [Size(80, 24), Size(100, 24), Size(100, 30), Size(120, 35), Size(200, 60)])
+  func `a narrow panel opens beside the diagram, with or without a lesson`(_ size: Size) throws {
+    let settings = ScreenLayout.Companion(id: .settings, space: .column(rows: 12), priority: .required)
+    for lesson in [nil, Self.lesson] {
+      let layout = ScreenLayout(size, lesson: lesson, companions: [settings])
+      let diagram = try #require(layout[.diagram])
+      #expect(layout[.settings]?.x == diagram.maxX && diagram.width >= 40)
+    }
+  }
+
+  @Test func `an empty panel stays out of the tab order until it has something to show`() throws {
+    var play = try Play.free("heartbeat-failover")
+    #expect(!play.workspace.tabOrder(in: play.context).contains(.history))
+    for line in ["op west write cart book", "seek 1s"] { _ = play.run(line: line) }
+    #expect(play.workspace.tabOrder(in: play.context).contains(.history))
+  }
+
+  @Test func `a panel shrinks or replaces the diagram only if its priority allows`() {
+    func layout(minimumWidth: Int, _ priority: ScreenLayout.Companion.Priority) -> ScreenLayout {
+      let space = PreferredSize(size: Size(60, 8), minimumWidth: minimumWidth)
+      return ScreenLayout(
+        Size(80, 24), lesson: Self.lesson, companions: [.init(id: .runs, space: space, priority: priority)])
+    }
+    #expect(layout(minimumWidth: 30, .low)[.runs] == nil)
+    #expect(layout(minimumWidth: 30, .normal)[.diagram]?.width == 40)
+    #expect(layout(minimumWidth: 50, .normal)[.runs] == nil)
+    #expect(layout(minimumWidth: 50, .required)[.runs]?.width == 80)
+  }
+
+  @Test func `a narrow screen and a zoomed screen each show a single panel`() throws {
+    var play = try Play.free("heartbeat-failover", Size(50, 20))
+    _ = play.run(line: "focus inspector")
+    #expect(play.layout[.inspector]?.width == 50 && play.layout[.diagram] == nil)
+    let zoomed = ScreenLayout(Size(140, 40), lesson: Self.lesson, zoomed: .events)
+    #expect(zoomed[.events]?.width == 140 && zoomed[.diagram] == nil && zoomed[.lesson] == nil)
   }
 }

@@ -167,20 +167,18 @@ import Wording
 
   @Test func `the playback state and the boundaries between epochs are visible`() {
     func title(_ isPlaying: Bool) -> any Pane {
-      TitleBar(
-        breadcrumbs: ["a", "b"], isPlaying: isPlaying, now: Scenes.at(1), speed: "1", details: [],
-        theme: Self.theme)
+      TitleBar(title: "a", isPlaying: isPlaying, now: Scenes.at(1), theme: Self.theme)
     }
     expectDistinct([("playing", title(true)), ("paused", title(false))], Size(60, 1))
     // The boundary between epochs stays visible even when their names don't fit.
     func timeline(_ start: Int64) -> any Pane {
       TimelinePane(
-        bands: [.init(.zero, "E1", colorIndex: 1), .init(Scenes.at(start), "E2", colorIndex: 2)], markers: [],
+        markers: [.init(Scenes.at(start), .newEpoch, label: "epoch 2")],
         now: Scenes.at(9999), latest: Scenes.at(9999), theme: Self.theme)
     }
     expectDistinct(
       [("5 s", timeline(5000)), ("7 s", timeline(7000)), ("9.6 s", timeline(9600))], Size(40, 2))
-    expectDistinct([("7 s", timeline(3000)), ("8 s", timeline(6000))], Size(11, 2))
+    expectDistinct([("7 s", timeline(3000)), ("8 s", timeline(6000))], Size(20, 1))
   }
 
   @Test func `past, future and concurrent events look different in the space-time diagram`() throws {

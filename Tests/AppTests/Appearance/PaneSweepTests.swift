@@ -21,7 +21,7 @@ import Testing
         StagePane(screen.scene, theme: theme, selection: .link(Direction(NodeID(1), NodeID(0)))),
         EventsPane(screen.trace, count: 61, roster: screen.scene.roster, theme: theme, selected: 60),
         TimelinePane(
-          bands: screen.bands, markers: screen.markers, now: screen.scene.now, latest: Scenes.at(screen.end),
+          markers: screen.markers, now: screen.scene.now, latest: Scenes.at(screen.end),
           theme: theme),
         InspectorPane(screen.scene, selection: screen.selection, theme: theme),
         InspectorPane(screen.scene, selection: .link(Direction(NodeID(0), NodeID(1))), theme: theme),

@@ -142,12 +142,11 @@ import Wording
     }
   }
 
-  @Test func `a long status borrows a footer row, and nothing else moves`() throws {
+  @Test func `a long status borrows a row from the lesson, and the diagram holds still`() throws {
     let size = Size(80, 24)
-    let short = ScreenLayout(size, open: [.events])
-    let long = ScreenLayout(size, open: [.events], statusRows: 2)
+    let short = ScreenLayout(size, lesson: .init())
+    let long = ScreenLayout(size, lesson: .init(), statusRows: 2)
     #expect(short[.status]?.height == 1 && long[.status]?.height == 2)
-    #expect(short[.footer]?.height == 2 && long[.footer]?.height == 1)
     #expect(short[.diagram] == long[.diagram] && short[.timeline] == long[.timeline])
     var play = try Play.free("heartbeat-failover")
     _ = play.run(line: "crash n1")
@@ -155,7 +154,7 @@ import Wording
     _ = play.update(.character("2"))
     _ = play.update(.character("y"))
     let rows = play.renderScreen().rows
-    #expect(rows[21].hasPrefix(" n2 last changed at") && rows[22].contains("primary (now n2)"), "\(rows)")
+    #expect(rows[20].hasPrefix(" n2 last changed at") && rows[21].contains("primary (now n2)"), "\(rows)")
   }
 
   // MARK: The current moment

@@ -26,8 +26,8 @@ import Testing
 
   @Test func `every kind of lesson page matches its golden file`() throws {
     for page in try TextScenes.pages() {
-      try checkGolden("lesson-\(page.name)", sizes: [Size(80, 5), Size(37, 19), Size(100, 26)]) {
-        LessonPane(page.view, theme: $0, isFocused: true)
+      try checkGolden("lesson-\(page.name)", sizes: [Size(80, 7), Size(37, 19), Size(100, 26)]) {
+        LessonPane(page.view, theme: $0)
       }
     }
   }
@@ -48,7 +48,7 @@ import Testing
 
   private static func panes(_ theme: Theme) throws -> [any Pane] {
     let lessons = try TextScenes.pages().flatMap { page in
-      [0, 7].map { LessonPane(page.view, offset: $0, theme: theme, isFocused: true) as any Pane }
+      [0, 7].map { LessonPane(page.view, sheet: $0, theme: theme) as any Pane }
     }
     var machineHelp = TextScenes.help(theme)
     machineHelp.page = .machine
@@ -90,7 +90,8 @@ import Testing
         pane.draw(on: &canvas, in: Rect(size))
         #expect(canvas.cells.allSatisfy { $0.scalar.isASCII && $0.style.foreground == -1 })
         // A glyph without an ASCII fallback would show up as a question mark.
-        let text = canvas.rows.joined().replacing("? help", with: "").replacing("? f1", with: "")
+        let text = canvas.rows.joined().replacing("?  help", with: "").replacing("? help", with: "")
+          .replacing("? f1", with: "")
         #expect(!text.contains(" ?"), "\(type(of: pane)): \(canvas.rows.filter { $0.contains(" ?") })")
       }
     }
@@ -106,24 +107,29 @@ import Testing
 
   @Test(.long) func `the selected option and confidence stay visible at every lesson panel size`() throws {
     for name in ["picked", "sure"] {
-      for size in [Size(80, 5), Size(37, 19), Size(42, 30)] {
+      for size in [Size(80, 5), Size(80, 7), Size(96, 30)] {
         let text = rows(LessonPane(try TextScenes.page(name), theme: Theme()), size).joined()
         #expect(text.contains("►2") && text.contains(" likely "), "\(name) at \(size)")
       }
     }
   }
 
-  @Test func `scrolling reaches every row of a page and stops at the last`() throws {
-    let rect = Rect(Size(80, 5))
+  @Test func `a page's sheets have all of its text, and stop at the last`() throws {
+    let size = Size(80, 5)
     var pane = LessonPane(try TextScenes.page("predict"), theme: Theme())
-    let maxOffset = pane.maxOffset(in: rect)
-    #expect(maxOffset > 0)
-    pane.offset = maxOffset
-    let bottomRows = rows(pane, Size(80, 5))
-    let option = try #require(try TextScenes.page("predict").quiz?.options.last?.text)
-    #expect(bottomRows.joined().contains(option.prefix(12)) && bottomRows.joined().contains("▲ end"))
-    pane.offset = 1000
-    #expect(rows(pane, Size(80, 5)) == bottomRows)
+    func words(in size: Size) -> [Substring] {
+      pane.sheets(in: Rect(size)).joined().flatMap { $0.spans.map(\.text).joined().split(separator: " ") }
+    }
+    let sheets = pane.sheets(in: Rect(size))
+    #expect(sheets.count > 1 && sheets.allSatisfy { $0.count < size.height })
+    #expect(words(in: size) == words(in: Size(80, 60)))
+    #expect(rows(pane, size)[0].contains("Enter  more"))
+    pane.sheet = sheets.count - 1
+    let lastRows = rows(pane, size)
+    let option = try #require(pane.view.quiz?.options.last?.text)
+    #expect(lastRows.joined().contains(option.prefix(12)) && !lastRows[0].contains("Enter  more"))
+    pane.sheet = 1000
+    #expect(rows(pane, size) == lastRows)
   }
 
   @Test func `the selected menu row is visible at every size`() throws {
@@ -139,15 +145,15 @@ import Testing
   @Test func `a truncated footer keeps the help and quit keys`() {
     let footer = TextScenes.bars(Theme())[2]
     let row = rows(footer, Size(60, 1))[0]
-    #expect(row.contains("…  ? help  q quit"))
-    #expect(!rows(footer, Size(200, 1))[0].contains("…"))
+    #expect(row.hasSuffix(" ?  help   q  quit ") && !row.contains("command"))
+    #expect(rows(footer, Size(200, 1))[0].contains("command"))
   }
 
   @Test func `the title bar always shows the clock`() {
     for width in 40...120 {
       let row = rows(TextScenes.bars(Theme())[0], Size(width, 1))[0]
-      #expect(row.contains("|| PAUSED  00:04.182  x1/8"), "\(width): \(row)")
-      #expect(row.contains("Cut"), "\(width): \(row)")
+      #expect(row.contains("Paused   4.182 s"), "\(width): \(row)")
+      #expect(row.contains("Two captains"), "\(width): \(row)")
     }
   }
 

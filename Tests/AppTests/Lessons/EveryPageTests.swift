@@ -12,16 +12,19 @@ import Testing
   /// A diligent learner answers correctly and runs the replays. The other kind picks the first option and
   /// skips them.
   @Test(.long, arguments: try TextScenes.lessonPaths, isSweep ? [true, false] : [true])
-  func `every page shows all its options, its full feedback, and how to restart its run`(
+  func `every page keeps its diagram, and shows all its options and how to restart its run`(
     _ path: String, isDiligent: Bool
   ) throws {
     let lesson = try TextScenes.lesson(path)
     var play = Play(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: nil)
     for _ in 0..<300 where play.lesson?.isFinished == false {
-      let previousPlay = play
+      expectDiagram(in: play, path)
       if play.lesson?.hasOwnRun == true, play.lesson?.taskState == .open {
-        let screen = Golden.text(play.renderScreen())
-        #expect(screen.contains("0 restart"), "\(path)\n\(screen)")
+        // The key is on the page's last sheet.
+        var lastSheet = play
+        while lastSheet.send(.advance, to: .lesson) != nil {}
+        let screen = Golden.text(lastSheet.renderScreen())
+        #expect(screen.contains(" 0  restart"), "\(path)\n\(screen)")
       }
       switch play.lesson?.page.task {
       case .question(let question, _) where play.lesson?.isQuestionOpen == true:
@@ -34,36 +37,37 @@ import Testing
         if play.lesson?.runEnd == nil { _ = play.run(line: "next") }
       default: _ = play.run(line: "next")
       }
-      if isDiligent, play.lesson?.page == previousPlay.lesson?.page {
-        expectFullFeedback(of: play, after: previousPlay, path)
-      }
     }
     #expect(play.lesson?.isFinished == true, "\(path) does not end")
   }
 
-  /// Checks that every option is visible without scrolling, both before and after one is picked.
+  /// Checks that the options are all on the last sheet, and that picking one moves nothing.
   private func expectAllOptions(of question: Play, _ path: String) {
     for size in [Size(80, 24), Size(100, 30), Size(100, 24), Size(140, 40)] {
       var play = question
       play.size = size
       let label = "\(path), step \(play.lesson?.step.id ?? ""): \(size.width)x\(size.height)"
-      #expect(play.maxLessonOffset == 0, "\(label)")
+      let numbers = play.lessonSheets.last?.compactMap { $0.spans.first }.filter {
+        $0.style == Theme().palette.keyCap && $0.text.contains(where: \.isNumber)
+      }
+      #expect(numbers?.count == play.lesson?.optionCount, "\(label)")
       let originalLayout = play.layout
       _ = play.update(.character("1"))
-      #expect(play.maxLessonOffset == 0 && play.layout == originalLayout, "after picking, \(label)")
-      _ = play.update(.character("2"))
-      #expect(play.maxLessonOffset == 0, "after picking again, \(label)")
+      #expect(play.lessonSheets.count == 1, "after picking, \(label)")
+      #expect(play.layout[.diagram] == originalLayout[.diagram], "after picking, \(label)")
     }
   }
 
-  /// Checks that the feedback fits at 80x24 without scrolling, and doesn't shrink the diagram below eight
-  /// rows.
-  private func expectFullFeedback(of play: Play, after previousPlay: Play, _ path: String) {
-    guard let page = play.lesson?.page, play.lesson?.taskState == .done, page.task != .read else { return }
-    #expect(play.maxLessonOffset == 0, "\(path):\n\(Golden.text(play.renderScreen()))")
-    if case .question = page.task { return }
-    let height = play.layout[.diagram]?.height ?? 8
-    let previousHeight = previousPlay.layout[.diagram]?.height ?? 0
-    #expect(height >= min(previousHeight, 8), "\(path): \(height) rows\n\(Golden.text(play.renderScreen()))")
+  /// Checks that the picture keeps its size at 80x24. Only questions and goals can take rows from it.
+  private func expectDiagram(in play: Play, _ path: String) {
+    guard let lesson = play.lesson, !lesson.step.isRecap else { return }
+    let minHeight =
+      switch lesson.page.task {
+      case .question: 8
+      case .goal: 11
+      default: 13
+      }
+    let height = play.layout[.diagram]?.height ?? play.layout[play.workspace.stage]?.height ?? 0
+    #expect(height >= minHeight, "\(path): \(height) rows\n\(Golden.text(play.renderScreen()))")
   }
 }

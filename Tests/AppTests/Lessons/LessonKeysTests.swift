@@ -167,26 +167,23 @@ import Testing
     Self.press("md", &play)
     let watches = try #require(play.lesson).step.watches
     let retry = try #require(watches.first { $0.label == "again" })
-    #expect(playUntilPaused() <= 10 && play.status.hasPrefix(retry.message), "\(play.status)")
+    #expect(playUntilPaused() <= 10 && play.status.hasPrefix(retry.pause.message), "\(play.status)")
   }
 
   // MARK: Goals
 
-  @Test func `a goal that doesn't fit names the key that shows all of it`() throws {
+  @Test func `a goal stays in view with the diagram while its text and hints turn`() throws {
     var play = try Self.play("03-timeouts", "worlds") { $0.goal != nil }
     func isGoalFullyVisible() -> Bool {
       let screen = Golden.text(play.renderScreen()).split(whereSeparator: { " │\n".contains($0) })
         .joined(separator: " ")
       return (play.lesson?.goal?.parts ?? []).allSatisfy { screen.contains($0.label) }
     }
-    #expect(
-      !isGoalFullyVisible() && Golden.text(play.renderScreen()).contains("more: Tab"),
-      "\(Golden.text(play.renderScreen()))"
-    )
-    _ = play.update(.tab)
-    #expect(isGoalFullyVisible() && play.maxLessonOffset == 0, "\(Golden.text(play.renderScreen()))")
-    _ = play.update(.tab)
-    #expect(play.layout[.diagram] != nil || play.workspace.focus != .lesson)
+    for _ in play.lessonSheets.indices.dropFirst() {
+      #expect(isGoalFullyVisible(), "\(Golden.text(play.renderScreen()))")
+      _ = play.update(.enter)
+    }
+    #expect(isGoalFullyVisible() && play.layout[.diagram] != nil, "\(Golden.text(play.renderScreen()))")
     // The same holds while hints are showing.
     Self.press("HH", &play)
     #expect(isGoalFullyVisible(), "\(Golden.text(play.renderScreen()))")

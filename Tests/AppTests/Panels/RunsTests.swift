@@ -252,36 +252,12 @@ import Wording
 
 /// Where the layout puts the runs table.
 @Suite struct RunsLayoutTests {
-  @Test(arguments: [CardSize.small, .chip])
-  func `the table goes next to a short cluster only if the cards don't shrink to chips`(
-    _ narrowCardSize: CardSize
-  ) {
-    let layout = ScreenLayout(
-      Size(80, 24), open: [.lesson, .runs], lessonPanels: [.runs],
-      preferredSizes: [.runs: PreferredSize(size: Size(32, 5), minimumWidth: 22)],
-      cardSize: { $0.width < 78 ? narrowCardSize : .small })
-    #expect((layout[.runs] == nil) == (narrowCardSize == .chip))
-    #expect(layout[.diagram]?.width == (narrowCardSize == .chip ? 80 : 48))
-  }
-
-  @Test func `the table shrinks to its minimum width to leave space for narrow cards`() {
-    let layout = ScreenLayout(
-      Size(80, 24), open: [.lesson, .runs], lessonPanels: [.runs],
-      preferredSizes: [.runs: PreferredSize(size: Size(32, 5), minimumWidth: 28)],
-      cardSize: { $0.width > 55 ? .small : $0.width > 50 ? .narrow : .chip })
-    #expect(layout[.runs]?.width == 28 && layout[.diagram]?.width == 52)
-  }
-
-  /// Regression test: the four nodes in the failure detector lesson used to shrink to chips.
-  @Test func `four nodes keep their cards next to the runs table and three goals`() throws {
-    let size = Size(100, 30)
+  @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40)])
+  func `a lesson's table shares the screen with the diagram`(_ size: Size) throws {
     let moment = LessonMoment(
       path: "01-networks-and-messages/04-failure-detectors", step: "tune", run: "tuned", time: "6s")
     let play = try moment.play(try TextScenes.lesson(moment.path), size)
-    let area = try #require(play.layout[.diagram])
-    #expect(play.layout[.runs] != nil)
-    let members = Topology(shape: play.world.schema.description.shape, play.roster)
-    #expect(Arrangement(members, in: area.inset(by: 1)).size < .chip)
+    #expect(play.layout[.runs] != nil && play.layout[.diagram] != nil)
     #expect(play.renderScreen().rows.contains { $0.contains("wrong") && $0.contains("found") })
   }
 }

@@ -350,44 +350,45 @@ import Wording
       expected += symbol
     }
     _ = play.run(line: "seek +300ms")
-    let timeline = TimelinePanel.pane(in: play.context, Theme(), in: Rect(play.size), isFocused: false)
+    let timeline = TimelinePanel().pane(in: play.context, Theme())
     let symbols = timeline.markers.filter { $0.kind != .violation }.map { Character($0.kind.symbol) }
     #expect(String(symbols) == expected)
     let rect = try #require(play.layout[.timeline])
-    let text = play.renderScreen().cropped(to: rect.inset(by: 1)).rows.joined()
+    let text = play.renderScreen().cropped(to: rect).rows.joined()
     for symbol in expected { #expect(text.contains(symbol), "\(symbol) is not in \(text)") }
   }
 
-  @Test func `without epochs, the timeline shows how long crashes, freezes and partitions lasted`() throws {
+  @Test func `the timeline shows how long crashes, freezes and partitions lasted`() throws {
     var play = try Play.free("replicated-kv", Size(200, 60))
     for line in [
       "seek 1s", "crash n3", "seek 4s", "restart n3", "seek 5s", "freeze n2 for 2s", "seek 8s",
       "partition n1 | n2 n3", "seek 12s", "crash n1", "seek 15s", "heal", "seek 20s",
     ] { _ = play.run(line: line) }
-    let intervals = TimelinePanel.pane(in: play.context, Theme(), in: Rect(play.size), isFocused: false)
+    let intervals = TimelinePanel().pane(in: play.context, Theme())
       .faultSpans
-    #expect(intervals.map(\.label) == ["n3 down", "n2 frozen", "partition", "n1 down"])
+    #expect(intervals.map(\.kind) == [.down, .frozen, .partition, .down])
     #expect(
       intervals.map { $0.end.map { ($0 - .zero).inMicroseconds / 1_000_000 } } == [4, 7, 15, nil])
     let rect = try #require(play.layout[.timeline])
-    let row = play.renderScreen().cropped(to: rect.inset(by: 1)).rows[0]
-    for label in ["n3 down", "n2 frozen", "partition", "n1 down"] { #expect(row.contains(label), "\(row)") }
+    let row = play.renderScreen().cropped(to: rect).rows[0]
+    for label in ["n3 crashed", "n2 frozen", "partition", "n1 crashed"] {
+      #expect(row.contains(label), "\(row)")
+    }
     _ = play.run(line: "node-view n2")
     #expect(
-      TimelinePanel.pane(in: play.context, Theme(), in: Rect(play.size), isFocused: false).faultSpans.isEmpty,
+      TimelinePanel().pane(in: play.context, Theme()).faultSpans.isEmpty,
       "a single node can't know about these faults")
   }
 
-  @Test func `other branches get one row each if there is space`() throws {
+  @Test func `the title names the current branch, and the timeline shows where it forked`() throws {
     var play = try Play.free("heartbeat-failover", Size(200, 60))
     for line in ["seek 3s", "seek 1s", "crash n1", "seek 4s", "seek 2s", "crash n2", "seek 3s"] {
       _ = play.run(line: line)
     }
     let rect = try #require(play.layout[.timeline])
-    let rows = play.renderScreen().cropped(to: rect.inset(by: 1)).rows
-    #expect(rows.contains { $0.contains("└") && $0.contains("main ") }, "\(rows)")
-    #expect(rows.contains { $0.contains("└") && $0.contains("main/2") }, "\(rows)")
-    let smallPlay = try Play.free("heartbeat-failover", Size(80, 24))
-    _ = smallPlay.renderScreen()
+    let rows = play.renderScreen().rows
+    #expect(rows[0].contains("branch main/3") && rows[rect.y].contains("n2 crashed"), "\(rows)")
+    #expect(TimelinePanel().pane(in: play.context, Theme()).fork == Instant(microseconds: 2_000_000))
+    #expect(try !Play.free("heartbeat-failover").renderScreen().rows[0].contains("branch"))
   }
 }

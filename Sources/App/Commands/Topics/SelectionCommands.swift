@@ -123,7 +123,7 @@ struct FocusCommand: NamedCommand {
   }
 
   func run(in play: inout Play) -> CommandOutcome? {
-    let focusable = play.workspace.tabOrder(in: play.context)
+    let focusable = play.workspace.focusablePanels(in: play.context)
     guard let panel = PanelID(named: panelName), focusable.contains(panel) else {
       return .invalid(unknownNameMessage("No panel", panelName, among: focusable.map(\.rawValue)))
     }

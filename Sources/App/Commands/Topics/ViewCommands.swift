@@ -15,7 +15,7 @@ extension CommandTopic {
     ])
 }
 
-/// Shows a panel on the stage, which is the large area that normally shows the cluster.
+/// Opens a panel beside or below the diagram.
 struct ShowViewCommand: NamedCommand {
   static let name = "view"
   static let bindings = [
