@@ -134,8 +134,9 @@ struct ClusterLayout {
       let area = Rect(
         x: room.x + (room.width - width) / 2, y: room.y + margin, width: width,
         height: room.height - 2 * margin)
-      let ring = ClusterRing(
-        count: count, box: format.size, area: area, startsAtTop: roster.clients.count < 2)
+      // A pair goes side by side unless it's next to a wall. Two clients face the ring from left and right.
+      let startsAtTop = count == 2 ? sides.count > 1 : roster.clients.count < 2
+      let ring = ClusterRing(count: count, box: format.size, area: area, startsAtTop: startsAtTop)
       let boxes = ring.boxes(gap: gap)
       return boxes.map { zip(side.nodes, $0).map { ($0, Slot(format: format, rect: $1)) } }
     }

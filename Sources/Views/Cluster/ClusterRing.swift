@@ -6,7 +6,7 @@ struct ClusterRing {
   let box: Size
   let area: Rect
 
-  /// Whether the first box goes at the top, instead of one step before it.
+  /// Whether the first box goes at the top, instead of to the left of it.
   var startsAtTop = true
 
   private typealias Sample = (x: Double, y: Double)
@@ -33,7 +33,7 @@ struct ClusterRing {
     guard count > 1 else { return count == 1 ? [place(x: 0.5, y: 0.5)] : [] }
     // A ring looks best with a box at the top. A low area may only have room with one at the left, or none.
     let step = 1 / Double(count)
-    let upright = startsAtTop || count == 2 ? 0.25 : 1.25 - step
+    let upright = startsAtTop ? 0.25 : count == 2 ? 0 : 1.25 - step
     let starts = count > 9 ? [0.25] : [upright, 0, step / 2]
     for curve in Self.curves {
       var best: (boxes: [Rect], gap: Int)?

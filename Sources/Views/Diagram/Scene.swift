@@ -128,7 +128,7 @@ package struct Scene: Sendable {
       }
     }
     // Search only the most recent records, so that a burst of events can't slow down a frame.
-    for index in world.losses(since: now - Self.lossDisplayDuration, inLast: 2_000) {
+    for index in world.losses(since: now - Self.lossDisplayDuration, inLast: 2_000).prefix(64) {
       let record = world.traceView(index)
       guard let message = record.message else { continue }
       // The partition has healed, so there's no dividing line at which to draw this loss.

@@ -132,16 +132,22 @@ struct Traffic {
 }
 
 extension Board {
-  /// Writes a label for a mark in one cell, beside it if possible and otherwise above or below.
-  /// Returns false if there's no room.
+  /// Writes a label for a mark in one cell, beside it if possible and otherwise above or below. Returns false
+  /// if there's no room.
   @discardableResult
   mutating func label(_ caption: Caption, at cell: Point) -> Bool {
     for text in caption.wordings where !text.isEmpty {
       let width = text.columns
-      let beside = [cell.x + 2, cell.x - 1 - width].map { Rect(x: $0, y: cell.y, width: width, height: 1) }
-      let spots = beside + Self.spots(width: width, around: Rect(x: cell.x, y: cell.y, width: 1, height: 1))
-      guard let spot = spots.first(where: isBlank) else { continue }
-      write(text, caption.state, at: Point(spot.x, spot.y))
+      let beside = [cell.x + 2, cell.x - 1 - width]
+      let spots =
+        beside.map { Point($0, cell.y) }
+        + [cell.y - 1, cell.y + 1].flatMap { y in
+          ([cell.x, cell.x - width + 1, cell.x - width / 2] + beside).map { Point($0, y) }
+        }
+      guard let spot = spots.first(where: { isBlank(Rect(x: $0.x, y: $0.y, width: width, height: 1)) }) else {
+        continue
+      }
+      write(text, caption.state, at: spot)
       return true
     }
     return false

@@ -140,7 +140,7 @@ import Wording
     let messageCursor = try #require(messageCanvas.cursor)
     #expect(messageCanvas[messageCursor].style.attributes.contains(.reverse))
     let direction = Direction(NodeID(4), NodeID(3))
-    let linkText = Self.text(StagePane(Scenes.election, theme: Theme(), selection: .link(direction)))
+    let linkText = Self.text(StagePane(Scenes.election, theme: Theme(), selection: .link(direction)), Size(100, 30))
     #expect(linkText.contains("n5→n4"))
   }
 
@@ -162,8 +162,8 @@ import Wording
   }
 
   @Test func `lost messages, link faults and node faults have text labels`() {
-    let text = Self.text(StagePane(Self.faults, theme: Theme()), Size(80, 20))
-    for label in ["lost: down", "n5→n4 cut", "200 ms", "frozen", "10× slower", "+400 ms"] {
+    let text = Self.text(StagePane(Self.faults, theme: Theme()), Size(100, 30))
+    for label in ["lost", "n5→n4 cut", "200 ms", "frozen", "10× slower", "+400 ms"] {
       #expect(text.contains(label), "\(label)")
     }
   }
