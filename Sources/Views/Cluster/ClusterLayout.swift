@@ -126,7 +126,11 @@ struct ClusterLayout {
   private func ring(of side: Side, format: Format, gap: Int) -> [(NodeID, Slot)]? {
     func nodeSlots(left: Int, right: Int) -> [(NodeID, Slot)]? {
       let count = side.nodes.count
-      let room = side.area.split(left: left).1.split(right: right).0
+      // Large cards keep their distance from a wall, so that there's room to see messages hit it.
+      let padding = sides.count > 1 && format.width >= 24 ? 3 : 0
+      let room = side.area.split(left: max(left, padding)).1.split(right: max(right, padding)).0
+      // In a narrow ring, wide cards would hide the links between the others.
+      guard count < 5 || format.width <= 16 || room.width > 3 * format.width else { return nil }
       // A few nodes in a large window would otherwise drift too far apart.
       let width = min(room.width, max(count * (format.width + 14), format.width + 2 * room.height))
       // Leave a row for remarks above and below the ring.

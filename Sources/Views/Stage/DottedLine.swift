@@ -17,7 +17,7 @@ struct DottedLine {
     let start = Self.centerDot(of: isReversed ? target : source)
     let end = Self.centerDot(of: isReversed ? source : target)
     let steps = max(abs(end.x - start.x), abs(end.y - start.y), 1)
-    for step in stride(from: 0, through: steps, by: 2) {
+    for step in 0...steps {
       let x = start.x + (end.x - start.x) * step / steps
       let y = start.y + (end.y - start.y) * step / steps
       let cell = Point(x >> 1, y >> 2)

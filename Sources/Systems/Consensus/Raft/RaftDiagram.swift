@@ -76,7 +76,7 @@ private struct RaftOverview {
         : Headline("0", "leaders", detail: "a timeout starts an election", state: .waiting)
     }
     return Headline(
-      "\(leader.responsivePeers.count + 1)", unit: "of \(size)", "servers with leader \(name(leader.id))",
+      "\(leader.responsivePeers.count + 1)", unit: "of \(size)", "servers led by \(name(leader.id))",
       detail: "a majority is \(majority)", state: hasQuorum ? .normal : .bad, knownTo: leader.id)
   }
 
