@@ -40,12 +40,14 @@ extension Cluster: DrawableFigure {
       card.state = remark.caption.state
     }
     let name = board.scene.roster.name(card.node)
-    let tag = card.tag?.wording(fitting: rect.width - name.columns - 3).map { " " + $0 }
+    let tag = card.tag.map { " " + $0.shortText }.flatMap { (name + $0).columns + 2 <= rect.width ? $0 : nil }
     let title = name + (format.lines == 0 ? member.mark : tag ?? "")
     let view = CardView(card, title: title, on: board)
     let chip = view.drawChip(on: &board, at: Point(rect.x + rect.width / 2, rect.y), .center)
     view.drawCaptions(on: &board, in: rect.split(top: 1).1)
-    board.map.anchors[card.node] = chip
+    let anchorWidth = format.lines == 0 ? chip.width : min(rect.width, max(chip.width, 11))
+    board.map.anchors[card.node] = Rect(
+      x: rect.x + rect.width / 2 - anchorWidth / 2, y: rect.y, width: anchorWidth, height: rect.height)
   }
 
   /// What stands in for the first line of each notable card when there's only room for names.

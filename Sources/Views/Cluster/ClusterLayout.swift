@@ -148,7 +148,6 @@ struct ClusterLayout {
     if side.clients.isEmpty { return fullRing }
     let isOnLeft = side.clients.map { client in
       let server = fullRing.first { $0.0 == nearestNode(of: client) }?.1.rect ?? side.area
-      // Next to a wall, clients keep to the far side.
       if sides.count == 2 { return side.area == sides[0].area }
       return server.x + server.maxX <= side.area.x + side.area.maxX + 1
     }
@@ -174,7 +173,10 @@ struct ClusterLayout {
   {
     let size = format.size
     guard size.width <= area.width, size.height <= area.height else { return nil }
-    let columns = nodes.isEmpty ? [area.x + (area.width - size.width) / 2] : [area.x, area.maxX - size.width]
+    var columns = [area.x, area.maxX - size.width]
+    // Clients keep away from a wall, which leaves the way to it clear.
+    if sides.count == 2 { columns = [columns[area == sides[0].area ? 0 : 1]] }
+    if nodes.isEmpty { columns = [area.x + (area.width - size.width) / 2] }
     let spots = columns.flatMap { x in
       (area.y...area.maxY - size.height).map { Rect(x: x, y: $0, width: size.width, height: size.height) }
     }

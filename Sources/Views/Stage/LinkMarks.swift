@@ -13,7 +13,9 @@ enum LinkMarks {
     if case .link(let direction) = board.options.selection {
       trace(direction, style: board.theme.style(.focusedFrame), on: &board)
       drawArrowhead(direction, style: board.theme.style(.selection), on: &board)
-      if board.scene.links[direction] == nil, let route = board.map.route(direction)?.filter(board.isFree), !route.isEmpty {
+      if board.scene.links[direction] == nil, let route = board.map.route(direction)?.filter(board.isFree),
+        !route.isEmpty
+      {
         board.label(Caption(name(of: direction, in: board.scene.roster)), at: route[route.count / 2])
       }
     }
@@ -81,7 +83,8 @@ enum LinkMarks {
       let state: State = link.isCut || link.isPartitioned || !link.cutKinds.isEmpty ? .bad : .waiting
       board.canvas[cell] = Cell(symbol(of: link, board.theme), board.theme.style(state))
       let ends = isSymmetric ? "" : name(of: direction, in: board.scene.roster) + " "
-      marks.append((cell, Caption(ends + text, or: text, link.cloggedUntil == nil ? "" : "clogged", state: state)))
+      marks.append(
+        (cell, Caption(ends + text, or: text, link.cloggedUntil == nil ? "" : "clogged", state: state)))
     }
     for mark in marks.prefix(marks.count > maxLabels ? 1 : maxLabels) {
       board.label(mark.caption, at: mark.cell)
@@ -126,7 +129,7 @@ enum LinkMarks {
         board.canvas[route[index]].scalar != board.theme.glyph(.partition)
       else { continue }
       if losses.count <= maxLabels, let line = board.map.line(direction) {
-        line.draw(0..<index, style: board.theme.style(.wire), on: &board)
+        line.draw(max(0, index - 8)..<index, style: board.theme.style(.wire), on: &board)
         line.draw(max(0, index - 2)..<index, style: board.theme.style(Role.bad), on: &board)
       }
       board.canvas[route[index]] = Cell(board.theme.glyph(.lost), board.theme.style(Role.bad))

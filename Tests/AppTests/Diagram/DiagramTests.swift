@@ -140,7 +140,8 @@ import Wording
     let messageCursor = try #require(messageCanvas.cursor)
     #expect(messageCanvas[messageCursor].style.attributes.contains(.reverse))
     let direction = Direction(NodeID(4), NodeID(3))
-    let linkText = Self.text(StagePane(Scenes.election, theme: Theme(), selection: .link(direction)), Size(100, 30))
+    let linkText = Self.text(
+      StagePane(Scenes.election, theme: Theme(), selection: .link(direction)), Size(100, 30))
     #expect(linkText.contains("n5→n4"))
   }
 

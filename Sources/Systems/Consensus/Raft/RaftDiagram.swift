@@ -65,7 +65,7 @@ private struct RaftOverview {
     let hasQuorum = leaders.contains { $0.responsivePeers.count + 1 >= majority }
     let candidate = servers.filter { $0.role == .candidate }
       .max { ($0.disk.currentTerm, $0.votes.count) < ($1.disk.currentTerm, $1.votes.count) }
-    if let candidate, !hasQuorum {
+    if let candidate, candidate.disk.currentTerm > leaders.last?.disk.currentTerm ?? 0 {
       return Headline(
         "\(candidate.votes.count)", unit: "of \(size)", "votes for \(name(candidate.id))",
         detail: "it needs \(majority) to win", state: .waiting, knownTo: candidate.id)
@@ -93,7 +93,7 @@ private struct RaftOverview {
     if run.system.config.sendTime > .zero, case .int(let rate)? = run.global("throughput") {
       let backlog = backlogs.last?.count ?? 0
       return Headline(
-        "\(rate)", "commits per second", detail: "backlog: \(backlog)", state: backlog > 10 ? .bad : .normal)
+        "\(rate)", "commits/s", detail: "backlog: \(backlog)", state: backlog > 10 ? .bad : .normal)
     }
     if let (leader, count) = backlogs.first(where: { $0.count > 0 }) {
       let prefix = leader.disk.log.prefix(through: leader.disk.log.count)

@@ -70,8 +70,11 @@ struct RaftServer<Host: RaftHost>: Sendable {
 
   /// On a leader: the followers that had replied recently when it last sent heartbeats.
   var responsivePeers: [NodeID] {
-    let window = max(config.electionTimeout, config.heartbeatInterval * 2)
-    return peers.filter { lastRoundTime - lastReplyTimes[$0, default: .zero] < window }
+    let window = config.heartbeatInterval * 2 + config.sendTime * peers.count
+    return peers.filter { peer in
+      let hasReplied = ackedRounds[peer] != nil || votes.contains(peer)
+      return hasReplied && lastRoundTime - lastReplyTimes[peer, default: .zero] < window
+    }
   }
 
   /// Returns the highest value that a majority has reached, given each peer's value and this server's own.
