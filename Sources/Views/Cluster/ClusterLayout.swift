@@ -198,6 +198,8 @@ struct ClusterLayout {
       }
       let free = spots.filter { spot in slots.allSatisfy { $0.1.rect.clearance(to: spot) >= 2 } }
       guard let spot = free.min(by: { cost($0) < cost($1) }) else { return nil }
+      // A smaller format is better than a spot that's in the way or far from the node.
+      if format.isBoxed, spot.clearance(to: interior) < 0 || spot.clearance(to: server) > 16 { return nil }
       slots.append((client, Slot(format: format, rect: spot)))
     }
     return slots
