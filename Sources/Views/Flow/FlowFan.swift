@@ -96,7 +96,7 @@ struct FlowFan {
       let center = slot.x + slot.width / 2
       view.drawName(on: &board, at: Point(center, slot.y), .center)
       teeth[station.node] = center
-      guard let summary = view.summary else { continue }
+      guard let summary = view.summary.map({ Caption($0.shortText, state: $0.state) }) else { continue }
       // A value that's wider than its slot drops a row, to stay clear of its neighbors.
       if !board.writeIfBlank(summary, at: Point(center, slot.y + 1), width: slot.width, .center) {
         board.writeIfBlank(summary, at: Point(center, slot.y + 2), width: slot.width + 2, .center)

@@ -60,7 +60,8 @@ package struct PanelInfo: Sendable {
   package static let all = panelTypes.map { $0.info }
 
   /// The names that a lesson's `panel:` line accepts.
-  package static let lessonNames = all.filter { !$0.traits.contains(.automatic) }.flatMap(\.names)
+  package static let lessonNames =
+    all.filter { !$0.traits.contains(.automatic) }.flatMap(\.names) + [PanelID.diagram.rawValue]
 
   fileprivate var names: [String] { [view?.name ?? id.rawValue] + aliases }
 

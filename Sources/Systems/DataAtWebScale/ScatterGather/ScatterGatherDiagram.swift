@@ -62,7 +62,7 @@ extension ScatterGather: Illustrated {
       if log.count >= 10 {
         let percent = log.slowCount * 100 / log.count
         let slow = Headline(
-          "\(percent)", unit: "%", "of searches are slow", detail: "over 100 ms",
+          "\(percent)", unit: "%", "slow searches", detail: "over 100 ms",
           state: percent > 10 ? .waiting : .normal, knownTo: node(.frontEnd))
         return [answered, slow]
       }

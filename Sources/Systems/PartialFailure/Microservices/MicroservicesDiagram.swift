@@ -34,7 +34,7 @@ extension Microservices: Illustrated {
       let upCount = servers.count { run.condition(of: $0) != .down }
       return [
         Headline(
-          "\(served)", unit: "%", "of visitors get a page", detail: isDegraded ? "degraded" : "",
+          "\(served)", unit: "%", "availability", detail: isDegraded ? "degraded" : "",
           state: served < 100 ? .bad : isDegraded ? .waiting : .normal),
         Headline("\(upCount)", unit: "of \(servers.count)", "servers up"),
       ]

@@ -39,7 +39,7 @@ extension APIGateway: Illustrated {
       let busy = run.condition(of: gateway) == .down ? 0 : server.busyThreadCount
       let playbackState: State = playbackPercent < 50 ? .bad : playbackPercent < 85 ? .waiting : .normal
       return [
-        Headline("\(playbackPercent)", unit: "%", "of movies start", state: playbackState, knownTo: gateway),
+        Headline("\(playbackPercent)", unit: "%", "playback success", state: playbackState, knownTo: gateway),
         Headline(
           "\(busy)", unit: "of \(settings.threadCount)", "threads busy",
           state: busy >= settings.threadCount ? .bad : .normal, knownTo: gateway),
@@ -129,7 +129,7 @@ extension APIGateway: Illustrated {
       if let tripped = server.dependencies.first(where: { $0.breaker.state != .closed }) {
         let text =
           tripped.breaker.state == .open
-          ? "Calls to \(name(tripped)) fail fast and hold no threads"
+          ? "New calls to \(name(tripped)) fail fast and hold no threads"
           : "One trial call is testing \(name(tripped))"
         return [Flow.Remark(at: gateway, Caption(text, state: .waiting))]
       }
