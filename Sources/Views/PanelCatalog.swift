@@ -6,8 +6,6 @@ let panelTypes: [any Panel.Type] = [
   RunsPanel.self,
   CurvePanel.self,
   MatrixPanel.self,
-  LogsPanel.self,
-  TapePanel.self,
   GanttPanel.self,
   BarsPanel.self,
   DeliveriesPanel.self,

@@ -175,7 +175,7 @@ extension PrimaryBackup {
     }
 
     /// A client request that is waiting for the backup's acknowledgment.
-    fileprivate struct PendingRequest: Sendable {
+    struct PendingRequest: Sendable {
       let call: CallID
       let isRead: Bool
       /// How many log entries the backup must acknowledge first.
@@ -187,9 +187,9 @@ extension PrimaryBackup {
     private let peer: NodeID
     fileprivate(set) var settings: PrimaryBackup
     private(set) var disk: Disk
-    fileprivate private(set) var pending: [PendingRequest] = []
+    private(set) var pending: [PendingRequest] = []
     /// The number of entries that the backup has acknowledged in this epoch.
-    private var ackedCount = 0
+    private(set) var ackedCount = 0
     /// The latest round that the backup has acknowledged in this epoch.
     private var ackedRound = 0
     /// Whether the backup has acknowledged being paired in this epoch.

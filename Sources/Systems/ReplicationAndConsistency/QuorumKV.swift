@@ -136,6 +136,8 @@ struct QuorumKV: System {
     /// The last write to each key that this node acknowledged to a client.
     fileprivate private(set) var acknowledgedWrites: [PendingRequest] = []
     private var isRetryScheduled = false
+    /// The quorums of the requests that completed here most recently. Only the diagram uses them.
+    private var completedQuorums = LatestQuorums()
 
     init(id: NodeID, nodes: [NodeID], settings: QuorumKV, disk: StampedDisk) {
       self.id = id
@@ -148,6 +150,18 @@ struct QuorumKV: System {
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     private var replicas: ArraySlice<NodeID> { nodes.prefix(settings.n) }
     private var leader: NodeID { nodes[0] }
+
+    /// Who has answered the latest read and write that this node coordinated.
+    var quorums: LatestQuorums {
+      pending.reduce(into: completedQuorums) { $0.record(progress(of: $1, isComplete: false)) }
+    }
+
+    private func progress(of request: PendingRequest, isComplete: Bool) -> QuorumProgress {
+      let voters = request.effect == .write ? Array(replicas) : readTargets
+      return QuorumProgress(
+        callNumber: request.call.number, isWrite: request.effect == .write, coordinator: id,
+        members: request.responders.filter(voters.contains), isComplete: isComplete)
+    }
 
     static let fields: [NodeField<Server>] = [
       NodeField("values", .list(.text), "the values that it holds") { node in
@@ -246,6 +260,7 @@ struct QuorumKV: System {
       if completed.isEmpty { return }
       pending.removeAll { request in completed.contains { $0.call == request.call } }
       for request in completed {
+        completedQuorums.record(progress(of: request, isComplete: true))
         if request.effect == .write {
           acknowledgedWrites.removeAll { $0.value.key == request.value.key }
           acknowledgedWrites.append(request)

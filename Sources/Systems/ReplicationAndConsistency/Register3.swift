@@ -139,6 +139,8 @@ struct Register3: System {
     /// The last write to each key that this replica acknowledged after a majority had stored it.
     fileprivate private(set) var acknowledgedWrites: [StampedValue] = []
     private var isRetryScheduled = false
+    /// The quorums of the operations that completed here most recently. Only the diagram uses them.
+    private var completedQuorums = LatestQuorums()
 
     init(id: NodeID, nodes: [NodeID], settings: Register3, disk: Disk) {
       self.id = id
@@ -150,6 +152,17 @@ struct Register3: System {
 
     private var peers: [NodeID] { nodes.filter { $0 != id } }
     fileprivate var majority: Int { nodes.count / 2 + 1 }
+
+    /// Who has answered the latest read and write that this replica coordinated.
+    var quorums: LatestQuorums {
+      pending.reduce(into: completedQuorums) { $0.record(progress(of: $1, isComplete: false)) }
+    }
+
+    private func progress(of operation: PendingOperation, isComplete: Bool) -> QuorumProgress {
+      QuorumProgress(
+        callNumber: operation.call.number, isWrite: operation.request.effect == .write, coordinator: id,
+        members: operation.responders, isComplete: isComplete)
+    }
 
     static let fields: [NodeField<Server>] = [
       NodeField("values", .list(.text), "the values that it holds") { node in
@@ -223,6 +236,7 @@ struct Register3: System {
       if completed.isEmpty { return }
       pending.removeAll { $0.isStoring && $0.responders.count >= majority }
       for operation in completed {
+        completedQuorums.record(progress(of: operation, isComplete: true))
         if operation.request.effect == .write { acknowledgedWrites.merge(operation.version) }
         reply(operation.request, operation.version, operation.call, &io)
       }

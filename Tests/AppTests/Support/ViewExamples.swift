@@ -124,14 +124,6 @@ enum ViewExamples {
       steps: partitionSteps + [
         ":bookmark alone", ":replay alone as majority with set rule majority", ":view runs", "up",
       ]),
-    "tape": Recipe(
-      system: "raft",
-      steps: [
-        ":seek 1s", ":op west write cart book", ":seek 2s", ":partition n1 n2 west | n3 n4 n5 east",
-        ":op west write cart lamp", ":op east write cart pen", ":seek 4s", ":op east write cart cup",
-        ":seek 5s",
-        ":view tape",
-      ]),
     "bars": Recipe(
       system: "two-phase-commit", steps: [":seek 1s", ":op ana transfer 100", ":seek 2s", ":view bars"]),
     "curve": Recipe(

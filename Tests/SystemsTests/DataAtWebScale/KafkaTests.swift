@@ -16,8 +16,13 @@ import Wording
     try play("kafka", script, until: end)
   }
 
+  /// Returns each record, followed by how many times the bank posted it once the consumers have reached it.
   private func records(_ world: any World) -> [String] {
-    world.column("record", of: "records").map(\.description)
+    let times = world.column("times", of: "records")
+    let skipped = world.column("skipped", of: "records")
+    return world.column("record", of: "records").enumerated().map { index, record in
+      times[index] == .int(0) && skipped[index] == .bool(false) ? "\(record)" : "\(record) x\(times[index])"
+    }
   }
 
   private func position(_ marker: String, of partition: Int = 0, in world: any World) -> Value? {

@@ -99,26 +99,6 @@ struct Raft: System {
       }
     },
     Table(
-      "positions", "the commit index and match index of each log",
-      [
-        FieldSchema("node", .node, "whose log it is"),
-        FieldSchema(
-          "mark", .symbol(["committed", "matched"]),
-          "committed: the server's commit index; matched: the leader's match index for it"),
-        FieldSchema("index", .int, "the last entry this applies to; 0 if none"),
-      ]
-    ) { run in
-      let servers = run.replicas.compactMap(\.process?.raft)
-      let leader = servers.filter { $0.role == .leader }.max { $0.disk.currentTerm < $1.disk.currentTerm }
-      return servers.flatMap { server -> [[Value]] in
-        var rows: [[Value]] = [[.node(server.id), .text("committed"), .int(server.commitIndex)]]
-        if let matchIndex = leader?.matchIndex(of: server.id) {
-          rows.append([.node(server.id), .text("matched"), .int(matchIndex)])
-        }
-        return rows
-      }
-    },
-    Table(
       "writes", "every client write and its outcome",
       [
         FieldSchema("value", .any, "what was written"),

@@ -2,9 +2,15 @@ import Diagrams
 import Engine
 
 extension Raft: Illustrated {
+  /// A page that asks only for `log` gets the logs as its main figure.
   static func diagram(of run: Simulation<Raft>, topics: [String]) -> Diagram {
     let overview = RaftOverview(run)
-    var diagram = Diagram(headlines: [overview.leadership, overview.writes], overview.cluster)
+    let logs = LogRows(run)
+    var diagram = Diagram(headlines: [overview.leadership, overview.writes], overview.cluster, logs.inset)
+    if topics == ["log"] {
+      let (figure, loss) = logs.mainFigure(with: RecentRequests(run))
+      diagram = Diagram(headlines: [overview.leadership, loss ?? overview.writes], figure)
+    }
     diagram.messages = MessageCaptions(caption: caption)
     return diagram
   }

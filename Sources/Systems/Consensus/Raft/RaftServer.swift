@@ -62,12 +62,6 @@ struct RaftServer<Host: RaftHost>: Sendable {
 
   private var majority: Int { (peers.count + 1) / 2 + 1 }
 
-  /// Returns the index of the last entry known to be replicated on `peer`, or nil if this server isn't the
-  /// leader or `peer` is this server.
-  func matchIndex(of peer: NodeID) -> Int? {
-    role == .leader && peer != id ? matchIndex[peer, default: 0] : nil
-  }
-
   /// On a leader: the followers that had replied recently when it last sent heartbeats.
   var responsivePeers: [NodeID] {
     let window = config.heartbeatInterval * 2 + config.sendTime * peers.count

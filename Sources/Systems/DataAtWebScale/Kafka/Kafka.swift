@@ -141,17 +141,26 @@ struct Kafka: System {
   }
 }
 
-// MARK: - Tables
-
 extension [Replica<Kafka.Server>] {
-  fileprivate subscript(node: NodeID) -> Kafka.Server.Disk { self[node.index].disk ?? Kafka.Server.Disk() }
+  subscript(node: NodeID) -> Kafka.Server.Disk { self[node.index].disk ?? Kafka.Server.Disk() }
 
-  fileprivate func state(of partition: Int) -> Kafka.PartitionState {
+  func state(of partition: Int) -> Kafka.PartitionState {
     self[Kafka.controller].cluster.partitions[partition]
   }
 
+  /// Returns the highest high watermark that any broker knows of.
+  func watermark(of partition: Int) -> Int {
+    Kafka.brokers.map { self[$0].logs[partition].watermark }.max() ?? 0
+  }
+
+  /// Returns the offset at which the consumer group would resume.
+  func committedOffset(in partition: Int, mode: Kafka.CommitMode) -> Int {
+    mode == .together
+      ? self[Kafka.bank].ledger.nextOffset(in: partition) : self[Kafka.controller].cluster.offsets[partition]
+  }
+
   /// Returns the log that consumers will see: the leader's, or that of the replica most likely to lead next.
-  fileprivate func records(of partition: Int) -> [Kafka.Record] {
+  func records(of partition: Int) -> [Kafka.Record] {
     let state = state(of: partition)
     let candidates = (state.leader.map { [$0] } ?? []) + state.inSync + state.eligible
     // The controller may not know yet that one of them has lost its disk.
@@ -160,6 +169,8 @@ extension [Replica<Kafka.Server>] {
   }
 }
 
+// MARK: - Tables
+
 extension Kafka {
   static let tables: [Table<Kafka>] = [
     Table(
@@ -167,8 +178,7 @@ extension Kafka {
       [
         FieldSchema("partition", .int, "the partition number, starting at 0"),
         FieldSchema("index", .int, "its position in the partition, starting at 1"),
-        FieldSchema(
-          "record", .text, "its key and value, and how many times it was processed: x1 once, x0 skipped"),
+        FieldSchema("record", .text, "its key and value"),
         FieldSchema("sent", .int, "the order it was sent in, starting at 1"),
         FieldSchema("read", .int, "the order the bank processed it in; nil if unprocessed"),
         FieldSchema("times", .int, "how many times the bank processed it"),
@@ -182,9 +192,9 @@ extension Kafka {
         replicas.records(of: partition).enumerated().map { offset, record in
           let postings = ledger.indices.filter { ledger[$0].record.call == record.call }
           let isSkipped = postings.isEmpty && offset < ledger.nextOffset(in: partition)
-          let suffix = isSkipped || !postings.isEmpty ? " x\(postings.count)" : ""
+
           return [
-            .int(partition), .int(offset + 1), .text("\(record)\(suffix)"), .int(record.call + 1),
+            .int(partition), .int(offset + 1), .text("\(record)"), .int(record.call + 1),
             postings.first.map { .int($0 + 1) } ?? .none, .int(postings.count), .bool(isSkipped),
           ]
         }
@@ -204,10 +214,8 @@ extension Kafka {
       return (0..<partitionCount).flatMap { partition -> [[Value]] in
         let state = replicas.state(of: partition)
         let end = replicas.records(of: partition).count
-        let watermark = brokers.map { replicas[$0].logs[partition].watermark }.max() ?? 0
-        let consumerOffset =
-          run.system.commit == .together
-          ? replicas[bank].ledger.nextOffset(in: partition) : replicas[controller].cluster.offsets[partition]
+        let watermark = replicas.watermark(of: partition)
+        let consumerOffset = replicas.committedOffset(in: partition, mode: run.system.commit)
         var markers = [(label: "HW", offset: watermark), (label: "offset", offset: consumerOffset)]
         for broker in brokers where broker != state.leader {
           let count = replicas[broker].logs[partition].records.count

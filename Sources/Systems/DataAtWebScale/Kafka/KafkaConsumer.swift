@@ -9,7 +9,7 @@ extension Kafka {
     enum Step: Sendable { case fetch, post, commit }
 
     /// The consumer's position in one partition.
-    private struct Cursor: Sendable {
+    struct Cursor: Sendable {
       var offset: Int
       var step = Step.fetch
       var record: Record?
@@ -18,7 +18,7 @@ extension Kafka {
     }
 
     /// Indexed by partition; nil for partitions that aren't assigned to this consumer.
-    private var cursors: [Cursor?] = Array(repeating: nil, count: partitionCount)
+    private(set) var cursors: [Cursor?] = Array(repeating: nil, count: partitionCount)
 
     var assignedPartitions: [Int] { cursors.indices.filter { cursors[$0] != nil } }
 

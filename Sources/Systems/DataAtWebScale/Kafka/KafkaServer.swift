@@ -78,7 +78,7 @@ extension Kafka {
     /// On a leader, the latest fetches, indexed by partition and then by node.
     private var fetches: [[FetchState]] = []
     private var pendingWrites: [PendingWrite] = []
-    private var consumer = Consumer()
+    private(set) var consumer = Consumer()
     /// On the controller, when each node was last heard from.
     private var lastHeard: [Instant] = []
     /// On the bank, whether any payment has been posted twice.

@@ -104,7 +104,7 @@ struct CRDT: System {
     case counter(Int)
     case gCounter(GCounter), pnCounter(PNCounter), lwwSet(LWWSet), orSet(ORSet)
 
-    fileprivate init(_ type: DataType, replicas: Int) {
+    init(_ type: DataType, replicas: Int) {
       self =
         switch type {
         case .counter: .counter(0)
@@ -128,7 +128,7 @@ struct CRDT: System {
 
     /// Merges another replica's state. Ignores a state of a different type, which was sent before the `type`
     /// setting changed.
-    fileprivate mutating func merge(_ other: State) {
+    mutating func merge(_ other: State) {
       switch (self, other) {
       case (.counter(let local), .counter(let delta)): self = .counter(local + delta)  // the classic mistake
       case (.gCounter(var local), .gCounter(let remote)):
@@ -226,7 +226,7 @@ extension CRDT {
 
     /// A replica's durable state. The inspector displays these property names.
     struct Disk: Sendable {
-      fileprivate let type: DataType
+      let type: DataType
       fileprivate var counter: State
       fileprivate var set: State
       /// With `type counter`, the likes that haven't been sent to the other replicas yet.
@@ -235,7 +235,7 @@ extension CRDT {
       fileprivate var taken: Set<Int> = []
       // The net likes, additions and removals that clients requested at this replica. Only the invariants and
       // metrics use these, never the protocol.
-      fileprivate var likes = 0
+      fileprivate(set) var likes = 0
       fileprivate var added: [ORSet.Addition] = []
       fileprivate var removed: [ORSet.Tag] = []
 
@@ -246,7 +246,7 @@ extension CRDT {
       }
 
       /// The counter or the cart, whichever `type` selects for display.
-      fileprivate var visibleState: State { type.isSet ? set : counter }
+      var visibleState: State { type.isSet ? set : counter }
       /// The like count and the cart's items, for comparing replicas.
       fileprivate var values: [Value] { [counter.value, set.value] }
     }

@@ -1,0 +1,124 @@
+import Diagrams
+import Engine
+
+extension Kafka: Illustrated {
+  static func diagram(of run: Simulation<Kafka>, topics: [String]) -> Diagram {
+    let replicas = run.replicas
+    let recent = RecentRequests(run)
+    let partitions = (0..<partitionCount).map { PartitionSummary($0, in: run, recent: recent) }
+    let lost = partitions.flatMap(\.lostWrites)
+    var figure = ReplicaRows(partitions.map(\.table), clients: recent.clients(lost: lost))
+    for index in figure.clients.indices {
+      let acks = Card.Line("acks=\(run.system.acks.settingText)", state: .muted)
+      figure.clients[index].card.lines = figure.clients[index].card.lines.prefix(1) + [acks]
+    }
+    figure.readers = consumers.map { consumerParty(replicas[$0.index], in: run) }
+    figure.sink = ReplicaRows.Party(bankCard(replicas[bank].ledger, partitions: partitions))
+    figure.controller = ReplicaRows.Party(controllerCard(replicas[controller].cluster))
+    let losses = lost.isEmpty ? [] : [recent.lostWritesHeadline(lost)]
+    let headlines =
+      losses + problems(in: partitions) + health(of: partitions, minInSync: run.system.minInSync)
+    var diagram = Diagram(headlines: Array(headlines.prefix(2)), figure)
+    diagram.messages = MessageCaptions(caption: caption)
+    return diagram
+  }
+
+  @Sendable private static func caption(for message: MessageView) -> Caption? {
+    let kind = message.name.kind
+    return switch kind {
+    case "fetch", "metadata", "posted", "committed": Caption(kind, state: .muted)
+    case "records" where message.payload.parts.first?.value == .list([]): Caption("watermark", state: .muted)
+    case "records", "post", "truncate": Caption(kind)
+    case "commit": Caption("commit offset", or: "commit")
+    default: nil
+    }
+  }
+
+  private static func problems(in partitions: [PartitionSummary]) -> [Headline] {
+    let counts = [
+      (partitions.count { $0.state.leader == nil }, "partition", "offline, with no leader"),
+      (partitions.flatMap(\.duplicated).count, "payment", "posted twice"),
+      (partitions.flatMap(\.skipped).count, "payment", "skipped"),
+    ]
+    return counts.filter { $0.0 > 0 }.map { count, noun, problem in
+      Headline("\(count)", "\(noun)\(count == 1 ? "" : "s") \(problem)", state: .bad)
+    }
+  }
+
+  private static func health(of partitions: [PartitionSummary], minInSync: Int) -> [Headline] {
+    let lag = partitions.map(\.lag).reduce(0, +)
+    let inSync = partitions.map(\.state.inSync.count).min() ?? 0
+    return [
+      Headline(
+        "\(lag)", lag == 1 ? "record of consumer lag" : "records of consumer lag",
+        state: lag > 1 ? .waiting : .normal),
+      Headline(
+        "\(inSync)", unit: "of \(brokers.count)", "replicas in sync",
+        detail: "min.insync.replicas is \(minInSync)",
+        state: inSync < minInSync ? .bad : inSync < brokers.count ? .waiting : .normal),
+    ]
+  }
+
+  private static func consumerParty(_ replica: Replica<Server>, in run: Simulation<Kafka>)
+    -> ReplicaRows.Party
+  {
+    let consumer = replica.process?.consumer
+    let assigned = consumer?.assignedPartitions ?? []
+    let numbers = assigned.map { "\($0)" }.joined(separator: ", ")
+    let assignment = Card.Line(
+      assigned.isEmpty
+        ? Caption("unassigned", state: .muted)
+        : Caption("reads partition \(numbers)", or: "partition \(numbers)", "reads \(numbers)", state: .muted)
+    )
+    let activity: Card.Line? = consumer?.cursors.compactMap { $0 }.first { $0.step != .fetch }.map { cursor in
+      cursor.step == .post
+        ? Card.Line("posting \(cursor.record?.amount ?? "")", or: "posting")
+        : Card.Line("committing offset \(cursor.offset + 1)", or: "committing")
+    }
+    let leaders = assigned.compactMap { run.replicas.state(of: $0).leader }
+    let isCutOff = leaders.map { run.link(from: $0, to: replica.id) }.contains {
+      $0.isCut || $0.isPartitioned
+    }
+    return ReplicaRows.Party(
+      Card(replica.id, activity.map { [$0, assignment] } ?? [assignment, "fetching"]),
+      verdict: isCutOff ? Caption("can't fetch", or: "cut off", state: .bad) : nil)
+  }
+
+  private static func bankCard(_ ledger: [LedgerEntry], partitions: [PartitionSummary]) -> Card {
+    guard !ledger.isEmpty else {
+      return Card(bank, [Card.Line("nothing posted", or: "no payments", state: .muted)])
+    }
+    let count = "\(ledger.count) posted"
+    let amounts = ledger.suffix(3).map(\.record.amount).joined(separator: " ")
+    let lines =
+      ledger.count > 3
+      ? [Card.Line(count), Card.Line("latest \(amounts)", or: amounts, state: .muted)]
+      : [Card.Line(Caption("posted \(amounts)", or: ledger.count > 1 ? amounts : count, count))]
+    guard let amount = partitions.flatMap(\.duplicated).last?.amount else { return Card(bank, lines) }
+    let warning = Caption("\(amount) posted twice", or: "\(amount) twice", "duplicate", state: .bad)
+    return Card(bank, [Card.Line(warning), lines[0]], state: .bad)
+  }
+
+  private static func controllerCard(_ cluster: ClusterMetadata) -> Card {
+    let count = cluster.partitions.count { $0.leader != nil }
+    return Card(
+      controller,
+      [
+        Card.Line(Caption("elects the leaders", or: "elects leaders", "metadata", state: .muted)),
+        Card.Line(
+          "\(count) of \(partitionCount) elected", or: "\(count) leader\(count == 1 ? "" : "s")",
+          state: count < partitionCount ? .bad : .muted),
+      ])
+  }
+}
+
+extension Kafka.Acks {
+  /// The value as a producer's configuration spells it.
+  fileprivate var settingText: String {
+    switch self {
+    case .zero: "0"
+    case .one: "1"
+    case .all: "all"
+    }
+  }
+}

@@ -1,0 +1,142 @@
+import Diagrams
+import Engine
+
+extension Kafka {
+  /// The recent records of one partition and what became of them, for the diagram.
+  struct PartitionSummary {
+    let state: PartitionState
+
+    /// The acknowledged writes that consumers will never see.
+    let lostWrites: [Operation]
+
+    private let number: Int
+    private let replicas: [Replica<Server>]
+    private let roster: Roster
+    private let window: Range<Int>
+
+    /// The log that consumers will see.
+    private let records: [Record]
+    private let watermark: Int
+    private let committedOffset: Int
+
+    /// How many times the bank has posted each recent record, by call number.
+    private let postings: [Int: Int]
+
+    /// The offsets for which `postings` is complete, and the bank has reached.
+    private let postedOffsets: Range<Int>
+
+    init(_ number: Int, in run: Simulation<Kafka>, recent: RecentRequests) {
+      let replicas = run.replicas
+      let records = replicas.records(of: number)
+      self.number = number
+      self.replicas = replicas
+      self.records = records
+      roster = run.roster
+      state = replicas.state(of: number)
+
+      watermark = min(replicas.watermark(of: number), records.count)
+      let length = brokers.map { replicas[$0].logs[number].records.count }.max() ?? 0
+      window = ReplicaTable.window(ofLogLength: length, committed: watermark)
+      committedOffset = replicas.committedOffset(in: number, mode: run.system.commit)
+      let ledger = replicas[bank].ledger
+      let entries = ledger.suffix(2 * RecentRequests.capacity).filter { $0.partition == number }
+      postings = Dictionary(entries.map { ($0.record.call, 1) }, uniquingKeysWith: +)
+      let start = ledger.count > 2 * RecentRequests.capacity ? entries.first?.index ?? 0 : 0
+      postedOffsets = (start..<max(start, entries.last?.index ?? 0)).clamped(to: records.indices)
+      let calls = Set(records.suffix(2 * RecentRequests.capacity).map(\.call))
+      // With acks=0, the acknowledgment can overtake a record that's still being forwarded to the leader.
+      let deadline = run.system.acks == .zero ? run.now - .seconds(1) : run.now
+      lostWrites = recent.acknowledgedWrites.filter {
+        $0.key.map(Kafka.partition) == number && !calls.contains($0.number)
+          && $0.returned ?? run.now <= deadline
+      }
+    }
+
+    /// The number of committed records that the consumer group hasn't gotten past.
+    var lag: Int { max(0, watermark - committedOffset) }
+
+    var duplicated: [Record] { records.suffix(window.count).filter { postings[$0.call, default: 0] > 1 } }
+    var skipped: [Record] { records[postedOffsets].filter { postings[$0.call] == nil } }
+
+    var table: ReplicaTable {
+      let order = brokers.filter { $0 == state.leader } + brokers.filter { $0 != state.leader }
+      var table = ReplicaTable(
+        "Partition \(number)", columns: .log(unit: "offset", first: window.lowerBound), rows: order.map(row))
+      let members = state.inSync.map(roster.name).joined(separator: ", ")
+      table.subtitle =
+        state.leader == nil
+        ? Caption("offline: no leader", or: "offline", state: .bad)
+        : Caption(
+          "ISR: \(members)", or: "ISR \(members.filter { $0 != "," })",
+          state: state.inSync.count < brokers.count ? .waiting : .muted)
+      table.links = .leader(state.leader)
+      table.boundary = Self.boundary(at: watermark)
+      let cluster = replicas[controller].cluster
+      table.cursor = ReplicaTable.Cursor(
+        reader: consumers.first { cluster.partitions(of: $0).contains(number) }, position: committedOffset,
+        Caption("committed offset \(committedOffset)", or: "offset \(committedOffset)"),
+        lag: lag > 0 ? Caption("lag \(lag)", state: lag > 1 ? .waiting : .normal) : nil)
+      return table
+    }
+
+    private static func boundary(at watermark: Int) -> ReplicaTable.Boundary {
+      ReplicaTable.Boundary(
+        before: watermark, Caption("high watermark \(watermark)", or: "high watermark", state: .good))
+    }
+
+    private func row(of broker: NodeID) -> ReplicaTable.Row {
+      let log = replicas[broker].logs[number]
+      // A broker that the controller has replaced may not know it yet.
+      let leads = replicas[broker.index].process?.ledPartitions.contains(number) ?? false
+      let card =
+        leads
+        ? Card(broker, [Card.Line("leader", state: .strong)], state: .strong) : Card(broker, ["follower"])
+      let cells = window.filter(log.records.indices.contains).map {
+        cell(for: log.records[$0], at: $0, onLeader: broker == state.leader)
+      }
+      return ReplicaTable.Row(
+        card, cells: cells, remark: remark(about: broker, log: log),
+        knownBoundary: Self.boundary(at: log.watermark))
+    }
+
+    private func cell(for record: Record, at offset: Int, onLeader: Bool) -> ReplicaTable.Cell {
+      let survives = offset < records.count && records[offset] == record
+      let isCommitted = survives && offset < watermark
+      let times = postings[record.call, default: 0]
+      let isMisposted = onLeader && (times > 1 || times == 0 && postedOffsets.contains(offset))
+      let state: State = !survives || isMisposted ? .bad : isCommitted ? .good : .waiting
+      let outcome = times > 1 ? "twice" : times == 1 ? "posted" : isMisposted ? "skipped" : ""
+      let note = !survives ? "lost" : onLeader ? outcome : ""
+      return ReplicaTable.Cell(
+        Caption("\(record.key) \(record.amount)", or: record.amount, record.amount, "", state: state),
+        note: note,
+        isSettled: isCommitted)
+    }
+
+    private func remark(about broker: NodeID, log: Log) -> Caption? {
+      guard state.inSync.contains(broker) || state.leader == nil && state.eligible.contains(broker) else {
+        return Caption("out of the ISR", or: "not in ISR", "left ISR", state: .bad)
+      }
+      guard broker == state.leader else {
+        let count = records.count - log.records.count
+        return count > 1 ? Caption("\(count) behind", state: .waiting) : nil
+      }
+      if !lostWrites.isEmpty {
+        let values = lostWrites.suffix(4).compactMap { $0.input?.unquotedText }.joined(separator: ", ")
+        return Caption("lost after an ack: \(values)", or: "lost \(values)", "data lost", state: .bad)
+      }
+      if let record = duplicated.last {
+        return Caption("\(record.amount) posted twice", or: "duplicate", state: .bad)
+      }
+      if let record = skipped.last {
+        return Caption("\(record.amount) was skipped", or: "skipped", state: .bad)
+      }
+      return records.count > watermark ? Caption("◄ not committed", or: "uncommitted", state: .waiting) : nil
+    }
+  }
+}
+
+extension Kafka.Record {
+  /// The value as a sum of money if it's a number, so that it can't be mistaken for an offset.
+  var amount: String { Int(value) == nil ? value : "$\(value)" }
+}

@@ -1,0 +1,120 @@
+import Diagrams
+import Engine
+
+extension CRDT: Illustrated {
+  static func diagram(of run: Simulation<CRDT>, topics: [String]) -> Diagram {
+    let type = run.system.type
+    let replicas = run.replicas
+    // A replica that was down when the type changed still has the old type on its disk.
+    let disks = replicas.map { $0.process?.disk ?? $0.disk }.map { $0?.type == type ? $0 : nil }
+    let empty = State(type, replicas: replicas.count)
+    let states = disks.map { $0?.visibleState ?? empty }
+    let likes = disks.reduce(0) { $0 + ($1?.likes ?? 0) }
+    let merged = type == .counter ? .counter(likes) : states.reduce(into: empty) { $0.merge($1) }
+    let parts = merged.parts(in: run.roster).suffix(type.isSet ? 4 : .max)
+    let rows = zip(replicas, states).map { replica, state in
+      let own = state.parts(in: run.roster)
+      let cells = parts.map { part in own.first { $0.name == part.name }?.cell(isCurrent: own.contains(part))
+      }
+      let remark = state.remark(comparedWith: merged)
+      let isRight = state.value == merged.value
+      let text = state.value == .list([]) ? "empty" : state.value.unquotedText
+      let total = ReplicaTable.Cell(
+        Caption(text, state: isRight ? .good : remark?.state ?? .waiting), isSettled: isRight)
+      return ReplicaTable.Row(Card(replica.id, ["replica"]), cells: [total] + cells, remark: remark)
+    }
+    let names =
+      [Caption(type.isSet ? "cart" : "total likes", or: type.isSet ? "cart" : "likes")] + parts.map(\.name)
+    var table = ReplicaTable(type.title, columns: .named(names, focus: 0), rows: rows)
+    table.remark = type.mergeRule
+    let count = states.count { $0 == merged }
+    let convergence = Headline(
+      "\(count)", unit: "of \(states.count)", "replicas have converged",
+      state: count == states.count ? .normal : .waiting)
+    let truth = Headline("\(likes)", likes == 1 ? "like sent by users" : "likes sent by users")
+    return Diagram(
+      headlines: type.isSet ? [convergence] : [convergence, truth],
+      ReplicaRows([table], clients: RecentRequests(run).clients()))
+  }
+}
+
+extension CRDT.DataType {
+  fileprivate var title: Caption {
+    switch self {
+    case .counter: Caption("Plain counter (not a CRDT)", or: "Counter")
+    case .gCounter: Caption("G-Counter CRDT", or: "G-Counter")
+    case .pnCounter: Caption("PN-Counter CRDT", or: "PN-Counter")
+    case .lwwSet: Caption("Last-write-wins set CRDT", or: "LWW-Set")
+    case .orSet: Caption("Observed-remove set CRDT", or: "OR-Set")
+    }
+  }
+
+  fileprivate var mergeRule: Caption {
+    switch self {
+    case .counter:
+      Caption("Each replica adds every update it receives to its total", or: "Merge: add", state: .muted)
+    case .gCounter, .pnCounter:
+      Caption("CRDT merge: keep the maximum of each replica's count", or: "Merge: maximum", state: .muted)
+    case .lwwSet:
+      Caption("CRDT merge: keep each item's latest change", or: "Merge: latest wins", state: .muted)
+    case .orSet:
+      Caption("CRDT merge: the union of the tags and of the tombstones", or: "Merge: union", state: .muted)
+    }
+  }
+}
+
+extension CRDT.State {
+  /// A piece of the state that's merged on its own: one replica's count, one item or one tag.
+  fileprivate struct Part: Equatable {
+    let name: Caption
+    var content: Caption
+
+    func cell(isCurrent: Bool) -> ReplicaTable.Cell {
+      var caption = content
+      caption.state = isCurrent ? .normal : .waiting
+      return ReplicaTable.Cell(caption, note: isCurrent ? "" : "behind", isSettled: isCurrent)
+    }
+  }
+
+  fileprivate func parts(in roster: Roster) -> [Part] {
+    func counts(_ texts: [String]) -> [Part] {
+      zip(roster.nodes, texts).map {
+        Part(name: Caption("counted at \($0)", or: "at \($0)"), content: Caption($1))
+      }
+    }
+    switch self {
+    case .counter: return []
+    case .gCounter(let counter): return counts(counter.counts.map { "\($0)" })
+    case .pnCounter(let counter):
+      return counts(
+        zip(counter.increments.counts, counter.decrements.counts).map { $1 == 0 ? "+\($0)" : "+\($0) -\($1)" }
+      )
+    case .lwwSet(let set):
+      return set.changes.map { change in
+        let verb = change.isPresent ? "added" : "removed"
+        return Part(
+          name: Caption(change.item),
+          content: Caption("\(verb) @\((change.time - .zero).captionText)", or: verb))
+      }
+    case .orSet(let set):
+      return set.additions.sorted { ($0.tag.number, $0.tag.node) < ($1.tag.number, $1.tag.node) }.map {
+        addition in
+        let tag = "\(roster.name(addition.tag.node))#\(addition.tag.number)"
+        return Part(
+          name: Caption("\(addition.item), tag \(tag)", or: "\(addition.item) \(tag)"),
+          content: addition.isRemoved ? "tombstone" : "added")
+      }
+    }
+  }
+
+  /// Says how this state differs from the one that every replica should end up with.
+  fileprivate func remark(comparedWith merged: CRDT.State) -> Caption? {
+    guard self != merged else { return nil }
+    guard case .counter(let count) = self, case .counter(let likes) = merged else {
+      return Caption("hasn't merged yet", or: "behind", state: .waiting)
+    }
+    return count > likes
+      ? Caption("\(count - likes) too many: counted twice", or: "\(count - likes) too many", state: .bad)
+      : Caption("missing \(likes - count)", state: .waiting)
+  }
+}

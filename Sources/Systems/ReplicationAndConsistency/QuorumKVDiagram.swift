@@ -1,0 +1,69 @@
+import Diagrams
+import Engine
+
+extension QuorumKV: Illustrated {
+  static func diagram(of run: Simulation<QuorumKV>, topics: [String]) -> Diagram {
+    let system = run.system
+    let replicas = run.replicas
+    let recent = RecentRequests(run)
+    let values = StampedValueRows(disks: replicas.map { $0.disk ?? StampedDisk() }, recent: recent)
+    let n = min(system.n, replicas.count)
+    let w = min(system.w, n)
+    let r = system.readMode == .quorum ? min(system.r, n) : 1
+    var table = values.table(Caption("Quorum replication, N=\(n)", or: "N=\(n) copies", "N=\(n)")) { node in
+      system.card(of: node)
+    } stampText: {
+      "@\(Duration.microseconds(Int64($0.number)).captionText)"
+    }
+    for (index, replica) in replicas.enumerated() {
+      table.rows[index].remark = table.rows[index].remark ?? skewRemark(run.clockError(of: replica.id))
+    }
+    let quorums = LatestQuorums(merging: replicas.compactMap { $0.process?.quorums })
+    table.quorums = quorums.columns(w: w, r: r)
+    let stale = recent.staleReads
+    let isLastReadStale = stale.last != nil && stale.last == recent.operations.last { $0.effect == .read }
+    table.remark =
+      quorums.shortfall(w: w, r: r) ?? system.guarantee(n: n, w: w, r: r, isBroken: isLastReadStale)
+    return Diagram(
+      headlines: [recent.headline(counting: stale, "stale read", "stale reads"), values.headline],
+      ReplicaRows([table], clients: recent.clients(stale: stale)))
+  }
+
+  private static func skewRemark(_ error: Duration) -> Caption? {
+    guard abs(error.inMicroseconds) >= 1_000 else { return nil }
+    let offset = (error > .zero ? "+" : "") + error.captionText
+    return Caption("clock is off by \(offset)", or: "clock \(offset)", offset, state: .waiting)
+  }
+
+  private func card(of node: NodeID) -> Card {
+    if node.index >= n { return Card(node, [Card.Line("remote copy", or: "remote", state: .muted)]) }
+    let isLeader = readMode != .quorum && node.index == 0
+    return isLeader
+      ? Card(node, [Card.Line("leader", state: .strong)], state: .strong) : Card(node, ["replica"])
+  }
+
+  /// Says whether reads and writes have to overlap.
+  ///
+  /// - Parameter isBroken: Whether the latest read was stale.
+  private func guarantee(n: Int, w: Int, r: Int, isBroken: Bool) -> Caption {
+    let overlaps = readMode == .leader || readMode == .quorum && r + w > n
+    if isBroken, overlaps {
+      return Caption(
+        "Stale despite R + W > N: clock skew gave the older write the higher timestamp",
+        or: "Clock skew: the older write has the higher timestamp", "Clock skew", state: .bad)
+    }
+    let state: State = isBroken ? .bad : .muted
+    return switch readMode {
+    case .leader:
+      Caption("The leader stores every write and serves every read", or: "Leader reads", state: state)
+    case .any:
+      Caption("Any node serves a read from its own copy, however old", or: "Local reads", state: state)
+    case .quorum where overlaps:
+      Caption("R + W > N: every read quorum overlaps every write quorum", or: "R + W > N", state: state)
+    case .quorum:
+      Caption(
+        "R + W isn't above N, so a read \(isBroken ? "missed" : "can miss") the latest write",
+        or: "Quorums needn't overlap", state: state)
+    }
+  }
+}

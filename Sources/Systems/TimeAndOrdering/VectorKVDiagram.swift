@@ -1,0 +1,97 @@
+import Diagrams
+import Engine
+
+extension VectorKV: Illustrated {
+  /// The most siblings of one key that get a column.
+  private static let maxSiblings = 4
+
+  static func diagram(of run: Simulation<VectorKV>, topics: [String]) -> Diagram {
+    let rule = run.system.rule
+    let recent = RecentRequests(run)
+    let disks = run.replicas.map { $0.disk ?? Server.Disk() }
+    let keys = Set(recent.operations.compactMap(\.key)).sorted()
+    // What each key will hold once the replicas have exchanged everything.
+    let outcomes = keys.map { key in
+      Version.survivors(of: disks.flatMap { $0.versions(of: key) }, under: rule)
+    }
+    let slotCounts = keys.map { key in
+      min(maxSiblings, max(1, disks.map { $0.versions(of: key).count }.max() ?? 0))
+    }
+    let rows = disks.enumerated().map { index, disk in
+      let cells = keys.indices.flatMap { column -> [ReplicaTable.Cell?] in
+        let versions = disk.versions(of: keys[column])
+        return (0..<slotCounts[column]).map { slot in
+          guard slot < versions.count else { return nil }
+          return cell(for: versions[slot], isSibling: versions.count > 1, outcome: outcomes[column], in: run)
+        }
+      }
+      let held = keys.map(disk.versions)
+      return ReplicaTable.Row(Card(NodeID(index), ["replica"]), cells: cells, remark: remark(held, outcomes))
+    }
+    let names = zip(keys, slotCounts).flatMap { key, count in
+      [Caption(key)] + Array(repeating: Caption("sibling"), count: count - 1)
+    }
+    let focusKey = keys.firstIndex { $0 == recent.operations.last { $0.key != nil }?.key } ?? 0
+    var table = ReplicaTable(
+      rule == .vectors
+        ? Caption("Version vectors [\(run.roster.nodes.joined(separator: " "))]", or: "Vectors")
+        : Caption("Lamport timestamps", or: "Lamport"),
+      columns: .named(names.isEmpty ? ["value"] : names, focus: slotCounts.prefix(focusKey).reduce(0, +)),
+      rows: rows)
+    let conflicts = outcomes.filter { $0.count > 1 }
+    table.remark = explanation(of: conflicts.first, rule: rule, roster: run.roster)
+    let lost = lostWrites(among: recent, on: disks)
+    let conflictHeadline = Headline(
+      "\(conflicts.count)", conflicts.count == 1 ? "key in conflict" : "keys in conflict",
+      state: conflicts.isEmpty ? .normal : .waiting)
+    let loss = recent.lostWritesHeadline(lost)
+    return Diagram(
+      headlines: rule == .vectors ? [conflictHeadline, loss] : [loss],
+      ReplicaRows([table], clients: recent.clients(lost: lost)))
+  }
+
+  private static func cell(
+    for version: Version, isSibling: Bool, outcome: [Version], in run: Simulation<VectorKV>
+  )
+    -> ReplicaTable.Cell
+  {
+    let text = version.description(under: run.system.rule)
+    let isCurrent = outcome.contains(version)
+    let writer = run.roster.name(run.operation(version.callNumber).client)
+    return ReplicaTable.Cell(
+      Caption(text, or: text, version.value, state: isCurrent && !isSibling ? .normal : .waiting),
+      note: isCurrent ? "by \(writer)" : "outdated", isSettled: isCurrent)
+  }
+
+  /// Says what a replica is missing, or else that it holds siblings. Both arrays are indexed by key.
+  private static func remark(_ held: [[Version]], _ outcomes: [[Version]]) -> Caption? {
+    if let missing = zip(held, outcomes).flatMap({ own, all in all.filter { !own.contains($0) } }).first {
+      return Caption("hasn't seen \(missing.value)", or: "behind", state: .waiting)
+    }
+    guard let siblings = held.first(where: { $0.count > 1 }) else { return nil }
+    return Caption("conflict: \(siblings.count) siblings", or: "conflict", state: .waiting)
+  }
+
+  private static func explanation(of conflict: [Version]?, rule: Rule, roster: Roster) -> Caption {
+    if let conflict {
+      let vectors = "\(conflict[0].clock) and \(conflict[1].clock)"
+      return Caption(
+        "\(vectors) are concurrent: neither vector dominates", or: "Concurrent writes", state: .waiting)
+    }
+    let names = roster.nodes.joined(separator: " ")
+    return rule == .vectors
+      ? Caption(
+        "A version vector counts the writes at each replica: [\(names)]", or: "[\(names)]", state: .muted)
+      : Caption(
+        "The highest Lamport timestamp wins, even over an unseen write", or: "Highest wins", state: .muted)
+  }
+
+  /// Returns the acknowledged writes that no replica holds, and that no client knowingly overwrote.
+  private static func lostWrites(among recent: RecentRequests, on disks: [Server.Disk]) -> [Operation] {
+    let accepted = disks.flatMap { $0.acceptedWrites.suffix(RecentRequests.capacity) }
+    let lostCalls = accepted.filter { write in
+      !disks.contains { $0.versions(of: write.key).contains { write.version.clock.isKnown(to: $0.clock) } }
+    }.map(\.version.callNumber)
+    return recent.acknowledgedWrites.filter { lostCalls.contains($0.number) }
+  }
+}

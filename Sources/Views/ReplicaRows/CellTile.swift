@@ -1,0 +1,65 @@
+import Diagrams
+import TUI
+
+/// Draws one log entry or value. A settled cell is solid, and an unsettled one is only outlined.
+struct CellTile {
+  let cell: ReplicaTable.Cell
+  let text: String
+
+  /// Whether there's a free column on each side of the text.
+  let isPadded: Bool
+
+  /// Whether the replica is down or outside the spotlight.
+  let isFaded: Bool
+
+  func draw(on board: inout Board, in rect: Rect) {
+    let theme = board.theme
+    let state = cell.caption.state
+    let outline = theme.style(isFaded && state != .bad ? .muted : state)
+    let fill = theme.fill(isFaded && state != .bad ? .muted : state)
+    let isFilled = cell.isSettled && (fill.attributes.contains(.reverse) || fill.background >= 0)
+    guard rect.height > 1 else {
+      board.write([line(width: rect.width, fill: isFilled ? fill : nil, outline)], at: Point(rect.x, rect.y))
+      return
+    }
+    if isFilled, theme.glyphs != .ascii {
+      let edge = fill.attributes.contains(.reverse) ? outline : Style(foreground: fill.background)
+      drawEdges(top: "▄", bottom: "▀", edge, on: &board, in: rect)
+    } else if isPadded {
+      Frame(kind: cell.isSettled ? .rounded : .dashed, style: outline)
+        .draw(on: &board.canvas, in: rect, glyphs: theme.glyphs)
+    } else {
+      let rule = cell.isSettled ? "─" : "╌"
+      drawEdges(top: rule, bottom: rule, outline, on: &board, in: rect)
+    }
+    let isSolid = isFilled && theme.glyphs != .ascii
+    let inset = isPadded && !isSolid ? 1 : 0
+    let width = rect.width - 2 * inset
+    let note = cell.note.columns <= width ? cell.note : ""
+    for (row, content) in [text, note].prefix(rect.height - 2).enumerated() {
+      let style = isSolid ? fill : outline
+      board.write(
+        [Span(Self.centered(content, in: width), row == 0 ? style.adding(.bold) : style)],
+        at: Point(rect.x + inset, rect.y + 1 + row))
+    }
+    board.reserve(rect)
+  }
+
+  private func line(width: Int, fill: Style?, _ outline: Style) -> Span {
+    if text.isEmpty { return Span(String(repeating: cell.isSettled ? "▇" : "▒", count: width), outline) }
+    if let fill { return Span(Self.centered(text, in: width), fill) }
+    guard isPadded else { return Span(Self.centered(text, in: width), outline) }
+    let inside = Self.centered(text, in: width - 2)
+    return Span(cell.isSettled ? "[\(inside)]" : "(\(inside))", outline)
+  }
+
+  private func drawEdges(top: String, bottom: String, _ style: Style, on board: inout Board, in rect: Rect) {
+    board.write([Span(String(repeating: top, count: rect.width), style)], at: Point(rect.x, rect.y))
+    board.write([Span(String(repeating: bottom, count: rect.width), style)], at: Point(rect.x, rect.maxY - 1))
+  }
+
+  private static func centered(_ text: String, in width: Int) -> String {
+    let spare = max(0, width - text.columns)
+    return String(repeating: " ", count: spare / 2) + text + String(repeating: " ", count: spare - spare / 2)
+  }
+}

@@ -1,0 +1,47 @@
+import Diagrams
+import Engine
+import TUI
+
+extension ReplicaRows: DrawableFigure {
+  func minimumSize(in scene: Scene) -> Size {
+    // One row is for a partition's line, so that the stage isn't rearranged when it appears.
+    let height = tables.reduce(0) { $0 + $1.rows.count + 3 }
+    return parties.isEmpty ? Size(26, height) : Size(72, height + 2)
+  }
+
+  func maximumHeight(in scene: Scene) -> Int? { parties.isEmpty ? minimumSize(in: scene).height + 1 : nil }
+
+  func draw(on board: inout Board, in rect: Rect) {
+    let layout = ReplicaRowsLayout(self, in: rect, scene: board.scene)
+    let wiring = ReplicaWiring(layout: layout)
+    wiring.draw(on: &board)
+    for party in layout.left + layout.right + layout.below { draw(party, on: &board) }
+    for (index, table) in layout.tables.enumerated() {
+      ReplicaTableView(layout: table, takesCallout: index == 0).draw(on: &board)
+    }
+    wiring.drawPartition(on: &board)
+    for table in layout.tables { ReplicaTableView(layout: table).drawFooter(on: &board, within: layout.area) }
+  }
+
+  private func draw(_ placed: ReplicaRowsLayout.PlacedParty, on board: inout Board) {
+    var card = placed.party.judgedCard
+    let area = placed.area
+    guard area.height == 1 else {
+      // A line that doesn't fit is left out, because it can contain a value of any length.
+      card.lines.removeAll { $0.caption.wording(fitting: area.width - 4) == nil }
+      let tagWidth = area.width - CardView(card, on: board).chipWidth - 5
+      if let tag = card.tag, tag.wording(fitting: tagWidth) == nil,
+        tag.wording(fitting: area.width - 4) != nil
+      {
+        let hasSecondLine = area.height > 3 && !card.lines.isEmpty
+        card.lines.insert(Card.Line(tag), at: hasSecondLine ? 1 : tag.state == .bad ? 0 : card.lines.count)
+      }
+      CardView(card, on: board).draw(on: &board, in: area)
+      return
+    }
+    var x = CardView(card, on: board).drawChip(on: &board, at: Point(area.x, area.y)).maxX + 1
+    for caption in [card.lines.first?.caption, card.tag].compactMap({ $0 }) {
+      x = (board.writeIfFree(caption, at: Point(x, area.y), width: area.maxX - x)?.maxX ?? x) + 1
+    }
+  }
+}

@@ -1,0 +1,143 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Places the tables in the middle, the clients on their left and the readers on their right.
+///
+/// On a narrow stage, the clients and the readers become chips below the tables instead.
+struct ReplicaRowsLayout {
+  /// A client or a reader, and its card or chip.
+  struct PlacedParty {
+    let party: ReplicaRows.Party
+    let area: Rect
+
+    var node: NodeID { party.card.node }
+
+    /// The screen row at which wires meet it.
+    var y: Int { area.y + (area.height > 1 ? 1 : 0) }
+  }
+
+  let figure: ReplicaRows
+
+  /// The part of the stage that the figure uses.
+  private(set) var area: Rect
+  private(set) var tables: [ReplicaTableLayout] = []
+  private(set) var left: [PlacedParty] = []
+  private(set) var right: [PlacedParty] = []
+  private(set) var below: [PlacedParty] = []
+
+  private let scene: Scene
+
+  init(_ figure: ReplicaRows, in rect: Rect, scene: Scene) {
+    self.figure = figure
+    self.scene = scene
+    let hasLogs = figure.tables.contains { $0.firstPosition != nil }
+    let width = min(rect.width, hasLogs ? 170 : 136)
+    area = Rect(x: rect.x + (rect.width - width) / 2, y: rect.y, width: width, height: rect.height)
+    if figure.parties.isEmpty {
+      placeTables(in: area)
+    } else if width < (figure.readers.isEmpty ? 58 : 70) {
+      placePartiesBelow()
+    } else {
+      placePartiesBeside(hasLogs: hasLogs)
+    }
+  }
+
+  /// Returns the row that a client's requests go to, in the first table that the replica heads if any.
+  func targetRow(of party: ReplicaRows.Party) -> ReplicaTableLayout.PlacedRow? {
+    let nearest = scene.roster.client(party.card.node).flatMap { scene.roster.id(named: $0.nearestNode) }
+    guard let target = party.target ?? nearest else { return nil }
+    return (tables.first { $0.table.links == .leader(target) } ?? tables.first)?.row(of: target)
+  }
+
+  private mutating func placeTables(in rect: Rect) {
+    let density = RowDensity.fitting(figure.tables, width: rect.width, height: rect.height, scene: scene)
+    var y = rect.y + max(0, rect.height - density.height(of: figure.tables, in: scene)) / 2
+    for table in figure.tables {
+      let height = min(density.height(of: table, in: scene), rect.maxY - y)
+      guard height > 0 else { return }
+      let tableArea = Rect(x: rect.x, y: y, width: rect.width, height: height)
+      tables.append(ReplicaTableLayout(table, density: density, in: tableArea, scene: scene))
+      y += height + density.margin
+    }
+  }
+
+  private func chipWidth(of party: ReplicaRows.Party) -> Int {
+    scene.roster.name(party.card.node).columns + 2
+  }
+
+  /// Gives each party a row of its own if there's room, and otherwise wraps their chips like words.
+  private mutating func placePartiesBelow() {
+    let tablesHeight = RowDensity(rowGap: 0).height(of: figure.tables, in: scene)
+    let hasOwnRows = tablesHeight + figure.parties.count <= area.height
+    var next = Point(0, 0)
+    var places: [Rect] = []
+    for party in figure.parties {
+      let width = hasOwnRows ? area.width : chipWidth(of: party)
+      if next.x > 0, next.x + width > area.width { next = Point(0, next.y + 1) }
+      places.append(Rect(x: next.x, y: next.y, width: width, height: 1))
+      next.x += width + 1
+    }
+    let (upper, lower) = area.split(bottom: min(next.y + 1, area.height / 2))
+    placeTables(in: upper)
+    below = zip(figure.parties, places).filter { $1.y < lower.height && chipWidth(of: $0) <= area.width }.map
+    {
+      PlacedParty(party: $0, area: Rect(x: lower.x + $1.x, y: lower.y + $1.y, width: $1.width, height: 1))
+    }
+  }
+
+  private mutating func placePartiesBeside(hasLogs: Bool) {
+    let writers = figure.clients + (figure.controller.map { [$0] } ?? [])
+    var readers = figure.readers
+    if let sink = figure.sink { readers.insert(sink, at: readers.count / 2) }
+    // The widths depend only on the stage, so that the picture stays still while the cards' text changes.
+    let share = !readers.isEmpty ? 17 : hasLogs ? 21 : 27
+    let cardWidth = max((figure.parties.map(chipWidth).max() ?? 0) + 2, min(28, area.width * share / 100))
+    let gutter = max(3, min(12, (area.width - (hasLogs ? 66 : 54)) / (readers.isEmpty ? 5 : 8)))
+    let rightWidth = readers.isEmpty ? 0 : cardWidth + 2
+    let (leftColumn, rest) = area.split(left: cardWidth)
+    let (middle, rightColumn) = rest.split(right: rightWidth)
+    placeTables(in: middle.split(left: gutter).1.split(right: readers.isEmpty ? 0 : gutter).0)
+    guard let first = tables.first, let last = tables.last else { return }
+    guard tables.count > 1 else {
+      // Cards that are taller than the rows couldn't all line up with their replicas.
+      let pitch = first.density.rowHeight + first.density.rowGap
+      let items = writers.map { ($0, (targetRow(of: $0)?.y ?? area.maxY) - 1) }
+      left = stack(items, maxHeight: first.density.isBoxed ? pitch : 4, gap: 0, in: leftColumn)
+      return
+    }
+    let top = first.area.y
+    let bottom = last.area.maxY
+    left = stack(
+      writers.map { ($0, targetRow(of: $0).map { $0.y - 1 } ?? bottom - 4) }, maxHeight: 5, gap: 0,
+      in: leftColumn)
+    let step = (bottom - top - 4) / max(1, readers.count - 1)
+    right = stack(
+      readers.enumerated().map { ($1, top + $0 * step) }, maxHeight: 5, gap: 1, in: rightColumn)
+  }
+
+  /// Puts cards in a column, each as close to its preferred top row as the others allow.
+  private func stack(_ items: [(party: ReplicaRows.Party, y: Int)], maxHeight: Int, gap: Int, in column: Rect)
+    -> [PlacedParty]
+  {
+    let items = items.sorted { ($0.y, $0.party.card.node) < ($1.y, $1.party.card.node) }
+    func heights(limit: Int) -> [Int] { items.map { min(limit, max(2, $0.party.card.lines.count) + 2) } }
+    let limit = [5, 4, 3].first {
+      $0 <= maxHeight && heights(limit: $0).reduce(-gap) { $0 + $1 + gap } <= column.height
+    }
+    let heights = heights(limit: limit ?? 1)
+    let gap = limit == nil ? 0 : gap
+    var placed: [PlacedParty] = []
+    var nextY = column.y
+    for (index, item) in items.enumerated() {
+      let remainingHeight = heights[index...].reduce(-gap) { $0 + $1 + gap }
+      let y = max(nextY, min(item.y + (limit == nil ? 1 : 0), column.maxY - remainingHeight))
+      guard y + heights[index] <= column.maxY else { break }
+      placed.append(
+        PlacedParty(
+          party: item.party, area: Rect(x: column.x, y: y, width: column.width, height: heights[index])))
+      nextY = y + heights[index] + gap
+    }
+    return placed
+  }
+}

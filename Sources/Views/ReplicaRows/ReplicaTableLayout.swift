@@ -1,0 +1,98 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Where the parts of one table of replicas go.
+///
+/// From left to right, a row has the replica's name and role, its cells, the quorums it belongs to, a remark,
+/// and the links to the other replicas.
+struct ReplicaTableLayout {
+  /// A row and the area it covers.
+  struct PlacedRow {
+    let row: ReplicaTable.Row
+    let area: Rect
+
+    var node: NodeID { row.card.node }
+
+    /// The screen row of the cells' text and the wires.
+    var y: Int { area.y + (area.height > 1 ? 1 : 0) }
+  }
+
+  let table: ReplicaTable
+  let density: RowDensity
+  let area: Rect
+
+  /// The rows that fit, grouped by their side of the partition.
+  private(set) var rows: [PlacedRow] = []
+
+  /// The screen rows of the lines between the sides of a partition.
+  private(set) var dividers: [Int] = []
+
+  /// The width of a card, or of a chip and a role.
+  let labelWidth: Int
+  let chipWidth: Int
+  let columns: TableColumns
+  let quorumWidth: Int
+
+  /// The columns of the vertical wires between replicas. The second one, if any, skips the middle row.
+  let lanes: [Int]
+
+  init(_ table: ReplicaTable, density: RowDensity, in area: Rect, scene: Scene) {
+    self.table = table
+    self.density = density
+    self.area = area
+    chipWidth = (table.rows.map { scene.roster.name($0.card.node).columns }.max() ?? 0) + 2
+    labelWidth =
+      density.isBoxed
+      ? max(chipWidth + 2, area.width >= 80 ? 19 : area.width >= 60 ? 15 : 12)
+      : chipWidth + (area.width >= 60 ? 10 : area.width >= 36 ? 9 : 0)
+    let hasTwoLanes = density.isBoxed && table.links == .allPairs && table.rows.count == 3
+    let lastX = area.maxX - 1
+    lanes = table.links == .hidden || table.rows.count < 2 ? [] : hasTwoLanes ? [lastX - 3, lastX] : [lastX]
+    let width = (lanes.first.map { $0 - 2 } ?? area.maxX) - area.x - labelWidth - 1
+    quorumWidth = width >= 56 ? 17 : width >= 44 ? 12 : width >= 30 ? 9 : width >= 18 ? 5 : 0
+    let quorumsWidth = quorumWidth == 0 ? 0 : table.quorums.count * (quorumWidth + 1)
+    let remarkWidth = table.firstPosition == nil && width - quorumsWidth >= 48 ? 14 : 0
+    columns = TableColumns(
+      table, x: area.x + labelWidth + 1, width: width - quorumsWidth - remarkWidth,
+      showsNotes: density.rowHeight > 3)
+    placeRows(in: scene)
+  }
+
+  private mutating func placeRows(in scene: Scene) {
+    var y = area.y + density.headerHeight
+    for side in 0...scene.sides.count {
+      let members = table.rows.filter { scene.sideIndex(of: $0.card.node) == side }
+      for (index, row) in members.enumerated() {
+        let gap = rows.isEmpty ? 0 : index == 0 ? density.dividerGap : density.rowGap
+        guard y + gap + density.rowHeight <= area.maxY else { return }
+        if index == 0, gap > 0 { dividers.append(y + gap / 2) }
+        let rect = Rect(x: area.x, y: y + gap, width: area.width, height: density.rowHeight)
+        rows.append(PlacedRow(row: row, area: rect))
+        y = rect.maxY
+      }
+    }
+  }
+
+  func row(of node: NodeID) -> PlacedRow? { rows.first { $0.node == node } }
+
+  var cellsX: Int { area.x + labelWidth + 1 }
+  var footerY: Int { rows.last?.area.maxY ?? area.y }
+  var quorums: [ReplicaTable.Quorum] { quorumWidth > 0 ? table.quorums : [] }
+
+  func quorumX(_ index: Int) -> Int { (columns.visible.last?.maxX ?? cellsX) + 1 + index * (quorumWidth + 1) }
+
+  /// The column after the last cell or quorum, and the gap that follows it.
+  var contentMaxX: Int { quorumX(quorums.count) }
+
+  /// The column before which a remark has to end.
+  var remarkMaxX: Int { lanes.first.map { $0 - 1 } ?? area.maxX }
+
+  /// Where the cursor points. It's at the first column if its position has scrolled out of view.
+  var cursorPoint: Point? {
+    guard let cursor = table.cursor, density.hasFooter, let last = columns.visible.last else { return nil }
+    let index = cursor.position - (table.firstPosition ?? 0)
+    let column = columns.visible.first { $0.index >= index } ?? last
+    return Point(column.x + (column.width - 1) / 2, footerY)
+  }
+}

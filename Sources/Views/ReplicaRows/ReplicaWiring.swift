@@ -1,0 +1,147 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Draws the links of a figure of replica rows and the partition that cuts them, and routes its messages.
+struct ReplicaWiring {
+  let layout: ReplicaRowsLayout
+
+  func draw(on board: inout Board) {
+    // The first table's routes are set last, so they're the ones that count where two tables share a link.
+    for table in layout.tables.reversed() {
+      connectReplicas(of: table, on: &board)
+      connectReader(of: table, on: &board)
+    }
+    for (index, client) in layout.left.enumerated() {
+      if client.node == layout.figure.controller?.card.node {
+        routeMessages(to: client, on: &board)
+      } else {
+        connect(client, lane: index, on: &board)
+      }
+    }
+    connectSink(on: &board)
+    for party in layout.below {
+      for row in layout.tables.first?.rows ?? [] {
+        let cells = Wire.cells(through: [Point(row.area.x - 1, party.y), Point(row.area.x - 1, row.y)])
+        board.route(from: party.node, to: row.node, along: cells, isDrawn: false)
+      }
+    }
+  }
+
+  // MARK: Between replicas
+
+  private func connectReplicas(of table: ReplicaTableLayout, on board: inout Board) {
+    guard let innerLane = table.lanes.first, let outerLane = table.lanes.last else { return }
+    let x = min(table.quorumX(0), innerLane - 1)
+    for (upperIndex, upper) in table.rows.enumerated() {
+      for (lowerIndex, lower) in table.rows.enumerated().dropFirst(upperIndex + 1) {
+        let isAdjacent = lowerIndex == upperIndex + 1
+        let lane = isAdjacent ? innerLane : outerLane
+        let corners = [Point(x, upper.y), Point(lane, lower.y), Point(x, lower.y)]
+        // Rows that share a lane are all joined once the adjacent ones are.
+        let cells =
+          isAdjacent || lane != innerLane ? board.wire(through: corners) : Wire.cells(through: corners)
+        let isUsed = [.allPairs, .leader(upper.node), .leader(lower.node)].contains(table.table.links)
+        if isUsed || board.map.route(Direction(upper.node, lower.node)) == nil {
+          board.route(from: upper.node, to: lower.node, along: cells, isDrawn: isUsed)
+        }
+      }
+    }
+  }
+
+  // MARK: Clients and the controller
+
+  private func connect(_ client: ReplicaRowsLayout.PlacedParty, lane: Int, on board: inout Board) {
+    guard let first = layout.tables.first else { return }
+    let start = Point(client.area.maxX, client.y)
+    let endX = first.area.x - (first.density.isBoxed || first.area.x - start.x < 5 ? 1 : 2)
+    let laneX = start.x + 1 + (2 * lane) % max(1, endX - start.x - 1)
+    func corners(to row: ReplicaTableLayout.PlacedRow) -> [Point] {
+      [start, Point(laneX, row.y), Point(endX, row.y)]
+    }
+    // A client can retry at any replica.
+    for row in first.rows {
+      board.route(
+        from: client.node, to: row.node, along: Wire.cells(through: corners(to: row)), isDrawn: false)
+    }
+    guard let target = layout.targetRow(of: client.party) else { return }
+    board.route(from: client.node, to: target.node, along: arrow(through: corners(to: target), on: &board))
+    for table in layout.tables where layout.tables.count > 1 {
+      // The target passes a request on to the leader of the table that it belongs in.
+      guard case .leader(let leader?) = table.table.links, let row = table.row(of: leader) else { continue }
+      arrow(through: corners(to: row), on: &board)
+    }
+  }
+
+  /// Shows the controller's messages as they reach its card. Wires to every node would bury the picture.
+  private func routeMessages(to controller: ReplicaRowsLayout.PlacedParty, on board: inout Board) {
+    let area = controller.area
+    let x = area.x + area.width / 2
+    let cells = Wire.cells(through: [Point(x, area.y - 3), Point(x, area.y - 1)])
+    for node in (layout.tables.first?.rows.map(\.node) ?? []) + layout.right.map(\.node) {
+      board.route(from: node, to: controller.node, along: cells, isDrawn: false)
+    }
+  }
+
+  // MARK: Readers
+
+  private func connectReader(of table: ReplicaTableLayout, on board: inout Board) {
+    guard let reader = layout.right.first(where: { $0.node == table.table.cursor?.reader }),
+      case .leader(let leader?) = table.table.links
+    else { return }
+    let start = table.cursorPoint ?? Point(table.area.maxX, table.footerY - 1)
+    let y = start.y + (table.cursorPoint == nil ? 0 : table.density.margin)
+    let end = Point(reader.area.x - 1, reader.y)
+    let corners = [start, Point(start.x, y), Point(end.x - 1, end.y), end]
+    board.route(from: leader, to: reader.node, along: arrow(through: corners, on: &board))
+  }
+
+  private func connectSink(on board: inout Board) {
+    guard let sink = layout.right.first(where: { $0.node == layout.figure.sink?.card.node }) else { return }
+    let x = sink.area.x + sink.area.width / 2
+    for reader in layout.right where reader.node != sink.node {
+      let isAbove = reader.area.y < sink.area.y
+      let start = Point(x, isAbove ? reader.area.maxY : reader.area.y - 1)
+      let end = Point(x, isAbove ? sink.area.y - 1 : sink.area.maxY)
+      guard isAbove ? start.y <= end.y : start.y >= end.y else { continue }
+      let cells = arrow(through: [start, end], head: isAbove ? .arrowDown : .arrowUp, on: &board)
+      board.route(from: reader.node, to: sink.node, along: cells)
+    }
+  }
+
+  @discardableResult
+  private func arrow(through corners: [Point], head: Glyph = .arrowRight, on board: inout Board) -> [Point] {
+    let cells = board.wire(through: corners)
+    if let tip = cells.last, board.isFree(tip) {
+      board.canvas[tip] = Cell(board.theme.glyph(head), board.theme.style(.wire))
+    }
+    return cells
+  }
+
+  // MARK: Faults
+
+  /// Draws a dashed line between the rows on different sides of a partition, with a cross on each wire.
+  func drawPartition(on board: inout Board) {
+    let style = board.theme.style(Role.bad)
+    for table in layout.tables {
+      for y in table.dividers {
+        let x = dividesClients(at: y, in: table, scene: board.scene) ? layout.area.x : table.area.x
+        let cells = (x..<table.area.maxX).map { Point($0, y) }
+        let crossings = cells.filter { board.canvas[$0].scalar != " " }
+        for cell in cells where board.isFree(cell) { board.canvas[cell] = Cell("╌", style) }
+        board.wall(through: crossings)
+        let label = Caption(" ╳ partition ", or: "╳", state: .bad)
+        let width = table.remarkMaxX - table.area.x
+        board.writeIfFree(label, at: Point(table.remarkMaxX - 1, y), width: width, .right)
+      }
+    }
+  }
+
+  /// Returns whether extending a partition's line to the left leaves every client on its own side.
+  private func dividesClients(at y: Int, in table: ReplicaTableLayout, scene: Scene) -> Bool {
+    guard layout.tables.count == 1, let above = table.rows.last(where: { $0.y < y }) else { return false }
+    return layout.left.allSatisfy {
+      scene.sideIndex(of: $0.node) <= scene.sideIndex(of: above.node) ? $0.area.maxY <= y : $0.area.y > y
+    }
+  }
+}

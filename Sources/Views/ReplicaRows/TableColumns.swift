@@ -1,0 +1,133 @@
+import Diagrams
+import TUI
+
+/// Chooses which of a table's columns are visible, how wide they are and how their cells are worded.
+struct TableColumns {
+  /// A visible column.
+  struct Column {
+    /// The index into a row's cells. A log also shows the empty positions after its end.
+    let index: Int
+    let x: Int
+    let width: Int
+    let heading: String
+
+    var maxX: Int { x + width }
+  }
+
+  private(set) var visible: [Column] = []
+
+  /// Which of a cell's wordings to use, counting from the longest.
+  private(set) var wordingIndex = 0
+
+  /// The blank columns on each side of a cell's text.
+  private(set) var padding = 1
+
+  /// Where the commit line is, or nil if there is none.
+  private(set) var boundaryX: Int?
+
+  /// The index of the first cell that's left out to make room for remarks.
+  private(set) var cellLimit = Int.max
+
+  /// The number of named columns that didn't fit.
+  private(set) var hiddenCount = 0
+
+  /// The combinations of wording and padding to try, best first.
+  private static let formats = [(0, 1), (1, 1), (1, 0), (2, 1), (2, 0), (3, 0)]
+
+  /// The columns after the end of a long log that are kept free for remarks, if there's plenty of room.
+  private static let logRemarkWidth = 18
+
+  /// Lays out the columns from `x`, in at most `width` cells.
+  init(_ table: ReplicaTable, x: Int, width: Int, showsNotes: Bool) {
+    switch table.columns {
+    case .log(_, let first): layOutLog(table, first: first, x: x, width: width, showsNotes: showsNotes)
+    case .named(let names, let focus):
+      layOutNamed(table, names: names, focus: focus, x: x, width: width, showsNotes: showsNotes)
+    }
+  }
+
+  /// Returns what a row shows in a column.
+  func cell(of row: ReplicaTable.Row, in column: Column) -> ReplicaTable.Cell? {
+    column.index < cellLimit ? row[column.index] : nil
+  }
+
+  func text(of cell: ReplicaTable.Cell, in width: Int) -> String {
+    let wordings = cell.caption.wordings
+    return wordings[min(wordingIndex, wordings.count - 1)...].first { $0.columns <= width - 2 * padding }
+      ?? ""
+  }
+
+  private func width(of column: Int, in table: ReplicaTable, showsNotes: Bool) -> Int {
+    var width = 0
+    for row in table.rows {
+      guard let cell = row[column] else { continue }
+      let wordings = cell.caption.wordings
+      let noteWidth = showsNotes && wordingIndex == 0 ? cell.note.columns : 0
+      width = max(width, wordings[min(wordingIndex, wordings.count - 1)].columns, noteWidth)
+    }
+    return width + 2 * padding
+  }
+
+  private mutating func layOutLog(_ table: ReplicaTable, first: Int, x: Int, width: Int, showsNotes: Bool) {
+    let length = table.rows.map(\.cells.count).max() ?? 0
+    let lineWidth = table.boundary == nil ? 0 : 2
+    let usableWidth = width - lineWidth - (width >= 3 * Self.logRemarkWidth ? Self.logRemarkWidth : 0)
+    let wantedCount = max(4, min(length + 1, 8))
+    var cellWidth = 0
+    for format in Self.formats {
+      wordingIndex = format.0
+      padding = format.1
+      let widths = (max(0, length - 24)..<length).map {
+        self.width(of: $0, in: table, showsNotes: showsNotes)
+      }
+      cellWidth = max(widths.max() ?? 4, 2, "\(first + length)".columns)
+      if wantedCount * (cellWidth + 1) - 1 <= usableWidth { break }
+    }
+    let slotCount = max(0, (width - lineWidth + 1) / (cellWidth + 1))
+    // Keep the end of the log in view, along with a free slot unless that would hide the log's start.
+    let usableCount = max(
+      1, min((usableWidth + 1) / (cellWidth + 1), slotCount - (length > slotCount ? 1 : 0)))
+    // A long uncommitted tail mustn't push the commit line out of view.
+    let latestStart = table.boundary.map { $0.position - first - (usableCount + 1) / 2 } ?? length
+    let start = max(0, min(length - usableCount, latestStart))
+    cellLimit = start + usableCount
+    let boundaryColumn = table.boundary.map { max(start, $0.position - first) }
+    var x = x
+    for index in start...(start + slotCount) {
+      if index == boundaryColumn, slotCount > 0 {
+        boundaryX = x
+        x += lineWidth
+      }
+      if index == start + slotCount { break }
+      visible.append(Column(index: index, x: x, width: cellWidth, heading: "\(first + index)"))
+      x += cellWidth + 1
+    }
+  }
+
+  private mutating func layOutNamed(
+    _ table: ReplicaTable, names: [Caption], focus: Int, x: Int, width: Int, showsNotes: Bool
+  ) {
+    var widths: [Int] = []
+    for index in 0..<3 {
+      wordingIndex = index
+      widths = names.enumerated().map { column, name in
+        let heading = index == 0 ? name.text : name.shortText
+        let needed = max(heading.columns, self.width(of: column, in: table, showsNotes: showsNotes))
+        // A minimum width keeps the picture still while the values change.
+        return min(max(0, width), max(needed, index == 0 ? 9 : 5))
+      }
+      if widths.reduce(-1, { $0 + $1 + 1 }) <= width { break }
+    }
+    var shown = Array(names.indices)
+    while shown.reduce(-1, { $0 + widths[$1] + 1 }) > width, let last = shown.last {
+      shown.remove(at: last == focus ? 0 : shown.count - 1)
+    }
+    hiddenCount = names.count - shown.count
+    var x = x
+    for index in shown where widths[index] > 0 {
+      let heading = names[index].wording(fitting: widths[index]) ?? ""
+      visible.append(Column(index: index, x: x, width: widths[index], heading: heading))
+      x += widths[index] + 1
+    }
+  }
+}

@@ -1,0 +1,117 @@
+import Diagrams
+import Engine
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Views
+
+/// The diagram that draws one row for each replica.
+@Suite struct ReplicaRowsTests {
+  private static let systems = ["kafka", "primary-backup", "quorum-kv", "register-3", "vector-kv", "crdt"]
+
+  private static func play(_ system: String, seed: UInt64 = 21, _ lines: [String]) throws -> Play {
+    var play = try Play.free(system, seed: seed)
+    for line in lines { _ = play.run(line: line) }
+    return play
+  }
+
+  private static func figure(of play: Play, topics: [String] = []) throws -> ReplicaRows {
+    try #require(play.world.declaredDiagram(topics: topics)?.figures.compactMap { $0 as? ReplicaRows }.first)
+  }
+
+  private static func backdrop(of play: Play, _ size: Size, topics: [String] = []) throws -> Backdrop {
+    let diagram = try #require(play.world.declaredDiagram(topics: topics))
+    return StagePane(diagram, scene: Scene(play.world), theme: Theme()).backdrop(in: Rect(size))
+  }
+
+  /// The write from west reaches only n1 and n2, and the write from east reaches the other three servers.
+  private static func partitionedRaft() throws -> Play {
+    try play(
+      "raft",
+      [
+        "seek 1s", "partition n1 n2 west | n3 n4 n5 east", "seek 1100ms", "op west write cart book",
+        "seek 1600ms", "op east write cart lamp", "seek 2s",
+      ])
+  }
+
+  @Test(arguments: systems)
+  func `every node has a place and nothing collides, even with faults`(_ system: String) throws {
+    var play = try Play.free(system)
+    let roster = play.world.roster
+    let names = roster.nodes
+    let requests = play.world.schema.description.examples.map { "op \(roster.clients[0].name) \($0)" }
+    let others = roster.names.dropFirst().joined(separator: " ")
+    let phases = [
+      [], requests, ["partition \(names[0]) | \(others)"] + requests, names.map { "crash \($0)" },
+    ]
+    for lines in phases {
+      for line in lines + ["seek +2s"] { _ = play.run(line: line) }
+      for size in [Size(39, 14), Size(80, 11), Size(80, 13), Size(80, 20), Size(85, 30), Size(200, 55)] {
+        let map = try Self.backdrop(of: play, size).board.map
+        #expect(map.defects.isEmpty, "\(size) after \(lines)")
+        #expect(Set(map.places.keys) == Set(roster.ids), "\(size) after \(lines)")
+      }
+      for width in [0, 3, 9, 20, 60, 75] {
+        for height in [0, 1, 2, 5, 8] { _ = try Self.backdrop(of: play, Size(width, height)) }
+      }
+    }
+  }
+
+  @Test func `entries on the minority side are unsettled, and have their term's color`() throws {
+    let table = try Self.figure(of: Self.partitionedRaft()).tables[0]
+    #expect(table.boundary?.position == 4)
+    #expect(table.rows.map { $0[1]?.isSettled } == [false, false, true, true, true])
+    #expect(table.rows.map { $0[1]?.caption.state } == [1, 1, 2, 2, 2].map { State.identity($0) })
+    #expect(table.rows.map { $0.remark?.state == .bad } == [true, true, false, false, false])
+  }
+
+  @Test(arguments: [Size(80, 13), Size(60, 12), Size(44, 14)])
+  func `a partition is drawn between the rows, and terms stay visible`(_ size: Size) throws {
+    let play = try Self.partitionedRaft()
+    let board = try Self.backdrop(of: play, size, topics: ["log"]).board
+    let rows = try (0..<5).map { try #require(board.map.places[NodeID($0)]?.first).y }
+    #expect(board.canvas.rows[rows[1] + 1].contains("╌") && rows[2] == rows[1] + 2)
+    #expect(rows.map { board.canvas.rows[$0].contains("T2") } == [false, false, true, true, true])
+  }
+
+  @Test func `a node's view shows only its own log and its own commit index`() throws {
+    let table = try Self.figure(of: Self.partitionedRaft()).seen(by: NodeID(0)).tables[0]
+    #expect(table.rows.map(\.cells.count) == [2, 0, 0, 0, 0])
+    #expect(table.boundary?.position == 2 && table.rows.allSatisfy { $0.remark == nil })
+  }
+
+  @Test func `a long log shows its end`() throws {
+    let writes = (1...40).flatMap { ["op user add v\($0)", "seek +100ms"] }
+    let text = try Self.backdrop(of: Self.play("primary-backup", writes), Size(80, 20)).board.canvas.rows
+      .joined()
+    #expect(text.contains("v40") && !text.contains("v20"))
+  }
+
+  @Test func `a read whose quorum misses the write's is marked as stale, but not in its client's view`()
+    throws
+  {
+    let play = try Self.play(
+      "quorum-kv",
+      [
+        "set r 1", "partition n1 n2 far west east | n3 mid", "op west write price 90", "seek +200ms",
+        "op mid read price", "seek +200ms",
+      ])
+    let figure = try Self.figure(of: play)
+    #expect(figure.tables[0].quorums.map(\.members) == [[NodeID(0), NodeID(1)], [NodeID(2)]])
+    #expect(figure.clients.map { $0.verdict != nil } == [false, true, false])
+    #expect(figure.seen(by: figure.clients[1].card.node).clients.allSatisfy { $0.verdict == nil })
+  }
+
+  @Test func `a frozen consumer's cursor stays behind the high watermark`() throws {
+    let play = try Self.play(
+      "kafka",
+      [
+        "set timeout 20s", "freeze consumer1", "op producer send ana 20", "op producer send ana 30",
+        "seek 2s",
+      ])
+    let table = try Self.figure(of: play).tables[0]
+    #expect(table.boundary?.position == 2 && table.cursor?.position == 0 && table.cursor?.lag != nil)
+  }
+}
