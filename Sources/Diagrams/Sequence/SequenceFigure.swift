@@ -27,8 +27,13 @@ public struct SequenceFigure: Figure {
     case arrivalOrder
     /// A message that was held or overtaken also shows where it left its sender.
     case reordering
-    /// Every send and receive is in its true place, with its Lamport timestamp.
+    /// Every send and receive is in its true place, so that any chain of arrows is a causal one.
+    case causality
+    /// Like `causality`, with a Lamport timestamp at each end of each arrow.
     case lamportTimestamps
+
+    /// Whether every send and receive is in its true place.
+    public var isExact: Bool { self == .causality || self == .lamportTimestamps }
   }
 
   /// From left to right.

@@ -26,11 +26,15 @@ extension SequenceStory {
   }
 }
 
+/// How far back a story goes. It's enough to fill a tall window.
+private enum StoryLimits {
+  static let messages = 90
+  static let records = 600
+  static let searchedRecords = 4_000
+}
+
 /// Builds a story from the last records of a trace.
 private struct StoryReader<Teller: Storyteller> {
-  /// The most records and messages to read. That's enough to fill a tall window.
-  private static var limits: (records: Int, messages: Int) { (600, 90) }
-
   private var storyteller: Teller
   private var story = SequenceStory()
 
@@ -43,23 +47,28 @@ private struct StoryReader<Teller: Storyteller> {
   init(storyteller: Teller) { self.storyteller = storyteller }
 
   mutating func read(_ world: some World) -> SequenceStory {
-    let first = Self.firstIndex(in: world)
-    guard first < world.traceCount else { return story }
-    for index in first..<world.traceCount { read(world.traceView(index)) }
+    let indices = Self.indices(in: world)
+    guard let first = indices.first else { return story }
+    for index in indices { read(world.traceView(index)) }
     for message in world.inFlightMessages { read(message, in: world, firstIndex: first) }
     story.messages.sort { ($0.sent.index, $0.name.copy ?? 0) < ($1.sent.index, $1.name.copy ?? 0) }
     story.outages = Outage.recent(in: world, since: world.traceEvent(first).time)
     return story
   }
 
-  private static func firstIndex(in world: some World) -> Int {
-    var index = world.traceCount
+  /// Returns the indices of the records to read, oldest first.
+  private static func indices(in world: some World) -> [Int] {
+    var indices: [Int] = []
     var messageCount = 0
-    while index > max(0, world.traceCount - limits.records), messageCount < limits.messages {
-      index -= 1
-      if world.traceKind(index) == .send { messageCount += 1 }
+    for index in (0..<world.traceCount).suffix(StoryLimits.searchedRecords).reversed() {
+      guard indices.count < StoryLimits.records, messageCount < StoryLimits.messages else { break }
+      let kind = world.traceKind(index)
+      if kind == .send { messageCount += 1 }
+      // Requests that a node answers by itself mustn't push the last messages out of the story.
+      let isBookkeeping = kind == .command || kind == .serve || kind == .outcome
+      if !isBookkeeping || indices.count < StoryLimits.records / 2 { indices.append(index) }
     }
-    return index
+    return indices.reversed()
   }
 
   private mutating func read(_ record: TraceView) {

@@ -86,6 +86,9 @@ extension Synod: Illustrated {
 }
 
 private struct BallotStoryteller: Storyteller {
+  /// The value in the request that's being handled. It's only worth a mark if it starts a ballot.
+  var requestedValue: String?
+
   func label(of payload: Payload, in record: TraceView) -> Caption {
     let first = payload.word(0)
     switch payload.name {
@@ -108,9 +111,11 @@ private struct BallotStoryteller: Storyteller {
     }
   }
 
-  func cues(for record: TraceView) -> [LifelineCue] {
-    if case .request(let words) = record.content, let value = words.last?.text {
-      return [.mark(Caption("proposes \(value)", or: value, state: .strong))]
+  mutating func cues(for record: TraceView) -> [LifelineCue] {
+    let value = requestedValue
+    requestedValue = if case .request(let words) = record.content { words.last?.text } else { nil }
+    if let value, record.kind == .send {
+      return [.mark(Caption("proposes \(value)", or: "wants \(value)", state: .strong))]
     }
     let words = record.noteWords
     return switch words.first {

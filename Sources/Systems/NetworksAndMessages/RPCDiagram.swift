@@ -49,7 +49,7 @@ extension RPC: Illustrated {
     }
     guard let client = run.roster.client(id) else { return lifeline }
     let retries = client.maxAttempts == 1 ? "never retries" : "tries up to \(client.maxAttempts) times"
-    lifeline.card.tag = Caption("client", state: .muted)
+    lifeline.card.tag = Caption("client", or: "", state: .muted)
     lifeline.card.lines = [
       Card.Line("\(client.timeout.captionText) timeout", or: "client"),
       Card.Line(retries, or: "", state: .muted),
@@ -80,7 +80,7 @@ extension RPC: Illustrated {
     } else if replica.process?.unacknowledged.isEmpty == false {
       status = Caption("charged, no reply yet", or: "busy", state: .waiting)
     }
-    let card = Card(replica.id, tag: Caption("payments", state: .muted), lines)
+    let card = Card(replica.id, tag: Caption("payments", or: "", state: .muted), lines)
     return SequenceFigure.Lifeline(card, status: status)
   }
 

@@ -56,7 +56,9 @@ struct SequenceColumns {
       let textWidths = lifelines.map {
         $0.card.lines.prefix(rows).map { $0.caption.text.columns + 4 }.max() ?? 0
       }
+      widenCards(to: cards.map { $0.width(rows: 1) })
       widenCards(to: zip(cards, textWidths).map { max($0.width(rows: rows), $1) })
+      evenOutCards()
     }
     dropColumnsThatDoNotFit(keeping: board.options.selection?.node)
     spreadOut()
@@ -79,8 +81,12 @@ struct SequenceColumns {
   /// Gives each card room for its full wording if possible. Nodes come before clients.
   private mutating func widenCards(to widths: [Int]) {
     for index in columns.indices.sorted(by: { columns[$0].node < columns[$1].node }) {
-      if widths[index] - columns[index].width <= spareWidth { columns[index].width = widths[index] }
+      let extra = widths[index] - columns[index].width
+      if extra > 0, extra <= spareWidth { columns[index].width += extra }
     }
+  }
+
+  private mutating func evenOutCards() {
     // A card that's wider than its text keeps its size, and the lifelines their places, as the text changes.
     let evenWidth = min(26, area.width / max(1, columns.count) - 4)
     for index in columns.indices where evenWidth > columns[index].width {

@@ -31,12 +31,12 @@ struct SequenceLayout {
     let body = top..<max(top, rect.maxY - footerHeight - 1)
     let steps = figure.steps
     var arrangement = SequenceRows(steps, columns: columns, isCompact: false)
-    // Every event has its own timestamp, so those can't share an arrow.
-    if arrangement.rows.count * 2 >= body.count, figure.detail != .lamportTimestamps {
+    // Sharing an arrow would blur the order of its events.
+    if arrangement.rows.count * 2 >= body.count, !figure.detail.isExact {
       arrangement = SequenceRows(steps, columns: columns, isCompact: true)
     }
     let isSpaced = min(arrangement.rows.count, Self.minSpacedRows) * 2 <= body.count
-    let isSparse = max(arrangement.rows.count, 8) * 3 < body.count
+    let isSparse = max(arrangement.rows.count, 6) * 3 < body.count
     self.figure = figure
     self.columns = columns
     self.body = body

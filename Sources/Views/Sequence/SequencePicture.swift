@@ -36,7 +36,13 @@ private struct SequencePicture {
     drawWalls(at: walls, on: &board)
     drawLinkFaults(on: &board)
     drawNowLabel(on: &board)
-    for span in story.spans { drawCaption(of: span, on: &board) }
+    for column in columns {
+      // One caption is enough for all of a node's spans of the same kind.
+      let spans = story.spans.filter { $0.node == column.node }
+      for caption in spans.map(\.caption).uniqued() {
+        if let span = spans.last(where: { $0.caption == caption }) { drawCaption(of: span, on: &board) }
+      }
+    }
     drawFooter(on: &board)
   }
 
@@ -104,6 +110,11 @@ private struct SequencePicture {
     for label in row.labels {
       let style = label.isChip ? board.theme.fill(label.state) : board.theme.style(label.state)
       board.write([Span(label.text, style)], at: Point(label.x, y))
+    }
+    // Without an arrow, a dot shows which lifeline the words belong to.
+    for (node, label) in zip(row.labeledNodes, row.labels) where row.arrows.isEmpty && !label.isChip {
+      guard let x = layout.columns.x(of: node), board.isFree(Point(x, y)) else { continue }
+      board.canvas[Point(x, y)] = Cell(label.state == .bad ? "×" : "•", board.theme.style(label.state))
     }
     guard let isHealed = row.isHealed, let first = columns.first, let last = columns.last else { return }
     let caption =

@@ -36,7 +36,7 @@ struct SequenceRow {
   var departures: [SequenceStory.Message] = []
   var labels: [Label] = []
 
-  /// The nodes that the labels are about.
+  /// The node that each label is about.
   var labeledNodes: [NodeID] = []
 
   /// Whether the row shows the network healing (true) or splitting (false). Nil in any other row.

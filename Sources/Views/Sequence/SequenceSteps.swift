@@ -48,7 +48,7 @@ extension SequenceFigure {
       default: break
       }
     }
-    for message in story.messages where detail == .lamportTimestamps {
+    for message in story.messages where detail.isExact {
       barriers[message.name.from, default: []].append(message.sent.index)
     }
     var lastArrivals: [NodeID: Int] = [:]
@@ -60,7 +60,7 @@ extension SequenceFigure {
       let isOvertaken = !message.fate.isLost && lastArrivals[receiver, default: .min] >= start
       let isStalled = message.fate == .held || message.fate == .queued && detail == .arrivalOrder
       // A routine message isn't worth an extra row to show what it crossed.
-      let isRoutine = message.label.state == .muted && detail != .lamportTimestamps && !message.fate.isLost
+      let isRoutine = message.label.state == .muted && !detail.isExact && !message.fate.isLost
       let isCrossed = !isRoutine && obstacles.contains { $0 > start && $0 < end }
       let isLate = isOvertaken || isStalled || isCrossed
       let movesDown = isLate && message.fate != .unknown

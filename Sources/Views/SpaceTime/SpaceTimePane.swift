@@ -128,8 +128,11 @@ package struct SpaceTimePane: Pane {
     let sentence = world.traceView(event.index).sentence
     let stamp = labeledTimestamp(event).map { " · \($0)" } ?? ""
     let summary = " \(sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence)\(stamp)"
+    // The status line has the whole sentence, so a narrow legend can do without it.
+    let name = event.node.map(world.roster.name) ?? ""
+    let summaries = [summary, " \(name): \(event.kind.rawValue)\(stamp)", " selected"]
     if isSnapshotMode {
-      let text = summary.truncated(to: rect.width - 1)
+      let text = summaries.first { $0.columns < rect.width } ?? ""
       canvas.write([Span("◆", selectedStyle), Span(text)], at: Point(rect.x, rect.y), width: rect.width)
       return
     }
@@ -140,9 +143,9 @@ package struct SpaceTimePane: Pane {
     ]
     let keyWidth = key.map(\.text.columns).reduce(0, +)
     let summaryWidth = rect.width - keyWidth - 3
-    if summaryWidth >= 14 {
+    if let text = summaries.first(where: { $0.columns <= summaryWidth }) {
       canvas.write(
-        [Span("◆", selectedStyle), Span(summary.truncated(to: summaryWidth))], at: Point(rect.x, rect.y),
+        [Span("◆", selectedStyle), Span(text)], at: Point(rect.x, rect.y),
         width: summaryWidth + 1)
       canvas.write(key, at: Point(rect.maxX - keyWidth, rect.y), width: keyWidth)
     } else {
@@ -167,6 +170,6 @@ package struct SpaceTimePane: Pane {
   }
 
   var pastStyle: Style { theme.style(.accent) }
-  var futureStyle: Style { theme.style(.good) }
+  var futureStyle: Style { theme.style(State.identity(2)) }
   var selectedStyle: Style { theme.style(.accent).adding(.bold) }
 }

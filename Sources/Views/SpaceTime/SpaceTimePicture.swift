@@ -10,8 +10,6 @@ struct SpaceTimePicture {
   /// The events, messages and outages in the visible time window.
   let window: SpaceTimeEvents
   let cones: CausalCones
-  /// The color of each lane's events.
-  private let laneColors: [Style]
   /// The symbols and labels on messages. They're collected while the arrows are drawn, and placed afterward.
   private(set) var markers: [Marker] = []
   /// Groups of messages that were lost together as they were sent, each with the index of its shared marker
@@ -65,22 +63,6 @@ struct SpaceTimePicture {
     let selected = pane.viewpoint == nil && !pane.isSnapshotMode ? pane.selectedEvent : nil
     cones = selected.map { pane.cones(of: $0, backTo: window.events.first?.index) } ?? CausalCones()
     self.window = window
-    laneColors = Self.colors(pane, scale)
-  }
-
-  /// Returns the lanes' colors. They match the cluster diagram, which colors nodes by epoch if the system has
-  /// epochs.
-  private static func colors(_ pane: SpaceTimePane, _ scale: TimeScale) -> [Style] {
-    let description = pane.world.schema.description
-    let nodes = pane.viewpoint.map { [pane.world.node($0)] } ?? pane.world.nodes
-    let scene = Scene(
-      epochField: description.epochField, roster: pane.world.roster,
-      now: pane.world.now,
-      nodes: nodes)
-    return scale.lanes.map { id in
-      let isDown = description.epochField != nil && scene.node(id)?.condition == .down
-      return isDown ? pane.theme.style(.muted) : pane.theme.palette.identityColor(scene.colorIndex(of: id))
-    }
   }
 
   mutating func draw(on canvas: inout Canvas, in rect: Rect) {
@@ -105,15 +87,24 @@ struct SpaceTimePicture {
     for (lane, id) in scale.lanes.enumerated() {
       let name = world.roster.name(id)
       let line = scale.lanePosition(lane)
-      let style = Style(attributes: .bold)
+      let style = nameStyle(of: id)
       if scale.isVertical {
-        let text = name.truncated(to: max(1, scale.laneSpacing - 1))
-        let left = max(scale.area.x, line - text.columns / 2)
-        canvas.write(text, at: Point(left, rect.y), style: style)
+        let left = min(max(scale.area.x, line - name.columns / 2), rect.maxX - name.columns)
+        canvas.write(name, at: Point(left, rect.y), style: style)
       } else {
         let text = name.truncated(to: max(0, scale.area.x - rect.x - 1))
         canvas.write(text, at: Point(rect.x, line), style: style)
       }
+    }
+  }
+
+  /// Returns the style of a lane's name, which shows the node's condition as its card does.
+  private func nameStyle(of id: NodeID) -> Style {
+    guard pane.viewpoint == nil else { return theme.style(pane.viewpoint == id ? State.strong : .muted) }
+    return switch world.condition(of: id) {
+    case .up: theme.style(State.strong)
+    case .frozen: theme.fill(.waiting)
+    case .down: theme.fill(.bad)
     }
   }
 
@@ -175,7 +166,7 @@ struct SpaceTimePicture {
   private func drawCurrentTimeLine(on canvas: inout Canvas) {
     guard scale.contains(now) else { return }
     let position = scale.timePosition(now)
-    let style = theme.style(.accent)
+    let style = theme.style(.faint)
     let last = (scale.isVertical ? scale.area.maxX : scale.area.maxY)
     for across in (scale.isVertical ? scale.area.x : scale.area.y)..<last {
       let point = scale.isVertical ? Point(across, position) : Point(position, across)
@@ -442,7 +433,7 @@ struct SpaceTimePicture {
       if letter(event.index) != nil { letters.append((point, event)) }
       guard priority >= topPriorities[point] ?? .normal else { continue }
       topPriorities[point] = priority
-      canvas[point] = eventCell(event, priority, lane)
+      canvas[point] = eventCell(event, priority)
     }
     // If several lettered events share a cell, shift the later ones right so that all are visible.
     var occupiedCells: Set<Point> = []
@@ -465,7 +456,7 @@ struct SpaceTimePicture {
     else { return nil }
     let isSelected = index == pane.selectedEvent?.index
     return Cell(
-      letter, isSelected ? theme.style(.selection) : theme.style(.accent).adding([.bold, .underline]))
+      letter, isSelected ? theme.style(.selection) : theme.fill(.waiting).adding([.bold, .underline]))
   }
 
   func priority(_ index: Int) -> Priority {
@@ -474,11 +465,11 @@ struct SpaceTimePicture {
     return cones.past.contains(index) || cones.future.contains(index) ? .inCausalCone : .normal
   }
 
-  private func eventCell(_ event: TraceEvent, _ priority: Priority, _ lane: Int) -> Cell {
+  private func eventCell(_ event: TraceEvent, _ priority: Priority) -> Cell {
     if priority == .selected { return Cell("◆", pane.selectedStyle) }
     if cones.past.contains(event.index) { return Cell("■", pane.pastStyle) }
     if cones.future.contains(event.index) { return Cell("►", pane.futureStyle) }
     if pane.selectedEvent != nil, !pane.isSnapshotMode { return Cell("○", theme.style(.muted)) }
-    return Cell("●", laneColors[lane])
+    return Cell("●", theme.style(.text))
   }
 }

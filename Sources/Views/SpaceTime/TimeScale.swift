@@ -40,12 +40,12 @@ package struct TimeScale {
     let count = max(1, ids.count)
     isVertical = Self.prefersVertical(inside, lanes: count) != options.isTurned
     let nameWidth = ids.map { world.roster.name($0).columns }.max() ?? 0
-    let gutter = isVertical ? min(7, inside.width / 4) : min(nameWidth, 10, inside.width / 4) + 1
+    let gutter = isVertical ? min(7, inside.width / 4) : min(nameWidth, inside.width / 3) + 1
     let (_, right) = inside.split(left: gutter)
     let laneArea = isVertical ? right.split(top: 1).1 : right.split(bottom: 1).0
     area = laneArea
     let across = max(0, isVertical ? laneArea.width : laneArea.height)
-    let visibleCount = max(0, min(count, across / (isVertical ? 4 : 1)))
+    let visibleCount = max(0, min(count, across / (isVertical ? max(4, nameWidth + 2) : 1)))
     let firstLane = min(max(0, (focus?.index ?? 0) - visibleCount / 2), max(0, count - visibleCount))
     lanes = Array(ids[min(firstLane, ids.count)..<min(ids.count, firstLane + visibleCount)])
     let gaps = Self.gaps(lanes.map(world.roster.isClient), across: across, isVertical: isVertical)

@@ -247,21 +247,18 @@ import Wording
     #expect(try Self.scale(play).microsecondsPerCell == defaultScale)
   }
 
-  @Test func `events use the color of their node's epoch, as the cluster does`() throws {
+  @Test func `events are neutral, and only a crashed node's name is red`() throws {
     let play = try Self.play(
-      "heartbeat-failover", nodes: 3, Size(140, 40), ["seek 1s", "isolate n1", "seek +3s"])
+      "heartbeat-failover", nodes: 3, Size(140, 40), ["view space-time", "seek 1s", "crash n1", "seek +3s"])
     let scale = try Self.scale(play)
     let canvas = play.renderScreen()
-    let scene = Scene(play.world)
-    var colors: Set<Style> = []
     for (lane, id) in scale.lanes.enumerated() where !play.roster.isClient(id) {
-      let style = Theme().palette.identityColor(scene.colorIndex(of: id))
-      let dots = (scale.area.x..<scale.area.maxX).map { canvas[Point($0, scale.lanePosition(lane))] }
-        .filter { $0.scalar == "●" }
-      #expect(!dots.isEmpty && dots.allSatisfy { $0.style == style })
-      colors.insert(style)
+      let cells = (0..<scale.area.maxX).map { canvas[Point($0, scale.lanePosition(lane))] }
+      let dots = cells.filter { $0.scalar == "●" }
+      #expect(dots.allSatisfy { $0.style == .plain })
+      #expect(dots.isEmpty == (id == NodeID(0)))
+      #expect(cells.contains { $0.style == Theme().fill(.bad) } == (id == NodeID(0)))
     }
-    #expect(colors.count == 2, "n1 is still in the old epoch, and the others are in the new one")
   }
 
   @Test func `rotated lines spread across the width, and clients get less space than nodes`() throws {

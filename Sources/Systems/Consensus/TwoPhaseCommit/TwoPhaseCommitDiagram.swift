@@ -134,6 +134,7 @@ private struct CommitStoryteller: Storyteller {
       Caption("\(payload.name) €\(payload.word(0))", or: payload.name, "€\(payload.word(0))")
     case "balance": Caption("balance?", or: "read")
     case "reply" where payload.word(0) == "ok": Caption("ok", state: .good)
+    case "reply" where payload.word(0) == "refused": Caption("refused", or: "no", state: .bad)
     case "reply": Caption(Int(payload.word(0)).map { "€\($0)" } ?? payload.word(0), or: "reply")
     case "yes", "commit": Caption(payload.name, state: .good)
     case "no", "abort", "undo": Caption(payload.name, state: .waiting)

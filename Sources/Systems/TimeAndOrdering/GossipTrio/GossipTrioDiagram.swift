@@ -3,13 +3,15 @@ import Engine
 
 extension GossipTrio: Illustrated {
   static func diagram(of run: Simulation<GossipTrio>, topics: [String]) -> Diagram {
+    // A lesson that asks for the nodes' state alone is about causality, and hasn't introduced clocks yet.
+    if topics == ["state"] { return causalityDiagram(of: run) }
     let clients = run.roster.ids.filter(run.roster.isClient).map { id in
       SequenceFigure.Lifeline(client: id, latest: run.latestOperations.last { $0.client == id }) { _ in "ok" }
     }
     let story = SequenceStory(of: run, toldBy: ClockStoryteller())
     let figure = SequenceFigure(
       run.replicas.map { lifeline(of: $0, in: run) } + clients, story: story, detail: .lamportTimestamps,
-      remark: lockRemark(in: run) ?? clockRemark(story, in: run))
+      remark: lockRemark(in: run) ?? clockRemark(in: run))
     let clocks = run.replicas.map { run.lamport(of: $0.id) }
     let highest = clocks.max() ?? 0
     let waitingCount = run.replicas.count { $0.process?.isWaitingForLock == true }
@@ -18,6 +20,54 @@ extension GossipTrio: Illustrated {
       ? Headline("\(waitingCount)", "waiting for the lock", state: .waiting)
       : Headline("\(highest - (clocks.min() ?? 0))", "ticks between the clocks")
     return Diagram(headlines: [Headline("\(highest)", "highest Lamport timestamp"), second], figure)
+  }
+
+  private static func causalityDiagram(of run: Simulation<GossipTrio>) -> Diagram {
+    let story = SequenceStory(of: run, toldBy: ChatStoryteller())
+    let lifelines = run.roster.ids.map { id in
+      let last = story.messages.filter { $0.name.to == id && $0.fate == .delivered }
+        .max { $0.ended?.index ?? 0 < $1.ended?.index ?? 0 }
+      let text = last.map { "last heard \(run.roster.name($0.name.from))" } ?? "heard nothing"
+      return SequenceFigure.Lifeline(Card(id, [Card.Line(text, or: "node", state: .muted)]))
+    }
+    let overtaken = story.messages.filter { isOvertakenByEffect($0, among: story.messages) }
+    var remark = Caption(
+      "One event happens before another if a chain of arrows connects them", or: "Follow the arrows",
+      state: .muted)
+    if !run.partitionSides.isEmpty {
+      remark = Caption(
+        "No arrows cross the partition, so new events on its sides are concurrent",
+        or: "The sides are concurrent", state: .waiting)
+    } else if let name = overtaken.last?.name {
+      let sender = run.roster.name(name.from)
+      remark = Caption(
+        "Causal order violated: \(sender)'s message was overtaken by a reaction to it",
+        or: "An effect arrived before its cause", state: .bad)
+    }
+    let headline = Headline(
+      "\(overtaken.count)", overtaken.count == 1 ? "effect before its cause" : "effects before their causes",
+      detail: "among recent messages", state: overtaken.isEmpty ? .normal : .bad)
+    return Diagram(
+      headlines: [headline], SequenceFigure(lifelines, story: story, detail: .causality, remark: remark))
+  }
+
+  /// Returns whether news of a message reached its receiver by way of a third node before the message did.
+  private static func isOvertakenByEffect(
+    _ message: SequenceStory.Message, among messages: [SequenceStory.Message]
+  ) -> Bool {
+    guard !message.fate.isLost else { return false }
+    let arrival = message.ended?.index ?? .max
+    let faster = messages.filter { other in
+      other.fate == .delivered && other.sent.index > message.sent.index
+        && other.ended?.index ?? .max < arrival
+    }
+    return faster.contains { first in
+      first.name.from == message.name.from
+        && faster.contains { second in
+          second.name.from == first.name.to && second.name.to == message.name.to
+            && second.sent.index > first.ended?.index ?? .max
+        }
+    }
   }
 
   private static func lifeline(of replica: Replica<Member>, in run: Simulation<GossipTrio>)
@@ -62,7 +112,7 @@ extension GossipTrio: Illustrated {
     return Caption("\(name) needs a later timestamp from \(names)", or: "\(name) is waiting", state: .waiting)
   }
 
-  private static func clockRemark(_ story: SequenceStory, in run: Simulation<GossipTrio>) -> Caption {
+  private static func clockRemark(in run: Simulation<GossipTrio>) -> Caption {
     guard run.partitionSides.isEmpty else {
       return Caption(
         "Events on different sides are concurrent, whatever their timestamps say",
@@ -77,6 +127,15 @@ extension GossipTrio: Illustrated {
 
 extension GossipTrio.Member {
   fileprivate var isWaitingForLock: Bool { mutex.ownRequest != nil && !mutex.isInCriticalSection }
+}
+
+private struct ChatStoryteller: Storyteller {
+  func label(of payload: Payload, in record: TraceView) -> Caption {
+    guard payload.name == "chat", let sender = record.node else { return Caption(payload.name) }
+    return Caption("\(record.roster.name(sender))'s message", or: "chat")
+  }
+
+  func cues(for record: TraceView) -> [LifelineCue] { [] }
 }
 
 private struct ClockStoryteller: Storyteller {

@@ -1,0 +1,112 @@
+import Diagrams
+import Engine
+import TUI
+import Testing
+
+@testable import App
+@testable import Views
+
+@Suite struct SequenceTests {
+  private static let blockedTransfer = ["op ana transfer 100", "seek 30ms", "crash paris", "seek 2s"]
+
+  /// A run of each system that has a sequence diagram, with faults.
+  private static let runs: [String: [String]] = [
+    "rpc": [
+      "op user pay o1 100", "drop server>user reply#1", "seek 1020ms", "duplicate user>server pay#2",
+      "seek 1060ms",
+    ],
+    "ping-stream": ["set transport tcp", "link n1-n2 100ms jitter 90ms loss 20% dup 20%", "seek 1s"],
+    "two-generals": ["set k 6", "set copies 3", "link g1-g2 1s loss 30%", "seek 9s"],
+    "gossip-trio": ["op p lock", "op r lock", "seek 2s", "partition p r | q", "op q lock", "seek 9s"],
+    "two-phase-commit": blockedTransfer,
+    "synod": ["op p1 propose mia", "seek 70ms", "op p2 propose tom", "freeze a2", "seek 260ms"],
+    "seat-booking": ["op ana book 12A", "op ben book 12A", "seek 50ms", "isolate boston", "seek 1s"],
+  ]
+
+  private static func play(_ system: String, _ lines: [String]) throws -> Play {
+    var play = try Play.free(system)
+    for line in lines { _ = play.run(line: line) }
+    return play
+  }
+
+  private static func figure(of play: Play) throws -> SequenceFigure {
+    try #require(play.world.declaredDiagram()?.figures.first as? SequenceFigure)
+  }
+
+  private static func map(of play: Play, _ size: Size, viewpoint: NodeID? = nil) throws -> StageMap {
+    var options = StageOptions()
+    options.viewpoint = viewpoint
+    let scene = viewpoint.map { Scene(play.world, seenBy: $0) } ?? Scene(play.world)
+    let diagram = try #require(play.world.declaredDiagram())
+    return StagePane(diagram, scene: scene, theme: Theme(), options: options).backdrop(in: Rect(size)).board
+      .map
+  }
+
+  @Test func `an overtaken message leaves before the one that overtook it, and arrives after it`() throws {
+    let play = try Self.play(
+      "ping-stream",
+      ["seek 210ms", "hold n1>n2 number#2", "seek 350ms", "release n1>n2 number#2", "seek 390ms"])
+    let steps = try Self.figure(of: play).steps.compactMap { step -> Int? in
+      switch step.content {
+      case .departure(let message): -message.name.number
+      case .arrow(let message, _): message.name.number
+      default: nil
+      }
+    }
+    #expect(steps == [1, -2, 3, 2], "a negative number is a departure")
+  }
+
+  @Test func `a lock's span lasts from the vote until the decision arrives`() throws {
+    var play = try Self.play("two-phase-commit", Self.blockedTransfer)
+    let spans = try Self.figure(of: play).story.spans
+    #expect(spans.map(\.node) == [NodeID(1), NodeID(2)])
+    #expect(spans.allSatisfy { $0.end == nil })
+    for line in ["restart paris", "seek 3s"] { _ = play.run(line: line) }
+    #expect(try Self.figure(of: play).story.spans.map { $0.end != nil } == [true, true])
+  }
+
+  @Test(arguments: [("off", [State.strong, .bad]), ("atomic", [.strong, .good])])
+  func `a retry is marked as a second charge unless it's deduplicated`(mode: String, states: [State]) throws {
+    let play = try Self.play(
+      "rpc", ["set dedupe \(mode)", "op user pay o1 100", "drop server>user reply#1", "seek 2s"])
+    let marks = try Self.figure(of: play).story.marks.filter { $0.node == NodeID(0) }
+    #expect(marks.map(\.caption.state) == states)
+  }
+
+  @Test func `a client sees the same story whether its request or the response was lost`() throws {
+    let views = try ["drop user>server pay#1", "drop server>user reply#1"].map { fault in
+      let play = try Self.play("rpc", [fault, "op user pay o1 100", "seek 900ms"])
+      let diagram = try #require(play.world.declaredDiagram())
+      return (diagram.sentences(in: play.roster), diagram.seen(by: NodeID(1)).sentences(in: play.roster))
+    }
+    #expect(views[0].0 != views[1].0)
+    #expect(views[0].1 == views[1].1)
+  }
+
+  @Test func `each message in flight moves along its own arrow`() throws {
+    let play = try Self.play("synod", ["op p1 propose mia", "seek 25ms"])
+    let map = try Self.map(of: play, Size(80, 13))
+    let cells = play.world.inFlightMessages.compactMap { map.cell(of: $0, motion: .smooth) }
+    #expect(Set(cells).count == 3)
+  }
+
+  @Test func `the story stays short in a long run`() throws {
+    let play = try Self.play("gossip-trio", ["set every 50ms", "seek 10s"])
+    #expect(try Self.figure(of: play).story.messages.count < 120)
+  }
+
+  @Test(arguments: runs.keys.sorted())
+  func `every node has a place, and nothing overlaps`(system: String) throws {
+    let play = try Self.play(system, Self.runs[system] ?? [])
+    for size in [Size(39, 14), Size(80, 11), Size(80, 13), Size(85, 30), Size(200, 55)] {
+      for viewpoint in [nil, NodeID(1)] {
+        let map = try Self.map(of: play, size, viewpoint: viewpoint)
+        #expect(map.defects == [], "\(size)")
+        #expect(map.places.count == play.roster.count || size.width < 80, "\(size)")
+      }
+    }
+    for width in stride(from: 0, to: 40, by: 3) {
+      for height in 0..<10 { _ = try Self.map(of: play, Size(width, height)) }
+    }
+  }
+}
