@@ -96,7 +96,7 @@ extension ServiceRegistry {
     private let registry: NodeID
     private(set) var version: Int
     private(set) var handledCount = 0
-    private var status = Status.up
+    private(set) var status = Status.up
 
     init(registry: NodeID, version: Int) {
       self.registry = registry

@@ -52,6 +52,9 @@ extension StreamingService {
     private static let configTTL = Duration.seconds(6)
 
     init(nodeCount: Int) { self.nodeCount = nodeCount }
+
+    /// The video server for the viewers who aren't in an experiment.
+    var videoServer: NodeID { caches[0].videoServer }
     mutating func inheritStatistics(from previous: FrontEnd) { outcomes = previous.outcomes }
 
     mutating func start(_ io: inout Effects<Server>) {

@@ -226,7 +226,7 @@ struct StreamingService: System, Equatable {
 extension Simulation<StreamingService> {
   fileprivate var outcomes: OutcomeCounter? { latestProcess(at: StreamingService.api)?.frontEnd?.outcomes }
 
-  fileprivate var experiments: [StreamingService.Experiment] {
+  var experiments: [StreamingService.Experiment] {
     latestProcess(at: StreamingService.monkey)?.monkey?.experiments ?? []
   }
 }

@@ -106,7 +106,7 @@ extension Workshop {
     var design: Workshop
     private(set) var users = Users()
     private(set) var store = Store()
-    private var server = WebServer()
+    private(set) var server = WebServer()
     private var outbox = Outbox()
     /// The machines that the monkey hasn't crashed yet in this round.
     private var remainingVictims: [NodeID] = []

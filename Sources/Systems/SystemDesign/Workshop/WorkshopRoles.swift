@@ -161,7 +161,7 @@ extension Workshop {
       var timeoutOutcome = Outcome.noStore
     }
 
-    private static let threadCount = 8
+    static let threadCount = 8
     /// How long a cached entry stays fresh, in microseconds.
     private static let cacheTTL: Int64 = 10_000_000
     /// Uses a shorter window and a lower volume threshold than the defaults, because those are meant for ten

@@ -1,0 +1,113 @@
+import Diagrams
+import Engine
+
+extension StreamingService: Illustrated {
+  static func diagram(of run: Simulation<StreamingService>, topics: [String]) -> Diagram {
+    let picture = Picture(run: run)
+    var diagram = Diagram(headlines: picture.headlines, picture.flow)
+    diagram.messages = .routine
+    return diagram
+  }
+
+  /// Describes one moment of a run.
+  private struct Picture {
+    let run: Simulation<StreamingService>
+
+    private static let viewersPerSecond = 20
+
+    private var frontEnd: FrontEnd? { run.latestProcess(at: api)?.frontEnd }
+    private var outcomes: OutcomeCounter { frontEnd?.outcomes ?? OutcomeCounter() }
+    private var experiment: Experiment? { run.experiments.last }
+    private func exists(_ node: NodeID) -> Bool { node.index < run.roster.nodes.count }
+    private func isUp(_ node: NodeID) -> Bool { exists(node) && run.condition(of: node) == .up }
+
+    /// Whether `api` is asking `profile` for the popular list, because `recs` isn't answering.
+    private var usesRemoteFallback: Bool { run.system.fallback == .remote && !(isUp(recs) && isUp(profile)) }
+
+    var headlines: [Headline] {
+      let percent = experiment?.percent ?? run.system.blastRadius
+      let radius = Headline("\(percent)", unit: "%", "blast radius", detail: "of viewers", knownTo: monkey)
+      return [outcomes.successHeadline("of movies start", at: run.now, knownTo: api)]
+        + (experiment == nil ? [] : [radius])
+    }
+
+    var flow: Flow {
+      let rate = Self.viewersPerSecond
+      let video = frontEnd?.videoServer ?? east
+      let load = Card.Line("\(rate) viewers/s", or: "\(rate)/s")
+      let gateway = Flow.Station(Card(api, [load, outcomes.recentLine]), title: "api gateway")
+      let support = [exists(monkey) ? monkeyStation : nil, station(config, Caption("settings", or: "up"))]
+      let services = [
+        station(recs, Caption("recommendations", or: "recommends", "up")),
+        station(east, Caption("video server", or: "video")),
+        station(west, Caption("video server", or: "video")),
+      ]
+      let tiers = [
+        Flow.Tier(support.compactMap(\.self), textWidth: 12),
+        Flow.Tier([gateway], textWidth: 12),
+        Flow.Tier(services.compactMap(\.self), textWidth: 12),
+        Flow.Tier([station(profile, Caption("user data", or: "up"))].compactMap(\.self), textWidth: 9),
+      ]
+      var links = [
+        Flow.Link(api, recs, rate: rate), Flow.Link(api, config, rate: 1),
+        Flow.Link(recs, profile, rate: rate), Flow.Link(monkey, api),
+      ]
+      links += [east, west].map {
+        Flow.Link(api, $0, rate: $0 == video ? rate : 0, state: $0 == video ? .normal : .muted)
+      }
+      if usesRemoteFallback {
+        links.append(
+          Flow.Link(api, profile, rate: rate, label: Caption("fallback", state: .waiting), state: .waiting))
+      }
+      return Flow(tiers: tiers, links: links, remarks: remarks)
+    }
+
+    private func station(_ node: NodeID, _ job: Caption) -> Flow.Station? {
+      guard exists(node) else { return nil }
+      if let experiment, experiment.victim == node, experiment.verdict == .running, !experiment.isCrash {
+        let line = Card.Line("drops \(experiment.percent)%", state: .waiting)
+        return Flow.Station(Card(node, [line], state: .waiting))
+      }
+      let isStandby = [east, west].contains(node) && node != frontEnd?.videoServer
+      let caption = isStandby ? Caption("video standby", or: "standby", state: .muted) : job
+      return Flow.Station(Card(node, [Card.Line(caption)]))
+    }
+
+    private var monkeyStation: Flow.Station {
+      guard let experiment else {
+        return Flow.Station(
+          Card(monkey, [Card.Line("no experiment", or: "idle", state: .muted)]), title: "chaos monkey")
+      }
+      let victim = run.roster.name(experiment.victim)
+      let state: State =
+        switch experiment.verdict {
+        case .running, .unclear: .waiting
+        case .passed: .good
+        case .refuted: .bad
+        }
+      let lines = [
+        Card.Line(Caption("kills \(victim)", or: victim)),
+        Card.Line(experiment.verdict.rawValue, state: state),
+      ]
+      return Flow.Station(Card(monkey, lines, state: state), title: "chaos monkey")
+    }
+
+    private var remarks: [Flow.Remark] {
+      guard let node = services.first(where: { exists($0) && !isUp($0) }) else { return [] }
+      let name = run.roster.name(node)
+      let caption =
+        if outcomes.recent.last != false {
+          Caption("Movies still start without \(name)", or: "Survives", state: .good)
+        } else if node == profile {
+          Caption(
+            "Hidden dependency: the fallback needs \(name) too", or: "The fallback needs \(name) too",
+            state: .bad)
+        } else if node == config {
+          Caption("The cached configuration has expired", or: "Config expired", state: .bad)
+        } else {
+          Caption("api doesn't fail over from \(name)", or: "No failover", state: .bad)
+        }
+      return [Flow.Remark(at: node, caption)]
+    }
+  }
+}

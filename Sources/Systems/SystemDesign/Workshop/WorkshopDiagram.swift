@@ -1,0 +1,121 @@
+import Diagrams
+import Engine
+
+extension Workshop: Illustrated {
+  static func diagram(of run: Simulation<Workshop>, topics: [String]) -> Diagram {
+    // Without its default nodes, the workshop has no roles to draw.
+    guard run.roster.nodes.count == Role.all.count else {
+      return Diagram(Flow(tiers: [Flow.Tier(run.replicas.map { Flow.Station(Card($0.id)) })], links: []))
+    }
+    let picture = Picture(run: run, machines: run.machines)
+    var diagram = Diagram(headlines: picture.headlines, picture.flow)
+    diagram.messages = .routine
+    return diagram
+  }
+
+  /// Describes one moment of a run.
+  private struct Picture {
+    let run: Simulation<Workshop>
+    let machines: [Machine]
+
+    private static let regions = ["west", "east"]
+
+    private var design: Workshop { run.system }
+    private let userIDs = [NodeID(0), NodeID(1)]
+    private var serverIDs: [NodeID] { design.webServers(near: 0) }
+
+    var headlines: [Headline] {
+      let served = userIDs.reduce(0) { $0 + machines[$1.index].users.servedCount }
+      let failed = userIDs.reduce(0) { $0 + machines[$1.index].users.failedCount }
+      let percent = served + failed == 0 ? 100 : served * 100 / (served + failed)
+      let budget = design.brief.budget
+      return [
+        Headline(
+          "\(percent)", unit: "%", "of requests succeed", detail: failed > 0 ? "\(failed) failed" : "",
+          state: userIDs.contains { machines[$0.index].users.isFailing } ? .bad : .normal),
+        Headline(
+          "\(design.cost)", unit: "of \(budget)", "coins spent", detail: "\(design.brief.rawValue) design",
+          state: design.cost > budget ? .bad : .normal),
+      ]
+    }
+
+    var flow: Flow {
+      let time = run.now.microseconds
+      let rate = time >= arrivalsEnd ? 0 : time >= rushStart ? 8 : 2
+      let requests = userIDs.flatMap { users in
+        design.webServers(near: users.index).prefix(design.hasBalancer ? design.serverCount : 1).enumerated()
+          .map { Flow.Link(users, $1, rate: $0 == 0 ? rate : 0) }
+      }
+      let queries = serverIDs.flatMap { server in design.allStores.map { Flow.Link(server, $0) } }
+      let tiers = [
+        Flow.Tier(userIDs.map(users), title: "users", textWidth: 10),
+        Flow.Tier(serverIDs.map(server), title: serversTitle, textWidth: 12),
+        Flow.Tier(design.allStores.map(store), title: storesTitle, textWidth: 11),
+      ]
+      return Flow(tiers: tiers, links: requests + queries, remarks: remarks)
+    }
+
+    private var serversTitle: Caption {
+      design.hasBalancer
+        ? Caption("web servers, load balanced", or: "web servers", "web") : Caption("web servers", or: "web")
+    }
+
+    private var storesTitle: Caption {
+      guard design.replicaCount > 1 else { return Caption("database", or: "db") }
+      return Caption("\(design.replication.rawValue) replicas", or: "database", "db")
+    }
+
+    private func regionTag(_ index: Int) -> Caption { Caption(Self.regions[index % 2], state: .muted) }
+
+    private func users(_ node: NodeID) -> Flow.Station {
+      let users = machines[node.index].users
+      let outcomes = users.records.suffix(12).filter { !$0.request.isForged }.map(\.outcome.isSuccess)
+      let marks = Gauge.marks(
+        outcomes.map { $0 ? Mark(.good) : .failed }, text: "\(users.failedCount) failed")
+      return Flow.Station(
+        Card(
+          node, tag: regionTag(node.index), [Card.Line("", gauge: marks)],
+          state: users.isFailing ? .bad : .normal))
+    }
+
+    private func server(_ node: NodeID) -> Flow.Station {
+      let machine = machines[node.index]
+      let busyCount = machine.server.busyThreadCount
+      let state: State = busyCount >= WebServer.threadCount ? .bad : .normal
+      var lines = [
+        Card.Line("threads", or: "", gauge: .slots(used: busyCount, of: WebServer.threadCount, state))
+      ]
+      let extras = [
+        ("cache", design.hasCache), ("breaker", design.hasBreaker), ("queue", design.hasQueue),
+        ("auth", design.hasAuth),
+      ]
+      let names = extras.filter(\.1).map(\.0)
+      if !names.isEmpty {
+        lines.append(
+          Card.Line(
+            Caption(names.joined(separator: " "), or: "+\(names.count) components", "", state: .muted)))
+      }
+      return Flow.Station(Card(node, tag: regionTag(node.index), lines, state: state))
+    }
+
+    private func store(_ node: NodeID) -> Flow.Station {
+      guard case .store(_, let replica) = Role.all[node.index] else { return Flow.Station(Card(node)) }
+      let length = machines[node.index].store.queueLength
+      let state: State = length >= Store.capacity - 1 ? .waiting : .normal
+      let queue = Card.Line("queue", or: "", gauge: .slots(used: length, of: Store.capacity, state))
+      return Flow.Station(Card(node, tag: regionTag(replica), [queue], state: state))
+    }
+
+    private var remarks: [Flow.Remark] {
+      userIDs.compactMap { node in
+        let users = machines[node.index].users
+        guard users.isFailing, let failure = users.records.last(where: { !$0.request.isForged }) else {
+          return nil
+        }
+        let reason = failure.outcome.summary
+        let text = "Requests from the \(Self.regions[node.index]) fail: \(reason)"
+        return Flow.Remark(at: node, Caption(text, or: reason, state: .bad))
+      }
+    }
+  }
+}
