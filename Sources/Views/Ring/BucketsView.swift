@@ -21,7 +21,8 @@ struct BucketsView {
     let area = Rect(
       x: rect.x + (rect.width - width) / 2, y: rect.y + (rect.height - height) / 2, width: width,
       height: height)
-    let (upper, footer) = figure.drawRemark(on: &board, below: area).split(bottom: height >= 16 ? 2 : 1)
+    let body = board.writeRemark(figure.remark, atBottomOf: area)
+    let (upper, footer) = body.split(bottom: height >= 16 ? 2 : 1)
     let (table, buckets) = upper.split(top: height >= 16 ? 5 : height >= 11 ? 3 : 0)
     guard buckets.height >= 3, !servers.isEmpty else { return }
     drawRemainders(on: &board, in: table)

@@ -11,11 +11,11 @@ extension RingFigure: DrawableFigure {
       return
     }
     guard let tableTitle else {
-      RingView(self, in: drawRemark(on: &board, below: rect)).draw(on: &board)
+      RingView(self, in: board.writeRemark(remark, atBottomOf: rect)).draw(on: &board)
       return
     }
     let isNarrow = rect.width < 60
-    let body = isNarrow ? drawRemark(on: &board, below: rect) : rect
+    let body = isNarrow ? board.writeRemark(remark, atBottomOf: rect) : rect
     // The ring gets a margin on each side for the names that stick out of it.
     let leastTableWidth = isNarrow ? 12 : members.contains { $0.role != nil } ? 37 : 31
     let ringWidth = min(2 * body.height + 18, body.width - leastTableWidth - 1)
@@ -25,15 +25,6 @@ extension RingFigure: DrawableFigure {
     let table = Rect(x: rest.x + 1, y: rest.y, width: tableWidth, height: rest.height)
     RingView(self, in: ring).draw(on: &board)
     RingTable(figure: self, title: tableTitle, remark: isNarrow ? nil : remark).draw(on: &board, in: table)
-  }
-
-  /// Writes the remark in the last row of `rect`, and returns the rows above it.
-  func drawRemark(on board: inout Board, below rect: Rect) -> Rect {
-    let (rest, row) = rect.split(bottom: 1)
-    if let remark, let text = remark.wording(fitting: row.width) {
-      board.write(text, remark.state, at: row.middle, .center)
-    }
-    return rest
   }
 }
 

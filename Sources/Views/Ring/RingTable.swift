@@ -67,7 +67,7 @@ struct RingTable {
     if let share = member.share, width >= 4 {
       spans += bar(of: share, node: member.card.node, width: width >= 24 ? width - 9 : width, theme: theme)
     }
-    let captions = CardView(member.card, on: board).captions
+    let captions = CardView(member.card, on: board).rows.map(\.caption)
     // Every caption gets its shortest wording before any gets a longer one.
     var spare = width - spans.columns
     let shown = captions.prefix { caption in

@@ -163,8 +163,8 @@ struct CardView {
   }
 
   /// What the box would say, for a figure that writes it next to the chip.
-  var captions: [Caption] {
-    (node?.condition == .down ? [] : [fault].compactMap { $0 }) + lines.map(\.caption)
+  var rows: [Card.Line] {
+    (node?.condition == .down ? [] : fault.map { [Card.Line($0)] } ?? []) + lines
   }
 
   private var isSelected: Bool { options.selection == .node(card.node) }

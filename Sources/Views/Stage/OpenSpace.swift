@@ -24,6 +24,15 @@ extension Board {
     return nil
   }
 
+  /// Writes a remark in the last row of `rect`, and returns the rows above it.
+  mutating func writeRemark(_ remark: Caption?, atBottomOf rect: Rect) -> Rect {
+    let (rest, row) = rect.split(bottom: 1)
+    if let remark, let text = remark.wording(fitting: row.width), !row.isEmpty {
+      write(text, remark.state, at: row.middle, .center)
+    }
+    return rest
+  }
+
   /// Draws a partition's walls inside `region`, halfway between the nodes on different sides.
   mutating func wallOffSides(in region: Rect) {
     let sites = scene.sides.enumerated().flatMap { side, nodes in
@@ -72,6 +81,13 @@ struct Bow {
 
   /// Draws the curve as a dotted line over any shapes, but not over text.
   func draw(on board: inout Board, style: Style) {
+    guard board.theme.glyphs == .braille else {
+      let isSteep = abs(end.x - start.x) < abs(end.y - start.y)
+      for cell in self.cells where board.isFree(cell) {
+        board.canvas[cell] = Cell(isSteep ? "│" : "─", style)
+      }
+      return
+    }
     var canvas = DotCanvas(board.bounds, glyphs: board.theme.glyphs)
     var cells: [Point] = []
     for dot in dots(spacing: 1) where board.isFree(Point(dot.x / 2, dot.y / 4)) {

@@ -1,0 +1,80 @@
+import Engine
+
+/// Nodes at their places on a world map.
+public struct MapFigure: Figure {
+  /// A place on Earth, in degrees north and east.
+  public struct Coordinate: Equatable, Sendable {
+    public let latitude: Double
+    public let longitude: Double
+
+    public init(latitude: Double, longitude: Double) {
+      self.latitude = latitude
+      self.longitude = longitude
+    }
+  }
+
+  /// A node or a client, and where it is.
+  public struct Site: Equatable, Sendable {
+    public var card: Card
+    public let coordinate: Coordinate
+
+    /// What to call the node, if not by its name.
+    public let title: String?
+
+    public init(_ card: Card, at coordinate: Coordinate, title: String? = nil) {
+      self.card = card
+      self.coordinate = coordinate
+      self.title = title
+    }
+  }
+
+  /// A link that's drawn even while it's idle.
+  public struct Link: Equatable, Sendable {
+    public let from: NodeID
+    public let to: NodeID
+
+    /// The time for a message and its reply, or nil to leave the link unlabeled.
+    public let roundTrip: Duration?
+
+    public let state: State
+
+    public init(from: NodeID, to: NodeID, roundTrip: Duration? = nil, state: State = .normal) {
+      self.from = from
+      self.to = to
+      self.roundTrip = roundTrip
+      self.state = state
+    }
+  }
+
+  /// The map is cut open wherever it's farthest from the first site.
+  public var sites: [Site]
+
+  public var links: [Link]
+
+  /// What's happening or going wrong.
+  public var remark: Caption?
+
+  public init(sites: [Site], links: [Link], remark: Caption? = nil) {
+    self.sites = sites
+    self.links = links
+    self.remark = remark
+  }
+
+  public func seen(by viewpoint: NodeID) -> MapFigure {
+    MapFigure(
+      sites: sites.map { Site($0.card.seen(by: viewpoint), at: $0.coordinate, title: $0.title) },
+      links: links.filter { $0.from == viewpoint || $0.to == viewpoint }.map {
+        Link(from: $0.from, to: $0.to)
+      })
+  }
+
+  public func sentences(in roster: Roster) -> [String] {
+    let distances = links.compactMap { link in
+      link.roundTrip.map {
+        "A round trip between \(roster.name(link.from)) and \(roster.name(link.to)) takes \($0.captionText)."
+      }
+    }
+    return sites.compactMap { $0.card.sentence(in: roster) } + distances
+      + (remark.map { ["\($0.text)."] } ?? [])
+  }
+}

@@ -1,0 +1,122 @@
+import Diagrams
+import Engine
+
+extension SocialGraph: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    let shards = ShardLoads(run)
+    var diagram = Diagram(headlines: shards.headlines, shards.figure)
+    diagram.messages = MessageCaptions { message in
+      switch message.name.kind {
+      case "request": Caption("query", state: .waiting)
+      case "push": Caption("new post", or: "post", state: .waiting)
+      case "response": Caption("posts", state: .muted)
+      default: Caption(message.name.kind, state: .muted)
+      }
+    }
+    return diagram
+  }
+}
+
+/// The load on each shard, and the fan-out that causes it.
+private struct ShardLoads {
+  /// The user whose fan-out is drawn when there's no celebrity: an ordinary resident of the first town.
+  private static let sampleUser = FollowerGraph.townCount
+
+  private let run: Simulation<SocialGraph>
+  private let nodes: [NodeID]
+
+  /// Each server's operations per second, by node index.
+  private let loads: [Int]
+
+  init(_ run: Simulation<SocialGraph>) {
+    self.run = run
+    nodes = run.roster.nodes.indices.map(NodeID.init)
+    loads = run.replicas.map { $0.process?.load ?? 0 }
+  }
+
+  /// The server that has at least twice the average load, if any. Small loads are too noisy to tell.
+  private var hotSpot: NodeID? {
+    nodes.first { loads[$0.index] >= 20 && loads[$0.index] * nodes.count >= 2 * loads.reduce(0, +) }
+  }
+
+  var headlines: [Headline] {
+    let busiest = Headline(
+      "\(loads.max() ?? 0)", unit: "ops/s", "on the busiest shard", state: hotSpot == nil ? .normal : .bad)
+    guard case .number(let shardCount)? = run.global("shards_read"),
+      case .time(let wait)? = run.global("wait")
+    else { return [Headline("\(nodes.count)", "shards store the users' posts"), busiest] }
+    let fanOut = Headline(
+      "\(shardCount)", "shards per timeline read", detail: "median \(wait.captionText)",
+      state: 2 * shardCount > Double(nodes.count) ? .waiting : .normal)
+    return [fanOut, busiest]
+  }
+
+  var figure: MapFigure {
+    let fullScale = Double(max(run.system.readsPerSecond * 3 / 2, loads.max() ?? 1))
+    let hotSpot = hotSpot
+    let sites = run.roster.ids.map { node in
+      var card = Card(node, state: node == hotSpot ? .bad : .strong)
+      if loads.indices.contains(node.index) {
+        let load = loads[node.index]
+        let state: State = node == hotSpot ? .bad : .normal
+        let gauge = Gauge.bar(Double(load) / fullScale, state)
+        card.lines = [Card.Line("\(load) ops/s", or: "\(load)/s", state: state, gauge: gauge)]
+        if node == hotSpot { card.lines.append(Card.Line("hot spot", state: .bad)) }
+      }
+      return MapFigure.Site(card, at: MapFigure.Coordinate(of: node, in: run.roster))
+    }
+    let (hub, peers) = fanOut
+    let farthest = peers.max {
+      run.typicalRoundTrip(from: hub, to: $0) < run.typicalRoundTrip(from: hub, to: $1)
+    }
+    let links = peers.filter { $0 != hub }.map { peer in
+      let roundTrip = run.typicalRoundTrip(from: hub, to: peer)
+      let isLabeled = peer == farthest && roundTrip >= .milliseconds(10)
+      return MapFigure.Link(from: hub, to: peer, roundTrip: isLabeled ? roundTrip : nil)
+    }
+    return MapFigure(
+      sites: sites, links: links, remark: outage ?? explanation(hub: hub, shardCount: peers.count))
+  }
+
+  /// The servers involved in the celebrity's posts, or else in one ordinary user's timeline or post.
+  private var fanOut: (hub: NodeID, peers: [NodeID]) {
+    let system = run.system
+    if system.hasCelebrity { return (system.homeServer(of: FollowerGraph.celebrity, among: nodes), nodes) }
+    if system.fanout == .read { return (nodes[0], system.timelineServers(of: Self.sampleUser, among: nodes)) }
+    let homes = system.graph.followers[Self.sampleUser].map { system.homeServer(of: $0, among: nodes) }
+    return (system.homeServer(of: Self.sampleUser, among: nodes), nodes.filter(homes.contains))
+  }
+
+  private var outage: Caption? {
+    let stuckCount = run.replicas.compactMap(\.process).reduce(0) { count, server in
+      count + server.pendingTimelines.count { run.now.microseconds - $0.openedAt > 500_000 }
+    }
+    guard stuckCount > 0 else { return nil }
+    let brief = stuckCount == 1 ? "1 timeline is stuck" : "\(stuckCount) timelines are stuck"
+    return Caption("\(brief), waiting for a shard that doesn't respond", or: brief, state: .bad)
+  }
+
+  private func explanation(hub: NodeID, shardCount: Int) -> Caption {
+    let name = run.roster.name(hub)
+    let shards = "\(shardCount) of \(nodes.count) shards"
+    let state: State = 2 * shardCount > nodes.count ? .waiting : .muted
+    switch (run.system.fanout, run.system.hasCelebrity) {
+    case (.read, true):
+      let text =
+        "\(hub == hotSpot ? "Hot spot: every" : "Every") timeline reads a celebrity's posts from \(name)"
+      return Caption(text, or: "Every timeline reads \(name)", state: hub == hotSpot ? .bad : .waiting)
+    case (.write, true):
+      let text = "Fan-out on write: each celebrity post is copied to \(FollowerGraph.userCount - 1) timelines"
+      return Caption(text, or: "Fan-out on write", state: .waiting)
+    case (.hybrid, true):
+      let text = "Hybrid fan-out: each celebrity post is cached once per shard"
+      return Caption(text, or: "Hybrid fan-out", state: .muted)
+    case (.read, false):
+      let text = "Fan-out on read: one user's timeline in \(name) queries \(shards)"
+      return Caption(text, or: "One timeline reads \(shards)", state: state)
+    case (.write, false), (.hybrid, false):
+      let text = "Fan-out on write: one post in \(name) is pushed to \(shards)"
+      return Caption(text, or: "One post goes to \(shards)", state: state)
+    }
+  }
+}

@@ -1,0 +1,94 @@
+import Diagrams
+import Engine
+import TUI
+import Testing
+
+@testable import App
+@testable import Views
+
+@Suite struct RingAndMapTests {
+  private static let systems = ["hash-placement", "dynamo", "token-ring", "cdn", "social-graph"]
+
+  /// Returns a system's world after some commands, each of which is followed by `pause`.
+  private func world(_ system: String, _ commands: [String], pause: Duration = .seconds(1)) throws
+    -> any World
+  {
+    var play = try Play.free(system)
+    for command in commands {
+      play.enter(command)
+      play.enter("seek +\(pause.inMicroseconds / 1_000)ms")
+    }
+    return play.session.world
+  }
+
+  private func figure<F: Figure>(_ type: F.Type, of world: any World) throws -> F {
+    try #require(world.declaredDiagram()?.figures.first as? F)
+  }
+
+  private func stageMap(of world: any World, _ size: Size) throws -> StageMap {
+    let pane = StagePane(try #require(world.declaredDiagram()), scene: Scene(world), theme: Theme())
+    return pane.backdrop(in: Rect(size)).board.map
+  }
+
+  @Test(arguments: systems) func `every node has a place, without defects`(_ system: String) throws {
+    let world = try world(system, ["seek 1s"])
+    for size in [Size(39, 14), Size(80, 11), Size(80, 20), Size(85, 30), Size(200, 55)] {
+      let map = try stageMap(of: world, size)
+      #expect(map.defects == [], "\(size)")
+      #expect(world.roster.ids.allSatisfy { map.places[$0] != nil }, "\(size)")
+    }
+    for width in [0, 1, 3, 7, 20] {
+      for height in [0, 1, 2, 5] { _ = try stageMap(of: world, Size(width, height)) }
+    }
+  }
+
+  @Test func `modulo placement isn't drawn as a ring`() throws {
+    let world = try world("hash-placement", ["set placement mod", "op admin join E"])
+    let nodes = (0..<5).map(NodeID.init)
+    #expect(try figure(RingFigure.self, of: world).placement == .modulo(nodes, previous: nodes.dropLast()))
+    for size in [Size(39, 14), Size(80, 11), Size(200, 55)] {
+      #expect(try stageMap(of: world, size).defects == [])
+    }
+  }
+
+  @Test func `the keys that move are those on the new server's arcs`() throws {
+    let world = try world("hash-placement", ["set virtual_nodes 200", "op admin join E"], pause: .seconds(5))
+    let ring = try figure(RingFigure.self, of: world)
+    guard case .hashed(let tokens, _) = ring.placement else { throw CancellationError() }
+    #expect(tokens.count == 1_000)
+    for key in ring.keys {
+      let owner = (tokens.first { $0.position >= key.position } ?? tokens[0]).node
+      #expect((key.status == .moved) == (owner == NodeID(4)))
+    }
+  }
+
+  @Test func `a partitioned server sees the ring that it knows`() throws {
+    let world = try world("hash-placement", ["isolate B", "op admin join E"])
+    let ring = try figure(RingFigure.self, of: world)
+    let view = ring.seen(by: NodeID(1))
+    #expect(ring.placement.nodes.count == 5 && view.placement.nodes.count == 4)
+    #expect(view.keys.isEmpty && view.members.filter { $0.share != nil }.map(\.card.node) == [NodeID(1)])
+  }
+
+  @Test func `a hint is a handoff from the fallback node to the home node`() throws {
+    let world = try world("dynamo", ["partition A B mia | C D E tom", "op mia add cart book"])
+    let handoffs = try figure(RingFigure.self, of: world).handoffs
+    #expect(handoffs.map { Direction($0.from, $0.to) } == [Direction(NodeID(1), NodeID(2))])
+    #expect(try !stageMap(of: world, Size(80, 20)).wallCells.isEmpty)
+  }
+
+  @Test func `the land is where the continents are`() {
+    func isLand(_ latitude: Double, _ longitude: Double) -> Bool {
+      Land.stretches(at: latitude).contains { $0.contains(longitude) }
+    }
+    #expect(isLand(40, -100) && isLand(-10, -55) && isLand(50, 10) && isLand(10, 20) && isLand(-25, 135))
+    #expect(!isLand(30, -40) && !isLand(0, -150) && !isLand(-20, 80))
+  }
+
+  @Test func `sharding by town shrinks the fan-out on the map`() throws {
+    let counts = try ["hash", "town"].map {
+      try figure(MapFigure.self, of: world("social-graph", ["set placement \($0)"])).links.count
+    }
+    #expect(counts[0] >= 5 && counts[1] <= 2)
+  }
+}
