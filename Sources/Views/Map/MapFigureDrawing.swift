@@ -35,10 +35,7 @@ private struct MapView {
     }
     let drawn = figure.links.compactMap { link in bow(from: link.from, to: link.to).map { (link, $0) } }
     for (link, bow) in drawn { bow.draw(on: &board, style: board.theme.style(link.state)) }
-    let linkCells = Set(drawn.flatMap { $1.cells })
-    for (site, marker) in zip(figure.sites, markers) {
-      drawLabel(of: site, near: marker, avoiding: linkCells, on: &board)
-    }
+    drawSites(avoiding: Set(drawn.flatMap { $1.cells }), on: &board)
     route(on: &board)
     board.wallOffSides(in: area)
     for (link, bow) in drawn { drawRoundTrip(of: link, along: bow.cells, on: &board) }
@@ -81,59 +78,81 @@ private struct MapView {
 
   // MARK: Sites
 
-  /// How many of a card's lines go below its name. With none, the first line goes beside the name.
-  private var lineCount: Int {
-    let room = area.width < 60 ? 0 : area.height * 4 / (5 * max(4, figure.sites.count))
-    return min(area.height < 16 && figure.sites.count > 4 ? 0 : room, 4)
+  /// Whether there's room for only one line per site, which goes beside its name if it can.
+  private var isCrowded: Bool { figure.sites.count > 4 || area.width < 60 }
+
+  /// Draws every name before any details, so that each name gets a place right next to its marker.
+  private func drawSites(avoiding linkCells: Set<Point>, on board: inout Board) {
+    let views = figure.sites.map { CardView($0.card, title: area.width < 60 ? nil : $0.title, on: board) }
+    var chips: [Rect] = []
+    for (view, marker) in zip(views, markers) {
+      let size = Size(view.chipWidth, 1)
+      let spot =
+        bestSpot(size, among: nameCorners(width: size.width, at: marker), avoiding: linkCells, on: board)
+        ?? board.freeArea(size, near: marker, in: area)
+      chips.append(view.drawChip(on: &board, at: spot.map { Point($0.x, $0.y) } ?? marker))
+    }
+    for (index, view) in views.enumerated() {
+      drawDetails(view.rows, of: chips[index], marker: markers[index], on: &board)
+    }
   }
 
-  private func drawLabel(
-    of site: MapFigure.Site, near marker: Point, avoiding linkCells: Set<Point>, on board: inout Board
-  ) {
-    let view = CardView(site.card, title: area.width < 60 ? nil : site.title, on: board)
-    let isInline = lineCount == 0
-    var rows = view.rows.prefix(max(1, lineCount)).map {
-      spans(of: $0, isCompact: isInline, theme: board.theme)
+  /// Returns where a name could start, best first.
+  private func nameCorners(width: Int, at marker: Point) -> [Point] {
+    let east = Point(marker.x + 1, marker.y)
+    let west = Point(marker.x - width, marker.y)
+    let isEastern = marker.x * markers.count >= markers.reduce(0) { $0 + $1.x }
+    let beside = isEastern ? [east, west] : [west, east]
+    let below = [marker.x - width / 2, west.x + 1, marker.x].map { Point($0, marker.y + 1) }
+    let above = [Point(marker.x - width / 2, marker.y - 1)]
+    let hasRoomBelow = marker.y + 4 <= area.maxY
+    return isCrowded || !hasRoomBelow ? beside + below + above : below + beside + above
+  }
+
+  /// Returns the first free area that covers the least of the links and touches the fewest markers.
+  private func bestSpot(
+    _ size: Size, among corners: [Point], avoiding linkCells: Set<Point>, on board: borrowing Board
+  ) -> Rect? {
+    let spots = corners.map { Rect(x: $0.x, y: $0.y, width: size.width, height: size.height) }
+      .filter { $0.intersection(area) == $0 && board.isFree($0) }
+    let costs = spots.map { spot in
+      let surroundings = Rect(x: spot.x - 1, y: spot.y, width: spot.width + 2, height: spot.height)
+      let crossings = linkCells.count(where: spot.contains)
+      // Beside a name, the only marker should be its own.
+      return (isCrowded ? crossings / 5 : crossings) + 4
+        * max(0, markers.count(where: surroundings.contains) - 1)
     }
-    if area.width < 60, figure.sites.count > 4 { rows = [] }
-    // A minimum width keeps a label from hopping around as its numbers change.
-    let textWidth = max(rows.map(\.columns).max() ?? 0, area.width < 60 ? 0 : isInline ? 12 : 18)
-    let size =
-      isInline ? Size(view.chipWidth + textWidth, 1) : Size(max(view.chipWidth, textWidth), 1 + rows.count)
-    guard let spot = spot(size, near: marker, avoiding: linkCells, on: board) else {
-      let chip = board.freeArea(Size(view.chipWidth, 1), near: marker, in: area)
-      view.drawChip(on: &board, at: chip.map { Point($0.x, $0.y) } ?? marker)
+    return costs.min().flatMap(costs.firstIndex).map { spots[$0] }
+  }
+
+  /// Writes as many of a card's lines as fit next to its name.
+  private func drawDetails(_ lines: [Card.Line], of chip: Rect, marker: Point, on board: inout Board) {
+    let theme = board.theme
+    let maxRows = isCrowded ? 1 : min(4, max(2, area.height / 6))
+    let isWide = area.width >= (isCrowded ? 96 : 60)
+    let shown = lines.prefix(maxRows)
+    let full = shown.map { spans(of: $0, isCompact: !isWide, theme: theme) }
+    let compact = shown.map { spans(of: $0, isCompact: true, theme: theme) }
+    let bare = shown.prefix(1).map { spans(of: Card.Line($0.caption), isCompact: true, theme: theme) }
+    for rows in [full, Array(full.prefix(2)), compact, bare] where !rows.isEmpty {
+      let size = Size(rows.map(\.columns).max() ?? 0, rows.count)
+      let isWest = chip.middle.x < marker.x
+      let columns = (isWest ? [chip.maxX - size.width, chip.x] : [chip.x, chip.maxX - size.width]).map {
+        max(area.x, min($0, area.maxX - size.width))
+      }
+      let beside = [Point(isWest ? chip.x - size.width : chip.maxX, chip.y)]
+      let below = columns.map { Point($0, chip.maxY) }
+      let above = columns.map { Point($0, chip.y - size.height) }
+      let corners = isCrowded ? beside + below + above : below + beside + above
+      guard let spot = bestSpot(size, among: corners, avoiding: [], on: board) else { continue }
+      let isFlushRight = spot.maxX <= chip.maxX && spot.x < chip.x
+      for (index, row) in rows.enumerated() {
+        board.write(
+          row, at: Point(isFlushRight ? spot.maxX - 1 : spot.x, spot.y + index), isFlushRight ? .right : .left
+        )
+      }
       return
     }
-    // The name goes at the end of the label that's closest to the marker.
-    let isLeft = spot.maxX <= marker.x + 1
-    let chipX = isLeft ? spot.maxX - view.chipWidth : spot.x
-    let nameOffset = isInline ? view.chipWidth : 0
-    view.drawChip(on: &board, at: Point(chipX, spot.y))
-    for (index, row) in rows.enumerated() {
-      let x = isLeft ? spot.maxX - 1 - nameOffset : spot.x + nameOffset
-      board.write(row, at: Point(x, isInline ? spot.y : spot.y + 1 + index), isLeft ? .right : .left)
-    }
-  }
-
-  /// Returns a place for a label that touches its marker, on the side away from the other sites if possible.
-  private func spot(
-    _ size: Size, near marker: Point, avoiding linkCells: Set<Point>, on board: borrowing Board
-  )
-    -> Rect?
-  {
-    let east = marker.x + 1
-    let west = marker.x - size.width
-    let isEastern = marker.x * markers.count >= markers.reduce(0) { $0 + $1.x }
-    let sides = isEastern ? [east, west] : [west, east]
-    let corners =
-      [0, 1, 1 - size.height, -size.height].flatMap { dy in sides.map { Point($0, marker.y + dy) } }
-      + [Point(marker.x - 2, marker.y + 1), Point(west + 3, marker.y + 1)]
-    let free = corners.map { Rect(x: $0.x, y: $0.y, width: size.width, height: size.height) }
-      .filter { $0.intersection(area) == $0 && board.isFree($0) }
-    let crossings = free.map { spot in linkCells.count(where: spot.contains) }
-    let best = crossings.min().flatMap(crossings.firstIndex)
-    return best.map { free[$0] } ?? board.freeArea(size, near: marker, in: area)
   }
 
   /// Returns a line with a blank at each end, which sets it off from the land.

@@ -15,30 +15,30 @@ import Testing
   {
     var play = try Play.free(system)
     for command in commands {
-      play.enter(command)
-      play.enter("seek +\(pause.inMicroseconds / 1_000)ms")
+      _ = play.run(line: command)
+      _ = play.run(line: "seek +\(pause.inMicroseconds / 1_000)ms")
     }
-    return play.session.world
+    return play.world
   }
 
   private func figure<F: Figure>(_ type: F.Type, of world: any World) throws -> F {
-    try #require(world.declaredDiagram()?.figures.first as? F)
+    try #require(world.diagram().figures.first as? F)
   }
 
-  private func stageMap(of world: any World, _ size: Size) throws -> StageMap {
-    let pane = StagePane(try #require(world.declaredDiagram()), scene: Scene(world), theme: Theme())
+  private func stageMap(of world: any World, _ size: Size) -> StageMap {
+    let pane = StagePane(world.diagram(), scene: Scene(world), theme: Theme())
     return pane.backdrop(in: Rect(size)).board.map
   }
 
   @Test(arguments: systems) func `every node has a place, without defects`(_ system: String) throws {
-    let world = try world(system, ["seek 1s"])
+    let world = try world(system, ["heal"])
     for size in [Size(39, 14), Size(80, 11), Size(80, 20), Size(85, 30), Size(200, 55)] {
-      let map = try stageMap(of: world, size)
+      let map = stageMap(of: world, size)
       #expect(map.defects == [], "\(size)")
       #expect(world.roster.ids.allSatisfy { map.places[$0] != nil }, "\(size)")
     }
     for width in [0, 1, 3, 7, 20] {
-      for height in [0, 1, 2, 5] { _ = try stageMap(of: world, Size(width, height)) }
+      for height in [0, 1, 2, 5] { _ = stageMap(of: world, Size(width, height)) }
     }
   }
 
@@ -47,7 +47,7 @@ import Testing
     let nodes = (0..<5).map(NodeID.init)
     #expect(try figure(RingFigure.self, of: world).placement == .modulo(nodes, previous: nodes.dropLast()))
     for size in [Size(39, 14), Size(80, 11), Size(200, 55)] {
-      #expect(try stageMap(of: world, size).defects == [])
+      #expect(stageMap(of: world, size).defects == [])
     }
   }
 
@@ -74,7 +74,7 @@ import Testing
     let world = try world("dynamo", ["partition A B mia | C D E tom", "op mia add cart book"])
     let handoffs = try figure(RingFigure.self, of: world).handoffs
     #expect(handoffs.map { Direction($0.from, $0.to) } == [Direction(NodeID(1), NodeID(2))])
-    #expect(try !stageMap(of: world, Size(80, 20)).wallCells.isEmpty)
+    #expect(!stageMap(of: world, Size(80, 20)).wallCells.isEmpty)
   }
 
   @Test func `the land is where the continents are`() {

@@ -61,7 +61,6 @@ private struct ShardLoads {
         let state: State = node == hotSpot ? .bad : .normal
         let gauge = Gauge.bar(Double(load) / fullScale, state)
         card.lines = [Card.Line("\(load) ops/s", or: "\(load)/s", state: state, gauge: gauge)]
-        if node == hotSpot { card.lines.append(Card.Line("hot spot", state: .bad)) }
       }
       return MapFigure.Site(card, at: MapFigure.Coordinate(of: node, in: run.roster))
     }

@@ -61,11 +61,11 @@ private struct Delivery {
       "\(ratio)", unit: "%", "cache hit ratio", detail: ratios.isEmpty ? "no viewers yet" : "recent viewers",
       state: ratios.isEmpty ? .normal : Self.state(ofHitRatio: ratio))
     if case .time(let wait)? = run.global("worst_wait"), wait > .zero {
-      return [hits, Headline(wait, "longest wait for an episode", state: Self.state(ofWait: wait))]
+      return [hits, Headline(wait, "longest episode wait", state: Self.state(ofWait: wait))]
     }
     guard let slowest = edges.compactMap({ number("wait", of: $0) }).max() else { return [hits] }
     let wait = Duration.microseconds(slowest)
-    return [hits, Headline(wait, "median wait in the slowest city", state: Self.state(ofWait: wait))]
+    return [hits, Headline(wait, "wait in the worst city", state: Self.state(ofWait: wait))]
   }
 
   private static func state(ofHitRatio percent: Int) -> State {
@@ -80,8 +80,10 @@ private struct Delivery {
     let sites = run.roster.ids.map { node in
       let name = run.roster.name(node)
       let isEdge = edges.contains(node)
-      var lines = topics.compactMap { line($0, of: node) }
-      if isEdge, lines.count < 2 { lines.append(Card.Line("cache is empty", or: "empty", state: .muted)) }
+      let isUnused = isEdge && number("hit_ratio", of: node) == nil
+      let lines =
+        isUnused
+        ? [Card.Line("no viewers yet", or: "idle", state: .muted)] : topics.compactMap { line($0, of: node) }
       return MapFigure.Site(
         Card(node, lines, state: .strong), at: MapFigure.Coordinate(of: node, in: run.roster),
         title: isEdge ? "\(name) edge" : node == origin ? "\(name) server" : nil)
