@@ -102,7 +102,10 @@ private struct MapView {
     let east = Point(marker.x + 1, marker.y)
     let west = Point(marker.x - width, marker.y)
     let isEastern = marker.x * markers.count >= markers.reduce(0) { $0 + $1.x }
-    let beside = isEastern ? [east, west] : [west, east]
+    let hasEasternNeighbor = markers.contains {
+      $0.y == marker.y && (1...width + 18).contains($0.x - marker.x)
+    }
+    let beside = isEastern && !hasEasternNeighbor ? [east, west] : [west, east]
     let below = [marker.x - width / 2, west.x + 1, marker.x].map { Point($0, marker.y + 1) }
     let above = [Point(marker.x - width / 2, marker.y - 1)]
     let hasRoomBelow = marker.y + 4 <= area.maxY
@@ -117,9 +120,9 @@ private struct MapView {
       .filter { $0.intersection(area) == $0 && board.isFree($0) }
     let costs = spots.map { spot in
       let surroundings = Rect(x: spot.x - 1, y: spot.y, width: spot.width + 2, height: spot.height)
-      let crossings = linkCells.count(where: spot.contains)
+      let crossings = isCrowded ? 0 : linkCells.count(where: spot.contains)
       // Beside a name, the only marker should be its own.
-      return (isCrowded ? crossings / 5 : crossings) + 4
+      return crossings + 4
         * max(0, markers.count(where: surroundings.contains) - 1)
     }
     return costs.min().flatMap(costs.firstIndex).map { spots[$0] }

@@ -15,7 +15,7 @@ struct BucketsView {
 
   func draw(on board: inout Board, in rect: Rect) {
     let roster = board.scene.roster
-    let servers = figure.members.filter { !roster.isClient($0.card.node) }
+    let servers = membersWithBuckets(in: rect.width, roster: roster)
     let height = min(rect.height, 22)
     let width = min(rect.width, max(110, 4 * servers.count))
     let area = Rect(
@@ -35,8 +35,8 @@ struct BucketsView {
       drawBucket(of: server, scale: scale, on: &board, in: bucket)
     }
     var x = footer.x
-    for client in figure.members where roster.isClient(client.card.node) {
-      x = CardView(client.card, on: board).drawChip(on: &board, at: Point(x, footer.y)).maxX + 1
+    for member in figure.members where !servers.contains(member) {
+      x = CardView(member.card, on: board).drawChip(on: &board, at: Point(x, footer.y)).maxX
     }
     let legend = Status.legend(of: figure.keys.map(\.status), scale: scale, theme: board.theme)
     if pitch >= 6, legend.columns <= footer.maxX - x {
@@ -44,6 +44,15 @@ struct BucketsView {
     }
     route(on: &board, along: buckets.maxY - 1)
     board.wallOffSides(in: buckets)
+  }
+
+  /// Returns the servers, leaving out idle ones if they'd squeeze the others and their names fit in one row.
+  private func membersWithBuckets(in width: Int, roster: Roster) -> [RingFigure.Member] {
+    let servers = figure.members.filter { !roster.isClient($0.card.node) }
+    let active = servers.filter { $0.share != nil || nodes.contains($0.card.node) }
+    let others = figure.members.filter { !active.contains($0) }
+    let namesWidth = others.reduce(0) { $0 + roster.name($1.card.node).columns + 2 }
+    return 8 * servers.count > width && namesWidth <= width && !active.isEmpty ? active : servers
   }
 
   /// Draws the owners of the hashes 0, 1, 2 and so on, and lights up those that the last change affected.

@@ -104,7 +104,9 @@ private struct Rebalancing {
   }
 
   private func placement(knownTo server: HashPlacement.Server) -> RingFigure.Placement {
-    server.keyMap.ring?.placement(labeling: server.nodes, from: 0.06)
+    // Leaving gaps for a few nonmembers keeps the names in place when one of them joins.
+    let order = server.nodes.count <= 8 ? server.nodes : server.keyMap.servers
+    return server.keyMap.ring?.placement(labeling: order, from: 0.06)
       ?? .modulo(server.keyMap.servers, previous: server.previousMembers)
   }
 

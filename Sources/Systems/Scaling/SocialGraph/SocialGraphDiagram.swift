@@ -52,7 +52,7 @@ private struct ShardLoads {
   }
 
   var figure: MapFigure {
-    let fullScale = Double(max(run.system.readsPerSecond * 3 / 2, loads.max() ?? 1))
+    let fullScale = Double(max(30, run.system.readsPerSecond * 3 / 2, loads.max() ?? 1))
     let hotSpot = hotSpot
     let sites = run.roster.ids.map { node in
       var card = Card(node, state: node == hotSpot ? .bad : .strong)
