@@ -168,6 +168,20 @@ extension LeaseLock {
       /// The highest token that storage had seen before this write.
       let highestToken: Int
       let isApplied: Bool
+      /// When it arrived, by storage's monotonic clock.
+      let time: Instant
+      /// The lines that it erased from the file.
+      let lostLines: [Line]
+    }
+
+    /// A lease as the lock service or its holder sees it, timed by that node's monotonic clock.
+    struct Tenure: Sendable {
+      let worker: NodeID
+      let token: Int
+      let start: Instant
+      let expiry: Instant
+      /// When the node stopped treating the lease as held, or nil if it still does.
+      var end: Instant?
     }
 
     /// The persistent state of the lock service and the storage server. Workers persist nothing.
@@ -211,15 +225,19 @@ extension LeaseLock {
     private(set) var disk: Disk
     /// A worker's queue. The first job is the one in progress.
     fileprivate private(set) var jobs: [Job] = []
-    private var step = Step.idle
+    private(set) var step = Step.idle
     /// The token of the lease that the worker is using.
-    fileprivate private(set) var token = 0
+    private(set) var token = 0
     /// The highest token that the worker has been granted. This exceeds `token` if the worker retried its
     /// request and the lock service granted both attempts.
     private var highestGrantedToken = 0
     /// When the worker's lease expires, according to its own clock.
     private var leaseExpiry = Instant.zero
-    private var localCopy: [Line] = []
+    private(set) var localCopy: [Line] = []
+    /// The last few leases that this node has granted or held, oldest first, for the diagram.
+    private(set) var tenures: [Tenure] = []
+    /// On storage, how many lines have been erased by overwrites.
+    private(set) var lostLineCount = 0
 
     init(id: NodeID, nodes: [NodeID], settings: LeaseLock, disk: Disk) {
       lock = nodes[min(1, nodes.count - 1)]
@@ -237,7 +255,7 @@ extension LeaseLock {
     }
 
     /// Whether this worker believes that it holds the lock.
-    fileprivate var holdsLock: Bool { [.reading, .editing, .saving, .writing].contains(step) }
+    var holdsLock: Bool { [.reading, .editing, .saving, .writing].contains(step) }
 
     static let fields: [NodeField<Participant>] = [
       NodeField(
@@ -276,9 +294,22 @@ extension LeaseLock {
       .list((role == .storage ? disk.lines : localCopy).map { .text($0.text) })
     }
 
+    mutating func inheritStatistics(from previous: Participant) { lostLineCount = previous.lostLineCount }
+
+    private mutating func beginTenure(of worker: NodeID, token: Int, at now: Instant, until expiry: Instant) {
+      endTenure(at: now)
+      tenures = tenures.suffix(31) + [Tenure(worker: worker, token: token, start: now, expiry: expiry)]
+    }
+
+    private mutating func endTenure(at now: Instant) {
+      if let last = tenures.indices.last, tenures[last].end == nil { tenures[last].end = now }
+    }
+
     mutating func start(_ io: inout Effects<Self>) {
       // There's no telling how much is left of a lease granted before the crash, so wait out a full one.
-      if disk.holder != nil { io.setTimer(.lease, after: settings.lease) }
+      guard let holder = disk.holder else { return }
+      io.setTimer(.lease, after: settings.lease)
+      beginTenure(of: holder, token: disk.token, at: io.monotonic, until: io.monotonic + settings.lease)
     }
 
     mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
@@ -299,6 +330,7 @@ extension LeaseLock {
       case .release(let token):
         guard token == disk.token, disk.holder == sender else { return }
         disk.holder = nil
+        endTenure(at: io.monotonic)
         io.cancel(.lease)
       case .fetch(let token):
         guard admit(token: token, isWrite: false) else {
@@ -323,6 +355,7 @@ extension LeaseLock {
       switch (timer, step) {
       case (.lease, _):
         disk.holder = nil
+        endTenure(at: io.monotonic)
         io.note("frees the lock: lease \(disk.token) has expired")
       case (.edit, .editing), (.retry, .writing): checkLease(&io)
       case (.save, .saving):
@@ -342,6 +375,7 @@ extension LeaseLock {
 extension LeaseLock.Participant {
   private mutating func requestLock(_ io: inout Effects<Self>) {
     step = .acquiring
+    endTenure(at: io.monotonic)
     localCopy = []
     io.send(.acquire(at: io.monotonic), to: lock)
     io.setTimer(.retry, after: settings.retry)
@@ -354,6 +388,7 @@ extension LeaseLock.Participant {
     case .acquiring:
       self.token = token
       leaseExpiry = requestTime + settings.lease  // measured from the request (Gray & Cheriton)
+      beginTenure(of: io.id, token: token, at: io.monotonic, until: leaseExpiry)
       fetchFile(&io)
     default: break
     }
@@ -397,6 +432,7 @@ extension LeaseLock.Participant {
     io.send(.release(token: highestGrantedToken), to: lock)
     io.cancel(.retry)
     step = .idle
+    endTenure(at: io.monotonic)
     localCopy = []
     if !jobs.isEmpty { requestLock(&io) }
   }
@@ -411,6 +447,7 @@ extension LeaseLock.Participant {
     guard disk.holder == nil || disk.holder == worker else { return }
     disk.token += 1
     disk.holder = worker
+    beginTenure(of: worker, token: disk.token, at: io.monotonic, until: io.monotonic + settings.lease)
     io.note("grants the lock to \(worker) with token \(disk.token)")
     io.send(.grant(token: disk.token, at: requestTime), to: worker)
     io.setTimer(.lease, after: settings.lease)
@@ -434,16 +471,18 @@ extension LeaseLock.Participant {
   ) {
     let highestToken = disk.token
     let isAccepted = admit(token: token, isWrite: true)
+    let lostLines = isAccepted ? disk.lines.filter { !lines.contains($0) } : []
+    lostLineCount += lostLines.count
     disk.writes.append(
-      Write(worker: worker, token: token, highestToken: highestToken, isApplied: isAccepted))
+      Write(worker: worker, token: token, highestToken: highestToken, isApplied: isAccepted, time: io.monotonic, lostLines: lostLines))
     guard isAccepted else {
       io.note("rejects the write with token \(token): it has already seen token \(highestToken)")
       io.send(.stale(token: token), to: worker)
       return
     }
-    let lostLines = disk.lines.filter { !lines.contains($0) }.map(\.text).joined(separator: ", ")
     disk.lines = lines
-    if !lostLines.isEmpty { io.note("is overwritten by \(worker) and loses \(lostLines)") }
+    let lostText = lostLines.map(\.text).joined(separator: ", ")
+    if !lostText.isEmpty { io.note("is overwritten by \(worker) and loses \(lostText)") }
     io.send(.written(token: token), to: worker)
   }
 }

@@ -128,14 +128,16 @@ struct CristianNTP: System {
     let server: NodeID?
     fileprivate(set) var settings: CristianNTP
     /// When the outstanding request was sent, or nil if there isn't one.
-    private var requestTime: Instant?
+    private(set) var requestTime: Instant?
+    /// The most recent sample, whether or not it was used.
+    private(set) var lastSample: Sample?
     /// The clock filter: the most recent samples, oldest first.
     private var clockFilter: [FilterEntry] = []
     /// The sample that was used most recently.
-    fileprivate private(set) var currentSample: Sample?
+    private(set) var currentSample: Sample?
     /// How far ahead the server's clock was estimated to be when `currentSample` was used.
-    private var offset = Duration.zero
-    fileprivate private(set) var unansweredCount = 0
+    private(set) var offset = Duration.zero
+    private(set) var unansweredCount = 0
     private var leases: [Lease] = []
 
     init(server: NodeID?, settings: CristianNTP) {
@@ -219,6 +221,7 @@ struct CristianNTP: System {
     }
 
     private mutating func addSample(_ sample: Sample, _ io: inout Effects<Self>) {
+      lastSample = sample
       // A negative delay means that a clock was stepped during the exchange.
       guard sample.delay >= .zero else {
         io.note("discards a sample with a negative delay")

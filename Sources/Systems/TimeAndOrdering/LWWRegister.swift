@@ -99,6 +99,15 @@ struct LWWRegister: System {
     fileprivate var acceptedCalls: Set<Int> = []
   }
 
+  /// A write that a replica accepted, for the diagram.
+  struct AcceptedWrite: Sendable {
+    let version: Version
+    /// When the replica accepted it, by its monotonic clock.
+    let time: Instant
+    /// The earlier write that it lost to, if any.
+    fileprivate(set) var winner: Version?
+  }
+
   /// One replica, which holds a register for each key.
   struct Register: Node {
     typealias Request = KeyValueRequest
@@ -119,6 +128,10 @@ struct LWWRegister: System {
     private var unacknowledged: [[Version]]
     /// How many writes were accepted but immediately lost to a value this replica already had.
     fileprivate private(set) var discardedWriteCount = 0
+    /// The last few writes that this replica accepted, oldest first.
+    private(set) var recentWrites: [AcceptedWrite] = []
+    /// How many of the writes that it accepted have lost to an earlier write, immediately or later on.
+    private(set) var lostWriteCount = 0
 
     init(id: NodeID, peers: [NodeID], settings: LWWRegister, disk: Disk) {
       self.id = id
@@ -126,6 +139,11 @@ struct LWWRegister: System {
       self.settings = settings
       self.disk = disk
       unacknowledged = peers.map { _ in disk.versions }
+    }
+
+    mutating func inheritStatistics(from previous: Register) {
+      recentWrites = previous.recentWrites
+      lostWriteCount = previous.lostWriteCount
     }
 
     private func version(of key: String) -> Version? { disk.versions.first { $0.key == key } }
@@ -178,8 +196,10 @@ struct LWWRegister: System {
     mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
       switch message {
       case .replicate(let version):
-        let isTie = version.stamp == self.version(of: version.key)?.stamp
+        let current = self.version(of: version.key)
+        let isTie = version.stamp == current?.stamp
         if disk.versions.merge(version) {
+          if let current, current.node == id { recordDefeat(of: current, by: version) }
           io.note("applies \(version): \(isTie ? "it wins the tiebreak" : "its timestamp is higher")")
         }
         io.send(.ack(version), to: sender)
@@ -191,7 +211,9 @@ struct LWWRegister: System {
 
     private mutating func write(_ version: Version, _ io: inout Effects<Self>) {
       let current = self.version(of: version.key)
+      recentWrites = recentWrites.suffix(5) + [AcceptedWrite(version: version, time: io.monotonic)]
       guard current == version || disk.versions.merge(version) else {
+        if let current { recordDefeat(of: version, by: current) }
         discardedWriteCount += 1
         let comparison =
           current.map { "\(settings.format($0.stamp)) > \(settings.format(version.stamp))" } ?? ""
@@ -203,6 +225,13 @@ struct LWWRegister: System {
         io.send(.replicate(version), to: peers[peerIndex])
       }
       io.setTimer(.retry, after: settings.retryInterval)
+    }
+
+    /// Counts one of this replica's writes as lost, unless the winner really was written later.
+    private mutating func recordDefeat(of loser: Version, by winner: Version) {
+      guard winner.callNumber < loser.callNumber else { return }
+      lostWriteCount += 1
+      if let index = recentWrites.lastIndex(where: { $0.version == loser }) { recentWrites[index].winner = winner }
     }
 
     /// Resends unacknowledged versions, in case a message or its ack was lost.
@@ -217,7 +246,7 @@ struct LWWRegister: System {
   }
 
   /// Formats a timestamp, such as `2.201s` or `v2`.
-  fileprivate func format(_ stamp: Int64) -> String {
+  func format(_ stamp: Int64) -> String {
     if timestampKind == .version { return "v\(stamp)" }
     let thousandths = String(abs(stamp) / 1_000 % 1_000 + 1_000).dropFirst()
     return "\(stamp < 0 ? "-" : "")\(abs(stamp) / 1_000_000).\(thousandths)s"

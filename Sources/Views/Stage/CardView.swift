@@ -201,7 +201,8 @@ struct CardView {
 
   private func style(_ state: State) -> Style { isDimmed ? theme.style(.faint) : theme.style(state) }
 
-  private var lines: [Card.Line] {
+  /// The lines to show, which depend on the node's condition and on whose view this is.
+  var lines: [Card.Line] {
     if options.hides(card.node) { return lastHeardLines }
     guard let node, node.condition == .down else { return card.lines }
     // A crashed node has lost its memory, so its last state would be misleading.

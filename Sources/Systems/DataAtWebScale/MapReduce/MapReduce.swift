@@ -128,12 +128,12 @@ struct MapReduce: System {
 }
 
 extension Simulation<MapReduce> {
-  fileprivate var index: MapReduce.Index? {
+  var index: MapReduce.Index? {
     latestProcess(at: NodeID(setup.roster.nodes.count - 1))?.disk.index
   }
 
   /// Every worker's task attempts, ordered by start time.
-  fileprivate var taskAttempts: [(worker: NodeID, attempt: MapReduce.Attempt)] {
+  var taskAttempts: [(worker: NodeID, attempt: MapReduce.Attempt)] {
     let allAttempts = setup.roster.nodes.indices.map(NodeID.init).flatMap { id in
       var attempts = latestProcess(at: id)?.attempts ?? []
       if condition(of: id) == .down { attempts = attempts.map(\.afterCrash) }
@@ -167,7 +167,7 @@ extension MapReduce {
     struct Disk: Sendable, Inspectable {
       fileprivate(set) var index = Index()
       /// On the master, the completed reduce tasks.
-      fileprivate var completedReduceTasks: [TaskID] = []
+      fileprivate(set) var completedReduceTasks: [TaskID] = []
       /// Whether this node has started before, which lets the master recognize a restart.
       fileprivate var hasStarted = false
 
@@ -187,22 +187,22 @@ extension MapReduce {
     var settings: MapReduce
     private(set) var disk: Disk
     /// The scheduler. Only the master uses it.
-    private var master: Master
+    private(set) var master: Master
     /// When the master may start assigning tasks.
     private var schedulingStart = Instant.zero
 
     // Worker state.
     private var task: TaskID?
-    private var stage = Stage.idle
+    private(set) var stage = Stage.idle
     private var completedSteps = 0
     /// The input that the current reduce task has fetched so far, by map task.
     private var reduceInputs: [TaskID: [WordCount]] = [:]
     /// The output of each map task completed here, indexed by partition.
-    private var mapOutputs: [TaskID: [[WordCount]]] = [:]
+    private(set) var mapOutputs: [TaskID: [[WordCount]]] = [:]
     private var completedTasks: [TaskID] = []
     private var lastTaskDuration: Duration?
     private var lastReportTime = Instant.zero
-    /// Every task attempt, for the Gantt chart.
+    /// Every task attempt, for the diagram and the `tasks` table.
     private(set) var attempts: [Attempt] = []
 
     init(id: NodeID, nodes: [NodeID], settings: MapReduce, disk: Disk) {

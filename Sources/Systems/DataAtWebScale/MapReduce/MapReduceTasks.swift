@@ -17,9 +17,12 @@ extension MapReduce {
     /// The word counts for a map task's pages. They never change, so they're computed only once.
     var counts: [WordCount] { Self.countsByMapTask[index] }
 
-    private static let countsByMapTask = maps.map { task in
-      let pages = CoursePages.all.enumerated().filter { $0.offset % maps.count == task.index }
-      return WordCount.counts(in: pages.map(\.element.text).joined(separator: " "))
+    private static let countsByMapTask = maps.map { WordCount.counts(in: $0.input) }
+
+    /// The text of a map task's pages.
+    var input: String {
+      let pages = CoursePages.all.enumerated().filter { $0.offset % Self.mapCount == index }
+      return pages.map(\.element.text).joined(separator: " ")
     }
   }
 
@@ -108,6 +111,14 @@ extension MapReduce {
     private var shortestTaskDuration: Duration?
 
     init(workerCount count: Int) { workers = Array(repeating: Worker(), count: count) }
+
+    /// How many workers the master considers alive.
+    var liveWorkerCount: Int { workers.count { $0.lastHeard != nil } }
+
+    /// How many map tasks the master knows to be complete.
+    var completedMapCount: Int {
+      TaskID.maps.count { task in workers.contains { $0.report.completedTasks.contains(task) } }
+    }
 
     mutating func record(_ report: Report, from worker: NodeID, at now: Instant) {
       let previous = workers[worker.index]
@@ -210,11 +221,17 @@ extension MapReduce {
     private(set) var isCorrect = false
 
     /// The correct result, computed sequentially.
-    private static let referenceCounts = WordCount.counts(
+    static let referenceCounts = WordCount.counts(
       in: CoursePages.all.map(\.text).joined(separator: " "))
     static let expectedTotal = referenceCounts.reduce(0) { $0 + $1.count }
 
     var wordCounts: [WordCount] { WordCount.sum(partitions.flatMap { $0 ?? [] }) }
+
+    /// Returns the total for one word, or nil if no reduce task has reported it.
+    func count(of word: String) -> Int? {
+      let counts = partitions.flatMap { $0 ?? [] }.filter { $0.word == word }.map(\.count)
+      return counts.isEmpty ? nil : counts.reduce(0, +)
+    }
 
     mutating func commit(_ counts: [WordCount], as partition: Int, _ mode: OutputMode, at now: Instant) {
       partitions[partition] = mode == .append ? (partitions[partition] ?? []) + counts : counts

@@ -241,10 +241,10 @@ extension HeartbeatFD {
     fileprivate(set) var settings: HeartbeatFD
     private(set) var disk: Disk
     /// On the monitor, the state of each node that it watches.
-    fileprivate private(set) var watches: [Watch] = []
+    private(set) var watches: [Watch] = []
     private var heartbeatsSent = 0
     /// Whether a heartbeat is due but is being held back, to simulate a busy node.
-    private var isBusy = false
+    private(set) var isBusy = false
     /// The monitor's clock reading at its last event.
     private var lastEventTime = Instant.zero
 

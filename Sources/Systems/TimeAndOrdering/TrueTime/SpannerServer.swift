@@ -8,6 +8,8 @@ extension TrueTime {
     let stamp: Instant
     let epsilon: Duration
     let commitWait: Duration
+    /// When the shard committed it, by the shard's monotonic clock.
+    let committedAt: Instant
   }
 
   /// Two transactions whose timestamps contradict their real-time order.
@@ -44,7 +46,8 @@ extension TrueTime {
 
     fileprivate(set) var pending: [PendingTransaction] = []
     fileprivate(set) var violations: [OrderViolation] = []
-    fileprivate(set) var returned: [(number: Int, stamp: Instant)] = []
+    /// The acknowledged transactions. `at` is when each one returned, by the app's monotonic clock.
+    fileprivate(set) var returned: [(number: Int, stamp: Instant, at: Instant)] = []
     fileprivate var calls: [Call] = []
     fileprivate var startedCount = 0
     fileprivate var highestReturned: (number: Int, stamp: Instant)?
@@ -246,7 +249,7 @@ extension TrueTime.SpannerServer {
   private mutating func finishTransaction(_ number: Int, _ stamp: Instant, _ io: inout Effects<Self>) {
     guard let index = disk.history.pending.firstIndex(where: { $0.number == number }) else { return }
     let transaction = disk.history.pending.remove(at: index)
-    disk.history.returned.append((number, stamp))
+    disk.history.returned.append((number, stamp, io.monotonic))
     if let predecessor = transaction.predecessor, stamp <= predecessor.stamp {
       disk.history.violations.append(
         TrueTime.OrderViolation(
@@ -272,7 +275,7 @@ extension TrueTime.SpannerServer {
 
 extension TrueTime.SpannerServer {
   /// Returns ε, the clock's maximum error, which grows with the time since the last sync.
-  private func epsilon(at clock: Instant) -> Duration {
+  func epsilon(at clock: Instant) -> Duration {
     let age = max((clock - lastSync).inMicroseconds, 0)
     return settings.epsilon + .microseconds(age * Int64(settings.drift) / 1_000_000)
   }
@@ -339,7 +342,7 @@ extension TrueTime.SpannerServer {
     disk.log.append(
       TrueTime.CommitRecord(
         number: job.number, key: job.key, stamp: stamp, epsilon: job.epsilon,
-        commitWait: io.clock - job.stampedAt))
+        commitWait: io.clock - job.stampedAt, committedAt: io.monotonic))
     if settings.usesCommitWait { io.note("commits T\(job.number): its timestamp is definitely in the past") }
     io.send(.done(number: job.number, stamp: stamp), to: job.app)
   }

@@ -1,0 +1,117 @@
+import Diagrams
+import Engine
+
+extension HeartbeatFD: Illustrated {
+  static func diagram(of run: Simulation<HeartbeatFD>, topics: [String]) -> Diagram {
+    let picture = FailureDetectorPicture(run)
+    return Diagram(headlines: picture.headlines, picture.ruler)
+  }
+}
+
+/// The heartbeats that the monitor has received, the timeouts that it's counting down, and its suspicions.
+private struct FailureDetectorPicture {
+  private let run: Simulation<HeartbeatFD>
+  private let monitor: NodeView
+  private let watches: [HeartbeatFD.Peer.Watch]
+  private let verdicts: [HeartbeatFD.Verdict]
+
+  init(_ run: Simulation<HeartbeatFD>) {
+    self.run = run
+    monitor = run.node(NodeID(0))
+    watches = monitor.condition == .down ? [] : run.latestProcess(at: monitor.id)?.watches ?? []
+    verdicts = HeartbeatFD.verdicts(of: run)
+  }
+
+  private var settings: HeartbeatFD { run.system }
+
+  /// Converts a reading of the monitor's clock.
+  private func trueTime(of reading: Instant) -> Instant { reading - monitor.clockError }
+
+  var headlines: [Headline] {
+    let wrong = verdicts.count { $0.downSince == nil }
+    let accuracy = Headline(
+      "\(wrong)", wrong == 1 ? "false positive" : "false positives", state: wrong > 0 ? .bad : .normal)
+    if let verdict = verdicts.last(where: { $0.downSince != nil }), let crash = verdict.downSince {
+      return [accuracy, Headline(trueTime(of: verdict.suspicion.start) - crash, "to detect the last crash")]
+    }
+    var rule =
+      settings.detector == .fixed
+      ? Headline(settings.timeout, "timeout") : Headline("\(settings.threshold)", "is the phi threshold")
+    rule.detail = "heartbeat every \(settings.heartbeatInterval.captionText)"
+    rule.knownTo = monitor.id
+    return [accuracy, rule]
+  }
+
+  var ruler: TimeRuler {
+    let interval = settings.heartbeatInterval
+    let timeout = settings.detector == .fixed ? settings.timeout : interval * 5
+    // Show enough heartbeats for a rhythm, but not so many that they run together.
+    let past = min(interval * 20, max(interval * 9, timeout * 5 / 2))
+    let length = past * 8 / 5
+    let window = TimeRuler.window(endingAt: run.now + length - past, length: length...length)
+    let transits = run.transits(since: window.lowerBound - interval, inLast: 100 * run.roster.count)
+    let lanes = run.roster.nodes.indices.dropFirst().map { lane(of: NodeID($0), transits: transits) }
+    var ruler = TimeRuler(of: run, in: .seconds, window: window, lanes: [monitorLane] + lanes)
+    ruler.legend = [.mark(.beat, "heartbeat", .good), .period(.thin, "timeout", .waiting)]
+    return ruler
+  }
+
+  private var monitorLane: TimeRuler.Lane {
+    let suspects = watches.filter(\.isSuspected).map { run.roster.name($0.node) }
+    let status =
+      suspects.isEmpty
+      ? Card.Line("no suspects")
+      : Card.Line("suspects \(suspects.joined(separator: ", "))", or: "\(suspects.count) suspects", state: .bad)
+    let detector = Card.Line(settings.detector == .fixed ? "fixed timeout" : "phi accrual", state: .muted)
+    var lane = TimeRuler.Lane(Card(monitor.id, [status, detector]))
+    lane.periods = verdicts.suffix(24).map(\.suspicion).map { suspicion in
+      let name = run.roster.name(suspicion.node)
+      let end = suspicion.end.map(trueTime) ?? (monitor.condition == .down ? monitor.since : run.now)
+      return TimeRuler.Period(
+        from: trueTime(of: suspicion.start), to: end, Caption("suspects \(name)"), state: .bad)
+    }
+    return lane
+  }
+
+  private func lane(of id: NodeID, transits: [TimeRuler.Transit]) -> TimeRuler.Lane {
+    let isBusy = run.latestProcess(at: id)?.isBusy == true
+    var lane = TimeRuler.Lane(Card(id, [isBusy ? Card.Line("alive, busy", state: .waiting) : "alive"]))
+    if run.condition(of: id) == .frozen { lane.card.lines = ["alive"] }
+    let own = verdicts.suffix(24).filter { $0.suspicion.node == id }
+    lane.periods = own.map { verdict in
+      TimeRuler.Period(
+        from: trueTime(of: verdict.suspicion.lastHeartbeat), to: trueTime(of: verdict.suspicion.start),
+        Caption("timed out"), texture: .thin, state: .bad, knownTo: monitor.id)
+    }
+    for transit in transits where transit.name.from == id && transit.outcome == .received {
+      lane.marks.append(TimeRuler.Mark(.beat, at: transit.end ?? run.now, state: .good, knownTo: monitor.id))
+    }
+    guard let watch = watches.first(where: { $0.node == id }) else { return lane }
+    if let countdown = countdown(of: watch) { lane.periods.append(countdown) }
+    if watch.isSuspected, let verdict = own.last { lane.remark = remark(on: verdict) }
+    return lane
+  }
+
+  /// Returns the timeout that's running for a node. It's labeled only once a heartbeat is overdue.
+  private func countdown(of watch: HeartbeatFD.Peer.Watch) -> TimeRuler.Period? {
+    guard let timer = monitor.timers.first(where: { $0.detail == run.roster.name(watch.node) }) else { return nil }
+    let silence = run.now - timer.setAt
+    let isOverdue = silence > settings.heartbeatInterval * 5 / 4
+    var label = isOverdue ? Caption("silent for \(silence.captionText)", or: "silent") : nil
+    if settings.detector == .phi {
+      let phi = watch.detector.phi(silence.inMicroseconds, minDeviation: settings.minDeviation.inMicroseconds)
+      label = Caption("phi \(fixedPointText(Int(min(phi, 1_000) * 10), scale: 10))")
+    }
+    return TimeRuler.Period(
+      from: timer.setAt, to: timer.due, label, texture: .thin, state: .waiting, knownTo: monitor.id)
+  }
+
+  private func remark(on verdict: HeartbeatFD.Verdict) -> Caption {
+    guard run.condition(of: verdict.suspicion.node) == .down else {
+      return Caption("false positive: it's alive", or: "false positive", state: .bad)
+    }
+    guard let crash = verdict.downSince else { return Caption("suspected", state: .bad) }
+    let delay = (trueTime(of: verdict.suspicion.start) - crash).captionText
+    return Caption("crash detected in \(delay)", or: "detected in \(delay)", "detected", state: .good)
+  }
+}

@@ -1,0 +1,140 @@
+import Diagrams
+import Engine
+
+extension LeaseLock: Illustrated {
+  static func diagram(of run: Simulation<LeaseLock>, topics: [String]) -> Diagram {
+    let participants = run.roster.ids.compactMap(run.latestProcess)
+    guard participants.count >= 3 else {
+      let window = TimeRuler.window(endingAt: run.now, length: run.system.lease...run.system.lease)
+      return Diagram(TimeRuler(of: run, in: .seconds, window: window, lanes: []))
+    }
+    let picture = LeasePicture(run: run, participants: participants)
+    return Diagram(headlines: picture.headlines, picture.ruler)
+  }
+}
+
+/// The leases as the lock service sees them, above the workers' own beliefs and the writes that reach storage.
+private struct LeasePicture {
+  let run: Simulation<LeaseLock>
+
+  /// Indexed by node. There are at least three.
+  let participants: [LeaseLock.Participant]
+
+  private var lockID: NodeID { NodeID(1) }
+  private var storageID: NodeID { NodeID(participants.count - 1) }
+  private var lock: LeaseLock.Participant { participants[lockID.index] }
+  private var storage: LeaseLock.Participant { participants[storageID.index] }
+  private var workers: [NodeID] { participants.indices.dropLast().map(NodeID.init).filter { $0 != lockID } }
+
+  var headlines: [Headline] {
+    let holders = workers.count { participants[$0.index].holdsLock && run.condition(of: $0) != .down }
+    let lost = storage.lostLineCount
+    return [
+      Headline(
+        "\(holders)", holders == 1 ? "worker thinks it has the lock" : "workers think they have the lock",
+        state: holders > 1 ? .bad : .normal),
+      Headline(
+        "\(lost)", lost == 1 ? "lost update" : "lost updates", detail: "fencing: \(run.system.fencing)",
+        state: lost > 0 ? .bad : .normal, knownTo: storageID),
+    ]
+  }
+
+  var ruler: TimeRuler {
+    let lease = run.system.lease
+    let window = TimeRuler.window(endingAt: run.now + lease * 11 / 10, length: lease * 2...lease * 9 / 2)
+    var ruler = TimeRuler(
+      of: run, in: .seconds, window: window, lanes: [lockLane] + workers.map(lane(ofWorker:)) + [storageLane])
+    let transits = run.transits(since: window.lowerBound, inLast: 250)
+    let writes = transits.filter { $0.name.kind == "write" }
+    let grants = transits.filter { $0.name.kind == "grant" }
+    ruler.arrows = (grants.suffix(3) + writes.suffix(3)).map { TimeRuler.Arrow($0) }
+    ruler.legend = [.period(.solid, "lease"), .mark(.write, "write", .good)]
+    return ruler
+  }
+
+  private var lockLane: TimeRuler.Lane {
+    let holder = lock.disk.holder.map(run.roster.name)
+    let card = Card(
+      lockID,
+      [
+        holder.map { Card.Line("leased to \($0)", or: "held: \($0)") } ?? Card.Line("free", state: .muted),
+        Card.Line(lock.disk.token == 0 ? "" : "last token \(lock.disk.token)", state: .muted),
+      ])
+    var lane = TimeRuler.Lane(card, title: "\(run.roster.name(lockID)) service")
+    let clock = MonotonicClock(of: lockID, in: run)
+    for tenure in lock.tenures {
+      let name = run.roster.name(tenure.worker)
+      let label = Caption("\(name)'s lease", or: name)
+      let end = clock.trueTime(of: tenure.end ?? tenure.expiry)
+      lane.periods.append(
+        TimeRuler.Period(from: clock.trueTime(of: tenure.start), to: end, label, state: .identity(tenure.worker.index)))
+      if let tenureEnd = tenure.end, tenureEnd >= tenure.expiry {
+        lane.marks.append(TimeRuler.Mark(.failure, at: end, Caption("lease expired", or: "expired", state: .waiting), state: .waiting))
+      }
+    }
+    return lane
+  }
+
+  private func lane(ofWorker id: NodeID) -> TimeRuler.Lane {
+    let worker = participants[id.index]
+    let node = run.node(id)
+    let step: Card.Line =
+      switch worker.step {
+      case .idle: Card.Line("idle", state: .muted)
+      case .acquiring: Card.Line("wants the lock", or: "wants lock", state: .waiting)
+      case .reading, .editing, .saving, .writing: Card.Line("holds the lock", or: "holds lock", state: .strong)
+      }
+    let lines = worker.localCopy.isEmpty ? [step, ""] : [contents(worker.localCopy, as: "copy"), step]
+    var lane = TimeRuler.Lane(Card(id, tag: worker.holdsLock ? Caption("token \(worker.token)") : nil, lines))
+    let clock = MonotonicClock(of: id, in: run)
+    lane.periods = worker.tenures.map { tenure in
+      let end = tenure.end.map(clock.trueTime) ?? (node.condition == .down ? node.since : run.now)
+      return TimeRuler.Period(
+        from: clock.trueTime(of: tenure.start), to: end, Caption("token \(tenure.token)"), state: .identity(id.index))
+    }
+    guard worker.holdsLock, node.condition != .down else { return lane }
+    if lock.disk.holder != id {
+      lane.remark = Caption(
+        "thinks it still has the lock", or: "its lease has expired", "expired", state: .bad)
+    } else if worker.step == .saving {
+      lane.remark = Caption("checked its lease, about to write", or: "about to write")
+    }
+    return lane
+  }
+
+  private var storageLane: TimeRuler.Lane {
+    let token = storage.disk.token
+    let fence = Card.Line(
+      token == 0 || run.system.fencing == .off ? "" : "highest token \(token)", or: token == 0 || run.system.fencing == .off ? "" : "saw token \(token)", state: .muted)
+    var lane = TimeRuler.Lane(Card(storageID, [contents(storage.disk.lines, as: "file"), fence]))
+    let clock = MonotonicClock(of: storageID, in: run)
+    let reads = run.lastOperations(4).filter { $0.effect == .read && $0.isAcknowledged }
+    lane.marks = reads.map { TimeRuler.Mark(.reply, at: $0.invoked, "read") }
+    lane.marks += storage.disk.writes.suffix(32).map { write in
+      let label = label(of: write)
+      return TimeRuler.Mark(
+        write.isApplied ? .write : .failure, at: clock.trueTime(of: write.time), label, state: label.state)
+    }
+    return lane
+  }
+
+  private func label(of write: LeaseLock.Participant.Write) -> Caption {
+    let token = "token \(write.token)"
+    if !write.isApplied {
+      return Caption("rejected: \(token) < \(write.highestToken)", or: "rejected", state: .waiting)
+    }
+    guard let lost = write.lostLines.last else {
+      return Caption("write, \(token)", or: token, state: .good)
+    }
+    let kind = write.token < write.highestToken ? "stale write" : "write"
+    return Caption("\(kind) erases \(lost)", or: "erases \(lost)", "lost update", state: .bad)
+  }
+
+  private func contents(_ lines: [LeaseLock.Line], as name: String) -> Card.Line {
+    guard !lines.isEmpty else { return Card.Line("\(name): empty", state: .muted) }
+    let count = "\(lines.count) \(lines.count == 1 ? "line" : "lines")"
+    guard lines.count <= 4 else { return Card.Line("\(name): \(count)", or: count) }
+    let text = lines.map(\.text).joined(separator: ", ")
+    return Card.Line(Caption("\(name): \(text)", or: text, count))
+  }
+}

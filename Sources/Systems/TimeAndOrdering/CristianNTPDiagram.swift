@@ -1,0 +1,173 @@
+import Diagrams
+import Engine
+
+extension CristianNTP: Illustrated {
+  static func diagram(of run: Simulation<CristianNTP>, topics: [String]) -> Diagram {
+    let picture = SynchronizationPicture(run)
+    return Diagram(headlines: picture.headlines, picture.ruler)
+  }
+}
+
+/// Every clock against true time, and the four timestamps of each client's last exchange with the server.
+private struct SynchronizationPicture {
+  private struct Client {
+    let node: NodeView
+    let peer: CristianNTP.Peer
+    let request: TimeRuler.Transit?
+    let response: TimeRuler.Transit?
+
+    /// The last exchange's timestamps, once it's complete.
+    var sample: CristianNTP.Sample? { response?.outcome == .received && peer.requestTime == nil ? peer.lastSample : nil }
+
+    /// How far off the last estimate can be.
+    var bound: Duration? { peer.currentSample.map { $0.delay / 2 } }
+  }
+
+  /// A lease that's held or has recently expired, in true time.
+  private struct Lease {
+    let node: NodeID
+    let start: Instant
+    let length: Duration
+    let end: Instant?
+  }
+
+  private let run: Simulation<CristianNTP>
+  private let server = NodeID(0)
+  private let clients: [Client]
+  private let lease: Lease?
+  private let unit = TimeRuler.Unit.seconds
+
+  init(_ run: Simulation<CristianNTP>) {
+    self.run = run
+    let transits = run.transits(inLast: 40 * run.roster.count)
+    clients = run.nodes.dropFirst().compactMap { node in
+      guard let peer = run.latestProcess(at: node.id) else { return nil }
+      let own = transits.filter { [$0.name.from, $0.name.to].contains(node.id) }
+      let request = own.last { $0.name.kind == "request" && $0.name.from == node.id }
+      let response = own.last { $0.name.kind == "response" && $0.start >= request?.end ?? run.now }
+      return Client(node: node, peer: peer, request: request, response: response)
+    }
+    lease = run.lastOperations(1).compactMap { operation -> Lease? in
+      guard let length = CristianNTP.Peer.Request(words: operation.words)?.length,
+        run.now - (operation.returned ?? operation.invoked + length) < length * 2
+      else { return nil }
+      return Lease(node: operation.node, start: operation.invoked, length: length, end: operation.returned)
+    }.first
+  }
+
+  var headlines: [Headline] {
+    guard let worst = clients.max(by: { $0.node.clockError.magnitude < $1.node.clockError.magnitude }) else {
+      return []
+    }
+    let error = worst.node.clockError
+    let actual = Headline(
+      error.magnitude, "clock error", detail: error == .zero ? "" : error > .zero ? "fast" : "slow",
+      state: error.magnitude < .milliseconds(1) ? .normal : .waiting)
+    guard let bound = worst.bound else { return [actual] }
+    var measured = Headline(worst.peer.offset, "measured offset", detail: "error bound \(bound.captionText)")
+    measured.knownTo = worst.node.id
+    return [actual, measured]
+  }
+
+  var ruler: TimeRuler {
+    let roundTrips = clients.map { client in
+      let delays = [run.link(from: client.node.id, to: server), run.link(from: server, to: client.node.id)]
+      return Duration.microseconds(delays.reduce(0) { $0 + $1.delay.typical })
+    }
+    let roundTrip = max(.milliseconds(4), roundTrips.max() ?? .zero)
+    let error = min(roundTrip * 20, run.nodes.map(\.clockError.magnitude).max() ?? .zero)
+    let reach = max(roundTrip, error * 5 / 4)
+    let isFast = clients.allSatisfy { $0.node.clockError >= .zero }
+    var window = run.now - (isFast ? max(roundTrip / 2, reach / 3) : reach)...run.now + reach
+    let transits = clients.flatMap { [$0.request, $0.response].compactMap(\.self) }
+    var earlier = ClosedRange(
+      covering: transits.flatMap { [$0.start, min(run.now, $0.end ?? run.now)] }, margin: roundTrip / 4)
+    if let lease {
+      window = lease.start - lease.length / 8...max(run.now, lease.start + lease.length) + lease.length / 2
+      earlier = nil
+    }
+    var ruler = TimeRuler(
+      of: run, in: unit, window: window, keeping: earlier, lanes: [serverLane] + clients.map(lane))
+    ruler.legend = [.clock] + (ruler.lanes.contains { $0.clock?.uncertainty != nil } ? [.bounds("error bound")] : [])
+    if lease == nil { ruler.arrows = transits.map(arrow) }
+    return ruler
+  }
+
+  private func arrow(for transit: TimeRuler.Transit) -> TimeRuler.Arrow {
+    let name = transit.name.kind == "request" ? "request" : "reply"
+    if transit.outcome == .lost { return TimeRuler.Arrow(transit, Caption("\(name) lost", state: .bad)) }
+    guard let end = transit.end, transit.outcome == .received else { return TimeRuler.Arrow(transit) }
+    let delay = (end - transit.start).captionText
+    return TimeRuler.Arrow(transit, Caption("\(name) \(delay)", or: delay, state: .muted), state: .normal)
+  }
+
+  private var serverLane: TimeRuler.Lane {
+    var lane = TimeRuler.Lane(Card(server, [Card.Line("NTP server")]), clock: TimeRuler.Clock())
+    guard lease == nil else {
+      lane.periods = leasePeriods(on: server)
+      return lane
+    }
+    for client in clients {
+      guard let arrival = client.request?.end, let response = client.response else { continue }
+      let error = run.clockError(of: server)
+      let t2 = unit.text(client.sample?.t2 ?? arrival + error)
+      let t3 = unit.text(client.sample?.t3 ?? response.start + error)
+      if t2 != t3 { lane.marks.append(TimeRuler.Mark(.write, at: arrival, Caption("t2 \(t2)", or: "t2"))) }
+      let label = t2 == t3 ? Caption("t2 = t3 = \(t3)", or: "t3 \(t3)") : Caption("t3 \(t3)", or: "t3")
+      lane.marks.append(TimeRuler.Mark(.write, at: response.start, label))
+    }
+    return lane
+  }
+
+  private func lane(of client: Client) -> TimeRuler.Lane {
+    let peer = client.peer
+    let offset = peer.offset.captionText
+    let lines: [Card.Line] =
+      if let sample = peer.currentSample {
+        [Card.Line("offset \(offset)", or: offset), Card.Line("RTT \(sample.delay.captionText)", state: .muted)]
+      } else {
+        ["NTP client", Card.Line("not synced", state: .waiting)]
+      }
+    // Until a slew is over, the clock isn't where the estimate puts it, so the bound doesn't apply.
+    let clock = TimeRuler.Clock(
+      uncertainty: client.node.slewRatePPM == 0 && lease == nil ? client.bound : nil)
+    var lane = TimeRuler.Lane(Card(client.node.id, lines), clock: clock)
+    lane.periods = leasePeriods(on: client.node.id)
+    lane.remark = remark(on: client)
+    guard lease == nil else { return lane }
+    if let request = client.request, let t1 = client.sample?.t1 ?? peer.requestTime {
+      lane.marks.append(TimeRuler.Mark(.write, at: request.start, Caption("t1 \(unit.text(t1))", or: "t1")))
+    }
+    if let t4 = client.sample?.t4, let arrival = client.response?.end {
+      lane.marks.append(TimeRuler.Mark(.write, at: arrival, Caption("t4 \(unit.text(t4))", or: "t4")))
+    }
+    return lane
+  }
+
+  private func leasePeriods(on node: NodeID) -> [TimeRuler.Period] {
+    guard let lease, lease.node == node else { return [] }
+    let label = Caption("\(lease.length.captionText) lease", or: "lease")
+    return [TimeRuler.Period(from: lease.start, to: lease.end ?? lease.start + lease.length, label, state: .good)]
+  }
+
+  private func remark(on client: Client) -> Caption? {
+    let node = client.node
+    if let lease, lease.node == node.id, let end = lease.end, end - lease.start < lease.length * 99 / 100 {
+      let shortfall = (lease.start + lease.length - end).captionText
+      return Caption("the lease expired \(shortfall) early", or: "expired early", state: .bad)
+    }
+    let missed = client.peer.unansweredCount
+    if missed > 1 { return Caption("\(missed) polls unanswered", or: "no replies", state: .bad) }
+    if node.slewRatePPM != 0 {
+      let rate = "\(abs(node.slewRatePPM)) ppm \(node.slewRatePPM < 0 ? "slow" : "fast")"
+      return Caption("slewing: runs \(rate) until it's right", or: "slewing at \(abs(node.slewRatePPM)) ppm", "slewing", state: .waiting)
+    }
+    guard client.sample != nil, let request = client.request, let response = client.response,
+      let arrival = request.end, let end = response.end
+    else { return nil }
+    let bias = (((arrival - request.start) - (end - response.start)) / 2).magnitude
+    guard bias >= .milliseconds(1), node.clockError.magnitude >= bias / 2 else { return nil }
+    return Caption(
+      "asymmetric delays hide a \(bias.captionText) error", or: "asymmetric delays", state: .waiting)
+  }
+}

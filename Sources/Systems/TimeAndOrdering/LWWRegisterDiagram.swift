@@ -1,0 +1,132 @@
+import Diagrams
+import Engine
+
+extension LWWRegister: Illustrated {
+  static func diagram(of run: Simulation<LWWRegister>, topics: [String]) -> Diagram {
+    let picture = LastWriteWinsPicture(run)
+    return Diagram(headlines: picture.headlines, picture.ruler)
+  }
+}
+
+/// When the clients really wrote, against the timestamps that the replicas' clocks gave their writes.
+private struct LastWriteWinsPicture {
+  private let run: Simulation<LWWRegister>
+  private let replicas: [LWWRegister.Register]
+  private let operations: [Operation]
+
+  /// The key of the most recent write.
+  private let key: String?
+
+  init(_ run: Simulation<LWWRegister>) {
+    self.run = run
+    replicas = run.roster.ids.compactMap(run.latestProcess)
+    operations = run.lastOperations(8)
+    key = operations.last { $0.effect == .write }?.key ?? replicas.first?.disk.versions.first?.key
+  }
+
+  private var usesClocks: Bool { run.system.timestampKind != .version }
+  private var clockErrors: [Duration] { replicas.map { run.clockError(of: $0.id) } }
+
+  var headlines: [Headline] {
+    let lost = replicas.reduce(0) { $0 + $1.lostWriteCount }
+    let skew = (clockErrors.max() ?? .zero) - (clockErrors.min() ?? .zero)
+    return [
+      Headline(
+        "\(lost)", lost == 1 ? "acknowledged write lost" : "acknowledged writes lost",
+        detail: usesClocks ? "last write wins" : "highest version wins", state: lost > 0 ? .bad : .normal),
+      Headline(skew, "clock skew", state: skew > .zero && usesClocks ? .waiting : .normal),
+    ]
+  }
+
+  var ruler: TimeRuler {
+    // A clock that's further off than this is shown at the edge, so that the writes stay readable.
+    let limit = Duration.seconds(3)
+    let lead = min(limit, max(.zero, clockErrors.max() ?? .zero))
+    let lag = min(limit, max(.zero, .zero - (clockErrors.min() ?? .zero)))
+    let length = .milliseconds(3_600) + lead + lag
+    let window = TimeRuler.window(endingAt: run.now + lead + .seconds(1), length: .seconds(3)...length)
+    let lastWrite = operations.last { $0.effect == .write }?.invoked
+    let earlier = lastWrite.flatMap { time in
+      time < window.lowerBound + .milliseconds(200) ? time - .seconds(1)...time + lead + .milliseconds(500) : nil
+    }
+    var ruler = TimeRuler(of: run, in: .seconds, window: window, keeping: earlier, lanes: lanes)
+    let transits = run.transits(since: ruler.windows[0].lowerBound, inLast: 120)
+    let clientTransits = transits.filter { run.roster.isClient($0.name.from) }
+    ruler.arrows = (transits.filter { $0.name.kind == "replicate" } + clientTransits).map { TimeRuler.Arrow($0) }
+    ruler.legend = [.clock, .mark(.write, usesClocks ? "timestamp" : "version")]
+    return ruler
+  }
+
+  /// The first replica's clients are above it and all other clients are below theirs, so that no message has
+  /// to cross a lane in the usual setup.
+  private var lanes: [TimeRuler.Lane] {
+    replicas.flatMap { replica in
+      let name = run.roster.name(replica.id)
+      let clients = run.roster.ids.filter { run.roster.client($0)?.nearestNode == name }.map(lane(ofClient:))
+      return replica.id.index == 0 ? clients + [lane(of: replica)] : [lane(of: replica)] + clients
+    }
+  }
+
+  private func lane(of replica: LWWRegister.Register) -> TimeRuler.Lane {
+    let stored = replica.disk.versions.first { $0.key == key }
+    var card = Card(replica.id, [Card.Line("empty", state: .muted), ""])
+    if let stored {
+      let stamp = run.system.format(stored.stamp)
+      card.lines = [
+        Card.Line(Caption("\(stored.key) = \(stored.value)", or: stored.value, state: .strong)),
+        Card.Line(usesClocks ? "stamp \(stamp)" : "version \(stored.stamp)", or: stamp, state: .muted),
+      ]
+    }
+    var lane = TimeRuler.Lane(card, title: "replica \(run.roster.name(replica.id))", clock: TimeRuler.Clock())
+    if let stored, stored.node != replica.id, usesClocks {
+      lane.marks.append(mark(for: stored, at: .zero, isLost: false))
+    }
+    let clock = MonotonicClock(of: replica.id, in: run)
+    lane.marks += replica.recentWrites.map {
+      mark(for: $0.version, at: clock.trueTime(of: $0.time), isLost: $0.winner != nil)
+    }
+    return lane
+  }
+
+  /// Marks a version at its timestamp or, if it has only a version number, at the time it was written.
+  private func mark(for version: LWWRegister.Version, at time: Instant, isLost: Bool) -> TimeRuler.Mark {
+    let isStored = replicas.contains { $0.disk.versions.contains(version) }
+    let state: State = isLost ? .bad : isStored ? .good : .muted
+    let stamp = Instant(microseconds: version.stamp)
+    let text = "\(version.value) \(usesClocks ? TimeRuler.Unit.seconds.text(stamp) : "v\(version.stamp)")"
+    var mark = TimeRuler.Mark(
+      isLost ? .failure : .write, at: usesClocks ? stamp : time, Caption(text, or: version.value, state: state),
+      state: state)
+    mark.isTimestamp = usesClocks
+    return mark
+  }
+
+  private func lane(ofClient client: NodeID) -> TimeRuler.Lane {
+    let own = operations.filter { $0.client == client }
+    var lane = TimeRuler.Lane(Card(client, [own.last.map(status) ?? Card.Line("client", state: .muted)]))
+    lane.marks = own.map { operation in
+      let value = (operation.input ?? operation.output)?.description ?? ""
+      let label = Caption("\(operation.kind) \(value)", or: operation.kind, state: operation.effect == .write ? .normal : .muted)
+      return TimeRuler.Mark(.reply, at: operation.invoked, label, state: label.state)
+    }
+    let number = own.last { $0.effect == .write }?.number
+    if let write = replicas.flatMap(\.recentWrites).last(where: { $0.version.callNumber == number }),
+      let winner = write.winner
+    {
+      let loser = write.version.value
+      let stamps = [write.version, winner].map { run.system.format($0.stamp) }
+      let comparison = "\(stamps[0]) \(write.version.stamp == winner.stamp ? "=" : "<") \(stamps[1])"
+      lane.remark = Caption(
+        "\(loser) is newer, but lost: \(comparison)", or: "newer, but lost to \(winner.value)", "lost", state: .bad)
+    }
+    return lane
+  }
+
+  private func status(of operation: Operation) -> Card.Line {
+    switch operation.status {
+    case .pending: Card.Line("waiting", state: .waiting)
+    case .ok: Card.Line(operation.effect == .write ? "write acked" : "read done")
+    default: Card.Line(operation.status.text, state: .bad)
+    }
+  }
+}

@@ -1,0 +1,166 @@
+import Diagrams
+import Engine
+
+extension TrueTime: Illustrated {
+  static func diagram(of run: Simulation<TrueTime>, topics: [String]) -> Diagram {
+    let picture = TrueTimePicture(run)
+    return Diagram(headlines: picture.headlines, picture.ruler)
+  }
+}
+
+/// Each shard's uncertainty interval against true time, and the last two transactions.
+private struct TrueTimePicture {
+  private struct Shard {
+    let node: NodeView
+    let server: TrueTime.SpannerServer
+    let epsilon: Duration
+  }
+
+  /// A transaction that has its timestamp.
+  private struct Transaction {
+    let number: Int
+    let shard: NodeID
+    let stamp: Instant
+    /// The commit wait, in true time. It's empty if there was none.
+    let wait: ClosedRange<Instant>
+    let isWaiting: Bool
+  }
+
+  private let run: Simulation<TrueTime>
+  private let app = NodeID(0)
+  private let history: TrueTime.AppHistory
+  private let shards: [Shard]
+
+  /// The two most recent transactions, oldest first.
+  private let transactions: [Transaction]
+
+  private let unit = TimeRuler.Unit.milliseconds
+
+  init(_ run: Simulation<TrueTime>) {
+    self.run = run
+    history = run.latestProcess(at: app)?.disk.history ?? TrueTime.AppHistory()
+    shards = run.nodes.dropFirst().compactMap { node in
+      run.latestProcess(at: node.id).map { Shard(node: node, server: $0, epsilon: $0.epsilon(at: node.clock)) }
+    }
+    let all = shards.flatMap { Self.transactions(on: $0, in: run) }
+    transactions = all.sorted { ($0.wait.lowerBound, $0.number) < ($1.wait.lowerBound, $1.number) }.suffix(2)
+  }
+
+  private static func transactions(on shard: Shard, in run: Simulation<TrueTime>) -> [Transaction] {
+    let id = shard.node.id
+    let clock = MonotonicClock(of: id, in: run)
+    let committed = shard.server.disk.log.suffix(2).map { record in
+      let end = clock.trueTime(of: record.committedAt)
+      return Transaction(
+        number: record.number, shard: id, stamp: record.stamp, wait: min(end, end - record.commitWait)...end,
+        isWaiting: false)
+    }
+    guard shard.node.condition != .down else { return committed }
+    let waiting = shard.server.jobs.compactMap { job -> Transaction? in
+      guard let stamp = job.stamp else { return nil }
+      let end = max(run.now, stamp + shard.epsilon - shard.node.clockError)
+      let start = min(run.now, job.stampedAt - shard.node.clockError)
+      return Transaction(number: job.number, shard: id, stamp: stamp, wait: start...end, isWaiting: true)
+    }
+    return committed + waiting
+  }
+
+  private var epsilon: Duration { shards.map(\.epsilon).max() ?? run.system.epsilon }
+
+  /// The violation that one of the visible transactions caused.
+  private var violation: TrueTime.OrderViolation? {
+    history.violations.last.flatMap { last in transactions.contains { $0.number == last.second } ? last : nil }
+  }
+
+  var headlines: [Headline] {
+    let uncertainty = Headline(epsilon, "clock uncertainty", detail: "epsilon")
+    if let waiting = transactions.last(where: \.isWaiting) {
+      return [Headline(waiting.wait.upperBound - run.now, "of commit wait left", state: .waiting), uncertainty]
+    }
+    let count = history.violations.count
+    let order = Headline(
+      "\(count)", count == 1 ? "commit out of order" : "commits out of order",
+      detail: "commit wait is \(run.system.usesCommitWait ? "on" : "off")", state: count > 0 ? .bad : .normal,
+      knownTo: app)
+    return [order, uncertainty]
+  }
+
+  var ruler: TimeRuler {
+    let reach = max(.milliseconds(2), shards.map { $0.epsilon + $0.node.clockError.magnitude }.max() ?? .zero)
+    let waitEnd = transactions.last?.wait.upperBound ?? run.now
+    let window = run.now - reach * 3 / 2...max(run.now + reach * 3 / 2, waitEnd + reach / 4)
+    // An older transaction stays in view only if it's close enough to compare with the last one.
+    let cutoff = (transactions.last?.wait.lowerBound ?? .zero) - reach * 4
+    let times = transactions.filter { $0.wait.upperBound >= cutoff }.flatMap {
+      [$0.stamp, $0.wait.lowerBound, $0.wait.upperBound]
+    }
+    var ruler = TimeRuler(
+      of: run, in: unit, window: window, keeping: ClosedRange(covering: times, margin: reach / 2),
+      lanes: shards.map(lane) + [appLane])
+    ruler.guides = transactions.reversed().map(guide)
+    ruler.legend = [.bounds("TT.now()"), .clock]
+    return ruler
+  }
+
+  private func guide(for transaction: Transaction) -> TimeRuler.Guide {
+    let name = "T\(transaction.number)"
+    let stamp = unit.text(transaction.stamp)
+    let isReturned = history.returned.suffix(4).contains { $0.number == transaction.number }
+    let state: State =
+      violation?.second == transaction.number ? .bad : transaction.isWaiting ? .waiting : .good
+    return TimeRuler.Guide(
+      at: transaction.stamp,
+      Caption("\(name) timestamp \(stamp)", or: "\(name) at \(stamp)", name, state: state),
+      knownTo: [transaction.shard] + (isReturned ? [app] : []))
+  }
+
+  private func lane(of shard: Shard) -> TimeRuler.Lane {
+    let id = shard.node.id
+    let waiting = transactions.last { $0.shard == id && $0.isWaiting }
+    let queued = shard.server.jobs.count { $0.stamp == nil }
+    let status =
+      waiting.map { Card.Line("T\($0.number) in commit wait", or: "T\($0.number) waits", state: .waiting) }
+      ?? Card.Line("\(shard.server.disk.log.count) committed")
+    let detail =
+      queued > 0
+      ? Card.Line("\(queued) wait for a lock", or: "\(queued) queued", state: .waiting)
+      : Card.Line("ε = \(shard.epsilon.captionText)", state: .muted)
+    var lane = TimeRuler.Lane(Card(id, [status, detail]), title: "shard \(shard.node.name)")
+    guard shard.node.condition != .down else { return lane }
+    lane.clock = TimeRuler.Clock(uncertainty: shard.epsilon, state: waiting == nil ? .normal : .waiting)
+    if shard.node.clockError.magnitude > shard.epsilon {
+      lane.remark = Caption("the interval misses the true time", or: "misses true time", state: .bad)
+    } else if let waiting {
+      let stamp = unit.text(waiting.stamp)
+      lane.remark = Caption("earliest has to pass \(stamp)", or: "must pass \(stamp)", state: .waiting)
+    }
+    return lane
+  }
+
+  private var appLane: TimeRuler.Lane {
+    let pending = history.pending.first.map { Card.Line("awaits T\($0.number)", state: .waiting) }
+    let acknowledged = Card.Line("\(history.returned.count) acknowledged", or: "\(history.returned.count) acked")
+    var lane = TimeRuler.Lane(Card(app, [pending ?? acknowledged, pending == nil ? "" : acknowledged]))
+    for transaction in transactions where transaction.wait.length > .zero {
+      let name = "T\(transaction.number)"
+      lane.periods.append(
+        TimeRuler.Period(
+          from: transaction.wait.lowerBound, to: transaction.wait.upperBound,
+          Caption("\(name) commit wait", or: "commit wait"), state: transaction.isWaiting ? .waiting : .muted,
+          knownTo: transaction.shard))
+    }
+    let clock = MonotonicClock(of: app, in: run)
+    lane.marks = history.returned.suffix(2).map { reply in
+      let label = Caption("T\(reply.number) acked", or: "T\(reply.number)")
+      return TimeRuler.Mark(.reply, at: clock.trueTime(of: reply.at), label)
+    }
+    if let violation {
+      let first = "T\(violation.first)"
+      let second = "T\(violation.second)"
+      lane.remark = Caption(
+        "\(second) ran after \(first), but its timestamp is lower", or: "\(second) ran later, but is ordered first",
+        "out of order", state: .bad)
+    }
+    return lane
+  }
+}

@@ -1,0 +1,228 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Draws one lane of a ruler. Every lane's shapes are drawn before any labels, so that labels can avoid them.
+struct LaneView {
+  private typealias Spot = RulerLabel.Spot
+
+  /// The character of the line that shapes sit on.
+  static let baseline: Unicode.Scalar = "·"
+
+  let row: RulerLayout.Row
+  private let ruler: TimeRuler
+  private let scale: RulerScale
+  private let nowX: Int
+
+  /// The labels of the clock, most important first.
+  private var clockLabels: [RulerLabel] = []
+
+  /// The labels of periods and marks, least important first.
+  private var labels: [RulerLabel] = []
+
+  /// The period that's visible in each column, as an index into `periods`.
+  private var owners: [Int: Int] = [:]
+
+  init(_ row: RulerLayout.Row, of ruler: TimeRuler, scale: RulerScale) {
+    self.row = row
+    self.ruler = ruler
+    self.scale = scale
+    nowX = scale.present.x(of: ruler.now)
+  }
+
+  private var lane: TimeRuler.Lane { row.lane }
+  private var y: Int { row.trackY }
+
+  // MARK: Shapes
+
+  func drawBaseline(on board: inout Board) {
+    for section in scale.sections {
+      for x in section.minX..<min(nowX, section.minX + section.width) {
+        board.canvas[Point(x, y)] = Cell(Self.baseline, board.theme.style(.faint))
+      }
+    }
+  }
+
+  mutating func drawShapes(on board: inout Board) {
+    let periods = periods
+    for index in periods.indices { drawBar(index, of: periods, on: &board) }
+    if let clock = lane.clock { draw(clock, on: &board) }
+    var markLabels: [RulerLabel] = []
+    for mark in lane.marks {
+      guard let x = scale.x(of: mark.time) else { continue }
+      owners[x] = nil
+      board.canvas[Point(x, y)] = Cell(mark.symbol.scalar, board.theme.style(mark.state))
+      if let label = mark.label { markLabels.append(RulerLabel(caption: label, spots: spots(around: x..<x + 1))) }
+    }
+    for index in periods.indices { label(periods[index], at: index, on: &board) }
+    labels += markLabels
+    if let clock = lane.clock { drawHand(of: clock, on: &board) }
+  }
+
+  /// The lane's periods in drawing order. An outage covers the node's own activities, but not what other
+  /// nodes do about it.
+  private var periods: [TimeRuler.Period] {
+    let outages = lane.outages.map { outage in
+      let length = (outage.end - outage.start).captionText
+      return outage.condition == .down
+        ? TimeRuler.Period(
+          from: outage.start, to: outage.end, Caption("crashed", or: "down", state: .bad), texture: .crossed,
+          state: .bad)
+        : TimeRuler.Period(
+          from: outage.start, to: outage.end, Caption("frozen for \(length)", or: "frozen", state: .waiting),
+          texture: .hatched, state: .waiting)
+    }
+    return lane.periods.filter { $0.knownTo == nil } + outages + lane.periods.filter { $0.knownTo != nil }
+  }
+
+  private mutating func drawBar(_ index: Int, of periods: [TimeRuler.Period], on board: inout Board) {
+    let period = periods[index]
+    let style = board.theme.style(period.state)
+    for columns in scale.columns(from: period.start, to: period.end) {
+      // Leave a gap after a neighbor that looks the same.
+      let before = columns.lowerBound - 1
+      if let other = owners[before], owners[before - 1] == other, periods[other].texture == period.texture {
+        owners[before] = nil
+        board.canvas[Point(before, y)] = .blank
+      }
+      for x in columns {
+        owners[x] = index
+        guard x != nowX || columns.count == 1 else { continue }
+        let future: Unicode.Scalar = period.texture == .thin ? "╌" : "░"
+        board.canvas[Point(x, y)] = Cell(x > nowX ? future : period.texture.scalar, style)
+      }
+    }
+  }
+
+  /// Writes a period's label inside its longest visible run, or else saves it for a spot nearby.
+  private mutating func label(_ period: TimeRuler.Period, at index: Int, on board: inout Board) {
+    guard let label = period.label else { return }
+    let runs = scale.columns(from: period.start, to: period.end).flatMap { columns in
+      columns.split { owners[$0] != index || $0 == nowX }
+    }
+    guard let run = runs.max(by: { $0.count < $1.count }), let start = run.first else { return }
+    let style = board.theme.style(label.state == .normal ? period.state : label.state)
+    let isRoomy = row.area.height > 1
+    if period.texture != .thin, let text = label.wording(fitting: run.count - (isRoomy ? 1 : 0)) {
+      let isPadded = run.count >= text.columns + 6
+      board.write([Span(isPadded ? " \(text) " : text, style.adding(.bold))], at: Point(start + (isPadded ? 2 : 0), y))
+    } else if isRoomy || period.texture == .thin {
+      let whole = start..<(runs.last?.last ?? start) + 1
+      labels.append(RulerLabel(caption: label, spots: spots(around: whole), style: style))
+    }
+  }
+
+  /// Draws the clock's uncertainty or, if it has none, its distance from true time.
+  private mutating func draw(_ clock: TimeRuler.Clock, on board: inout Board) {
+    let reading = ruler.now + lane.clockError
+    let style = board.theme.style(clock.state == .normal ? .muted : clock.state)
+    let x = scale.present.x(of: reading)
+    guard let uncertainty = clock.uncertainty else {
+      for column in min(x, nowX)...max(x, nowX) where column != nowX {
+        board.canvas[Point(column, y)] = Cell("─", style)
+      }
+      return
+    }
+    let earliest = scale.present.x(of: reading - uncertainty)
+    let latest = scale.present.x(of: reading + uncertainty)
+    for column in earliest...latest {
+      let isCrossing = ["│", "╎"].contains(board.canvas[Point(column, y)].scalar)
+      let scalar: Unicode.Scalar = column == earliest ? "┣" : column == latest ? "┫" : isCrossing ? "┿" : "━"
+      board.canvas[Point(column, y)] = Cell(scalar, style)
+    }
+    let ends = [
+      (reading - uncertainty, Spot(earliest - 2, y, .right)), (reading + uncertainty, Spot(latest + 2, y, .left)),
+    ]
+    for (time, spot) in ends {
+      clockLabels.append(RulerLabel(caption: Caption(ruler.unit.text(time)), spots: [spot], style: style))
+    }
+  }
+
+  /// Draws the clock's reading, as an arrow at the edge if it's off the axis.
+  private mutating func drawHand(of clock: TimeRuler.Clock, on board: inout Board) {
+    let reading = ruler.now + lane.clockError
+    let window = scale.present.window
+    let x = scale.present.x(of: reading)
+    let scalar: Unicode.Scalar = window.contains(reading) ? "●" : reading < window.lowerBound ? "◄" : "►"
+    if board.isFree(Point(x, y)) {
+      board.canvas[Point(x, y)] = Cell(scalar, board.theme.style(clock.state).adding(.bold))
+    }
+    let value = ruler.unit.text(reading)
+    let error = ruler.viewpoint == nil ? ", \(lane.clockErrorText)" : ""
+    let caption = Caption("clock \(value)\(error)", or: value + error, value, state: .strong)
+    clockLabels.insert(RulerLabel(caption: caption, spots: spots(around: x..<x + 1)), at: 0)
+  }
+
+  // MARK: Labels
+
+  /// - Parameter linkFault: What's wrong with the node's links, if anything.
+  func drawLabels(on board: inout Board, linkFault: Caption?) {
+    let callout = board.options.spotlight.callout
+    if let callout, callout.node == lane.node, ruler.viewpoint == nil {
+      let label = RulerLabel(
+        caption: Caption(" \(callout.text) "), spots: remarkSpots, style: board.theme.fill(.waiting))
+      if let clockLabel = clockLabels.first { clockLabel.draw(on: &board, in: row.area) }
+      board.map.showsCallout = label.draw(on: &board, in: row.area)
+    } else if let clockLabel = clockLabels.first {
+      clockLabel.draw(on: &board, in: row.area)
+    }
+    for label in clockLabels.dropFirst() { label.draw(on: &board, in: row.area) }
+    for label in labels.suffix(2).reversed() { label.draw(on: &board, in: row.area) }
+    for remark in [linkFault, lane.remark, fallbackRemark(in: board.scene)] {
+      if let remark { RulerLabel(caption: remark, spots: remarkSpots).draw(on: &board, in: row.area) }
+    }
+    for label in labels.dropLast(2).reversed() { label.draw(on: &board, in: row.area) }
+  }
+
+  /// Says that the node is slow, unless its box or its remark does.
+  private func fallbackRemark(in scene: Scene) -> Caption? {
+    guard lane.remark == nil, row.gutter.height < 3, let factor = scene.node(lane.node)?.slowdown, factor > 1
+    else { return nil }
+    return Caption("\(factor)× slower", or: "slow", state: .waiting)
+  }
+
+  /// The rows next to the track, best first.
+  private var labelRows: [Int] { [y + 1, y - 1, y + 2, y - 2] }
+
+  private func spots(around columns: Range<Int>) -> [Spot] {
+    let first = columns.lowerBound
+    let last = columns.upperBound - 1
+    let nearby = labelRows.map { y in
+      [Spot((first + last + 1) / 2, y, .center), Spot(first, y, .left), Spot(last, y, .right)]
+        + [Spot(last + 2, y, .left), Spot(first - 2, y, .right)]
+    }
+    let beside = [Spot(last + 2, y, .left), Spot(first - 2, y, .right)]
+    return nearby[0] + nearby[1] + beside + nearby[2] + nearby[3]
+  }
+
+  /// A remark is about the present, so it goes right after it if possible, and otherwise wherever it fits.
+  private var remarkSpots: [Spot] {
+    let rows = [y] + labelRows
+    let area = row.area
+    let after = stride(from: nowX + 2, to: area.maxX, by: 2).flatMap { x in rows.map { Spot(x, $0, .left) } }
+    let before = stride(from: area.maxX - 1, to: area.x, by: -2).flatMap { x in rows.map { Spot(x, $0, .right) } }
+    return after + before
+  }
+}
+
+extension TimeRuler.Mark.Symbol {
+  var scalar: Unicode.Scalar {
+    switch self {
+    case .beat: "▲"
+    case .write: "◆"
+    case .reply: "○"
+    case .failure: "×"
+    }
+  }
+}
+
+extension TimeRuler.Period.Texture {
+  var scalar: Unicode.Scalar {
+    switch self {
+    case .solid: "▇"
+    case .thin: "━"
+    case .hatched: "▒"
+    case .crossed: "×"
+    }
+  }
+}

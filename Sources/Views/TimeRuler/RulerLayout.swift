@@ -1,0 +1,103 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Divides a ruler's area into a header row, the lanes and the axis, with the nodes in a gutter on the left.
+struct RulerLayout {
+  /// The rows of one lane.
+  struct Row {
+    let lane: TimeRuler.Lane
+
+    /// The lane's part of the gutter.
+    let gutter: Rect
+
+    /// The lane's part of the plot.
+    let area: Rect
+
+    /// The row that clocks, periods and marks are drawn on. The others are for labels.
+    let trackY: Int
+  }
+
+  static let maxLaneHeight = 9
+
+  private(set) var rows: [Row] = []
+
+  /// The lanes that there are no rows for. Their nodes are named in the header.
+  private(set) var foldedLanes: [TimeRuler.Lane] = []
+
+  /// The rows between the sides of a partition. Empty if there's no room for them.
+  private(set) var wallRows: [Int] = []
+
+  let header: Rect
+
+  /// The area of all lanes, without the gutter.
+  let plot: Rect
+
+  /// One row, or two if the labels have their own.
+  let axis: Rect
+
+  /// The height of a node's box, or nil if nodes are drawn as chips.
+  let cardHeight: Int?
+
+  init(_ ruler: TimeRuler, in rect: Rect, on board: borrowing Board) {
+    let capacity = max(0, rect.height - 2)
+    var lanes = ruler.lanes
+    // Minor lanes go first, and all together, if that gives the others a second row.
+    let majorCount = lanes.count { !$0.isMinor }
+    if capacity < lanes.count || (2 * majorCount..<2 * lanes.count).contains(capacity) {
+      foldedLanes = lanes.filter(\.isMinor)
+      lanes = lanes.filter { !$0.isMinor }
+    }
+    foldedLanes += lanes.dropFirst(capacity)
+    lanes = Array(lanes.prefix(capacity))
+    var groups = Self.groups(of: lanes, sides: board.scene.sides)
+    if lanes.count + groups.count - 1 > capacity { groups = [lanes] }
+    let laneRows = capacity - (groups.count - 1)
+    let laneHeight = min(Self.maxLaneHeight, laneRows / max(1, lanes.count))
+    let spareRows = laneRows - laneHeight * lanes.count
+
+    let chipWidth = lanes.map { [board = copy board] in CardView($0.card, title: $0.title, on: board).chipWidth }
+    let hasDetail = laneHeight >= 2 && rect.width >= 66
+    let gutterWidth = max((chipWidth.max() ?? 0) + (hasDetail ? 2 : 0), hasDetail ? min(28, rect.width / 5 + 2) : 0)
+    let lineCount = lanes.map(\.card.lines.count).max() ?? 0
+    cardHeight = hasDetail && laneHeight >= 3 ? min(laneHeight, max(1, lineCount) + 2) : nil
+
+    header = Rect(x: rect.x, y: rect.y + max(0, spareRows - 1) / 2, width: rect.width, height: 1)
+    let plotX = rect.x + gutterWidth + 1
+    let plotWidth = rect.maxX - plotX
+    let blockHeight = cardHeight ?? min(laneHeight, 2)
+    var y = header.maxY
+    for (index, group) in groups.enumerated() {
+      if index > 0 {
+        wallRows.append(y)
+        y += 1
+      }
+      for lane in group {
+        let top = y + (laneHeight - blockHeight + 1) / 2
+        let gutter = Rect(x: rect.x, y: top, width: gutterWidth, height: blockHeight)
+        let area = Rect(x: plotX, y: y, width: plotWidth, height: laneHeight)
+        rows.append(Row(lane: lane, gutter: gutter, area: area, trackY: top + (blockHeight - 1) / 2))
+        y += laneHeight
+      }
+    }
+    plot = Rect(x: plotX, y: header.maxY, width: plotWidth, height: y - header.maxY)
+    axis = Rect(x: plotX, y: y, width: plotWidth, height: spareRows > 0 ? 2 : 1)
+  }
+
+  /// Groups lanes by their side of a partition, keeping their order as far as possible.
+  private static func groups(of lanes: [TimeRuler.Lane], sides: [[NodeID]]) -> [[TimeRuler.Lane]] {
+    func side(of lane: TimeRuler.Lane) -> Int? { sides.firstIndex { $0.contains(lane.node) } }
+    var groups: [[TimeRuler.Lane]] = []
+    for lane in lanes {
+      if let index = groups.firstIndex(where: { side(of: $0[0]) == side(of: lane) }) {
+        groups[index].append(lane)
+      } else {
+        groups.append([lane])
+      }
+    }
+    return groups.isEmpty ? [[]] : groups
+  }
+
+  /// Returns the row at which a node's messages start and end.
+  func trackY(of node: NodeID) -> Int { rows.first { $0.lane.node == node }?.trackY ?? header.y }
+}

@@ -1,0 +1,65 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Maps times to the columns of a ruler, whose axis may have breaks in it.
+struct RulerScale {
+  /// A stretch of time, and the columns that it covers.
+  struct Section {
+    let window: ClosedRange<Instant>
+    let minX: Int
+    let width: Int
+
+    /// The time that one column stands for, in microseconds.
+    var columnDuration: Double { Double(max(1, window.length.inMicroseconds)) / Double(max(1, width - 1)) }
+
+    /// Returns the column of a time, or the nearest end if it's outside the window.
+    func x(of time: Instant) -> Int {
+      let columns = Double((time - window.lowerBound).inMicroseconds) / columnDuration
+      return minX + Int(min(max(0, columns), Double(max(0, width - 1))).rounded())
+    }
+
+    /// Returns the round times that are at least `spacing` columns apart.
+    func ticks(spacing: Int) -> [Instant] {
+      var decade: Int64 = 100
+      while Double(5 * decade) < columnDuration * Double(spacing) { decade *= 10 }
+      let step = [decade, 2 * decade].first { Double($0) >= columnDuration * Double(spacing) } ?? 5 * decade
+      let first = (max(0, window.lowerBound.microseconds) + step - 1) / step * step
+      return stride(from: first, through: window.upperBound.microseconds, by: Int(step)).map(Instant.init)
+    }
+  }
+
+  /// The width of the break between two sections.
+  static let breakWidth = 4
+
+  /// The narrowest plot that has room for more than the present.
+  private static let minWidthForBreak = 50
+
+  /// Oldest first. There's at least one.
+  let sections: [Section]
+
+  init(_ windows: [ClosedRange<Instant>], in plot: Rect) {
+    let shown = plot.width >= Self.minWidthForBreak ? windows : windows.suffix(1)
+    let pitch = (plot.width + Self.breakWidth) / shown.count
+    sections = shown.enumerated().map { index, window in
+      let minX = plot.x + index * pitch
+      let width = index == shown.count - 1 ? plot.maxX - minX : pitch - Self.breakWidth
+      return Section(window: window, minX: minX, width: width)
+    }
+  }
+
+  /// The section that contains the present.
+  var present: Section { sections[sections.count - 1] }
+
+  /// Returns the column of a time, or nil if it isn't on the axis.
+  func x(of time: Instant) -> Int? { sections.last { $0.window.contains(time) }?.x(of: time) }
+
+  /// Returns the columns that a span of time covers in each section that it reaches. None is empty.
+  func columns(from start: Instant, to end: Instant) -> [Range<Int>] {
+    sections.filter { start <= $0.window.upperBound && end >= $0.window.lowerBound }.map { section in
+      let first = section.x(of: start)
+      let last = end > section.window.upperBound ? section.minX + section.width : section.x(of: end)
+      return first..<max(first + 1, last)
+    }
+  }
+}

@@ -1,0 +1,254 @@
+import Diagrams
+import Engine
+import TUI
+
+extension TimeRuler: DrawableFigure {
+  func minimumSize(in scene: Scene) -> Size { Size(44, lanes.count { !$0.isMinor } + 2) }
+
+  func maximumHeight(in scene: Scene) -> Int? { lanes.count * RulerLayout.maxLaneHeight + 3 }
+
+  func draw(on board: inout Board, in rect: Rect) {
+    let layout = RulerLayout(self, in: rect, on: board)
+    guard rect.height >= 3, layout.plot.width >= 8 else { return }
+    RulerView(self, layout: layout).draw(on: &board)
+  }
+}
+
+/// Draws a time ruler: the lines that cross its lanes, and everything around them.
+private struct RulerView {
+  private let ruler: TimeRuler
+  private let layout: RulerLayout
+  private let scale: RulerScale
+  private let nowX: Int
+
+  init(_ ruler: TimeRuler, layout: RulerLayout) {
+    self.ruler = ruler
+    self.layout = layout
+    scale = RulerScale(ruler.windows, in: layout.plot)
+    nowX = scale.present.x(of: ruler.now)
+  }
+
+  func draw(on board: inout Board) {
+    var lanes = layout.rows.map { LaneView($0, of: ruler, scale: scale) }
+    for lane in lanes { lane.drawBaseline(on: &board) }
+    drawWalls(on: &board)
+    drawVerticals(on: &board)
+    let arrowLabels = ruler.arrows.compactMap { draw($0, on: &board) }
+    for index in lanes.indices { lanes[index].drawShapes(on: &board) }
+    for row in layout.rows { drawNode(of: row, on: &board) }
+    drawHeader(on: &board)
+    drawAxis(on: &board)
+    for lane in lanes {
+      let node = lane.row.lane.node
+      lane.drawLabels(on: &board, linkFault: linkFault(of: node, in: board.scene))
+    }
+    for (label, point) in arrowLabels { RulerLabel(label, beside: point).draw(on: &board, in: layout.plot) }
+    addRoutes(to: &board)
+  }
+
+  // MARK: Lines
+
+  private func drawVerticals(on board: inout Board) {
+    let theme = board.theme
+    for y in layout.plot.y..<layout.plot.maxY {
+      for guide in ruler.guides.reversed() {
+        guard let x = scale.x(of: guide.stamp) else { continue }
+        board.canvas[Point(x, y)] = Cell("╎", theme.style(guide.label.state))
+      }
+      board.canvas[Point(nowX, y)] = Cell("│", theme.style(Role.text))
+    }
+  }
+
+  private func drawWalls(on board: inout Board) {
+    for y in layout.wallRows {
+      let cells = (layout.header.x..<layout.header.maxX).map { Point($0, y) }
+      for cell in cells { board.canvas[cell] = Cell("╌", board.theme.style(Role.bad)) }
+      if layout.header.width >= 30 { board.write(" partition ", .bad, at: Point(layout.header.x + 1, y)) }
+      board.wall(through: cells.filter { ($0.x - nowX).isMultiple(of: 4) })
+    }
+  }
+
+  /// Draws as much of a message's line as has happened. Returns its label, and the middle of the line.
+  private func draw(_ arrow: TimeRuler.Arrow, on board: inout Board) -> (Caption, Point)? {
+    let transit = arrow.transit
+    let end = transit.end ?? ruler.now
+    guard let section = scale.sections.last(where: { $0.window.contains(transit.start) }) else { return nil }
+    let from = Point(section.x(of: transit.start), layout.trackY(of: transit.name.from))
+    let rows = layout.trackY(of: transit.name.to) - from.y
+    let progress =
+      switch transit.outcome {
+      case .received: 1.0
+      case .inFlight where end > ruler.now: (ruler.now - transit.start) / (end - transit.start)
+      case .inFlight, .lost: 0.5
+      }
+    let to = Point(section.x(of: min(end, ruler.now)), from.y + Int((Double(rows) * progress).rounded()))
+    let style = board.theme.style(transit.outcome == .lost ? .bad : arrow.state)
+    let cells = Wire.cells(from: from, to: to).filter { $0.y != from.y }
+    if abs(to.x - from.x) <= 1 {
+      for cell in cells where board.isFree(Point(to.x, cell.y)) {
+        let isHead = transit.outcome == .received && cell.y == to.y - rows.signum()
+        board.canvas[Point(to.x, cell.y)] = Cell(isHead ? (rows > 0 ? "▼" : "▲") : "│", style)
+      }
+    } else {
+      var dots = DotCanvas(layout.plot, glyphs: board.theme.glyphs)
+      dots.addLine(from: DotCanvas.center(of: from), to: DotCanvas.center(of: to))
+      dots.draw(on: &board.canvas, style: style)
+    }
+    if transit.outcome == .lost, board.isFree(to) { board.canvas[to] = Cell("×", style) }
+    return arrow.label.map { ($0, Point((from.x + to.x) / 2, (from.y + to.y + 1) / 2)) }
+  }
+
+  /// A message in flight exists only in the present, so it travels along the line that marks the present.
+  private func addRoutes(to board: inout Board) {
+    for from in ruler.lanes.map(\.node) {
+      for to in ruler.lanes.map(\.node) where from < to {
+        let ends = [from, to].map { Point(nowX, layout.trackY(of: $0)) }
+        let cells = Wire.cells(through: ends)
+        let route = cells.count > 3 ? Array(cells.dropFirst().dropLast()) : cells
+        board.route(from: from, to: to, along: route, isDrawn: false)
+      }
+    }
+  }
+
+  /// Describes the faults on a node's links, except for a partition that has a wall. A ruler draws no links,
+  /// so there's nowhere else to mark them.
+  private func linkFault(of node: NodeID, in scene: Scene) -> Caption? {
+    guard !scene.links.isEmpty else { return nil }
+    let isOnSmallSide = scene.sides.max { $0.count < $1.count }?.contains(node) == false
+    let isWalled = !layout.wallRows.isEmpty && layout.foldedLanes.isEmpty
+    if isOnSmallSide, !isWalled, let side = scene.sides.first(where: { $0.contains(node) }) {
+      let others = side.filter { $0 != node }.map(scene.roster.name).joined(separator: ", ")
+      let text = others.isEmpty ? "╳ isolated by a partition" : "╳ partitioned, with \(others)"
+      return Caption(text, or: "╳ partitioned", "╳", state: .bad)
+    }
+    for peer in scene.roster.ids {
+      guard let link = scene.links[Direction(node, peer)] else { continue }
+      let name = scene.roster.name(peer)
+      if link.isCut { return Caption("╳ link to \(name) is cut", or: "╳ link cut", "╳", state: .bad) }
+      if link.cloggedUntil != nil {
+        return Caption("▒ link to \(name) is clogged", or: "▒ clogged", state: .waiting)
+      }
+      if let kind = link.cutKinds.first {
+        return Caption("╱ \(kind) to \(name) is cut", or: "╱ \(kind) cut", state: .waiting)
+      }
+    }
+    return nil
+  }
+
+  // MARK: Nodes
+
+  private func drawNode(of row: RulerLayout.Row, on board: inout Board) {
+    let gutter = row.gutter
+    var card = row.lane.card
+    let width = gutter.width - (layout.cardHeight == nil ? 1 : 4)
+    card.lines = card.lines.filter { $0.caption.wording(fitting: width) != nil }
+    let view = CardView(card, title: row.lane.title, on: board)
+    if layout.cardHeight != nil {
+      view.draw(on: &board, in: gutter)
+      return
+    }
+    let chip = view.drawChip(on: &board, at: Point(gutter.x, gutter.y))
+    if let tag = card.tag, let text = tag.wording(fitting: gutter.maxX - chip.maxX - 1) {
+      board.write(text, tag.state, at: Point(chip.maxX + 1, chip.y))
+    }
+    if gutter.height > 1, let line = view.lines.first?.caption, let text = line.wording(fitting: width) {
+      board.write(text, line.state, at: Point(gutter.x + 1, chip.maxY))
+    }
+  }
+
+  // MARK: The header and the axis
+
+  private func drawHeader(on board: inout Board) {
+    let header = layout.header
+    var x = header.x
+    for lane in layout.foldedLanes {
+      let view = CardView(lane.card, title: lane.title, on: board)
+      guard x + view.chipWidth <= header.maxX else { break }
+      x = view.drawChip(on: &board, at: Point(x, header.y)).maxX + 1
+    }
+    let showsClocks = ruler.lanes.contains { $0.clock != nil }
+    let flag = ruler.viewpoint.map { "\(board.scene.roster.name($0))'s clock" } ?? (showsClocks ? "true time" : "now")
+    let flagStyle = Style(attributes: [.reverse, .bold])
+    let width = flag.columns + 2
+    // Fly the flag away from the most important guide, whose label needs the room.
+    let isGuideLeft = ruler.guides.first.map { $0.stamp < ruler.now } ?? false
+    let starts = isGuideLeft ? [nowX, nowX - width + 1] : [nowX - width + 1, nowX]
+    let spots = starts.map { Rect(x: $0, y: header.y, width: width, height: 1) }
+    if let spot = spots.first(where: { $0.maxX <= header.maxX && board.isFree($0) }) {
+      board.write([Span(" \(flag) ", flagStyle)], at: Point(spot.x, spot.y))
+    }
+    for guide in ruler.guides { drawLabel(of: guide, on: &board) }
+    drawLegend(from: x, on: &board)
+  }
+
+  /// Labels a guide above its line or, if that's taken, next to it. One that's off the axis gets an arrow.
+  private func drawLabel(of guide: TimeRuler.Guide, on board: inout Board) {
+    let header = layout.header
+    let isBeyond = guide.stamp > scale.present.window.upperBound
+    guard let x = isBeyond ? header.maxX - 1 : scale.x(of: guide.stamp) else { return }
+    let pointer = isBeyond ? "►" : "▼"
+    for text in guide.label.wordings {
+      for (start, label) in [(x, "\(pointer) \(text)"), (x - text.columns - 1, "\(text) \(pointer)")] {
+        let spot = Rect(x: start, y: header.y, width: label.columns, height: 1)
+        guard spot.intersection(header) == spot, board.isBlank(spot) else { continue }
+        board.write([Span(label, board.theme.style(guide.label.state).adding(.bold))], at: Point(start, spot.y))
+        return
+      }
+    }
+    RulerLabel(guide.label, beside: Point(x, layout.plot.y)).draw(on: &board, in: layout.plot)
+  }
+
+  /// Puts each key in the first gap of the header that it fits in.
+  private func drawLegend(from minX: Int, on board: inout Board) {
+    let theme = board.theme
+    var x = minX
+    for key in ruler.legend {
+      let (symbol, text, state): (String, String, State) =
+        switch key {
+        case .clock: ("●", "clock", .normal)
+        case .bounds(let text): ("┣━┫", text, .muted)
+        case .mark(let symbol, let text, let state): (String(symbol.scalar), text, state)
+        case .period(let texture, let text, let state): (String(repeating: String(texture.scalar), count: 2), text, state)
+        }
+      let spans = [Span(symbol, theme.style(state)), Span(" \(text)", theme.style(Role.muted))]
+      let spots = stride(from: x, through: layout.header.maxX - spans.columns, by: 1).lazy.map {
+        Rect(x: $0, y: layout.header.y, width: spans.columns, height: 1)
+      }
+      guard let spot = spots.first(where: board.isBlank) else { continue }
+      x = board.write(spans, at: Point(spot.x, spot.y)).maxX + 2
+    }
+  }
+
+  private func drawAxis(on board: inout Board) {
+    let axis = layout.axis
+    let style = board.theme.style(.wire)
+    for x in axis.x..<axis.maxX { board.canvas[Point(x, axis.y)] = Cell("─", style) }
+    board.canvas[Point(nowX, axis.y)] = Cell("┴", board.theme.style(Role.text))
+    for section in scale.sections.dropFirst() {
+      board.write(" ╱╱ ", .muted, at: Point(section.minX - RulerScale.breakWidth, axis.y))
+    }
+    let isInSeconds = ruler.unit == .seconds
+    let now = isInSeconds ? "\(ruler.unit.text(ruler.now)) s" : "\(ruler.unit.text(ruler.now)) ms"
+    drawAxisLabel(now, .strong, x: nowX, on: &board)
+    for section in scale.sections {
+      for tick in section.ticks(spacing: now.columns + 1) {
+        let x = section.x(of: tick)
+        if axis.height > 1, x != nowX, board.isFree(Point(x, axis.y)) {
+          board.canvas[Point(x, axis.y)] = Cell("┬", style)
+        }
+        let value = fixedPointText(tick.microseconds, scale: isInSeconds ? 1_000_000 : 1_000)
+        drawAxisLabel("\(value) \(isInSeconds ? "s" : "ms")", .muted, x: x, on: &board)
+      }
+    }
+  }
+
+  /// Writes a time below its tick or, if the axis has only one row, right after it.
+  private func drawAxisLabel(_ text: String, _ state: State, x: Int, on board: inout Board) {
+    let axis = layout.axis
+    let label = axis.height > 1 ? text : "┴\(text)"
+    let start = axis.height > 1 ? min(x - label.columns / 2, axis.maxX - label.columns) : x
+    let spot = Rect(x: start - 1, y: axis.maxY - 1, width: label.columns + 2, height: 1)
+    guard spot.maxX - 1 <= axis.maxX, board.isFree(spot.intersection(board.bounds)) else { return }
+    board.write(label, state, at: Point(start, spot.y))
+  }
+}

@@ -1,0 +1,143 @@
+import Diagrams
+import Engine
+import TUI
+
+extension WordFlow: DrawableFigure {
+  func minimumSize(in scene: Scene) -> Size { Size(WordFlowView.minWidth, 3) }
+
+  func maximumHeight(in scene: Scene) -> Int? { 2 * max(mappers.count, groups.count) + 1 }
+
+  func draw(on board: inout Board, in rect: Rect) {
+    guard rect.height >= 2, rect.width >= 24 else { return }
+    WordFlowView(self, in: rect, on: board).draw(on: &board)
+  }
+}
+
+/// Draws a word flow in four columns: input, map, shuffle and reduce.
+private struct WordFlowView {
+  /// The narrowest area that has room for every column. A narrower one leaves out the input and the totals.
+  static let minWidth = 72
+
+  private let flow: WordFlow
+  private let mappers: [WordFlow.Mapper]
+  private let groups: [WordFlow.Group]
+
+  /// The nodes that have no row here and no place in another figure.
+  private let others: [Card]
+
+  private let input: Rect
+  private let map: Rect
+  private let shuffle: Rect
+  private let reduce: Rect
+
+  /// The distance between rows.
+  private let pitch: Int
+
+  init(_ flow: WordFlow, in rect: Rect, on board: Board) {
+    self.flow = flow
+    let cards = flow.mappers.map(\.card) + flow.others
+    let unplaced = cards.filter { board.map.places[$0.node] == nil }
+    let footerHeight = unplaced.isEmpty ? 0 : 2
+    let capacity = max(1, rect.height - 1 - footerHeight)
+    let mappers = Array(flow.mappers.prefix(capacity))
+    self.mappers = mappers
+    groups = Self.groups(of: flow, fitting: capacity, beside: mappers)
+    others = unplaced.filter { card in !mappers.contains { $0.card.node == card.node } }
+
+    let count = max(mappers.count, groups.count)
+    pitch = 2 * count - 1 <= capacity ? 2 : 1
+    let height = min(rect.height, 1 + pitch * count - (pitch - 1) + footerHeight)
+    let width = min(rect.width, 150)
+    let area = Rect(
+      x: rect.x + (rect.width - width) / 2, y: rect.y + (rect.height - height) / 2, width: width, height: height)
+    let isWide = width >= Self.minWidth
+    let spare = max(0, width - Self.minWidth)
+    let (input, afterInput) = area.split(left: isWide ? 24 + spare * 2 / 5 : 9)
+    let (map, afterMap) = afterInput.split(left: isWide ? 17 + spare * 2 / 5 : 15)
+    let (shuffle, reduce) = afterMap.split(right: isWide ? 15 + spare / 8 : 0)
+    self.input = input
+    self.map = map
+    self.shuffle = shuffle
+    self.reduce = reduce
+  }
+
+  /// Picks the groups to show: first any that went wrong, and then those that the visible mappers feed.
+  private static func groups(of flow: WordFlow, fitting capacity: Int, beside mappers: [WordFlow.Mapper])
+    -> [WordFlow.Group]
+  {
+    func rank(_ group: WordFlow.Group) -> Int {
+      if group.result.state == .bad { return 0 }
+      return mappers.contains { $0.pairs.first?.key == group.key } ? 1 : 2
+    }
+    let keys = flow.groups.sorted { rank($0) < rank($1) }.prefix(capacity).map(\.key)
+    return flow.groups.filter { keys.contains($0.key) }
+  }
+
+  /// The column of the line that carries every pair to its group.
+  private var busX: Int { map.maxX - 3 }
+
+  private func y(ofRow index: Int) -> Int { input.y + 1 + index * pitch }
+
+  /// Each sampled key keeps its color from the input to the result.
+  private func state(of key: String) -> State {
+    flow.groups.firstIndex { $0.key == key }.map(State.identity) ?? .muted
+  }
+
+  func draw(on board: inout Board) {
+    let titles = [(Caption("Input"), input), ("Map", map), (flow.shuffleTitle, shuffle), ("Reduce", reduce)]
+    for (title, column) in titles {
+      if let text = title.wording(fitting: column.width - 1) { board.write(text, .strong, at: Point(column.x, column.y)) }
+    }
+    let lastY = y(ofRow: max(1, mappers.count, groups.count) - 1)
+    let ends = mappers.indices.map { draw(mappers[$0], y: y(ofRow: $0), on: &board) }
+    for (index, end) in ends.enumerated() { board.wire(through: [Point(end, y(ofRow: index)), Point(busX, y(ofRow: index))]) }
+    for (index, group) in groups.enumerated() { draw(group, y: y(ofRow: index), on: &board) }
+    if lastY > y(ofRow: 0) { board.wire(through: [Point(busX, y(ofRow: 0)), Point(busX, lastY)]) }
+    var x = input.x
+    for card in others {
+      let view = CardView(card, on: board)
+      guard x + view.chipWidth <= reduce.maxX else { break }
+      x = view.drawChip(on: &board, at: Point(x, input.maxY - 1)).maxX + 1
+      if let line = view.lines.first?.caption, let text = line.wording(fitting: (reduce.maxX - x) / 2) {
+        x = board.write(text, line.state, at: Point(x, input.maxY - 1)).maxX + 3
+      }
+    }
+  }
+
+  /// Draws a mapper's input and pairs, and returns the column at which its wire starts.
+  private func draw(_ mapper: WordFlow.Mapper, y: Int, on board: inout Board) -> Int {
+    let theme = board.theme
+    let chip = CardView(mapper.card, on: board).drawChip(on: &board, at: Point(input.x, y))
+    var spans = [Span(mapper.task.padded(to: 3), theme.style(mapper.state))]
+    for word in mapper.excerpt {
+      guard chip.maxX + spans.columns + word.columns + 5 <= input.maxX else { break }
+      let state = state(of: word)
+      spans.append(Span(" \(word)", theme.style(state == .muted ? .normal : state)))
+    }
+    if chip.maxX + 1 + spans.columns <= input.maxX { board.write(spans, at: Point(chip.maxX + 1, y)) }
+    if spans.count > 1 { board.write("→", .muted, at: Point(map.x - 2, y)) }
+    var x = map.x
+    for pair in mapper.pairs.prefix(max(1, spans.count - 1)) {
+      let text = "(\(pair.key), \(pair.value))"
+      guard x + text.columns < busX else { break }
+      x = board.write(text, state(of: pair.key), at: Point(x, y)).maxX + 1
+    }
+    return min(x, busX - 1)
+  }
+
+  private func draw(_ group: WordFlow.Group, y: Int, on board: inout Board) {
+    board.wire(through: [Point(busX, y), Point(busX + 1, y)])
+    board.canvas[Point(busX + 1, y)] = Cell("►", board.theme.style(.wire))
+    let values = group.values.map(String.init)
+    let caption = Caption(
+      "\(group.key) [\(values.joined(separator: ", "))]", or: "\(group.key) [\(values.joined(separator: ","))]",
+      group.key)
+    if let text = caption.wording(fitting: shuffle.width - (reduce.isEmpty ? 0 : 3)) {
+      board.write(text, state(of: group.key), at: Point(shuffle.x, y))
+    }
+    let width = reduce.width - group.task.columns - 1
+    guard let result = group.result.wording(fitting: width) else { return }
+    let x = board.write("→ \(group.task)", .muted, at: Point(reduce.x - 2, y)).maxX + 1
+    board.write(result, group.result.state, at: Point(x, y))
+  }
+}
