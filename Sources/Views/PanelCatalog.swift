@@ -6,7 +6,6 @@ let panelTypes: [any Panel.Type] = [
   RunsPanel.self,
   CurvePanel.self,
   MatrixPanel.self,
-  GanttPanel.self,
   BarsPanel.self,
   DeliveriesPanel.self,
   SettingsPanel.self,

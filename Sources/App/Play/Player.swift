@@ -142,12 +142,12 @@ struct Player: Sendable {
       : .stalled("Nothing else is scheduled. Make a move, or press > to skip ahead 1 s.")
   }
 
-  /// Returns a speed that suits the run. A lesson with a Gantt chart plays at least in real time, because the
+  /// Returns a speed that suits the run. A lesson about a batch job plays at least in real time, because the
   /// learner watches tasks there, not individual messages.
   func comfortableSpeed(until end: Instant?) -> Speed {
     let speed = Speed.comfortable(for: world, until: end)
-    let showsGantt = lesson?.layout.panels.contains { PanelID(named: $0) == .gantt } == true
-    return showsGantt && speed.simulatedTime(in: .seconds(1)) < .seconds(1) ? .realTime : speed
+    let showsTasks = lesson != nil && world.schema.tables.contains { $0.name == "tasks" }
+    return showsTasks && speed.simulatedTime(in: .seconds(1)) < .seconds(1) ? .realTime : speed
   }
 
   // MARK: Stepping and seeking

@@ -77,7 +77,8 @@ extension World {
     }
     for id in roster.ids where condition(of: id) != .up {
       if outages.contains(where: { $0.node == id && $0.end == now }) { continue }
-      outages.append(TimeRuler.Outage(node: id, condition: condition(of: id), start: node(id).since, end: now))
+      outages.append(
+        TimeRuler.Outage(node: id, condition: condition(of: id), start: node(id).since, end: now))
     }
     return outages
   }

@@ -8,7 +8,9 @@ public struct TimeRuler: Figure {
 
     /// Formats a clock reading without its unit: `110` or `110.5` in milliseconds, and `2.202` in seconds.
     public func text(_ time: Instant) -> String {
-      guard self == .seconds else { return fixedPointText(time.microseconds / 100, scale: 10) }
+      guard self == .seconds else {
+        return fixedPointText(Int((Double(time.microseconds) / 100).rounded()), scale: 10)
+      }
       let milliseconds = abs(time.microseconds) / 1_000
       let fraction = String(milliseconds % 1_000 + 1_000).dropFirst()
       return "\(time.microseconds <= -1_000 ? "-" : "")\(milliseconds / 1_000).\(fraction)"

@@ -21,7 +21,7 @@ public struct WordFlow: Figure {
     /// A few consecutive words of the task's input. Empty if the worker has no task to show.
     public var excerpt: [String] = []
 
-    /// The pairs for the words of `excerpt`, in the same order.
+    /// The pairs for the words of `excerpt`, most important first.
     public var pairs: [Pair] = []
 
     public var state = State.muted
@@ -69,7 +69,9 @@ public struct WordFlow: Figure {
   public func seen(by viewpoint: NodeID) -> WordFlow {
     var flow = self
     flow.mappers = mappers.map { $0.card.node == viewpoint ? $0 : Mapper($0.card.seen(by: viewpoint)) }
-    flow.groups = groups.map { Group(key: $0.key, values: [], task: $0.task, result: Caption("?", state: .muted)) }
+    flow.groups = groups.map {
+      Group(key: $0.key, values: [], task: $0.task, result: Caption("?", state: .muted))
+    }
     flow.others = others.map { $0.seen(by: viewpoint) }
     return flow
   }
@@ -79,6 +81,7 @@ public struct WordFlow: Figure {
       let pairs = mapper.pairs.prefix(2).map { "(\($0.key), \($0.value))" }.joined(separator: ", ")
       return "\(mapper.task) maps \"\(mapper.excerpt.joined(separator: " "))\" to \(pairs) and so on."
     }
-    return maps + groups.map { "The key \"\($0.key)\" has the values \($0.values); \($0.task): \($0.result.text)." }
+    return maps
+      + groups.map { "The key \"\($0.key)\" has the values \($0.values); \($0.task): \($0.result.text)." }
   }
 }

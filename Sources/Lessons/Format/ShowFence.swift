@@ -65,7 +65,7 @@ extension LessonReader {
 
   /// Returns the words that are valid as a panel's next argument, given the arguments so far.
   ///
-  /// `matrix`, `gantt` and `bars` take a table, and `bars` then takes a numeric column. `curve` takes
+  /// `matrix` and `bars` take a table, and `bars` then takes a numeric column. `curve` takes
   /// two metrics or columns of the runs table, and `settings` takes any number of metrics.
   private func validArguments(of panel: String, after arguments: String?, in layout: Layout) -> [String] {
     let tables = scope?.schema.tables ?? []
@@ -76,7 +76,6 @@ extension LessonReader {
       return validArguments(of: panel, after: nil, in: layout)
     case ("settings", _): return scope?.schema.globals.map(\.name) ?? []
     case ("matrix", nil), ("bars", nil): return tables.map(\.name)
-    case ("gantt", nil): return tables.filter(\.isSchedule).map(\.name)
     case ("bars", let table?):
       return numericFieldNames(in: tables.first { $0.name == table }?.fields ?? [])
     default: return []
@@ -169,9 +168,4 @@ extension LessonReader {
 extension ValueType {
   /// Whether the type is numeric, so that bar charts and curves can plot it.
   package var isNumeric: Bool { [.int, .number, .percent, .time].contains(self) }
-}
-
-extension TableSchema {
-  /// Whether the rows are tasks with `begin` and `end` times, which a Gantt chart can show.
-  package var isSchedule: Bool { index(of: "begin") != nil && index(of: "end") != nil }
 }

@@ -474,7 +474,9 @@ extension LeaseLock.Participant {
     let lostLines = isAccepted ? disk.lines.filter { !lines.contains($0) } : []
     lostLineCount += lostLines.count
     disk.writes.append(
-      Write(worker: worker, token: token, highestToken: highestToken, isApplied: isAccepted, time: io.monotonic, lostLines: lostLines))
+      Write(
+        worker: worker, token: token, highestToken: highestToken, isApplied: isAccepted, time: io.monotonic,
+        lostLines: lostLines))
     guard isAccepted else {
       io.note("rejects the write with token \(token): it has already seen token \(highestToken)")
       io.send(.stale(token: token), to: worker)

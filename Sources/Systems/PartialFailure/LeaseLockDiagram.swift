@@ -67,9 +67,12 @@ private struct LeasePicture {
       let label = Caption("\(name)'s lease", or: name)
       let end = clock.trueTime(of: tenure.end ?? tenure.expiry)
       lane.periods.append(
-        TimeRuler.Period(from: clock.trueTime(of: tenure.start), to: end, label, state: .identity(tenure.worker.index)))
+        TimeRuler.Period(
+          from: clock.trueTime(of: tenure.start), to: end, label, state: .identity(tenure.worker.index)))
       if let tenureEnd = tenure.end, tenureEnd >= tenure.expiry {
-        lane.marks.append(TimeRuler.Mark(.failure, at: end, Caption("lease expired", or: "expired", state: .waiting), state: .waiting))
+        lane.marks.append(
+          TimeRuler.Mark(
+            .failure, at: end, Caption("lease expired", or: "expired", state: .waiting), state: .waiting))
       }
     }
     return lane
@@ -82,7 +85,8 @@ private struct LeasePicture {
       switch worker.step {
       case .idle: Card.Line("idle", state: .muted)
       case .acquiring: Card.Line("wants the lock", or: "wants lock", state: .waiting)
-      case .reading, .editing, .saving, .writing: Card.Line("holds the lock", or: "holds lock", state: .strong)
+      case .reading, .editing, .saving, .writing:
+        Card.Line("holds the lock", or: "holds lock", state: .strong)
       }
     let lines = worker.localCopy.isEmpty ? [step, ""] : [contents(worker.localCopy, as: "copy"), step]
     var lane = TimeRuler.Lane(Card(id, tag: worker.holdsLock ? Caption("token \(worker.token)") : nil, lines))
@@ -90,7 +94,8 @@ private struct LeasePicture {
     lane.periods = worker.tenures.map { tenure in
       let end = tenure.end.map(clock.trueTime) ?? (node.condition == .down ? node.since : run.now)
       return TimeRuler.Period(
-        from: clock.trueTime(of: tenure.start), to: end, Caption("token \(tenure.token)"), state: .identity(id.index))
+        from: clock.trueTime(of: tenure.start), to: end, Caption("token \(tenure.token)"),
+        state: .identity(id.index))
     }
     guard worker.holdsLock, node.condition != .down else { return lane }
     if lock.disk.holder != id {
@@ -105,7 +110,8 @@ private struct LeasePicture {
   private var storageLane: TimeRuler.Lane {
     let token = storage.disk.token
     let fence = Card.Line(
-      token == 0 || run.system.fencing == .off ? "" : "highest token \(token)", or: token == 0 || run.system.fencing == .off ? "" : "saw token \(token)", state: .muted)
+      token == 0 || run.system.fencing == .off ? "" : "highest token \(token)",
+      or: token == 0 || run.system.fencing == .off ? "" : "saw token \(token)", state: .muted)
     var lane = TimeRuler.Lane(Card(storageID, [contents(storage.disk.lines, as: "file"), fence]))
     let clock = MonotonicClock(of: storageID, in: run)
     let reads = run.lastOperations(4).filter { $0.effect == .read && $0.isAcknowledged }

@@ -17,7 +17,9 @@ private struct SynchronizationPicture {
     let response: TimeRuler.Transit?
 
     /// The last exchange's timestamps, once it's complete.
-    var sample: CristianNTP.Sample? { response?.outcome == .received && peer.requestTime == nil ? peer.lastSample : nil }
+    var sample: CristianNTP.Sample? {
+      response?.outcome == .received && peer.requestTime == nil ? peer.lastSample : nil
+    }
 
     /// How far off the last estimate can be.
     var bound: Duration? { peer.currentSample.map { $0.delay / 2 } }
@@ -47,12 +49,13 @@ private struct SynchronizationPicture {
       let response = own.last { $0.name.kind == "response" && $0.start >= request?.end ?? run.now }
       return Client(node: node, peer: peer, request: request, response: response)
     }
-    lease = run.lastOperations(1).compactMap { operation -> Lease? in
-      guard let length = CristianNTP.Peer.Request(words: operation.words)?.length,
-        run.now - (operation.returned ?? operation.invoked + length) < length * 2
-      else { return nil }
-      return Lease(node: operation.node, start: operation.invoked, length: length, end: operation.returned)
-    }.first
+    lease =
+      run.lastOperations(1).compactMap { operation -> Lease? in
+        guard let length = CristianNTP.Peer.Request(words: operation.words)?.length,
+          run.now - (operation.returned ?? operation.invoked + length) < length * 2
+        else { return nil }
+        return Lease(node: operation.node, start: operation.invoked, length: length, end: operation.returned)
+      }.first
   }
 
   var headlines: [Headline] {
@@ -78,7 +81,7 @@ private struct SynchronizationPicture {
     let error = min(roundTrip * 20, run.nodes.map(\.clockError.magnitude).max() ?? .zero)
     let reach = max(roundTrip, error * 5 / 4)
     let isFast = clients.allSatisfy { $0.node.clockError >= .zero }
-    var window = run.now - (isFast ? max(roundTrip / 2, reach / 3) : reach)...run.now + reach
+    var window = run.now - (isFast ? max(roundTrip * 4 / 5, reach / 3) : reach)...run.now + reach
     let transits = clients.flatMap { [$0.request, $0.response].compactMap(\.self) }
     var earlier = ClosedRange(
       covering: transits.flatMap { [$0.start, min(run.now, $0.end ?? run.now)] }, margin: roundTrip / 4)
@@ -88,14 +91,14 @@ private struct SynchronizationPicture {
     }
     var ruler = TimeRuler(
       of: run, in: unit, window: window, keeping: earlier, lanes: [serverLane] + clients.map(lane))
-    ruler.legend = [.clock] + (ruler.lanes.contains { $0.clock?.uncertainty != nil } ? [.bounds("error bound")] : [])
+    ruler.legend =
+      [.clock] + (ruler.lanes.contains { $0.clock?.uncertainty != nil } ? [.bounds("error bound")] : [])
     if lease == nil { ruler.arrows = transits.map(arrow) }
     return ruler
   }
 
   private func arrow(for transit: TimeRuler.Transit) -> TimeRuler.Arrow {
     let name = transit.name.kind == "request" ? "request" : "reply"
-    if transit.outcome == .lost { return TimeRuler.Arrow(transit, Caption("\(name) lost", state: .bad)) }
     guard let end = transit.end, transit.outcome == .received else { return TimeRuler.Arrow(transit) }
     let delay = (end - transit.start).captionText
     return TimeRuler.Arrow(transit, Caption("\(name) \(delay)", or: delay, state: .muted), state: .normal)
@@ -124,7 +127,10 @@ private struct SynchronizationPicture {
     let offset = peer.offset.captionText
     let lines: [Card.Line] =
       if let sample = peer.currentSample {
-        [Card.Line("offset \(offset)", or: offset), Card.Line("RTT \(sample.delay.captionText)", state: .muted)]
+        [
+          Card.Line(Caption("offset \(offset)", or: "offset \(offset.filter { $0 != " " })", offset)),
+          Card.Line("RTT \(sample.delay.captionText)", state: .muted),
+        ]
       } else {
         ["NTP client", Card.Line("not synced", state: .waiting)]
       }
@@ -147,7 +153,9 @@ private struct SynchronizationPicture {
   private func leasePeriods(on node: NodeID) -> [TimeRuler.Period] {
     guard let lease, lease.node == node else { return [] }
     let label = Caption("\(lease.length.captionText) lease", or: "lease")
-    return [TimeRuler.Period(from: lease.start, to: lease.end ?? lease.start + lease.length, label, state: .good)]
+    return [
+      TimeRuler.Period(from: lease.start, to: lease.end ?? lease.start + lease.length, label, state: .good)
+    ]
   }
 
   private func remark(on client: Client) -> Caption? {
@@ -160,7 +168,9 @@ private struct SynchronizationPicture {
     if missed > 1 { return Caption("\(missed) polls unanswered", or: "no replies", state: .bad) }
     if node.slewRatePPM != 0 {
       let rate = "\(abs(node.slewRatePPM)) ppm \(node.slewRatePPM < 0 ? "slow" : "fast")"
-      return Caption("slewing: runs \(rate) until it's right", or: "slewing at \(abs(node.slewRatePPM)) ppm", "slewing", state: .waiting)
+      return Caption(
+        "slewing: runs \(rate) until it's right", or: "slewing at \(abs(node.slewRatePPM)) ppm", "slewing",
+        state: .waiting)
     }
     guard client.sample != nil, let request = client.request, let response = client.response,
       let arrival = request.end, let end = response.end

@@ -231,7 +231,9 @@ struct LWWRegister: System {
     private mutating func recordDefeat(of loser: Version, by winner: Version) {
       guard winner.callNumber < loser.callNumber else { return }
       lostWriteCount += 1
-      if let index = recentWrites.lastIndex(where: { $0.version == loser }) { recentWrites[index].winner = winner }
+      if let index = recentWrites.lastIndex(where: { $0.version == loser }) {
+        recentWrites[index].winner = winner
+      }
     }
 
     /// Resends unacknowledged versions, in case a message or its ack was lost.

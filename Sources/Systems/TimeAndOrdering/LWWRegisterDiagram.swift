@@ -20,7 +20,7 @@ private struct LastWriteWinsPicture {
   init(_ run: Simulation<LWWRegister>) {
     self.run = run
     replicas = run.roster.ids.compactMap(run.latestProcess)
-    operations = run.lastOperations(8)
+    operations = run.lastOperations(4)
     key = operations.last { $0.effect == .write }?.key ?? replicas.first?.disk.versions.first?.key
   }
 
@@ -47,12 +47,15 @@ private struct LastWriteWinsPicture {
     let window = TimeRuler.window(endingAt: run.now + lead + .seconds(1), length: .seconds(3)...length)
     let lastWrite = operations.last { $0.effect == .write }?.invoked
     let earlier = lastWrite.flatMap { time in
-      time < window.lowerBound + .milliseconds(200) ? time - .seconds(1)...time + lead + .milliseconds(500) : nil
+      time < window.lowerBound + .milliseconds(200)
+        ? time - .seconds(1)...time + lead + .milliseconds(500) : nil
     }
     var ruler = TimeRuler(of: run, in: .seconds, window: window, keeping: earlier, lanes: lanes)
-    let transits = run.transits(since: ruler.windows[0].lowerBound, inLast: 120)
+    let transits = run.transits(since: operations.first?.invoked ?? run.now, inLast: 120)
     let clientTransits = transits.filter { run.roster.isClient($0.name.from) }
-    ruler.arrows = (transits.filter { $0.name.kind == "replicate" } + clientTransits).map { TimeRuler.Arrow($0) }
+    ruler.arrows = (transits.filter { $0.name.kind == "replicate" } + clientTransits).map {
+      TimeRuler.Arrow($0)
+    }
     ruler.legend = [.clock, .mark(.write, usesClocks ? "timestamp" : "version")]
     return ruler
   }
@@ -82,7 +85,7 @@ private struct LastWriteWinsPicture {
       lane.marks.append(mark(for: stored, at: .zero, isLost: false))
     }
     let clock = MonotonicClock(of: replica.id, in: run)
-    lane.marks += replica.recentWrites.map {
+    lane.marks += replica.recentWrites.suffix(2).map {
       mark(for: $0.version, at: clock.trueTime(of: $0.time), isLost: $0.winner != nil)
     }
     return lane
@@ -95,7 +98,8 @@ private struct LastWriteWinsPicture {
     let stamp = Instant(microseconds: version.stamp)
     let text = "\(version.value) \(usesClocks ? TimeRuler.Unit.seconds.text(stamp) : "v\(version.stamp)")"
     var mark = TimeRuler.Mark(
-      isLost ? .failure : .write, at: usesClocks ? stamp : time, Caption(text, or: version.value, state: state),
+      isLost ? .failure : .write, at: usesClocks ? stamp : time,
+      Caption(text, or: version.value, state: state),
       state: state)
     mark.isTimestamp = usesClocks
     return mark
@@ -106,7 +110,9 @@ private struct LastWriteWinsPicture {
     var lane = TimeRuler.Lane(Card(client, [own.last.map(status) ?? Card.Line("client", state: .muted)]))
     lane.marks = own.map { operation in
       let value = (operation.input ?? operation.output)?.description ?? ""
-      let label = Caption("\(operation.kind) \(value)", or: operation.kind, state: operation.effect == .write ? .normal : .muted)
+      let label = Caption(
+        "\(operation.kind) \(value)", or: operation.kind, state: operation.effect == .write ? .normal : .muted
+      )
       return TimeRuler.Mark(.reply, at: operation.invoked, label, state: label.state)
     }
     let number = own.last { $0.effect == .write }?.number
@@ -117,7 +123,8 @@ private struct LastWriteWinsPicture {
       let stamps = [write.version, winner].map { run.system.format($0.stamp) }
       let comparison = "\(stamps[0]) \(write.version.stamp == winner.stamp ? "=" : "<") \(stamps[1])"
       lane.remark = Caption(
-        "\(loser) is newer, but lost: \(comparison)", or: "newer, but lost to \(winner.value)", "lost", state: .bad)
+        "\(loser) is newer, but lost: \(comparison)", or: "newer, but lost to \(winner.value)",
+        "newer, but lost", "lost", state: .bad)
     }
     return lane
   }

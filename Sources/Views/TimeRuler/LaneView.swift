@@ -52,7 +52,10 @@ struct LaneView {
       guard let x = scale.x(of: mark.time) else { continue }
       owners[x] = nil
       board.canvas[Point(x, y)] = Cell(mark.symbol.scalar, board.theme.style(mark.state))
-      if let label = mark.label { markLabels.append(RulerLabel(caption: label, spots: spots(around: x..<x + 1))) }
+      board.reserve(Rect(x: x, y: y, width: 1, height: 1))
+      if let label = mark.label {
+        markLabels.append(RulerLabel(caption: label, spots: spots(around: x..<x + 1)))
+      }
     }
     for index in periods.indices { label(periods[index], at: index, on: &board) }
     labels += markLabels
@@ -79,9 +82,11 @@ struct LaneView {
     let period = periods[index]
     let style = board.theme.style(period.state)
     for columns in scale.columns(from: period.start, to: period.end) {
-      // Leave a gap after a neighbor that looks the same.
+      // Leave a gap after the previous period, so that the two don't run together.
       let before = columns.lowerBound - 1
-      if let other = owners[before], owners[before - 1] == other, periods[other].texture == period.texture {
+      if let other = owners[before - 1], periods[other].end <= period.start, owners[before] ?? other == other,
+        period.texture != .thin, before != nowX
+      {
         owners[before] = nil
         board.canvas[Point(before, y)] = .blank
       }
@@ -89,7 +94,9 @@ struct LaneView {
         owners[x] = index
         guard x != nowX || columns.count == 1 else { continue }
         let future: Unicode.Scalar = period.texture == .thin ? "╌" : "░"
-        board.canvas[Point(x, y)] = Cell(x > nowX ? future : period.texture.scalar, style)
+        let isDeadline = period.texture == .thin && x == scale.x(of: period.end).map { $0 - 1 }
+        board.canvas[Point(x, y)] = Cell(
+          x > nowX ? (isDeadline ? "┫" : future) : period.texture.scalar, style)
       }
     }
   }
@@ -103,12 +110,16 @@ struct LaneView {
     guard let run = runs.max(by: { $0.count < $1.count }), let start = run.first else { return }
     let style = board.theme.style(label.state == .normal ? period.state : label.state)
     let isRoomy = row.area.height > 1
-    if period.texture != .thin, let text = label.wording(fitting: run.count - (isRoomy ? 1 : 0)) {
-      let isPadded = run.count >= text.columns + 6
-      board.write([Span(isPadded ? " \(text) " : text, style.adding(.bold))], at: Point(start + (isPadded ? 2 : 0), y))
+    if period.texture != .thin, let text = label.wording(fitting: run.count - 1) {
+      // A short name goes at the very start, so that a row of them lines up.
+      let isPadded = text.columns > 3 && run.count >= text.columns + 3
+      let indent = isPadded ? min(2, (run.count - text.columns - 1) / 2) : 0
+      board.write([Span(isPadded ? " \(text) " : text, style.adding(.bold))], at: Point(start + indent, y))
     } else if isRoomy || period.texture == .thin {
       let whole = start..<(runs.last?.last ?? start) + 1
-      labels.append(RulerLabel(caption: label, spots: spots(around: whole), style: style))
+      let places =
+        period.texture == .thin ? spots(around: whole) : labelRows.flatMap { spots(along: whole, y: $0) }
+      labels.append(RulerLabel(caption: label, spots: places, style: style))
     }
   }
 
@@ -131,7 +142,8 @@ struct LaneView {
       board.canvas[Point(column, y)] = Cell(scalar, style)
     }
     let ends = [
-      (reading - uncertainty, Spot(earliest - 2, y, .right)), (reading + uncertainty, Spot(latest + 2, y, .left)),
+      (reading - uncertainty, Spot(earliest - 2, y, .right)),
+      (reading + uncertainty, Spot(latest + 2, y, .left)),
     ]
     for (time, spot) in ends {
       clockLabels.append(RulerLabel(caption: Caption(ruler.unit.text(time)), spots: [spot], style: style))
@@ -146,6 +158,7 @@ struct LaneView {
     let scalar: Unicode.Scalar = window.contains(reading) ? "●" : reading < window.lowerBound ? "◄" : "►"
     if board.isFree(Point(x, y)) {
       board.canvas[Point(x, y)] = Cell(scalar, board.theme.style(clock.state).adding(.bold))
+      board.reserve(Rect(x: x, y: y, width: 1, height: 1))
     }
     let value = ruler.unit.text(reading)
     let error = ruler.viewpoint == nil ? ", \(lane.clockErrorText)" : ""
@@ -157,17 +170,14 @@ struct LaneView {
 
   /// - Parameter linkFault: What's wrong with the node's links, if anything.
   func drawLabels(on board: inout Board, linkFault: Caption?) {
-    let callout = board.options.spotlight.callout
-    if let callout, callout.node == lane.node, ruler.viewpoint == nil {
+    clockLabels.first?.draw(on: &board, in: row.area)
+    for label in labels.suffix(2).reversed() { label.draw(on: &board, in: row.area) }
+    for label in clockLabels.dropFirst() { label.draw(on: &board, in: row.area) }
+    if let callout = board.options.spotlight.callout, callout.node == lane.node, ruler.viewpoint == nil {
       let label = RulerLabel(
         caption: Caption(" \(callout.text) "), spots: remarkSpots, style: board.theme.fill(.waiting))
-      if let clockLabel = clockLabels.first { clockLabel.draw(on: &board, in: row.area) }
       board.map.showsCallout = label.draw(on: &board, in: row.area)
-    } else if let clockLabel = clockLabels.first {
-      clockLabel.draw(on: &board, in: row.area)
     }
-    for label in clockLabels.dropFirst() { label.draw(on: &board, in: row.area) }
-    for label in labels.suffix(2).reversed() { label.draw(on: &board, in: row.area) }
     for remark in [linkFault, lane.remark, fallbackRemark(in: board.scene)] {
       if let remark { RulerLabel(caption: remark, spots: remarkSpots).draw(on: &board, in: row.area) }
     }
@@ -184,12 +194,19 @@ struct LaneView {
   /// The rows next to the track, best first.
   private var labelRows: [Int] { [y + 1, y - 1, y + 2, y - 2] }
 
+  /// Returns the spots in another row that are directly above or below some columns.
+  private func spots(along columns: Range<Int>, y: Int) -> [Spot] {
+    let middle = (columns.lowerBound + columns.upperBound) / 2
+    return [
+      Spot(middle, y, .center), Spot(columns.lowerBound, y, .left), Spot(columns.upperBound - 1, y, .right),
+    ]
+  }
+
   private func spots(around columns: Range<Int>) -> [Spot] {
     let first = columns.lowerBound
     let last = columns.upperBound - 1
     let nearby = labelRows.map { y in
-      [Spot((first + last + 1) / 2, y, .center), Spot(first, y, .left), Spot(last, y, .right)]
-        + [Spot(last + 2, y, .left), Spot(first - 2, y, .right)]
+      spots(along: columns, y: y) + [Spot(last + 2, y, .left), Spot(first - 2, y, .right)]
     }
     let beside = [Spot(last + 2, y, .left), Spot(first - 2, y, .right)]
     return nearby[0] + nearby[1] + beside + nearby[2] + nearby[3]
@@ -200,7 +217,9 @@ struct LaneView {
     let rows = [y] + labelRows
     let area = row.area
     let after = stride(from: nowX + 2, to: area.maxX, by: 2).flatMap { x in rows.map { Spot(x, $0, .left) } }
-    let before = stride(from: area.maxX - 1, to: area.x, by: -2).flatMap { x in rows.map { Spot(x, $0, .right) } }
+    let before = stride(from: area.maxX - 1, to: area.x, by: -2).flatMap { x in
+      rows.map { Spot(x, $0, .right) }
+    }
     return after + before
   }
 }

@@ -58,10 +58,9 @@ struct RulerLabel {
       let cell = Point(x, rect.y)
       guard board.bounds.contains(cell) else { continue }
       guard board.isFree(cell) else { return false }
-      guard rect.contains(cell) else { continue }
       switch board.canvas[cell].scalar {
       case " ", LaneView.baseline: continue
-      case "│", "╎", "\u{2800}"..."\u{28FF}": if !coveringLines { return false }
+      case "│", "╎", "\u{2800}"..."\u{28FF}": if !coveringLines, rect.contains(cell) { return false }
       default: return false
       }
     }
@@ -70,13 +69,11 @@ struct RulerLabel {
 }
 
 extension RulerLabel {
-  /// Creates a label for a point on a line, which goes to its left or right.
-  init(_ caption: Caption, beside point: Point) {
-    let spots = [0, 1, -1, 2].flatMap { row in
-      [2, 4].flatMap { gap in
-        [Spot(point.x - gap, point.y + row, .right), Spot(point.x + gap, point.y + row, .left)]
-      }
-    }
-    self.init(caption: caption, spots: spots)
+  /// Creates a label for a point on a line, which goes on the preferred side if it can.
+  init(_ caption: Caption, beside point: Point, prefersLeft: Bool = true) {
+    let offsets = [0, -1, 1].flatMap { row in [2, 4].map { Point($0, row) } }
+    let left = offsets.map { Spot(point.x - $0.x, point.y + $0.y, .right) }
+    let right = offsets.map { Spot(point.x + $0.x, point.y + $0.y, .left) }
+    self.init(caption: caption, spots: prefersLeft ? left + right : right + left)
   }
 }

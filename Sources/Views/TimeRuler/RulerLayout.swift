@@ -56,9 +56,13 @@ struct RulerLayout {
     let laneHeight = min(Self.maxLaneHeight, laneRows / max(1, lanes.count))
     let spareRows = laneRows - laneHeight * lanes.count
 
-    let chipWidth = lanes.map { [board = copy board] in CardView($0.card, title: $0.title, on: board).chipWidth }
+    let chipWidth = lanes.map { [board = copy board] in
+      CardView($0.card, title: $0.title, on: board).chipWidth
+    }
     let hasDetail = laneHeight >= 2 && rect.width >= 66
-    let gutterWidth = max((chipWidth.max() ?? 0) + (hasDetail ? 2 : 0), hasDetail ? min(28, rect.width / 5 + 2) : 0)
+    let gutterWidth = max(
+      (chipWidth.max() ?? 0) + (hasDetail ? 2 : 0),
+      hasDetail ? min(laneHeight == 2 ? 20 : 28, rect.width / 5 + 2) : 0)
     let lineCount = lanes.map(\.card.lines.count).max() ?? 0
     cardHeight = hasDetail && laneHeight >= 3 ? min(laneHeight, max(1, lineCount) + 2) : nil
 

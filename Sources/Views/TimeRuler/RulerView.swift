@@ -38,12 +38,15 @@ private struct RulerView {
     for row in layout.rows { drawNode(of: row, on: &board) }
     drawHeader(on: &board)
     drawAxis(on: &board)
+    for label in arrowLabels { label.draw(on: &board, in: layout.plot) }
     for lane in lanes {
       let node = lane.row.lane.node
       lane.drawLabels(on: &board, linkFault: linkFault(of: node, in: board.scene))
     }
-    for (label, point) in arrowLabels { RulerLabel(label, beside: point).draw(on: &board, in: layout.plot) }
     addRoutes(to: &board)
+    // Every route shares one line, so a mark on it couldn't say which link it's about.
+    board.scene.links = [:]
+    board.scene.lastDelivery = nil
   }
 
   // MARK: Lines
@@ -68,8 +71,8 @@ private struct RulerView {
     }
   }
 
-  /// Draws as much of a message's line as has happened. Returns its label, and the middle of the line.
-  private func draw(_ arrow: TimeRuler.Arrow, on board: inout Board) -> (Caption, Point)? {
+  /// Draws as much of a message's line as has happened. Returns its label, to be drawn later.
+  private func draw(_ arrow: TimeRuler.Arrow, on board: inout Board) -> RulerLabel? {
     let transit = arrow.transit
     let end = transit.end ?? ruler.now
     guard let section = scale.sections.last(where: { $0.window.contains(transit.start) }) else { return nil }
@@ -85,9 +88,9 @@ private struct RulerView {
     let style = board.theme.style(transit.outcome == .lost ? .bad : arrow.state)
     let cells = Wire.cells(from: from, to: to).filter { $0.y != from.y }
     if abs(to.x - from.x) <= 1 {
-      for cell in cells where board.isFree(Point(to.x, cell.y)) {
+      for cell in cells where board.isFree(Point(from.x, cell.y)) {
         let isHead = transit.outcome == .received && cell.y == to.y - rows.signum()
-        board.canvas[Point(to.x, cell.y)] = Cell(isHead ? (rows > 0 ? "▼" : "▲") : "│", style)
+        board.canvas[Point(from.x, cell.y)] = Cell(isHead ? (rows > 0 ? "▼" : "▲") : "│", style)
       }
     } else {
       var dots = DotCanvas(layout.plot, glyphs: board.theme.glyphs)
@@ -95,7 +98,8 @@ private struct RulerView {
       dots.draw(on: &board.canvas, style: style)
     }
     if transit.outcome == .lost, board.isFree(to) { board.canvas[to] = Cell("×", style) }
-    return arrow.label.map { ($0, Point((from.x + to.x) / 2, (from.y + to.y + 1) / 2)) }
+    let middle = Point((from.x + to.x) / 2, (from.y + to.y) / 2)
+    return arrow.label.map { RulerLabel($0, beside: middle, prefersLeft: rows < 0) }
   }
 
   /// A message in flight exists only in the present, so it travels along the line that marks the present.
@@ -130,6 +134,11 @@ private struct RulerView {
       }
       if let kind = link.cutKinds.first {
         return Caption("╱ \(kind) to \(name) is cut", or: "╱ \(kind) cut", state: .waiting)
+      }
+      // Labeled arrows already show a link's delay.
+      if link.isChanged, link.lossPPM > 0 || ruler.arrows.allSatisfy({ $0.label == nil }) {
+        let fault = link.lossPPM > 0 ? "loses \(percentText(ppm: link.lossPPM))" : "takes \(link.delay.abbreviated)"
+        return Caption("~ link to \(name) \(fault)", or: "~ link \(fault)", state: .waiting)
       }
     }
     return nil
@@ -167,7 +176,8 @@ private struct RulerView {
       x = view.drawChip(on: &board, at: Point(x, header.y)).maxX + 1
     }
     let showsClocks = ruler.lanes.contains { $0.clock != nil }
-    let flag = ruler.viewpoint.map { "\(board.scene.roster.name($0))'s clock" } ?? (showsClocks ? "true time" : "now")
+    let flag =
+      ruler.viewpoint.map { "\(board.scene.roster.name($0))'s clock" } ?? (showsClocks ? "true time" : "now")
     let flagStyle = Style(attributes: [.reverse, .bold])
     let width = flag.columns + 2
     // Fly the flag away from the most important guide, whose label needs the room.
@@ -191,7 +201,8 @@ private struct RulerView {
       for (start, label) in [(x, "\(pointer) \(text)"), (x - text.columns - 1, "\(text) \(pointer)")] {
         let spot = Rect(x: start, y: header.y, width: label.columns, height: 1)
         guard spot.intersection(header) == spot, board.isBlank(spot) else { continue }
-        board.write([Span(label, board.theme.style(guide.label.state).adding(.bold))], at: Point(start, spot.y))
+        board.write(
+          [Span(label, board.theme.style(guide.label.state).adding(.bold))], at: Point(start, spot.y))
         return
       }
     }
@@ -208,7 +219,9 @@ private struct RulerView {
         case .clock: ("●", "clock", .normal)
         case .bounds(let text): ("┣━┫", text, .muted)
         case .mark(let symbol, let text, let state): (String(symbol.scalar), text, state)
-        case .period(let texture, let text, let state): (String(repeating: String(texture.scalar), count: 2), text, state)
+        case .period(.thin, let text, let state): ("━╌┫", text, state)
+        case .period(let texture, let text, let state):
+          (String(repeating: String(texture.scalar), count: 2), text, state)
         }
       let spans = [Span(symbol, theme.style(state)), Span(" \(text)", theme.style(Role.muted))]
       let spots = stride(from: x, through: layout.header.maxX - spans.columns, by: 1).lazy.map {
@@ -231,7 +244,7 @@ private struct RulerView {
     let now = isInSeconds ? "\(ruler.unit.text(ruler.now)) s" : "\(ruler.unit.text(ruler.now)) ms"
     drawAxisLabel(now, .strong, x: nowX, on: &board)
     for section in scale.sections {
-      for tick in section.ticks(spacing: now.columns + 1) {
+      for tick in section.ticks(spacing: now.columns - 1) {
         let x = section.x(of: tick)
         if axis.height > 1, x != nowX, board.isFree(Point(x, axis.y)) {
           board.canvas[Point(x, axis.y)] = Cell("┬", style)

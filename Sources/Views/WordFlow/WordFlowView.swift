@@ -16,7 +16,7 @@ extension WordFlow: DrawableFigure {
 /// Draws a word flow in four columns: input, map, shuffle and reduce.
 private struct WordFlowView {
   /// The narrowest area that has room for every column. A narrower one leaves out the input and the totals.
-  static let minWidth = 72
+  static let minWidth = 76
 
   private let flow: WordFlow
   private let mappers: [WordFlow.Mapper]
@@ -39,7 +39,7 @@ private struct WordFlowView {
     let unplaced = cards.filter { board.map.places[$0.node] == nil }
     let footerHeight = unplaced.isEmpty ? 0 : 2
     let capacity = max(1, rect.height - 1 - footerHeight)
-    let mappers = Array(flow.mappers.prefix(capacity))
+    let mappers = Self.mappers(of: flow, fitting: capacity)
     self.mappers = mappers
     groups = Self.groups(of: flow, fitting: capacity, beside: mappers)
     others = unplaced.filter { card in !mappers.contains { $0.card.node == card.node } }
@@ -49,16 +49,29 @@ private struct WordFlowView {
     let height = min(rect.height, 1 + pitch * count - (pitch - 1) + footerHeight)
     let width = min(rect.width, 150)
     let area = Rect(
-      x: rect.x + (rect.width - width) / 2, y: rect.y + (rect.height - height) / 2, width: width, height: height)
+      x: rect.x + (rect.width - width) / 2, y: rect.y + (rect.height - height) / 2, width: width,
+      height: height)
     let isWide = width >= Self.minWidth
     let spare = max(0, width - Self.minWidth)
-    let (input, afterInput) = area.split(left: isWide ? 24 + spare * 2 / 5 : 9)
-    let (map, afterMap) = afterInput.split(left: isWide ? 17 + spare * 2 / 5 : 15)
-    let (shuffle, reduce) = afterMap.split(right: isWide ? 15 + spare / 8 : 0)
+    let (input, afterInput) = area.split(left: isWide ? 24 + spare / 3 : 9)
+    let (map, afterMap) = afterInput.split(left: isWide ? 15 + spare / 3 : 15)
+    let (shuffle, reduce) = afterMap.split(right: isWide ? 16 + spare / 6 : 0)
     self.input = input
     self.map = map
     self.shuffle = shuffle
     self.reduce = reduce
+  }
+
+  /// Picks the mappers to show, preferring those that feed one of the groups.
+  private static func mappers(of flow: WordFlow, fitting capacity: Int) -> [WordFlow.Mapper] {
+    func rank(_ mapper: WordFlow.Mapper) -> Int {
+      guard let group = flow.groups.first(where: { $0.key == mapper.pairs.first?.key }) else {
+        return mapper.pairs.isEmpty ? 3 : 2
+      }
+      return group.result.state == .bad ? 0 : 1
+    }
+    let nodes = flow.mappers.sorted { rank($0) < rank($1) }.prefix(capacity).map(\.card.node)
+    return flow.mappers.filter { nodes.contains($0.card.node) }
   }
 
   /// Picks the groups to show: first any that went wrong, and then those that the visible mappers feed.
@@ -86,11 +99,15 @@ private struct WordFlowView {
   func draw(on board: inout Board) {
     let titles = [(Caption("Input"), input), ("Map", map), (flow.shuffleTitle, shuffle), ("Reduce", reduce)]
     for (title, column) in titles {
-      if let text = title.wording(fitting: column.width - 1) { board.write(text, .strong, at: Point(column.x, column.y)) }
+      if let text = title.wording(fitting: column.width - 1) {
+        board.write(text, .strong, at: Point(column.x, column.y))
+      }
     }
     let lastY = y(ofRow: max(1, mappers.count, groups.count) - 1)
     let ends = mappers.indices.map { draw(mappers[$0], y: y(ofRow: $0), on: &board) }
-    for (index, end) in ends.enumerated() { board.wire(through: [Point(end, y(ofRow: index)), Point(busX, y(ofRow: index))]) }
+    for (index, end) in ends.enumerated() {
+      board.wire(through: [Point(end, y(ofRow: index)), Point(busX, y(ofRow: index))])
+    }
     for (index, group) in groups.enumerated() { draw(group, y: y(ofRow: index), on: &board) }
     if lastY > y(ofRow: 0) { board.wire(through: [Point(busX, y(ofRow: 0)), Point(busX, lastY)]) }
     var x = input.x
@@ -117,9 +134,10 @@ private struct WordFlowView {
     if chip.maxX + 1 + spans.columns <= input.maxX { board.write(spans, at: Point(chip.maxX + 1, y)) }
     if spans.count > 1 { board.write("→", .muted, at: Point(map.x - 2, y)) }
     var x = map.x
-    for pair in mapper.pairs.prefix(max(1, spans.count - 1)) {
+    let words = mapper.excerpt.prefix(max(2, spans.count - 1))
+    for pair in mapper.pairs where words.contains(pair.key) {
       let text = "(\(pair.key), \(pair.value))"
-      guard x + text.columns < busX else { break }
+      guard x + text.columns <= busX else { break }
       x = board.write(text, state(of: pair.key), at: Point(x, y)).maxX + 1
     }
     return min(x, busX - 1)
@@ -130,7 +148,8 @@ private struct WordFlowView {
     board.canvas[Point(busX + 1, y)] = Cell("►", board.theme.style(.wire))
     let values = group.values.map(String.init)
     let caption = Caption(
-      "\(group.key) [\(values.joined(separator: ", "))]", or: "\(group.key) [\(values.joined(separator: ","))]",
+      "\(group.key) [\(values.joined(separator: ", "))]",
+      or: "\(group.key) [\(values.joined(separator: ","))]",
       group.key)
     if let text = caption.wording(fitting: shuffle.width - (reduce.isEmpty ? 0 : 3)) {
       board.write(text, state(of: group.key), at: Point(shuffle.x, y))

@@ -27,7 +27,7 @@ import Testing
   /// Inputs that open or focus a list. Each burst starts with one.
   private static let openers = [
     "i", "a", "m", "K", "e", "R", "p", "?", "ctrl-p", "t", "y", "V", ":view charts", ":view runs",
-    ":view gantt", ":view bars", ":view matrix", ":view curve", ":view settings",
+    ":view bars", ":view matrix", ":view curve", ":view settings",
     ":view deliveries", ":view history", ":focus inspector", ":focus timeline", ":filter kind receive",
   ]
   private static let moves = [

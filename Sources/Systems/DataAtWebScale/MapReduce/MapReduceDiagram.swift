@@ -61,8 +61,12 @@ private struct JobPicture {
       of: run, in: .seconds, window: isLongOver ? present : job.lowerBound...present.upperBound,
       keeping: isLongOver ? job : nil, lanes: machines.dropLast(2).map(lane(ofWorker:)) + serviceLanes)
     ruler.legend = [.period(.solid, "map", Self.mapState), .period(.solid, "reduce", Self.reduceState)]
-    if attempts.contains(where: \.attempt.isBackup) { ruler.legend.insert(.period(.hatched, "backup"), at: 0) }
-    if attempts.contains(where: \.attempt.isLost) { ruler.legend.insert(.period(.crossed, "lost", .bad), at: 0) }
+    if attempts.contains(where: \.attempt.isBackup) {
+      ruler.legend.insert(.period(.hatched, "backup"), at: 0)
+    }
+    if attempts.contains(where: \.attempt.isLost) {
+      ruler.legend.insert(.period(.crossed, "lost", .bad), at: 0)
+    }
     return ruler
   }
 
@@ -96,18 +100,26 @@ private struct JobPicture {
     let start = clock.trueTime(of: attempt.start)
     let end = attempt.isOver ? clock.trueTime(of: attempt.end) : run.now
     let name = attempt.task.description
-    let label = Caption("\(attempt.isBackup ? "backup of" : attempt.task.isMap ? "map" : "reduce") \(name)", or: name)
-    if attempt.isLost { return TimeRuler.Period(from: start, to: end, Caption(name), texture: .crossed, state: .bad) }
+    let label = Caption(
+      "\(attempt.isBackup ? "backup of" : attempt.task.isMap ? "map" : "reduce") \(name)", or: name)
+    if attempt.isLost {
+      return TimeRuler.Period(from: start, to: end, Caption(name), texture: .crossed, state: .bad)
+    }
     let isSlow = end - start > run.system.taskTime * 3 / 2
     return TimeRuler.Period(
       from: start, to: end, isSlow ? label : Caption(name), texture: attempt.isBackup ? .hatched : .solid,
       state: isSlow ? .waiting : attempt.task.isMap ? Self.mapState : Self.reduceState)
   }
 
-  private func remark(on attempt: MapReduce.Attempt, since start: Instant, by worker: MapReduce.Machine) -> Caption? {
+  private func remark(on attempt: MapReduce.Attempt, since start: Instant, by worker: MapReduce.Machine)
+    -> Caption?
+  {
     let task = attempt.task
-    if completed.contains(task) || index.completionTime != nil {
-      return Caption("straggler, no longer needed", or: "not needed", state: .muted)
+    if completed.contains(task), worker.stage == .writing, run.system.output == .append {
+      return Caption("appends its totals a second time", or: "appends \(task) again", state: .bad)
+    }
+    if completed.contains(task) || (task.isMap && index.completionTime != nil) {
+      return Caption("straggler, no longer needed", or: "straggler, overtaken", "overtaken", state: .muted)
     }
     if attempt.isBackup { return Caption("backup task for \(task)", or: "backup of \(task)", "backup") }
     if worker.stage == .fetching, !task.isMap {
@@ -115,7 +127,8 @@ private struct JobPicture {
     }
     if isStraggling(since: start) {
       let factor = run.node(worker.id).slowdown
-      return Caption(factor > 1 ? "straggler, \(factor)× slower" : "straggler", or: "straggler", state: .waiting)
+      return Caption(
+        factor > 1 ? "straggler, \(factor)× slower" : "straggler", or: "straggler", state: .waiting)
     }
     let isRerun = attempts.contains { $0.attempt.task == task && $0.attempt.isLost }
     return isRerun ? Caption("rerunning \(task)", or: "rerun") : nil
@@ -126,7 +139,8 @@ private struct JobPicture {
     guard machines.count >= 2, let store = machines.last else { return [] }
     let master = machines[machines.count - 2]
     let alive = master.master.liveWorkerCount
-    let status = Card.Line("\(alive) workers alive", or: "\(alive) workers")
+    let status: Card.Line =
+      attempts.isEmpty ? "assigns tasks" : Card.Line("\(alive) workers alive", or: "\(alive) workers")
     var masterLane = TimeRuler.Lane(Card(master.id, [status]), isMinor: true)
     let reduced = master.disk.completedReduceTasks.count
     let isMapping = master.master.completedMapCount < TaskID.maps.count

@@ -12,21 +12,25 @@ extension WordFlow {
     let mappers = zip(workers, cards).map { worker, card in
       let last = attempts.last { $0.worker == worker.id && $0.attempt.task.isMap }?.attempt
       // The first round of tasks is dealt out in order, so there's something to show before the job starts.
-      let upcoming = run.now < .zero + MapReduce.stepTime * 20 ? MapReduce.TaskID(index: worker.id.index) : nil
+      let upcoming =
+        run.now < .zero + MapReduce.stepTime * 20 ? MapReduce.TaskID(index: worker.id.index) : nil
       var mapper = Mapper(card)
       guard let task = last?.task ?? upcoming, task.isMap else { return mapper }
       mapper.task = task.description
-      mapper.pairs = WordSample.excerpts[task.index].map { Pair($0.word, $0.count) }
-      mapper.excerpt = mapper.pairs.map(\.key)
+      mapper.excerpt = WordSample.excerpts[task.index].words
+      mapper.pairs = WordSample.excerpts[task.index].counts.map { Pair($0.word, $0.count) }
       mapper.state = last?.isFinished == false ? .strong : .muted
       return mapper
     }
+    let isVisible = { (task: MapReduce.TaskID) in mappers.contains { $0.task == task.description } }
     let isHashed = run.system.partitioner == .hash
     let index = run.index ?? MapReduce.Index()
-    let groups = zip(MapReduce.TaskID.reduces, WordSample.all).map { task, sample in
+    let groups = WordSample.all.map { sample in
+      let task = sample.reducer
       let isRunning = attempts.contains { $0.attempt.task == task && !$0.attempt.isOver }
       return Group(
-        key: sample.word, values: sample.counts.filter { mapped.contains($0.task) }.map(\.count),
+        key: sample.word,
+        values: sample.counts.filter { mapped.contains($0.task) || isVisible($0.task) }.map(\.count),
         task: isHashed ? task.description : "sum", result: sample.result(in: index, isReducing: isRunning))
     }
     self.init(
@@ -39,30 +43,57 @@ extension WordFlow {
 private struct WordSample {
   let word: String
 
+  /// The reduce task that the word hashes to.
+  let reducer: MapReduce.TaskID
+
   /// The map tasks whose input has the word, and how often.
   let counts: [(task: MapReduce.TaskID, count: Int)]
 
-  /// One word from each hash partition. Each is short enough to draw, and occurs in as many map tasks as
-  /// there's room for.
+  /// Nouns that make good keys to watch, because they're short enough to draw and mean something by themselves.
+  private static let candidates: Set<String> = [
+    "answer", "cache", "client", "clock", "clocks", "copies", "copy", "data", "disk", "event", "file", "key",
+    "keys",
+    "leader", "lease", "load", "lock", "log", "memory", "name", "node", "nodes", "order", "page", "queue",
+    "ring",
+    "server", "system", "task", "time", "token", "value", "vote", "word", "worker", "write", "writes",
+  ]
+
+  /// One word from each hash partition, with at most as many values as there's room for. Words from the first
+  /// tasks are preferred, so that the shuffle has something to show from the start.
   static let all: [WordSample] = {
-    var counts: [String: [(task: MapReduce.TaskID, count: Int)]] = [:]
-    for task in MapReduce.TaskID.maps {
-      for entry in task.counts { counts[entry.word, default: []].append((task, entry.count)) }
-    }
-    return MapReduce.Partitioner.hash.partitions(of: MapReduce.Index.referenceCounts, at: .zero).compactMap { words in
-      words.map { WordSample(word: $0.word, counts: counts[$0.word] ?? []) }
-        .filter { (5...6).contains($0.word.count) && $0.counts.count <= 4 }
-        .max { $0.total < $1.total }
+    let known = MapReduce.Index.referenceCounts.filter { candidates.contains($0.word) }
+    let partitions = MapReduce.Partitioner.hash.partitions(of: known, at: .zero)
+    return zip(MapReduce.TaskID.reduces, partitions).compactMap { reducer, words in
+      words.map { WordSample($0.word, reducer: reducer) }
+        .filter { $0.word.count + 2 * $0.counts.count <= 16 }
+        .max { ($0.earlyTaskCount, $0.total) < ($1.earlyTaskCount, $1.total) }
     }
   }()
 
-  /// For each map task, a few consecutive words of its input with their counts, starting with a sampled word
-  /// if it has one.
-  static let excerpts: [[WordCount]] = MapReduce.TaskID.maps.map { task in
-    let words = InvertedIndex.words(in: task.input)
-    let start = words.firstIndex { word in all.contains { $0.word == word } } ?? 0
-    return words[start...].prefix(8).compactMap { word in task.counts.first { $0.word == word } }
+  /// For each map task, a few consecutive words of one sentence, and their counts. If the task has a sampled
+  /// word, that's the first or second word, and its count comes first.
+  static let excerpts: [(words: [String], counts: [WordCount])] = MapReduce.TaskID.maps.map { task in
+    let isSampled = { (word: String) in all.contains { $0.word == word } }
+    let sentences = task.input.split(separator: ".").map { InvertedIndex.words(in: String($0)) }
+    let sentence = sentences.first { $0.contains(where: isSampled) } ?? sentences[0]
+    let focus = sentence.firstIndex(where: isSampled) ?? min(1, sentence.count - 1)
+    let start = focus > 0 && sentence[focus - 1].count <= 5 ? focus - 1 : focus
+    let words = Array(sentence[start...].prefix(8))
+    var keys = [sentence[focus]]
+    for word in words where !keys.contains(word) { keys.append(word) }
+    return (words, keys.compactMap { word in task.counts.first { $0.word == word } })
   }
+
+  private init(_ word: String, reducer: MapReduce.TaskID) {
+    self.word = word
+    self.reducer = reducer
+    counts = MapReduce.TaskID.maps.compactMap { task in
+      task.counts.first { $0.word == word }.map { (task, $0.count) }
+    }
+  }
+
+  /// How many of the tasks in the first round have the word.
+  private var earlyTaskCount: Int { counts.count { $0.task.index < 6 } }
 
   private var total: Int { counts.reduce(0) { $0 + $1.count } }
 
@@ -73,6 +104,6 @@ private struct WordSample {
     let pair = "(\(word), \(count))"
     if count == total { return Caption(pair, state: .good) }
     if count < total, index.completionTime == nil { return Caption(pair, state: .waiting) }
-    return Caption("\(pair), not \(total)", or: "\(count), not \(total)", state: .bad)
+    return Caption("\(pair), not \(total)", or: "sum \(count), not \(total)", "\(count), not \(total)", state: .bad)
   }
 }

@@ -52,7 +52,7 @@ private struct FailureDetectorPicture {
     let transits = run.transits(since: window.lowerBound - interval, inLast: 100 * run.roster.count)
     let lanes = run.roster.nodes.indices.dropFirst().map { lane(of: NodeID($0), transits: transits) }
     var ruler = TimeRuler(of: run, in: .seconds, window: window, lanes: [monitorLane] + lanes)
-    ruler.legend = [.mark(.beat, "heartbeat", .good), .period(.thin, "timeout", .waiting)]
+    ruler.legend = [.mark(.beat, "heartbeat", .good), .period(.thin, "timeout", .muted)]
     return ruler
   }
 
@@ -61,7 +61,8 @@ private struct FailureDetectorPicture {
     let status =
       suspects.isEmpty
       ? Card.Line("no suspects")
-      : Card.Line("suspects \(suspects.joined(separator: ", "))", or: "\(suspects.count) suspects", state: .bad)
+      : Card.Line(
+        "suspects \(suspects.joined(separator: ", "))", or: "\(suspects.count) suspects", state: .bad)
     let detector = Card.Line(settings.detector == .fixed ? "fixed timeout" : "phi accrual", state: .muted)
     var lane = TimeRuler.Lane(Card(monitor.id, [status, detector]))
     lane.periods = verdicts.suffix(24).map(\.suspicion).map { suspicion in
@@ -94,7 +95,9 @@ private struct FailureDetectorPicture {
 
   /// Returns the timeout that's running for a node. It's labeled only once a heartbeat is overdue.
   private func countdown(of watch: HeartbeatFD.Peer.Watch) -> TimeRuler.Period? {
-    guard let timer = monitor.timers.first(where: { $0.detail == run.roster.name(watch.node) }) else { return nil }
+    guard let timer = monitor.timers.first(where: { $0.detail == run.roster.name(watch.node) }) else {
+      return nil
+    }
     let silence = run.now - timer.setAt
     let isOverdue = silence > settings.heartbeatInterval * 5 / 4
     var label = isOverdue ? Caption("silent for \(silence.captionText)", or: "silent") : nil
@@ -103,7 +106,8 @@ private struct FailureDetectorPicture {
       label = Caption("phi \(fixedPointText(Int(min(phi, 1_000) * 10), scale: 10))")
     }
     return TimeRuler.Period(
-      from: timer.setAt, to: timer.due, label, texture: .thin, state: .waiting, knownTo: monitor.id)
+      from: timer.setAt, to: timer.due, label, texture: .thin, state: isOverdue ? .waiting : .muted,
+      knownTo: monitor.id)
   }
 
   private func remark(on verdict: HeartbeatFD.Verdict) -> Caption {

@@ -40,7 +40,9 @@ private struct TrueTimePicture {
     self.run = run
     history = run.latestProcess(at: app)?.disk.history ?? TrueTime.AppHistory()
     shards = run.nodes.dropFirst().compactMap { node in
-      run.latestProcess(at: node.id).map { Shard(node: node, server: $0, epsilon: $0.epsilon(at: node.clock)) }
+      run.latestProcess(at: node.id).map {
+        Shard(node: node, server: $0, epsilon: $0.epsilon(at: node.clock))
+      }
     }
     let all = shards.flatMap { Self.transactions(on: $0, in: run) }
     transactions = all.sorted { ($0.wait.lowerBound, $0.number) < ($1.wait.lowerBound, $1.number) }.suffix(2)
@@ -69,13 +71,16 @@ private struct TrueTimePicture {
 
   /// The violation that one of the visible transactions caused.
   private var violation: TrueTime.OrderViolation? {
-    history.violations.last.flatMap { last in transactions.contains { $0.number == last.second } ? last : nil }
+    history.violations.last.flatMap { last in transactions.contains { $0.number == last.second } ? last : nil
+    }
   }
 
   var headlines: [Headline] {
     let uncertainty = Headline(epsilon, "clock uncertainty", detail: "epsilon")
     if let waiting = transactions.last(where: \.isWaiting) {
-      return [Headline(waiting.wait.upperBound - run.now, "of commit wait left", state: .waiting), uncertainty]
+      return [
+        Headline(waiting.wait.upperBound - run.now, "of commit wait left", state: .waiting), uncertainty,
+      ]
     }
     let count = history.violations.count
     let order = Headline(
@@ -139,7 +144,8 @@ private struct TrueTimePicture {
 
   private var appLane: TimeRuler.Lane {
     let pending = history.pending.first.map { Card.Line("awaits T\($0.number)", state: .waiting) }
-    let acknowledged = Card.Line("\(history.returned.count) acknowledged", or: "\(history.returned.count) acked")
+    let acknowledged = Card.Line(
+      "\(history.returned.count) acknowledged", or: "\(history.returned.count) acked")
     var lane = TimeRuler.Lane(Card(app, [pending ?? acknowledged, pending == nil ? "" : acknowledged]))
     for transaction in transactions where transaction.wait.length > .zero {
       let name = "T\(transaction.number)"
@@ -158,7 +164,8 @@ private struct TrueTimePicture {
       let first = "T\(violation.first)"
       let second = "T\(violation.second)"
       lane.remark = Caption(
-        "\(second) ran after \(first), but its timestamp is lower", or: "\(second) ran later, but is ordered first",
+        "\(second) ran after \(first), but its timestamp is lower",
+        or: "\(second) ran later, but is ordered first",
         "out of order", state: .bad)
     }
     return lane
