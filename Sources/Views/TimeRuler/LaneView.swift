@@ -176,7 +176,7 @@ struct LaneView {
     if let callout = board.options.spotlight.callout, callout.node == lane.node, ruler.viewpoint == nil {
       let label = RulerLabel(
         caption: Caption(" \(callout.text) "), spots: remarkSpots, style: board.theme.fill(.waiting))
-      board.map.showsCallout = label.draw(on: &board, in: row.area)
+      board.map.hasCallout = label.draw(on: &board, in: row.area)
     }
     for remark in [linkFault, lane.remark, fallbackRemark(in: board.scene)] {
       if let remark { RulerLabel(caption: remark, spots: remarkSpots).draw(on: &board, in: row.area) }

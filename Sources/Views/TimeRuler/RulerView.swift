@@ -1,6 +1,7 @@
 import Diagrams
 import Engine
 import TUI
+import Wording
 
 extension TimeRuler: DrawableFigure {
   func minimumSize(in scene: Scene) -> Size { Size(44, lanes.count { !$0.isMinor } + 2) }
@@ -137,7 +138,8 @@ private struct RulerView {
       }
       // Labeled arrows already show a link's delay.
       if link.isChanged, link.lossPPM > 0 || ruler.arrows.allSatisfy({ $0.label == nil }) {
-        let fault = link.lossPPM > 0 ? "loses \(percentText(ppm: link.lossPPM))" : "takes \(link.delay.abbreviated)"
+        let fault =
+          link.lossPPM > 0 ? "loses \(percentText(ppm: link.lossPPM))" : "takes \(link.delay.abbreviated)"
         return Caption("~ link to \(name) \(fault)", or: "~ link \(fault)", state: .waiting)
       }
     }

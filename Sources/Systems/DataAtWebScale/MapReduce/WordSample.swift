@@ -104,6 +104,7 @@ private struct WordSample {
     let pair = "(\(word), \(count))"
     if count == total { return Caption(pair, state: .good) }
     if count < total, index.completionTime == nil { return Caption(pair, state: .waiting) }
-    return Caption("\(pair), not \(total)", or: "sum \(count), not \(total)", "\(count), not \(total)", state: .bad)
+    return Caption(
+      "\(pair), not \(total)", or: "sum \(count), not \(total)", "\(count), not \(total)", state: .bad)
   }
 }
