@@ -115,7 +115,13 @@ public struct TimeRuler: Figure {
     ruler.windows = windows.map { $0.lowerBound + error...$0.upperBound + error }
     ruler.lanes = lanes.map { $0.seen(by: viewpoint, whoseClockIsAheadBy: error) }
     ruler.guides = guides.filter { $0.knownTo.contains(viewpoint) }
+    for index in ruler.guides.indices { ruler.guides[index].label.state = .normal }
     ruler.arrows = []
+    // A key for a period that only other nodes have would give it away.
+    let textures = ruler.lanes.flatMap(\.periods).map(\.texture)
+    ruler.legend = legend.filter { key in
+      if case .period(let texture, _, _) = key { textures.contains(texture) } else { true }
+    }
     return ruler
   }
 

@@ -33,8 +33,8 @@ public struct WordFlow: Figure {
   public struct Group: Sendable {
     public let key: String
 
-    /// The values that have been emitted so far.
-    public let values: [Int]
+    /// The values that have been emitted so far, or nil if they're unknown.
+    public let values: [Int]?
 
     /// The name of the task that reduces the key.
     public let task: String
@@ -42,7 +42,7 @@ public struct WordFlow: Figure {
     /// The result or, until there is one, what it's waiting for.
     public let result: Caption
 
-    public init(key: String, values: [Int], task: String, result: Caption) {
+    public init(key: String, values: [Int]?, task: String, result: Caption) {
       self.key = key
       self.values = values
       self.task = task
@@ -70,7 +70,7 @@ public struct WordFlow: Figure {
     var flow = self
     flow.mappers = mappers.map { $0.card.node == viewpoint ? $0 : Mapper($0.card.seen(by: viewpoint)) }
     flow.groups = groups.map {
-      Group(key: $0.key, values: [], task: $0.task, result: Caption("?", state: .muted))
+      Group(key: $0.key, values: nil, task: $0.task, result: Caption("?", state: .muted))
     }
     flow.others = others.map { $0.seen(by: viewpoint) }
     return flow
@@ -82,6 +82,8 @@ public struct WordFlow: Figure {
       return "\(mapper.task) maps \"\(mapper.excerpt.joined(separator: " "))\" to \(pairs) and so on."
     }
     return maps
-      + groups.map { "The key \"\($0.key)\" has the values \($0.values); \($0.task): \($0.result.text)." }
+      + groups.map {
+        "The key \"\($0.key)\" has the values \($0.values?.description ?? "?"); \($0.task): \($0.result.text)."
+      }
   }
 }

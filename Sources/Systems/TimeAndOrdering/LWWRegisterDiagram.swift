@@ -82,18 +82,20 @@ private struct LastWriteWinsPicture {
     }
     var lane = TimeRuler.Lane(card, title: "replica \(run.roster.name(replica.id))", clock: TimeRuler.Clock())
     if let stored, stored.node != replica.id, usesClocks {
-      lane.marks.append(mark(for: stored, at: .zero, isLost: false))
+      lane.marks.append(mark(for: stored, on: replica, at: .zero, isLost: false))
     }
     let clock = MonotonicClock(of: replica.id, in: run)
     lane.marks += replica.recentWrites.suffix(2).map {
-      mark(for: $0.version, at: clock.trueTime(of: $0.time), isLost: $0.winner != nil)
+      mark(for: $0.version, on: replica, at: clock.trueTime(of: $0.time), isLost: $0.winner != nil)
     }
     return lane
   }
 
   /// Marks a version at its timestamp or, if it has only a version number, at the time it was written.
-  private func mark(for version: LWWRegister.Version, at time: Instant, isLost: Bool) -> TimeRuler.Mark {
-    let isStored = replicas.contains { $0.disk.versions.contains(version) }
+  private func mark(
+    for version: LWWRegister.Version, on replica: LWWRegister.Register, at time: Instant, isLost: Bool
+  ) -> TimeRuler.Mark {
+    let isStored = replica.disk.versions.contains(version)
     let state: State = isLost ? .bad : isStored ? .good : .muted
     let stamp = Instant(microseconds: version.stamp)
     let text = "\(version.value) \(usesClocks ? TimeRuler.Unit.seconds.text(stamp) : "v\(version.stamp)")"

@@ -33,6 +33,9 @@ struct LaneView {
   private var lane: TimeRuler.Lane { row.lane }
   private var y: Int { row.trackY }
 
+  /// Whether the lane has rows besides its track.
+  private var isRoomy: Bool { row.area.height > 1 }
+
   // MARK: Shapes
 
   func drawBaseline(on board: inout Board) {
@@ -81,6 +84,8 @@ struct LaneView {
   private mutating func drawBar(_ index: Int, of periods: [TimeRuler.Period], on board: inout Board) {
     let period = periods[index]
     let style = board.theme.style(period.state)
+    // A full block matches the height of a label, but would merge with the bar in the next row.
+    let past = isRoomy && period.texture == .solid ? "█" : period.texture.scalar
     for columns in scale.columns(from: period.start, to: period.end) {
       // Leave a gap after the previous period, so that the two don't run together.
       let before = columns.lowerBound - 1
@@ -96,7 +101,7 @@ struct LaneView {
         let future: Unicode.Scalar = period.texture == .thin ? "╌" : "░"
         let isDeadline = period.texture == .thin && x == scale.x(of: period.end).map { $0 - 1 }
         board.canvas[Point(x, y)] = Cell(
-          x > nowX ? (isDeadline ? "┫" : future) : period.texture.scalar, style)
+          x > nowX ? (isDeadline ? "┫" : future) : past, style)
       }
     }
   }
@@ -109,12 +114,13 @@ struct LaneView {
     }
     guard let run = runs.max(by: { $0.count < $1.count }), let start = run.first else { return }
     let style = board.theme.style(label.state == .normal ? period.state : label.state)
-    let isRoomy = row.area.height > 1
     if period.texture != .thin, let text = label.wording(fitting: run.count - 1) {
       // A short name goes at the very start, so that a row of them lines up.
       let isPadded = text.columns > 3 && run.count >= text.columns + 3
       let indent = isPadded ? min(2, (run.count - text.columns - 1) / 2) : 0
-      board.write([Span(isPadded ? " \(text) " : text, style.adding(.bold))], at: Point(start + indent, y))
+      let isFilled = isRoomy && period.texture == .solid && start < nowX
+      let span = Span(isPadded ? " \(text) " : text, style.adding(isFilled ? .reverse : .bold))
+      board.write([span], at: Point(start + (isFilled ? 0 : indent), y))
     } else if isRoomy || period.texture == .thin {
       let whole = start..<(runs.last?.last ?? start) + 1
       let places =
@@ -181,7 +187,9 @@ struct LaneView {
     for remark in [linkFault, lane.remark, fallbackRemark(in: board.scene)] {
       if let remark { RulerLabel(caption: remark, spots: remarkSpots).draw(on: &board, in: row.area) }
     }
-    for label in labels.dropLast(2).reversed() { label.draw(on: &board, in: row.area) }
+    // Older labels get only one row, so that they don't pile up.
+    let lowerRow = row.area.intersection(Rect(x: row.area.x, y: y + 1, width: row.area.width, height: 1))
+    for label in labels.dropLast(2).reversed() { label.draw(on: &board, in: lowerRow) }
   }
 
   /// Says that the node is slow, unless its box or its remark does.

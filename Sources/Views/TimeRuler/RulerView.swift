@@ -32,8 +32,8 @@ private struct RulerView {
   func draw(on board: inout Board) {
     var lanes = layout.rows.map { LaneView($0, of: ruler, scale: scale) }
     for lane in lanes { lane.drawBaseline(on: &board) }
-    drawWalls(on: &board)
     drawVerticals(on: &board)
+    drawWalls(on: &board)
     let arrowLabels = ruler.arrows.compactMap { draw($0, on: &board) }
     for index in lanes.indices { lanes[index].drawShapes(on: &board) }
     for row in layout.rows { drawNode(of: row, on: &board) }

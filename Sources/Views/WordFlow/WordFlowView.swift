@@ -137,7 +137,7 @@ private struct WordFlowView {
     let words = mapper.excerpt.prefix(max(2, spans.count - 1))
     for pair in mapper.pairs where words.contains(pair.key) {
       let text = "(\(pair.key), \(pair.value))"
-      guard x + text.columns <= busX else { break }
+      guard x + text.columns <= busX else { continue }
       x = board.write(text, state(of: pair.key), at: Point(x, y)).maxX + 1
     }
     return min(x, busX - 1)
@@ -146,7 +146,7 @@ private struct WordFlowView {
   private func draw(_ group: WordFlow.Group, y: Int, on board: inout Board) {
     board.wire(through: [Point(busX, y), Point(busX + 1, y)])
     board.canvas[Point(busX + 1, y)] = Cell("►", board.theme.style(.wire))
-    let values = group.values.map(String.init)
+    let values = group.values?.map(String.init) ?? ["?"]
     let caption = Caption(
       "\(group.key) [\(values.joined(separator: ", "))]",
       or: "\(group.key) [\(values.joined(separator: ","))]",

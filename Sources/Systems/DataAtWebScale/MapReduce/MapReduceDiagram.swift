@@ -118,7 +118,7 @@ private struct JobPicture {
     if completed.contains(task), worker.stage == .writing, run.system.output == .append {
       return Caption("appends its totals a second time", or: "appends \(task) again", state: .bad)
     }
-    if completed.contains(task) || (task.isMap && index.completionTime != nil) {
+    if completed.contains(task), isStraggling(since: start) {
       return Caption("straggler, no longer needed", or: "straggler, overtaken", "overtaken", state: .muted)
     }
     if attempt.isBackup { return Caption("backup task for \(task)", or: "backup of \(task)", "backup") }
@@ -130,7 +130,7 @@ private struct JobPicture {
       return Caption(
         factor > 1 ? "straggler, \(factor)× slower" : "straggler", or: "straggler", state: .waiting)
     }
-    let isRerun = attempts.contains { $0.attempt.task == task && $0.attempt.isLost }
+    let isRerun = attempts.contains { $0.attempt.task == task && $0.attempt.isOver }
     return isRerun ? Caption("rerunning \(task)", or: "rerun") : nil
   }
 
