@@ -83,7 +83,8 @@ public struct WordFlow: Figure {
     }
     return maps
       + groups.map {
-        "The key \"\($0.key)\" has the values \($0.values?.description ?? "?"); \($0.task): \($0.result.text)."
+        let values = $0.values?.description ?? "unknown"
+        return "The values of \"\($0.key)\" are \(values); \($0.task): \($0.result.text)."
       }
   }
 }

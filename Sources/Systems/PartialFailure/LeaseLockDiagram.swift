@@ -13,7 +13,7 @@ extension LeaseLock: Illustrated {
   }
 }
 
-/// The leases as the lock service sees them, above the workers' own beliefs and the writes that reach storage.
+/// The leases that the lock service grants, the workers' own beliefs, and the writes that reach storage.
 private struct LeasePicture {
   let run: Simulation<LeaseLock>
 

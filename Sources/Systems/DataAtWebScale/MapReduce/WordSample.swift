@@ -49,7 +49,7 @@ private struct WordSample {
   /// The map tasks whose input has the word, and how often.
   let counts: [(task: MapReduce.TaskID, count: Int)]
 
-  /// Nouns that make good keys to watch, because they're short enough to draw and mean something by themselves.
+  /// Nouns that make good keys to watch, because they're short and mean something by themselves.
   private static let candidates: Set<String> = [
     "answer", "cache", "client", "clock", "clocks", "copies", "copy", "data", "disk", "event", "file", "key",
     "keys",
