@@ -100,7 +100,8 @@ private struct BallotStoryteller: Storyteller {
         return Caption("promise \(ballot)", or: "prom \(ballot)", state: state)
       }
       return Caption(
-        "promise \(ballot), has \(first)", or: "promise \(ballot), \(first)", "promise \(ballot)", first,
+        "promise \(ballot), has \(first)", or: "promise \(ballot), \(first)", "promise, \(first)",
+        "promise \(ballot)", first,
         state: state)
     case "accept", "accepted":
       let ballot = Int(first.prefix { $0 != ":" }) ?? 0

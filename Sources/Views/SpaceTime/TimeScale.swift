@@ -93,7 +93,7 @@ package struct TimeScale {
     guard isClient.count > 1 else { return [] }
     let count = isClient.count - 1
     let minGap = isVertical ? 4 : 1
-    let maxGap = isVertical ? 60 : 12
+    let maxGap = isVertical ? 100 : 12
     let evenGap = max(minGap, (across - 1) / count)
     // Leave a margin for the labels next to the outer lanes.
     let margin = isVertical ? 8 : 1

@@ -30,10 +30,10 @@ import Testing
     #expect(Self.received(play) == .list([.int(3), .int(1)]))
   }
 
-  @Test func `messages awaiting delivery are drawn at the receiver, counted and explained`() throws {
+  @Test func `messages awaiting delivery are drawn at the receiver and explained`() throws {
     var play = try Self.scene()
     let text = Golden.text(play.renderScreen())
-    #expect(text.contains("0 in flight · \(play.world.inFlightMessages.count) to deliver"), "\(text)")
+    #expect(text.ranges(of: "▪│").count == play.world.inFlightMessages.count, "\(text)")
     #expect(play.status.contains("At "))
     _ = play.run(line: "why")
     try SpaceTimeTests.press("m y", &play)

@@ -84,24 +84,15 @@ import Workloads
     }
   }
 
-  /// Returns whether a node's last event with this Lamport time has that number just above or below it.
+  /// Returns whether a Lamport timestamp is written on a node's lifeline, below its card.
   private static func isStamped(_ number: Int, at node: Int, _ play: Play) throws -> Bool {
-    let inside = try #require(play.layout[.spaceTime]).inset(by: 1)
-    let pane = play[SpaceTimePanel.self].pane(in: play.context, Theme())
-    let canvas = play.renderScreen()
-    let scale = pane.scale(
-      in: Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height))
-    let events = (0..<play.world.traceCount).map { play.world.traceEvent($0) }
-    let event = try #require(
-      events.last { $0.ticksLogicalClock && $0.node == NodeID(node) && $0.lamport == number })
-    let point = scale.cell(event.time, try #require(scale.lane(of: NodeID(node))))
-    return [-1, 1].contains { rowOffset in
-      let y = point.y + rowOffset
-      guard y >= inside.y, y < inside.maxY else { return false }
-      let nearbyCharacters = (point.x - 3...point.x + 3).map { x in
-        inside.contains(Point(x, y)) ? Character(canvas[Point(x, y)].scalar) : " "
-      }
-      return nearbyCharacters.split { !$0.isNumber }.contains { String($0) == "\(number)" }
+    let stage = try #require(play.layout[.diagram])
+    let (canvas, map) = play.renderWithStageMap()
+    let card = try #require(map?.places[NodeID(node)]?.first)
+    let lifeline = stage.x + card.x + card.width / 2
+    return (stage.y + card.maxY..<stage.maxY).contains { y in
+      let characters = (lifeline - 2...lifeline + 1).map { Character(canvas[Point($0, y)].scalar) }
+      return characters.split { !$0.isNumber }.contains { String($0) == "\(number)" }
     }
   }
 
