@@ -37,7 +37,7 @@ public struct Outage: Equatable, Sendable {
     return outages.filter { $0.end?.time ?? time >= time }
   }
 
-  /// Returns the moment at which a timed freeze ends, which the trace doesn't record. Nil if it's yet to come.
+  /// Returns when a timed freeze ends, which the trace doesn't record. Nil if that's yet to come.
   private static func thaw(at time: Instant, in world: some World) -> SequenceStory.Moment? {
     guard time <= world.now else { return nil }
     return SequenceStory.Moment(index: world.firstTraceIndex(after: time - .microseconds(1)), time: time)

@@ -61,7 +61,8 @@ extension Synod: Illustrated {
     if let first = chosen.first {
       if let rival = chosen.first(where: { $0.value != first.value }) {
         return Caption(
-          "Agreement violated: ballot \(first.ballot) chose \(first.value), and ballot \(rival.ballot) chose \(rival.value)",
+          "Agreement violated: ballot \(first.ballot) chose \(first.value), "
+            + "and ballot \(rival.ballot) chose \(rival.value)",
           or: "Agreement violated: two values were chosen", "Two values chosen", state: .bad)
       }
       return Caption(

@@ -32,7 +32,8 @@ extension RPC: Illustrated {
     return [
       Headline(
         "\(charges.count)", "\(charges.count == 1 ? "charge" : "charges") \(order)",
-        detail: "$\(charges.reduce(0) { $0 + $1.amount }) debited", state: charges.count > 1 ? .bad : .normal),
+        detail: "$\(charges.reduce(0) { $0 + $1.amount }) debited",
+        state: charges.count > 1 ? .bad : .normal),
       Headline(
         "\(attempts)", attempts == 1 ? "RPC attempt" : "RPC attempts",
         detail: limit.map { "\($0.timeout.captionText) timeout" } ?? "",

@@ -267,7 +267,7 @@ import Wording
     let scale = try Self.scale(rotatedPlay)
     #expect(scale.isVertical && scale.lanePosition(1) - scale.lanePosition(0) >= scale.area.width / 2)
     let play = try Self.play(
-      "heartbeat-failover", nodes: 3, Size(140, 40), ["view space-time", "seek 500ms"])
+      "heartbeat-failover", nodes: 3, Size(200, 60), ["seek 500ms"])
     let horizontalScale = try Self.scale(play)
     #expect(
       horizontalScale.lanePosition(1) - horizontalScale.lanePosition(0) > horizontalScale.lanePosition(4)

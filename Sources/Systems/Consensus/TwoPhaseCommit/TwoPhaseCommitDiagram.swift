@@ -77,11 +77,12 @@ extension TwoPhaseCommit: Illustrated {
         "Blocked", state: .bad)
     }
     if run.surplus != 0 {
+      let verb = run.surplus < 0 ? "vanished" : "appeared"
       let amount = "€\(abs(run.surplus))"
       return run.isTransferInProgress
         ? Caption("Only one side has applied the transfer so far", or: "Half applied", state: .waiting)
         : Caption(
-          "Not atomic: only one side applied the transfer, so \(amount) \(run.surplus < 0 ? "vanished" : "appeared")",
+          "Not atomic: only one side applied the transfer, so \(amount) \(verb)",
           or: "Not atomic: off by \(amount)", state: .bad)
     }
     return switch run.system.mode {
