@@ -77,8 +77,10 @@ import Testing
   }
 
   @Test func `a node's view shows only its own log and its own commit index`() throws {
-    let table = try Self.figure(of: Self.partitionedRaft()).seen(by: NodeID(0)).tables[0]
-    #expect(table.rows.map(\.cells.count) == [2, 0, 0, 0, 0])
+    let figure = try Self.figure(of: Self.partitionedRaft())
+    let table = figure.seen(by: NodeID(0)).tables[0]
+    #expect(table.rows[0].cells == figure.tables[0].rows[0].cells)
+    #expect(table.rows.dropFirst().allSatisfy { $0.cells.isEmpty })
     #expect(table.boundary?.position == 2 && table.rows.allSatisfy { $0.remark == nil })
   }
 
