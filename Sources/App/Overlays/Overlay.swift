@@ -76,23 +76,26 @@ indirect enum Overlay: Sendable {
 
   /// Draws a dialog over the panels.
   ///
-  /// - Parameter footerTop: The first row below the status line.
-  func draw(on canvas: inout Canvas, above footerTop: Int, in play: Play, theme: Theme) {
+  /// - Parameter statusBottom: The first row below the status line.
+  func draw(on canvas: inout Canvas, above statusBottom: Int, in play: Play, theme: Theme) {
     let screen = Rect(canvas.size)
-    let aboveFooter = Rect(x: 0, y: 0, width: screen.width, height: footerTop)
-    func dimBackground() { canvas.dim(in: aboveFooter.split(bottom: 1).0, theme.palette.dimmed) }
+    let aboveTimeline = Rect(x: 0, y: 0, width: screen.width, height: statusBottom)
+    let timeline = Rect(x: 0, y: statusBottom, width: screen.width, height: 1)
+    func dimBackground() {
+      for area in [aboveTimeline.split(bottom: 1).0, timeline] { canvas.dim(in: area, theme.palette.dimmed) }
+    }
     switch self {
     case .prompt(let prompt):
       // The prompt replaces the status line, and its list grows upward.
       let pane = prompt.pane(in: play, theme: theme)
-      let height = min(pane.height(width: screen.width), footerTop)
-      pane.draw(on: &canvas, in: Rect(x: 0, y: footerTop - height, width: screen.width, height: height))
+      let height = min(pane.height(width: screen.width), statusBottom)
+      pane.draw(on: &canvas, in: Rect(x: 0, y: statusBottom - height, width: screen.width, height: height))
     case .picker(let picker):
       dimBackground()
       picker.pane(theme: theme).draw(on: &canvas, in: screen)
     case .help(let help):
       dimBackground()
-      help.pane(in: play, theme: theme).draw(on: &canvas, in: aboveFooter)
+      help.pane(in: play, theme: theme).draw(on: &canvas, in: aboveTimeline)
     case .task(let task, let elapsed):
       dimBackground()
       let progress = task.progress(in: play)

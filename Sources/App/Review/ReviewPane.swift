@@ -32,7 +32,7 @@ package struct ReviewPane: Pane {
       ]
       canvas.write(title, at: Point(rect.x + 1, rect.y), width: regions.title.width - 2)
       var pane = LessonPane(view, sheet: review.sheet, theme: theme)
-      pane.keys = []
+      pane.showsKeys = false
       pane.draw(on: &canvas, in: regions.page)
       StatusBar(text: review.status, theme: theme).draw(on: &canvas, in: regions.status)
       FooterBar(items: review.footerKeyHints, pinnedCount: 1, theme: theme).draw(

@@ -24,8 +24,10 @@ package struct LessonPane: Pane {
   /// The index of the visible sheet. It's clamped when drawing.
   package var sheet: Int
   package var theme: Theme
-  /// The keys to show, or nil to use the page's own.
-  package var keys: [(key: String, label: String)]?
+  /// Whether to show the keys that continue from the page.
+  package var showsKeys = true
+  /// Whether Enter is one of those keys, which it isn't while another panel uses it.
+  var offersEnter = true
 
   package init(_ view: LessonView, sheet: Int = 0, theme: Theme) {
     self.view = view
@@ -154,7 +156,7 @@ package struct LessonPane: Pane {
 
   private func keyCaps(in rect: Rect, hasMore: Bool) -> (caps: KeyCaps, origin: Point) {
     let area = textArea(in: rect)
-    let items = keys ?? view.keys(hasMore: hasMore)
+    let items = showsKeys ? view.keys(hasMore: hasMore).filter { offersEnter || $0.key != "enter" } : []
     if Form(rect) == .column { return (KeyCaps(items, width: area.width), Point(area.x, rect.maxY - 1)) }
     let headingWidth = view.title.columns + (view.goalProgress == nil ? 8 : 24)
     let caps = KeyCaps(items, width: max(24, area.width - headingWidth))

@@ -38,7 +38,9 @@ struct LessonPanel: Panel {
     guard let lesson = context.lesson else { return nil }
     var view = LessonView(lesson, session: context.session, next: context.nextLessonTitle)
     view.isPlaying = context.isPlaying
-    return LessonPane(view, sheet: sheet, theme: theme)
+    var pane = LessonPane(view, sheet: sheet, theme: theme)
+    pane.offersEnter = !context.isEnterTaken
+    return pane
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {

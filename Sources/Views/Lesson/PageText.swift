@@ -52,7 +52,7 @@ struct PageText {
       return paginate(newestFirst + prose, pinning: goalBlock, height: height)
     }
     if !view.goalParts.isEmpty, !view.isTaskDone {
-      return paginate(prose + hintBlocks, pinning: goalBlock, height: height)
+      return paginate(prose + reminderBlocks + hintBlocks, pinning: goalBlock, height: height)
     }
     return paginate(prose + task, height: height)
   }
@@ -132,9 +132,7 @@ struct PageText {
   var taskBlocks: [Block] {
     if view.isLessonFinished { return resultBlocks }
     var blocks = view.scoredPredictions.flatMap(verdictBlocks)
-    blocks += view.pendingPredictions.map { quiz in
-      block { $0.add("You predicted: \(quiz.pickedText)", style: theme.style(.muted)) }
-    }
+    blocks += reminderBlocks
     if let quiz = view.quiz { blocks += questionBlocks(quiz) }
     if let run = view.run {
       // The pause message is the news, so it comes before the reminder of a prediction.
@@ -143,6 +141,13 @@ struct PageText {
       blocks += [block(addInvitation), goalBlock]
     }
     return (blocks + hintBlocks).filter { !$0.isEmpty }
+  }
+
+  /// The predictions that this page's run will test.
+  private var reminderBlocks: [Block] {
+    view.pendingPredictions.map { quiz in
+      block { $0.add("You predicted: \(quiz.pickedText)", style: theme.style(.muted)) }
+    }
   }
 
   private func runBlock(_ run: LessonView.Run) -> Block {

@@ -78,7 +78,7 @@ struct PreferredSize: Equatable, Sendable {
   var isNarrow = false
 
   /// The fewest rows in which the content is still readable.
-  var minimumHeight: Int { min(size.height, max(5, size.height / 2)) }
+  var minimumHeight: Int { min(size.height, max(8, size.height / 2)) }
 
   /// The space for a panel that has no preference.
   static let standard = PreferredSize(size: Size(60, 10), minimumWidth: 36)

@@ -28,6 +28,9 @@ package struct ViewContext {
   /// Where the panel that's handling an event is on the screen, or nil if it isn't visible.
   var rect: Rect?
 
+  /// Whether Enter acts on the focused panel instead of continuing the lesson. It's set only while drawing.
+  var isEnterTaken = false
+
   package var selection: Selection?
 
   /// The node whose knowledge limits what's shown, or nil to show everything.

@@ -66,7 +66,10 @@ struct RunsPanel: Panel {
     }
     guard !context.isPlaying, isOpen(in: context) else { return }
     let pane = pane(in: context, Theme())
-    preferredSize = PreferredSize(size: pane.preferredSize, minimumWidth: pane.minWidth)
+    var size = pane.preferredSize
+    // The selected run's commands are worth the space only when the learner is looking at the table.
+    if isFocused(in: context) { size = Size(max(size.width, 44), size.height + 10) }
+    preferredSize = PreferredSize(size: size, minimumWidth: pane.minWidth)
   }
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {

@@ -118,10 +118,11 @@ package struct ScreenLayout: Equatable, Sendable {
   /// still, and for the same reason it makes way for a long status message.
   private mutating func placeLessonStrip(_ lesson: LessonSpace, in content: Rect, extraStatusRows: Int) {
     let height = content.height + extraStatusRows
-    let usualRows = 7 + max(0, height - 20) / 3
-    let preferredRows = lesson.preferredRows(usualRows...max(usualRows, height - Self.smallDiagram.height))
+    let usualRows = 7 + max(0, height - 20) / 3 - extraStatusRows
+    let maxRows = max(usualRows, content.height - Self.smallDiagram.height)
+    let preferredRows = lesson.preferredRows(usualRows...maxRows)
     let requiredRows = min(lesson.requiredRows(size.width), content.height - 5)
-    let rows = max(preferredRows - extraStatusRows, requiredRows)
+    let rows = max(preferredRows, requiredRows)
     divide(content.split(bottom: rows), between: .diagram, and: .lesson)
   }
 

@@ -96,6 +96,8 @@ package struct Workspace: Sendable {
       drawPlaceholder(for: id, on: &canvas, in: rect, frame.theme)
       return
     }
+    var context = context
+    context.isEnterTaken = id == .lesson && status(of: focus, in: context).handlesEnter
     panels[index].draw(on: &canvas, in: rect, context, frame)
     if !context.searchText.isEmpty, id == focus, id.info?.traits.contains(.searchable) == true {
       canvas.highlight(context.searchText, in: rect.inset(by: 1))

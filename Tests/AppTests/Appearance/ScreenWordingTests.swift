@@ -103,6 +103,7 @@ import Wording
     var play = try Play.free("heartbeat-fd", Size(140, 40))
     _ = play.run(line: "seek +1s")
     #expect(play.world.node(NodeID(0)).timers.map(\.detail).sorted() == ["n1", "n2", "n3"])
+    _ = play.run(line: "focus inspector")
     #expect(play.renderScreen().rows.contains { $0.contains("suspect n2") })
   }
 
@@ -183,45 +184,14 @@ import Wording
     #expect(play.status.contains("1.040"))
   }
 
-  @Test func `the title bar names the leader, except from a node's viewpoint`() throws {
-    var play = try Play.free("heartbeat-failover", seed: 3, Size(140, 40))
+  @Test func `the title bar mentions the speed and a node's view only when they matter`() throws {
+    var play = try Play.free("heartbeat-failover", Size(120, 35))
     func title() -> String { play.renderScreen().rows[0] }
-    _ = play.run(line: "seek +1s")
-    #expect(title().contains("primary n1   epoch 1"), "\(title())")
-    _ = play.run(line: "partition n1 west | n2 n3 east")
-    _ = play.run(line: "seek +3s")
-    #expect(title().contains("primary n1, n2   epoch 2") || title().contains("primary n1, n3   epoch 2"))
-    _ = play.run(line: "crash n1")
-    _ = play.run(line: "crash n2")
-    _ = play.run(line: "crash n3")
-    #expect(title().contains("no leader"), "\(title())")
+    _ = play.run(line: "speed 1/4")
+    #expect(!title().contains("speed") && !title().contains("view"), "\(title())")
     _ = play.run(line: "node-view n3")
-    #expect(!title().contains("no leader") && !title().contains("epoch"))
-  }
-
-  /// A system that has epochs but no leader role.
-  private struct Votes: System {
-    static let description = SystemDescription(
-      name: "votes", version: 1, title: "", summary: "", sources: [], omissions: "", shape: .row,
-      nodes: ["n1", "n2"], epochField: "round")
-    func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> Voter { Voter() }
-    func reconfigure(_ node: inout Voter) {}
-    func epoch(of node: Voter) -> Int? { 3 }
-    struct Voter: Node {
-      enum Word: String, CaseIterable, NamedKinds { case vote }
-      typealias Message = Word
-      typealias Timer = Word
-      typealias Request = Never
-      static let fields: [NodeField<Voter>] = [
-        NodeField("round", .int, "the round") { _ in .int(3) }
-      ]
-      mutating func receive(_ message: Word, from sender: NodeID, _ io: inout Effects<Self>) {}
-    }
-  }
-
-  @Test func `the title bar doesn't report a missing leader in a leaderless system`() {
-    let title = Play.free(SystemEntry(Votes.self), Size(140, 40)).renderScreen().rows[0]
-    #expect(title.contains("round 3") && !title.contains("no leader"), "\(title)")
+    _ = play.update(.character(" "))
+    #expect(title().contains("1/4× speed") && title().contains("n3's view"), "\(title())")
   }
 
   @Test(arguments: [

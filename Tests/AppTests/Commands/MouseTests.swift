@@ -101,9 +101,9 @@ import Wording
 
   @Test func `clicking a footer label presses its key`() throws {
     var app = try app()
-    sendMouse(&app, .press, try position(of: "c crash", in: &app))
+    sendMouse(&app, .press, try position(of: "c  crash", in: &app))
     #expect(try play(app).world.node(NodeID(0)).condition == .down)
-    sendMouse(&app, .press, try position(of: "c restart", in: &app))
+    sendMouse(&app, .press, try position(of: "c  restart", in: &app))
     #expect(try play(app).world.node(NodeID(0)).condition == .up)
   }
 
@@ -112,7 +112,7 @@ import Wording
     _ = app.updatePlay { $0.run(line: "seek 4s") }
     _ = app.frame(Self.size)
     let timeline = try #require(try play(app).layout[.timeline])
-    sendMouse(&app, .press, Point(timeline.x + timeline.width / 2, timeline.y + 1))
+    sendMouse(&app, .press, Point(timeline.x + timeline.width / 2, timeline.y))
     let middle = try play(app).session.now
     #expect(middle > Instant.zero + .seconds(1) && middle < Instant.zero + .seconds(3))
     sendMouse(&app, .drag, Point(timeline.x + timeline.width / 4, timeline.y - 9))
@@ -170,7 +170,7 @@ import Wording
     var app = try app()
     _ = app.update(.f(12))
     #expect(!app.settings.isMouseEnabled)
-    sendMouse(&app, .press, try position(of: "c crash", in: &app))
+    sendMouse(&app, .press, try position(of: "c  crash", in: &app))
     #expect(try play(app).world.node(NodeID(0)).condition == .up, "clicks are now ignored")
     _ = app.updatePlay { $0.run(line: "set mouse on") }
     #expect(app.settings.isMouseEnabled)

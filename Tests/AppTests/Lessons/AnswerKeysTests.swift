@@ -17,7 +17,7 @@ import Testing
     let pages = try KeysOnPagesTests.pages("01-networks-and-messages/01-what-is-a-distributed-system")
     var play = try #require(pages.first { $0.lesson?.isQuestionOpen == true })
     let optionCount = try #require(play.lesson?.optionCount)
-    func offersSubmit() -> Bool { Self.footer(play).contains { $0.hasPrefix("enter") } }
+    func offersSubmit() -> Bool { play.showsKey("Enter", "submit") }
     #expect(Self.footer(play).contains("1-\(optionCount) answer") && !offersSubmit())
     _ = play.update(.enter)
     #expect(play.status == "Pick an option first: press its number.")
@@ -27,9 +27,9 @@ import Testing
     play.workspace.focus = .lesson
     _ = play.update(.character("1"))
     #expect(play.lesson?.isQuestionOpen == true && play.lesson?.confidence == nil)
-    #expect(Self.footer(play).contains("enter submit"))
+    #expect(offersSubmit())
     _ = play.update(.enter)
-    #expect(play.lesson?.isQuestionOpen == false && Self.footer(play).contains("enter play"))
+    #expect(play.lesson?.isQuestionOpen == false && play.showsKey("Space", "play"))
   }
 
   @Test func `J opens the prompt with the node's name filled in, and Tab completes the arguments`() throws {

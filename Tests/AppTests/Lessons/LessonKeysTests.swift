@@ -105,7 +105,7 @@ import Testing
     Self.press("2", &play)
     _ = play.update(.enter)
     #expect(play.lesson?.goal != nil, "the learner's own run follows")
-    #expect(play.renderScreen().rows.contains { $0.contains("YOU SAID") })
+    #expect(play.lessonSheets.joined().contains { $0.spans.first?.text.hasPrefix("You predicted") == true })
   }
 
   // MARK: Selection

@@ -57,7 +57,7 @@ import Wording
       _ = play.run(line: "next")
     }
     #expect(play.lesson?.goal?.id == "g3" && play.lesson?.taskState == .done)
-    #expect(play.status == "Your earlier runs already meet this goal. Press Enter to continue.")
+    #expect(play.status == "Your earlier runs already meet this goal.")
     #expect(play.workspace.focus == .lesson)
   }
 

@@ -51,7 +51,7 @@ import Testing
     let end = play.lesson?.runEnd
     let pageIndex = play.lesson?.pageIndex
     play.tick(.milliseconds(200))
-    #expect(play.footer.contains { $0 == ("enter", "next") })
+    #expect(play.showsKey("Enter", "skip to the end"))
     _ = play.update(.enter)
     #expect(play.session.now == end && play.lesson?.taskState == .done && !play.player.isPlaying)
     #expect(play.lesson?.pageIndex == pageIndex && Self.isVisible("Correct.", in: play))

@@ -132,9 +132,9 @@ import Wording
     var play = try Self.heartbeatLesson("until 5s").play
     play.size = Size(100, 30)
     for line in ["view charts", "seek 2s"] { _ = play.run(line: line) }
-    #expect(play.workspace.focus == .chart && play.footer.contains { $0 == ("enter", "next") })
+    #expect(play.workspace.focus == .chart && play.advancesLessonOnEnter)
     _ = play.update(.left)
-    #expect(!play.footer.contains { $0 == ("enter", "next") })
+    #expect(!play.advancesLessonOnEnter)
     _ = play.update(.enter)
     #expect(play.world.now < Instant.zero + .seconds(2) && play.lesson?.taskState == .open)
     _ = play.update(.enter)

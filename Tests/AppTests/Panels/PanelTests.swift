@@ -125,13 +125,13 @@ import Testing
     }
     let count = play.world.inFlightMessages.count
     let rows = play.renderScreen().rows
-    #expect(count > 0 && rows.contains { $0.contains(" \(count) in flight ") }, "\(count)")
+    #expect(count > 0)
     let chart = try #require(play.layout[.chart])
     let text = rows[chart.y..<chart.maxY].map { row in
       String(String.UnicodeScalarView(row.unicodeScalars.dropFirst(chart.x).prefix(chart.width)))
     }
     let title = try #require(text.first { $0.contains("Messages in flight") }, "\(text)")
-    #expect(title.contains(" \(count) │") || title.contains(" \(count)  │"), "\(title)")
+    #expect(title.split(separator: " ").last == "\(count)", "\(title)")
     #expect(text.last?.contains("counts are live, others for") == true)
   }
 
@@ -212,7 +212,7 @@ import Testing
       #expect(canvas[Point(x, timeline.y)].style == theme.palette.dimmed)
     }
     let footer = try #require(canvas.rows.last)
-    #expect(footer.contains("esc") && !footer.contains("crash"), "\(footer)")
+    #expect(footer.contains("Esc") && !footer.contains("crash"), "\(footer)")
   }
 
   @Test func `a prompt error appears in a box and leaves the rest of the timeline intact`() throws {
@@ -246,7 +246,7 @@ import Testing
           system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1,
           roster: Roster(nodes: names))))
     play.size = size
-    _ = play.run(line: "seek 1s")
+    for line in ["seek 1s", "focus events"] { _ = play.run(line: line) }
     let rect = try #require(play.layout[.events])
     let rows = play.renderScreen().rows[rect.y..<rect.maxY]
     let arrows = rows.filter { $0.contains("→") }

@@ -159,25 +159,25 @@ import Wording
       var play = try Self.scene(Size(100, 30))
       _ = play.run(line: "focus \(panel)")
       let now = play.world.now
-      #expect(play.footer.contains { $0 == ("enter", "next") }, "\(panel): \(play.footer)")
+      #expect(play.advancesLessonOnEnter, "\(panel): \(play.footer)")
       // The first Enter only warns that the step isn't complete.
       for _ in 0..<2 { _ = play.update(.enter) }
       #expect(play.lesson?.isFinished == true && play.world.now == now, "\(panel): \(play.status)")
       play = try Self.scene(Size(100, 30))
       _ = play.run(line: "focus \(panel)")
       _ = play.update(.up)
-      #expect(!play.footer.contains { $0 == ("enter", "next") }, "\(panel): \(play.footer)")
+      #expect(!play.advancesLessonOnEnter, "\(panel): \(play.footer)")
       for _ in 0..<2 { _ = play.update(.enter) }
       #expect(play.lesson?.isFinished == false, "\(panel): \(play.status)")
     }
   }
 
-  @Test func `in free play, the table replaces the cluster and has default columns`() throws {
+  @Test func `in free play, the table opens with the diagram and has default columns`() throws {
     var play = try Play.free("replicated-kv", Size(80, 24))
     for line in ["seek 1s", "op user write greeting bye", "seek 2s", "bookmark one", "view runs"] {
       _ = play.run(line: line)
     }
-    #expect(play.workspace.focus == .runs && play.layout[.diagram] == nil)
+    #expect(play.workspace.focus == .runs && play.layout[.diagram] != nil)
     let rows = play.renderScreen().rows.joined(separator: "\n")
     #expect(rows.contains("one") && rows.contains("not ok"))
     _ = play.update(.escape)
@@ -202,7 +202,7 @@ import Wording
   }
 
   @Test func `Tab reaches a lesson's panel that doesn't fit on the screen`() throws {
-    var play = try Self.scene(Size(80, 24), panels: "history")
+    var play = try Self.scene(Size(70, 24), panels: "history")
     #expect(play.footer.contains { $0 == ("tab", "lesson, history") }, "\(play.workspace.focus)")
     _ = play.run(line: "focus lesson")
     #expect(play.footer.contains { $0 == ("tab", "history") })
@@ -212,7 +212,7 @@ import Wording
     play = try Self.scene(Size(80, 24), panels: "runs history")
     #expect(play.layout[.runs] != nil, "the runs are beside the cluster")
     #expect(play.workspace.tabOrder(in: play.context).prefix(4) == [.diagram, .lesson, .runs, .history])
-    play.size = Size(100, 30)
+    play.size = Size(120, 35)
     #expect(play.layout[.runs] != nil && play.layout[.history] != nil && play.layout[.diagram] != nil)
   }
 

@@ -263,11 +263,10 @@ import Wording
 
   @Test func `rotated lines spread across the width, and clients get less space than nodes`() throws {
     let rotatedPlay = try Self.play(
-      "ping-stream", nodes: 2, Size(140, 40), ["view space-time turned", "seek 500ms"])
+      "ping-stream", nodes: 2, Size(100, 24), ["view space-time turned", "seek 500ms"])
     let scale = try Self.scale(rotatedPlay)
     #expect(scale.isVertical && scale.lanePosition(1) - scale.lanePosition(0) >= scale.area.width / 2)
-    let play = try Self.play(
-      "heartbeat-failover", nodes: 3, Size(200, 60), ["seek 500ms"])
+    let play = try Self.play("heartbeat-failover", nodes: 3, Size(140, 60), ["seek 500ms"])
     let horizontalScale = try Self.scale(play)
     #expect(
       horizontalScale.lanePosition(1) - horizontalScale.lanePosition(0) > horizontalScale.lanePosition(4)

@@ -29,6 +29,11 @@ extension Play {
     return canvas
   }
 
+  /// Returns whether the screen shows a key cap with the given label.
+  func showsKey(_ key: String, _ label: String) -> Bool {
+    renderScreen().rows.contains { $0.contains(" \(key)  \(label)") }
+  }
+
   var footer: [Footer.Item] { Footer(self).items }
 
   /// Returns the command line that a picker's row runs, or the text that it puts in the prompt.
