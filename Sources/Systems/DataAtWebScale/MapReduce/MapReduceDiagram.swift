@@ -7,8 +7,21 @@ extension MapReduce: Illustrated {
     let picture = JobPicture(run)
     let ruler = picture.ruler
     let flow = WordFlow(of: run, cards: ruler.lanes.map(\.card))
-    return topics.first == "words"
+    var diagram =
+      topics.first == "words"
       ? Diagram(headlines: picture.headlines, flow) : Diagram(headlines: picture.headlines, ruler, flow)
+    diagram.messages = MessageCaptions(caption: caption)
+    return diagram
+  }
+
+  @Sendable private static func caption(for message: MessageView) -> Caption? {
+    switch message.name.kind {
+    case "report": Caption("", state: .muted)
+    case "run": Caption("next task", or: "task")
+    case "fetch", "counts": Caption("shuffle")
+    case "rename", "renamed": Caption(message.name.kind)
+    default: nil
+    }
   }
 }
 
@@ -88,7 +101,10 @@ private struct JobPicture {
     } else if run.condition(of: worker.id) == .down {
       let lost = own.count { $0.isFinished && $0.isLost }
       if lost > 0 { lane.remark = Caption("its map output is lost", or: "output lost", state: .bad) }
-    } else if index.completionTime == nil, !own.isEmpty {
+    } else if own.isEmpty {
+      let factor = run.node(worker.id).slowdown
+      lane.remark = factor > 1 ? nil : Caption("waiting for its first task", or: "idle", state: .muted)
+    } else if index.completionTime == nil {
       lane.remark = Caption("idle", state: .muted)
     }
     return lane

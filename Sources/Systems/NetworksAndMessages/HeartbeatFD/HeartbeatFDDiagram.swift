@@ -60,7 +60,7 @@ private struct FailureDetectorPicture {
     let suspects = watches.filter(\.isSuspected).map { run.roster.name($0.node) }
     let status =
       suspects.isEmpty
-      ? Card.Line("no suspects")
+      ? Card.Line("no suspects", or: "all up")
       : Card.Line(
         "suspects \(suspects.joined(separator: ", "))", or: "\(suspects.count) suspects", state: .bad)
     let detector = Card.Line(settings.detector == .fixed ? "fixed timeout" : "phi accrual", state: .muted)

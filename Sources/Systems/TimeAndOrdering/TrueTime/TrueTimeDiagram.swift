@@ -4,7 +4,13 @@ import Engine
 extension TrueTime: Illustrated {
   static func diagram(of run: Simulation<TrueTime>, topics: [String]) -> Diagram {
     let picture = TrueTimePicture(run)
-    return Diagram(headlines: picture.headlines, picture.ruler)
+    var diagram = Diagram(headlines: picture.headlines, picture.ruler)
+    diagram.messages = MessageCaptions { message in
+      message[field: "number"].map {
+        Caption("\(message.name.kind == "txn" ? "commit" : "ack") T\($0)", or: "T\($0)")
+      }
+    }
+    return diagram
   }
 }
 
