@@ -7,9 +7,9 @@ import TUI
 struct FlowCrowd {
   let tier: Flow.Tier
 
-  /// The columns for a name and the gap after it, and the extra ones for a short value.
-  private static let nameWidth = 8
-  private static let valueWidth = 4
+  /// The columns for a name and the gap after it, and the extra ones for its value, most generous first.
+  private static let nameWidth = 5
+  private static let valueWidths = [7, 3, 2, 0]
 
   /// Returns the rows that the frame needs at a width, with as much detail as `limit` rows allow.
   static func height(of tier: Flow.Tier, width: Int, limit: Int) -> Int {
@@ -19,7 +19,7 @@ struct FlowCrowd {
   }
 
   private static func pitch(count: Int, in size: Size) -> Int {
-    [nameWidth + valueWidth, nameWidth, 2].first { size.width / $0 * size.height >= count } ?? 1
+    (valueWidths.map { nameWidth + $0 } + [2]).first { size.width / $0 * size.height >= count } ?? 1
   }
 
   func draw(on board: inout Board, in frame: Rect) {

@@ -205,6 +205,8 @@ extension ScatterGather {
     private(set) var pendingReplyTimes: [ReplyTimes] = []
     /// On the aggregator, the reply times of the search that finished last.
     private(set) var lastReplyTimes: ReplyTimes?
+    /// On the aggregator, the reply times of the last search that reached its deadline.
+    private(set) var lastPartialReplyTimes: ReplyTimes?
     /// On the ranker, the best pages of the search that it ranked last.
     private(set) var lastRankedPages: [Hit] = []
     private(set) var frontEnd: FrontEnd?
@@ -401,6 +403,7 @@ extension ScatterGather {
     private mutating func finishGathering(at index: Int, _ io: inout Effects<Self>) {
       let results = partialResults.remove(at: index)
       lastReplyTimes = pendingReplyTimes.remove(at: index)
+      if !results.isComplete { lastPartialReplyTimes = lastReplyTimes }
       io.cancel(.hedge(results.search.number))
       io.cancel(.deadline(results.search.number))
       send(.merged(results), to: .ranker, &io)

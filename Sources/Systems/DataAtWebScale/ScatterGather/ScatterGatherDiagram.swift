@@ -32,11 +32,12 @@ extension ScatterGather: Illustrated {
       servers = Array(nodes.prefix(run.system.shardCount(in: nodes)))
       let aggregator = run.replicas[Role.aggregator.index(nodeCount: nodes.count)].process
       // Stay on partial results for a moment, because the next search would hide them at once.
-      let last = aggregator?.lastReplyTimes
-      let lingerEnd = (last?.start ?? 0) + (run.system.deadline + Self.stragglerDelay).inMicroseconds
-      let isLingering = last?.replies.contains { $0 == nil } == true && run.now.microseconds < lingerEnd
-      let pending = isLingering ? nil : aggregator?.pendingReplyTimes.first
-      search = pending ?? last
+      let lingerTime = (run.system.deadline + Self.stragglerDelay).inMicroseconds
+      let partial = aggregator?.lastPartialReplyTimes.flatMap {
+        run.now.microseconds < $0.start + lingerTime ? $0 : nil
+      }
+      let pending = partial == nil ? aggregator?.pendingReplyTimes.first : nil
+      search = partial ?? pending ?? aggregator?.lastReplyTimes
       wait = pending.map { .microseconds(max(0, run.now.microseconds - $0.start)) }
     }
 
@@ -159,7 +160,8 @@ extension ScatterGather: Illustrated {
         let server = run.roster.name(pages[rank].server)
         return Card.Line(
           Caption(
-            "#\(rank + 1) \(pages[rank]), on \(server)", or: "#\(rank + 1) is on \(server)", "",
+            "#\(rank + 1) \(pages[rank]), on \(server)", or: "#\(rank + 1) is on \(server)",
+            "#\(rank + 1): \(server)", "",
             state: rank == 0 ? .normal : .muted))
       }
     }

@@ -47,13 +47,15 @@ extension WebTiers: Illustrated {
       let databases = nodes(.databases)
       let policy = Card.Line(settings.policy.caption)
       let load = Card.Line("\(settings.rate) req/s", or: "\(settings.rate)/s")
-      let senders = nodes(.users).map { Flow.Station(Card($0, balancers.isEmpty ? [load, policy] : [load])) }
+      // Without a load balancer, the policy is only worth mentioning once someone has changed it.
+      let showsPolicy = balancers.isEmpty && settings.policy != WebTiers().policy
+      let senders = nodes(.users).map { Flow.Station(Card($0, showsPolicy ? [load, policy] : [load])) }
       let balancerStations = balancers.map { node in
         let title = balancers.count == 1 ? "load balancer" : "\(run.roster.name(node)) (balancer)"
         return Flow.Station(Card(node, [policy], state: .strong), title: title)
       }
       let tiers = [
-        Flow.Tier(senders, textWidth: balancers.isEmpty ? 11 : 9),
+        Flow.Tier(senders, textWidth: showsPolicy ? 11 : 9),
         Flow.Tier(balancerStations, textWidth: 11),
         Flow.Tier(web.map(server), title: title(of: web, "web server")),
         Flow.Tier(databases.map(server), title: title(of: databases, "database")),
@@ -82,10 +84,9 @@ extension WebTiers: Illustrated {
         let workers = Gauge.slots(used: station.busyWorkerCount, of: machine.workerCount, state)
         lines.append(Card.Line("workers", or: "", state: .muted, gauge: workers))
       }
-      if settings.hasCache, machine.tier == .web, settings.balancerCount == 0 {
-        lines.append(Card.Line("\(cacheHitPercent)% cached", or: "cache", state: .muted))
-      }
-      let tag = machine.isSlow ? Caption("\(slowdownFactor)× slower", or: "slow", state: .waiting) : nil
+      let hasCache = settings.hasCache && machine.tier == .web && settings.balancerCount == 0
+      let cache = hasCache ? Caption("\(cacheHitPercent)% cached", or: "cache", state: .muted) : nil
+      let tag = machine.isSlow ? Caption("\(slowdownFactor)× slower", or: "slow", state: .waiting) : cache
       return Flow.Station(
         Card(node, tag: tag, lines, state: state), queue: Flow.Queue(length: length, state: state))
     }
