@@ -108,23 +108,6 @@ package struct ViewInfo: Sendable {
   /// Returns the arguments that the `v` key cycles through. By default, the view appears once, with no
   /// argument.
   var cycle: @Sendable (ViewContext) -> [String] = { _ in [""] }
-
-  var placement = Placement.besideCluster
-
-  /// Where the panel goes when a lesson opens it.
-  enum Placement {
-    case besideCluster
-    case stage
-    case stageOnSmallScreens
-
-    func takesStage(on size: Size) -> Bool {
-      switch self {
-      case .besideCluster: false
-      case .stage: true
-      case .stageOnSmallScreens: size.width < 100 && size.height < 32
-      }
-    }
-  }
 }
 
 /// A key that works only in one panel.

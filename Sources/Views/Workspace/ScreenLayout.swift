@@ -79,7 +79,11 @@ package struct ScreenLayout: Equatable, Sendable {
         placeLessonStrip(lesson, in: content, extraStatusRows: statusRows - 1)
       }
     }
-    for companion in companions { place(companion) }
+    // Narrow panels go first if there's a column, because they can share it only while it's still whole.
+    let hasColumn = (panels[.lesson]?.x ?? 0) > 0
+    let early = companions.filter { hasColumn && $0.space.isNarrow }
+    let late = companions.filter { !hasColumn || !$0.space.isNarrow }
+    for companion in early + late { place(companion) }
   }
 
   package subscript(panel: PanelID) -> Rect? { panels[panel] }

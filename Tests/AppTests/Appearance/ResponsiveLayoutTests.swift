@@ -44,7 +44,7 @@ import Testing
     let rows = try CompareTests.scene(size).renderScreen().rows
     let names = size.width < 80 ? ["alone"] : ["alone", "majority"]
     for name in names {
-      #expect(rows.contains { $0.hasPrefix(" \(name) ") && $0.contains(" 0 ━") }, "\(rows)")
+      #expect(rows.contains { $0.dropFirst().hasPrefix("\(name) ") && $0.contains(" 0 ━") }, "\(rows)")
     }
   }
 

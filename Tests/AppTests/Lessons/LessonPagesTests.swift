@@ -136,6 +136,7 @@ import Wording
     for (path, step) in [("10-happens-before", "act"), ("11-lamport-clocks", "act")] {
       var play = try Self.play("02-time-and-ordering/\(path)", step: step) { _ in true }
       play.size = size
+      _ = play.run(line: "view space-time")
       #expect(play.workspace.stage == .spaceTime)
       try SpaceTimeTests.press("p", &play)
       #expect(play.workspace.stage != .spaceTime && play.workspace.focus == .diagram)
