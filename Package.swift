@@ -114,7 +114,7 @@ let package = Package(
       name: "AppTests",
       dependencies: [
         "Sampling", "TestSupport", "App", "Views", "TUI", "Lessons", "Conditions", "Wording", "Sessions",
-        "Workloads", "Systems", "Checkers", "Engine", "Platform",
+        "Workloads", "Systems", "Diagrams", "Checkers", "Engine", "Platform",
       ]),
     .testTarget(
       name: "EndToEndTests",
