@@ -141,7 +141,7 @@ struct ClusterLayout {
       // A pair goes side by side unless it's next to a wall. Two clients face the ring from left and right.
       let startsAtTop = count == 2 ? sides.count > 1 : roster.clients.count < 2
       let ring = ClusterRing(count: count, box: format.size, area: area, startsAtTop: startsAtTop)
-      let boxes = ring.boxes(gap: gap)
+      let boxes = ring.boxes(gap: count == 2 && !startsAtTop ? 3 * gap : gap)
       return boxes.map { zip(side.nodes, $0).map { ($0, Slot(format: format, rect: $1)) } }
     }
     guard let fullRing = nodeSlots(left: 0, right: 0) else { return nil }

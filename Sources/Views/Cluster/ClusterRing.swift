@@ -33,8 +33,8 @@ struct ClusterRing {
     guard count > 1 else { return count == 1 ? [place(x: 0.5, y: 0.5)] : [] }
     // A ring looks best with a box at the top. A low area may only have room with one at the left, or none.
     let step = 1 / Double(count)
-    let upright = startsAtTop ? 0.25 : count == 2 ? 0 : 1.25 - step
-    let starts = count > 9 ? [0.25] : [upright, 0, step / 2]
+    var starts = count > 9 ? [0.25] : [startsAtTop ? 0.25 : 1.25 - step, 0, step / 2]
+    if count == 2, !startsAtTop { starts = [0] }
     for curve in Self.curves {
       var best: (boxes: [Rect], gap: Int)?
       for start in starts {

@@ -84,7 +84,7 @@ enum LinkMarks {
       board.canvas[cell] = Cell(symbol(of: link, board.theme), board.theme.style(state))
       let ends = isSymmetric ? "" : name(of: direction, in: board.scene.roster) + " "
       marks.append(
-        (cell, Caption(ends + text, or: text, link.cloggedUntil == nil ? "" : "clogged", state: state)))
+        (cell, Caption(ends + text, or: text, link.cloggedUntil == nil ? "" : "clog", state: state)))
     }
     for mark in marks.prefix(marks.count > maxLabels ? 1 : maxLabels) {
       board.label(mark.caption, at: mark.cell)

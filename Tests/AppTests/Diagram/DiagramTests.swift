@@ -89,7 +89,7 @@ import Wording
       for label in ["n1\(arrow)n2 cut", "no Vote", "200 ms 5% lost", "corrupted"] {
         #expect(text.contains(label), "\(size): \(label)")
       }
-      #expect(text.unicodeScalars.contains(Glyph.clog.scalar(for: glyphs)) && text.contains("clogged"))
+      #expect(text.unicodeScalars.contains(Glyph.clog.scalar(for: glyphs)) && text.contains("clog"))
     }
   }
 
