@@ -33,7 +33,7 @@ package struct Menu: Sendable {
   package struct Section: Equatable, Sendable {
     package var title: String
     package var rows: [Row]
-    /// A summary of the chapter's topics, shown while it's collapsed.
+    /// A summary of the chapter's topics, shown when Tab reaches it.
     package var topics = ""
 
     /// Whether this is an untitled section at the top, which offers to resume a run or start a review.
@@ -53,7 +53,7 @@ package struct Menu: Sendable {
   private(set) var card: OpenCard?
   /// The live picture of the selected row, if it has one.
   private(set) var preview: MenuPreview?
-  /// A welcome message above the list, for first-time users.
+  /// What the title bar says instead of the tagline, for first-time users.
   package internal(set) var welcome: String?
   /// The learner's overall progress, such as `2 of 44 lessons done`.
   package internal(set) var progressSummary = ""
@@ -82,7 +82,7 @@ package struct Menu: Sendable {
 
   /// The contents of the screen, for `MenuPane` to draw.
   package var view: MenuView {
-    let sections = visibleSections.map { MenuView.Section($0.title, $0.rows.map(\.view), topics: $0.topics) }
+    let sections = visibleSections.map { MenuView.Section($0.title, $0.rows.map(\.view)) }
     var view = MenuView(
       sections, selectedIndex: selectedIndex, welcome: welcome, progressSummary: progressSummary,
       status: status, keys: keyHints)
@@ -157,7 +157,7 @@ package struct Menu: Sendable {
     case .pageDown: select(selectedIndex + Self.pageStep)
     case .home, .character("g"): select(0)
     case .end, .character("G"): select(rows.count - 1)
-    case .tab: select(firstRow(ofSectionAfter: selectedIndex))
+    case .tab: selectNextSection()
     case .enter, .right, .character("l"), .character(" "): return openSelection()
     case .character("n"):
       if case .resume = rows.first?.item {
@@ -200,14 +200,18 @@ package struct Menu: Sendable {
     return []
   }
 
-  /// Returns the index of the first row in the next section, wrapping around to the top.
-  private func firstRow(ofSectionAfter index: Int) -> Int {
+  /// Selects the first row of the next section, wrapping around to the top, and says what a chapter covers.
+  private mutating func selectNextSection() {
     var start = 0
     for section in visibleSections {
-      if start > index { return start }
+      if start > selectedIndex {
+        select(start)
+        if !section.topics.isEmpty { status = "In this chapter: \(section.topics)." }
+        return
+      }
       start += section.rows.count
     }
-    return 0
+    select(0)
   }
 
   private mutating func openSelection() -> [Request] {

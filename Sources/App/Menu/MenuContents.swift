@@ -48,7 +48,7 @@ extension Menu {
       select(next)
     }
     if progress.isEmpty && recordings.isEmpty {
-      welcome = "Learn \(Chapter.highlights) and more by breaking them. Press / to find a topic."
+      welcome = "Take apart \(Chapter.highlights) and more"
       status = "Press Enter to start. Preparing for a system design interview? Press f."
     }
     if lessons.isEmpty {

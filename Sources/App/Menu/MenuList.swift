@@ -79,28 +79,28 @@ struct MenuList: Pane {
     return lines
   }
 
-  /// Returns the indices of the sections to expand: the selected row's section, the untitled ones, and then
-  /// as many others as fit, from the top.
+  /// Returns the indices of the sections to expand: the untitled ones, the selected row's section, and as
+  /// many of its neighbors as fit.
   private func expandedSections(forHeight height: Int) -> Set<Int> {
-    var expandedIndices: Set<Int> = []
-    var firstRow = 0
-    // Start with the height that the list needs if every titled section is collapsed to one line.
-    var usedHeight = 0
-    for section in view.sections where !section.rows.isEmpty {
-      usedHeight += section.isOfferSection ? section.rows.count : 1
+    let sections = view.sections
+    guard view.collapsesSections else { return Set(sections.indices) }
+    var rowCount = 0
+    let selected = sections.firstIndex { section in
+      rowCount += section.rows.count
+      return rowCount > view.selectedIndex
     }
-    for (index, section) in view.sections.enumerated() {
-      let isSelected = section.rows.indices.contains(view.selectedIndex - firstRow)
-      if isSelected, !section.isOfferSection { usedHeight += section.rows.count }
-      if isSelected || section.isOfferSection || !view.collapsesSections { expandedIndices.insert(index) }
-      firstRow += section.rows.count
+    guard let selected else { return [] }
+    var expanded = Set(sections.indices.filter { sections[$0].isOfferSection } + [selected])
+    var usedHeight =
+      sections.count { !$0.isOfferSection } + expanded.reduce(0) { $0 + sections[$1].rows.count }
+    for neighbors in [Array(selected + 1..<sections.count), (0..<selected).reversed()] {
+      for index in neighbors where !expanded.contains(index) {
+        guard usedHeight + sections[index].rows.count <= height else { break }
+        usedHeight += sections[index].rows.count
+        expanded.insert(index)
+      }
     }
-    for (index, section) in view.sections.enumerated() where !expandedIndices.contains(index) {
-      if section.rows.count > height - usedHeight { continue }
-      usedHeight += section.rows.count
-      expandedIndices.insert(index)
-    }
-    return expandedIndices
+    return expanded
   }
 
   // MARK: Drawing
@@ -115,16 +115,13 @@ struct MenuList: Pane {
     let paddedNumber = String(repeating: " ", count: max(0, 2 - number.count)) + number
     let title = [
       Span((isRoomy ? " " : "") + paddedNumber + " ", muted),
-      Span(name, isExpanded ? Style(attributes: .bold) : .plain),
+      Span(name, (isExpanded ? .plain : muted).adding(.bold)),
     ]
     let end = canvas.write(title, at: Point(rect.x, rect.y), width: rect.width)
     let progress = progress(of: section, showsMarkers: isRoomy)
     let width = progress.reduce(0) { $0 + $1.text.columns }
     let start = rect.maxX - 1 - width
     if start > end { canvas.write(progress, at: Point(start, rect.y), width: width) }
-    if !isExpanded, section.topics.columns + 4 <= start - end {
-      canvas.write(section.topics, at: Point(end + 2, rect.y), style: muted)
-    }
   }
 
   /// Returns a chapter's progress, such as `■■■□□ 3/5`, or the row count for a section without lessons.

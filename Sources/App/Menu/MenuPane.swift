@@ -26,7 +26,6 @@ package struct MenuPane: Pane {
       StatusBar(text: view.status, theme: theme).draw(on: &canvas, in: regions.status)
       FooterBar(items: view.keys.map { ($0.key, $0.label) }, pinnedCount: 1, theme: theme)
         .draw(on: &canvas, in: regions.footer)
-      welcomeText(in: rect)?.draw(on: &canvas, in: regions.welcome)
       MenuList(view: view, theme: theme).draw(on: &canvas, in: regions.list)
       canvas.fill(regions.rule, with: Cell(regions.rule.height > 1 ? "│" : "─", theme.style(.faint)))
       canvas.withClip(to: regions.details) { drawDetails(on: &$0, in: regions.details) }
@@ -42,7 +41,6 @@ package struct MenuPane: Pane {
   /// The parts of the menu screen.
   private struct Regions {
     var title: Rect
-    var welcome: Rect
     var list: Rect
     var rule: Rect
     var details: Rect
@@ -54,15 +52,14 @@ package struct MenuPane: Pane {
     let (title, below) = rect.split(top: 1)
     let (upper, footer) = below.split(bottom: 1)
     let (middle, status) = upper.split(bottom: upper.height > 4 ? 1 : 0)
-    let (welcome, rest) = middle.split(top: welcomeText(in: rect)?.rows.count ?? 0)
-    let body = rest.split(top: rect.height >= 28 ? 1 : 0).1
+    let body = middle.split(top: rect.height >= 28 ? 1 : 0).1
     let isSideBySide = rect.width >= Self.galleryWidth
     let listWidth = rect.width >= 110 ? 50 : 37
     let (list, other) =
       isSideBySide ? body.split(left: listWidth) : body.split(bottom: body.height >= 17 ? 7 : 0)
     let (rule, details) = isSideBySide ? other.split(left: 1) : other.split(top: 1)
     return Regions(
-      title: title, welcome: welcome.split(left: 1).1, list: list, rule: rule, details: details,
+      title: title, list: list, rule: rule, details: details,
       status: status,
       footer: footer)
   }
@@ -76,7 +73,7 @@ package struct MenuPane: Pane {
     let progressWidth = progress.reduce(0) { $0 + $1.text.columns }
     let progressStart = rect.maxX - 1 - progressWidth
     let end = canvas.write("netsplit", at: Point(rect.x + 1, rect.y), style: Style(attributes: .bold))
-    let tagline = "Learn distributed systems by breaking them"
+    let tagline = view.welcome ?? "Learn distributed systems by breaking them"
     if end + tagline.columns + 5 <= progressStart {
       canvas.write(tagline, at: Point(end + 3, rect.y), style: muted)
     }
@@ -92,14 +89,6 @@ package struct MenuPane: Pane {
       Span("  " + String(repeating: "━", count: filled), theme.style(.good)),
       Span(String(repeating: "─", count: width - filled), theme.style(.faint)),
     ]
-  }
-
-  /// Returns the welcome message, unless the screen needs its rows for the picture.
-  private func welcomeText(in screen: Rect) -> TextRows? {
-    guard let welcome = view.welcome, screen.height >= 28 else { return nil }
-    var text = TextRows(width: screen.width - 2, theme: theme)
-    text.add(welcome)
-    return text
   }
 
   // MARK: Details
@@ -121,7 +110,7 @@ package struct MenuPane: Pane {
       return
     }
     let (stage, bottom) = rest.split(top: pictureRows)
-    picture.draw(on: &canvas, in: stage)
+    picture.draw(on: &canvas, in: stage.split(left: margin - 1).1)
     summary.draw(on: &canvas, in: bottom.split(top: gap).1.split(left: margin).1)
   }
 

@@ -31,16 +31,13 @@ package struct MenuView: Equatable, Sendable {
     /// The heading, which is empty if `isOfferSection` is true.
     package var title: String
     package var rows: [Row]
-    /// Shown after the title while the section is collapsed, if there's room.
-    package var topics: String
 
     /// Whether this is an untitled section at the top, which offers to resume a run or start a review.
     var isOfferSection: Bool { title.isEmpty }
 
-    package init(_ title: String, _ rows: [Row], topics: String = "") {
+    package init(_ title: String, _ rows: [Row]) {
       self.title = title
       self.rows = rows
-      self.topics = topics
     }
 
     /// The progress of each of the section's lessons. It's empty for a section of anything else.
@@ -52,7 +49,7 @@ package struct MenuView: Equatable, Sendable {
   package var collapsesSections = false
   /// The index of the selected row among all rows.
   package var selectedIndex: Int
-  /// A welcome message above the list, for first-time users.
+  /// What the title bar says instead of the tagline, for first-time users.
   package var welcome: String?
   /// The learner's overall progress, such as `2 of 44 lessons done`.
   package var progressSummary: String

@@ -53,8 +53,8 @@ extension Synod: Playable {
     ],
     experiments: [
       Experiment(
-        "Let two proposers duel",
-        watch: "Each prepare preempts the other's accept, so nothing is chosen.",
+        "Let two proposers compete",
+        watch: "p2's higher ballot preempts p1's accept, and only one value is chosen.",
         steps: ["op p1 propose mia", "wait 75ms", "op p2 propose tom"]),
       Experiment(
         "Crash a proposer halfway",

@@ -61,8 +61,14 @@ enum KeysHelp {
     page.addParagraph(
       """
       Press `i` to send a request as a client. If the system has no clients, the request goes to the \
-      selected node. Press `a` to change the system's settings. In a lesson, the ones that the current step \
+      selected node. Press `a` to open the system's settings beside the picture, and change them with the \
+      arrow keys or the mouse. `enter` lets you type an exact value. In a lesson, the settings that it \
       mentions are listed first.
+      """)
+    page.addParagraph(
+      """
+      In free play, a system opens running under a background workload, which `W` switches off and on. `E` \
+      lists a few experiments, such as crashing the leader, and `z` undoes one as a whole.
       """)
   }
 

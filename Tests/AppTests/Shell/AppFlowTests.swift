@@ -167,7 +167,8 @@ import Testing
     let home = Home()
     var app = home.app()
     // The first lesson starts playing by itself, so open the second.
-    var terminal = MemoryTerminal(Size(80, 24), input: [.down, .enter])
+    try app.open(lesson: "unreliable-networks")
+    var terminal = MemoryTerminal(Size(80, 24), input: [.down])
     #expect(EventLoop.run(&app, on: &terminal, maxWait: .seconds(600)) == 1)
     #expect(terminal.timeouts.allSatisfy { $0 == nil || $0 == .zero })
   }

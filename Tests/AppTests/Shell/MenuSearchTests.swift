@@ -55,13 +55,14 @@ import Testing
     let lesson = second.rows[1].view.title
     let rowsBeforeTab = app.frame(Size(80, 24)).rows
     #expect(
-      rowsBeforeTab.contains { $0.contains(second.title) && $0.contains("0 of \(second.rows.count) done") })
+      rowsBeforeTab.contains { $0.contains(second.title) && $0.contains("0/\(second.rows.count)") })
     #expect(!rowsBeforeTab.contains { $0.contains(lesson) })
     _ = app.update(.tab)
     let rowsAfterTab = app.frame(Size(80, 24)).rows
     #expect(rowsAfterTab.contains { $0.contains(lesson) })
+    #expect(app.menu.status.contains(second.topics))
     #expect(
-      rowsAfterTab.contains { $0.contains(first.title) && $0.contains("0 of \(first.rows.count) done") })
+      rowsAfterTab.contains { $0.contains(first.title) && $0.contains("0/\(first.rows.count)") })
   }
 
   @Test func `no row of the menu is truncated at 80x24`() throws {
@@ -70,16 +71,16 @@ import Testing
     _ = app.update(.home)
     for row in app.menu.rows {
       let screen = app.frame(Size(80, 24)).rows
-      let line = try #require(screen.first { $0.hasPrefix("│►") })
+      let line = try #require(screen.first { $0.hasPrefix("►") })
       #expect(line.contains(row.view.title) && !line.contains("…"), "\(line)")
-      #expect(row.view.note.isEmpty || line.contains(row.view.note), "\(line)")
+      #expect(row.view.note.isEmpty || screen.contains { $0.contains(row.view.note) }, "\(line)")
       drawnLines += screen
       _ = app.update(.down)
     }
     // Every chapter is collapsed on at least one of these screens.
     for section in app.menu.sections where !section.topics.isEmpty {
-      let heading = "\(section.title)  \(section.topics)"
-      let tally = "0 of \(section.rows.count) done"
+      let heading = section.title
+      let tally = "0/\(section.rows.count)"
       let isShownInFull = drawnLines.contains { $0.contains(heading) && $0.contains(tally) }
       #expect(isShownInFull, "\(heading)")
     }

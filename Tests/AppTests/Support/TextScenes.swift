@@ -121,9 +121,7 @@ enum TextScenes {
     var menu = menu(selected: 0)
     menu.sections.removeFirst()
     menu.sections.removeLast()
-    menu.welcome =
-      "Welcome. Here you break small distributed systems and see what each part can know; "
-      + "press Enter for the first lesson."
+    menu.welcome = "Take apart CAP, Raft and more"
     menu.progressSummary = ""
     return menu
   }
