@@ -1,7 +1,7 @@
 import TUI
 import Views
 
-/// Draws the menu as a gallery: the list on the left, and the selected row's picture and summary on the right.
+/// Draws the menu as a gallery: the list, beside the selected row's picture and summary.
 package struct MenuPane: Pane {
   /// The narrowest screen on which the details go beside the list. Below it, there's no room for a picture.
   private static let galleryWidth = 72
@@ -124,6 +124,7 @@ package struct MenuPane: Pane {
       text.addRow([Span(row.title, Style(attributes: .bold)), Span(padding + note, muted)])
     } else {
       text.add(row.title, style: Style(attributes: .bold))
+      if !note.isEmpty { text.add(note, style: muted) }
     }
     if !row.subtitle.isEmpty, row.subtitle != row.details.first { text.add(row.subtitle, style: muted) }
     return text

@@ -116,7 +116,8 @@ struct ToggleSettingsCommand: UserCommand {
   ]
 
   func run(in play: inout Play) -> CommandOutcome? {
-    guard play.workspace.focus == .settings else {
+    // A page that's about the settings keeps them open.
+    guard play.workspace.focus == .settings, !play.context.lessonPanels.contains(.settings) else {
       play.workspace.focus = .settings
       return .message("A change applies from this moment on, and z undoes it.")
     }
