@@ -189,9 +189,9 @@ extension FactoryFloor {
     private let nodes: [NodeID]
     fileprivate var settings: FactoryFloor
     private(set) var disk: Disk
-    fileprivate private(set) var isInstalling = false
-    private var lastFrame: String?
-    private var isBurning = false
+    private(set) var isInstalling = false
+    private(set) var lastFrame: String?
+    private(set) var isBurning = false
     /// Each oven's latest temperature, or nil before its first reading.
     private var temperatures: [Int?]
     private static let maxReadingsPerUpload = 50
@@ -235,7 +235,7 @@ extension FactoryFloor {
     }
 
     private func fieldValue(_ value: Int, onlyOn owner: Role) -> Value { role == owner ? .int(value) : .none }
-    private var temperatureTexts: [String] { temperatures.map { $0?.description ?? "?" } }
+    var temperatureTexts: [String] { temperatures.map { $0?.description ?? "?" } }
 
     private var badgeText: String {
       switch role {

@@ -117,7 +117,7 @@ extension SecureChannel {
   }
 
   /// Formats a byte as eight binary digits.
-  private static func binaryValue(_ bits: UInt8) -> Value {
+  static func binaryValue(_ bits: UInt8) -> Value {
     .text(String(String(Int(bits) + 256, radix: 2).dropFirst()))
   }
 
@@ -182,7 +182,7 @@ extension SecureChannel {
     enum Role { case customer, attacker, bank }
 
     /// What the bank concluded about an order.
-    private enum Verdict: String { case ok, forged, replayed }
+    enum Verdict: String { case ok, forged, replayed }
 
     enum Message: NamedKinds {
       case order(Order)
@@ -212,13 +212,13 @@ extension SecureChannel {
     fileprivate var settings: SecureChannel
     private(set) var disk: Disk
     /// The attacker's copy of the latest order.
-    fileprivate private(set) var capturedOrder: Order?
+    private(set) var capturedOrder: Order?
     /// The highest sequence number that the customer has used or the bank has paid. With `persist off`, the
     /// bank doesn't copy it to `Disk.number`.
-    private var highestSequenceNumber: Int
+    private(set) var highestSequenceNumber: Int
     /// The latest amount that the customer ordered or the bank paid.
-    private var lastAmount: UInt8?
-    private var verdict: Verdict?
+    private(set) var lastAmount: UInt8?
+    private(set) var verdict: Verdict?
 
     init(_ role: Role, _ settings: SecureChannel, _ disk: Disk) {
       self.role = role

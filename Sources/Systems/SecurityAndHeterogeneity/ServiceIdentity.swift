@@ -112,7 +112,7 @@ extension ServiceIdentity {
     var description: String { "\(user.rawValue)'s \(topic.rawValue)" }
   }
 
-  private var usesTokens: Bool { checkLevel == .token || checkLevel == .scoped }
+  var usesTokens: Bool { checkLevel == .token || checkLevel == .scoped }
 
   /// Returns why `service` denies the query, or nil if it's authorized. `now` is on the service's own clock.
   private func denialReason(for query: Query, from caller: Role, to service: Role, at now: Instant)
@@ -173,10 +173,10 @@ extension ServiceIdentity {
     fileprivate var settings: ServiceIdentity
     /// Each user's latest token, ordered from least to most recently seen.
     private var tokens: [Token] = []
-    fileprivate private(set) var stolenCards: [User] = []
-    private var stolenMovies: [User] = []
-    private var lastDenial: DenialReason?
-    private var pageStatus = Value.none
+    private(set) var stolenCards: [User] = []
+    private(set) var stolenMovies: [User] = []
+    private(set) var lastDenial: DenialReason?
+    private(set) var pageStatus = Value.none
 
     init(_ role: Role?, nodes: [NodeID], settings: ServiceIdentity) {
       self.role = role
@@ -209,7 +209,7 @@ extension ServiceIdentity {
     var badge: Badge { Badge(role == .recs ? "YOU" : "", tone: stolenCards.isEmpty ? .plain : .bad) }
 
     /// The most recently seen token, or nil if the latest query was denied for a reason other than expiry.
-    private var displayedToken: Token? { lastDenial == nil || lastDenial == .time ? tokens.last : nil }
+    var displayedToken: Token? { lastDenial == nil || lastDenial == .time ? tokens.last : nil }
 
     private static func listValue(_ users: [User]) -> Value {
       users.isEmpty ? .none : .list(users.map { .text($0.rawValue) })

@@ -100,7 +100,7 @@ struct SharedPool: System {
   static func hour(at time: Int64) -> Int { Int((time / 1_000_000 + 8) % 24) }
 
   /// Returns a tenant's request rate per second.
-  fileprivate func rate(of tenant: Int, at time: Int64) -> Int {
+  func rate(of tenant: Int, at time: Int64) -> Int {
     let hour = Self.hour(at: time)
     let isDay = (8..<20).contains(hour)
     switch tenant {
@@ -126,7 +126,7 @@ struct SharedPool: System {
 
 extension Simulation<SharedPool> {
   /// Returns a tenant's last known state, even if its node is down.
-  fileprivate func tenant(_ index: Int) -> SharedPool.Tenant? {
+  func tenant(_ index: Int) -> SharedPool.Tenant? {
     index < replicas.count ? latestProcess(at: NodeID(index))?.tenant : nil
   }
 
@@ -162,7 +162,7 @@ extension SharedPool {
     let id: NodeID
     fileprivate(set) var settings: SharedPool
     fileprivate private(set) var tenant: Tenant?
-    fileprivate private(set) var pool: Pool?
+    private(set) var pool: Pool?
     private var now: Int64 = 0
     /// When the next second starts, in microseconds.
     private var nextSecondStart: Int64 = 0
@@ -257,7 +257,7 @@ extension SharedPool {
 
   /// An open-loop client, which sends requests without waiting for earlier responses.
   struct Tenant: Sendable {
-    fileprivate var users = WebTiers.Users()
+    fileprivate(set) var users = WebTiers.Users()
     fileprivate private(set) var dispatcher: WebTiers.Dispatcher
     /// The highest p99 latency so far, in microseconds.
     fileprivate private(set) var worstP99: Int64 = 0
@@ -323,6 +323,10 @@ extension SharedPool {
     private(set) var busyTime: Int64 = 0
 
     var busyCount: Int { servers.busyCount }
+    /// The tenant that each busy server is working for, in node order.
+    var servedTenants: [NodeID] { servers.activeJobs.map(\.sender).sorted() }
+
+    func queueLength(of tenant: NodeID) -> Int { queues[tenant.index].count }
 
     init(tenants: Int) {
       queues = Array(repeating: Deque(), count: tenants)
@@ -376,7 +380,7 @@ extension SharedPool {
     /// the shop, one is working for the video studio, and five are idle.
     func usageText(serverCount: Int) -> String {
       let names = SharedPool.description.nodes
-      let initials = servers.activeJobs.map(\.sender.index).sorted().map { names[$0].prefix(1) }.joined()
+      let initials = servedTenants.map { names[$0.index].prefix(1) }.joined()
       return initials + String(repeating: ".", count: max(0, serverCount - busyCount))
     }
   }

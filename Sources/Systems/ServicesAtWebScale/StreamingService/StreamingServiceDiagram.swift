@@ -86,7 +86,7 @@ extension StreamingService: Illustrated {
         case .refuted: .bad
         }
       let lines = [
-        Card.Line(Caption("kills \(victim)", or: victim)),
+        Card.Line(Caption("kills \(victim)", or: "vs \(victim)", victim)),
         Card.Line(experiment.verdict.rawValue, state: state),
       ]
       return Flow.Station(Card(monkey, lines, state: state), title: "chaos monkey")

@@ -1,0 +1,116 @@
+import Diagrams
+import Engine
+
+extension FactoryFloor: Illustrated {
+  static func diagram(of run: Simulation<FactoryFloor>, topics: [String]) -> Diagram {
+    let picture = Picture(run: run)
+    var diagram = Diagram(headlines: picture.headlines, picture.flow)
+    diagram.messages = .routine
+    return diagram
+  }
+
+  /// Describes one moment of a run.
+  private struct Picture {
+    let run: Simulation<FactoryFloor>
+
+    private func devices(_ role: Device.Role) -> [Device] {
+      run.replicas.compactMap { run.latestProcess(at: $0.id) }.filter { $0.role == role }
+    }
+
+    private var gateway: Device? { devices(.gateway).first }
+    private var isOnFire: Bool { devices(.sensor).contains(where: \.isBurning) }
+    private var isSirenOn: Bool { gateway?.disk.sirenSince != nil }
+
+    /// Whether the gateway fails to parse the sensor's latest frame.
+    private func isUnreadable(_ sensor: Device) -> Bool {
+      sensor.lastFrame.map { run.system.decode($0) == nil } ?? false
+    }
+
+    var headlines: [Headline] {
+      let rejected = gateway?.disk.rejected ?? 0
+      let dropped = gateway?.disk.dropped ?? 0
+      let losses = Headline(
+        "\(rejected + dropped)", "sensor readings lost",
+        detail: dropped > 0 ? "buffer overflow" : rejected > 0 ? "couldn't be parsed" : "",
+        state: rejected + dropped > 0 ? .bad : .normal, knownTo: gateway?.id)
+      guard isOnFire, case .time(let delay)? = run.global("alarm_delay") else { return [losses] }
+      return [
+        Headline(delay, "of fire without a siren", state: isSirenOn && delay < .seconds(1) ? .normal : .bad),
+        losses,
+      ]
+    }
+
+    var flow: Flow {
+      let sensors = devices(.sensor)
+      let tiers = [
+        Flow.Tier(sensors.map(sensorStation), title: Caption("oven sensors", or: "sensors"), textWidth: 14),
+        Flow.Tier(
+          devices(.gateway).map(gatewayStation), title: Caption("in the factory", or: ""), textWidth: 15),
+        Flow.Tier(devices(.cloud).map(cloudStation), textWidth: 13),
+      ]
+      guard let gateway else { return Flow(tiers: tiers, links: []) }
+      let links =
+        sensors.map { Flow.Link($0.id, gateway.id, state: isUnreadable($0) ? .bad : .normal) }
+        + devices(.cloud).map { Flow.Link(gateway.id, $0.id) }
+      return Flow(tiers: tiers, links: links, remarks: remark.map { [Flow.Remark(at: gateway.id, $0)] } ?? [])
+    }
+
+    private func sensorStation(_ sensor: Device) -> Flow.Station {
+      let version = "v\(sensor.disk.version)"
+      let tag =
+        sensor.isBurning
+        ? Caption("\(version) FIRE", or: "FIRE", state: .bad)
+        : Caption(version, state: .identity(sensor.disk.version))
+      let frame = sensor.lastFrame.map { Card.Line(Caption("sends \($0)", or: $0, version)) }
+      let line = sensor.isInstalling ? Card.Line("upgrading", or: "busy", state: .waiting) : frame ?? ""
+      return Flow.Station(Card(sensor.id, tag: tag, [line], state: sensor.isBurning ? .bad : .normal))
+    }
+
+    private func temperatures(at device: Device) -> Card.Line {
+      let text = device.temperatureTexts.joined(separator: " ")
+      return Card.Line(Caption("\(text) °C", or: text, ""))
+    }
+
+    private func gatewayStation(_ gateway: Device) -> Flow.Station {
+      let settings = run.system
+      let formats =
+        settings.readableFormats == .both ? "v1 and v2" : "only \(settings.readableFormats.rawValue)"
+      let count = gateway.disk.kept.count
+      let buffer = Gauge.slots(
+        used: count, of: settings.bufferCapacity, count >= settings.bufferCapacity ? .bad : .waiting)
+      let lines = [
+        isSirenOn
+          ? Card.Line("SIREN ON", or: "SIREN", state: .bad)
+          : Card.Line("siren off", or: "off", state: isOnFire ? .waiting : .muted),
+        Card.Line("reads \(formats)", or: settings.readableFormats.rawValue), temperatures(at: gateway),
+        Card.Line("buffer", or: "", state: .muted, gauge: buffer),
+      ]
+      let tag = settings.alarmRule == .edge ? Caption("alarm rule", or: "", state: .muted) : nil
+      return Flow.Station(Card(gateway.id, tag: tag, lines))
+    }
+
+    private func cloudStation(_ cloud: Device) -> Flow.Station {
+      let missing = cloud.disk.missing
+      let lines = [
+        temperatures(at: cloud),
+        Card.Line(run.system.alarmRule == .cloud ? "alarm rule" : "stores data", or: "", state: .muted),
+        missing > 0 ? Card.Line("\(missing) missing", or: "", state: .bad) : "",
+      ]
+      return Flow.Station(Card(cloud.id, lines))
+    }
+
+    private var remark: Caption? {
+      if isSirenOn, !isOnFire {
+        return Caption("False alarm: °F was read as °C", or: "False alarm", state: .bad)
+      }
+      let unreadable = devices(.sensor).filter(isUnreadable).map { run.roster.name($0.id) }
+      if !unreadable.isEmpty {
+        let names = unreadable.joined(separator: ", ")
+        return Caption(
+          "Schema mismatch: can't parse \(names)", or: "Can't parse \(names)", "Can't parse", state: .bad)
+      }
+      guard isOnFire, !isSirenOn, run.system.alarmRule == .cloud else { return nil }
+      return Caption("The siren is waiting for the cloud", or: "Waiting for the cloud", state: .waiting)
+    }
+  }
+}
