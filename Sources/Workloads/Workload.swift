@@ -52,7 +52,7 @@ extension SystemDescription {
   /// Returns a minimal description for a workload whose nodes are named `n1`, `n2` and so on.
   static func workload(name: String, version: Int, title: String, nodes: Int) -> SystemDescription {
     SystemDescription(
-      name: name, version: version, title: title, summary: title, sources: [], omissions: "", shape: .row,
+      name: name, version: version, title: title, summary: title, sources: [], omissions: "",
       nodes: (1...nodes).map { "n\($0)" })
   }
 }

@@ -14,7 +14,7 @@ enum Example {
 
   static let schema = Schema(
     description: SystemDescription(
-      name: "heartbeat-failover", version: 1, title: "", summary: "", sources: [], omissions: "", shape: .row,
+      name: "heartbeat-failover", version: 1, title: "", summary: "", sources: [], omissions: "",
       nodes: ["n1", "n2", "n3"]),
     parameters: [
       ParameterSchema(

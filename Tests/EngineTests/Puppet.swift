@@ -8,7 +8,7 @@ struct Puppet: System {
   var timePerEvent: Duration { handlerTime }
 
   static let description = SystemDescription(
-    name: "puppet", version: 1, title: "", summary: "", sources: [], omissions: "", shape: .row,
+    name: "puppet", version: 1, title: "", summary: "", sources: [], omissions: "",
     nodes: ["n1", "n2", "n3"])
 
   static let parameters: [Parameter<Puppet>] = [

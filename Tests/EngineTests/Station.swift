@@ -17,7 +17,7 @@ struct Station: System {
   var jobs = 100
 
   static let description = SystemDescription(
-    name: "station", version: 1, title: "", summary: "", sources: [], omissions: "", shape: .row,
+    name: "station", version: 1, title: "", summary: "", sources: [], omissions: "",
     nodes: ["source", "station"])
 
   func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Void>) -> StationNode {

@@ -7,7 +7,6 @@ import Wording
 let toySchema = Schema(
   description: SystemDescription(
     name: "toy", version: 1, title: "Toy", summary: "nothing", sources: [], omissions: "everything",
-    shape: .row,
     nodes: ["n1", "n2", "n3"], clients: [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")]),
   parameters: [
     ParameterSchema(

@@ -170,9 +170,6 @@ public final class Schema: Sendable {
   public var allMessageKinds: [String] { messageKinds + requests.map(\.kind) + ["reply"] }
 }
 
-/// How the cluster diagram arranges a system's nodes.
-public enum Shape: String, Sendable { case ring, row, tiers, regions, tree }
-
 /// A system's metadata: its name, its sources, its default participants, and hints for drawing it.
 public struct SystemDescription: Equatable, Sendable {
   /// The identifier that users type, in kebab case: `heartbeat-failover`.
@@ -186,7 +183,6 @@ public struct SystemDescription: Equatable, Sendable {
   public let sources: [String]
   /// What the model leaves out, in one sentence.
   public let omissions: String
-  public let shape: Shape
   /// The names of the default nodes.
   public let nodes: [String]
   /// The default clients.
@@ -213,7 +209,7 @@ public struct SystemDescription: Equatable, Sendable {
 
   public init(
     name: String, version: Int, title: String, summary: String, sources: [String], omissions: String,
-    shape: Shape, nodes: [String], clients: [Client] = [], examples: [String] = [], epochField: String? = nil,
+    nodes: [String], clients: [Client] = [], examples: [String] = [], epochField: String? = nil,
     leaderRole: String? = nil, stripField: String? = nil, conservedQuantity: String? = nil,
     firstVoter: Int? = nil,
     replicaCount: Int? = nil
@@ -224,7 +220,6 @@ public struct SystemDescription: Equatable, Sendable {
     self.summary = summary
     self.sources = sources
     self.omissions = omissions
-    self.shape = shape
     self.examples = examples
     self.nodes = nodes
     self.clients = clients

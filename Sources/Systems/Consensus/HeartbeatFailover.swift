@@ -36,7 +36,7 @@ struct HeartbeatFailover: System {
       "Liskov & Cowling, Viewstamped Replication Revisited, MIT-CSAIL-TR-2012-021",
     ],
     omissions: "Raft's log rules (here a new primary just sends its whole log)",
-    shape: .ring, nodes: ["n1", "n2", "n3"],
+    nodes: ["n1", "n2", "n3"],
     clients: [Client(name: "west", near: "n1"), Client(name: "east", near: "n2")],
     examples: ["write cart book", "write cart lamp", "read cart"], epochField: "epoch",
     leaderRole: "primary", stripField: "log", firstVoter: 0)

@@ -33,7 +33,7 @@ struct Synod: System {
       "Lamport, Paxos Made Simple, ACM SIGACT News 32(4), 2001",
     ],
     omissions: "separate learner nodes, and choosing more than one value (Multi-Paxos)",
-    shape: .tiers, nodes: ["p1", "p2", "a1", "a2", "a3"], examples: ["propose mia", "propose tom"],
+    nodes: ["p1", "p2", "a1", "a2", "a3"], examples: ["propose mia", "propose tom"],
     epochField: "ballot", firstVoter: 2)
 
   static let latency = Duration.milliseconds(50)

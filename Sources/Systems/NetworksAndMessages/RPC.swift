@@ -28,7 +28,7 @@ struct RPC: System {
       "Birrell & Nelson, Implementing Remote Procedure Calls, ACM TOCS 2(1), 1984",
       "Helland, Idempotence Is Not a Medical Condition, ACM Queue 10(4), 2012",
     ],
-    omissions: "overdraft checks (the balance can go negative)", shape: .row, nodes: ["server"],
+    omissions: "overdraft checks (the balance can go negative)", nodes: ["server"],
     clients: [Client(name: "user", near: "server", timeout: .seconds(1), maxAttempts: 3)],
     examples: ["pay o1 100", "check o1"])
 

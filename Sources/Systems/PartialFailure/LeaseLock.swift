@@ -35,7 +35,7 @@ struct LeaseLock: System {
       "Kleppmann, How to do distributed locking, 2016",
     ],
     omissions: "replication of the lock service and the storage server, and lease renewal",
-    shape: .ring, nodes: ["worker1", "lock", "worker2", "storage"],
+    nodes: ["worker1", "lock", "worker2", "storage"],
     examples: ["add nuts", "add aspirin", "read"])
 
   static let keepsOnlyLastWrite = false

@@ -52,7 +52,7 @@ struct SWIM: System {
         + "Protocol, DSN 2002"
     ],
     omissions: "new members joining, and adapting the protocol period to measured delays",
-    shape: .ring, nodes: (1...12).map { "n\($0)" })
+    nodes: (1...12).map { "n\($0)" })
 
   static let parameters: [Parameter<SWIM>] = [
     .nodes("members", \.members, 6...64, "how many members there are"),

@@ -33,7 +33,7 @@ struct PrimaryBackup: System {
       "Alsberg & Day, A Principle for Resilient Sharing of Distributed Resources, ICSE 1976",
       "Budhiraja, Marzullo, Schneider & Toueg, The Primary-Backup Approach, in Distributed Systems, 1993",
     ],
-    omissions: "automatic failover, and a second backup", shape: .row,
+    omissions: "automatic failover, and a second backup",
     nodes: ["n1", "n2"],
     clients: [Client(name: "user", near: "n1", maxAttempts: 2)], examples: ["add ana", "read", "promote"],
     epochField: "epoch", leaderRole: "primary", stripField: "log")

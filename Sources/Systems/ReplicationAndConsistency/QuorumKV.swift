@@ -40,7 +40,7 @@ struct QuorumKV: System {
       "Elhemali et al., Amazon DynamoDB, USENIX ATC 2022",
     ],
     omissions: "read repair, leader failover, and having the leader order the writes",
-    shape: .ring, nodes: ["n1", "n2", "n3", "far"],
+    nodes: ["n1", "n2", "n3", "far"],
     clients: [
       Client(name: "west", near: "n1"), Client(name: "mid", near: "n3"), Client(name: "east", near: "far"),
     ],

@@ -38,7 +38,7 @@ struct Register3: System {
         + "Web Services, SIGACT News 33(2), 2002",
     ],
     omissions: "clients that retry a write on a second replica",
-    shape: .ring, nodes: ["n1", "n2", "n3"],
+    nodes: ["n1", "n2", "n3"],
     clients: [
       Client(name: "west", near: "n1"), Client(name: "mid", near: "n2"), Client(name: "east", near: "n3"),
     ],

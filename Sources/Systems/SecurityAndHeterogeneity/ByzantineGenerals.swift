@@ -42,7 +42,7 @@ struct ByzantineGenerals: System {
     summary: "A commander and the lieutenants must all attack or all retreat, but one of them is a traitor.",
     sources: ["Lamport, Shostak & Pease, The Byzantine Generals Problem, ACM TOPLAS 4(3), 1982"],
     omissions: "the extra rounds needed for more traitors, and the math behind signatures",
-    shape: .ring, nodes: ["commander", "ann", "bob", "cal"])
+    nodes: ["commander", "ann", "bob", "cal"])
 
   static let latency = Duration.milliseconds(200)
 

@@ -33,7 +33,7 @@ struct SecureChannel: System {
       "Kent, IP Encapsulating Security Payload, RFC 4303, 2005",
     ],
     omissions: "key exchange, receipts, and strong cryptography (the cipher and MAC are toys)",
-    shape: .row, nodes: ["ana", "eve", "bank"], examples: ["pay 100", "flip 128", "renumber", "send"])
+    nodes: ["ana", "eve", "bank"], examples: ["pay 100", "flip 128", "renumber", "send"])
 
   static let latency = Duration.milliseconds(100)
 

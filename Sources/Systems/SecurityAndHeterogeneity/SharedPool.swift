@@ -34,7 +34,7 @@ struct SharedPool: System {
       "Goyal, Vin & Cheng, Start-time Fair Queuing, SIGCOMM 1996",
     ],
     omissions: "contention for memory, disk and network",
-    shape: .row, nodes: ["shop", "reports", "videos", "pool"])
+    nodes: ["shop", "reports", "videos", "pool"])
 
   static let latency = Duration.microseconds(500)
 

@@ -19,7 +19,7 @@ struct TokenRing: System {
     summary: "Three stations pass a token around. Only the holder may use the shared resource.",
     sources: ["Le Lann, Distributed Systems: Towards a Formal Approach, IFIP Congress 1977"],
     omissions: "bypassing a station that stays down, and regenerating a token lost with a disk",
-    shape: .ring, nodes: ["n1", "n2", "n3"],
+    nodes: ["n1", "n2", "n3"],
     clients: [Client(name: "user", near: "n1", timeout: .seconds(2))], examples: ["use"])
 
   static let parameters: [Parameter<Self>] = [

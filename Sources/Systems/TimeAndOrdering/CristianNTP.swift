@@ -36,7 +36,7 @@ struct CristianNTP: System {
       "Mills and others, Network Time Protocol Version 4, RFC 5905 (2010)",
     ],
     omissions: "strata, server selection, and correcting the clock's frequency",
-    shape: .row, nodes: ["server", "site"], examples: ["lease 500ms"])
+    nodes: ["server", "site"], examples: ["lease 500ms"])
 
   static let latency = Duration.milliseconds(50)
 

@@ -29,7 +29,7 @@ struct LWWRegister: System {
       "Lamport, Time, Clocks, and the Ordering of Events, CACM 21(7), 1978",
     ],
     omissions: "deletes, and restoring a replica that lost its disk",
-    shape: .row, nodes: ["A", "B"],
+    nodes: ["A", "B"],
     clients: [Client(name: "ann", near: "A"), Client(name: "ben", near: "B")],
     examples: ["write title draft", "write title final", "read title"])
 

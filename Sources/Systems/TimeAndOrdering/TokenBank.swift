@@ -28,7 +28,7 @@ struct TokenBank: System {
         + "1985"
     ],
     omissions: "links that drop, duplicate or reorder messages, and branches that crash during an audit",
-    shape: .ring, nodes: ["oslo", "bern", "rome"],
+    nodes: ["oslo", "bern", "rome"],
     clients: [Client(name: "auditor", near: "oslo", timeout: .seconds(5))],
     examples: ["audit", "pay bern 50"], conservedQuantity: "coins")
 

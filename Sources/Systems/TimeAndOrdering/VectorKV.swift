@@ -30,7 +30,7 @@ struct VectorKV: System {
       "Preguiça et al., Dotted Version Vectors: Logical Clocks for Optimistic Replication, 2010",
     ],
     omissions: "version vector pruning",
-    shape: .ring, nodes: ["A", "B", "C"],
+    nodes: ["A", "B", "C"],
     clients: [Client(name: "ann", near: "A"), Client(name: "ben", near: "B")],
     examples: ["read plan", "write plan tea", "write plan cake", "merge plan both"])
 

@@ -7,7 +7,7 @@ import Testing
 enum Example {
   static let schema = Schema(
     description: SystemDescription(
-      name: "heartbeat-failover", version: 2, title: "", summary: "", sources: [], omissions: "", shape: .row,
+      name: "heartbeat-failover", version: 2, title: "", summary: "", sources: [], omissions: "",
       nodes: ["n1", "n2", "n3"], clients: [Client(name: "c", near: "n2")]),
     parameters: [
       ParameterSchema(

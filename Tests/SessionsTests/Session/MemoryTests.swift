@@ -9,7 +9,7 @@ private struct LeakySystem: System {
   var size = 10
 
   static let description = SystemDescription(
-    name: "hoard", version: 1, title: "", summary: "", sources: [], omissions: "", shape: .row, nodes: ["n1"])
+    name: "hoard", version: 1, title: "", summary: "", sources: [], omissions: "", nodes: ["n1"])
 
   static let parameters: [Parameter<LeakySystem>] = [.count("size", \.size, 0...10_000, "how much it keeps")]
 

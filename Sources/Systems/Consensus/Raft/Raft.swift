@@ -29,7 +29,7 @@ struct Raft: System {
       "Ongaro, Consensus: Bridging Theory and Practice, Stanford University, 2014",
     ],
     omissions: "membership changes, snapshots, and session expiry",
-    shape: .ring, nodes: ["n1", "n2", "n3", "n4", "n5"],
+    nodes: ["n1", "n2", "n3", "n4", "n5"],
     clients: [
       Client(name: "west", near: "n1", timeout: .milliseconds(500), maxAttempts: 4),
       Client(name: "east", near: "n4", timeout: .milliseconds(500), maxAttempts: 4),

@@ -48,7 +48,7 @@ struct TwoPhaseCommit: System {
       "Garcia-Molina & Salem, Sagas, SIGMOD 1987",
     ],
     omissions: "cooperative termination in two_phase, and coordinator replicas on separate machines",
-    shape: .tree, nodes: ["paris", "lyon", "milan"],
+    nodes: ["paris", "lyon", "milan"],
     clients: [
       Client(name: "ana", near: "paris"), Client(name: "shop", near: "lyon"),
       Client(name: "ben", near: "milan"),

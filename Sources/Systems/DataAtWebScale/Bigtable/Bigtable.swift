@@ -44,7 +44,7 @@ struct Bigtable: System {
       "Burrows, The Chubby Lock Service for Loosely-Coupled Distributed Systems, OSDI 2006",
     ],
     omissions: "replication of GFS, Chubby and the master, and tablet splits",
-    shape: .tiers, nodes: ["t1", "t2", "t3", "master", "chubby", "gfs"],
+    nodes: ["t1", "t2", "t3", "master", "chubby", "gfs"],
     clients: [Client(name: "west", near: "t1"), Client(name: "east", near: "t2")],
     examples: ["write ana 20", "read ana", "write tom 5"])
 

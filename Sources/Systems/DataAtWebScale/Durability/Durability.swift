@@ -45,7 +45,7 @@ struct Durability: System {
       "Weatherspoon & Kubiatowicz, Erasure Coding vs. Replication: A Quantitative Comparison, IPTPS 2002",
     ],
     omissions: "disks holding more than one copy, silent corruption, and accidental deletion",
-    shape: .row, nodes: ["users", "north", "east", "south"])
+    nodes: ["users", "north", "east", "south"])
 
   /// About four minutes of model time.
   static let latency = Duration.microseconds(100)

@@ -70,7 +70,7 @@ struct GFS: System {
     summary: "Six servers store 24 chunks, three replicas each. A master re-replicates any that are lost.",
     sources: ["Ghemawat, Gobioff & Leung, The Google File System, SOSP 2003"],
     omissions: "master replication, multi-chunk files, and clients that cache chunk locations",
-    shape: .tiers, nodes: ["s1", "s2", "s3", "s4", "s5", "s6", "master", "app"],
+    nodes: ["s1", "s2", "s3", "s4", "s5", "s6", "master", "app"],
     clients: [Client(name: "user", near: "app")], examples: ["read 7", "append 7 ana"])
 
   static let keepsOnlyLastWrite = false

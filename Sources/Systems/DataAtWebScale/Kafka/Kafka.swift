@@ -57,7 +57,7 @@ struct Kafka: System {
     ],
     omissions:
       "controller replication, clients that find the leader themselves, and retention limits",
-    shape: .tiers, nodes: ["n1", "n2", "n3", "controller", "consumer1", "consumer2", "bank"],
+    nodes: ["n1", "n2", "n3", "controller", "consumer1", "consumer2", "bank"],
     clients: [Client(name: "producer", near: "n1", maxAttempts: 3)],
     examples: ["send ana 20", "send ben 30"],
     replicaCount: brokers.count)

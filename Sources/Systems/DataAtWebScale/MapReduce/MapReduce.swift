@@ -32,7 +32,7 @@ struct MapReduce: System {
     summary: "A master splits the job of indexing this course across six workers.",
     sources: ["Dean and Ghemawat, MapReduce: Simplified Data Processing on Large Clusters, OSDI 2004"],
     omissions: "combiners, shuffling while map tasks are still running, and transferring the input",
-    shape: .tiers, nodes: ["w1", "w2", "w3", "w4", "w5", "w6", "master", "index"])
+    nodes: ["w1", "w2", "w3", "w4", "w5", "w6", "master", "index"])
 
   static let latency = Duration.milliseconds(1)
   /// The service time of one step. Tasks run as a series of steps, so that slowing a worker down by a factor

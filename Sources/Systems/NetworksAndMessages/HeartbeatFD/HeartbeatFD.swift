@@ -34,7 +34,7 @@ struct HeartbeatFD: System {
       "Hayashibara, Défago, Yared & Katayama, The phi Accrual Failure Detector, SRDS 2004",
     ],
     omissions: "gossip-based membership, and a second monitor",
-    shape: .tree, nodes: ["monitor", "n1", "n2", "n3"])
+    nodes: ["monitor", "n1", "n2", "n3"])
 
   static let parameters: [Parameter<HeartbeatFD>] = [
     .time(

@@ -25,7 +25,7 @@ struct PingStream: System {
       "Saltzer, Reed & Clark, End-to-End Arguments in System Design, TOCS 1984",
     ],
     omissions: "TCP's windows, congestion control and connection teardown, and corrupted messages",
-    shape: .row, nodes: ["n1", "n2"], stripField: "received")
+    nodes: ["n1", "n2"], stripField: "received")
 
   static let latency = Duration.milliseconds(40)
 

@@ -40,7 +40,7 @@ struct QueueServer: System {
       "Beyer, Jones, Petoff & Murphy (eds.), Site Reliability Engineering, 2016, chapter 21",
     ],
     omissions: "multiple servers, and the cost of rejecting a request",
-    shape: .row, nodes: ["clients", "server"])
+    nodes: ["clients", "server"])
 
   static let latency = Duration.milliseconds(1)
 

@@ -36,7 +36,7 @@ struct Microservices: System {
       "Ford et al., Availability in Globally Distributed Storage Systems, OSDI 2010",
     ],
     omissions: "how visitors fail over to another web server, and the extra load from retries",
-    shape: .tiers, nodes: ["db1", "db2", "web1", "web2", "recs1", "recs2"], stripField: "pages")
+    nodes: ["db1", "db2", "web1", "web2", "recs1", "recs2"], stripField: "pages")
 
   static let parameters: [Parameter<Microservices>] = [
     .flag("retry", \.retry, "whether a web server retries on another instance after a timeout"),

@@ -41,7 +41,7 @@ struct CRDT: System {
         + "Data Types, INRIA RR-7506, 2011",
     ],
     omissions: "garbage collection of tombstones",
-    shape: .ring, nodes: ["n1", "n2", "n3"],
+    nodes: ["n1", "n2", "n3"],
     clients: [
       Client(name: "ann", near: "n1"), Client(name: "ben", near: "n2"), Client(name: "eve", near: "n3"),
     ],

@@ -32,7 +32,7 @@ struct Dynamo: System {
     summary: "A ring of five nodes stores shopping carts and always accepts writes.",
     sources: ["DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007"],
     omissions: "membership changes, gossip, and anti-entropy with Merkle trees",
-    shape: .ring, nodes: ["A", "B", "C", "D", "E"],
+    nodes: ["A", "B", "C", "D", "E"],
     clients: [Client(name: "mia", near: "A"), Client(name: "tom", near: "D")],
     examples: ["add cart book", "add cart hat", "remove cart pen", "read cart"])
 

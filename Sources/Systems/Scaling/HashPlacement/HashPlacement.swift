@@ -46,7 +46,7 @@ struct HashPlacement: System {
       "DeCandia et al., Dynamo: Amazon's Highly Available Key-value Store, SOSP 2007",
     ],
     omissions: "replication, writes during a move, and hot keys",
-    shape: .ring, nodes: ["A", "B", "C", "D", "E", "F"], clients: [Client(name: "admin", near: "A")],
+    nodes: ["A", "B", "C", "D", "E", "F"], clients: [Client(name: "admin", near: "A")],
     examples: ["join E", "leave B", "reweight E 2", "find 17"], stripField: "ring")
 
   static let latency = Duration.milliseconds(50)

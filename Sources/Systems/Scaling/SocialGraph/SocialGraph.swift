@@ -37,7 +37,7 @@ struct SocialGraph: System {
       "Pujol et al., The Little Engine(s) That Could: Scaling Online Social Networks, SIGCOMM 2010",
     ],
     omissions: "queuing at busy servers, post ordering, and migrating posts when placement changes",
-    shape: .ring, nodes: ["oslo", "rome", "bonn", "kyiv", "lima", "reno", "quito", "miami"])
+    nodes: ["oslo", "rome", "bonn", "kyiv", "lima", "reno", "quito", "miami"])
 
   static let latency = Duration.milliseconds(1)
 

@@ -32,7 +32,7 @@ struct CDN: System {
       "RFC 9111, HTTP Caching, 2022",
     ],
     omissions: "rerouting viewers when their edge is down, and videos of different sizes",
-    shape: .tree, nodes: ["origin", "tokyo", "berlin", "rio"], examples: ["publish"])
+    nodes: ["origin", "tokyo", "berlin", "rio"], examples: ["publish"])
 
   static let latency = Duration.milliseconds(75)
 

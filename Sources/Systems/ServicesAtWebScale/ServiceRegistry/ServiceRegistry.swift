@@ -39,7 +39,7 @@ struct ServiceRegistry: System {
     summary: "A gateway finds three service instances through a registry that's always slightly out of date.",
     sources: ["Netflix, Eureka at a Glance, 2012", "Netflix, Eureka: Server Self Preservation Mode"],
     omissions: "registry replication, and a separate deployment tool",
-    shape: .tiers, nodes: ["gateway", "recs1", "recs2", "recs3", "registry"], stripField: "pages")
+    nodes: ["gateway", "recs1", "recs2", "recs3", "registry"], stripField: "pages")
 
   static let latency = Duration.milliseconds(20)
 

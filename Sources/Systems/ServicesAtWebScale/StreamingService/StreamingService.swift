@@ -55,7 +55,7 @@ struct StreamingService: System, Equatable {
       "Basiri, Hochstein, Jones & Tucker, Automating Chaos Experiments in Production, ICSE-SEIP 2019",
     ],
     omissions: "noisy real traffic, api replicas, and Chaos Monkey's business-hours schedule",
-    shape: .tiers, nodes: ["api", "recs", "profile", "config", "east", "west", "monkey"], stripField: "plays")
+    nodes: ["api", "recs", "profile", "config", "east", "west", "monkey"], stripField: "plays")
 
   static let latency = Duration.milliseconds(8)
 

@@ -53,7 +53,6 @@ struct Workshop: System {
       "Nygard, Release It!, 2007",
     ],
     omissions: "disk loss, multi-key transactions, and changing the design while it runs",
-    shape: .regions,
     nodes: ["users1", "users2", "web1", "web2", "web3", "web4", "a1", "a2", "a3", "b1", "b2", "b3", "monkey"])
 
   static let latency = Duration.milliseconds(2)

@@ -32,7 +32,7 @@ struct GossipTrio: System {
     summary: "p, q and r exchange occasional messages, and use Lamport clocks to share a lock.",
     sources: ["Lamport, Time, Clocks, and the Ordering of Events in a Distributed System, CACM 1978"],
     omissions: "shared memory, and replacing a node that stays down",
-    shape: .ring, nodes: ["p", "q", "r"], examples: ["tell p", "tell q", "tell r", "lock"])
+    nodes: ["p", "q", "r"], examples: ["tell p", "tell q", "tell r", "lock"])
 
   static let latency = Duration.milliseconds(100)
 

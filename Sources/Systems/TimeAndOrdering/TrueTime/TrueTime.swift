@@ -27,7 +27,7 @@ struct TrueTime: System {
     summary: "An app commits transactions on shards X and Y, which timestamp them with TT.now().latest.",
     sources: ["Corbett et al., Spanner: Google's Globally-Distributed Database, OSDI 2012"],
     omissions: "Paxos groups, cross-shard transactions, reads, and time masters",
-    shape: .row, nodes: ["app", "X", "Y"], examples: ["commit x", "chain x y", "burst x 20"])
+    nodes: ["app", "X", "Y"], examples: ["commit x", "chain x y", "burst x 20"])
 
   static let latency = Duration.milliseconds(1)
 
