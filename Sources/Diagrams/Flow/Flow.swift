@@ -17,8 +17,14 @@ public struct Flow: Figure, Equatable {
     /// Requests that arrive from outside the system. They're only drawn in the first tier.
     public var inflow: Inflow?
 
-    public init(_ card: Card, title: String? = nil, queue: Queue? = nil, inflow: Inflow? = nil) {
+    /// The card for the node's own view, if `card` says something that the node can't know.
+    public var ownCard: Card?
+
+    public init(
+      _ card: Card, title: String? = nil, queue: Queue? = nil, inflow: Inflow? = nil, ownCard: Card? = nil
+    ) {
       self.card = card
+      self.ownCard = ownCard
       self.title = title
       self.queue = queue
       self.inflow = inflow
@@ -77,10 +83,17 @@ public struct Flow: Figure, Equatable {
     /// The length at which the queue is full, or nil if it has no limit worth showing.
     public let capacity: Int?
 
+    /// Whether each run is a separate queue, with a row of its own.
+    public let hasLanes: Bool
+
     private let marks: [Mark]
     private let counts: [Int]
 
-    public init(runs: [(mark: Mark, count: Int)], label: Caption, scale: Int = 24, capacity: Int? = nil) {
+    public init(
+      runs: [(mark: Mark, count: Int)], label: Caption, scale: Int = 24, capacity: Int? = nil,
+      hasLanes: Bool = false
+    ) {
+      self.hasLanes = hasLanes
       marks = runs.map(\.mark)
       counts = runs.map { max(0, $0.count) }
       self.label = label
@@ -120,7 +133,8 @@ public struct Flow: Figure, Equatable {
     public var label: Caption?
     public var breaker: Breaker?
 
-    /// The color of the arrow. A muted link is on standby, and its end is dashed.
+    /// The color of the arrow. A muted link is on standby, and its end is dashed. An identity colors only
+    /// the dots.
     public var state: State
 
     /// The node whose view shows the link's rate, label, breaker and state. By default, it's the sender.
@@ -175,7 +189,9 @@ public struct Flow: Figure, Equatable {
     var flow = self
     for index in tiers.indices {
       flow.tiers[index].stations = tiers[index].stations.map { station in
-        station.node == viewpoint ? station : Station(Card(station.node), title: station.title)
+        guard station.node == viewpoint else { return Station(Card(station.node), title: station.title) }
+        return Station(
+          station.ownCard ?? station.card, title: station.title, queue: station.queue, inflow: station.inflow)
       }
     }
     flow.links = links.map { $0.knownTo == viewpoint ? $0 : Link($0.from, $0.to) }

@@ -43,10 +43,9 @@ extension FactoryFloor: Illustrated {
     var flow: Flow {
       let sensors = devices(.sensor)
       let tiers = [
-        Flow.Tier(sensors.map(sensorStation), title: Caption("oven sensors", or: "sensors"), textWidth: 14),
-        Flow.Tier(
-          devices(.gateway).map(gatewayStation), title: Caption("in the factory", or: ""), textWidth: 15),
-        Flow.Tier(devices(.cloud).map(cloudStation), textWidth: 13),
+        Flow.Tier(sensors.map(sensorStation), title: Caption("oven sensors", or: "sensors"), textWidth: 20),
+        Flow.Tier(devices(.gateway).map(gatewayStation), textWidth: 16),
+        Flow.Tier(devices(.cloud).map(cloudStation), textWidth: 17),
       ]
       guard let gateway else { return Flow(tiers: tiers, links: []) }
       let links =
@@ -59,16 +58,20 @@ extension FactoryFloor: Illustrated {
       let version = "v\(sensor.disk.version)"
       let tag =
         sensor.isBurning
-        ? Caption("\(version) FIRE", or: "FIRE", state: .bad)
-        : Caption(version, state: .identity(sensor.disk.version))
-      let frame = sensor.lastFrame.map { Card.Line(Caption("sends \($0)", or: $0, version)) }
+        ? Caption("\(version) ON FIRE", or: "FIRE", state: .bad)
+        : Caption("format \(version)", or: version, state: .identity(sensor.disk.version))
+      let frame = sensor.lastFrame.map { frame in
+        let meaning = Int(frame, radix: 16).map { " (\($0) °C)" } ?? ""
+        return Card.Line(Caption("sends \(frame)\(meaning)", or: "sends \(frame)", frame, version))
+      }
       let line = sensor.isInstalling ? Card.Line("upgrading", or: "busy", state: .waiting) : frame ?? ""
       return Flow.Station(Card(sensor.id, tag: tag, [line], state: sensor.isBurning ? .bad : .normal))
     }
 
-    private func temperatures(at device: Device) -> Card.Line {
-      let text = device.temperatureTexts.joined(separator: " ")
-      return Card.Line(Caption("\(text) °C", or: text, ""))
+    /// Says where the alarm rule runs, while a fire depends on it.
+    private func ruleLine(isHere: Bool) -> Card.Line {
+      guard isHere, isOnFire, !devices(.sensor).contains(where: isUnreadable) else { return "" }
+      return Card.Line("runs alarm rule", or: "", state: .muted)
     }
 
     private func gatewayStation(_ gateway: Device) -> Flow.Station {
@@ -76,27 +79,41 @@ extension FactoryFloor: Illustrated {
       let formats =
         settings.readableFormats == .both ? "v1 and v2" : "only \(settings.readableFormats.rawValue)"
       let count = gateway.disk.kept.count
+      let rejected = gateway.disk.rejected
       let buffer = Gauge.slots(
         used: count, of: settings.bufferCapacity, count >= settings.bufferCapacity ? .bad : .waiting)
       let lines = [
         isSirenOn
           ? Card.Line("SIREN ON", or: "SIREN", state: .bad)
-          : Card.Line("siren off", or: "off", state: isOnFire ? .waiting : .muted),
-        Card.Line("reads \(formats)", or: settings.readableFormats.rawValue), temperatures(at: gateway),
-        Card.Line("buffer", or: "", state: .muted, gauge: buffer),
+          : Card.Line("fire siren off", or: "off", state: isOnFire ? .waiting : .muted),
+        Card.Line("parses \(formats)", or: settings.readableFormats.rawValue),
+        rejected > 0 ? Card.Line("\(rejected) rejected", or: "", state: .bad) : "",
+        // A few readings are always waiting for their acknowledgment.
+        count > 2 ? Card.Line("buffer", or: "", state: .muted, gauge: buffer) : "",
+        ruleLine(isHere: settings.alarmRule == .edge),
       ]
-      let tag = settings.alarmRule == .edge ? Caption("alarm rule", or: "", state: .muted) : nil
-      return Flow.Station(Card(gateway.id, tag: tag, lines))
+      return Flow.Station(Card(gateway.id, lines), title: "edge gateway")
     }
 
     private func cloudStation(_ cloud: Device) -> Flow.Station {
       let missing = cloud.disk.missing
-      let lines = [
-        temperatures(at: cloud),
-        Card.Line(run.system.alarmRule == .cloud ? "alarm rule" : "stores data", or: "", state: .muted),
-        missing > 0 ? Card.Line("\(missing) missing", or: "", state: .bad) : "",
-      ]
-      return Flow.Station(Card(cloud.id, lines))
+      let footer =
+        missing > 0
+        ? Card.Line("\(missing) missing", or: "", state: .bad)
+        : ruleLine(isHere: run.system.alarmRule == .cloud)
+      func card(marksStale: Bool) -> Card {
+        let ovens = zip(devices(.sensor), cloud.temperatureTexts).prefix(6).map { sensor, degrees in
+          ovenLine(run.roster.name(sensor.id), degrees, isStale: marksStale && isUnreadable(sensor))
+        }
+        return Card(cloud.id, ovens + [footer])
+      }
+      return Flow.Station(card(marksStale: true), ownCard: card(marksStale: false))
+    }
+
+    private func ovenLine(_ name: String, _ degrees: String, isStale: Bool) -> Card.Line {
+      if degrees == "?" { return Card.Line("\(name): no data", or: "?", state: isStale ? .bad : .muted) }
+      let text = "\(name): \(degrees) °C"
+      return isStale ? Card.Line("\(text), stale", or: "stale", state: .bad) : Card.Line(text, or: degrees)
     }
 
     private var remark: Caption? {

@@ -147,6 +147,18 @@ extension SecureChannel {
     return order.bits ^ keyStream(for: order)
   }
 
+  /// Returns a mask of the bits of an order's amount that have changed since it was sealed.
+  func flippedBits(in order: Order) -> UInt8 { order.bits ^ keyStream(for: order) ^ order.intent.amount }
+
+  /// An amount that the bank paid, with what only a global view can tell about it.
+  struct Payment: Sendable {
+    let amount: UInt8
+    let isAltered: Bool
+    let isReplay: Bool
+
+    var isFraudulent: Bool { isAltered || isReplay }
+  }
+
   /// An action by the customer (`pay`) or by the attacker (all others).
   enum Request: ClientRequest {
     case pay(UInt8), flip(UInt8), renumber, send
@@ -194,14 +206,18 @@ extension SecureChannel {
     struct Disk: Sendable, Inspectable {
       /// The highest sequence number that the customer has used or the bank has paid.
       var number = 0
-      /// The last eight amounts that the bank paid.
-      var paid: [Value] = []
+      /// The bank's last eight payments.
+      var payments: [Payment] = []
       /// The original sequence numbers of the paid orders, used only to count replays.
       var paidOrders: Set<Int> = []
       /// The number of payments whose amount was tampered with.
       var alteredCount = 0
       /// The number of payments for orders that had already been paid.
       var replayedCount = 0
+      /// The number of payments that were altered, replayed or both.
+      var fraudCount = 0
+
+      var paid: [Value] { payments.map { .int(Int($0.amount)) } }
 
       var fields: [Field] {
         [Field(name: "seq", value: .int(number)), Field(name: "paid", value: .list(paid))]
@@ -304,10 +320,12 @@ extension SecureChannel {
       // the customer out.
       highestSequenceNumber = max(highestSequenceNumber, order.sequenceNumber)  // RFC 4303, §3.4.3
       disk.number = settings.persistsNumber ? highestSequenceNumber : 0
-      disk.paid = Array(disk.paid.suffix(7)) + [.int(Int(amount))]
-      if amount != order.intent.amount { disk.alteredCount += 1 }
       let isReplay = !disk.paidOrders.insert(order.intent.number).inserted
-      if isReplay { disk.replayedCount += 1 }
+      let payment = Payment(amount: amount, isAltered: amount != order.intent.amount, isReplay: isReplay)
+      disk.payments = Array(disk.payments.suffix(7)) + [payment]
+      if payment.isAltered { disk.alteredCount += 1 }
+      if payment.isReplay { disk.replayedCount += 1 }
+      if payment.isFraudulent { disk.fraudCount += 1 }
       io.note("pays \(amount)")
     }
   }

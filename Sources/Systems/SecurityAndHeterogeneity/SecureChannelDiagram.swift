@@ -16,101 +16,114 @@ extension SecureChannel: Illustrated {
     private var ids: [NodeID] { run.replicas.map(\.id) }
     private var bankID: NodeID { NodeID(run.roster.nodes.count - 1) }
     private var bank: Party? { run.latestProcess(at: bankID) }
-    /// A lower bound, because the bank's counts overlap when a copy is both altered and replayed.
-    private var fraudCount: Int { max(bank?.disk.alteredCount ?? 0, bank?.disk.replayedCount ?? 0) }
-    private var isNumbered: Bool { run.system.protection == .numbered }
-
-    private var protection: Caption {
-      switch run.system.protection {
-      case .plain: Caption("plaintext", or: "plain", state: .waiting)
-      case .encrypted: Caption("encrypted, no MAC", or: "encrypted", state: .muted)
-      case .mac: Caption("encrypted + MAC", or: "with MAC", state: .muted)
-      case .numbered: Caption("encrypted + MAC + seq", or: "MAC + seq", state: .muted)
-      }
-    }
+    private var fraudCount: Int { bank?.disk.fraudCount ?? 0 }
+    private var protection: Protection { run.system.protection }
 
     var headlines: [Headline] {
-      let defenses = ["encryption", "MAC", "sequence number"]
-      let level = Protection.allCases.firstIndex(of: run.system.protection) ?? 0
-      return [
-        Headline(
-          "\(fraudCount)", fraudCount == 1 ? "fraudulent payment" : "fraudulent payments",
-          state: fraudCount > 0 ? .bad : .normal),
-        Headline(
-          "\(level)", unit: "of 3", "defenses", detail: defenses.prefix(level).joined(separator: ", "),
-          state: level < 3 ? .waiting : .normal),
-      ]
+      let label = fraudCount == 1 ? "fraudulent payment" : "fraudulent payments"
+      return [Headline("\(fraudCount)", label, state: fraudCount > 0 ? .bad : .normal)]
     }
 
     var flow: Flow {
       let tiers = ids.map { id in
         let title = id == bankID ? "receiver" : id.index == 0 ? "sender" : "man in the middle"
         return Flow.Tier(
-          [Flow.Station(card(of: id))], title: Caption(title, or: ""), textWidth: 16,
-          labelWidth: id.index == 0 ? 0 : 6)
+          [station(id)], title: Caption(title, or: ""), textWidth: 15, labelWidth: id.index == 0 ? 0 : 7)
       }
-      return Flow(tiers: tiers, links: zip(ids, ids.dropFirst()).map { Flow.Link($0, $1) }, remarks: remarks)
+      let form = protection == .plain ? "plaintext" : "encrypted"
+      let label = Caption("\(form) orders", or: "orders", state: .muted)
+      let links = zip(ids, ids.dropFirst()).map { Flow.Link($0, $1, label: label) }
+      return Flow(tiers: tiers, links: links, remarks: remarks)
     }
 
-    private func card(of id: NodeID) -> Card {
-      guard let party = run.latestProcess(at: id) else { return Card(id) }
-      if id == bankID { return bankCard(party) }
-      guard id.index == 0 else { return attackerCard(id, party) }
+    private func station(_ id: NodeID) -> Flow.Station {
+      guard let party = run.latestProcess(at: id) else { return Flow.Station(Card(id)) }
+      if id == bankID {
+        return Flow.Station(bankCard(party, showsFraud: true), ownCard: bankCard(party, showsFraud: false))
+      }
+      return Flow.Station(id.index == 0 ? customerCard(id, party) : attackerCard(id, party))
+    }
+
+    private func customerCard(_ id: NodeID, _ party: Party) -> Card {
       let order = party.lastAmount.map { Card.Line("orders $\($0)", or: "$\($0)") }
-      return Card(
-        id,
-        [
-          order ?? Card.Line("no order yet", or: "idle", state: .muted), bitsLine(party.lastAmount),
-          Card.Line(protection), sequenceLine("seq", party.highestSequenceNumber),
-        ])
+      let level = Protection.allCases.firstIndex(of: protection) ?? 0
+      let defenses = ["encryption", "MAC", "seq number"].enumerated().map { index, name in
+        index < level
+          ? Card.Line("\(name) on", or: "", state: .muted) : Card.Line("no \(name)", or: "", state: .waiting)
+      }
+      let lines = [
+        order ?? Card.Line("no order yet", or: "idle", state: .muted), amountLine(party.lastAmount),
+        sequenceLine("seq", party.highestSequenceNumber),
+      ]
+      return Card(id, lines + defenses)
     }
 
     private func attackerCard(_ id: NodeID, _ party: Party) -> Card {
       let tag = Caption("attacker", or: "", state: .waiting)
       guard let order = party.capturedOrder else {
-        return Card(id, tag: tag, [Card.Line("no copy yet", or: "idle", state: .muted), "", "", ""])
+        return Card(id, tag: tag, padded([Card.Line("no copy yet", or: "idle", state: .muted)]))
       }
-      let reading =
+      let mask = run.system.flippedBits(in: order)
+      let original = order.bits ^ mask
+      var lines = [
         order.isEncrypted
-        ? Card.Line("copy reads ???", or: "???")
-        : Card.Line("copy reads $\(order.bits)", or: "$\(order.bits)", state: .waiting)
-      let isAltered =
-        run.system.open(order) != order.intent.amount || order.sequenceNumber != order.intent.number
-      let status = Card.Line(
-        isAltered ? "tampered with" : "exact copy", or: "", state: isAltered ? .bad : .muted)
-      return Card(
-        id, tag: tag, [reading, bitsLine(order.bits), status, sequenceLine("seq", order.sequenceNumber)])
+          ? Card.Line(Caption("can't read the amount", or: "can't read it", "???"))
+          : Card.Line("reads $\(original)", or: "$\(original)", state: .waiting),
+        bitsLine(original, mask == 0 ? "copied" : "before"),
+      ]
+      if mask != 0 {
+        let digits = binaryValue(mask).description.dropLast(mask.trailingZeroBitCount)
+        let carets = String(digits.map { $0 == "1" ? "^" : " " })
+        lines.append(bitsLine(order.bits, "after", state: .bad))
+        lines.append(Card.Line(Caption("\(carets) flipped", or: carets, "", state: .bad)))
+        if !order.isEncrypted { lines.append(Card.Line("now $\(order.bits)", or: "", state: .bad)) }
+      }
+      let isRenumbered = order.sequenceNumber != order.intent.number
+      lines.append(sequenceLine(isRenumbered ? "forged seq" : "seq", order.sequenceNumber))
+      return Card(id, tag: tag, padded(lines), state: mask != 0 || isRenumbered ? .bad : .normal)
     }
 
-    private func bankCard(_ party: Party) -> Card {
-      let amounts = party.disk.paid.suffix(3).map { "$\($0)" }
-      let paid =
-        amounts.last.map { last in
-          let recent = amounts.joined(separator: " ")
-          return Caption(
-            "paid \(recent)", or: recent, "paid \(last)", last, state: fraudCount > 0 ? .bad : .normal)
-        } ?? Caption("nothing paid", or: "idle", state: .muted)
-      let verdict: Card.Line =
+    /// - Parameter showsFraud: Whether to mark the fraudulent payments, which the bank itself can't recognize.
+    private func bankCard(_ party: Party, showsFraud: Bool) -> Card {
+      let payments = party.disk.payments.suffix(3)
+      let isFooled = showsFraud && payments.last?.isFraudulent == true
+      let amount = party.lastAmount ?? 0
+      let verdict =
         switch party.verdict {
-        case .ok: Card.Line("order accepted", or: "ok", state: fraudCount > 0 ? .bad : .good)
+        case .ok: Card.Line("accepts $\(amount)", or: "$\(amount)", state: isFooled ? .bad : .normal)
         case .forged: Card.Line("rejects forgery", or: "forged", state: .good)
         case .replayed: Card.Line("rejects replay", or: "replay", state: .good)
-        case nil: ""
+        case nil: Card.Line("no order yet", or: "idle", state: .muted)
         }
+      let ledger = payments.map { payment in
+        let text = "paid $\(payment.amount)"
+        guard showsFraud, payment.isFraudulent else { return Card.Line(text, or: "$\(payment.amount)") }
+        let reason = payment.isAltered ? "never ordered" : "a replay"
+        return Card.Line(Caption("\(text): \(reason)", or: "\(text) fraud", "fraud", state: .bad))
+      }
       let lines = [
-        Card.Line(paid), bitsLine(party.lastAmount), verdict,
+        verdict, amountLine(party.verdict == .ok ? party.lastAmount : nil),
         sequenceLine("highest seq", party.highestSequenceNumber),
       ]
-      return Card(bankID, lines, state: fraudCount > 0 ? .bad : .normal)
+      return Card(bankID, padded(lines + ledger), state: isFooled ? .bad : .normal)
     }
 
-    private func bitsLine(_ bits: UInt8?) -> Card.Line {
-      guard let text = bits.map({ binaryValue($0).description }) else { return "" }
-      return Card.Line(Caption("bits \(text)", or: text, "", state: .muted))
+    /// Adds blank lines, so that the cards are all the same size.
+    private func padded(_ lines: [Card.Line]) -> [Card.Line] {
+      lines + Array(repeating: "", count: max(0, 6 - lines.count))
+    }
+
+    private func amountLine(_ amount: UInt8?) -> Card.Line { amount.map { bitsLine($0, "= \($0)") } ?? "" }
+
+    /// Puts the label last, so that the bits of neighboring lines stay aligned.
+    private func bitsLine(_ bits: UInt8, _ label: String, state: State = .normal) -> Card.Line {
+      let text = binaryValue(bits).description
+      return Card.Line(Caption("\(text) \(label)", or: text, "", state: state))
     }
 
     private func sequenceLine(_ label: String, _ number: Int) -> Card.Line {
-      isNumbered && number > 0 ? Card.Line("\(label) \(number)", or: "#\(number)", state: .muted) : ""
+      guard protection == .numbered, number > 0 else { return "" }
+      return Card.Line("\(label) \(number)", or: "#\(number)", state: .muted)
     }
 
     private var remarks: [Flow.Remark] {
@@ -121,7 +134,8 @@ extension SecureChannel: Illustrated {
         } else if bank.verdict == .replayed {
           Caption("The sequence number is old, so it's a replay", or: "Replay rejected", state: .good)
         } else if bank.disk.alteredCount > 0 {
-          Caption("The bank paid an amount that the attacker altered", or: "Altered amount paid", state: .bad)
+          Caption(
+            "Without a MAC, the bank couldn't detect the tampering", or: "Altered amount paid", state: .bad)
         } else if bank.disk.replayedCount > 0 {
           Caption("Replay attack: the bank paid the same order again", or: "Paid twice", state: .bad)
         } else {

@@ -75,7 +75,7 @@ extension FactoryFloor: Playable {
       Experiment(
         "Upgrade a sensor before the gateway",
         watch: "The gateway can't parse format v2, so s1's fire goes unnoticed.",
-        needsNewRun: true, steps: ["set reads v1", "op s1 upgrade", "set fire_at 2s"]),
+        needsNewRun: true, steps: ["set reads v1", "op s1 upgrade", "set fire_at 1200ms"]),
       Experiment(
         "Lose the cloud during a fire",
         watch: "The alarm rule runs in the cloud, so no alarm goes off.",

@@ -176,6 +176,8 @@ extension ServiceIdentity {
     private(set) var stolenCards: [User] = []
     private(set) var stolenMovies: [User] = []
     private(set) var lastDenial: DenialReason?
+    /// The latest query that this service checked.
+    private(set) var lastQuery: Query?
     private(set) var pageStatus = Value.none
 
     init(_ role: Role?, nodes: [NodeID], settings: ServiceIdentity) {
@@ -257,6 +259,7 @@ extension ServiceIdentity {
       _ query: Query, from caller: Role, as role: Role, _ io: inout Effects<Self>
     ) {
       remember(query.token)
+      lastQuery = query
       lastDenial = settings.denialReason(for: query, from: caller, to: role, at: io.clock)
       if lastDenial == nil {
         switch (role, query.topic) {

@@ -41,16 +41,17 @@ extension ServiceIdentity: Illustrated {
           state: count > 0 ? .bad : .normal),
         Headline(
           "\(level)", unit: "of 3", "checks on each call",
-          detail: checks.prefix(level).joined(separator: ", "),
+          detail: level == 0 ? "no caller, token or scope" : checks.prefix(level).joined(separator: ", "),
           state: level < 3 ? .waiting : .normal),
       ]
     }
 
     var flow: Flow {
       let tiers = Role.allCases.compactMap { role in
-        service(role).map { Flow.Tier([Flow.Station(card(of: role, $0))], textWidth: 12) }
+        let zone = Caption(role == .gateway ? "public" : "internal")
+        return service(role).map { Flow.Tier([Flow.Station(card(of: role, $0))], title: zone, textWidth: 13) }
       }
-      var links = Role.allCases.flatMap { role in role.callers.map { Flow.Link(id($0), id(role)) } }
+      var links = Role.allCases.flatMap { role in role.callers.map { link(from: $0, to: role) } }
       if callsBillingDirectly {
         links.append(
           Flow.Link(
@@ -60,15 +61,22 @@ extension ServiceIdentity: Illustrated {
       return Flow(tiers: tiers, links: links, remarks: remarks)
     }
 
+    private func link(from caller: Role, to role: Role) -> Flow.Link {
+      if service(role)?.lastDenial != nil, service(role)?.lastQuery?.returnPath.last == id(caller) {
+        let label = Caption("denied", state: .waiting)
+        return Flow.Link(id(caller), id(role), label: label, state: .waiting, knownTo: id(role))
+      }
+      guard caller == .gateway else { return Flow.Link(id(caller), id(role)) }
+      let page = role == .recs ? "home" : "account"
+      return Flow.Link(id(caller), id(role), label: Caption("\(page) page", state: .muted))
+    }
+
     private func card(of role: Role, _ service: Service) -> Card {
-      let status: Card.Line =
+      let status: [Card.Line] =
         switch role {
-        case .gateway: pageLine(service)
-        case .recs: lootLine(service)
-        case .profile, .billing:
-          service.lastDenial.map {
-            Card.Line(Caption("denied: \($0.noun)", or: "bad \($0.noun)", "denied", state: .waiting))
-          } ?? ""
+        case .gateway: [pageLine(service), ""]
+        case .recs: lootLines(service)
+        case .profile, .billing: checkLines(service)
         }
       let job: Card.Line =
         switch role {
@@ -77,23 +85,34 @@ extension ServiceIdentity: Illustrated {
         case .profile: Card.Line("user data", or: "", state: .muted)
         case .billing: Card.Line("credit cards", or: "cards", state: .muted)
         }
-      return Card(id(role), [job, status] + tokenLines(service), state: role == .recs ? .bad : .normal)
+      return Card(id(role), [job] + status + tokenLines(service), state: role == .recs ? .bad : .normal)
     }
 
     private func pageLine(_ gateway: Service) -> Card.Line {
       guard case .text(let status) = gateway.pageStatus else { return "" }
-      return Card.Line("page \(status)", or: status, state: status == "failed" ? .bad : .normal)
+      return Card.Line(
+        "page \(status == "shown" ? "loaded" : status)", or: status,
+        state: status == "failed" ? .bad : .normal)
     }
 
-    private func lootLine(_ recs: Service) -> Card.Line {
+    private func lootLines(_ recs: Service) -> [Card.Line] {
       let loot =
         recs.stolenCards.map { "\($0.rawValue)'s card" } + recs.stolenMovies.map { "\($0.rawValue)'s movies" }
-      guard let first = loot.first else { return "" }
-      let all = loot.count == 1 ? first : "\(loot.count) records"
-      return Card.Line(
-        Caption(
-          "stole \(all)", or: "got \(all)", "stole \(recs.stolenCards.isEmpty ? "movies" : "a card")",
-          "stole", state: .bad))
+      guard let first = loot.first else { return ["", ""] }
+      return [
+        Card.Line("has stolen", or: "stole", state: .bad),
+        Card.Line(loot.count == 1 ? first : "\(loot.count) records", or: "data", state: .bad),
+      ]
+    }
+
+    private func checkLines(_ service: Service) -> [Card.Line] {
+      guard service.lastDenial != nil, let query = service.lastQuery else {
+        return [run.system.checkLevel == .nothing ? Card.Line("no checks", or: "", state: .waiting) : "", ""]
+      }
+      return [
+        Card.Line("refuses", state: .waiting),
+        Card.Line(query.subjectText, or: query.topic.rawValue, state: .waiting),
+      ]
     }
 
     private func tokenLines(_ service: Service) -> [Card.Line] {
@@ -111,11 +130,7 @@ extension ServiceIdentity: Illustrated {
 
     private var remarks: [Flow.Remark] {
       let denials = [Role.profile, .billing].compactMap { role in
-        service(role)?.lastDenial.map { reason in
-          Flow.Remark(
-            at: id(role),
-            Caption("\(role.rawValue) refuses: \(reason.explanation)", or: "Access denied", state: .waiting))
-        }
+        denial(at: role).map { Flow.Remark(at: id(role), Caption($0, or: "Access denied", state: .waiting)) }
       }
       guard !stolenCards.isEmpty else { return denials }
       let reason =
@@ -124,21 +139,30 @@ extension ServiceIdentity: Illustrated {
         case .caller: "Confused deputy: profile fetched the card for recs"
         case .token, .scoped: "recs reused a user's token to get the card"
         }
-      return [Flow.Remark(at: id(.recs), Caption(reason, or: "A card was stolen", state: .bad))] + denials
+      let culprit: Role =
+        switch run.system.checkLevel {
+        case .nothing: .billing
+        case .caller: .profile
+        case .token, .scoped: .recs
+        }
+      return [Flow.Remark(at: id(culprit), Caption(reason, or: "A card was stolen", state: .bad))] + denials
+    }
+
+    /// Explains why a service denied its latest query, or returns nil if it didn't.
+    private func denial(at role: Role) -> String? {
+      guard let reason = service(role)?.lastDenial, let query = service(role)?.lastQuery else { return nil }
+      return switch reason {
+      case .caller: "The caller isn't on \(role.rawValue)'s allowlist"
+      case .token: "The caller has no token for \(query.user.rawValue)"
+      case .time: "By \(role.rawValue)'s clock, the token has expired"
+      case .scope: "A \(query.token?.scope?.rawValue ?? "scoped") token can't get \(query.subjectText)"
+      case .topic: "\(role.rawValue) doesn't have \(query.subjectText)"
+      }
     }
   }
 }
 
-extension ServiceIdentity.DenialReason {
-  fileprivate var noun: String { self == .time ? "expiry" : rawValue }
-
-  fileprivate var explanation: String {
-    switch self {
-    case .caller: "the caller isn't on its allowlist"
-    case .token: "there's no token for that user"
-    case .time: "by its clock, the token has expired"
-    case .scope: "the token's scope doesn't cover that"
-    case .topic: "it doesn't have that data"
-    }
-  }
+extension ServiceIdentity.Query {
+  /// What the query asks for, such as `ana's card`.
+  fileprivate var subjectText: String { "\(user.rawValue)'s \(topic.rawValue)" }
 }

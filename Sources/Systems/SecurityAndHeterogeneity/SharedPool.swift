@@ -111,6 +111,9 @@ struct SharedPool: System {
     }
   }
 
+  /// The requests per second that the servers can handle between them. A job takes 40 ms on average.
+  var capacity: Int { serverCount * 25 }
+
   /// Includes `timeout`, because a lost request only affects the measured latency once its tenant times out.
   var recoveryTime: Duration { max(Self.defaultRecoveryTime, timeout + .seconds(15)) }
 
@@ -258,7 +261,7 @@ extension SharedPool {
   /// An open-loop client, which sends requests without waiting for earlier responses.
   struct Tenant: Sendable {
     fileprivate(set) var users = WebTiers.Users()
-    fileprivate private(set) var dispatcher: WebTiers.Dispatcher
+    private(set) var dispatcher: WebTiers.Dispatcher
     /// The highest p99 latency so far, in microseconds.
     fileprivate private(set) var worstP99: Int64 = 0
 
@@ -327,6 +330,12 @@ extension SharedPool {
     var servedTenants: [NodeID] { servers.activeJobs.map(\.sender).sorted() }
 
     func queueLength(of tenant: NodeID) -> Int { queues[tenant.index].count }
+
+    /// The tenant of each queued job, oldest job first.
+    var queuedTenants: [NodeID] {
+      let jobs = queues.flatMap { queue in (0..<queue.count).map { queue[$0] } }
+      return jobs.sorted { $0.arrivalIndex < $1.arrivalIndex }.map(\.sender)
+    }
 
     init(tenants: Int) {
       queues = Array(repeating: Deque(), count: tenants)

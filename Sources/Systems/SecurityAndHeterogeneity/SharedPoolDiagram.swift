@@ -20,6 +20,7 @@ extension SharedPool: Illustrated {
     private func rate(of tenant: NodeID) -> Int {
       run.system.rate(of: tenant.index, at: run.now.microseconds)
     }
+    private func isBursting(_ tenant: NodeID) -> Bool { tenant.index == 2 && rate(of: tenant) > 0 }
     private func p99(of tenant: NodeID) -> Duration? {
       run.tenant(tenant.index)?.users.p99Latency.map { .microseconds($0) }
     }
@@ -35,56 +36,92 @@ extension SharedPool: Illustrated {
     var headlines: [Headline] {
       let busy = Headline(
         "\(pool?.busyCount ?? 0)", unit: "of \(run.system.serverCount)", "servers busy",
-        detail: "at \(hour(at: run.now.microseconds)):00", knownTo: poolID)
+        detail: "time of day \(hour(at: run.now.microseconds)):00", knownTo: poolID)
       guard let shop = tenantIDs.first, let p99 = p99(of: shop) else { return [busy] }
       return [Headline(p99, "p99 latency for \(run.roster.name(shop))", state: state(ofLatency: p99)), busy]
     }
 
     var flow: Flow {
       let tiers = [
-        Flow.Tier(tenantIDs.map(station), title: "tenants", textWidth: 11),
-        Flow.Tier([poolStation], title: Caption("shared servers", or: "shared"), textWidth: 16),
+        Flow.Tier(tenantIDs.map(station), title: "tenants", textWidth: 16),
+        Flow.Tier(
+          [poolStation], title: Caption("\(run.system.serverCount) shared servers", or: "servers"),
+          textWidth: 19),
       ]
-      let links = tenantIDs.map { Flow.Link($0, poolID, rate: rate(of: $0)) }
+      let links = tenantIDs.map { Flow.Link($0, poolID, rate: rate(of: $0), state: mark(of: $0).state) }
       return Flow(tiers: tiers, links: links, remarks: remarks)
     }
 
     private func station(of tenant: NodeID) -> Flow.Station {
       let rate = rate(of: tenant)
       let tag = Caption(String(mark(of: tenant).symbol), state: mark(of: tenant).state)
+      let unfinished = run.tenant(tenant.index)?.dispatcher.outstandingCount ?? 0
       let load =
-        rate > 0
-        ? Card.Line("\(rate) req/s", or: "\(rate)/s") : Card.Line("no new jobs", or: "quiet", state: .muted)
+        if isBursting(tenant) {
+          Card.Line("burst: \(rate) req/s", or: "\(rate)/s", state: .waiting)
+        } else if rate > 0 {
+          Card.Line("\(rate) req/s", or: "\(rate)/s")
+        } else if unfinished > 0 {
+          Card.Line("\(unfinished) jobs left", or: "\(unfinished)", state: .waiting)
+        } else {
+          Card.Line("no jobs", or: "quiet", state: .muted)
+        }
       guard let p99 = p99(of: tenant) else { return Flow.Station(Card(tenant, tag: tag, [load, ""])) }
       let state = state(ofLatency: p99)
       let latency = Card.Line("p99 \(p99.captionText)", or: p99.captionText, state: state)
       return Flow.Station(Card(tenant, tag: tag, [latency, load], state: state))
     }
 
+    /// Shows how many servers each tenant holds.
     private var poolStation: Flow.Station {
-      let busy = (pool?.servedTenants ?? []).map(mark)
-      let servers = busy + Array(repeating: .free, count: max(0, run.system.serverCount - busy.count))
-      let policy =
-        switch run.system.policy {
-        case .fifo: Caption("one FIFO queue", or: "FIFO")
-        case .fair: Caption("fair queueing", or: "fair")
-        case .quota: Caption("tenant quotas", or: "quota")
-        }
-      let gauge = Gauge.marks(servers, text: "\(busy.count) of \(servers.count) busy")
+      let served = pool?.servedTenants ?? []
+      var lines = tenantIDs.map { tenant in
+        let count = served.count { $0 == tenant }
+        return serverLine(run.roster.name(tenant), count: count, mark: Mark(mark(of: tenant).state))
+      }
+      lines.append(serverLine("idle", count: max(0, run.system.serverCount - served.count), mark: .free))
+      return Flow.Station(Card(poolID, lines), queue: queue)
+    }
+
+    private func serverLine(_ name: String, count: Int, mark: Mark) -> Card.Line {
+      let label = name + String(repeating: " ", count: max(1, 8 - name.count))
+      let caption = Caption("\(label)\(count)", or: "\(name.prefix(1)) \(count)", "", state: mark.state)
+      return Card.Line(caption, gauge: .marks(Array(repeating: mark, count: count), text: "servers"))
+    }
+
+    private var queue: Flow.Queue {
       let length = pool?.queuedCount ?? 0
-      let queue = Flow.Queue(
-        runs: tenantIDs.map { (mark(of: $0), pool?.queueLength(of: $0) ?? 0) },
-        label: Caption("\(length) queued", or: "\(length)", state: length > 50 ? .waiting : .muted), scale: 60
-      )
-      return Flow.Station(
-        Card(poolID, [Card.Line("servers", or: "", gauge: gauge), Card.Line(policy)]), queue: queue)
+      let name =
+        switch run.system.policy {
+        case .fifo: "one FIFO queue"
+        case .fair: "fair queues"
+        case .quota: "quota queues"
+        }
+      let label = Caption(
+        "\(name): \(length) waiting", or: "\(name): \(length)", "\(length) queued", "\(length)",
+        state: length > 50 ? .waiting : .muted)
+      guard run.system.policy == .fifo else {
+        let lanes = tenantIDs.map { (mark(of: $0), pool?.queueLength(of: $0) ?? 0) }
+        return Flow.Queue(runs: lanes, label: label, scale: 60, hasLanes: true)
+      }
+      let marks = tenantIDs.map(mark)
+      return Flow.Queue(
+        runs: (pool?.queuedTenants ?? []).map { (marks[$0.index], 1) }, label: label, scale: 60)
+    }
+
+    /// Warns of a burst that hasn't built up a backlog yet.
+    private var burstRemarks: [Flow.Remark] {
+      let capacity = run.system.capacity
+      guard let tenant = tenantIDs.first(where: isBursting), rate(of: tenant) > capacity else { return [] }
+      let text = "A burst begins: \(rate(of: tenant)) req/s, but the pool can only serve \(capacity)"
+      return [Flow.Remark(at: poolID, Caption(text, or: "A burst begins", state: .waiting))]
     }
 
     private var remarks: [Flow.Remark] {
       guard let pool,
         let noisiest = tenantIDs.max(by: { pool.queueLength(of: $0) < pool.queueLength(of: $1) }),
         pool.queueLength(of: noisiest) > 50
-      else { return [] }
+      else { return burstRemarks }
       let name = run.roster.name(noisiest)
       let caption =
         switch run.system.policy {

@@ -9,7 +9,9 @@ struct FlowRemarks {
 
   func draw(on board: inout Board) {
     let callout = board.options.spotlight.callout
-    for remark in (networkRemarks(in: board.scene) + flow.remarks).prefix(3) {
+    let faults = networkRemarks(in: board.scene)
+    let others = flow.remarks.filter { remark in !faults.contains { $0.node == remark.node } }
+    for remark in (faults + others).prefix(3) {
       guard let anchor = board.map.places[remark.node]?.last else { continue }
       // The lesson's callout is drawn later, and needs the space next to its node.
       if remark.node == callout?.node { continue }

@@ -50,7 +50,12 @@ struct FlowStations {
     for column in band.columns where column.form != .crowd {
       if var title = column.tier.title {
         title.state = .muted
-        board.writeIfBlank(title, at: Point(column.x + column.width / 2, column.top - 1), .center)
+        let spots: [(offset: Int, alignment: Board.Alignment)] = [
+          (column.width / 2, .center), (0, .left), (column.width - 1, .right),
+        ]
+        _ = spots.first {
+          board.writeIfBlank(title, at: Point(column.x + $0.offset, column.top - 1), $0.alignment)
+        }
       }
       guard column.form == .chips else { continue }
       for (station, frame) in zip(column.tier.stations, column.frames) {
@@ -86,27 +91,53 @@ struct FlowStations {
   private func draw(_ queue: Flow.Queue, on board: inout Board, before frame: Rect, width: Int) -> Int {
     var area = Rect(x: frame.x - width, y: frame.y + 1, width: width, height: frame.height - 1)
     var label = queue.label.wording(fitting: width - 1) ?? ""
+    if frame.height >= 6, width >= 14 {
+      drawRails(on: &board, in: Rect(x: area.x, y: frame.y, width: width - 1, height: frame.height))
+      area = area.split(bottom: 1).0
+      label = label.isEmpty || label.columns + 2 > width ? label : " \(label)"
+    }
     if frame.height == 1 {
       // The count and the stack share the only row.
       label = queue.length > 0 && queue.label.shortText.columns < width ? queue.label.shortText : ""
       area = Rect(x: area.x, y: frame.y, width: width - label.columns - 1, height: 1)
     }
     let pitch = frame.height > 1 && width >= 14 && queue.scale <= area.width * area.height ? 2 : 1
-    let marks = marks(of: queue, limit: area.width / pitch * area.height)
-    // Fill the wire's row first, so that a short queue sits on the wire.
     let portRow = FlowBand.portRow(of: frame)
-    let rows = (area.y..<area.maxY).sorted { (abs($0 - portRow), $0) < (abs($1 - portRow), $1) }
     var left = frame.x
-    for (index, mark) in marks.enumerated() {
-      left = frame.x - 1 - index / rows.count * pitch
-      let point = Point(left, rows[index % rows.count])
-      board.write([board.theme.span(of: mark)], at: point)
-      board.reserve(Rect(x: left, y: point.y, width: pitch, height: 1))
+    for item in items(of: queue, columns: area.width / pitch, rows: area.y..<area.maxY, portRow: portRow) {
+      let point = Point(frame.x - 1 - item.column * pitch - (pitch - 1), item.row)
+      board.write([board.theme.span(of: item.mark)], at: point)
+      board.reserve(Rect(x: point.x, y: point.y, width: pitch, height: 1))
+      left = min(left, point.x)
     }
     guard !label.isEmpty else { return left }
     let labelEnd = frame.height == 1 ? left - 1 : frame.x - 2
     let labelArea = board.write(label, queue.label.state, at: Point(labelEnd, frame.y), .right)
     return frame.height == 1 ? labelArea.x : left
+  }
+
+  /// Outlines a queue along the top and bottom of `rect`, so that it can be seen even when it's empty.
+  private func drawRails(on board: inout Board, in rect: Rect) {
+    for y in [rect.y, rect.maxY - 1] { board.wire(through: [Point(rect.x, y), Point(rect.maxX - 1, y)]) }
+    board.write("tail ", .muted, at: Point(rect.x, rect.maxY - 1))
+    board.write(" head", .muted, at: Point(rect.maxX - 1, rect.maxY - 1), .right)
+  }
+
+  /// Arranges a queue's items in a grid whose columns count from the head.
+  private func items(of queue: Flow.Queue, columns: Int, rows: Range<Int>, portRow: Int)
+    -> [(mark: Mark, column: Int, row: Int)]
+  {
+    let runs = queue.runs
+    if queue.hasLanes, runs.count <= rows.count {
+      return zip(runs, rows).flatMap { run, row in
+        (0..<max(0, min(columns, run.count))).map { (run.mark, $0, row) }
+      }
+    }
+    // Fill the wire's row first, so that a short queue sits on the wire.
+    let rows = rows.sorted { (abs($0 - portRow), $0) < (abs($1 - portRow), $1) }
+    return marks(of: queue, limit: columns * rows.count).enumerated().map { index, mark in
+      (mark, index / rows.count, rows[index % rows.count])
+    }
   }
 
   /// Returns a queue's items from head to tail, followed by its free places. It's drawn to scale if that

@@ -29,12 +29,18 @@ struct FlowWires {
       for station in tier.stations { tierIndices[station.node] = index }
     }
     var earlier: Set<Direction> = []
+    var hasLowerDetour = false
     return links.compactMap { link in
       guard let from = tierIndices[link.from], let to = tierIndices[link.to], from != to else { return nil }
       earlier.insert(Direction(link.from, link.to))
       guard abs(from - to) > 1 || earlier.contains(Direction(link.to, link.from)) else { return nil }
       let ends = [(link.from, tiers[from].stations), (link.to, tiers[to].stations)]
-      return (link, ends.count { $1.first?.node == $0 } > ends.count { $1.last?.node == $0 })
+      let topCount = ends.count { $1.first?.node == $0 }
+      let bottomCount = ends.count { $1.last?.node == $0 }
+      // A link that can go either way takes the empty side, where it crosses nothing.
+      let isAbove = topCount == bottomCount ? hasLowerDetour : topCount > bottomCount
+      if !isAbove { hasLowerDetour = true }
+      return (link, isAbove)
     }
   }
 
@@ -48,7 +54,12 @@ struct FlowWires {
       if from.column == to.column {
         paths.append(sibling(link, from, to))
       } else {
-        paths.append(separate(link, from, to, in: band) ?? direct(link, from, to, in: band))
+        let isCrossed = links.contains {
+          $0.from != link.from && $0.to != link.to && ports[$0.from]?.column == from.column
+            && ports[$0.to]?.column == to.column
+        }
+        let path = separate(link, from, to, in: band, isCrossed: isCrossed)
+        paths.append(path ?? direct(link, from, to, in: band))
       }
     }
     var lanes: [(row: Int, span: ClosedRange<Int>)] = []
@@ -104,7 +115,8 @@ struct FlowWires {
   /// Gives a link between two pairs of stations a wire of its own, so that each of the four can fail visibly.
   /// Returns nil for any other tiers, or if there's no room.
   private func separate(
-    _ link: Flow.Link, _ from: FlowStations.Port, _ to: FlowStations.Port, in band: FlowBand
+    _ link: Flow.Link, _ from: FlowStations.Port, _ to: FlowStations.Port, in band: FlowBand,
+    isCrossed: Bool
   ) -> Path? {
     let left = from.column < to.column ? from : to
     let right = from.column < to.column ? to : from
@@ -121,7 +133,7 @@ struct FlowWires {
     var corners = [
       Point(left.frame.maxX, row(left)), Point(middle, row(right)), Point(right.left - 1, row(right)),
     ]
-    if left.isTop, !right.isTop {
+    if isCrossed, left.isTop, !right.isTop {
       corners[1] = Point(middle + 2, row(right))
       corners.insert(Point(middle - 2, (row(left) + row(right)) / 2), at: 1)
     }
@@ -181,7 +193,8 @@ struct FlowWires {
     for (index, path) in paths.enumerated() where board.scene.node(path.link.from)?.condition ?? .up == .up {
       let isOpen = path.link.breaker == .open
       guard !isOpen, !isBlocked(path.link, in: board.scene) else { continue }
-      drawDots(along: path.cells, rate: path.link.rate, offset: 7 * index, on: &board)
+      let color: State = if case .identity = path.link.state { path.link.state } else { .normal }
+      drawDots(along: path.cells, rate: path.link.rate, offset: 7 * index, color: color, on: &board)
     }
   }
 
@@ -196,7 +209,7 @@ struct FlowWires {
     let plain = Set(paths.filter { rank($0) >= order.count - 1 }.flatMap(\.cells))
     var solid: [Point: Unicode.Scalar] = [:]
     for path in paths.sorted(by: { rank($0) < rank($1) }) {
-      let state = path.link.state
+      let state: State = if case .identity = path.link.state { .normal } else { path.link.state }
       let style = state == .normal || state == .muted ? board.theme.style(.wire) : board.theme.style(state)
       for cell in path.cells where state != .normal && !plain.contains(cell) && board.isFree(cell) {
         let scalar = solid[cell] ?? board.canvas[cell].scalar
@@ -236,9 +249,22 @@ struct FlowWires {
       guard let cell = preferred.dropFirst().first ?? own.dropFirst().first ?? path.cells.dropLast().last,
         !working.contains(cell)
       else { continue }
-      let ends = [Point(cell.x, cell.y - 1), Point(cell.x, cell.y + 1)]
-      board.wall(through: [cell] + ends.filter { board.isFree($0) && board.canvas[$0].scalar == " " })
+      let isPartition = scene.links[Direction(path.link.from, path.link.to)]?.isPartitioned == true
+      drawWall(at: cell, isPartition: isPartition, on: &board)
     }
+  }
+
+  /// Draws a cut as one mark, and a partition as a wall that extends into the blank space above and below.
+  private func drawWall(at cell: Point, isPartition: Bool, on board: inout Board) {
+    var wall = [cell]
+    for step in isPartition ? [-1, 1] : [] {
+      wall += (1...2).map { Point(cell.x, cell.y + step * $0) }
+        .prefix { board.isFree($0) && board.canvas[$0].scalar == " " }
+    }
+    board.wall(through: wall)
+    guard !isPartition else { return }
+    let spots = [Point(cell.x, cell.y - 1), Point(cell.x, cell.y + 1)]
+    _ = spots.first { board.writeIfBlank(Caption("cut", state: .bad), at: $0, .right) }
   }
 
   private func drawLabel(of path: Path, on board: inout Board) {
@@ -271,13 +297,16 @@ struct FlowWires {
   }
 
   /// Shows a rate as dots that move along a wire: the more requests, the closer together.
-  private func drawDots(along cells: [Point], rate: Int, offset: Int, on board: inout Board) {
+  private func drawDots(
+    along cells: [Point], rate: Int, offset: Int, color: State = .normal, on board: inout Board
+  ) {
     guard rate > 0 else { return }
     let spacing = max(2, Int(48 / Double(rate).squareRoot()))
     let distance = board.theme.motion.hasTail ? board.scene.now.microseconds * Self.dotSpeed / 1_000_000 : 0
     for index in stride(from: (Int(distance) + offset) % spacing, to: cells.count, by: spacing) {
       let scalar = board.canvas[cells[index]].scalar
-      if scalar == "─" || scalar == "│" { put("•", .text, at: cells[index], on: &board) }
+      guard scalar == "─" || scalar == "│", board.isFree(cells[index]) else { continue }
+      board.canvas[cells[index]] = Cell("•", board.theme.style(color))
     }
   }
 }

@@ -56,6 +56,27 @@ struct FlowTests {
     #expect(queue.runs[0].mark == .failed && (1..<queue.length).contains(queue.runs[0].count))
   }
 
+  @Test func `a shared FIFO queue is in arrival order, and fair queues are separate`() throws {
+    func queue(_ policy: String) throws -> Flow.Queue {
+      let play = try play("shared-pool", ["set policy \(policy)", "seek 6s"])
+      return try #require(try flow(of: play).tiers[1].stations[0].queue)
+    }
+    // The burst ended a second ago, so only the other tenants' jobs are at the tail.
+    let symbols = try queue("fifo").runs.map(\.mark.symbol)
+    #expect(symbols.prefix(20).contains("v") && !symbols.suffix(20).contains("v"))
+    #expect(try queue("fair").hasLanes)
+  }
+
+  @Test func `each fraudulent payment counts once`() throws {
+    let play = try play(
+      "secure-channel",
+      [
+        "set workload off", "set protection plain", "op ana pay 100", "seek 1s", "op eve send", "seek 2s",
+        "op eve flip 128", "op eve send", "seek 3s",
+      ])
+    #expect(play.player.session.world.declaredDiagram()?.headlines.first?.value == "2")
+  }
+
   @Test func `only the slow service's breaker opens`() throws {
     let play = try play("api-gateway", ["set recs_latency 10s", "seek 4s"])
     #expect(try flow(of: play).links.map(\.breaker) == [.open, .closed])

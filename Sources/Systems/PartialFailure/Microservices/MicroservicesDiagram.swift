@@ -64,19 +64,17 @@ extension Microservices: Illustrated {
           Card(node, [Card.Line("not in use", or: "unused", state: .muted), ""], state: .muted))
       }
       let rate = instance.recentRequests.count(at: run.now.microseconds)
-      let role = nodes(of: service).first == node ? "primary" : "spare"
+      let role = nodes(of: service).first == node ? "primary" : run.system.retry ? "spare" : "unused spare"
       let load = rate == 0 ? Card.Line("idle", state: .muted) : Card.Line("\(rate) req/s", or: "\(rate)/s")
-      return Flow.Station(Card(node, [load, Card.Line(role, state: .muted)]))
+      return Flow.Station(
+        Card(node, [load, Card.Line(role, or: role == "primary" ? role : "spare", state: .muted)]))
     }
 
     private func webServer(_ node: NodeID) -> Flow.Station {
       let outcome = outcome(at: node)
-      let recent = run.latestProcess(at: node)?.visits.outcomes.suffix(16).compactMap(\.self).suffix(14) ?? []
-      let marks = Array(repeating: Mark.free, count: 14 - recent.count) + recent.map(\.mark)
-      let text = "\(recent.count { $0 != .failed }) of its last \(recent.count) visitors got a page"
       var lines = [
         Card.Line(outcome?.caption ?? Caption("no visitors yet", or: "ready", state: .muted)),
-        Card.Line("", gauge: .marks(marks, text: text)),
+        Card.Line("\(Self.visitsPerSecond) visitors/s", or: "", state: .muted),
       ]
       if isMonolith {
         lines.append(Card.Line(Caption("web + db + recs", or: "all in one", "", state: .muted)))
@@ -87,7 +85,8 @@ extension Microservices: Illustrated {
     private func links(from web: NodeID) -> [Flow.Link] {
       guard let server = run.latestProcess(at: web) else { return [] }
       return [server.dbInstances, server.recsInstances].flatMap { instances in
-        instances.indices.map { index in
+        // Without failover, nothing ever calls the spares.
+        instances.indices.prefix(run.system.retry ? instances.count : 1).map { index in
           let instance = instances[index]
           // A spare is only called after the instance before it has timed out.
           let isUsed = index == 0 || run.system.retry && server.unresponsive.contains(instances[index - 1])
@@ -111,11 +110,13 @@ extension Microservices: Illustrated {
         let server = run.latestProcess(at: web)
       else { return [] }
       let silent = server.unresponsive.sorted().map(run.roster.name).joined(separator: ", ")
+      let failing = troubled.filter { outcome(at: $0) == .failed }
+      let victims = failing.count == nodes(of: .web).count ? "all" : "\(run.roster.name(web))'s"
       let caption =
         switch outcome(at: web) {
         case .failed:
           Caption(
-            "No reply from \(silent), so \(run.roster.name(web))'s pages fail", or: "Pages fail", state: .bad)
+            "No reply from \(silent), so \(victims) pages fail", or: "Pages fail", state: .bad)
         case .degraded:
           Caption("Fallback: popular movies replace recommendations", or: "Fallback", state: .waiting)
         case .full, nil:
@@ -135,11 +136,4 @@ extension Microservices.Outcome {
     }
   }
 
-  fileprivate var mark: Mark {
-    switch self {
-    case .full: Mark(.good)
-    case .degraded: Mark(.waiting, symbol: "▒")
-    case .failed: .failed
-    }
-  }
 }

@@ -129,10 +129,11 @@ extension WebTiers: Illustrated {
       else { return [] }
       let name = run.roster.name(node)
       let arrivals = run.replicas.reduce(0) { $0 + ($1.process?.dispatcher.rate(to: node) ?? 0) }
+      let subject = saturated.count > 1 ? "\(saturated.count) servers are saturated: \(name)" : name
       let text =
         arrivals > machine.capacity
-        ? "\(name) gets \(arrivals) req/s but can only serve \(machine.capacity)"
-        : "\(name) is working off a backlog"
+        ? "\(subject) gets \(arrivals) req/s but can only serve \(machine.capacity)"
+        : "\(subject) is working off a backlog"
       return [Flow.Remark(at: node, Caption(text, or: "\(name) is the bottleneck", state: .waiting))]
     }
   }
@@ -143,7 +144,7 @@ extension WebTiers.Policy {
     switch self {
     case .roundRobin: Caption("round robin", or: "in turn")
     case .random: "random"
-    case .twoChoices: Caption("two choices", or: "2 picks")
+    case .twoChoices: Caption("picks less busy of 2", or: "best of two", "2 picks")
     case .leastConnections: Caption("least connections", or: "least conn.", "least")
     }
   }

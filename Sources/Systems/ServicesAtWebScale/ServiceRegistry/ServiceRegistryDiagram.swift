@@ -45,8 +45,10 @@ extension ServiceRegistry: Illustrated {
         cachedList.contains(node)
           ? Flow.Link(gatewayID, node, rate: rate) : Flow.Link(gatewayID, node, state: .muted)
       }
-      let heartbeats = instanceIDs.map {
-        Flow.Link($0, registryID, label: Caption("heartbeat", or: "", state: .muted))
+      let heartbeats = instanceIDs.map { node in
+        run.condition(of: node) == .up
+          ? Flow.Link(node, registryID, label: Caption("heartbeat", or: "", state: .muted))
+          : Flow.Link(node, registryID, label: Caption("silent", or: "", state: .bad), state: .bad)
       }
       let fetch = Flow.Link(
         gatewayID, registryID, label: Caption("fetches the list", or: "fetch", state: .muted))

@@ -36,21 +36,21 @@ extension StreamingService: Illustrated {
       let video = frontEnd?.videoServer ?? east
       let load = Card.Line("\(rate) viewers/s", or: "\(rate)/s")
       let gateway = Flow.Station(Card(api, [load, outcomes.recentLine]), title: "api gateway")
-      let support = [exists(monkey) ? monkeyStation : nil, station(config, Caption("settings", or: "up"))]
+      let last = [station(profile, Caption("user data", or: "up")), exists(monkey) ? monkeyStation : nil]
       let services = [
         station(recs, Caption("recommendations", or: "recommends", "up")),
         station(east, Caption("video server", or: "video")),
         station(west, Caption("video server", or: "video")),
       ]
       let tiers = [
-        Flow.Tier(support.compactMap(\.self), textWidth: 12),
+        Flow.Tier([station(config, Caption("settings", or: "up"))].compactMap(\.self), textWidth: 8),
         Flow.Tier([gateway], textWidth: 12),
         Flow.Tier(services.compactMap(\.self), textWidth: 12),
-        Flow.Tier([station(profile, Caption("user data", or: "up"))].compactMap(\.self), textWidth: 9),
+        Flow.Tier(last.compactMap(\.self), textWidth: 18),
       ]
       var links = [
         Flow.Link(api, recs, rate: rate), Flow.Link(api, config, rate: 1),
-        Flow.Link(recs, profile, rate: rate), Flow.Link(monkey, api),
+        Flow.Link(recs, profile, rate: rate),
       ]
       links += [east, west].map {
         Flow.Link(api, $0, rate: $0 == video ? rate : 0, state: $0 == video ? .normal : .muted)
@@ -76,7 +76,7 @@ extension StreamingService: Illustrated {
     private var monkeyStation: Flow.Station {
       guard let experiment else {
         return Flow.Station(
-          Card(monkey, [Card.Line("no experiment", or: "idle", state: .muted)]), title: "chaos monkey")
+          Card(monkey, [Card.Line("no experiment", or: "idle", state: .muted), ""]), title: "chaos monkey")
       }
       let victim = run.roster.name(experiment.victim)
       let state: State =
@@ -85,9 +85,11 @@ extension StreamingService: Illustrated {
         case .passed: .good
         case .refuted: .bad
         }
+      let subject = experiment.verdict == .refuted ? "hypothesis" : "experiment"
       let lines = [
-        Card.Line(Caption("kills \(victim)", or: "vs \(victim)", victim)),
-        Card.Line(experiment.verdict.rawValue, state: state),
+        Card.Line(
+          Caption("\(experiment.isCrash ? "killed" : "targets") \(victim)", or: "vs \(victim)", victim)),
+        Card.Line("\(subject) \(experiment.verdict.rawValue)", or: experiment.verdict.rawValue, state: state),
       ]
       return Flow.Station(Card(monkey, lines, state: state), title: "chaos monkey")
     }

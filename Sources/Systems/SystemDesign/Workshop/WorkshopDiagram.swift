@@ -34,7 +34,8 @@ extension Workshop: Illustrated {
           "\(percent)", unit: "%", "of requests succeed", detail: failed > 0 ? "\(failed) failed" : "",
           state: userIDs.contains { machines[$0.index].users.isFailing } ? .bad : .normal),
         Headline(
-          "\(design.cost)", unit: "of \(budget)", "coins spent", detail: "\(design.brief.rawValue) design",
+          "\(design.cost)", unit: "of \(budget)", "budget coins spent",
+          detail: "on the \(design.brief.rawValue) design",
           state: design.cost > budget ? .bad : .normal),
       ]
     }
@@ -48,7 +49,7 @@ extension Workshop: Illustrated {
       }
       let queries = serverIDs.flatMap { server in design.allStores.map { Flow.Link(server, $0) } }
       let tiers = [
-        Flow.Tier(userIDs.map(users), title: "users", textWidth: 10),
+        Flow.Tier(userIDs.map(users), textWidth: 14),
         Flow.Tier(serverIDs.map(server), title: serversTitle, textWidth: 12),
         Flow.Tier(design.allStores.map(store), title: storesTitle, textWidth: 11),
       ]
@@ -69,13 +70,12 @@ extension Workshop: Illustrated {
 
     private func users(_ node: NodeID) -> Flow.Station {
       let users = machines[node.index].users
-      let outcomes = users.records.suffix(12).filter { !$0.request.isForged }.map(\.outcome.isSuccess)
-      let marks = Gauge.marks(
-        outcomes.map { $0 ? Mark(.good) : .failed }, text: "\(users.failedCount) failed")
+      let status =
+        users.isFailing
+        ? Card.Line("requests fail", or: "failing", state: .bad)
+        : Card.Line("\(users.servedCount) served", or: "ok")
       return Flow.Station(
-        Card(
-          node, tag: regionTag(node.index), [Card.Line("", gauge: marks)],
-          state: users.isFailing ? .bad : .normal))
+        Card(node, tag: regionTag(node.index), [status], state: users.isFailing ? .bad : .normal))
     }
 
     private func server(_ node: NodeID) -> Flow.Station {
@@ -107,15 +107,17 @@ extension Workshop: Illustrated {
     }
 
     private var remarks: [Flow.Remark] {
-      userIDs.compactMap { node in
-        let users = machines[node.index].users
-        guard users.isFailing, let failure = users.records.last(where: { !$0.request.isForged }) else {
-          return nil
-        }
-        let reason = failure.outcome.summary
-        let text = "Requests from the \(Self.regions[node.index]) fail: \(reason)"
-        return Flow.Remark(at: node, Caption(text, or: reason, state: .bad))
+      let failing = userIDs.filter { machines[$0.index].users.isFailing }
+      guard let node = failing.last,
+        let failure = machines[node.index].users.records.last(where: { !$0.request.isForged })
+      else { return [] }
+      let reason = failure.outcome.summary
+      let requests = failing.count > 1 ? "requests" : "requests from the \(Self.regions[node.index])"
+      guard let down = (serverIDs + design.allStores).first(where: { run.condition(of: $0) == .down }) else {
+        return [Flow.Remark(at: node, Caption("Some \(requests) fail: \(reason)", or: reason, state: .bad))]
       }
+      let text = "\(run.roster.name(down)) is down, and \(requests) fail"
+      return [Flow.Remark(at: down, Caption(text, or: reason, state: .bad))]
     }
   }
 }
