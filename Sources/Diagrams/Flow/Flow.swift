@@ -35,7 +35,7 @@ public struct Flow: Figure, Equatable {
 
   /// Stations that do the same job, drawn one above the other.
   public struct Tier: Equatable, Sendable {
-    /// What the stations are, such as `4 web servers`. Every node's view shows it, so it can't tell any state.
+    /// What the stations are, such as `4 web servers`. Every node's view shows it, so it must be constant.
     public let title: Caption?
 
     public fileprivate(set) var stations: [Station]
@@ -77,7 +77,7 @@ public struct Flow: Figure, Equatable {
 
     public let label: Caption
 
-    /// The longest queue that's worth drawing item by item. A queue that outgrows its space is drawn to scale.
+    /// The longest queue that's worth drawing item by item. One that outgrows its space is drawn to scale.
     public let scale: Int
 
     /// The length at which the queue is full, or nil if it has no limit worth showing.

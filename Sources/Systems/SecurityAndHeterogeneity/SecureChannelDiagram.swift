@@ -83,7 +83,7 @@ extension SecureChannel: Illustrated {
       return Card(id, tag: tag, padded(lines), state: mask != 0 || isRenumbered ? .bad : .normal)
     }
 
-    /// - Parameter showsFraud: Whether to mark the fraudulent payments, which the bank itself can't recognize.
+    /// - Parameter showsFraud: Whether to mark fraudulent payments, which the bank itself can't recognize.
     private func bankCard(_ party: Party, showsFraud: Bool) -> Card {
       let payments = party.disk.payments.suffix(3)
       let isFooled = showsFraud && payments.last?.isFraudulent == true

@@ -33,11 +33,9 @@ struct FlowRemarks {
       let text = sides.count > 2 ? "Partitioned \(sides.count) ways" : "Partition: \(isolated) cut off"
       return [Flow.Remark(at: sides[0][0], Caption(text, or: "Partition", state: .bad))]
     }
-    let cut = flow.links.first { link in
-      [Direction(link.from, link.to), Direction(link.to, link.from)].contains {
-        scene.links[$0]?.isCut == true
-      }
-    }
+    let cuts = scene.links.filter(\.value.isCut).keys.sorted { ($0.from, $0.to) < ($1.from, $1.to) }
+    let drawn = flow.links.lazy.map { Direction($0.from, $0.to) }
+    let cut = drawn.first { cuts.contains($0) || cuts.contains(Direction($0.to, $0.from)) } ?? cuts.first
     guard let cut else { return [] }
     let text = "Link cut between \(names([cut.from])) and \(names([cut.to]))"
     return [Flow.Remark(at: cut.to, Caption(text, or: "Link cut", state: .bad))]
