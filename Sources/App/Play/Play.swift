@@ -159,7 +159,10 @@ package struct Play: Sendable {
 
   var selection: Selection? {
     get { selectionState.selection }
-    set { selectionState.selection = newValue }
+    set {
+      selectionState.selection = newValue
+      selectionState.isDefault = false
+    }
   }
 
   /// The text of the status line.
@@ -187,6 +190,7 @@ package struct Play: Sendable {
     var context = ViewContext(
       session: player.session, lesson: lesson, workspace: workspace, size: size, progress: progress)
     context.selection = selection
+    context.isSelectionDefault = selectionState.isDefault
     context.viewpoint = player.viewpoint
     context.isPlaying = player.isPlaying
     context.isReplay = player.mode.isReplay
@@ -346,6 +350,7 @@ package struct Play: Sendable {
       panelInstructions: workspace.status(of: actionPanel, in: context).actionPrompt)
     status = instructions.text
     selectionState.returnToNode(in: roster)
+    selectionState.isDefault = true
     refreshPanels()
   }
 

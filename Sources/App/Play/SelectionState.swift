@@ -6,6 +6,8 @@ struct SelectionState: Sendable {
   var selection: Selection? {
     didSet { if case .node(let id) = selection { lastNode = id } }
   }
+  /// Whether the learner hasn't selected anything since the page opened.
+  var isDefault = true
   /// The node number that's being typed. Any key other than a digit resets it.
   var numberEntry = NodeNumberEntry()
   /// The most recently selected node, which is selected again once a selected message has arrived.

@@ -20,7 +20,7 @@ package final class DiagramCache {
   /// Redraws only the messages in flight. Returns false if there's no backdrop.
   package func redraw(_ world: any World, on canvas: inout Canvas) -> Bool {
     guard let stage else { return false }
-    trafficRows = stage.draw(world.inFlightMessages, on: &canvas, restoring: trafficRows)
+    trafficRows = stage.draw(world.inFlightMessages, at: world.now, on: &canvas, restoring: trafficRows)
     return true
   }
 

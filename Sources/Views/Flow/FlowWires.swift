@@ -19,9 +19,6 @@ struct FlowWires {
   private var paths: [Path] = []
   private var inflows: [(cells: [Point], inflow: Flow.Inflow)] = []
 
-  /// How fast the dots that stand for traffic move, in cells per second of simulated time.
-  private static let dotSpeed: Int64 = 12
-
   /// Returns the links that go around the tiers, because they skip one or answer an earlier link.
   static func detours(among links: [Flow.Link], in tiers: [Flow.Tier]) -> [(link: Flow.Link, isAbove: Bool)] {
     var tierIndices: [NodeID: Int] = [:]
@@ -302,11 +299,6 @@ struct FlowWires {
   ) {
     guard rate > 0 else { return }
     let spacing = max(2, Int(48 / Double(rate).squareRoot()))
-    let distance = board.theme.motion.hasTail ? board.scene.now.microseconds * Self.dotSpeed / 1_000_000 : 0
-    for index in stride(from: (Int(distance) + offset) % spacing, to: cells.count, by: spacing) {
-      let scalar = board.canvas[cells[index]].scalar
-      guard scalar == "─" || scalar == "│", board.isFree(cells[index]) else { continue }
-      board.canvas[cells[index]] = Cell("•", board.theme.style(color))
-    }
+    board.map.streams.append(DotStream(cells: cells, spacing: spacing, offset: offset, color: color))
   }
 }

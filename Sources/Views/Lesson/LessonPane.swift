@@ -50,6 +50,11 @@ package struct LessonPane: Pane {
     return form.chromeRows + text.joined(text.taskBlocks).count
   }
 
+  /// Returns the height of a strip that shows everything that the learner still has to read.
+  func sufficientHeight(width: Int) -> Int {
+    Form.strip.chromeRows + tightText(width: width, form: .strip).unreadRows.count
+  }
+
   private func tightText(width: Int, form: Form) -> PageText {
     PageText(
       view, theme: theme, width: form.textWidth(in: width), density: form == .column ? .normal : .packed,

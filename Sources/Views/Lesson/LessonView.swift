@@ -180,6 +180,12 @@ extension LessonView {
     }
   }
 
+  /// Whether a scripted run has started but not ended, even if it's paused.
+  var isRunUnderWay: Bool {
+    guard let run, !isTaskDone else { return false }
+    return run.progress < 1 && (isPlaying || run.progress > 0)
+  }
+
   /// The headline of the last page.
   package var finalHeadline: String { "\(isFailed ? "Not passed yet" : "Lesson done"): \(lesson)" }
 

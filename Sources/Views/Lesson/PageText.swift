@@ -44,6 +44,7 @@ struct PageText {
     let whole = joined(prose + task)
     if whole.count <= height { return [whole] }
     if keepsProse { return paginate(prose + task, height: height) }
+    if view.isRunUnderWay, density == .packed { return paginate([runSheet(height: height)], height: height) }
     if view.hasSeenProse || view.hasPickedOption || view.run?.pauseMessage != nil && !view.isTaskDone {
       return paginate(task.isEmpty ? prose : task, height: height)
     }
@@ -55,6 +56,22 @@ struct PageText {
       return paginate(prose + reminderBlocks + hintBlocks, pinning: goalBlock, height: height)
     }
     return paginate(prose + task, height: height)
+  }
+
+  /// The rows that the learner hasn't read yet. During a run, that's only the message of a pause.
+  var unreadRows: Block {
+    if view.isRunUnderWay, let run = view.run { return runBlock(run) }
+    let task = taskBlocks
+    return joined(view.hasSeenProse && !task.isEmpty ? task : proseBlocks + task)
+  }
+
+  /// Returns what a short strip shows during a run: the message of a pause, or else the paragraph that
+  /// introduced the run, and then the learner's predictions, as far as they fit.
+  private func runSheet(height: Int) -> Block {
+    var rows = unreadRows
+    let extras = (rows.isEmpty ? Array(proseBlocks.suffix(1)) : []) + reminderBlocks
+    for block in extras where rows.count + block.count <= height { rows += block }
+    return rows
   }
 
   /// Joins blocks, with a blank row between them if the density allows.

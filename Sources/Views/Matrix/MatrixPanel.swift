@@ -88,6 +88,13 @@ struct MatrixPanel: Panel {
       minimumWidth: min(grid.width + 4, 22))
   }
 
+  /// Returns the table's name if the learner chose it. A lesson's table is described instead, because the
+  /// learner never types its name.
+  private func title(of table: TableSchema, in context: ViewContext) -> String {
+    guard requestedTable == nil, context.lessonPanels.contains(Self.id) else { return "Table \(table.name)" }
+    return String(table.summary.prefix { $0 != "," && $0 != ":" }).capitalizedFirst
+  }
+
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
     guard !rect.isEmpty, let table = table(in: context) else { return }
     let theme = frame.theme
@@ -97,7 +104,7 @@ struct MatrixPanel: Panel {
       let width = max(0, inside.width - 2)
       let (grid, count) = grid(table, in: context, width: width)
       theme.frame(
-        "Table \(table.name)", right: "\(count)",
+        title(of: table, in: context), right: count < inside.height ? "" : "\(count) rows",
         note: isFocused ? "left right change table" : "", isFocused: isFocused
       ).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       let visibleRows = 0..<max(0, min(inside.height, count - offset))

@@ -33,6 +33,9 @@ package struct ViewContext {
 
   package var selection: Selection?
 
+  /// Whether the learner hasn't selected anything on this page.
+  package var isSelectionDefault = false
+
   /// The node whose knowledge limits what's shown, or nil to show everything.
   package var viewpoint: NodeID?
 
@@ -88,12 +91,24 @@ package struct ViewContext {
 
   var stageOptions: StageOptions {
     var options = StageOptions()
-    options.selection = selection
+    options.selection = showsSelection ? selection : nil
     options.viewpoint = viewpoint
     options.partitionSides = partitionSides
     options.isPaused = !isPlaying
     if let pause = lesson?.pause(in: session) { options.spotlight = Spotlight(on: pause, in: roster) }
     return options
+  }
+
+  /// Whether the stage marks the selection. On a page that's only for reading or watching, a selection that
+  /// the learner didn't make would seem to be part of the story.
+  private var showsSelection: Bool {
+    guard let lesson, !lesson.isFinished, isSelectionDefault, partitionSides == nil, viewpoint == nil else {
+      return true
+    }
+    return switch lesson.page.task {
+    case .read, .question, .run, .replay: focus == .inspector
+    case .experiment, .goal, .await: true
+    }
   }
 
   // MARK: The viewpoint

@@ -9,7 +9,7 @@ struct CellTile {
   /// Whether there's a free column on each side of the text.
   let isPadded: Bool
 
-  /// Whether the replica is down or outside the spotlight.
+  /// Whether the replica is down.
   let isFaded: Bool
 
   func draw(on board: inout Board, in rect: Rect) {

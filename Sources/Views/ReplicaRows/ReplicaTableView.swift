@@ -106,7 +106,7 @@ struct ReplicaTableView {
     guard var role = faultCaption(of: row.node, in: board.scene) ?? row.row.card.lines.first?.caption else {
       return
     }
-    if role.state == .normal || board.options.spotlight.dims(row.node) { role.state = .muted }
+    if role.state == .normal { role.state = .muted }
     let x = area.x + layout.chipWidth + 1
     board.writeIfFree(role, at: Point(x, row.y), width: layout.cellsX - 1 - x)
   }

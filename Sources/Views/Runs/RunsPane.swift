@@ -63,7 +63,7 @@ struct RunsPane: Pane {
 
   private func frame(_ grid: RunGrid, _ rect: Rect) -> PanelHeading {
     let hiddenCount = columns.count - grid.visibleColumnCount
-    let rowCount = rows.count == 1 ? "" : "\(rows.count)"
+    let rowCount = rows.count <= rect.height - 3 ? "" : "\(rows.count) runs"
     let hiddenNote = "\(hiddenCount) more column\(hiddenCount == 1 ? "" : "s")"
     let right = hiddenCount > 0 ? hiddenNote : rowCount
     let marker = String(Character(Glyph.selection.scalar(for: theme.glyphs)))

@@ -56,8 +56,7 @@ struct CardView {
   /// Draws the name alone, and returns its area.
   @discardableResult
   func drawChip(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
-    let style = isSelected ? theme.style(.selection) : isDimmed ? dimmedFill : theme.fill(state)
-    let area = board.write([Span(title, style)], at: point, alignment)
+    let area = board.write([Span(title, highlight ?? theme.fill(state))], at: point, alignment)
     register(area, on: &board)
     return area
   }
@@ -67,17 +66,16 @@ struct CardView {
     for (row, line) in lines.filter({ $0.gauge == nil }).prefix(rect.height).enumerated() {
       guard let text = line.caption.wording(fitting: rect.width) else { continue }
       let center = Point(rect.x + rect.width / 2, rect.y + row)
-      board.write([Span(text, style(line.caption.state))], at: center, .center)
+      board.write([Span(text, theme.style(line.caption.state))], at: center, .center)
     }
   }
 
   /// Draws the name without a chip's margins, and returns its area. The selection's marker goes to its left.
   @discardableResult
   func drawName(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
-    let style = isSelected ? theme.style(.selection) : isDimmed ? theme.style(.faint) : theme.fill(state)
-    let area = board.write([Span(name, style)], at: point, alignment)
+    let area = board.write([Span(name, highlight ?? theme.fill(state))], at: point, alignment)
     if let marker = title.first, marker != " " {
-      board.canvas.write(String(marker), at: Point(area.x - 1, area.y), style: self.style(state))
+      board.canvas.write(String(marker), at: Point(area.x - 1, area.y), style: theme.style(state))
     }
     register(area, on: &board)
     return area
@@ -85,10 +83,9 @@ struct CardView {
 
   /// Draws the node as a single character, which may cover another node's.
   func drawDot(on board: inout Board, at point: Point) {
-    let isTroubled = state == .waiting || state == .bad
     let symbol = title.first.flatMap { $0 == " " ? nil : String($0) } ?? (isTroubled ? "!" : "■")
     let state = state == .normal ? summary?.state ?? .muted : state
-    board.canvas.write(symbol, at: point, style: isSelected ? theme.style(.selection) : style(state))
+    board.canvas.write(symbol, at: point, style: highlight ?? theme.style(state))
     register(Rect(x: point.x, y: point.y, width: 1, height: 1), on: &board)
   }
 
@@ -102,14 +99,14 @@ struct CardView {
     let isRunning = node?.condition == .up
     Frame(kind: isRunning ? .rounded : .dashed, style: borderStyle)
       .draw(on: &board.canvas, in: rect, glyphs: theme.glyphs)
-    let titleStyle = isSelected ? theme.style(.selection) : style(state).adding(.bold)
+    let titleStyle = highlight ?? (isDimmed ? theme.style(state) : theme.style(state).adding(.bold))
     board.canvas.write(title, at: Point(rect.x + 1, rect.y), style: titleStyle)
     if let tag = card.tag, let text = tag.wording(fitting: rect.width - chipWidth - 5) {
       let point = Point(rect.maxX - text.columns - 4, rect.y)
-      board.canvas.write(" \(text) ", at: point, style: style(tag.state).adding(.bold))
+      board.canvas.write(" \(text) ", at: point, style: theme.style(tag.state).adding(.bold))
     }
     if let text = footnote?.wording(fitting: rect.width - 4) {
-      board.canvas.write(" \(text) ", at: Point(rect.x + 1, rect.maxY - 1), style: style(.waiting))
+      board.canvas.write(" \(text) ", at: Point(rect.x + 1, rect.maxY - 1), style: theme.style(Role.waiting))
     }
     for (row, line) in lines.prefix(max(0, rect.height - 2)).enumerated() {
       draw(line, on: &board, at: Point(rect.x + 2, rect.y + 1 + row), width: rect.width - 4)
@@ -124,12 +121,12 @@ struct CardView {
     let text =
       caption.shortText.isEmpty && caption.wording(fitting: width - gaugeWidth) == nil
       ? "" : board.fitting(caption, in: width - gaugeWidth)
-    var x = board.canvas.write(text, at: point, style: style(caption.state))
+    var x = board.canvas.write(text, at: point, style: theme.style(caption.state))
     guard let gauge = line.gauge else { return }
     if !text.isEmpty { x += 1 }
     let gaugeColumns = min(Self.width(of: gauge, isCompact: false), point.x + width - x)
     for span in theme.spans(of: gauge, width: gaugeColumns) {
-      x = board.canvas.write(span.text, at: Point(x, point.y), style: isDimmed ? style(.muted) : span.style)
+      x = board.canvas.write(span.text, at: Point(x, point.y), style: span.style)
     }
   }
 
@@ -147,12 +144,11 @@ struct CardView {
       footnote.state = .waiting
       caption = footnote
     }
-    if isDimmed { caption?.state = .muted }
     return caption
   }
 
   /// Whether the node is selected or in trouble.
-  var standsOut: Bool { isSelected || state == .waiting || state == .bad }
+  var standsOut: Bool { isSelected || isTroubled }
 
   /// What's wrong with the node, if anything, for a figure that draws it as a chip.
   var fault: Caption? {
@@ -168,6 +164,8 @@ struct CardView {
   }
 
   private var isSelected: Bool { options.selection == .node(card.node) }
+  private var isTroubled: Bool { state == .waiting || state == .bad }
+  private var isLit: Bool { options.spotlight.lights(card.node) }
   private var isDimmed: Bool { options.spotlight.dims(card.node) }
 
   /// The name between two markers. The first shows the selection or a fault, and the second shows the node's
@@ -187,19 +185,19 @@ struct CardView {
     }
   }
 
-  /// A dimmed chip keeps its shape, so that it can still be found on a busy figure.
-  private var dimmedFill: Style {
-    let text = theme.style(Role.muted)
-    return Style(
-      foreground: text.foreground, background: theme.fill(.muted).background, attributes: text.attributes)
+  /// The style of the name if the node is selected or in the spotlight. Neither hides a fault's color.
+  private var highlight: Style? {
+    if isSelected, !isTroubled { return theme.style(.selection) }
+    guard isSelected || isLit else { return nil }
+    return theme.style(state == .muted ? .normal : state).adding(.reverse).adding(.bold)
   }
 
   private var borderStyle: Style {
+    if isTroubled { return theme.style(state) }
     if isSelected { return theme.style(.focusedFrame) }
-    return state == .normal && !isDimmed ? theme.style(.frame) : style(state)
+    if isDimmed { return theme.style(.frame) }
+    return state == .normal && !isLit ? theme.style(.frame) : theme.style(state)
   }
-
-  private func style(_ state: State) -> Style { isDimmed ? theme.style(.faint) : theme.style(state) }
 
   /// The lines to show, which depend on the node's condition and on whose view this is.
   var lines: [Card.Line] {

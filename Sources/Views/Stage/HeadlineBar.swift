@@ -16,7 +16,7 @@ struct HeadlineBar {
   /// Returns the rows that the headlines take from the top of a stage, including any gap below them.
   func height(in stage: Rect, glyphs: GlyphLevel) -> Int {
     if headlines.isEmpty || stage.height < 8 { return 0 }
-    return stage.height >= 26 && stage.width >= 76 && glyphs != .ascii ? 4 : stage.height >= 17 ? 2 : 1
+    return stage.height >= 26 && stage.width >= 76 && glyphs != .ascii ? 4 : stage.height >= 16 ? 2 : 1
   }
 
   func draw(on board: inout Board, in rect: Rect) {
@@ -71,15 +71,8 @@ struct HeadlineBar {
     let isTerm = headline.label.dropFirst().first?.isNumber == true
     board.write(
       isTerm ? headline.label : headline.label.capitalizedFirst, .strong, at: Point(textX, rect.y + 1))
-    var x = textX
-    if !headline.detail.isEmpty, x + headline.detail.columns <= rect.maxX {
-      x = board.write(headline.detail, .muted, at: Point(x, rect.y + 2)).maxX + 2
+    if textX + headline.detail.columns <= rect.maxX {
+      board.write(headline.detail, .muted, at: Point(textX, rect.y + 2))
     }
-    let trend = headline.trend.suffix(max(0, min(16, rect.maxX - x)))
-    guard trend.count >= 4 else { return }
-    let bars = Glyph.sparklineBars(for: theme.glyphs)
-    let peak = max(1, trend.max() ?? 1)
-    let sparkline = String(String.UnicodeScalarView(trend.map { bars[max(0, $0) * (bars.count - 1) / peak] }))
-    board.write([Span(sparkline, style)], at: Point(x, rect.y + 2))
   }
 }

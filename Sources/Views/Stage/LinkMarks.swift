@@ -123,7 +123,10 @@ enum LinkMarks {
     for loss in losses {
       let direction = Direction(loss.message.from, loss.message.to)
       guard let route = board.map.route(direction) else { continue }
-      let isAtReceiver = [.receiverDown, .receiverCrashed, .corrupted].contains(loss.reason)
+      // A mark next to a node that has restarted would say that it's still down.
+      let wasDown = loss.reason == .receiverDown || loss.reason == .receiverCrashed
+      if wasDown, board.scene.node(direction.to)?.condition == .up { continue }
+      let isAtReceiver = wasDown || loss.reason == .corrupted
       let end = isAtReceiver ? route.count - 1 : board.map.stop(on: route)
       guard let index = route[...end].lastIndex(where: board.isFree),
         board.canvas[route[index]].scalar != board.theme.glyph(.partition)
@@ -135,10 +138,10 @@ enum LinkMarks {
       board.canvas[route[index]] = Cell(board.theme.glyph(.lost), board.theme.style(Role.bad))
       board.map.losses.append((route[index], loss))
     }
-    // One label explains all the marks, and a cut link already has one.
-    for (cell, loss) in board.map.losses where loss.reason != .cut {
-      let text = loss.reason == .partition ? "dropped" : "lost: \(loss.reason.label)"
-      if board.label(Caption(text, or: "lost", state: .bad), at: cell) { return }
+    // One label explains all the marks. A crashed node, a wall or a cut link explains its own.
+    for (cell, loss) in board.map.losses where [.random, .dropped, .corrupted].contains(loss.reason) {
+      let text = loss.reason == .corrupted ? "corrupted" : "lost"
+      if board.label(Caption("message \(text)", or: text, state: .bad), at: cell) { return }
     }
   }
 }

@@ -3,7 +3,8 @@ import Engine
 import Lessons
 import TUI
 
-/// What a lesson's pause is pointing at. The stage dims every other node.
+/// What a lesson's pause is pointing at. The stage emphasizes those nodes, and quiets the others' borders
+/// and names.
 package struct Spotlight: Equatable, Sendable {
   /// The nodes to light up. If it's empty, nothing is dimmed.
   private var nodes: Set<NodeID> = []
@@ -19,41 +20,69 @@ package struct Spotlight: Equatable, Sendable {
 
   func dims(_ node: NodeID) -> Bool { !nodes.isEmpty && !nodes.contains(node) }
 
-  /// Writes the callout next to its node. If there's no room there, it goes in the nearest blank space, with
-  /// the node's name in front. Failing that, it's left out, since the pause's message says the same thing.
-  func drawCallout(on board: inout Board) {
-    guard !board.map.hasCallout else { return }
-    guard let callout, board.options.viewpoint == nil, let places = board.map.places[callout.node] else {
-      return
-    }
-    let style = board.theme.fill(.waiting)
-    let text = " \(callout.text) "
-    if let spot = places.flatMap({ Board.spots(width: text.columns, around: $0) }).first(where: board.isBlank)
-    {
-      board.write([Span(text, style)], at: Point(spot.x, spot.y))
-      return
-    }
-    let namedText = " \(board.scene.roster.name(callout.node)):\(text)"
-    guard let spot = Self.nearestBlankSpot(width: namedText.columns, to: places[0], on: board) else { return }
-    board.write([Span(namedText, style)], at: Point(spot.x, spot.y))
-  }
+  func lights(_ node: NodeID) -> Bool { nodes.contains(node) }
 
-  private static func nearestBlankSpot(width: Int, to anchor: Rect, on board: Board) -> Rect? {
-    // Any farther, and the callout would seem to belong to something else.
-    let maxDistance = 8
-    func distance(_ spot: Rect) -> Int {
-      let columns = max(0, spot.x - anchor.maxX, anchor.x - spot.maxX)
-      let rows = max(0, spot.y - anchor.maxY, anchor.y - spot.maxY)
-      // A cell is about twice as tall as it is wide.
-      return columns + 2 * rows
+  /// Writes the callout next to its node, with a pointer. If that would cover a link or anything else, it's
+  /// left out, since the pause's message says the same thing.
+  func drawCallout(on board: inout Board) {
+    guard !board.map.hasCallout, let callout, board.options.viewpoint == nil,
+      let places = board.map.places[callout.node]
+    else { return }
+    let busyLinks = board.scene.inFlightMessages.prefix(32).map { Direction($0.name.from, $0.name.to) }
+    let linkCells = Set((board.map.drawnLinks + busyLinks).flatMap { board.map.route($0) ?? [] })
+    func isClear(_ bubble: Bubble) -> Bool {
+      let area = bubble.area
+      return board.isBlank(area) && !(area.x..<area.maxX).contains { linkCells.contains(Point($0, area.y)) }
+        && bubble.stem.allSatisfy { board.isFree($0) && board.canvas[$0].scalar == " " }
     }
-    let spots = (0..<board.bounds.height).flatMap { y in
-      stride(from: 1, to: board.bounds.width - width, by: 2).map {
-        Rect(x: $0, y: y, width: width, height: 1)
+    for gap in 0...2 {
+      let bubbles = places.flatMap { Bubble.all(saying: callout.text, around: $0, gap: gap) }
+      guard let bubble = bubbles.first(where: isClear) else { continue }
+      bubble.draw(on: &board)
+      return
+    }
+  }
+}
+
+/// One way to attach a callout to a node.
+private struct Bubble {
+  /// The callout with its pointer.
+  let text: String
+  let origin: Point
+
+  /// The cells between the pointer and the node.
+  let stem: [Point]
+
+  var area: Rect { Board.area(width: text.columns, at: origin, .left) }
+
+  /// Returns the bubbles that point at `anchor` from `gap` rows away, or the same distance to one side.
+  static func all(saying text: String, around anchor: Rect, gap: Int) -> [Bubble] {
+    let width = text.columns + 4
+    let nameX = anchor.x + min(2, anchor.width / 2)
+    let columns = (anchor.x..<anchor.maxX).sorted { (abs($0 - nameX), $0) < (abs($1 - nameX), $1) }
+    let above = (pointer: "▼", y: anchor.y - 1 - gap, stem: anchor.y - gap..<anchor.y)
+    let below = (pointer: "▲", y: anchor.maxY + gap, stem: anchor.maxY..<anchor.maxY + gap)
+    var bubbles: [Bubble] = []
+    for side in [above, below] {
+      for x in columns {
+        let stem = side.stem.map { Point(x, $0) }
+        let leftward = Point(x + 2 - width, side.y)
+        bubbles.append(Bubble(text: " \(side.pointer) \(text) ", origin: Point(x - 1, side.y), stem: stem))
+        bubbles.append(Bubble(text: " \(text) \(side.pointer) ", origin: leftward, stem: stem))
       }
     }
-    return spots.filter { distance($0) <= maxDistance && board.isBlank($0) }.min {
-      distance($0) < distance($1)
+    let length = 2 * gap + 1
+    for y in anchor.y..<anchor.maxY {
+      let right = (anchor.maxX..<anchor.maxX + length).map { Point($0, y) }
+      let left = (anchor.x - length..<anchor.x).map { Point($0, y) }
+      bubbles.append(Bubble(text: " ◄ \(text) ", origin: Point(anchor.maxX + length, y), stem: right))
+      bubbles.append(Bubble(text: " \(text) ► ", origin: Point(anchor.x - length - width, y), stem: left))
     }
+    return bubbles
+  }
+
+  func draw(on board: inout Board) {
+    board.write([Span(text, board.theme.fill(.waiting))], at: origin)
+    for cell in stem { board.write(cell.y == origin.y ? "─" : "│", .waiting, at: cell) }
   }
 }

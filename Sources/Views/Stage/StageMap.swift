@@ -20,6 +20,9 @@ package struct StageMap: Sendable {
   /// The boxes of nodes that have no fixed routes. Messages between two of them travel in a straight line.
   var anchors: [NodeID: Rect] = [:]
 
+  /// The traffic that's shown as a rate. Like the messages, it's drawn in every frame.
+  var streams: [DotStream] = []
+
   /// The marks of lost messages.
   var losses: [(cell: Point, loss: Loss)] = []
 

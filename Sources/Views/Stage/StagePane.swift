@@ -71,12 +71,18 @@ struct Backdrop {
 
   /// Draws the backdrop with messages on top of it, and returns the screen rows that the messages touch.
   ///
-  /// - Parameter staleRows: The rows of `canvas` that don't already show the bare backdrop.
+  /// - Parameters:
+  ///   - now: The true time, if it has moved on since the backdrop was drawn.
+  ///   - staleRows: The rows of `canvas` that don't already show the bare backdrop.
   @discardableResult
-  func draw(_ messages: [MessageView], on canvas: inout Canvas, restoring staleRows: RowSet = .all) -> RowSet
-  {
+  func draw(
+    _ messages: [MessageView], at now: Instant? = nil, on canvas: inout Canvas,
+    restoring staleRows: RowSet = .all
+  ) -> RowSet {
     var board = board
     board.canvas.dirtyRows = .none
+    let time = board.options.viewpoint == nil ? now ?? board.scene.now : board.scene.now
+    for stream in board.map.streams { stream.draw(at: time, on: &board) }
     Traffic(messages: board.options.viewpoint == nil ? messages : [], captions: captions).draw(on: &board)
     var trafficRows = RowSet.none
     for y in 0..<board.bounds.height where board.canvas.dirtyRows.contains(y) {

@@ -121,12 +121,7 @@ struct Traffic {
     if notable.isEmpty, labeled.isEmpty, board.options.isPaused { labeled = Array(dots.prefix(1)) }
     var labeledCells: Set<Point> = []
     for dot in labeled where labeledCells.insert(dot.cell).inserted {
-      let count = dot.isSelected ? 1 : notable.count { $0.cell == dot.cell }
-      let caption = dot.caption
-      let isUniform = notable.allSatisfy { $0.cell != dot.cell || $0.caption.shortText == caption.shortText }
-      let group = Caption(
-        "\(count) \(isUniform ? "× " + caption.shortText : "messages")", state: caption.state)
-      board.label(count > 1 ? group : caption, at: dot.cell)
+      board.label(dot.caption, at: dot.cell)
     }
   }
 }

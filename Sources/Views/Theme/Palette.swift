@@ -6,7 +6,7 @@ package enum Role: CaseIterable, Sendable {
   case text
   /// Secondary text, such as field names, times and hints.
   case muted
-  /// Whatever should recede: empty slots, rules, and nodes outside the spotlight.
+  /// Whatever should recede: empty slots and rules.
   case faint
   /// Headings, the current time and the playhead.
   case accent

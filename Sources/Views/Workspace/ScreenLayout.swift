@@ -30,6 +30,9 @@ package struct ScreenLayout: Equatable, Sendable {
 
     /// Returns the rows that have to be visible together at a given width, such as a whole question.
     var requiredRows: (Int) -> Int = { _ in 0 }
+
+    /// Returns the rows that the page needs at a given width, or nil if it shouldn't give up any.
+    var sufficientRows: (Int) -> Int? = { _ in nil }
   }
 
   /// The size that diagrams are designed for.
@@ -118,11 +121,16 @@ package struct ScreenLayout: Equatable, Sendable {
     divide(content.split(right: width), between: .diagram, and: .lesson)
   }
 
-  /// Puts the lesson below the diagram. Its height is the same on most pages, so that the picture holds
-  /// still, and for the same reason it makes way for a long status message.
+  /// Puts the lesson below the diagram. Most pages have one of two heights, the usual one or a short one, so
+  /// that the picture holds still. For the same reason, the lesson makes way for a long status message.
   private mutating func placeLessonStrip(_ lesson: LessonSpace, in content: Rect, extraStatusRows: Int) {
     let height = content.height + extraStatusRows
     let usualRows = 7 + max(0, height - 20) / 3 - extraStatusRows
+    let shortRows = usualRows - 3
+    if let rows = lesson.sufficientRows(size.width), rows <= shortRows + extraStatusRows {
+      divide(content.split(bottom: max(rows, shortRows)), between: .diagram, and: .lesson)
+      return
+    }
     let maxRows = max(usualRows, content.height - Self.smallDiagram.height)
     let preferredRows = lesson.preferredRows(usualRows...maxRows)
     let requiredRows = min(lesson.requiredRows(size.width), content.height - 5)

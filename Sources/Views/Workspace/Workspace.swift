@@ -142,8 +142,11 @@ package struct Workspace: Sendable {
     guard let lesson = context.lesson else { return nil }
     var space = ScreenLayout.LessonSpace()
     let isQuestion = if case .question = lesson.page.task { true } else { false }
-    guard isQuestion || lesson.goal != nil || lesson.isFinished, let pane = LessonPanel().pane(in: context)
-    else { return space }
+    guard isQuestion || lesson.goal != nil || lesson.isFinished else {
+      space.sufficientRows = { LessonPanel().pane(in: context)?.sufficientHeight(width: $0) }
+      return space
+    }
+    guard let pane = LessonPanel().pane(in: context) else { return space }
     if isQuestion || lesson.isFinished {
       space.preferredRows = { pane.bestHeight(among: $0, width: size.width) }
     } else {
@@ -160,17 +163,27 @@ package struct Workspace: Sendable {
   private func companions(in context: ViewContext) -> [ScreenLayout.Companion] {
     let open = ids(.open, in: context)
     let required = [focus, stage] + open.filter { $0 == .conditions }
-    // The picture matters most while a lesson's run is under way.
-    let isWatching = context.lesson?.taskState == .open && context.lesson?.runEnd != nil
     let candidates = required + [detail].compactMap { $0 } + context.lessonPanels.filter(open.contains)
     return candidates.uniqued().compactMap { id in
       guard !Self.permanentPanels.contains(id), let panel = id.index.map({ panels[$0] }),
         id == focus || !panel.isEmpty(in: context)
       else { return nil }
-      let optionalPriority: ScreenLayout.Companion.Priority = isWatching && id != detail ? .low : .normal
+      let isNeeded = id == detail || isSubjectOfPage(id, in: context)
+      let optionalPriority: ScreenLayout.Companion.Priority = isNeeded ? .normal : .low
       return ScreenLayout.Companion(
         id: id, space: panel.preferredSize ?? .standard,
         priority: required.contains(id) ? .required : optionalPriority)
+    }
+  }
+
+  /// Returns whether the page can't do without one of the lesson's panels, because the learner acts in it or
+  /// is reading about it. On any other page, the picture matters more.
+  private func isSubjectOfPage(_ id: PanelID, in context: ViewContext) -> Bool {
+    guard let lesson = context.lesson else { return false }
+    switch lesson.page.task {
+    case .read, .question: return lesson.step.layout?.panels.contains { PanelID(named: $0) == id } == true
+    case .experiment, .goal, .await: return status(of: id, in: context).actionPrompt != nil
+    case .run, .replay: return false
     }
   }
 

@@ -48,6 +48,7 @@ import Wording
   /// A link cut in one direction, a slow link, a frozen node, a slow node and a node with a skewed clock.
   static var faults: Scene {
     var scene = Scenes.election
+    scene.losses[0].reason = .dropped
     scene.links[Direction(NodeID(4), NodeID(3))] = Scenes.link(cut: true)
     scene.links[Direction(NodeID(4), NodeID(0))] = Scenes.link(200, changed: true)
     scene.links[Direction(NodeID(0), NodeID(4))] = Scenes.link(200, changed: true)

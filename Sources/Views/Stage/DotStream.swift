@@ -1,0 +1,28 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Evenly spaced dots that move along a wire, to show a rate instead of individual messages.
+struct DotStream: Sendable {
+  /// How fast the dots move, in cells per second of simulated time.
+  private static let speed: Int64 = 12
+
+  let cells: [Point]
+
+  /// The number of cells from one dot to the next.
+  let spacing: Int
+
+  /// A head start in cells, which keeps the dots of neighboring wires from lining up.
+  let offset: Int
+
+  let color: State
+
+  func draw(at now: Instant, on board: inout Board) {
+    let distance = board.theme.motion.hasTail ? max(0, now.microseconds) * Self.speed / 1_000_000 : 0
+    for index in stride(from: (Int(distance) + max(0, offset)) % spacing, to: cells.count, by: spacing) {
+      let cell = cells[index]
+      guard board.isFree(cell), ["─", "│"].contains(board.canvas[cell].scalar) else { continue }
+      board.canvas[cell] = Cell("•", board.theme.style(color))
+    }
+  }
+}
