@@ -11,6 +11,12 @@ public struct SequenceFigure: Figure {
     /// The node's state in a word or two, shown where its lifeline meets the present.
     public var status: Caption?
 
+    /// Replaces the status with something that the node couldn't know. Its own view leaves it out.
+    public var hindsight: Caption?
+
+    /// What to call the node when it crashes, since its card no longer says what it was.
+    public var role: String?
+
     /// Whether the node exchanges messages with the one before it. If not, the two can sit closer together.
     public var talksToPrevious = true
 
@@ -54,6 +60,7 @@ public struct SequenceFigure: Figure {
 
   public func seen(by viewpoint: NodeID) -> SequenceFigure {
     var figure = self
+    for index in lifelines.indices { figure.lifelines[index].hindsight = nil }
     for index in lifelines.indices where lifelines[index].card.node != viewpoint {
       figure.lifelines[index].card = lifelines[index].card.seen(by: viewpoint)
       figure.lifelines[index].status = nil
@@ -66,7 +73,7 @@ public struct SequenceFigure: Figure {
   public func sentences(in roster: Roster) -> [String] {
     let nodes = lifelines.compactMap { lifeline in
       var card = lifeline.card
-      if let status = lifeline.status { card.lines.append(Card.Line(status)) }
+      if let status = lifeline.hindsight ?? lifeline.status { card.lines.append(Card.Line(status)) }
       return card.sentence(in: roster)
     }
     let messages = story.messages.suffix(4).map { message in

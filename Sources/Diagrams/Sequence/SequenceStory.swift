@@ -49,13 +49,18 @@ public struct SequenceStory: Sendable {
   /// One arrow.
   public struct Message: Sendable {
     public fileprivate(set) var name: MessageName
-    public let label: Caption
+    let plainLabel: Caption
     public fileprivate(set) var sent: Moment
 
     /// When the message was delivered or lost, or nil if that hasn't happened yet.
     public internal(set) var ended: Moment?
 
     public internal(set) var fate = Fate.queued
+
+    /// Replaces the label with something that neither end could know. A node's view leaves it out.
+    public var hindsight: Caption?
+
+    public var label: Caption { hindsight ?? plainLabel }
   }
 
   /// A few words about something that a node did.
@@ -65,8 +70,13 @@ public struct SequenceStory: Sendable {
     /// The event that caused it.
     public let moment: Moment
 
-    /// A muted caption is left out if it would need a row of its own.
-    public let caption: Caption
+    let plainCaption: Caption
+
+    /// Replaces the caption with something that the node couldn't know. Its own view leaves it out.
+    public var hindsight: Caption?
+
+    /// A muted caption is left out if it would need a row of its own and rows are scarce.
+    public var caption: Caption { hindsight ?? plainCaption }
   }
 
   /// A stretch of a lifeline during which the node holds a lock or waits for something.
@@ -87,19 +97,36 @@ public struct SequenceStory: Sendable {
     public let isHealed: Bool
   }
 
-  /// In the order in which they were sent.
-  public internal(set) var messages: [Message] = []
+  /// A line across all lifelines that starts a new round.
+  public struct Divider: Sendable {
+    public let moment: Moment
+    public let caption: Caption
+  }
 
-  public internal(set) var marks: [Mark] = []
+  /// In the order in which they were sent.
+  public var messages: [Message] = []
+
+  public var marks: [Mark] = []
   public internal(set) var spans: [Span] = []
   public internal(set) var outages: [Outage] = []
   public internal(set) var networkChanges: [NetworkChange] = []
+  public internal(set) var dividers: [Divider] = []
+
+  /// Leaves out whatever was over before a trace index, so that routine work doesn't bury a failure.
+  public mutating func begin(at index: Int) {
+    messages.removeAll { $0.ended?.index ?? .max < index }
+    marks.removeAll { $0.moment.index < index }
+    spans.removeAll { $0.end ?? .max < index }
+    outages.removeAll { $0.end?.index ?? .max < index }
+    dividers.removeAll { $0.moment.index < index }
+  }
 
   /// Returns only what happened at one node. It sees just its own end of each message, and it can't tell that
   /// it was frozen or that a message is a copy.
   func seen(by viewpoint: NodeID) -> SequenceStory {
     var story = SequenceStory()
     for var message in messages {
+      message.hindsight = nil
       if message.name.from == viewpoint, message.name.copy == nil {
         message.ended = nil
         message.fate = .unknown
@@ -112,6 +139,8 @@ public struct SequenceStory: Sendable {
     }
     story.messages.sort { $0.sent.index < $1.sent.index }
     story.marks = marks.filter { $0.node == viewpoint }
+    for index in story.marks.indices { story.marks[index].hindsight = nil }
+    story.dividers = dividers
     story.spans = spans.filter { $0.node == viewpoint }
     story.outages = outages.filter { $0.node == viewpoint && $0.isCrash }
     return story

@@ -16,6 +16,8 @@ public enum LifelineCue: Sendable {
   /// Ends the node's current span and begins another, unless the two have the same caption.
   case beginSpan(Caption)
   case endSpan
+  /// Starts a new round on every lifeline.
+  case divider(Caption)
 }
 
 extension SequenceStory {
@@ -96,7 +98,7 @@ private struct StoryReader<Teller: Storyteller> {
   private mutating func read(_ name: MessageName, _ payload: Payload, in record: TraceView) {
     let moment = SequenceStory.Moment(record.event)
     guard record.kind != .send else {
-      add(.init(name: name, label: storyteller.label(of: payload, in: record), sent: moment))
+      add(.init(name: name, plainLabel: storyteller.label(of: payload, in: record), sent: moment))
       return
     }
     guard let index = index(of: name) else { return }
@@ -113,7 +115,7 @@ private struct StoryReader<Teller: Storyteller> {
         message: name, lamport: 0)
       let record = TraceView(event, .message(message.payload), roster: world.roster)
       let label = storyteller.label(of: message.payload, in: record)
-      add(.init(name: name, label: label, sent: .init(index: event.index, time: event.time)))
+      add(.init(name: name, plainLabel: label, sent: .init(index: event.index, time: event.time)))
     }
     guard let index = messageIndices[message.name], !message.isAwaitingDelivery else { return }
     story.messages[index].fate = message.due == nil ? .held : .inFlight
@@ -123,7 +125,7 @@ private struct StoryReader<Teller: Storyteller> {
   /// added when it first turns up.
   private mutating func index(of name: MessageName) -> Int? {
     if messageIndices[name] == nil, let original = messageIndices[name.original].map({ story.messages[$0] }) {
-      add(.init(name: name, label: original.label, sent: original.sent))
+      add(.init(name: name, plainLabel: original.label, sent: original.sent))
     }
     return messageIndices[name]
   }
@@ -136,7 +138,8 @@ private struct StoryReader<Teller: Storyteller> {
   private mutating func apply(_ cue: LifelineCue, to node: NodeID, at moment: SequenceStory.Moment) {
     let openSpan = story.spans.lastIndex { $0.node == node && $0.end == nil }
     switch cue {
-    case .mark(let caption): story.marks.append(.init(node: node, moment: moment, caption: caption))
+    case .mark(let caption): story.marks.append(.init(node: node, moment: moment, plainCaption: caption))
+    case .divider(let caption): story.dividers.append(.init(moment: moment, caption: caption))
     case .beginSpan(let caption):
       if let openSpan, story.spans[openSpan].caption == caption { return }
       apply(.endSpan, to: node, at: moment)

@@ -14,10 +14,11 @@ extension Synod: Illustrated {
     lifelines += run.roster.ids.filter(run.roster.isClient).map { id in
       SequenceFigure.Lifeline(client: id, latest: run.latestOperations.last { $0.client == id }) { _ in "ok" }
     }
-    let figure = SequenceFigure(
-      lifelines, story: SequenceStory(of: run, toldBy: BallotStoryteller()), detail: .arrivalOrder,
-      remark: remark(servers, chosen: chosen, in: run))
+    var story = SequenceStory(of: run, toldBy: BallotStoryteller(adoptsValues: run.system.adopt))
     let values = Set(chosen.map(\.value)).sorted()
+    if values.count > 1 { showDisagreement(on: &lifelines, in: &story) }
+    let figure = SequenceFigure(
+      lifelines, story: story, detail: .arrivalOrder, remark: remark(servers, chosen: chosen, in: run))
     let headlines = [
       Headline(
         "\(values.count)", values.count == 1 ? "value chosen" : "values chosen",
@@ -30,6 +31,20 @@ extension Synod: Illustrated {
     return Diagram(headlines: headlines, figure)
   }
 
+  /// Turns every success into a failure, since no decision counts once there are two.
+  private static func showDisagreement(
+    on lifelines: inout [SequenceFigure.Lifeline], in story: inout SequenceStory
+  ) {
+    for index in lifelines.indices where lifelines[index].status?.state == .good {
+      lifelines[index].hindsight = lifelines[index].status
+      lifelines[index].hindsight?.state = .bad
+    }
+    for index in story.marks.indices where story.marks[index].caption.state == .good {
+      story.marks[index].hindsight = story.marks[index].caption
+      story.marks[index].hindsight?.state = .bad
+    }
+  }
+
   private static func lifeline(ofProposer server: Server) -> SequenceFigure.Lifeline {
     let ballot = server.disk.ballot
     let lines = [
@@ -38,9 +53,9 @@ extension Synod: Illustrated {
     ]
     var status: Caption?
     if let decision = server.decision {
-      status = Caption("learned \(decision)", or: "knows \(decision)", decision, state: .good)
+      status = Caption("knows \(decision)", or: decision, state: .good)
     } else if server.isWaiting {
-      status = Caption("ballot \(ballot)", or: "#\(ballot)", state: .identity(ballot))
+      status = Caption("ballot \(ballot)", or: "#\(ballot)", state: .ballot(ballot))
     }
     return SequenceFigure.Lifeline(Card(server.id, lines), status: status)
   }
@@ -48,9 +63,9 @@ extension Synod: Illustrated {
   private static func lifeline(ofAcceptor server: Server) -> SequenceFigure.Lifeline {
     let ballot = server.disk.ballot
     let promise =
-      ballot == 0 ? nil : Caption("promised \(ballot)", or: "#\(ballot)", state: .identity(ballot))
+      ballot == 0 ? nil : Caption("promised \(ballot)", or: "#\(ballot)", state: .ballot(ballot))
     let vote = server.disk.accepted.map {
-      Caption("accepted \($0)", or: "\($0)", state: .identity($0.ballot))
+      Caption("accepted \($0)", or: "\($0)", state: .ballot($0.ballot))
     }
     let lines = [Card.Line("acceptor"), Card.Line(promise ?? Caption("no promise", or: "", state: .muted))]
     return SequenceFigure.Lifeline(
@@ -86,28 +101,38 @@ extension Synod: Illustrated {
   }
 }
 
+extension State {
+  /// Returns a ballot's color. It skips the pink ones, which look like rejections.
+  fileprivate static func ballot(_ number: Int) -> State { .identity([4, 0, 2, 1][abs(number) % 4]) }
+}
+
 private struct BallotStoryteller: Storyteller {
+  let adoptsValues: Bool
+
+  /// The accepted value that each proposer has been told about in its current ballot.
+  var reportedValues: [NodeID: String] = [:]
+
   /// The value in the request that's being handled. It's only worth a mark if it starts a ballot.
   var requestedValue: String?
 
   func label(of payload: Payload, in record: TraceView) -> Caption {
     let first = payload.word(0)
     switch payload.name {
-    case "prepare": return Caption("prepare \(first)", or: "prep \(first)", state: .identity(Int(first) ?? 0))
+    case "prepare": return Caption("prepare \(first)", or: "prep \(first)", state: .ballot(Int(first) ?? 0))
     case "promise":
       let ballot = payload.word(payload.parts.count - 1)
-      let state = State.identity(Int(ballot) ?? 0)
+      let state = State.ballot(Int(ballot) ?? 0)
       guard payload.parts.count > 1 else {
         return Caption("promise \(ballot)", or: "prom \(ballot)", state: state)
       }
       return Caption(
-        "promise \(ballot), has \(first)", or: "promise \(ballot), \(first)", "promise, \(first)",
+        "promise \(ballot), has \(first)", or: "promise, has \(Self.value(in: first))",
         "promise \(ballot)", first,
         state: state)
     case "accept", "accepted":
       let ballot = Int(first.prefix { $0 != ":" }) ?? 0
       return Caption(
-        "\(payload.name) \(first)", or: "\(payload.name) \(ballot)", first, state: .identity(ballot))
+        "\(payload.name) \(first)", or: "\(payload.name) \(ballot)", first, state: .ballot(ballot))
     case "reject": return Caption("reject \(first)", or: "no", state: .bad)
     default: return Caption(payload.description, or: payload.name)
     }
@@ -117,7 +142,10 @@ private struct BallotStoryteller: Storyteller {
     let value = requestedValue
     requestedValue = if case .request(let words) = record.content { words.last?.text } else { nil }
     if let value, record.kind == .send {
-      return [.mark(Caption("proposes \(value)", or: "wants \(value)", state: .strong))]
+      return [.mark(Caption("proposes \(value)", or: "wants \(value)", state: .muted))]
+    }
+    if !adoptsValues, let ignored = ignoredValue(in: record) {
+      return [.mark(Caption("ignores \(ignored)", or: "ignores", state: .bad))]
     }
     let words = record.noteWords
     return switch words.first {
@@ -126,4 +154,20 @@ private struct BallotStoryteller: Storyteller {
     default: []
     }
   }
+
+  /// Returns the reported value that a proposer passes over, if a record is the first sign of that.
+  private mutating func ignoredValue(in record: TraceView) -> String? {
+    guard let node = record.node, let payload = record.payload else { return nil }
+    let value = Self.value(in: payload.word(0))
+    switch (record.kind, payload.name) {
+    case (.send, "prepare"): reportedValues[node] = nil
+    case (.receive, "promise") where payload.parts.count > 1: reportedValues[node] = value
+    case (.send, "accept"): return reportedValues.removeValue(forKey: node).flatMap { $0 == value ? nil : $0 }
+    default: break
+    }
+    return nil
+  }
+
+  /// Returns the value in a proposal such as `1:mia`.
+  private static func value(in proposal: String) -> String { String(proposal.drop { $0 != ":" }.dropFirst()) }
 }

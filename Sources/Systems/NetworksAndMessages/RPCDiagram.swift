@@ -69,9 +69,11 @@ extension RPC: Illustrated {
     let disk = replica.disk ?? Server.Disk(balance: run.system.openingBalance)
     let entries = disk.ledger.suffix(2).map { "\($0.order) $\($0.amount)" }.joined(separator: ", ")
     let keys = disk.keys.suffix(3).map { name(ofKey: $0.key) }.joined(separator: " ")
+    let ledger =
+      entries.isEmpty ? "ledger empty" : "\(disk.ledger.count > 2 ? "latest" : "ledger") \(entries)"
     var lines = [
       Card.Line("balance $\(disk.balance)", or: "$\(disk.balance)"),
-      Card.Line(Caption("ledger \(entries.isEmpty ? "empty" : entries)", or: entries, "", state: .muted)),
+      Card.Line(Caption(ledger, or: entries, "", state: .muted)),
     ]
     var status: Caption?
     if usesKeys(run) {
@@ -79,7 +81,7 @@ extension RPC: Illustrated {
       status =
         keys.isEmpty ? Caption("no keys stored", or: "no keys") : Caption("keys stored: \(keys)", or: keys)
     } else if replica.process?.unacknowledged.isEmpty == false {
-      status = Caption("charged, no reply yet", or: "busy", state: .waiting)
+      status = Caption("charged, no reply yet", or: "busy")
     }
     let card = Card(replica.id, tag: Caption("payments", or: "", state: .muted), lines)
     return SequenceFigure.Lifeline(card, status: status)
@@ -107,7 +109,9 @@ extension RPC: Illustrated {
       return Caption(
         "No response in time, so \(client) retries the same request", or: "Retrying", state: .waiting)
     case .pending where chargeCount > 0:
-      return Caption("The money has moved, but \(client) doesn't know yet", or: "Charged", state: .waiting)
+      return Caption(
+        "The money has moved, but \(client) doesn't know yet", or: "\(client) doesn't know it paid",
+        state: .waiting)
     case .pending: return Caption("\(client) is waiting for a response", state: .muted)
     case .ok where operation.attempts > 1 && chargeCount == 1:
       return Caption("\(operation.attempts) attempts, but only one charge", state: .good)
@@ -144,7 +148,7 @@ private struct PaymentStoryteller: Storyteller {
   mutating func cues(for record: TraceView) -> [LifelineCue] {
     if record.kind == .outcome { return [.endSpan] }
     if record.kind == .send, record.node.map(record.roster.isClient) == true {
-      return [.beginSpan(Caption("waiting", state: .muted))]
+      return [.beginSpan(Caption("call open", state: .muted))]
     }
     let words = record.noteWords
     switch words.first {

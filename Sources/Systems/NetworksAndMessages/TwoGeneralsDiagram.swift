@@ -4,10 +4,25 @@ import Engine
 extension TwoGenerals: Illustrated {
   static func diagram(of run: Simulation<TwoGenerals>, topics: [String]) -> Diagram {
     let generals = run.replicas.compactMap { run.latestProcess(at: $0.id) }
-    let lifelines = zip(run.replicas, generals).map { lifeline(of: $1, id: $0.id) }
-    let story = SequenceStory(of: run, toldBy: MessengerStoryteller())
+    var lifelines = zip(run.replicas, generals).map { lifeline(of: $1, id: $0.id) }
+    if generals.contains(where: { $0.disk.decision == false }),
+      let attacker = generals.firstIndex(where: { $0.disk.decision == true })
+    {
+      lifelines[attacker].hindsight = Caption("ATTACKS ALONE", or: "ALONE", state: .bad)
+    }
+    var story = SequenceStory(of: run, toldBy: MessengerStoryteller())
+    markLoneAttacks(in: &story)
     let figure = SequenceFigure(lifelines, story: story, remark: remark(generals, story, in: run))
     return Diagram(headlines: headlines(generals, in: run), figure)
+  }
+
+  private static func markLoneAttacks(in story: inout SequenceStory) {
+    let nights = story.marks.map { mark in story.dividers.count { $0.moment.index < mark.moment.index } }
+    let retreats = Set(zip(story.marks, nights).filter { $0.0.caption == MessengerStoryteller.stay }.map(\.1))
+    for index in story.marks.indices
+    where story.marks[index].caption == MessengerStoryteller.attack && retreats.contains(nights[index]) {
+      story.marks[index].hindsight = Caption("attacks alone", or: "alone", state: .bad)
+    }
   }
 
   private static func headlines(_ generals: [General], in run: Simulation<TwoGenerals>) -> [Headline] {
@@ -37,8 +52,15 @@ extension TwoGenerals: Illustrated {
       let verb = general.isFirst == (number % 2 == 1) ? "sends" : "gets"
       return "attacks if it \(verb) \(number == 1 ? "plan" : "ack \(number - 1)")"
     }
+    let knowledge =
+      switch depth {
+      case 0: "doesn't know the plan"
+      case 1: "knows the plan"
+      case 2: "knows that both know"
+      default: "knows \(depth) levels deep"
+      }
     let lines = [
-      Card.Line("knowledge level \(depth)", or: "level \(depth)"),
+      Card.Line(knowledge, or: "level \(depth)"),
       Card.Line(condition ?? "never attacks", or: "", state: .muted),
     ]
     let status =
@@ -70,6 +92,15 @@ extension TwoGenerals: Illustrated {
     }
     let sender = run.roster.name(last.name.from)
     guard last.fate.isLost else {
+      if let mark = story.marks.last(where: {
+        $0.caption == MessengerStoryteller.attack || $0.hindsight != nil
+      }),
+        mark.hindsight != nil
+      {
+        return Caption(
+          "\(run.roster.name(mark.node)) attacked alone: it couldn't know whether its message got through",
+          or: "\(run.roster.name(mark.node)) attacked alone", state: .bad)
+      }
       return Caption(
         "\(sender) can't know whether its last message got through", or: "\(sender) can't be sure",
         state: .waiting)
@@ -80,6 +111,9 @@ extension TwoGenerals: Illustrated {
 }
 
 private struct MessengerStoryteller: Storyteller {
+  static let attack = Caption("attacks at dawn", or: "attacks", state: .strong)
+  static let stay = Caption("stays in camp", or: "stays", state: .waiting)
+
   func label(of payload: Payload, in record: TraceView) -> Caption {
     guard payload.name == "ack" else { return Caption("plan: attack at dawn", or: "plan") }
     let number = (Int(payload.word(0)) ?? 2) - 1
@@ -88,13 +122,14 @@ private struct MessengerStoryteller: Storyteller {
   }
 
   func cues(for record: TraceView) -> [LifelineCue] {
-    if record.content == .timer("dusk") { return [.mark(Caption("next night", state: .muted))] }
+    if record.content == .timer("dusk"), record.node == NodeID(0) {
+      return [.divider(Caption("next night", state: .muted))]
+    }
     let words = record.noteWords
     return switch words.first {
-    case "attacks": [.mark(Caption("dawn: attacks", or: "attacks", state: .strong))]
-    case "waits": [.mark(Caption("dawn: stays", or: "stays", state: .waiting))]
+    case "attacks": [.mark(Self.attack)]
+    case "waits": [.mark(Self.stay)]
     case "receives" where words.last == "late": [.mark(Caption("too late", state: .bad))]
-    case "receives": [.mark(Caption("level \(words[2])", state: .muted))]
     default: []
     }
   }

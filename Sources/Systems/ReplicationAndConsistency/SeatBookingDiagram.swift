@@ -4,35 +4,68 @@ import Engine
 extension SeatBooking: Illustrated {
   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
     let operations = run.latestOperations
-    func clients(of replica: Replica<Server>) -> [SequenceFigure.Lifeline] {
-      run.roster.clients(attachedTo: replica.id).map { id in
-        SequenceFigure.Lifeline(client: id, latest: operations.last { $0.client == id }) { operation in
-          let seat = operation.key ?? ""
-          return operation.effect == .write ? Caption("has \(seat)", or: seat, state: .good) : "canceled"
-        }
-      }
-    }
-    // The database goes between the web servers, and each passenger on the outside.
     let replicas = run.replicas
-    let left = replicas.dropFirst().prefix(1).flatMap { clients(of: $0) + [lifeline(of: $0, in: run)] }
-    let right = (replicas.prefix(1) + replicas.dropFirst(2)).flatMap {
-      [lifeline(of: $0, in: run)] + clients(of: $0)
-    }
     let canceled = replicas.reduce(into: Set<Int>()) { $0.formUnion($1.disk?.canceled ?? []) }
     let tickets = Set(replicas.flatMap { $0.disk?.sales ?? [] }.filter { !canceled.contains($0.callNumber) })
     let seats = tickets.map(\.seat).sorted()
     let oversold = repeats(in: seats)
+    func clients(of replica: Replica<Server>) -> [SequenceFigure.Lifeline] {
+      run.roster.clients(attachedTo: replica.id).map { id in
+        let latest = operations.last { $0.client == id }
+        var lifeline = SequenceFigure.Lifeline(client: id, latest: latest) { operation in
+          let seat = operation.key ?? ""
+          return operation.effect == .write ? Caption("has \(seat)", or: seat, state: .good) : "canceled"
+        }
+        lifeline.card.lines = [Card.Line("passenger", or: "client", state: .muted)]
+        if lifeline.status?.state == .good, oversold.contains(latest?.key ?? "") {
+          lifeline.hindsight = lifeline.status
+          lifeline.hindsight?.state = .bad
+        }
+        return lifeline
+      }
+    }
+    // The database goes between the web servers, and each passenger on the outside.
+    let left = replicas.dropFirst().prefix(1).flatMap { clients(of: $0) + [lifeline(of: $0, in: run)] }
+    let right = (replicas.prefix(1) + replicas.dropFirst(2)).flatMap {
+      [lifeline(of: $0, in: run)] + clients(of: $0)
+    }
     let headlines = [
       Headline(
         "\(oversold.count)", oversold.count == 1 ? "seat sold twice" : "seats sold twice",
         state: oversold.isEmpty ? .normal : .bad),
       Headline("\(seats.count)", seats.count == 1 ? "ticket issued" : "tickets issued"),
     ]
-    let teller = BookingStoryteller(mode: run.system.mode)
     let figure = SequenceFigure(
-      left + right, story: SequenceStory(of: run, toldBy: teller), remark: remark(oversold: oversold, in: run)
-    )
+      left + right, story: story(of: run, oversold: oversold), remark: remark(oversold: oversold, in: run))
     return Diagram(headlines: headlines, figure)
+  }
+
+  private static func story(of run: Simulation<Self>, oversold: [String]) -> SequenceStory {
+    var story = SequenceStory(of: run, toldBy: BookingStoryteller(mode: run.system.mode))
+    guard run.system.mode != .perRegion else { return story }
+    for mark in story.marks {
+      // Follow the second sale from the database to the web server, and on to the passenger.
+      var sender = mark.node
+      var cause = mark.moment.index
+      for _ in 0..<2 {
+        guard
+          let index = story.messages.firstIndex(where: { $0.name.from == sender && $0.sent.index > cause }),
+          story.messages[index].label.state == .good
+        else { break }
+        story.messages[index].hindsight = story.messages[index].label
+        story.messages[index].hindsight?.state = .bad
+        sender = story.messages[index].name.to
+        cause = story.messages[index].ended?.index ?? .max
+      }
+    }
+    // Right after a race, show nothing but the race.
+    let rivals = run.latestOperations.suffix(2)
+    if let first = rivals.first, rivals.allSatisfy({ $0.effect == .write && oversold.contains($0.key ?? "") })
+    {
+      story.begin(at: first.startTraceIndex)
+      story.messages.removeAll { $0.label.state == .muted && $0.fate == .delivered }
+    }
+    return story
   }
 
   /// Returns the seats that occur more than once.
@@ -46,8 +79,7 @@ extension SeatBooking: Illustrated {
   {
     let isRegional = run.system.mode == .perRegion
     guard isRegional || replica.id.index == 0 else {
-      let status = replica.process?.lastSeenStatus.map { Caption("saw \($0)", or: $0) }
-      return SequenceFigure.Lifeline(Card(replica.id, [Card.Line("web server", or: "web")]), status: status)
+      return SequenceFigure.Lifeline(Card(replica.id, [Card.Line("web server", or: "web")]))
     }
     let seats = (replica.disk?.activeSales ?? []).map(\.seat)
     let list = seats.suffix(3).joined(separator: " ")
@@ -90,9 +122,23 @@ extension SeatBooking: Illustrated {
 private struct BookingStoryteller: Storyteller {
   let mode: SeatBooking.Mode
 
+  /// The messages that are part of a cancellation.
+  var refunds: Set<MessageName> = []
+
+  /// Whether the event being handled is part of a cancellation.
+  var isRefunding = false
+
+  /// Whether the event being handled is a timeout.
+  var isRetrying = false
+
   func label(of payload: Payload, in record: TraceView) -> Caption {
     let seat = payload.word(0)
     return switch payload.name {
+    case "cancel", "refund": Caption("\(payload.name) \(seat)", or: payload.name, state: .muted)
+    case "granted" where isRefunding: Caption("refunded", or: "ok", state: .muted)
+    case "reply" where isRefunding && seat == "ok": Caption("canceled", or: "ok", state: .muted)
+    case "check" where isRetrying, "claim" where isRetrying:
+      Caption("retry \(payload.name)", or: "retry")
     case "reply" where seat == "ok": Caption("confirmed", or: "ok", state: .good)
     case "reply": Caption("rejected", or: "no", state: .bad)
     case "free": Caption("\(seat) is free", or: "free")
@@ -103,10 +149,22 @@ private struct BookingStoryteller: Storyteller {
     }
   }
 
-  func cues(for record: TraceView) -> [LifelineCue] {
+  private mutating func track(_ record: TraceView) {
+    if record.kind == .send, let name = record.message {
+      if isRefunding && record.payload?.name == "granted" { refunds.insert(name) }
+    } else if record.event.ticksLogicalClock {
+      let isRequest = ["cancel", "refund"].contains(record.payload?.name ?? "")
+      isRefunding = isRequest || record.message.map { refunds.contains($0.original) } == true
+      isRetrying = if case .timer(let name) = record.content { "\(name)".hasPrefix("retry") } else { false }
+    }
+  }
+
+  mutating func cues(for record: TraceView) -> [LifelineCue] {
+    track(record)
     switch (record.kind, record.payload?.name) {
     case (.receive, "free") where mode == .checkThenWrite:
       return [.beginSpan(Caption("race window", or: "race", state: .waiting))]
+    case (.receive, "granted") where isRefunding: return []
     case (.receive, "granted"), (.receive, "taken"), (.boot, _): return [.endSpan]
     default:
       let words = record.noteWords

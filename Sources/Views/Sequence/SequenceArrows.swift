@@ -13,6 +13,12 @@ struct SequenceArrows {
   /// Where each bent arrow leaves its sender's row and turns downward.
   private var bends: [MessageName: Point] = [:]
 
+  /// The rows in which a bent arrow passes down each column.
+  private var descents: [(x: Int, rows: Range<Int>)] = []
+
+  /// What a lifeline is drawn with during a span.
+  static let spanScalar: Unicode.Scalar = "█"
+
   init(_ layout: SequenceLayout, walls: [Int]) {
     self.layout = layout
     self.walls = walls
@@ -23,18 +29,25 @@ struct SequenceArrows {
         let from = x(message.name.from)
         let direction = direction(of: message)
         let room = abs(layout.columns.next(after: from, direction: direction) - from)
-        let lanes = stride(from: 3, through: max(3, room / 3), by: 2).map { from + $0 * direction }
+        let nearest = layout.figure.detail == .lamportTimestamps && room >= 15 ? 5 : 3
+        let lanes = stride(from: nearest, through: max(nearest, room / 3), by: 2).map {
+          from + $0 * direction
+        }
         let lane = lanes.first { busyUntil[$0, default: -1] < index } ?? lanes[0]
         bends[message.name] = Point(lane, layout.y(ofRow: index))
         busyUntil[lane] = layout.rows[index...].firstIndex {
           $0.messages.contains { $0.name == message.name }
         }
+        descents.append((lane, index..<busyUntil[lane, default: index]))
       }
     }
   }
 
+  /// Returns the columns in which bent arrows pass down through a row.
+  func lanes(inRow index: Int) -> [Int] { descents.filter { $0.rows.contains(index) }.map(\.x) }
+
   func draw(on board: inout Board) {
-    // Vertical segments go first, so that the arrows that cross them stay unbroken.
+    // Vertical segments go first, so that other arrows and their labels leave them unbroken.
     for index in layout.visibleRows {
       for arrow in layout.rows[index].arrows {
         drawDescent(of: arrow, to: layout.y(ofRow: index), on: &board)
@@ -55,12 +68,10 @@ struct SequenceArrows {
     (x(message.name.to) - x(message.name.from)).signum()
   }
 
-  /// Returns the first cell beside a lifeline that isn't shaded or covered by a timestamp.
+  /// Returns the first cell beside a lifeline that isn't covered by a timestamp.
   private func edge(of node: NodeID, direction: Int, y: Int, on board: borrowing Board) -> Int {
     var x = x(node) + direction
-    while board.bounds.contains(Point(x, y)), abs(x - self.x(node)) < 4,
-      !board.isFree(Point(x, y)) || abs(x - self.x(node)) == 1 && board.canvas[Point(x, y)].scalar == "░"
-    {
+    while board.bounds.contains(Point(x, y)), abs(x - self.x(node)) < 3, !board.isFree(Point(x, y)) {
       x += direction
     }
     return x
@@ -79,7 +90,7 @@ struct SequenceArrows {
       return wall - direction
     }
     let gap = abs(layout.columns.next(after: x(message.name.to), direction: -direction) - end)
-    return end - direction * (gap >= 28 ? gap / 3 : min(2, gap / 4))
+    return end - direction * (gap >= 38 ? gap / 3 : min(2, gap / 4))
   }
 
   private func style(of messages: [SequenceStory.Message], on board: borrowing Board) -> Style {
@@ -92,6 +103,9 @@ struct SequenceArrows {
     if messages.allSatisfy(\.fate.isLost) { return theme.style(Role.bad) }
     if messages[0].fate == .held || messages[0].name.copy != nil { return theme.style(Role.waiting) }
     let state = messages[0].label.state
+    if state == .normal, bends[messages[0].name] != nil, wasOvertaken(messages[0]) {
+      return theme.style(Role.waiting)
+    }
     return state == .normal ? theme.style(.activeWire) : theme.style(state)
   }
 
@@ -99,11 +113,10 @@ struct SequenceArrows {
 
   private func put(_ scalar: Unicode.Scalar, _ style: Style, at point: Point, on board: inout Board) {
     guard board.isFree(point) else { return }
-    var style = style
-    // Keep a tint where a line crosses a span, so that neither looks broken.
-    let cell = board.canvas[point]
-    if cell.scalar == "░" || cell.style.background >= 0 {
-      style.background = board.theme.palette.neutralFill.background
+    guard board.canvas[point].scalar != Self.spanScalar else {
+      // Lines pass behind a span, so that it doesn't look broken.
+      if scalar == "•" { board.canvas[point] = Cell(scalar, board.canvas[point].style.adding(.reverse)) }
+      return
     }
     board.canvas[point] = Cell(scalar, style)
   }
@@ -119,6 +132,7 @@ struct SequenceArrows {
     let style = style(of: arrow.messages, on: board)
     for row in max(layout.body.lowerBound, bend.y + 1)..<y {
       put("│", style, at: Point(bend.x, row), on: &board)
+      board.reserve(Rect(x: bend.x, y: row, width: 1, height: 1))
     }
   }
 
@@ -139,10 +153,6 @@ struct SequenceArrows {
     }
     let scalar = direction > 0 ? corner("╮", "┐", on: board) : corner("╭", "┌", on: board)
     put(scalar, style, at: Point(last, bend.y), on: &board)
-    let limit = layout.columns.next(after: last, direction: direction) - 2 * direction
-    write(
-      message.label.wordings, style, from: Point(last + 2 * direction, bend.y), to: limit, direction,
-      on: &board)
   }
 
   /// Joins an arrow to its sender's lifeline.
@@ -251,6 +261,9 @@ struct SequenceArrows {
       wordings = wordings.map { "\($0) (delayed)" } + wordings
     } else if arrow.repeatCount > 1 {
       wordings = wordings.map { "\($0) ×\(arrow.repeatCount)" } + wordings
+    } else if arrow.messages.contains(where: { $0.name.from != message.name.from }) {
+      let counted = "\(arrow.messages.count) × \(message.label.text)"
+      if counted.columns + 4 <= abs(tip - start.x) { wordings.insert(counted, at: 0) }
     }
     let style = message.label.state == .normal && style == board.theme.style(.activeWire) ? .plain : style
     let gapEnd = layout.columns.next(after: start.x, direction: direction) - direction
@@ -282,19 +295,16 @@ struct SequenceArrows {
 
   /// Says why a message was lost.
   private func drawFate(of message: SequenceStory.Message, after tip: Point, on board: inout Board) {
-    guard case .lost(let reason) = message.fate else { return }
+    // A message that stops at a partition's wall needs no explanation.
+    guard case .lost(let reason) = message.fate, !walls.contains(tip.x + direction(of: message)) else {
+      return
+    }
     let direction = direction(of: message)
     let start = Point(tip.x + 2 * direction, tip.y)
     let wordings = reason == .random || reason == .dropped ? ["lost"] : ["lost: \(reason.label)", "lost"]
     let style = board.theme.style(Role.bad)
     let receiver = x(message.name.to)
-    let wallWidth = reason == .partition ? direction : 0
-    if write(
-      wordings, style, from: Point(start.x + wallWidth, start.y), to: receiver - 2 * direction, direction,
-      on: &board)
-    {
-      return
-    }
+    if write(wordings, style, from: start, to: receiver - 2 * direction, direction, on: &board) { return }
     let limit = layout.columns.next(after: receiver, direction: direction) - 2 * direction
     if abs(receiver - tip.x) <= 4 {
       write(["lost"], style, from: Point(receiver + 3 * direction, tip.y), to: limit, direction, on: &board)
@@ -310,11 +320,17 @@ struct SequenceArrows {
   )
     -> Bool
   {
-    for text in wordings where text.columns <= (limit - start.x) * direction + 1 {
-      let left = direction > 0 ? start.x : start.x - text.columns + 1
-      guard board.isFree(Rect(x: left, y: start.y, width: text.columns, height: 1)) else { continue }
-      board.write([Span(text, style)], at: Point(left, start.y))
-      return true
+    for text in wordings {
+      let slack = (limit - start.x) * direction + 1 - text.columns
+      // Text may slide a little to get past a bent arrow.
+      for shift in stride(from: 0, through: min(slack, 7), by: 1) {
+        let left = direction > 0 ? start.x + shift : start.x - shift - text.columns + 1
+        guard board.isFree(Rect(x: left, y: start.y, width: text.columns, height: 1)) else { continue }
+        let gap = shift > 0 && shift < slack && !text.hasPrefix(" ") ? direction : 0
+        guard board.isFree(Rect(x: left + gap, y: start.y, width: text.columns, height: 1)) else { continue }
+        board.write([Span(text, style)], at: Point(left + gap, start.y))
+        return true
+      }
     }
     return false
   }

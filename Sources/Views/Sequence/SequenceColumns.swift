@@ -12,6 +12,7 @@ struct SequenceColumns {
     var width: Int
 
     var node: NodeID { lifeline.card.node }
+    var status: Caption? { lifeline.hindsight ?? lifeline.status }
   }
 
   private(set) var columns: [Column]
@@ -73,7 +74,11 @@ struct SequenceColumns {
     }
     let grouped = lifelines.map(side).uniqued().flatMap { index in lifelines.filter { side($0) == index } }
     guard grouped.map(\.card.node) != lifelines.map(\.card.node) else { return lifelines }
-    return grouped.map { SequenceFigure.Lifeline($0.card, status: $0.status) }
+    return grouped.map { lifeline in
+      var lifeline = lifeline
+      lifeline.talksToPrevious = true
+      return lifeline
+    }
   }
 
   private var spareWidth: Int { area.width - columns.reduce(-1) { $0 + $1.width + 1 } }

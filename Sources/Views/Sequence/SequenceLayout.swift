@@ -24,25 +24,41 @@ struct SequenceLayout {
   /// The number of rows that a window has to show, with a blank line between them, to afford those lines.
   private static let minSpacedRows = 16
 
+  /// The most rows that are still easy to read without blank lines between them.
+  private static let maxUnspacedRows = 12
+
   /// - Parameter footerHeight: The rows to leave below the present.
   init(_ figure: SequenceFigure, on board: borrowing Board, in rect: Rect, footerHeight: Int) {
     let columns = SequenceColumns(figure, on: board, in: rect)
     let top = rect.y + (columns.cardRows > 0 ? columns.cardRows + 2 : 1)
     let body = top..<max(top, rect.maxY - footerHeight - 1)
-    let steps = figure.steps
-    var arrangement = SequenceRows(steps, columns: columns, isCompact: false)
-    // Sharing an arrow would blur the order of its events.
-    if arrangement.rows.count * 2 >= body.count, !figure.detail.isExact {
-      arrangement = SequenceRows(steps, columns: columns, isCompact: true)
-    }
-    let isSpaced = min(arrangement.rows.count, Self.minSpacedRows) * 2 <= body.count
-    let isSparse = max(arrangement.rows.count, 6) * 3 < body.count
+    let arrangement = Self.arrange(figure, in: columns, height: body.count)
+    // Bent arrows are hard to follow without blank lines, so an exact diagram settles for fewer rows.
+    let minRows = figure.detail.isExact ? Self.maxUnspacedRows : Self.minSpacedRows
+    let isSpaced = min(arrangement.rows.count, minRows) * 2 <= body.count
+    let roomyPitch = min(4, (body.count - 1) / max(arrangement.rows.count, 5))
     self.figure = figure
     self.columns = columns
     self.body = body
     self.arrangement = arrangement
-    pitch = isSparse ? 3 : isSpaced ? 2 : 1
+    pitch = max(roomyPitch, isSpaced ? 2 : 1)
     firstRow = max(0, arrangement.rows.count - body.count / pitch)
+  }
+
+  /// Returns the fullest telling of the story that suits a body of `height` screen rows.
+  private static func arrange(_ figure: SequenceFigure, in columns: SequenceColumns, height: Int)
+    -> SequenceRows
+  {
+    let full = SequenceRows(figure.steps, columns: columns, isCompact: false)
+    let isShort = full.rows.count <= min(height, maxUnspacedRows) && !figure.detail.isExact
+    guard full.rows.count * 2 > height, !isShort else { return full }
+    let receives = Set(figure.story.messages.compactMap(\.ended?.index))
+    let steps = figure.steps.filter { step in
+      guard case .mark(let mark) = step.content else { return true }
+      return mark.caption.state != .muted || receives.contains(step.position)
+    }
+    // Sharing an arrow would blur the order of its events.
+    return SequenceRows(steps, columns: columns, isCompact: !figure.detail.isExact)
   }
 
   var rows: [SequenceRow] { arrangement.rows }

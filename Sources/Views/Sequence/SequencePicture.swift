@@ -30,8 +30,12 @@ private struct SequencePicture {
       drawCard(column, on: &board)
       drawLifeline(column, on: &board)
     }
-    for index in layout.visibleRows { drawText(ofRow: index, on: &board) }
-    SequenceArrows(layout, walls: walls).draw(on: &board)
+    let arrows = SequenceArrows(layout, walls: walls)
+    for index in layout.visibleRows {
+      drawText(ofRow: index, avoiding: arrows.lanes(inRow: index), on: &board)
+    }
+    arrows.draw(on: &board)
+    drawScrollMark(on: &board)
     for column in columns { drawStatus(column, on: &board) }
     drawWalls(at: walls, on: &board)
     drawLinkFaults(on: &board)
@@ -70,8 +74,8 @@ private struct SequencePicture {
     for span in story.spans where span.node == column.node {
       let rows = layout.extent(from: span.start, to: span.end)
       board.canvas.fill(
-        Rect(x: column.x - 1, y: rows.lowerBound, width: 3, height: rows.count),
-        with: Cell("░", theme.style(span.caption.state)))
+        Rect(x: column.x, y: rows.lowerBound, width: 1, height: rows.count),
+        with: Cell(SequenceArrows.spanScalar, theme.style(span.caption.state)))
     }
     for outage in story.outages where outage.node == column.node {
       let rows = layout.extent(from: outage.start.index, to: outage.end?.index)
@@ -100,14 +104,15 @@ private struct SequencePicture {
 
   // MARK: Rows
 
-  private func drawText(ofRow index: Int, on board: inout Board) {
+  private func drawText(ofRow index: Int, avoiding lanes: [Int], on board: inout Board) {
     let row = layout.rows[index]
     let y = layout.y(ofRow: index)
     let isNewTime = index == layout.visibleRows.lowerBound || layout.rows[index - 1].time != row.time
     if let x = layout.columns.timeX, let time = row.time, isNewTime {
       board.write(Self.text(of: time), .muted, at: Point(x, y))
     }
-    for label in row.labels {
+    for (node, label) in zip(row.labeledNodes, row.labels) {
+      guard let label = moved(label, of: node, clearOf: lanes, in: row) else { continue }
       let style = label.isChip ? board.theme.fill(label.state) : board.theme.style(label.state)
       board.write([Span(label.text, style)], at: Point(label.x, y))
     }
@@ -116,15 +121,41 @@ private struct SequencePicture {
       guard let x = layout.columns.x(of: node), board.isFree(Point(x, y)) else { continue }
       board.canvas[Point(x, y)] = Cell(label.state == .bad ? "×" : "•", board.theme.style(label.state))
     }
-    guard let isHealed = row.isHealed, let first = columns.first, let last = columns.last else { return }
-    let caption =
-      isHealed
-      ? Caption(" network healed ", or: " healed ", state: .good)
-      : Caption(" network partitioned ", or: " partition ", state: .bad)
+    guard let caption = row.divider, let first = columns.first, let last = columns.last else { return }
     let rule = Rect(x: first.x, y: y, width: last.x - first.x + 1, height: 1)
     board.canvas.fill(rule, with: Cell("╌", board.theme.style(caption.state)))
-    if let text = caption.wording(fitting: rule.width) {
-      board.write(text, caption.state, at: Point(rule.x + rule.width / 2, y), .center)
+    if let text = caption.wording(fitting: rule.width - 2) {
+      board.write(" \(text) ", caption.state, at: Point(rule.x + rule.width / 2, y), .center)
+    }
+  }
+
+  /// Moves a label past the bent arrows that run down beside its lifeline. If there's no room for that, a
+  /// muted label is left out and any other stays where it is.
+  private func moved(_ label: SequenceRow.Label, of node: NodeID, clearOf lanes: [Int], in row: SequenceRow)
+    -> SequenceRow.Label?
+  {
+    let obstacles = lanes.filter(label.extent.contains)
+    guard !label.isChip, let left = obstacles.min(), let right = obstacles.max(),
+      let x = layout.columns.x(of: node)
+    else { return label }
+    var moved = label
+    moved.x = label.x > x ? right + 2 : left - 1 - label.text.columns
+    let limit = layout.columns.next(after: x, direction: label.x > x ? 1 : -1)
+    let fits = label.x > x ? moved.extent.upperBound < limit - 1 : moved.x > limit + 2
+    if fits, row.labels.count == 1 { return moved }
+    return label.state == .muted ? nil : label
+  }
+
+  /// Says that the story began above the first row, if there's room beside the cards.
+  private func drawScrollMark(on board: inout Board) {
+    guard layout.visibleRows.lowerBound > 0 else { return }
+    for text in ["▲ earlier", "▲ more"] {
+      let spots = (rect.x..<max(rect.x, rect.maxX - text.columns)).map {
+        Rect(x: $0, y: layout.body.lowerBound - 1, width: text.columns, height: 1)
+      }
+      guard let spot = spots.first(where: board.isBlank) else { continue }
+      board.write(text, .muted, at: Point(spot.x, spot.y))
+      return
     }
   }
 
@@ -156,15 +187,15 @@ private struct SequencePicture {
     let area = layout.columns.area
     let gaps = columns.filter { $0.x != column.x }.map { abs($0.x - column.x) - 1 }
     let room = min(gaps.min() ?? .max, 2 * (column.x - area.x) + 1, 2 * (area.maxX - column.x) - 1)
-    return column.lifeline.status?.wording(fitting: room - 2).map { $0.columns + 2 } ?? min(room, 8)
+    return column.status?.wording(fitting: room - 2).map { $0.columns + 2 } ?? min(room, 8)
   }
 
   private func drawStatus(_ column: SequenceColumns.Column, on board: inout Board) {
     let status: Caption? =
       switch board.scene.node(column.node)?.condition {
       case .down: Caption("down", state: .bad)
-      case .frozen where column.lifeline.status == nil: Caption("frozen", state: .waiting)
-      default: column.lifeline.status
+      case .frozen where column.status == nil: Caption("frozen", state: .waiting)
+      default: column.status
       }
     let room = max(statusWidth(of: column), min(6, column.width))
     guard let status, let text = status.wording(fitting: room - 2) else { return }
@@ -240,6 +271,8 @@ private struct SequencePicture {
       let before = area.split(left: left - area.x - 1).0
       let after = area.split(left: left - area.x + width + 1).1
       area = area.height > 1 ? area.split(top: 1).1 : before.width > after.width ? before : after
+      // Next to a callout, anything less than the whole remark reads as a stray word.
+      if layout.figure.remark?.text.columns ?? 0 > area.width, area.width < rect.width / 2 { return }
     }
     guard let remark = layout.figure.remark, let text = remark.wording(fitting: area.width) else {
       return

@@ -22,7 +22,7 @@ struct SequenceRow {
   struct Label {
     let text: String
     let state: State
-    let x: Int
+    var x: Int
     var isChip = false
 
     var extent: ClosedRange<Int> { x...x + text.columns }
@@ -39,14 +39,14 @@ struct SequenceRow {
   /// The node that each label is about.
   var labeledNodes: [NodeID] = []
 
-  /// Whether the row shows the network healing (true) or splitting (false). Nil in any other row.
-  var isHealed: Bool?
+  /// The words on a line across all lifelines, or nil in any other row.
+  var divider: Caption?
 
   var messages: [SequenceStory.Message] { arrows.flatMap(\.messages) }
 
   /// Returns whether anything but a lost message happens at a node in this row.
   func involves(_ node: NodeID) -> Bool {
-    isHealed != nil || labeledNodes.contains(node) || departures.contains { $0.name.from == node }
+    divider != nil || labeledNodes.contains(node) || departures.contains { $0.name.from == node }
       || messages.contains { !$0.fate.isLost && ($0.name.from == node || $0.name.to == node) }
   }
 }
@@ -77,7 +77,13 @@ struct SequenceRows {
       case .mark(let mark): add(mark.caption, at: mark.node, isChip: false, step)
       case .fault(let node, let caption): add(caption, at: node, isChip: true, step)
       case .network(let isHealed):
-        rows.append(SequenceRow(position: step.position, time: step.time, isHealed: isHealed))
+        let caption =
+          isHealed
+          ? Caption("network healed", or: "healed", state: .good)
+          : Caption("network partitioned", or: "partition", state: .bad)
+        rows.append(SequenceRow(position: step.position, time: step.time, divider: caption))
+      case .divider(let caption):
+        rows.append(SequenceRow(position: step.position, time: step.time, divider: caption))
       case .arrow, .departure: break
       }
     }

@@ -11,6 +11,7 @@ struct SequenceStep {
     /// A node crashes, freezes or resumes.
     case fault(NodeID, Caption)
     case network(isHealed: Bool)
+    case divider(Caption)
   }
 
   /// The trace index at which the step is shown, or `Int.max` for the present.
@@ -77,8 +78,11 @@ extension SequenceFigure {
   private var eventSteps: [SequenceStep] {
     var steps = story.marks.map { SequenceStep(.mark($0), at: $0.moment) }
     steps += story.networkChanges.map { SequenceStep(.network(isHealed: $0.isHealed), at: $0.moment) }
+    steps += story.dividers.map { SequenceStep(.divider($0.caption), at: $0.moment) }
     for outage in story.outages {
-      let start = outage.isCrash ? Caption("× crashed", state: .bad) : Caption("frozen", state: .waiting)
+      let role = lifelines.first { $0.card.node == outage.node }?.role
+      let crash = Caption(role.map { "× \($0) crashed" } ?? "× crashed", state: .bad)
+      let start = outage.isCrash ? crash : Caption("frozen", state: .waiting)
       steps.append(SequenceStep(.fault(outage.node, start), at: outage.start))
       let isFollowedByCrash = story.outages.contains { $0.start == outage.end }
       if let end = outage.end, !isFollowedByCrash {
@@ -94,7 +98,7 @@ extension SequenceStep {
   /// Orders steps by position. A duplicate departs after its original, and a mark follows its cause.
   fileprivate var sortKey: (Int, Int) {
     switch content {
-    case .fault, .network: (position, 0)
+    case .fault, .network, .divider: (position, 0)
     case .arrow: (position, 1)
     case .departure: (position, 2)
     case .mark: (position, 3)

@@ -15,7 +15,12 @@ extension TwoPhaseCommit: Illustrated {
     for index in lifelines.indices.suffix(max(0, customers.count - 1)) {
       lifelines[index].talksToPrevious = false
     }
-    let story = SequenceStory(of: run, toldBy: CommitStoryteller())
+    var story = SequenceStory(of: run, toldBy: CommitStoryteller())
+    if run.condition(of: NodeID(0)) == .down,
+      let start = run.lockedBranches.compactMap({ run.lockingTransfer(at: $0)?.startTraceIndex }).min()
+    {
+      story.begin(at: start)
+    }
     return Diagram(
       headlines: headlines(of: run), SequenceFigure(lifelines, story: story, remark: remark(on: run)))
   }
@@ -50,7 +55,9 @@ extension TwoPhaseCommit: Illustrated {
         case .aborted: Caption("aborted")
         case .prepared, nil: nil
         }
-      return SequenceFigure.Lifeline(Card(replica.id, [Card.Line(role), log]), status: status)
+      var lifeline = SequenceFigure.Lifeline(Card(replica.id, [Card.Line(role), log]), status: status)
+      lifeline.role = role
+      return lifeline
     }
     let balance = run.latestProcess(at: replica.id)?.disk.balance.map { Caption("€\($0)", state: .strong) }
     var card = Card(replica.id, [Card.Line("participant"), log])
@@ -60,7 +67,7 @@ extension TwoPhaseCommit: Illustrated {
     card.state = .waiting
     let word = age > run.system.timeout ? "BLOCKED" : "in doubt"
     return SequenceFigure.Lifeline(
-      card, status: Caption("\(balance?.text ?? "") \(word)", or: word, state: .waiting))
+      card, status: Caption(word, state: .waiting))
   }
 
   private static func remark(on run: Simulation<Self>) -> Caption {
@@ -101,9 +108,13 @@ extension Simulation<TwoPhaseCommit> {
 
   /// Returns the age of the transfer that has locked a branch's account, or nil if the account is unlocked.
   fileprivate func timeInDoubt(at branch: NodeID) -> Duration? {
+    lockingTransfer(at: branch).map { now - $0.invoked }
+  }
+
+  fileprivate func lockingTransfer(at branch: NodeID) -> Operation? {
     // A locked branch refuses other transfers, so a long lock can be far from the end of its log.
     let entry = replicas[branch.index].disk?.log.suffix(500).last { $0.state == .prepared }
-    return entry.map { now - operation($0.transfer.number).invoked }
+    return entry.map { operation($0.transfer.number) }
   }
 
   fileprivate var openingTotal: Int { TwoPhaseCommit.openingBalances.prefix(replicas.count - 1).reduce(0, +) }
@@ -168,7 +179,7 @@ private struct CommitStoryteller: Storyteller {
     case "logs":
       let decision = words.last == "committed" ? "commit" : "abort"
       return [
-        .mark(Caption("logs \(decision)", or: decision, state: decision == "commit" ? .good : .waiting))
+        .mark(Caption("logs \(decision)", or: "\(decision)s", state: decision == "commit" ? .good : .waiting))
       ]
     case "commits", "compensates":
       let change = (Int(words[words.count - 1]) ?? 0) - (Int(words[words.count - 3]) ?? 0)

@@ -137,7 +137,7 @@ private struct StreamStoryteller: Storyteller {
   private func cues(forNote words: [String]) -> [LifelineCue] {
     switch (words.first, words.last) {
     case ("reads", "again"): [.mark(Caption("reads \(words[1]) again", or: "again", state: .bad))]
-    case ("reads", "order"): [.mark(Caption("\(words[1]) out of order", or: "late", state: .bad))]
+    case ("reads", "order"): [.mark(Caption("reads \(words[1]) late", or: "late", state: .bad))]
     case ("reads", _): [.mark(Caption("reads \(words[1])", state: .muted))]
     case (_, "reconnects"): [.mark(Caption("reconnects", state: .bad))]
     default: []

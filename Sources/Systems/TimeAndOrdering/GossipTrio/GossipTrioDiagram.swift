@@ -12,25 +12,26 @@ extension GossipTrio: Illustrated {
     let figure = SequenceFigure(
       run.replicas.map { lifeline(of: $0, in: run) } + clients, story: story, detail: .lamportTimestamps,
       remark: lockRemark(in: run) ?? clockRemark(in: run))
-    let clocks = run.replicas.map { run.lamport(of: $0.id) }
-    let highest = clocks.max() ?? 0
+    let highest = run.replicas.map { run.lamport(of: $0.id) }.max() ?? 0
+    var headlines = [
+      Headline("\(highest)", "highest Lamport timestamp (L)", detail: "sends and timers each add 1")
+    ]
     let waitingCount = run.replicas.count { $0.process?.isWaitingForLock == true }
-    let second =
-      waitingCount > 0
-      ? Headline("\(waitingCount)", "waiting for the lock", state: .waiting)
-      : Headline("\(highest - (clocks.min() ?? 0))", "ticks between the clocks")
-    return Diagram(headlines: [Headline("\(highest)", "highest Lamport timestamp"), second], figure)
+    if waitingCount > 0 {
+      headlines.append(Headline("\(waitingCount)", "waiting for the lock", state: .waiting))
+    }
+    return Diagram(headlines: headlines, figure)
   }
 
   private static func causalityDiagram(of run: Simulation<GossipTrio>) -> Diagram {
-    let story = SequenceStory(of: run, toldBy: ChatStoryteller())
+    var story = SequenceStory(of: run, toldBy: ChatStoryteller())
     let lifelines = run.roster.ids.map { id in
       let last = story.messages.filter { $0.name.to == id && $0.fate == .delivered }
         .max { $0.ended?.index ?? 0 < $1.ended?.index ?? 0 }
       let text = last.map { "last heard \(run.roster.name($0.name.from))" } ?? "heard nothing"
       return SequenceFigure.Lifeline(Card(id, [Card.Line(text, or: "node", state: .muted)]))
     }
-    let overtaken = story.messages.filter { isOvertakenByEffect($0, among: story.messages) }
+    let overtaken = labelCausesAndEffects(in: &story)
     var remark = Caption(
       "One event happens before another if a chain of arrows connects them", or: "Follow the arrows",
       state: .muted)
@@ -40,8 +41,9 @@ extension GossipTrio: Illustrated {
         or: "The sides are concurrent", state: .waiting)
     } else if let name = overtaken.last?.name {
       let sender = run.roster.name(name.from)
+      let receiver = run.roster.name(name.to)
       remark = Caption(
-        "Causal order violated: \(sender)'s message was overtaken by a reaction to it",
+        "Causal order violated: \(receiver) got a reaction to \(sender)'s news before the news itself",
         or: "An effect arrived before its cause", state: .bad)
     }
     let headline = Headline(
@@ -51,20 +53,37 @@ extension GossipTrio: Illustrated {
       headlines: [headline], SequenceFigure(lifelines, story: story, detail: .causality, remark: remark))
   }
 
-  /// Returns whether news of a message reached its receiver by way of a third node before the message did.
-  private static func isOvertakenByEffect(
-    _ message: SequenceStory.Message, among messages: [SequenceStory.Message]
-  ) -> Bool {
-    guard !message.fate.isLost else { return false }
+  /// Labels each message that was overtaken by its own effect, and that effect. Returns the former.
+  private static func labelCausesAndEffects(in story: inout SequenceStory) -> [SequenceStory.Message] {
+    var causes: [SequenceStory.Message] = []
+    for (index, message) in story.messages.enumerated() {
+      guard let effect = effect(overtaking: message, among: story.messages),
+        let effectIndex = story.messages.firstIndex(where: { $0.name == effect.name })
+      else { continue }
+      causes.append(message)
+      story.messages[index].hindsight = Caption(
+        "cause: arrives 2nd", or: "cause", state: .waiting)
+      story.messages[effectIndex].hindsight = Caption("effect: arrives 1st", or: "effect", state: .bad)
+    }
+    return causes
+  }
+
+  /// Returns the message that brought news of another to its receiver first, by way of a third node.
+  private static func effect(
+    overtaking message: SequenceStory.Message, among messages: [SequenceStory.Message]
+  )
+    -> SequenceStory.Message?
+  {
+    guard !message.fate.isLost else { return nil }
     let arrival = message.ended?.index ?? .max
     let faster = messages.filter { other in
       other.fate == .delivered && other.sent.index > message.sent.index
         && other.ended?.index ?? .max < arrival
     }
-    return faster.contains { first in
-      first.name.from == message.name.from
-        && faster.contains { second in
-          second.name.from == first.name.to && second.name.to == message.name.to
+    return faster.first { second in
+      second.name.to == message.name.to
+        && faster.contains { first in
+          first.name.from == message.name.from && first.name.to == second.name.from
             && second.sent.index > first.ended?.index ?? .max
         }
     }
@@ -77,13 +96,11 @@ extension GossipTrio: Illustrated {
     let queue = (replica.process?.mutex.queue ?? []).prefix(3).map {
       "\(run.roster.name($0.node))@\($0.time)"
     }
-    let lines = [
-      Card.Line("Lamport clock \(time)", or: "L=\(time)", state: .strong),
-      Card.Line(
-        Caption(
-          "lock queue \(queue.isEmpty ? "empty" : queue.joined(separator: " "))",
-          or: queue.joined(separator: " "), "", state: .muted)),
-    ]
+    var lines = [Card.Line("Lamport clock \(time)", or: "L=\(time)", state: .strong)]
+    if !queue.isEmpty {
+      let requests = queue.joined(separator: " ")
+      lines.append(Card.Line(Caption("lock queue \(requests)", or: requests, "", state: .muted)))
+    }
     var status: Caption?
     if replica.process?.mutex.isInCriticalSection == true {
       status = Caption("holds the lock", or: "lock", state: .good)
@@ -115,7 +132,7 @@ extension GossipTrio: Illustrated {
   private static func clockRemark(in run: Simulation<GossipTrio>) -> Caption {
     guard run.partitionSides.isEmpty else {
       return Caption(
-        "Events on different sides are concurrent, whatever their timestamps say",
+        "No message crosses the partition, so its sides' events are concurrent",
         or: "The sides are concurrent",
         state: .waiting)
     }
@@ -131,8 +148,8 @@ extension GossipTrio.Member {
 
 private struct ChatStoryteller: Storyteller {
   func label(of payload: Payload, in record: TraceView) -> Caption {
-    guard payload.name == "chat", let sender = record.node else { return Caption(payload.name) }
-    return Caption("\(record.roster.name(sender))'s message", or: "chat")
+    guard payload.name == "chat", let name = record.message else { return Caption(payload.name) }
+    return Caption("\(record.roster.name(name.from)) tells \(record.roster.name(name.to))", or: "chat")
   }
 
   func cues(for record: TraceView) -> [LifelineCue] { [] }
@@ -146,6 +163,7 @@ private struct ClockStoryteller: Storyteller {
     guard let time = Int(payload.word(0)), payload.parts.first?.label == "time" else {
       return Caption(payload.name)
     }
+    if payload.name == "chat" { return Caption("L=\(time)") }
     let name = payload.name == "request" ? "lock request" : payload.name
     return Caption(
       "\(name), L=\(time)", or: name, payload.name, state: payload.name == "ack" ? .muted : .normal)
@@ -158,6 +176,10 @@ private struct ClockStoryteller: Storyteller {
       let time = record.payload?.word(0)
     {
       return [.mark(Caption("max(\(own), \(time)) + 1", or: "max(\(own),\(time))+1", state: .muted))]
+    }
+    if record.kind == .timer || record.kind == .serve {
+      let clock = record.event.lamport
+      return [.mark(Caption("local event: \(clock)", or: "tick \(clock)", state: .muted))]
     }
     if record.kind == .boot { return [.endSpan] }
     return switch record.noteWords.first {
