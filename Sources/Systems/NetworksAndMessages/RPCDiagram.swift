@@ -48,6 +48,9 @@ extension RPC: Illustrated {
     var lifeline = SequenceFigure.Lifeline(client: id, latest: latest) { operation in
       Caption(operation.effect == .write ? "paid" : "answered", or: "ok", state: .good)
     }
+    if let latest, latest.status == .ok, charges(for: latest, in: run).count > 1 {
+      lifeline.hindsight = Caption("overcharged", or: "paid", state: .bad)
+    }
     guard let client = run.roster.client(id) else { return lifeline }
     let retries = client.maxAttempts == 1 ? "never retries" : "tries up to \(client.maxAttempts) times"
     lifeline.card.tag = Caption("client", or: "", state: .muted)

@@ -83,6 +83,13 @@ import Testing
     #expect(views[0].1 == views[1].1)
   }
 
+  @Test func `a general can't see that it attacked alone`() throws {
+    let play = try Self.play("two-generals", ["drop g2>g1 ack#1", "seek 60s"])
+    let figure = try Self.figure(of: play)
+    #expect(figure.story.marks.contains { $0.node == NodeID(1) && $0.caption.state == .bad })
+    #expect(!figure.seen(by: NodeID(1)).story.marks.contains { $0.caption.state == .bad })
+  }
+
   @Test func `each message in flight moves along its own arrow`() throws {
     let play = try Self.play("synod", ["op p1 propose mia", "seek 25ms"])
     let map = try Self.map(of: play, Size(80, 13))
