@@ -16,22 +16,18 @@ public struct Headline: Equatable, Sendable {
 
   public var state: State
 
-  /// Recent values for a sparkline, oldest first.
-  public var trend: [Int]
-
   /// The node that knows this number by itself, or nil if it takes a global view.
   public var knownTo: NodeID?
 
   public init(
     _ value: String, unit: String = "", _ label: String, detail: String = "", state: State = .normal,
-    trend: [Int] = [], knownTo: NodeID? = nil
+    knownTo: NodeID? = nil
   ) {
     self.value = value
     self.unit = unit
     self.label = label
     self.detail = detail
     self.state = state
-    self.trend = trend
     self.knownTo = knownTo
   }
 
@@ -43,11 +39,9 @@ public struct Headline: Equatable, Sendable {
 
 extension Headline {
   /// Creates a headline for a duration, in milliseconds below one second and in seconds above.
-  public init(
-    _ duration: Duration, _ label: String, detail: String = "", state: State = .normal, trend: [Int] = []
-  ) {
+  public init(_ duration: Duration, _ label: String, detail: String = "", state: State = .normal) {
     let (value, unit) = duration.roundedForDisplay
-    self.init(value, unit: unit, label, detail: detail, state: state, trend: trend)
+    self.init(value, unit: unit, label, detail: detail, state: state)
   }
 }
 

@@ -16,7 +16,7 @@ extension OutcomeCounter {
     Headline(
       "\(recentSuccessPercent)", unit: "%", label,
       detail: failedCount > 0 ? "\(failedCount) failed so far" : "",
-      state: recentSuccessPercent < 100 ? .bad : .normal, trend: servedPerSecond.completedSeconds(at: now),
+      state: recentSuccessPercent < 100 ? .bad : .normal,
       knownTo: node)
   }
 }

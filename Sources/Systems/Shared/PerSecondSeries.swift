@@ -31,12 +31,6 @@ struct PerSecondSeries: Sendable {
 
   private func index(of time: Int64) -> Int { min(max(0, Int(time / 1_000_000)), values.count - 1) }
 
-  /// Returns the values of the last few whole seconds before `now`, oldest first.
-  func completedSeconds(at now: Instant, limit: Int = 16) -> [Int] {
-    let end = Int(now.microseconds / 1_000_000)
-    return (max(0, end - limit)..<end).map { $0 < values.count ? values[$0] : 0 }
-  }
-
   /// Returns the values, padded so that every second completed by `now` has one.
   func series(until now: Instant, padding: Int = 0) -> [Int] {
     let missingCount = Int(now.microseconds / 1_000_000) - values.count

@@ -65,12 +65,28 @@ struct PageText {
     return joined(view.hasSeenProse && !task.isEmpty ? task : proseBlocks + task)
   }
 
-  /// Returns what a short strip shows during a run: the message of a pause, or else the paragraph that
-  /// introduced the run, and then the learner's predictions, as far as they fit.
+  /// Returns what a short strip shows during a run: the message of a pause, or else the start of the
+  /// paragraph that introduced the run, and then the learner's predictions, as far as they fit.
   private func runSheet(height: Int) -> Block {
     var rows = unreadRows
-    let extras = (rows.isEmpty ? Array(proseBlocks.suffix(1)) : []) + reminderBlocks
-    for block in extras where rows.count + block.count <= height { rows += block }
+    if rows.isEmpty, let paragraph = view.prose.last {
+      rows = openingSentences(of: paragraph, height: height)
+    }
+    for block in reminderBlocks where rows.count + block.count <= height { rows += block }
+    return rows
+  }
+
+  /// Returns as many whole sentences from the start of a paragraph as fit in `height` rows.
+  private func openingSentences(of paragraph: String, height: Int) -> Block {
+    var text = ""
+    var rows: Block = []
+    for word in paragraph.split(separator: " ") {
+      text += text.isEmpty ? String(word) : " \(word)"
+      guard word.last == "." || word.last == "?" else { continue }
+      let longer = block { $0.add(text) }
+      if longer.count > height { break }
+      rows = longer
+    }
     return rows
   }
 

@@ -35,11 +35,10 @@ extension QueueServer: Illustrated {
       [
         Headline(
           "\(goodput)", unit: "req/s", "goodput", detail: "answered in time",
-          state: isStarved ? .bad : .normal,
-          trend: clients.goodput.completedSeconds(at: run.now), knownTo: clientsID),
+          state: isStarved ? .bad : .normal, knownTo: clientsID),
         Headline(
           "\(offered)", unit: "req/s", "offered load", detail: "capacity is \(settings.capacity)",
-          state: isOverloaded ? .waiting : .normal, trend: clients.offered.completedSeconds(at: run.now),
+          state: isOverloaded ? .waiting : .normal,
           knownTo: clientsID),
       ]
     }

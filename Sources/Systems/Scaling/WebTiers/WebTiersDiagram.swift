@@ -31,8 +31,8 @@ extension WebTiers: Illustrated {
         state: p99 >= 1_000_000 ? .bad : p99 >= 500_000 ? .waiting : .normal)
       let throughput = Headline(
         "\(users.averagePagesPerSecond)", unit: "req/s", "throughput", detail: "of \(settings.rate) offered",
-        state: users.averagePagesPerSecond * 100 < settings.rate * 85 ? .waiting : .normal,
-        trend: users.successes.completedSeconds(at: run.now), knownTo: NodeID(0))
+        state: users.averagePagesPerSecond * 100 < settings.rate * 85 ? .waiting : .normal, knownTo: NodeID(0)
+      )
       return [latency, throughput]
     }
 

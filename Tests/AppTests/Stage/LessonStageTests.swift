@@ -1,0 +1,33 @@
+import Lessons
+import Testing
+import TUI
+
+@testable import App
+@testable import Views
+
+/// How the stage behaves while a lesson's scripted run is under way.
+@Suite struct LessonStageTests {
+  /// The screens at the pauses of a lesson about leader election.
+  private func pauses() throws -> [Play] {
+    let lesson = try TextScenes.lesson("05-consensus/26-raft-leader-election")
+    let stops = LessonWalk(lesson, size: Size(80, 24)).stops
+    let pauses = stops.filter { $0.name.hasPrefix("see pause") }.map(\.play)
+    try #require(pauses.count > 1)
+    return pauses
+  }
+
+  @Test func `the stage keeps the lesson's spare rows from one pause to the next`() throws {
+    for var play in try pauses() {
+      #expect(play.layout[.diagram]?.height == 16)
+      _ = play.update(.character(" "))
+      #expect(play.layout[.diagram]?.height == 16)
+    }
+  }
+
+  @Test func `the stage marks no selection until the learner makes one`() throws {
+    var play = try #require(try pauses().first)
+    #expect(play.selection != nil && play.context.stageOptions.selection == nil)
+    _ = play.update(.character("2"))
+    #expect(play.context.stageOptions.selection == play.selection)
+  }
+}
