@@ -28,7 +28,7 @@ public struct MapFigure: Figure {
     }
   }
 
-  /// A link that's drawn even while it's idle.
+  /// A link that's drawn even while it's idle. It points the way that requests go.
   public struct Link: Equatable, Sendable {
     public let from: NodeID
     public let to: NodeID
@@ -51,6 +51,12 @@ public struct MapFigure: Figure {
 
   public var links: [Link]
 
+  /// What the messages' colors mean.
+  public var legend: [Caption] = []
+
+  /// The heading of a table with each site's first line. Without one, the lines go on the map.
+  public var tableTitle: String?
+
   /// What's happening or going wrong.
   public var remark: Caption?
 
@@ -61,11 +67,13 @@ public struct MapFigure: Figure {
   }
 
   public func seen(by viewpoint: NodeID) -> MapFigure {
-    MapFigure(
+    var figure = MapFigure(
       sites: sites.map { Site($0.card.seen(by: viewpoint), at: $0.coordinate, title: $0.title) },
       links: links.filter { $0.from == viewpoint || $0.to == viewpoint }.map {
         Link(from: $0.from, to: $0.to)
       })
+    figure.tableTitle = tableTitle
+    return figure
   }
 
   public func sentences(in roster: Roster) -> [String] {

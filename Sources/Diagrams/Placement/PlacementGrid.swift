@@ -1,6 +1,6 @@
 import Engine
 
-/// Which server stores what: a row for each server, grouped by rack, and a column for each chunk or tablet.
+/// Which server stores what: a row for each server, grouped by rack, and a column for each chunk.
 public struct PlacementGrid: Figure {
   /// A server and its copies.
   public struct Row: Sendable {

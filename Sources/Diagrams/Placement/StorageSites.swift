@@ -5,11 +5,14 @@ public struct StorageSites: Figure {
   /// The node that reads from the sites.
   public var reader: Card
 
-  /// The sites. An item has the same index in all of them.
+  /// The sites, each with the items that it's supposed to store.
   public var sites: [PlacementGrid.Row]
 
   /// What's stored, such as `photo`.
   public let itemName: String
+
+  /// What's going wrong.
+  public var remark: Caption?
 
   public init(of itemName: String, reader: Card, sites: [PlacementGrid.Row]) {
     self.itemName = itemName
@@ -35,5 +38,6 @@ public struct StorageSites: Figure {
         ? nil : "\(roster.name(site.card.node))'s \(itemName)s: \(counts.joined(separator: ", "))."
     }
     return [reader.sentence(in: roster)].compactMap(\.self) + contents
+      + (remark.map { ["\($0.text)."] } ?? [])
   }
 }

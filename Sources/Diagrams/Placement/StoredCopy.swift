@@ -1,4 +1,4 @@
-/// One copy of a chunk, a tablet or an object, on one server.
+/// One copy of a chunk or an object, on one server.
 public struct StoredCopy: Hashable, Sendable {
   /// The state of a copy, from best to worst.
   public enum Condition: Comparable, CaseIterable, Sendable {
@@ -7,6 +7,8 @@ public struct StoredCopy: Hashable, Sendable {
     case repaired
     /// Intact, but the item has fewer copies than it should.
     case atRisk
+    /// Intact, and the only one left.
+    case lastCopy
     /// Being copied or rebuilt.
     case arriving
     /// On a server that's down.
@@ -21,6 +23,7 @@ public struct StoredCopy: Hashable, Sendable {
       case .intact: "copy"
       case .repaired: "new copy"
       case .atRisk: "under-replicated"
+      case .lastCopy: "last copy"
       case .arriving: "being rebuilt"
       case .unreachable: "unreachable"
       case .corrupt: "corrupt"
@@ -31,23 +34,16 @@ public struct StoredCopy: Hashable, Sendable {
 
   public let condition: Condition
 
-  /// What to write on the copy, such as its newest entry. Without one, the copy is drawn as a block.
-  public let label: Caption?
+  public init(_ condition: Condition) { self.condition = condition }
 
-  public init(_ condition: Condition, label: Caption? = nil) {
-    self.condition = condition
-    self.label = label
-  }
-
-  /// What's worth saying about the copy in plain mode. It's empty for an unlabeled, intact one.
-  var note: String { label?.text ?? (condition == .intact ? "" : condition.name) }
+  /// What's worth saying about the copy in plain mode. It's empty for an intact one.
+  var note: String { condition == .intact ? "" : condition.name }
 
   /// The copy as its own server sees it. A server knows nothing about the other copies, and it hasn't noticed
   /// any corruption.
   var seenByItsServer: StoredCopy? {
     switch condition {
-    case .intact, .repaired, .atRisk, .corrupt:
-      StoredCopy(.intact, label: label.map { Caption($0.shortText) })
+    case .intact, .repaired, .atRisk, .lastCopy, .corrupt: StoredCopy(.intact)
     case .arriving: self
     case .unreachable, .destroyed: nil
     }

@@ -18,7 +18,7 @@ public struct RingFigure: Figure {
   /// The rule that arranges the nodes.
   public enum Placement: Equatable, Sendable {
     /// Each token ends an arc that its node owns. `tokens` is sorted by position, and `labeled` has the one
-    /// token per node that bears its name.
+    /// token per node that bears its name. Without `tokens`, only the order of the nodes is shown.
     case hashed(tokens: [Token], labeled: [Token])
     /// The nodes are evenly spaced, and each sends messages only to its neighbors.
     case cycle([NodeID])
@@ -111,7 +111,16 @@ public struct RingFigure: Figure {
   /// The one key that the figure follows.
   public var namedKey: (name: String, position: Double)?
 
+  /// The positions of the nodes that should store the named key, starting at the key. It may extend past 1.
+  public var replicaArc: ClosedRange<Double>?
+
   public var handoffs: [Handoff] = []
+
+  /// The copies of a write that's in progress.
+  public var writes: [Handoff] = []
+
+  /// Where the node that left last used to be, and who got its keys.
+  public var departure: (position: Double, handoff: Handoff)?
 
   /// What's happening or going wrong.
   public var remark: Caption?
@@ -130,6 +139,8 @@ public struct RingFigure: Figure {
     }
     figure.keys = []
     figure.handoffs = handoffs.filter { $0.from == viewpoint }
+    figure.writes = writes.filter { $0.from == viewpoint }
+    figure.departure = nil
     figure.remark = nil
     return figure
   }
@@ -152,7 +163,8 @@ public struct RingFigure: Figure {
     switch placement {
     case .hashed(let tokens, let labeled) where tokens.count > labeled.count:
       return "The hash ring has \(tokens.count) virtual nodes, which belong to \(list(placement.nodes))."
-    case .hashed(let tokens, _): return "Clockwise, the hash ring has \(list(tokens.map(\.node)))."
+    case .hashed(let tokens, let labeled):
+      return "Clockwise, the hash ring has \(list((tokens.isEmpty ? labeled : tokens).map(\.node)))."
     case .cycle(let nodes): return "Clockwise, the ring has \(list(nodes))."
     case .modulo(let nodes, _): return "A key's hash mod \(nodes.count) picks one of \(list(nodes))."
     }

@@ -156,30 +156,43 @@ extension TokenRing: Illustrated {
   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
     let stations = run.replicas
     let cards = run.roster.ids.map { id in
-      stations.first { $0.id == id }?.disk.map { card(of: id, disk: $0) } ?? Card(id)
+      stations.first { $0.id == id }?.disk.map { card(of: id, disk: $0) }
+        ?? Card(id, tag: run.roster.isClient(id) ? Caption("client", state: .muted) : nil)
     }
     var ring = RingFigure(
       .cycle(stations.map(\.id)), members: cards.map { RingFigure.Member($0) },
       inscription: [Caption("Token ring", state: .strong), "only the holder may use the resource"])
-    let holderCount = stations.count { $0.disk?.state == .holds }
-    ring.remark = holderCount > 1 ? Caption("The token was duplicated", state: .bad) : obstacle(in: run)
+    let tokenCount = stations.count { hasToken($0, among: stations) }
+    ring.remark = tokenCount > 1 ? Caption("The token was duplicated", state: .bad) : obstacle(in: run)
     let passCount = max(0, (stations.compactMap(\.disk?.number).max() ?? 0) - 1)
-    let holders = Headline(
-      "\(holderCount)", holderCount == 1 ? "token holder" : "token holders", detail: "at most 1 is safe",
-      state: holderCount > 1 ? .bad : .normal)
+    let tokens = Headline(
+      "\(tokenCount)", tokenCount == 1 ? "token in the ring" : "tokens in the ring",
+      detail: tokenCount == 1 && ring.remark != nil ? "stuck" : "", state: ring.remark == nil ? .normal : .bad
+    )
     let passes = Headline("\(passCount)", passCount == 1 ? "handoff so far" : "handoffs so far")
-    var diagram = Diagram(headlines: [holders, passes], ring)
+    var diagram = Diagram(headlines: [tokens, passes], ring)
     diagram.messages = MessageCaptions(areShownWhilePlaying: true) { message in
-      ["token": Caption("token", state: .good), "taken": Caption("ack", state: .muted)][message.name.kind]
+      switch message.name.kind {
+      case "token": Caption("token", state: .good)
+      case "taken": Caption("ack", state: .muted)
+      default: Caption(message.name.kind == "use" ? "request" : "reply", state: .muted)
+      }
     }
     return diagram
+  }
+
+  /// Returns whether a station holds the token, or is passing it to a successor that hasn't accepted it yet.
+  private static func hasToken(_ station: Replica<Station>, among stations: [Replica<Station>]) -> Bool {
+    guard let disk = station.disk, disk.state != .waits else { return false }
+    let successor = stations[(station.id.index + 1) % stations.count]
+    return disk.state == .holds || (successor.disk?.number ?? 0) <= disk.number
   }
 
   private static func card(of id: NodeID, disk: Station.Disk) -> Card {
     switch disk.state {
     case .holds:
       Card(id, [Card.Line("◆ holds token \(disk.number)", or: "◆ token", state: .good)], state: .good)
-    case .passes: Card(id, [Card.Line("passing it on", state: .waiting)], state: .waiting)
+    case .passes: Card(id, [Card.Line("◆ passing token", or: "◆ passing", state: .waiting)], state: .waiting)
     case .waits: Card(id, [Card.Line("waiting its turn", state: .muted)])
     }
   }

@@ -8,7 +8,32 @@ extension MapFigure: DrawableFigure {
   func draw(on board: inout Board, in rect: Rect) {
     let area = board.writeRemark(remark, atBottomOf: rect)
     guard !area.isEmpty, !sites.isEmpty else { return }
-    MapView(self, in: area).draw(on: &board)
+    guard let tableTitle, area.width >= 70, area.height > sites.count else {
+      MapView(self, in: area, showsDetails: true).draw(on: &board)
+      return
+    }
+    let (map, table) = area.split(right: area.width >= 96 ? 24 : 19)
+    MapView(self, in: map, showsDetails: false).draw(on: &board)
+    drawTable(tableTitle, on: &board, in: table.split(left: 1).1)
+  }
+
+  /// Draws a row for each site, with its name, its gauge and its caption.
+  private func drawTable(_ title: String, on board: inout Board, in rect: Rect) {
+    let pitch = rect.height > 2 * sites.count + 2 ? 2 : 1
+    let top = rect.y + (rect.height - pitch * sites.count - 1) / 2
+    board.write(Caption(title, state: .strong), at: Point(rect.x, top), width: rect.width)
+    let names = sites.map { board.scene.roster.name($0.card.node) }
+    let indent = (names.map(\.columns).max() ?? 0) + 1
+    for (index, site) in sites.enumerated() {
+      guard let line = CardView(site.card, on: board).rows.first else { continue }
+      let style = board.theme.style(line.caption.state)
+      let gauge =
+        line.gauge.map { board.theme.spans(of: $0, width: rect.width - indent - 6) + [Span(" ")] } ?? []
+      let text = line.caption.wording(fitting: rect.width - indent - gauge.columns) ?? ""
+      board.write(
+        [Span(names[index].padded(to: indent), style)] + gauge + [Span(text, style)],
+        at: Point(rect.x, top + pitch * (index + 1)))
+    }
   }
 }
 
@@ -17,11 +42,13 @@ private struct MapView {
   private let figure: MapFigure
   private let area: Rect
   private let projection: MapProjection
+  private let showsDetails: Bool
 
   /// Each site's marker, in the order of the sites.
   private let markers: [Point]
 
-  init(_ figure: MapFigure, in area: Rect) {
+  init(_ figure: MapFigure, in area: Rect, showsDetails: Bool) {
+    self.showsDetails = showsDetails
     self.figure = figure
     self.area = area
     projection = MapProjection(showing: figure.sites.map(\.coordinate), in: area)
@@ -39,6 +66,14 @@ private struct MapView {
     route(on: &board)
     board.wallOffSides(in: area)
     for (link, bow) in drawn { drawRoundTrip(of: link, along: bow.cells, on: &board) }
+    for (link, bow) in drawn { bow.drawArrowhead(at: isCrowded ? 0.65 : 0.8, state: link.state, on: &board) }
+    drawLegend(on: &board)
+  }
+
+  private func drawLegend(on board: inout Board) {
+    let spans = figure.legend.map { Span("● \($0.text)  ", board.theme.style($0.state)) }
+    let row = Rect(x: area.x, y: area.maxY - 1, width: spans.columns, height: 1)
+    if row.width <= area.width, board.isFree(row) { board.write(spans, at: Point(row.x, row.y)) }
   }
 
   // MARK: Links
@@ -50,7 +85,9 @@ private struct MapView {
     }
     guard ends.count == 2 else { return nil }
     let rise = abs(ends[0].x - ends[1].x) / 9
-    let control = Point((ends[0].x + ends[1].x) / 2, max(area.y, (ends[0].y + ends[1].y) / 2 - rise))
+    // Arriving level with the northern end keeps a link clear of that site's neighbors.
+    let y = isCrowded ? min(ends[0].y, ends[1].y) - rise / 3 : (ends[0].y + ends[1].y) / 2 - rise
+    let control = Point((ends[0].x + ends[1].x) / 2, max(area.y, y))
     return Bow(start: ends[0], end: ends[1], control: control)
   }
 
@@ -60,6 +97,15 @@ private struct MapView {
     for (index, first) in nodes.enumerated() {
       for second in nodes[(index + 1)...] {
         let isDrawn = drawn.contains(Direction(first, second)) || drawn.contains(Direction(second, first))
+        // Messages between every pair of many sites would be a cloud of dots.
+        let links = [Direction(first, second), Direction(second, first)]
+        let standsOut = links.contains { link in
+          if case .message(let name) = board.options.selection, Direction(name.from, name.to) == link {
+            return true
+          }
+          return board.scene.links[link]?.hasOwnFault == true || board.options.selection == .link(link)
+        }
+        guard isDrawn || standsOut || figure.sites.count <= 4 else { continue }
         let cells = bow(from: first, to: second)?.cells.filter(board.isFree) ?? []
         board.route(from: first, to: second, along: cells, isDrawn: isDrawn)
       }
@@ -68,11 +114,15 @@ private struct MapView {
 
   private func drawRoundTrip(of link: MapFigure.Link, along cells: [Point], on board: inout Board) {
     guard let time = link.roundTrip?.captionText else { return }
-    let caption = Caption(cells.count >= 24 ? " \(time) round trip " : " \(time) ", or: " \(time) ")
-    for fraction in [0.5, 0.65, 0.35] {
-      let cell = cells[Int(Double(cells.count) * fraction)]
-      let anchor = Rect(x: cell.x, y: cell.y, width: 1, height: 1)
-      if board.annotate(caption, near: anchor, within: area) != nil { return }
+    let isLong = cells.count >= 24 && !isCrowded || area.height >= 20
+    let text = isLong ? " \(time) round trip " : " \(time) "
+    // The label sits on its link, near the southern end if that's where the links fan out.
+    let isSouthbound = cells[0].y < cells[cells.count - 1].y
+    for fraction in isCrowded ? (isSouthbound ? [0.8, 0.7] : [0.2, 0.3]) : [0.5, 0.4, 0.6] {
+      let spot = Board.area(width: text.columns, at: cells[Int(Double(cells.count) * fraction)], .center)
+      guard spot.intersection(area) == spot, board.isFree(spot) else { continue }
+      board.write(text, .muted, at: Point(spot.x, spot.y))
+      return
     }
   }
 
@@ -92,7 +142,7 @@ private struct MapView {
         ?? board.freeArea(size, near: marker, in: area)
       chips.append(view.drawChip(on: &board, at: spot.map { Point($0.x, $0.y) } ?? marker))
     }
-    for (index, view) in views.enumerated() {
+    for (index, view) in views.enumerated() where showsDetails {
       drawDetails(view.rows, of: chips[index], marker: markers[index], on: &board)
     }
   }
@@ -106,7 +156,7 @@ private struct MapView {
       $0.y == marker.y && (1...width + 18).contains($0.x - marker.x)
     }
     let beside = isEastern && !hasEasternNeighbor ? [east, west] : [west, east]
-    let below = [marker.x - width / 2, west.x + 1, marker.x].map { Point($0, marker.y + 1) }
+    let below = [marker.x - width / 2, west.x, marker.x].map { Point($0, marker.y + 1) }
     let above = [Point(marker.x - width / 2, marker.y - 1)]
     let hasRoomBelow = marker.y + 4 <= area.maxY
     return isCrowded || !hasRoomBelow ? beside + below + above : below + beside + above
@@ -120,7 +170,7 @@ private struct MapView {
       .filter { $0.intersection(area) == $0 && board.isFree($0) }
     let costs = spots.map { spot in
       let surroundings = Rect(x: spot.x - 1, y: spot.y, width: spot.width + 2, height: spot.height)
-      let crossings = isCrowded ? 0 : linkCells.count(where: spot.contains)
+      let crossings = min(3, linkCells.count(where: spot.contains))
       // Beside a name, the only marker should be its own.
       return crossings + 4
         * max(0, markers.count(where: surroundings.contains) - 1)
@@ -143,7 +193,7 @@ private struct MapView {
       let columns = (isWest ? [chip.maxX - size.width, chip.x] : [chip.x, chip.maxX - size.width]).map {
         max(area.x, min($0, area.maxX - size.width))
       }
-      let beside = [Point(isWest ? chip.x - size.width : chip.maxX, chip.y)]
+      let beside = [Point(isWest ? chip.x - size.width : chip.maxX, min(chip.y, area.maxY - size.height))]
       let below = columns.map { Point($0, chip.maxY) }
       let above = columns.map { Point($0, chip.y - size.height) }
       let corners = isCrowded ? beside + below + above : below + beside + above

@@ -44,7 +44,7 @@ struct MapProjection {
       rect.x + Int((longitude - west) / dotWidth) / 2, rect.y + Int((north - place.latitude) / dotHeight) / 4)
   }
 
-  /// Draws the land in the style of an idle link, which labels may cover.
+  /// Draws the land, which labels may cover.
   func drawLand(on board: inout Board) {
     var patterns = [UInt32](repeating: 0, count: rect.width * rect.height)
     for y in 0..<4 * rect.height {
@@ -63,7 +63,7 @@ struct MapProjection {
         }
       }
     }
-    let style = board.theme.style(Role.wire)
+    let style = board.theme.landStyle
     let hasBraille = board.theme.glyphs == .braille
     for (index, pattern) in patterns.enumerated() where pattern.nonzeroBitCount > (hasBraille ? 0 : 3) {
       let scalar = hasBraille ? Unicode.Scalar(0x2800 + pattern) : nil
@@ -71,4 +71,9 @@ struct MapProjection {
         scalar ?? "·", style)
     }
   }
+}
+
+extension Theme {
+  /// The style of the land on a map, which has to be fainter than the links that cross it.
+  var landStyle: Style { palette.variant == .dark ? Style(foreground: 237) : style(Role.wire) }
 }

@@ -8,7 +8,7 @@ extension StoredCopy.Condition {
     case .intact: .muted
     case .repaired: .good
     case .atRisk, .arriving: .waiting
-    case .unreachable, .corrupt, .destroyed: .bad
+    case .lastCopy, .unreachable, .corrupt, .destroyed: .bad
     }
   }
 
@@ -17,6 +17,7 @@ extension StoredCopy.Condition {
     switch self {
     case .intact, .repaired: intact
     case .atRisk: theme.palette.variant == .mono ? "!" : intact
+    case .lastCopy: theme.palette.variant == .mono ? "1" : intact
     case .arriving: "+"
     case .unreachable: "░"
     case .corrupt: "?"
@@ -36,11 +37,11 @@ struct CopyLegend {
   /// Writes as many entries as fit in one row, leaving out the least serious ones first.
   func draw(on board: inout Board, in row: Rect) {
     let theme = board.theme
-    let conditions = Set(copies.filter { $0.label == nil }.map(\.condition)).sorted()
+    let conditions = Set(copies.map(\.condition)).sorted()
     var entries = conditions.map { condition in
       [
         Span(String(condition.symbol(intact: intactSymbol, theme)), theme.style(condition.state)),
-        Span(" \(condition == .intact ? intactName : condition.name)   ", theme.style(Role.muted)),
+        Span(" \(condition == .intact ? intactName : condition.name)  ", theme.style(Role.muted)),
       ]
     }
     while entries.flatMap(\.self).columns > row.width { entries.removeFirst() }

@@ -21,32 +21,32 @@ private struct PlacementGridView {
   private let gridX: Int
   private let pitch: Int
 
-  /// The rows for the nodes above the grid: 1 for chips, or 5 for boxes and their bus.
+  /// The rows for the nodes above the grid: 1 for chips, 3 for boxes on the bus, or 5 for boxes above it.
   private let topHeight: Int
   private let rowHeight: Int
   private let hasRackTitles: Bool
 
-  /// The blank rows around the grid, which is 1 if there's also room for a legend.
+  private let hasLegend: Bool
+
+  /// The blank rows above and below the grid.
   private let gap: Int
 
   init(_ grid: PlacementGrid, in rect: Rect, roster: Roster) {
     self.grid = grid
     let nameWidth = grid.rows.map { roster.name($0.card.node).columns + 4 }.max() ?? 0
     let margin = max(nameWidth + 1, grid.itemName.columns + 1, 7)
-    let hasLabels = grid.rows.contains { $0.copies.contains { $0?.label != nil } }
-    pitch = max(1, min(hasLabels ? 24 : 6, (rect.width + 1 - margin) / max(1, grid.columns.count)))
+    pitch = max(1, min(6, (rect.width + 1 - margin) / max(1, grid.columns.count)))
     let essentialRows = 2 + grid.rows.count + (grid.copyCounts.isEmpty ? 0 : 1)
     hasRackTitles = rect.height >= essentialRows + grid.racks.count
     var height = essentialRows + (hasRackTitles ? grid.racks.count : 0)
-    topHeight = rect.height >= height + 4 && rect.width >= 70 ? 5 : 1
+    hasLegend = rect.height > height
+    if hasLegend { height += 1 }
+    topHeight = rect.width < 70 || rect.height < height + 2 ? 1 : rect.height < height + 4 ? 3 : 5
     height += topHeight - 1
-    gap = rect.height >= height + 3 ? 1 : 0
-    height += 3 * gap
-    rowHeight = max(
-      1,
-      min(
-        hasLabels ? 2 : pitch < 4 ? 1 : pitch < 6 ? 2 : 3,
-        1 + (rect.height - height) / max(1, grid.rows.count)))
+    gap = rect.height >= height + 2 ? 1 : 0
+    height += 2 * gap
+    let tallestRow = pitch < 3 ? 1 : pitch < 6 ? 2 : 3
+    rowHeight = max(1, min(tallestRow, 1 + (rect.height - height) / max(1, grid.rows.count)))
     height += (rowHeight - 1) * grid.rows.count
     let width = min(rect.width, margin - 1 + pitch * grid.columns.count)
     area = Rect(
@@ -85,11 +85,11 @@ private struct PlacementGridView {
       for (rack, y) in zip(grid.racks, titleYs) { drawTitle(of: rack, y: y, on: &board) }
     }
     drawTransfer(rowYs: rowYs, on: &board)
-    guard gap > 0 else { return }
+    guard hasLegend else { return }
     CopyLegend(
       copies: grid.rows.flatMap(\.copies).compactMap(\.self), intactSymbol: "▇", intactName: "replica"
     )
-    .draw(on: &board, in: Rect(x: area.x, y: y + 1, width: area.width, height: 1))
+    .draw(on: &board, in: Rect(x: area.x, y: y + gap, width: area.width, height: 1))
   }
 
   // MARK: The grid
@@ -112,14 +112,6 @@ private struct PlacementGridView {
     for (column, copy) in row.copies.enumerated() {
       guard let copy else { continue }
       let rect = Rect(x: x(ofColumn: column), y: top, width: copyWidth, height: rowHeight)
-      if let label = copy.label {
-        let style = theme.fill(copy.condition == .intact ? label.state : copy.condition.state)
-        let text = label.wording(fitting: rect.width) ?? ""
-        let indent = String(repeating: " ", count: (rect.width - text.columns) / 2)
-        board.write(
-          [Span((indent + text).padded(to: rect.width), style)], at: Point(rect.x, top + (rowHeight - 1) / 2))
-        continue
-      }
       let style = copy.condition == .intact ? theme.style(.frame) : theme.style(copy.condition.state)
       for y in rect.y..<rect.maxY {
         // The top row is a little short, which separates the copy from the one above it.
@@ -194,10 +186,14 @@ private struct PlacementGridView {
     return grid.others.enumerated().map { index, card in
       let width = min(slotWidth - 1, 30)
       let rect = Rect(
-        x: area.x + index * slotWidth + (slotWidth - width) / 2, y: area.y, width: width, height: 4)
+        x: area.x + index * slotWidth + (slotWidth - width) / 2, y: area.y, width: width,
+        height: min(4, topHeight))
       let center = rect.x + rect.width / 2
       let cells = board.wire(through: [Point(center, busY - 1), Point(center, busY), Point(area.x, busY)])
       CardView(card, on: board).draw(on: &board, in: rect)
+      if rect.maxY == busY {
+        board.canvas[cells[0]] = Cell("┬", board.canvas[cells[0]].style)
+      }
       return (card.node, Array(cells.dropFirst()))
     }
   }

@@ -5,22 +5,24 @@ import TUI
 extension StorageSites: DrawableFigure {
   func minimumSize(in scene: Scene) -> Size { Size(24 * sites.count, 12) }
 
-  func draw(on board: inout Board, in rect: Rect) {
+  func draw(on board: inout Board, in area: Rect) {
+    let rect = board.writeRemark(remark, atBottomOf: area)
     let itemCount = sites.map(\.copies.count).max() ?? 0
     let slotWidth = min(46, rect.width / max(1, sites.count))
-    let pitch = slotWidth >= 38 && rect.height >= 20 ? 2 : 1
+    let pitch = (slotWidth - 4) / 2 * max(0, rect.height - 8) >= itemCount ? 2 : 1
     let columns = max(1, min(20, (slotWidth - 5 + pitch - 1) / pitch))
     let fullHeight = max(3, (itemCount + columns - 1) / columns + 2)
     // The reader is a box if there's room, and otherwise a chip.
-    let topHeight = rect.height >= fullHeight + 7 ? 6 : rect.height >= fullHeight + 3 ? 2 : 1
+    let topHeight = rect.height >= fullHeight + 6 ? 5 : rect.height >= fullHeight + 4 ? 3 : 1
     let siteHeight = min(fullHeight, rect.height - topHeight - 1)
     let top = rect.y + max(0, rect.height - topHeight - siteHeight - 1) / 2
-    let start = drawReader(on: &board, in: Rect(x: rect.x, y: top, width: rect.width, height: topHeight))
     let left = rect.x + (rect.width - slotWidth * sites.count) / 2
+    let start = drawReader(
+      on: &board, in: Rect(x: left, y: top, width: slotWidth * sites.count, height: topHeight))
     var ends: [(node: NodeID, point: Point)] = []
     for (index, site) in sites.enumerated() {
       let width = min(slotWidth - 1, max(columns * pitch + 5 - pitch, 24))
-      let x = left + index * slotWidth + (slotWidth - width) / 2
+      let x = left + index * slotWidth + slotWidth / 2 - width / 2
       let box = Rect(x: x, y: top + topHeight, width: width, height: siteHeight)
       let end = Point(box.x + box.width / 2, box.y - 1)
       let cells = board.wire(through: [
@@ -38,7 +40,7 @@ extension StorageSites: DrawableFigure {
     }
     CopyLegend(
       copies: sites.flatMap(\.copies).compactMap(\.self), intactSymbol: "■",
-      intactName: "\(itemName) stored here"
+      intactName: "one \(itemName)"
     )
     .draw(on: &board, in: Rect(x: rect.x, y: top + topHeight + siteHeight, width: rect.width, height: 1))
   }
@@ -47,10 +49,10 @@ extension StorageSites: DrawableFigure {
   private func drawReader(on board: inout Board, in rect: Rect) -> Point {
     let view = CardView(reader, on: board)
     let center = rect.x + rect.width / 2
-    if rect.height >= 6 {
-      let width = min(rect.width, max(30, view.width(rows: 2)))
-      view.draw(on: &board, in: Rect(x: center - width / 2, y: rect.y, width: width, height: 4))
-      return Point(center, rect.y + 3)
+    if rect.height >= 5 {
+      let width = min(rect.width, max(30, view.width(rows: 1)))
+      view.draw(on: &board, in: Rect(x: center - width / 2, y: rect.y, width: width, height: 3))
+      return Point(center, rect.y + 2)
     }
     let text = view.summary?.wording(fitting: rect.width / 2 - view.chipWidth) ?? ""
     let x = center - (view.chipWidth + text.columns + 1) / 2

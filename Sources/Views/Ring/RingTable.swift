@@ -20,9 +20,11 @@ struct RingTable {
     }
     let listed = figure.members.filter(hasRow)
     let idle = figure.members.filter { !hasRow($0) && !roster.isClient($0.card.node) }
+    let servers = listed.filter { !roster.isClient($0.card.node) }
+    let scale = figure.keysPerMark(in: rect)
     let legend = RingFigure.Key.Status.legend(
-      of: figure.keys.map(\.status), scale: figure.keysPerMark(in: rect), theme: board.theme)
-    let hasLegend = !figure.keys.isEmpty && legend.columns <= rect.width
+      of: figure.keys.map(\.status), scale: scale ?? 1, theme: board.theme)
+    let hasLegend = scale != nil && !figure.keys.isEmpty && legend.columns <= rect.width
     let idleRows = idle.isEmpty ? 0 : (idle.count * 4 + 15) / rect.width + 1
     let otherRows = 2 + idleRows + (hasLegend ? 1 : 0) + Self.remarkHeight
     let pitch = rect.height >= otherRows + 2 * listed.count + 3 ? 2 : 1
@@ -30,13 +32,22 @@ struct RingTable {
     var y = rect.y + max(0, (rect.height - otherRows - pitch * rowCount - pitch + 1) / 2)
     if let text = title.wording(fitting: rect.width) { board.write(text, .strong, at: Point(rect.x, y)) }
     y += pitch
-    drawRows(listed, pitch: pitch, on: &board, in: Rect(x: rect.x, y: y, width: rect.width, height: rowCount))
-    y += pitch * rowCount
+    let top = y
+    // Clients are set apart if there's room, because the title isn't about them.
+    let isSplit = servers.count < listed.count && rect.height > otherRows + pitch * listed.count
+    for group in isSplit ? [servers, listed.filter { !servers.contains($0) }] : [listed] {
+      if y > top { y += 1 }
+      let height = min(rowCount, group.count)
+      drawRows(group, pitch: pitch, on: &board, in: Rect(x: rect.x, y: y, width: rect.width, height: height))
+      y += pitch * height
+    }
     drawIdle(idle, on: &board, in: Rect(x: rect.x, y: y, width: rect.width, height: idleRows))
     y += idleRows
     if hasLegend, y < rect.maxY { y = board.write(legend, at: Point(rect.x, y)).maxY }
     if y + Self.remarkHeight < rect.maxY { y += 1 }
     drawRemark(on: &board, in: Rect(x: rect.x, y: y, width: rect.width, height: rect.maxY - y))
+    // A label that's meant for the ring would seem to describe one of the rows.
+    board.reserve(Rect(x: rect.x, y: top, width: rect.width, height: y - top))
   }
 
   /// Draws the members in as many columns as it takes, or not at all if they don't fit.

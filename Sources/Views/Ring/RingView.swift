@@ -26,7 +26,7 @@ struct RingView {
     )
     if case .hashed(let tokens, let labeled) = figure.placement {
       self.tokens = tokens
-      self.labeled = Self.spread(labeled, gap: 7.5 / Double(circle.circumference))
+      self.labeled = Self.spread(labeled, gap: 9.5 / Double(circle.circumference))
     } else {
       let nodes = figure.placement.nodes
       labeled = nodes.enumerated().map { RingFigure.Token($1, at: Double($0) / Double(nodes.count)) }
@@ -40,14 +40,23 @@ struct RingView {
     drawKeys(on: &board)
     for token in labeled { drawNode(at: token, on: &board) }
     drawNamedKey(on: &board)
+    drawDeparture(on: &board)
     drawClients(on: &board)
+    drawPartition(on: &board)
     if isCycle { routeAlongCircle(on: &board) } else { routeAcrossCircle(on: &board) }
-    let reach = Int(circle.radius) / 2 + 8
+    let top = circle.cell(at: 0)
+    if !tokens.isEmpty { write("hash 0 →", ifBlankAt: Point(top.x + 3, top.y - 1), on: &board) }
+    if board.scene.sides.count < 2 { drawInscription(on: &board) }
+  }
+
+  private func drawPartition(on board: inout Board) {
+    let reach = Int(circle.radius) / 2 + 4
     let surroundings = Rect(x: circle.centerCell.x - reach, y: area.y, width: 2 * reach, height: area.height)
     board.wallOffSides(in: surroundings.intersection(area))
-    let top = circle.cell(at: 0)
-    if !isCycle { write("hash 0 →", ifBlankAt: Point(top.x + 3, top.y - 1), on: &board) }
-    if board.scene.sides.count < 2 { drawInscription(on: &board) }
+    for cell in board.map.wallCells.sorted(by: { ($0.y, $0.x) < ($1.y, $1.x) }) {
+      let anchor = Rect(x: cell.x, y: cell.y, width: 1, height: 1)
+      if board.annotate(Caption("partition", state: .bad), near: anchor, within: area) != nil { return }
+    }
   }
 
   // MARK: Arcs and keys
@@ -55,7 +64,7 @@ struct RingView {
   /// Draws each arc in its owner's color, and thicker where keys are changing hands.
   private func drawArcs(on board: inout Board) {
     let theme = board.theme
-    let width = isCycle ? 1 : circle.radius < 28 ? 2 : 3
+    let width = tokens.isEmpty ? 1 : circle.radius < 28 ? 2 : 3
     // If each node has few tokens, a gap after each one shows where the arcs end without relying on color.
     let gap = tokens.count * 6 < circle.circumference ? 1 / Double(circle.circumference) : 0
     var dots = DotCanvas(area, glyphs: .braille)
@@ -66,8 +75,10 @@ struct RingView {
       while token < tokens.count, tokens[token].position < position { token += 1 }
       while key < figure.keys.count - 1, figure.keys[key].position < position { key += 1 }
       if token > 0, position - tokens[token - 1].position < gap { continue }
-      let isThick = !figure.keys.isEmpty && figure.keys[key].status != .stays
-      let style = theme.style(tokens.isEmpty ? .muted : .identity(tokens[token % tokens.count].node.index))
+      let isReplicated = figure.replicaArc.map { $0.contains(position) || $0.contains(position + 1) } == true
+      let isThick = isReplicated || !figure.keys.isEmpty && figure.keys[key].status != .stays
+      let owner = tokens.isEmpty ? nil : tokens[token % tokens.count].node
+      let style = theme.style(owner.map { .identity($0.index) } ?? (isReplicated ? .identity(0) : .muted))
       for layer in isThick ? -1..<width + 1 : 0..<width {
         let dot = circle.dot(at: position, offset: 1 - Double(layer))
         dots.plot(dot)
@@ -85,10 +96,10 @@ struct RingView {
 
   /// Draws an even sample of the keys just inside the circle.
   private func drawKeys(on board: inout Board) {
-    let scale = figure.keysPerMark(in: area)
+    guard let scale = figure.keysPerMark(in: area) else { return }
     let sample = stride(from: scale / 2, to: figure.keys.count, by: scale).map { figure.keys[$0] }
     for key in sample.filter({ $0.status == .stays }) + sample.filter({ $0.status != .stays }) {
-      let cell = circle.cell(at: key.position, offset: circle.radius < 28 ? -5 : -7)
+      let cell = circle.cell(at: key.position, offset: -7)
       board.canvas.write(
         key.status.mark(in: board.theme), at: cell, style: board.theme.style(key.status.state))
     }
@@ -96,19 +107,30 @@ struct RingView {
 
   private func drawNamedKey(on board: inout Board) {
     guard let key = figure.namedKey else { return }
-    let cell = circle.cell(at: key.position, offset: -5)
-    let text = cell.x > circle.centerCell.x ? "\(key.name) ◆" : "◆ \(key.name)"
-    let point = Point(cell.x + (cell.x > circle.centerCell.x ? -1 : 1) * (text.columns / 2), cell.y)
+    write("◆ key \(key.name)", .strong, near: circle.cell(at: key.position), on: &board)
+  }
+
+  /// Marks where a node used to be, with an arrow to the node that got its keys.
+  private func drawDeparture(on board: inout Board) {
+    guard let (position, handoff) = figure.departure else { return }
+    let start = circle.cell(at: position)
+    write(" \(board.scene.roster.name(handoff.from)) was here ", .waiting, near: start, on: &board)
+    guard let end = board.map.places[handoff.to]?.first?.middle else { return }
+    drawArrow(chord(from: start, to: end), handoff.caption, on: &board)
+  }
+
+  private func write(_ text: String, _ state: State, near point: Point, on board: inout Board) {
     guard let spot = board.freeArea(Size(text.columns, 1), near: point, in: area) else { return }
-    board.write(text, .strong, at: Point(spot.x, spot.y))
+    board.write(text, state, at: Point(spot.x, spot.y))
   }
 
   private func drawInscription(on board: inout Board) {
-    let width = min(28, Int(circle.radius) - (figure.keys.isEmpty ? 5 : 11))
+    let width = min(
+      28, Int(circle.radius) - (figure.keys.isEmpty || figure.keysPerMark(in: area) == nil ? 5 : 11))
     var rows: [Caption] = []
     for caption in figure.inscription where width >= 9 {
       let lines = TextFlow(caption.wording(fitting: width) ?? caption.shortText, width: width).lines
-      guard rows.count + lines.count <= Int(circle.radius) / 6 else { continue }
+      guard rows.count + lines.count <= Int(circle.radius) / (isCycle ? 14 : 6) else { continue }
       rows += lines.map { Caption($0.text, state: caption.state) }
     }
     let top = circle.centerCell.y - rows.count / 2
@@ -180,6 +202,7 @@ struct RingView {
         } ?? board.freeArea(size, near: point, in: area)
       guard let spot else { continue }
       view.drawChip(on: &board, at: Point(spot.x, spot.y))
+      if let tag = member.card.tag { board.annotate(tag, near: spot, within: area) }
       for token in labeled {
         guard let end = board.map.places[token.node]?.first?.middle else { continue }
         let bow = Bow(start: spot.middle, end: end, control: spot.middle)
@@ -211,36 +234,66 @@ struct RingView {
     }
   }
 
-  /// Sends messages through the inside of the circle. Only handoffs and faulty links get a line.
+  /// Sends messages through the inside of the circle. Only writes, handoffs and faulty links get a line.
   private func routeAcrossCircle(on board: inout Board) {
-    let center = circle.centerCell
-    var labels: [(caption: Caption, cell: Point)] = []
     for (index, first) in labeled.enumerated() {
       for second in labeled[(index + 1)...] {
-        guard let start = board.map.places[first.node]?.first?.middle,
-          let end = board.map.places[second.node]?.first?.middle
-        else { continue }
-        let control = Point((start.x + end.x + 2 * center.x) / 4, (start.y + end.y + 2 * center.y) / 4)
-        let bow = Bow(start: start, end: end, control: control)
-        let cells = bow.cells.filter(board.isFree)
         let link = Direction(first.node, second.node)
-        let handoff = figure.handoffs.first { [link, link.reversed].contains(Direction($0.from, $0.to)) }
+        guard let bow = chord(link, on: board) else { continue }
         let isFaulty = [link, link.reversed].contains { board.scene.links[$0]?.isCut == true }
-        let isDrawn = handoff != nil || isFaulty
-        if isDrawn { bow.draw(on: &board, style: board.theme.style(isFaulty ? Role.bad : .waiting)) }
-        board.route(from: first.node, to: second.node, along: cells, isDrawn: isDrawn)
-        if let handoff, !cells.isEmpty { labels.append((handoff.caption, cells[cells.count / 2])) }
+        if isFaulty { bow.draw(on: &board, style: board.theme.style(Role.bad)) }
+        board.route(from: first.node, to: second.node, along: bow.cells, isDrawn: isFaulty)
       }
     }
-    for label in labels {
-      board.annotate(label.caption, near: Rect(x: label.cell.x, y: label.cell.y, width: 1, height: 1))
+    for write in figure.writes {
+      guard let bow = chord(Direction(write.from, write.to), on: board) else { continue }
+      drawArrow(bow, write.caption, on: &board)
     }
+    for handoff in figure.handoffs {
+      let link = Direction(handoff.from, handoff.to)
+      if board.scene.links[link]?.isPartitioned != true, let bow = chord(link, on: board) {
+        drawArrow(bow, handoff.caption, on: &board)
+      } else if let holder = board.map.places[handoff.from]?.first {
+        board.annotate(handoff.caption, near: holder, within: area)
+      }
+    }
+  }
+
+  private func chord(_ link: Direction, on board: borrowing Board) -> Bow? {
+    guard let start = board.map.places[link.from]?.first, let end = board.map.places[link.to]?.first else {
+      return nil
+    }
+    return chord(from: start.middle, to: end.middle)
+  }
+
+  private func chord(from start: Point, to end: Point) -> Bow {
+    let center = circle.centerCell
+    let control = Point((start.x + end.x + 2 * center.x) / 4, (start.y + end.y + 2 * center.y) / 4)
+    return Bow(start: start, end: end, control: control)
+  }
+
+  /// Draws a labeled arrow, or an unlabeled one that ends at a wall if there's one in the way.
+  private func drawArrow(_ bow: Bow, _ caption: Caption, on board: inout Board) {
+    let cells = bow.cells
+    let walls = board.map.wallCells
+    // A diagonal wall has gaps between the corners of its cells.
+    if let end = cells.first(where: { walls.contains($0) || walls.contains(Point($0.x + 1, $0.y)) }) {
+      let stub = Bow(start: bow.start, end: end, control: bow.start)
+      stub.draw(on: &board, style: board.theme.style(Role.bad))
+      stub.drawArrowhead(at: 1, state: .bad, on: &board)
+      return
+    }
+    bow.draw(on: &board, style: board.theme.style(caption.state))
+    bow.drawArrowhead(at: 0.9, state: caption.state, on: &board)
+    let middle = cells[cells.count / 2]
+    board.annotate(caption, near: Rect(x: middle.x, y: middle.y, width: 1, height: 1), within: area)
   }
 }
 
 extension RingFigure {
-  /// Returns how many keys one mark stands for on a ring in an area of this height.
-  func keysPerMark(in area: Rect) -> Int {
-    [1, 2, 5, 10, 20, 25, 50].first { keys.count <= $0 * 3 * area.height } ?? 100
+  /// Returns how many keys one mark stands for on a ring in this area, or nil if it's too small for marks.
+  func keysPerMark(in area: Rect) -> Int? {
+    guard area.height >= 20 else { return nil }
+    return [1, 2, 5, 10, 20, 25, 50].first { keys.count <= $0 * 3 * area.height } ?? 100
   }
 }

@@ -130,7 +130,7 @@ struct Board {
 
   private func isBackground(_ cell: Cell) -> Bool {
     let isDotted = cell.scalar == "·" || DottedLine.isBraille(cell.scalar)
-    return cell.scalar == " " || isDotted && cell.style == theme.style(.wire)
+    return cell.scalar == " " || isDotted && [theme.style(.wire), theme.landStyle].contains(cell.style)
   }
 
   private func offset(of point: Point) -> Int { (point.y - bounds.y) * bounds.width + point.x - bounds.x }

@@ -99,6 +99,19 @@ struct Bow {
     canvas.draw(on: &board.canvas, style: style)
   }
 
+  /// Draws an arrowhead on the last free cell before `fraction` of the way.
+  func drawArrowhead(at fraction: Double, state: State, on board: inout Board) {
+    let cells = cells
+    guard let index = cells.prefix(Int(Double(cells.count) * fraction)).lastIndex(where: board.isFree) else {
+      return
+    }
+    let before = cells[max(0, index - 2)]
+    let after = cells[min(cells.count - 1, index + 2)]
+    let dx = after.x - before.x
+    let dy = after.y - before.y
+    board.write(abs(dx) > abs(dy) ? (dx > 0 ? "►" : "◄") : dy > 0 ? "▼" : "▲", state, at: cells[index])
+  }
+
   /// Returns points along the curve in dot coordinates, about `spacing` dots apart.
   private func dots(spacing: Int) -> [Point] {
     let first = DotCanvas.center(of: start)

@@ -3,87 +3,180 @@ import Engine
 
 extension Bigtable: Illustrated {
   static func diagram(of run: Simulation<Bigtable>, topics: [String]) -> Diagram {
-    let replicas = run.replicas
-    let owners = replicas.disk(of: master).owners
-    let rows = tabletServers.map { server in
-      let copies = tablets.indices.map { memtable(of: $0, on: replicas[server.index], owner: owners[$0]) }
-      return PlacementGrid.Row(Card(server), copies: copies)
+    let assignments = TabletAssignments(run)
+    var diagram = Diagram(headlines: assignments.headlines, assignments.figure)
+    diagram.messages = MessageCaptions { message in
+      switch message.name.kind {
+      case "renew", "renewed": Caption("lock renewal", state: .muted)
+      case "locks": Caption("lock holders", state: .muted)
+      case "serve": Caption("assignment", state: .muted)
+      default: nil
+      }
     }
-    let logs = replicas.logs.map { StoredCopy(.intact, label: label($0.entries, ifEmpty: "empty")) }
-    let unserved = tablets.indices.filter { index in
+    return diagram
+  }
+}
+
+/// Who serves each tablet, compared with who's supposed to.
+private struct TabletAssignments {
+  private let run: Simulation<Bigtable>
+  private let replicas: [Replica<Bigtable.Server>]
+  private let owners: [Bigtable.Owner]
+  private let operations: [Operation]
+
+  init(_ run: Simulation<Bigtable>) {
+    self.run = run
+    replicas = run.replicas
+    owners = replicas.disk(of: Bigtable.master).owners
+    operations = run.latestOperations
+  }
+
+  private func tablets(on server: NodeID) -> [Bigtable.Tablet] {
+    replicas[server.index].process?.serving ?? []
+  }
+
+  /// The tablets that their owners aren't serving, by index.
+  private var offline: [Int] {
+    owners.indices.filter { index in
       let owner = owners[index].server
-      return run.condition(of: owner) != .up || rows[owner.index].copies[index]?.condition == .arriving
+      return run.condition(of: owner) != .up || !tablets(on: owner).contains { $0.index == index }
     }
-    let staleServers = rows.filter { $0.copies.contains { $0?.condition == .corrupt } }.map(\.card.node)
-    let grid = PlacementGrid(
-      of: "tablet",
-      columns: tablets.indices.map {
-        Caption("rows \(tablets[$0])", or: tablets[$0], state: unserved.contains($0) ? .bad : .normal)
-      },
-      racks: [
-        PlacementGrid.Rack(
-          "tablet servers: memtables", rows: rows, remark: remark(stale: staleServers, in: run)),
-        PlacementGrid.Rack("shared file system: commit logs", rows: [.init(Card(gfs), copies: logs)]),
-      ],
-      others: run.clientCards + [masterCard(owners), chubbyCard(in: run)])
-    let headlines = [
-      Headline(
-        "\(tablets.count - unserved.count)", unit: "of \(tablets.count)", "tablets being served",
-        state: unserved.isEmpty ? .normal : .bad),
-      Headline(
-        "\(staleServers.count)", staleServers.count == 1 ? "stale owner" : "stale owners",
-        state: staleServers.isEmpty ? .normal : .bad),
-    ]
-    return Diagram(headlines: headlines, grid)
   }
 
-  /// Returns what a server has of a tablet in its memory.
-  private static func memtable(of index: Int, on server: Replica<Server>, owner: Owner) -> StoredCopy? {
-    let isOwner = owner.server == server.id
-    guard let process = server.process else {
-      return isOwner ? StoredCopy(.destroyed, label: Caption("memory lost", or: "offline", "×")) : nil
+  private var staleOwners: [NodeID] {
+    Bigtable.tabletServers.filter { server in
+      tablets(on: server).contains { owners[$0.index].server != server }
     }
-    guard let tablet = process.serving.first(where: { $0.index == index }) else {
-      return isOwner ? StoredCopy(.arriving, label: Caption("replaying log", or: "replaying", "+")) : nil
-    }
-    let content = label(tablet.memtable, ifEmpty: "serving")
-    if isOwner { return StoredCopy(.intact, label: content) }
-    guard let last = tablet.memtable.last else { return StoredCopy(.corrupt, label: "stale") }
-    return StoredCopy(.corrupt, label: Caption("stale: \(last.text)", or: last.text))
   }
 
-  /// Returns the last two entries, or only the last.
-  private static func label(_ entries: [Entry], ifEmpty placeholder: String) -> Caption {
-    guard let last = entries.last else { return Caption(placeholder) }
-    return Caption(entries.suffix(2).map(\.text).joined(separator: " "), or: last.text, state: .good)
+  var headlines: [Headline] {
+    let served = Headline(
+      "\(owners.count - offline.count)", unit: "of \(owners.count)", "tablets being served",
+      state: offline.isEmpty ? .normal : .bad)
+    let count = staleOwners.count
+    return count == 0
+      ? [served] : [Headline("\(count)", count == 1 ? "stale owner" : "stale owners", state: .bad), served]
   }
 
-  private static func remark(stale: [NodeID], in run: Simulation<Bigtable>) -> Caption? {
-    if let name = stale.first.map(run.roster.name) {
-      return Caption(
-        "\(name) still thinks it owns reassigned tablets", or: "\(name) doesn't know it was replaced",
-        "\(name) is stale", state: .bad)
+  var figure: ServerPool {
+    var pool = ServerPool(
+      "tablet servers", clients: run.clientCards.map(clientCard),
+      servers: Bigtable.tabletServers.map(serverCard), storage: storageCard, master: masterCard,
+      lockService: chubbyCard)
+    pool.remark = staleness ?? outage
+    return pool
+  }
+
+  // MARK: Cards
+
+  private func clientCard(_ card: Card) -> Card {
+    guard let operation = operations.last(where: { $0.client == card.node }) else { return card }
+    let tag = Caption("client", state: .muted)
+    guard let newer = valueMissed(by: operation) else { return Card(card.node, tag: tag, card.lines) }
+    let value = operation.output.map { "\($0)" } ?? "nothing"
+    let result = Caption("read \(value), not \(newer)", or: "stale: \(value)", "got \(value)", state: .bad)
+    return Card(card.node, tag: tag, [Card.Line(result)] + card.lines.dropFirst(), state: .bad)
+  }
+
+  /// Returns the value that a read should have returned, if the read was stale.
+  private func valueMissed(by read: Operation) -> String? {
+    guard read.effect == .read, read.isAcknowledged, let key = read.key else { return nil }
+    let entries = replicas.logs[Bigtable.tablet(of: key)].entries.filter { $0.key == key }
+    let required = entries.lastIndex { entry in
+      guard let number = entry.callNumber, number < run.operationCount else { return false }
+      let write = run.operation(number)
+      return write.isAcknowledged && write.returned.map { $0 < read.invoked } == true
     }
-    guard let server = tabletServers.first(where: { run.condition(of: $0) != .up }) else { return nil }
-    let name = run.roster.name(server)
-    if run.condition(of: server) == .frozen { return Caption("\(name) is paused", state: .waiting) }
-    return Caption("\(name) crashed, but its logs are safe", or: "\(name) crashed", state: .bad)
+    guard let required, !entries[required...].contains(where: { read.output == .text($0.value) }) else {
+      return nil
+    }
+    return entries[required].value
   }
 
-  private static func masterCard(_ owners: [Owner]) -> Card {
-    let moves = owners.reduce(0) { $0 + $1.token - 1 }
-    let job = Card.Line("assigns tablets", or: "", state: .muted)
+  private func serverCard(_ server: NodeID) -> Card {
+    let serving = tablets(on: server)
+    let lines = owners.indices.compactMap { index -> Card.Line? in
+      let rows = Bigtable.tablets[index]
+      let isOwner = owners[index].server == server
+      guard let tablet = serving.first(where: { $0.index == index }) else {
+        let caption = Caption("\(rows): replaying log", or: "\(rows) replaying", "\(rows) +", state: .waiting)
+        return isOwner ? Card.Line(caption) : nil
+      }
+      guard let entry = tablet.memtable.last?.text else {
+        return Card.Line(
+          isOwner
+            ? Caption("tablet \(rows)", or: rows)
+            : Caption("tablet \(rows), stale", or: "\(rows) stale", rows, state: .bad))
+      }
+      let text = "\(rows): \(entry)"
+      return Card.Line(
+        isOwner
+          ? Caption("tablet \(text)", or: text, entry)
+          : Caption("\(text), stale", or: "\(entry) stale", entry, state: .bad))
+    }
+    let isStale = staleOwners.contains(server)
     return Card(
-      master,
-      moves == 0 ? [job] : [Card.Line(Caption("moved \(moves) tablets", or: "\(moves) moved", "")), job])
+      server, tag: isStale ? Caption("stale owner", or: "stale", state: .bad) : nil, lines,
+      state: isStale ? .bad : .normal)
   }
 
-  private static func chubbyCard(in run: Simulation<Bigtable>) -> Card {
-    let locks = run.replicas.disk(of: chubby).locks
-    let expired = tabletServers.filter { !locks[$0.index].isHeld }.map(run.roster.name)
-    let job = Card.Line("lock service", or: "locks", state: .muted)
-    guard let first = expired.first else { return Card(chubby, [job]) }
-    let subject = expired.count == 1 ? "\(first)'s lock" : "\(expired.count) locks"
-    return Card(chubby, [Card.Line(Caption("\(subject) expired", or: "lock expired", "", state: .bad)), job])
+  private var storageCard: Card {
+    let logs = zip(Bigtable.tablets, replicas.logs).filter { !$1.entries.isEmpty }
+    func summary(entryCount: Int) -> String {
+      logs.map { "\($0): \($1.entries.suffix(entryCount).map(\.text).joined(separator: ", "))" }.joined(
+        separator: "   ")
+    }
+    let content = Caption(
+      summary(entryCount: 3), or: summary(entryCount: 2), summary(entryCount: 1), "\(logs.count) logs",
+      state: .good)
+    return Card(
+      Bigtable.gfs, tag: Caption("shared file system: commit logs", or: "commit logs", state: .muted),
+      [logs.isEmpty ? Card.Line("no writes yet", state: .muted) : Card.Line(content)])
+  }
+
+  private var masterCard: Card {
+    let moves = owners.indices.filter { owners[$0].token > 1 }.map { index in
+      let rows = Bigtable.tablets[index]
+      let name = run.roster.name(owners[index].server)
+      return Card.Line("moved \(rows) to \(name)", or: "\(rows) → \(name)")
+    }
+    return Card(
+      Bigtable.master, moves.isEmpty ? [Card.Line("assigns tablets", or: "assigns", state: .muted)] : moves)
+  }
+
+  private var chubbyCard: Card {
+    let locks = replicas.disk(of: Bigtable.chubby).locks
+    func names(isHeld: Bool) -> String {
+      Bigtable.tabletServers.filter { locks[$0.index].isHeld == isHeld }.map(run.roster.name).joined(
+        separator: " ")
+    }
+    let held = names(isHeld: true)
+    let expired = names(isHeld: false)
+    var lines = held.isEmpty ? [] : [Card.Line("locks: \(held)", or: held)]
+    if !expired.isEmpty { lines.append(Card.Line("expired: \(expired)", or: "expired", state: .bad)) }
+    return Card(Bigtable.chubby, tag: Caption("lock service", state: .muted), lines)
+  }
+
+  // MARK: Remarks
+
+  private var staleness: Caption? {
+    guard let name = staleOwners.first.map(run.roster.name) else { return nil }
+    let cause = "\(name) doesn't know that its tablets were reassigned"
+    if let read = operations.last, valueMissed(by: read) != nil {
+      return Caption("Stale read: \(cause)", or: "Stale read from \(name)", state: .bad)
+    }
+    return Caption(cause, or: "\(name) is a stale owner", state: .bad)
+  }
+
+  private var outage: Caption? {
+    guard let owner = offline.first.map({ owners[$0].server }) else { return nil }
+    let name = run.roster.name(owner)
+    let rows = offline.filter { owners[$0].server == owner }.map { Bigtable.tablets[$0] }.joined(
+      separator: ", ")
+    let brief = "Rows \(rows) are offline"
+    if run.condition(of: owner) == .up {
+      return Caption("\(brief) until \(name) has replayed the commit log", or: brief, state: .waiting)
+    }
+    return Caption("\(brief) until \(name)'s lock expires and the master moves them", or: brief, state: .bad)
   }
 }

@@ -17,10 +17,28 @@ extension Durability: Illustrated {
         detail: "after \(years / 10).\(years % 10) years",
         state: lostCount > 0 ? .bad : .normal),
       Headline(
-        "\(nines / 10).\(nines % 10)", "nines of durability", detail: scheme(run.system),
+        "\(nines / 10).\(nines % 10)", "nines of annual durability", detail: scheme(run.system),
         state: nines < 50 ? .waiting : .normal),
     ]
-    return Diagram(headlines: headlines, StorageSites(of: "photo", reader: usersCard(in: run), sites: sites))
+    let users = usersCard(survivorCount: photos.count - lostCount, in: run)
+    var figure = StorageSites(of: "photo", reader: users, sites: sites)
+    figure.remark = remark(lostCount: lostCount, in: run)
+    var diagram = Diagram(headlines: headlines, figure)
+    diagram.messages = MessageCaptions { _ in Caption("weekly read", state: .muted) }
+    return diagram
+  }
+
+  private static func remark(lostCount: Int, in run: Simulation<Durability>) -> Caption? {
+    if lostCount > 0 {
+      let brief = lostCount == 1 ? "1 photo is gone for good" : "\(lostCount) photos are gone for good"
+      let cause =
+        run.system.copies == 1
+        ? "a disk failure destroys the only copy" : "copies failed faster than they were rebuilt"
+      return Caption("\(brief): \(cause)", or: brief, state: .bad)
+    }
+    guard let site = run.replicas.dropFirst().first(where: { $0.process == nil }) else { return nil }
+    let brief = "\(run.roster.name(site.id)) is down"
+    return Caption("\(brief), but no photo is lost", or: brief, state: .waiting)
   }
 
   private static func scheme(_ settings: Durability) -> String {
@@ -36,7 +54,7 @@ extension Durability: Illustrated {
     settings.dataCenterCount = min(settings.dataCenterCount, run.roster.nodes.count - 1)
     let assigned = CopySet(settings, of: site.id.index)
     let disk = site.process?.disk ?? site.disk ?? CopySet(settings)
-    let copies = remaining.enumerated().map { photo, total -> StoredCopy? in
+    let copies = remaining.enumerated().compactMap { photo, total -> StoredCopy? in
       let expected = assigned.copyCount(of: photo)
       if expected == 0 { return nil }
       if total < settings.minFragments { return StoredCopy(.destroyed) }
@@ -46,15 +64,17 @@ extension Durability: Illustrated {
       if site.process == nil { return StoredCopy(.unreachable) }
       return StoredCopy(total < settings.copies ? .atRisk : .intact)
     }
-    let tag = Caption("data center, \(disk.count) disks", or: "\(disk.count) disks", state: .muted)
+    let tag = Caption("data center", state: .muted)
     return PlacementGrid.Row(Card(site.id, tag: tag), copies: copies)
   }
 
-  private static func usersCard(in run: Simulation<Durability>) -> Card {
+  private static func usersCard(survivorCount: Int, in run: Simulation<Durability>) -> Card {
     let users = NodeID(0)
-    guard let count = run.latestProcess(at: users)?.readablePhotoCount else {
+    guard let lastCount = run.latestProcess(at: users)?.readablePhotoCount else {
       return Card(users, [Card.Line("read every photo weekly", or: "", state: .muted)])
     }
+    // A photo may have been lost since the last weekly read.
+    let count = min(lastCount, survivorCount)
     let caption = Caption(
       "can read \(count) of \(photos.count) photos", or: "can read \(count)",
       state: count < photos.count ? .bad : .normal)

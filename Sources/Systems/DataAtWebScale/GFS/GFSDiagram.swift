@@ -17,7 +17,9 @@ extension GFS: Illustrated {
     }
     var grid = PlacementGrid(
       of: "chunk", columns: health.map { Caption("\($0.chunk)", state: state(of: $0)) }, racks: racks,
-      others: run.clientCards + [appCard, masterCard(in: run)])
+      others: run.clientCards.map { Card($0.node, Array($0.lines.prefix(1))) } + [
+        appCard, masterCard(in: run),
+      ])
     grid.copyCounts = health.map { Caption("\($0.readableCount)", state: state(of: $0)) }
     grid.transfer = transfer
     let degradedCount = health.count { $0.status == .degraded }
@@ -47,6 +49,7 @@ extension GFS: Illustrated {
   ) -> StoredCopy? {
     let isOriginal = settings.initialReplicas(of: chunk.chunk).contains(server)
     switch chunk.replicaStates[server.index] {
+    case .readable where chunk.readableCount == 1: return StoredCopy(.lastCopy)
     case .readable: return StoredCopy(!isOriginal ? .repaired : chunk.status == .healthy ? .intact : .atRisk)
     case .serverDown: return StoredCopy(.unreachable)
     case .corrupt: return StoredCopy(.corrupt)
@@ -99,10 +102,10 @@ extension GFS: Illustrated {
     let process = run.latestProcess(at: master)
     let dead = (process?.deadServers ?? []).map(run.roster.name)
     let job =
-      if let location = process?.disk.locations.first(where: { $0.joining != nil }) {
-        Card.Line("re-replicating chunk \(location.chunk)", or: "repairing", state: .waiting)
+      if process?.disk.locations.contains(where: { $0.joining != nil }) == true {
+        Card.Line("re-replicating", or: "repairing", state: .waiting)
       } else {
-        Card.Line("tracks chunk locations", or: "metadata", state: .muted)
+        Card.Line("tracks chunk locations", or: "tracks chunks", state: .muted)
       }
     let verdict = Card.Line(
       Caption("declared dead: \(dead.joined(separator: " "))", or: "\(dead.count) declared dead", state: .bad)

@@ -21,9 +21,11 @@ private struct FollowedCart {
   /// How far back to look for each client's last request.
   private static let recentOperationCount = 30
 
+  /// Where the key is drawn. The nodes follow it in preference order, without their other virtual nodes.
+  private static let keyPosition = 0.75
+
   private let run: Simulation<Dynamo>
   private let key: String
-  private let ring: HashRing
   private let preferenceList: [NodeID]
 
   /// The versions that nothing on any node has superseded.
@@ -38,8 +40,7 @@ private struct FollowedCart {
     let keys = disks.flatMap { $0?.carts.map(\.key) ?? [] }
     let key = keys.contains("cart") ? "cart" : keys.min() ?? "cart"
     self.key = key
-    ring = server.ring
-    preferenceList = ring.nodes(after: key)
+    preferenceList = server.ring.nodes(after: key)
     siblings = disks.flatMap { $0?.versions(of: key) ?? [] }.withoutSuperseded
   }
 
@@ -53,8 +54,9 @@ private struct FollowedCart {
     let hintCount = hints.count
     return [
       Headline(
-        "\(siblings.count)", siblings.count == 1 ? "version of the cart" : "versions of the cart",
-        detail: siblings.count > 1 ? "concurrent siblings" : "",
+        "\(siblings.count)",
+        siblings.count == 1 ? "current version of the cart" : "conflicting cart versions",
+        detail: siblings.count > 1 ? "siblings" : "",
         state: siblings.count > 1 ? .waiting : .normal),
       Headline(
         "\(hintCount)", hintCount == 1 ? "hinted handoff pending" : "hinted handoffs pending",
@@ -64,18 +66,23 @@ private struct FollowedCart {
 
   var figure: RingFigure {
     let system = run.system
-    let position = HashRing.fraction(of: HashRing.position(of: key))
     let clients = run.roster.ids.filter(run.roster.isClient)
+    let spacing = 1 / Double(preferenceList.count)
+    let tokens = preferenceList.enumerated().map {
+      RingFigure.Token(
+        $1, at: (Self.keyPosition + (Double($0) + 0.5) * spacing).truncatingRemainder(dividingBy: 1))
+    }
     var figure = RingFigure(
-      ring.placement(labeling: preferenceList, from: position + 0.05),
+      .hashed(tokens: [], labeled: tokens),
       members: preferenceList.enumerated().map(replica)
         + clients.map { RingFigure.Member(card(ofClient: $0)) },
-      inscription: [
-        Caption("Hash ring", state: .strong), "N=\(system.n) R=\(system.r) W=\(system.w)",
-        system.usesHandoff ? "sloppy quorum" : "strict quorum", "8 virtual nodes per server",
-      ])
-    figure.tableTitle = Caption("Preference list for \"\(key)\"", or: "Replicas")
-    figure.namedKey = (key, position)
+      inscription: [Caption("Hash ring", state: .strong), "the next \(system.n) nodes store the key"])
+    let quorums = "N=\(system.n) R=\(system.r) W=\(system.w)"
+    figure.tableTitle = Caption(
+      "Preference list for \"\(key)\", \(quorums)", or: "Preference list, \(quorums)", quorums)
+    figure.namedKey = (key, Self.keyPosition)
+    figure.replicaArc = Self.keyPosition...Self.keyPosition + (Double(system.n) - 0.5) * spacing
+    figure.writes = writes
     figure.handoffs = hints.map {
       RingFigure.Handoff(
         from: $0, to: $1, Caption("hint for \(run.roster.name($1))", or: "hint", state: .waiting))
@@ -84,30 +91,51 @@ private struct FollowedCart {
     return figure
   }
 
+  /// Where the coordinator of the latest pending write has to send the cart.
+  private var writes: [RingFigure.Handoff] {
+    let pending = run.latestOperations.last { $0.status == .pending && $0.effect != .read && $0.key == key }
+    guard let coordinator = pending?.node else { return [] }
+    let standIns = hints.map(\.holder).filter { !run.link(from: coordinator, to: $0).isPartitioned }
+    return preferenceList.enumerated()
+      .filter { $1 != coordinator && ($0 < run.system.n || standIns.contains($1)) }
+      .map { RingFigure.Handoff(from: coordinator, to: $1, "write") }
+  }
+
+  /// Whether the version vectors show that the siblings are concurrent. They don't always, because they leave
+  /// out which of a node's writes a version has seen.
+  private var areVectorsConclusive: Bool {
+    let vectors = siblings.map(\.clock.causalHistory.counts)
+    return vectors.allSatisfy { vector in vectors.count { zip(vector, $0).allSatisfy { $0 <= $1 } } == 1 }
+  }
+
   private func replica(rank: Int, node: NodeID) -> RingFigure.Member {
     let isHome = rank < run.system.n
     let versions = disks[node.index]?.versions(of: key) ?? []
     var lines: [Card.Line] = []
     if !versions.isEmpty {
-      let items = versions.map(\.itemsText).joined(separator: " | ")
-      let full = versions.map { "\($0.itemsText) \(vector(of: $0))" }.joined(separator: " | ")
+      let items = versions.map { $0.items.isEmpty ? "(empty)" : $0.itemsText }.joined(separator: " | ")
+      let stamped = versions.map { "\($0.itemsText) \(vector(of: $0))" }.joined(separator: " | ")
+      let full = areVectorsConclusive ? stamped : items
       let isSplit = versions.count > 1
       let count = versions[0].items.count
       let brief = isSplit ? "\(versions.count) siblings" : count == 1 ? "1 item" : "\(count) items"
       let shortest = items.count <= brief.count ? items : brief
       lines.append(Card.Line(Caption(full, or: items, shortest, state: isSplit ? .waiting : .normal)))
+      if !versions.contains(where: siblings.contains) { lines.append(Card.Line("stale", state: .muted)) }
     } else if isHome {
       lines.append(Card.Line("no cart yet", or: "empty", state: .muted))
     }
     let homes = hints.filter { $0.holder == node }.map { run.roster.name($0.home) }.joined(separator: ",")
-    if !homes.isEmpty { lines.append(Card.Line("hint for \(homes)", state: .waiting)) }
+    if !homes.isEmpty {
+      lines.insert(Card.Line("hint for \(homes)", state: .waiting), at: min(1, lines.count))
+    }
     let role =
       isHome
       ? Caption("home node \(rank + 1) on the preference list", or: "home", state: .strong)
       : run.system.usesHandoff
         ? Caption("a fallback node", or: "fallback", state: .muted)
         : Caption("not a home node", or: "not home", state: .muted)
-    return RingFigure.Member(Card(node, lines, state: .identity(node.index)), role: role)
+    return RingFigure.Member(Card(node, lines, state: isHome ? .identity(0) : .normal), role: role)
   }
 
   /// Returns a version vector such as `{A:1, D:1}`.
@@ -128,7 +156,9 @@ private struct FollowedCart {
       outcome = items.isEmpty ? "nothing" : items.map { "\($0)" }.joined(separator: "+")
     }
     let state: State = operation.isAcknowledged ? .good : operation.status == .pending ? .waiting : .bad
-    return Card(client, [Card.Line("\(request) → \(outcome)", or: operation.status.text, state: state)])
+    return Card(
+      client, tag: Caption("client", state: .muted),
+      [Card.Line("\(request) → \(outcome)", or: operation.status.text, state: state)])
   }
 
   private var missingQuorum: Caption? {
@@ -148,7 +178,7 @@ private struct FollowedCart {
     if siblings.count > 1 {
       let brief = "\(siblings.count) concurrent versions"
       let cause = run.system.sendsContext ? "Concurrent writes" : "Writes without a context"
-      return Caption("\(cause) left siblings, which a read merges by union", or: brief, state: .waiting)
+      return Caption("\(cause) left siblings, which a read merges", or: brief, state: .waiting)
     }
     return hints.first.map {
       let brief = "\(run.roster.name($0)) stands in for \(run.roster.name($1))"

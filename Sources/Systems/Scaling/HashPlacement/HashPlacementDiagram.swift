@@ -99,6 +99,7 @@ private struct Rebalancing {
     let handoffs = handoffs
     // With virtual nodes, nearly every pair of servers has a handoff, and the lines would hide the ring.
     figure.handoffs = handoffs.count <= 2 ? handoffs : []
+    figure.departure = departure
     figure.remark = problem(with: handoffs) ?? progress ?? imbalance
     return figure
   }
@@ -120,7 +121,9 @@ private struct Rebalancing {
   private func member(_ id: NodeID) -> RingFigure.Member {
     guard let server = servers.first(where: { $0.id == id }) else {
       // A client doesn't know the membership.
-      return RingFigure.Member(Card(id), belief: .hashed(tokens: [], labeled: evenlySpacedServers))
+      return RingFigure.Member(
+        Card(id, tag: Caption("client", state: .muted)),
+        belief: .hashed(tokens: [], labeled: evenlySpacedServers))
     }
     let isCurrent = server.disk.membership == newest.disk.membership
     let keys = stored[id.index]
@@ -134,6 +137,18 @@ private struct Rebalancing {
       Card(id, lines, state: .identity(id.index)),
       share: members.contains(id) || !keys.isEmpty || gain != 0 ? share : nil,
       belief: isCurrent ? nil : placement(knownTo: server))
+  }
+
+  /// The old position of a server that has left, if it had only one.
+  private var departure: (position: Double, handoff: RingFigure.Handoff)? {
+    guard run.system.virtualNodes == 1,
+      let left = newest.previousMembers.first(where: { !members.contains($0) }),
+      let position = HashRing.tokens(of: left, count: 1).first?.position,
+      let heir = newest.keyMap.ring?.node(at: position)
+    else { return nil }
+    let count = transfers.filter { $0.from == left && $0.to == heir }.reduce(0) { $0 + $1.keys.count }
+    let caption = Caption("\(count) keys", state: .waiting)
+    return (HashRing.fraction(of: position), RingFigure.Handoff(from: left, to: heir, caption))
   }
 
   private var evenlySpacedServers: [RingFigure.Token] {

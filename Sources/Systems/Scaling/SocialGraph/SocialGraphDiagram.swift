@@ -5,13 +5,9 @@ extension SocialGraph: Illustrated {
   static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
     let shards = ShardLoads(run)
     var diagram = Diagram(headlines: shards.headlines, shards.figure)
-    diagram.messages = MessageCaptions { message in
-      switch message.name.kind {
-      case "request": Caption("query", state: .waiting)
-      case "push": Caption("new post", or: "post", state: .waiting)
-      case "response": Caption("posts", state: .muted)
-      default: Caption(message.name.kind, state: .muted)
-      }
+    diagram.messages = MessageCaptions { _ in
+      // The legend explains the dots, which are too many to label.
+      Caption("", state: .muted)
     }
     return diagram
   }
@@ -68,13 +64,19 @@ private struct ShardLoads {
     let farthest = peers.max {
       run.typicalRoundTrip(from: hub, to: $0) < run.typicalRoundTrip(from: hub, to: $1)
     }
+    let isHubRead = run.system.hasCelebrity && run.system.fanout == .read
     let links = peers.filter { $0 != hub }.map { peer in
       let roundTrip = run.typicalRoundTrip(from: hub, to: peer)
       let isLabeled = peer == farthest && roundTrip >= .milliseconds(10)
-      return MapFigure.Link(from: hub, to: peer, roundTrip: isLabeled ? roundTrip : nil)
+      return MapFigure.Link(
+        from: isHubRead ? peer : hub, to: isHubRead ? hub : peer, roundTrip: isLabeled ? roundTrip : nil,
+        state: hub == hotSpot ? .bad : .waiting)
     }
-    return MapFigure(
+    var figure = MapFigure(
       sites: sites, links: links, remark: outage ?? explanation(hub: hub, shardCount: peers.count))
+    figure.tableTitle = "Load per shard"
+    figure.legend = [Caption("message", state: .muted)]
+    return figure
   }
 
   /// The servers involved in the celebrity's posts, or else in one ordinary user's timeline or post.

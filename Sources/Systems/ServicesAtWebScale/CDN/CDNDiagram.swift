@@ -7,8 +7,9 @@ extension CDN: Illustrated {
     var diagram = Diagram(headlines: delivery.headlines, delivery.figure)
     diagram.messages = MessageCaptions { message in
       switch message.name.kind {
-      case "fetch": Caption("cache miss", or: "miss", state: .waiting)
-      case "video": Caption("video", state: .good)
+      // The legend explains these two, which are too many to label.
+      case "fetch": Caption("", state: .waiting)
+      case "video": Caption("", state: .good)
       case "notModified": Caption("not modified", state: .muted)
       default: Caption(message.name.kind, state: .strong)
       }
@@ -40,7 +41,7 @@ private struct Delivery {
     edges = run.roster.nodes.indices.dropFirst().map(NodeID.init)
     inspections = run.roster.ids.map { run.node($0).inspection }
     latestVersion = (run.replicas.first?.disk?.count ?? 0) + 1
-    let defaults = ["hit_ratio", "wait", "queue", "waiting"] + (latestVersion > 1 ? ["version"] : [])
+    let defaults = ["waiting", "hit_ratio", "wait", "queue"] + (latestVersion > 1 ? ["version"] : [])
     self.topics = topics + defaults.filter { !topics.contains($0) }
   }
 
@@ -61,7 +62,7 @@ private struct Delivery {
       "\(ratio)", unit: "%", "cache hit ratio", detail: ratios.isEmpty ? "no viewers yet" : "recent viewers",
       state: ratios.isEmpty ? .normal : Self.state(ofHitRatio: ratio))
     if case .time(let wait)? = run.global("worst_wait"), wait > .zero {
-      return [hits, Headline(wait, "longest episode wait", state: Self.state(ofWait: wait))]
+      return [hits, Headline(wait, "longest wait for a viewer", state: Self.state(ofWait: wait))]
     }
     guard let slowest = edges.compactMap({ number("wait", of: $0) }).max() else { return [hits] }
     let wait = Duration.microseconds(slowest)
@@ -89,26 +90,35 @@ private struct Delivery {
         title: isEdge ? "\(name) edge" : node == origin ? "\(name) server" : nil)
     }
     let links = edges.map {
-      MapFigure.Link(from: origin, to: $0, roundTrip: run.typicalRoundTrip(from: $0, to: origin))
+      MapFigure.Link(
+        from: $0, to: origin, roundTrip: isFlooded ? nil : run.typicalRoundTrip(from: $0, to: origin))
     }
-    return MapFigure(sites: sites, links: links, remark: outage ?? inefficiency)
+    var figure = MapFigure(sites: sites, links: links, remark: outage ?? inefficiency)
+    figure.legend = [Caption("cache miss", state: .waiting), Caption("video", state: .good)]
+    return figure
   }
+
+  /// Whether viewers are waiting for the origin's queue, which makes the distances beside the point.
+  private var isFlooded: Bool { number("queue", of: origin) ?? 0 > Self.backlog }
 
   private func line(_ field: String, of node: NodeID) -> Card.Line? {
     guard let value = number(field, of: node) else { return nil }
     switch field {
     case "hit_ratio":
       return Card.Line("\(value)% cache hits", or: "\(value)% hits", state: Self.state(ofHitRatio: value))
-    case "wait":
+    case "wait" where !isFlooded:
       let wait = Duration.microseconds(value)
-      return Card.Line("wait \(wait.captionText)", or: wait.captionText, state: Self.state(ofWait: wait))
+      return Card.Line(
+        Caption(
+          "median wait \(wait.captionText)", or: "wait \(wait.captionText)", wait.captionText,
+          state: Self.state(ofWait: wait)))
     case "queue":
       let state: State = value > Self.backlog ? .bad : .normal
       let gauge = Gauge.bar(Double(value) / Double(run.system.bandwidth), state)
       return Card.Line("queue \(value)", state: state, gauge: gauge)
-    case "waiting":
+    case "waiting" where isFlooded || value > Self.backlog:
       let text = "\(value) \(value == 1 ? "viewer" : "viewers") waiting"
-      return Card.Line(text, or: "\(value) waiting", state: value > Self.backlog ? .waiting : .muted)
+      return Card.Line(text, or: "\(value) waiting", state: .waiting)
     case "episodes":
       return Card.Line("\(value) of \(CDN.Video.episodeCount) episodes", or: "\(value) episodes")
     case "version":
