@@ -71,7 +71,7 @@ private struct ServerPoolView {
   /// Draws a box if there's room, and otherwise a chip with whatever fits below or beside it.
   private func draw(_ card: Card, in rect: Rect, on board: inout Board) {
     var card = card
-    let rows = rect.height - 2
+    let rows = max(0, rect.height - 2)
     if rows >= 2, card.lines.count > rows {
       let rest = Card.Line("+\(card.lines.count - rows + 1) more", state: .muted)
       card.lines = card.lines.prefix(rows - 1) + [rest]
