@@ -301,7 +301,7 @@ struct SequenceArrows {
     }
     let direction = direction(of: message)
     let start = Point(tip.x + 2 * direction, tip.y)
-    let wordings = reason == .random || reason == .dropped ? ["lost"] : ["lost: \(reason.label)", "lost"]
+    let wordings = [reason == .corrupted ? "corrupted" : "lost"]
     let style = board.theme.style(Role.bad)
     let receiver = x(message.name.to)
     if write(wordings, style, from: start, to: receiver - 2 * direction, direction, on: &board) { return }
