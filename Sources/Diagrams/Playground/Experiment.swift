@@ -3,8 +3,8 @@ import Engine
 /// A few commands with a name, which show the learner one way in which a system fails or recovers.
 ///
 /// A step is a command, `wait TIME` or `await TARGET`. A target is written in braces: `{leader}` is a running
-/// node whose `role` is `leader`, and `{server>user reply}` is a message of that kind in flight. The first step
-/// that names a target waits for it to exist, and it keeps that value afterward.
+/// node whose `role` is `leader`, and `{server>user reply}` is a message of that kind in flight. The first
+/// step that names a target waits for it to exist, and it keeps that value afterward.
 public struct Experiment: Sendable {
   /// An instruction, such as "Crash the leader".
   public let title: String

@@ -36,8 +36,7 @@ struct DiagramPanel: Panel {
     frame.cache.stage = backdrop
   }
 
-  /// Returns where everything is when the panel is drawn in `rect`.
-  func map(in rect: Rect, _ context: ViewContext) -> StageMap {
+  func map(in rect: Rect, _ context: ViewContext) -> StageMap? {
     StagePane(diagram(in: context), scene: context.scene, theme: Theme(), options: context.stageOptions)
       .backdrop(in: rect).board.map
   }
@@ -82,13 +81,5 @@ struct DiagramPanel: Panel {
         "\(timestampText(record.time)) s, \(record.sentence) Press y for the cause.",
         hint: StatusHint.jumpToCause),
     ]
-  }
-}
-
-extension Workspace {
-  /// Returns the node that an arrow key leads to on the stage, or nil if the stage doesn't show `node`.
-  package func neighbor(of node: NodeID, toward move: Move, in context: ViewContext) -> NodeID? {
-    guard let rect = layout(in: context)[.diagram], let index = PanelID.diagram.index else { return nil }
-    return (panels[index] as? DiagramPanel)?.map(in: rect, context).neighbor(of: node, toward: move)
   }
 }

@@ -28,6 +28,9 @@ protocol Panel: Sendable {
 
   func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame)
 
+  /// Returns where the nodes are when the panel is drawn in `rect`, or nil if it doesn't lay out nodes.
+  func map(in rect: Rect, _ context: ViewContext) -> StageMap?
+
   /// Returns the panel's content as lines of text, for the line-oriented plain mode.
   func describe(in context: ViewContext) -> [String]
 
@@ -45,6 +48,7 @@ extension Panel {
   func isEmpty(in context: ViewContext) -> Bool { false }
   mutating func refresh(in context: ViewContext) {}
   func isLoading(in context: ViewContext) -> Bool { false }
+  func map(in rect: Rect, _ context: ViewContext) -> StageMap? { nil }
   func describe(in context: ViewContext) -> [String] { [] }
   func status(in context: ViewContext) -> PanelStatus { PanelStatus() }
   mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? { nil }

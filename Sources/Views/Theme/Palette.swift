@@ -43,9 +43,9 @@ package struct Palette: Equatable, Sendable {
     let colors: [Int16] =
       switch variant {
       // Green, amber, red and the accent all mean something else.
-      case .dark: [69, 73, 140, 218, 144, 213, 110, 180]
+      case .dark: [110, 69, 116, 177, 225, 144]
       // No reds, because red means `bad`.
-      case .light: [26, 30, 91, 162, 58, 127, 60, 95]
+      case .light: [20, 26, 29, 126, 18, 58]
       // Red means `bad`, and yellow is the accent.
       case .eightColor: [2, 6, 5, 4]
       // Magenta means `waiting` here, because yellow is unreadable on a light background.

@@ -193,6 +193,12 @@ package struct Workspace: Sendable {
 
   // MARK: The stage
 
+  /// Returns the node that an arrow key leads to on the stage, or nil if the stage doesn't show `node`.
+  package func neighbor(of node: NodeID, toward move: Move, in context: ViewContext) -> NodeID? {
+    guard let rect = layout(in: context)[.diagram], let index = PanelID.diagram.index else { return nil }
+    return panels[index].map(in: rect, context)?.neighbor(of: node, toward: move)
+  }
+
   /// Puts a view on the stage and focuses it, unless the learner is in the middle of answering a question.
   package mutating func show(_ view: StagedView, in context: ViewContext) {
     stage = view.panel

@@ -33,8 +33,8 @@ import Testing
     }
   }
 
-  /// A standby link carries nothing until something fails, so this also runs the experiments and crashes each
-  /// node in turn.
+  /// A standby link carries nothing until something fails, so this also runs the experiments, sends requests
+  /// from every client, and crashes each node in turn.
   @Test(.long, arguments: Catalog.netsplit.names)
   func `every link that's drawn carries messages`(_ name: String) throws {
     var opening = Play(playground: try Catalog.netsplit.entry(named: name), seed: 1)
@@ -42,7 +42,11 @@ import Testing
     opening.advance(by: .seconds(2))
     var unused = Set(opening.renderWithStageMap().map?.drawnLinks ?? [])
     let experiments = opening.world.playground.experiments.indices.map { "experiment \($0 + 1)" }
-    for line in ["pause"] + experiments + opening.roster.nodes.map({ "crash \($0)" }) where !unused.isEmpty {
+    let requests = opening.roster.clients.flatMap { client in
+      opening.world.schema.description.examples.map { "op \(client.name) \($0)" }
+    }
+    let crashes = opening.roster.nodes.map { "crash \($0)" }
+    for line in ["pause"] + experiments + requests + crashes where !unused.isEmpty {
       var play = opening
       _ = play.run(line: line)
       play.advance(by: .seconds(10))

@@ -90,7 +90,8 @@ extension ScatterGather: Illustrated {
           }),
         tier(.loadBalancer, "load balancer", [Card.Line("forwards", or: "", state: .muted)]),
         tier(
-          .frontEnd, "frontend", [Card.Line("\(pendingCount) pending", or: "\(pendingCount)", state: .muted)]),
+          .frontEnd, "frontend",
+          [Card.Line("\(pendingCount) pending", or: "\(pendingCount)", state: .muted)]),
         tier(
           .queryProcessor, "query processor", [Card.Line("fan-out \(servers.count)", or: "", state: .muted)]),
         Flow.Tier(servers.map(indexServer), title: title, isFanOut: true),
