@@ -107,7 +107,7 @@ struct RingView {
 
   private func drawNamedKey(on board: inout Board) {
     guard let key = figure.namedKey else { return }
-    write("◆ key \(key.name)", .strong, near: circle.cell(at: key.position), on: &board)
+    write("◆ \(key.name)", .strong, near: circle.cell(at: key.position), on: &board)
   }
 
   /// Marks where a node used to be, with an arrow to the node that got its keys.

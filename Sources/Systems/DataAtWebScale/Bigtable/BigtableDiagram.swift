@@ -6,12 +6,8 @@ extension Bigtable: Illustrated {
     let assignments = TabletAssignments(run)
     var diagram = Diagram(headlines: assignments.headlines, assignments.figure)
     diagram.messages = MessageCaptions { message in
-      switch message.name.kind {
-      case "renew", "renewed": Caption("lock renewal", state: .muted)
-      case "locks": Caption("lock holders", state: .muted)
-      case "serve": Caption("assignment", state: .muted)
-      default: nil
-      }
+      // The periodic messages need no labels, because the cards show what they carry.
+      ["renew", "renewed", "locks", "serve"].contains(message.name.kind) ? Caption("", state: .muted) : nil
     }
     return diagram
   }
