@@ -92,8 +92,9 @@ struct PreviousCommand: SimpleCommand {
   ]
 
   func run(in play: inout Play) -> CommandOutcome? {
+    let isAtStart = play.lesson.map { $0.stepIndex == 0 && $0.pageIndex == 0 && !$0.isFinished } ?? false
     play.turnPage { $0.previousPage(in: &$1) }
-    return nil
+    return isAtStart ? .message("This is the first page. Press L for the lessons.") : nil
   }
 }
 
