@@ -38,8 +38,12 @@ import Testing
     #expect(
       play.status.hasPrefix("\(name) (\(message.payload.description.dropFirst(5))) arrives in "),
       "\(play.status)")
-    #expect(Self.text(play).contains(message.payload.description), "the cluster")
-    #expect(Self.text(play).contains(shortName), "the inspector")
+    let timestamp = message.payload.description.trimmingPrefix("chat time=")
+    #expect(Self.text(play).contains("L=\(timestamp)"), "the diagram")
+    var inspecting = play
+    _ = inspecting.run(line: "focus inspector")
+    inspecting.status = ""
+    #expect(Self.text(inspecting).contains(shortName), "the inspector")
     #expect(Prompt("hold ").completions(in: play).contains(name))
     _ = play.run(line: "view space-time")
     #expect(Self.text(play).contains(shortName))

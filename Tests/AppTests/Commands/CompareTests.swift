@@ -106,9 +106,9 @@ import Testing
 
   @Test func `when only one run fits, Tab switches to the other`() throws {
     var play = try Self.scene(Size(70, 24))
-    #expect(Golden.text(play.renderScreen()).contains("─ alone "))
+    #expect(Golden.text(play.renderScreen()).contains("►alone ─"))
     _ = play.update(.tab)
-    #expect(Golden.text(play.renderScreen()).contains("─ majority with set rule majority "))
+    #expect(Golden.text(play.renderScreen()).contains("►majority with set rule majority ─"))
   }
 }
 
@@ -147,8 +147,8 @@ import Testing
         }
       }
     }
-    // The message layer passes the progress to `Motion`. The space-time diagram uses it as a position on its
-    // time axis, and the inspector prints it as a number.
-    #expect(readers == ["MessageLayer.swift", "SpaceTimeEvents.swift", "InspectorRows.swift"])
+    // The space-time diagram uses the progress as a position on its time axis, and the inspector prints it
+    // as a number.
+    #expect(readers == ["SpaceTimeEvents.swift", "InspectorRows.swift"])
   }
 }

@@ -249,7 +249,10 @@ import Testing
         let recording = Play(page.session, mode: .replay(mismatch: nil))
         #expect(binding.refusal(in: recording) == nil, "\(key) \(label) in a recording")
       }
-      for (key, label) in page.footer where !key.hasPrefix("1-") {
+      // One cap can stand for several keys, like "up down".
+      let keys = page.footer.flatMap { item in item.key.split(separator: " ").map { (String($0), item.label) }
+      }
+      for (key, label) in keys where !key.hasPrefix("1-") {
         let binding = try #require(
           Key(key).flatMap { CommandTable.binding(for: $0, in: page.workspace.focus) }, "\(key) \(label)")
         #expect(binding.refusal(in: page) == nil, "\(key) \(label)")

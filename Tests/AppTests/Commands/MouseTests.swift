@@ -45,7 +45,7 @@ import Wording
 
   @Test func `clicking a node selects it`() throws {
     var app = try app()
-    for (name, text) in [("n3", " n3 ─"), ("n2", " n2 ─"), ("west", "west"), ("n1", " n1 ━")] {
+    for (name, text) in [("n3", " n3 ─"), ("n2", " n2 ─"), ("west", "west"), ("n1", " n1 ─")] {
       sendMouse(&app, .press, try position(of: text, in: &app))
       let play = try play(app)
       #expect(play.selection == .node(try #require(play.roster.id(named: name))))
@@ -91,7 +91,7 @@ import Wording
     _ = app.update(.character(" "))
     app.tick(.milliseconds(100))
     _ = app.frame(Self.size)
-    sendMouse(&app, .press, try position(of: "heartbeat epoch=1", in: &app))
+    sendMouse(&app, .press, try position(of: "•", in: &app))
     let play = try play(app)
     guard case .message(let name) = play.selection else {
       Issue.record("\(String(describing: play.selection))")
@@ -162,6 +162,12 @@ import Wording
     sendMouse(&app, .press, try position(of: "round=13", in: &app))
     #expect(try play(app).status.contains("round=13"))
     _ = app.update(.escape)
+    _ = app.updatePlay { $0.run(line: "view cluster") }
+    // The inspector opens when it gets focus, and stays open when the diagram takes the focus back.
+    _ = app.updatePlay { $0.run(line: "focus inspector") }
+    let stage = try #require(try play(app).layout[.diagram])
+    sendMouse(&app, .press, Point(stage.x, stage.y))
+    #expect(try play(app).workspace.focus == .diagram)
     sendMouse(&app, .press, try position(of: "votes  ", in: &app))
     #expect(try play(app).workspace.focus == .inspector)
     _ = app.update(.character("y"))

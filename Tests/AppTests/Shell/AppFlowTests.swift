@@ -103,7 +103,8 @@ import Testing
       }
       for _ in 0..<3 where app.hasPendingWork { app.doPendingWork() }
       if app.isAnimating { app.tick(.milliseconds(Int64(random.next(200)))) }
-      #expect(!Self.status(of: app).isEmpty, "seed \(seed), key \(index): \(key)")
+      // Only a lesson may leave the status line empty, because its page says what to press.
+      #expect(!Self.status(of: app).isEmpty || app.play?.lesson != nil, "seed \(seed), key \(index): \(key)")
       guard index % 10 == 0 else { continue }
       let canvas = app.frame(size)
       #expect(canvas.size == size)

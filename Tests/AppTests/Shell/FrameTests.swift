@@ -39,14 +39,17 @@ import Testing
     var app = home.app()
     app.resize(to: Self.size)
     try app.openIdle(system: "heartbeat-failover")
+    // A slower link keeps a message in flight for most of the time.
+    _ = app.updatePlay { $0.run(line: "link n1-n2 50ms") }
     _ = app.update(.character(" "))
     var titles: Set<String> = []
-    var clusterFrames: Set<[String]> = []
+    var clusterFrames: [[String]] = []
     for _ in 0..<60 {
       app.tick(.milliseconds(33))
       let rows = app.frame(Self.size).rows
       titles.insert(rows[0])
-      clusterFrames.insert(Array(rows[1..<24]))
+      let cluster = Array(rows[1..<24])
+      if cluster != clusterFrames.last { clusterFrames.append(cluster) }
     }
     #expect((5...10).contains(titles.count), "the clock was drawn \(titles.count) times in two seconds")
     #expect(clusterFrames.count > 25, "the cluster changed \(clusterFrames.count) times in two seconds")

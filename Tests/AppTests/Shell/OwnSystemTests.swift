@@ -17,8 +17,17 @@ import Testing
   }
 
   private func run(_ line: String, _ app: inout App) {
+    if line == "next" { turnToLastSheet(&app) }
     _ = app.updatePlay { $0.run(line: line) }
     while app.hasPendingWork { app.doPendingWork() }
+  }
+
+  /// Reads to the end of the page, so that the tests don't depend on how many sheets it takes.
+  private func turnToLastSheet(_ app: inout App) {
+    _ = app.updatePlay { play in
+      for _ in play.lessonSheets.dropFirst() { play.send(.advance, to: .lesson) }
+      return []
+    }
   }
 
   private func screen(_ app: inout App) -> String { app.frame(Size(80, 24)).rows.joined(separator: "\n") }
@@ -27,7 +36,9 @@ import Testing
   private func openChatDesign() throws -> App {
     var app = home.app()
     try app.open(lesson: FinalReview.lastLesson, step: "brief")
-    press("right enter right down right", &app)
+    press("right", &app)
+    turnToLastSheet(&app)
+    press("enter right down right", &app)
     return app
   }
 
@@ -74,6 +85,7 @@ import Testing
   @Test(.long) func `Enter starts the test, and a second Enter runs it to its end`() throws {
     var app = try openChatDesign()
     for line in ["set bet nothing", "next"] { run(line, &app) }
+    turnToLastSheet(&app)
     press("enter", &app)
     #expect(app.play?.player.isPlaying == true)
     press("enter", &app)
