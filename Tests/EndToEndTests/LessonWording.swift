@@ -9,11 +9,14 @@ struct LessonWording {
   static let german = "05-consensus/25-split-brain.de.md"
 
   let lines: [String]
+  /// The lesson's position in the course, counting from 1, or nil if its file name doesn't start with one.
+  let number: Int?
 
   /// - Parameter path: An absolute path, or a path relative to the `lessons` folder.
   init(_ path: String) throws {
     let file = path.hasPrefix("/") ? path : "\(Home.lessonsFolder)/\(path)"
     lines = try String(contentsOfFile: file, encoding: .utf8).components(separatedBy: "\n")
+    number = Int(URL(filePath: file).lastPathComponent.prefix(while: \.isNumber))
   }
 
   var title: String { value(after: "title: ") }

@@ -16,11 +16,12 @@ import Testing
   func openLesson(_ home: Home, _ lesson: LessonWording, _ size: Size) throws -> Pty {
     let pty = try home.launch(size: size)
     try wait(pty, forLessonsDone: 0)
-    for _ in 0..<80 where !pty.screen.text.contains("►  □ \(lesson.title)") {
-      pty.send(.down)
-      try pty.settle()
-    }
-    try pty.type(Pty.enter, until: "Step 1 of")
+    // The menu's preview is animated, so waiting for silence after each key would never end.
+    for _ in 1..<(try #require(lesson.number)) { pty.send(.down) }
+    try pty.wait(forText: "►□ \(lesson.title)")
+    pty.send(Pty.enter)
+    // A narrow title bar abbreviates "Step 1 of 10" to "1/10".
+    try pty.wait(for: "the first step") { $0.row(0).contains(#/Step 1 of | 1/\d+ /#) }
     try pty.wait(forText: lesson.title(ofStep: "hook"))
     return pty
   }
@@ -85,7 +86,7 @@ import Testing
     try pty.wait(forText: Self.goalReached)
     try pty.type(Pty.escape, until: "Showing everything again.")
     try pty.answer(lesson.correctOption("quiz q-know"))
-    try pty.proceed(to: "Goals  0 of 2")
+    try pty.proceed(to: "Optional goals  0 of 2")
     try pty.proceed(to: Self.skipPrompt)
     try pty.answer(lesson.wrongOption("quiz q-timeout"))
     try pty.wait(forText: "Not quite.")

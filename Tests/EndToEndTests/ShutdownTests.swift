@@ -35,7 +35,7 @@ import Testing
     shell.send("\u{1A}")
     try shell.wait(forText: "stopped")
     shell.expectRestored(modes)
-    let timeBefore = try #require(shell.received.lastDisplayedMilliseconds)
+    let timeBefore = try #require(shell.lastDisplayedMilliseconds)
     try shell.settle(seconds: 1.2)
     shell.send("\n")
     try shell.wait(for: "the run to reappear") { $0.isOnAlternateScreen && $0.displayedMilliseconds != nil }
@@ -128,14 +128,12 @@ import Testing
   }
 }
 
-extension [UInt8] {
-  /// The last time that the title bar showed in this terminal output, in milliseconds.
-  var lastDisplayedMilliseconds: Int? {
-    let text = String(decoding: self, as: UTF8.self)
-    guard let match = text.matches(of: #/(\d\d):(\d\d)\.(\d\d\d)/#).last?.output else { return nil }
-    guard let minutes = Int(match.1), let seconds = Int(match.2), let milliseconds = Int(match.3) else {
-      return nil
-    }
-    return (minutes * 60 + seconds) * 1000 + milliseconds
+extension Pty {
+  /// The time that the title bar showed just before netsplit last left the alternate screen, in milliseconds.
+  fileprivate var lastDisplayedMilliseconds: Int? {
+    guard let exit = received.ranges(of: Array("\u{1B}[?1049l".utf8)).last else { return nil }
+    var terminal = VirtualTerminal(screen.size)
+    terminal.feed(received[..<exit.lowerBound])
+    return terminal.displayedMilliseconds
   }
 }
