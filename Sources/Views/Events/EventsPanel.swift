@@ -40,7 +40,7 @@ struct EventsPanel: Panel {
 
   static func availability(in context: ViewContext) -> Availability { .all }
 
-  func isEmpty(in context: ViewContext) -> Bool { context.world.traceCount == 0 }
+  func isEmpty(in context: ViewContext) -> Bool { context.viewpoint == nil && context.world.traceCount == 0 }
 
   // MARK: The list
 

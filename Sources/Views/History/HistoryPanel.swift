@@ -31,7 +31,10 @@ struct HistoryPanel: Panel {
 
   static func availability(in context: ViewContext) -> Availability { .all }
 
-  func isEmpty(in context: ViewContext) -> Bool { context.world.operationCount == 0 }
+  func isEmpty(in context: ViewContext) -> Bool {
+    // In a node's view, the layout mustn't reveal that someone else has made a request.
+    context.viewpoint == nil ? context.world.operationCount == 0 : context.history.isEmpty
+  }
 
   mutating func refresh(in context: ViewContext) { checks.update(from: context.session) }
 

@@ -39,7 +39,10 @@ package struct LessonPane: Pane {
 
   /// Returns the lowest of the given heights that shows the page in the fewest sheets, as a strip.
   func bestHeight(among heights: ClosedRange<Int>, width: Int) -> Int {
-    let text = tightText(width: width, form: .strip)
+    // Picking an option hides the prose, but that mustn't move anything.
+    var unpicked = self
+    if view.hasPickedOption { unpicked.view.quiz?.picked = nil }
+    let text = unpicked.tightText(width: width, form: .strip)
     let counts = heights.map { text.sheets(height: $0 - Form.strip.chromeRows, keepsProse: false).count }
     return heights.lowerBound + (counts.indices.min { counts[$0] < counts[$1] } ?? 0)
   }

@@ -166,12 +166,14 @@ package struct Workspace: Sendable {
     let candidates = required + [detail].compactMap { $0 } + context.lessonPanels.filter(open.contains)
     return candidates.uniqued().compactMap { id in
       guard !Self.permanentPanels.contains(id), let panel = id.index.map({ panels[$0] }),
-        id == focus || !panel.isEmpty(in: context)
+        id == focus || !isEmpty(id, in: context)
       else { return nil }
       let isNeeded = id == detail || isSubjectOfPage(id, in: context)
       let optionalPriority: ScreenLayout.Companion.Priority = isNeeded ? .normal : .low
+      // A concealed panel's size would give away how much it holds.
+      let space = isConcealed(id, in: context) ? nil : panel.preferredSize
       return ScreenLayout.Companion(
-        id: id, space: panel.preferredSize ?? .standard,
+        id: id, space: space ?? .standard,
         priority: required.contains(id) ? .required : optionalPriority)
     }
   }
@@ -245,8 +247,9 @@ package struct Workspace: Sendable {
     }
   }
 
+  /// Returns whether a panel has nothing to show. A concealed one counts as empty, whatever it holds.
   private func isEmpty(_ id: PanelID, in context: ViewContext) -> Bool {
-    id.index.map { panels[$0].isEmpty(in: context) } ?? true
+    isConcealed(id, in: context) || id.index.map { panels[$0].isEmpty(in: context) } ?? true
   }
 
   /// Describes how to reach a panel that the lesson opened but that doesn't fit on the screen. The result

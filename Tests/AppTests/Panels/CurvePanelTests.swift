@@ -30,12 +30,18 @@ import Testing
   func `each run is a labeled point, and larger values are plotted higher`() throws {
     let play = try Self.shopRuns()
     let rows = try Self.panelRows(play)
-    func row(_ name: String) throws -> Int {
-      try #require(rows.firstIndex { $0.contains("\(name) ") }, "\(rows)")
-    }
+    let points = rows.enumerated().flatMap { y, row in
+      row.enumerated().filter { $0.element == "●" }.map { Point($0.offset, y) }
+    }.sorted { $0.x < $1.x }
     #expect(rows[0].contains("pages vs. web") && rows[0].contains("3 runs"), "\(rows)")
-    #expect(rows.joined().count { $0 == "●" } == 3, "\(rows)")
-    #expect(try row("four") < row("two") && row("two") < row("one"), "\(rows)")
+    try #require(points.count == 3, "\(rows)")
+    #expect(points[2].y < points[1].y && points[1].y < points[0].y, "\(rows)")
+    for (name, point) in zip(["one", "two", "four"], points) {
+      let row = try #require(rows.firstIndex { $0.contains("\(name) ") }, "\(rows)")
+      let label = try #require(rows[row].firstRange(of: "\(name) "))
+      let column = rows[row][..<label.lowerBound].count
+      #expect(abs(row - point.y) <= 1 && abs(column - point.x) <= 10, "\(name): \(rows)")
+    }
     #expect(rows.dropLast().last.map { $0.contains("1") && $0.contains("4") } == true, "\(rows)")
     #expect(play[CurvePanel.self].describe(in: play.context).first?.hasPrefix("pages vs. web: ") == true)
   }

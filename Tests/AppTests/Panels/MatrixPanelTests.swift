@@ -9,13 +9,14 @@ import Testing
 
 /// The matrix panel, which shows any of a system's tables.
 @Suite struct MatrixPanelTests {
-  @Test func `a table replaces the cluster until Esc is pressed`() throws {
+  @Test func `a table shares the stage with the diagram until Esc is pressed`() throws {
     var play = try Play.free("heartbeat-failover", Size(100, 30))
     _ = play.run(line: "op west write cart \"book\"")
     _ = play.run(line: "seek 2s")
     _ = play.run(line: "view matrix ops")
-    #expect(play.workspace.focus == .matrix && play.layout[.diagram] == nil && play.status.hasPrefix("ops: "))
+    #expect(play.workspace.focus == .matrix && play.status.hasPrefix("ops: "))
     let rect = try #require(play.layout[.matrix])
+    #expect(try #require(play.layout[.diagram]).intersection(rect).isEmpty)
     let rows = play.renderScreen().rows[rect.y..<rect.maxY]
     #expect(rows.contains { $0.contains("Table ops") } && rows.contains { $0.contains("west") })
     _ = play.update(.right)

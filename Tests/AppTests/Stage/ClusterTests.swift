@@ -41,7 +41,9 @@ import Testing
     let world = try world("raft", "partition \(sides)")
     for size in Self.sizes {
       let map = backdrop(world, size).board.map
-      let walls = Set(map.wallCells.map(\.x))
+      // A large stage also shows the logs below the cluster, and they have walls of their own.
+      let bottom = try #require(map.anchors.values.map(\.maxY).max())
+      let walls = Set(map.wallCells.filter { $0.y < bottom }.map(\.x))
       let strips = map.anchors.mapValues { rect in walls.count { $0 < rect.x } }
       for from in world.roster.ids {
         for to in world.roster.ids where from != to {
