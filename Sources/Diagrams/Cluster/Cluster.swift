@@ -30,16 +30,24 @@ public struct Cluster: Figure {
     }
   }
 
-  /// A link that's in use, and so is drawn even between messages.
+  /// An arrow for a link that's in use, which is drawn even between messages.
   public struct Link: Hashable, Sendable {
     public let from: NodeID
     public let to: NodeID
     public let state: State
+    public let label: Caption?
 
-    public init(_ from: NodeID, _ to: NodeID, state: State = .muted) {
+    /// Whether to leave the link out if it would pass behind a member.
+    public let isOptional: Bool
+
+    public init(
+      _ from: NodeID, _ to: NodeID, state: State = .muted, label: Caption? = nil, isOptional: Bool = false
+    ) {
       self.from = from
       self.to = to
       self.state = state
+      self.label = label
+      self.isOptional = isOptional
     }
   }
 
@@ -47,6 +55,9 @@ public struct Cluster: Figure {
   public var clients: [Member] = []
   public var links: [Link]
   public var remarks: [Remark] = []
+
+  /// A node to draw above all the others, instead of in a ring with them.
+  public var root: NodeID?
 
   /// What the members' marks mean.
   public var legend: [Caption] = []

@@ -11,7 +11,7 @@ extension HeartbeatFailover: Illustrated {
     }
     let links = servers.compactMap { server in server.primary.map { Cluster.Link($0, server.id) } }
     var remarks = primaries.dropLast().map {
-      Cluster.Remark(Caption("Thinks it's still primary", or: "Stale primary", state: .waiting), about: $0.id)
+      Cluster.Remark(Caption("Thinks it's still primary", or: "Stale primary", "Stale", state: .waiting), about: $0.id)
     }
     remarks += lostWrites.suffix(1).map {
       Cluster.Remark(Caption("Its write is gone", or: "write lost", state: .bad), about: $0.client)
@@ -99,7 +99,7 @@ extension Card.Line {
       return
     }
     let values = log.suffix(2).map(\.value).joined(separator: ", ")
-    let earlier = log.count > 2 ? "+\(log.count - 2), " : ""
+    let earlier = log.count > 2 ? "…, " : ""
     let full = log.count == 1 ? last.text : earlier + values
     self.init(
       Caption("log: \(full)", or: "log: \(earlier)\(values)", earlier + values, "\(log.count) writes"))

@@ -25,10 +25,13 @@ extension ReplicatedKV: Illustrated {
       : Headline(
         "\(currentCount)", unit: "of \(replicas.count)", "replicas up to date",
         state: currentCount < upCount ? .waiting : .normal)
-    let links = replicas.dropFirst().map { Cluster.Link(leader, $0.id) }
-    var diagram = Diagram(
-      headlines: [copies] + latency(in: run),
-      Cluster(members, lineCount: 2, links: links, remarks: remarks, in: run))
+    let links = replicas.dropFirst().map { replica in
+      let isWorking = replica.process != nil && replicas[0].process != nil
+      return Cluster.Link(leader, replica.id, label: isWorking ? Caption("replication", state: .muted) : nil)
+    }
+    var cluster = Cluster(members, lineCount: 2, links: links, remarks: remarks, in: run)
+    cluster.root = leader
+    var diagram = Diagram(headlines: [copies] + latency(in: run), cluster)
     diagram.messages = MessageCaptions(areShownWhilePlaying: true) { message in
       switch message.name.kind {
       case "replicate": Caption("replicate", state: .strong)

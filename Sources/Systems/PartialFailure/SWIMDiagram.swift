@@ -71,7 +71,7 @@ private struct MembershipOverview {
     let unit = "of \(members.count - (isAlive ? 1 : 0))"
     guard tally.dead > 0 else {
       return Headline(
-        "\(tally.suspecting)", unit: unit, "suspect \(subject)", detail: "spreading by gossip",
+        "\(tally.suspecting)", unit: unit, "suspect \(subject)", detail: isAlive ? "but it's alive" : "it has crashed",
         state: .waiting)
     }
     return Headline(
@@ -121,27 +121,34 @@ private struct MembershipOverview {
       line = Caption("says \(dead) dead", or: "\(dead) dead", state: .identity(2))
       mark = "!"
     } else {
-      let size = member.nodes.count
       let ping = member.probeTarget.map { Caption("pinging \(name($0))", or: "pinging") }
-      line = ping ?? Caption("sees \(size) alive", or: "\(size) alive", state: .muted)
+      let isUnaware = tallies.contains { $0.subject != member.id }
+      let idle = isUnaware ? Caption("hasn't heard", or: "unaware", state: .muted) : Caption("alive", state: .muted)
+      line = ping ?? idle
       mark = ""
     }
     let card = Card(member.id, [Card.Line(line)], state: mark.isEmpty ? .normal : line.state)
     return Cluster.Member(card, mark: mark, beliefs: beliefs)
   }
 
-  /// The pings that await an ack, and the links over which the main rumor has just spread.
+  /// The pings that await an ack, or else the ping that started the main rumor and its latest hops.
   private var links: [Cluster.Link] {
     let pings = members.compactMap { member in member.probeTarget.map { Cluster.Link(member.id, $0) } }
     guard let subject = tallies.first?.subject else { return pings.suffix(8) }
     let newest = members.sorted { $0.membership[subject.index].since > $1.membership[subject.index].since }
-    let hops = newest.prefix(4).compactMap { member -> Cluster.Link? in
+    let hops = newest.prefix(2).compactMap { member -> Cluster.Link? in
       let status = member.membership[subject.index]
       guard let source = status.source, status.state != .alive, run.now - status.since < Self.afterglow
       else { return nil }
-      return Cluster.Link(source, member.id, state: status.state == .dead ? .identity(2) : .waiting)
+      let state: State = status.state == .dead ? .identity(2) : .waiting
+      return Cluster.Link(source, member.id, state: state, label: Caption("gossip", state: state), isOptional: true)
     }
-    return hops + pings.filter { $0.to == subject }
+    // The first member to suspect it had no source but its own unanswered ping.
+    let accuser = newest.last { $0.suspects.contains(subject) && $0.membership[subject.index].source == nil }
+    let failedPing = accuser.map {
+      Cluster.Link($0.id, subject, state: .bad, label: Caption("ping got no ack", or: "no ack", state: .bad))
+    }
+    return [failedPing].compactMap(\.self) + hops
   }
 
   private var remarks: [Cluster.Remark] {
@@ -151,7 +158,8 @@ private struct MembershipOverview {
         switch (tally.dead > 0, isUp(tally.subject)) {
         case (true, true): Caption("\(subject) is alive, but declared dead", or: "declared dead", state: .bad)
         case (true, false): Caption("\(subject) is declared dead", or: "declared dead", "dead", state: .bad)
-        case (false, _): Caption("\(subject) is suspected", or: "suspected", state: .waiting)
+        case (false, true): Caption("\(subject) is alive, but suspected", or: "suspected", state: .bad)
+        case (false, false): Caption("\(subject) is suspected", or: "suspected", state: .bad)
         }
       return Cluster.Remark(caption, about: tally.subject)
     }

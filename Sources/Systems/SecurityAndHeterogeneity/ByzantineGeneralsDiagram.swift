@@ -8,17 +8,30 @@ extension ByzantineGenerals: Illustrated {
     let members = run.replicas.map { replica in
       replica.process.map { member(for: $0, in: roster) } ?? Cluster.Member(Card(replica.id))
     }
-    let ids = run.replicas.map(\.id)
-    let links = ids.flatMap { from in ids.filter { $0 > from }.map { Cluster.Link(from, $0) } }
     let remarks = members.lazy.flatMap(\.beliefs).prefix(1)
     var diagram = Diagram(
       headlines: [outcome(among: generals), traitors(among: generals, in: run)],
-      Cluster(members, lineCount: 3, links: links, remarks: Array(remarks), in: run))
+      Cluster(members, lineCount: 3, links: links(in: run), remarks: Array(remarks), in: run))
     diagram.messages = MessageCaptions(areShownWhilePlaying: true) { message in
       let order = message.payload.description.contains("attack") ? Order.attack : .retreat
       return Caption(order.rawValue, state: order.color)
     }
     return diagram
+  }
+
+  /// Returns an arrow to each lieutenant from every other general. In a small army, it says what it carried.
+  private static func links(in run: Simulation<Self>) -> [Cluster.Link] {
+    let replicas = run.replicas
+    return replicas.dropFirst().flatMap { receiver in
+      replicas.filter { $0.id != receiver.id }.map { sender in
+        guard replicas.count <= 3, let word = receiver.process?.word(from: sender.id), word != "?" else {
+          return Cluster.Link(sender.id, receiver.id)
+        }
+        let verb = sender.id == replicas[0].id ? "orders" : "relays"
+        let label = Caption("\(verb) \(word)", or: word, state: Order(rawValue: word)?.color ?? .bad)
+        return Cluster.Link(sender.id, receiver.id, label: label)
+      }
+    }
   }
 
   private static func outcome(among generals: [General]) -> Headline {
@@ -53,7 +66,8 @@ extension ByzantineGenerals: Illustrated {
       return Cluster.Member(Card(general.id, lines, state: .bad))
     }
     let order = general.decision ?? (general.isCommander ? general.sentOrders.first?.order : nil)
-    let verb = general.isCommander ? "orders" : "decides to"
+    let hasConflict = general.exposedTraitor == general.nodes.first
+    let verb = general.isCommander ? "orders" : hasConflict ? "conflict, so" : "decides to"
     let status = order.map {
       let word = $0.rawValue.uppercased()
       return Card.Line("\(verb) \(word)", or: word, state: $0.color)

@@ -10,14 +10,21 @@ extension TokenBank: Illustrated {
       Cluster.Member(replica.process.map { card(for: $0, replica.id, audit, run.roster) } ?? Card(replica.id))
     }
     let ids = replicas.map(\.id)
-    let links = ids.flatMap { from in ids.filter { $0 > from }.map { Cluster.Link(from, $0) } }
+    let links = ids.flatMap { from in ids.filter { $0 != from }.map { Cluster.Link(from, $0) } }
+    var cluster = Cluster(members, lineCount: 3, links: links, in: run)
+    let requester = run.latestOperations.last { $0.number == audit?.call.number }?.client
+    if let audit, audit.isComplete, let index = cluster.clients.firstIndex(where: { $0.card.node == requester }) {
+      cluster.clients[index].card.lines = verdict(on: audit, expected: total)
+    }
     var diagram = Diagram(
-      headlines: [money(in: run, expected: total), result(of: audit, expected: total)],
-      Cluster(members, lineCount: 3, links: links, in: run))
+      headlines: [money(in: run, expected: total), result(of: audit, in: run, expected: total)], cluster)
+    let roster = run.roster
     diagram.messages = MessageCaptions(areShownWhilePlaying: true) { message in
-      switch message.name.kind {
-      case "coins": Caption("\(amount(in: message)) coins", or: "\(amount(in: message))", state: .identity(7))
-      case "marker": Caption("MARKER", state: .identity(3))
+      let receiver = roster.name(message.name.to)
+      let coins = amount(in: message)
+      return switch message.name.kind {
+      case "coins": Caption("\(coins) to \(receiver)", or: "\(coins) coins", state: .identity(7))
+      case "marker": Caption("MARKER to \(receiver)", or: "MARKER", state: .identity(3))
       case "request": "balance?"
       case "report": Caption("report \(message[field: "held"] ?? .none)", or: "report")
       default: nil
@@ -34,32 +41,49 @@ extension TokenBank: Illustrated {
     let held = run.replicas.reduce(0) { $0 + (($1.process?.disk ?? $1.disk)?.coins ?? 0) }
     let moving = run.inFlightMessages.filter { $0.name.kind == "coins" }.map(amount).reduce(0, +)
     return Headline(
-      "\(held + moving)", "coins in the bank", detail: "\(moving) in transit",
-      state: held + moving == expected ? .normal : .bad)
+      "\(held + moving)", "coins in the bank", state: held + moving == expected ? .normal : .bad)
   }
 
-  private static func result(of audit: Branch.Audit?, expected: Int) -> Headline {
+  private static func result(of audit: Branch.Audit?, in run: Simulation<Self>, expected: Int) -> Headline {
     guard let audit else { return Headline("0", "audits so far") }
+    guard audit.isComplete else {
+      let count = run.replicas.compactMap(\.process).count {
+        $0.snapshots.last?.auditNumber == audit.call.number || $0.lastReport?.audit == audit.call.number
+      }
+      return Headline(
+        "\(count)", unit: "of \(run.roster.nodes.count)",
+        audit.rule == .markers ? "branches in the snapshot" : "branches asked", state: .waiting)
+    }
     let count = audit.totalBalance + audit.coinsInFlight
-    let method = audit.rule == .markers ? "snapshot" : "audit"
-    guard audit.isComplete else { return Headline("\(count)", "in the \(method) so far", state: .waiting) }
-    let error = count - expected
-    let label =
-      error == 0 ? "in the \(method)" : "in the \(method): \(abs(error)) too \(error < 0 ? "few" : "many")"
-    return Headline("\(count)", label, state: error == 0 ? .good : .bad)
+    guard count != expected else {
+      return Headline("\(count)", "in the \(audit.rule == .markers ? "snapshot" : "audit")", state: .good)
+    }
+    return Headline(
+      "\(abs(count - expected))", count < expected ? "coins missed by the audit" : "coins counted twice",
+      detail: "they moved while it ran", state: .bad)
+  }
+
+  /// Returns the lines of the card of the client that asked for a finished audit.
+  private static func verdict(on audit: Branch.Audit, expected: Int) -> [Card.Line] {
+    let count = audit.totalBalance + audit.coinsInFlight
+    let state: State = count == expected ? .good : .bad
+    let judgment = count == expected ? "correct" : "should be \(expected)"
+    return [Card.Line("counted \(count)", or: "\(count)", state: state), Card.Line(judgment, state: state)]
   }
 
   private static func card(for branch: Branch, _ id: NodeID, _ audit: Branch.Audit?, _ roster: Roster) -> Card
   {
     let coins = branch.disk.coins
-    let share = Gauge.bar(Double(coins) / Double(max(1, branch.totalCoins)), .identity(7))
-    let balance = Card.Line("\(coins) coins", or: "\(coins)", state: .strong)
+    let balance = Card.Line(Caption("holds \(coins) coins", or: "\(coins) coins", "\(coins)", state: .strong))
     let tag = Caption("branch", state: .muted)
     guard let snapshot = branch.snapshots.last, snapshot.auditNumber == audit?.call.number else {
-      var lines = [balance, Card.Line("", gauge: share)]
+      var lines = [balance]
       if let report = branch.lastReport, report.audit == audit?.call.number {
-        lines.insert(
-          Card.Line("reported \(report.balance)", or: "said \(report.balance)", state: .muted), at: 1)
+        let caption = Caption(
+          "held \(report.balance) when asked", or: "reported \(report.balance)", "", state: .identity(3))
+        lines.append(Card.Line(caption))
+      } else if audit?.isComplete == false, audit?.rule == .markers {
+        lines.append(Card.Line("no marker yet", or: "", state: .muted))
       }
       return Card(id, tag: tag, lines)
     }

@@ -18,8 +18,11 @@ extension Cluster: DrawableFigure {
     }
     let showsOnlyNames = nodes.first.flatMap { layout.slots[$0.card.node] }?.format.lines == 0
     if showsOnlyNames { drawLegend(on: &board, in: legendRow) }
+    ClusterLinks(links: links).draw(on: &board)
+    // The callout belongs here, and not in a second figure that shows the same node.
+    board.options.spotlight.drawCallout(on: &board)
+    board.map.hasCallout = true
     drawRemarks(showsOnlyNames ? roleRemarks + remarks : remarks, on: &board, in: rect)
-    drawLinks(on: &board)
   }
 
   private func draw(_ member: Member, in slot: ClusterLayout.Slot, on board: inout Board) {
@@ -46,8 +49,12 @@ extension Cluster: DrawableFigure {
     let chip = view.drawChip(on: &board, at: Point(rect.x + rect.width / 2, rect.y), .center)
     view.drawCaptions(on: &board, in: rect.split(top: 1).1)
     let anchorWidth = format.lines == 0 ? chip.width : min(rect.width, max(chip.width, 11))
-    board.map.anchors[card.node] = Rect(
-      x: rect.x + rect.width / 2 - anchorWidth / 2, y: rect.y, width: anchorWidth, height: rect.height)
+    // The links to a tree's leaves come from above, so they can run right up to the names.
+    let isLeaf = root != nil && !board.scene.roster.isClient(card.node)
+    board.map.anchors[card.node] =
+      isLeaf
+      ? chip
+      : Rect(x: rect.x + rect.width / 2 - anchorWidth / 2, y: rect.y, width: anchorWidth, height: rect.height)
   }
 
   /// What stands in for the first line of each notable card when there's only room for names.
@@ -59,11 +66,31 @@ extension Cluster: DrawableFigure {
   }
 
   private func drawRemarks(_ remarks: [Remark], on board: inout Board, in rect: Rect) {
-    // A lesson's callout needs the same space.
+    // A lesson's callout says the same thing.
     for remark in remarks where remark.node != board.options.spotlight.callout?.node {
-      guard let anchor = board.map.anchors[remark.node] else { continue }
-      board.annotate(remark.caption, near: anchor, within: rect)
+      for text in remark.caption.wordings {
+        guard let spot = spot(width: text.columns, near: remark.node, on: board, in: rect) else { continue }
+        board.write(text, remark.caption.state, at: spot)
+        break
+      }
     }
+  }
+
+  /// Returns the start of a blank run of cells that touches a member and covers no link.
+  private func spot(width: Int, near node: NodeID, on board: borrowing Board, in rect: Rect) -> Point? {
+    guard let anchor = board.map.anchors[node] else { return nil }
+    let row = anchor.y + (anchor.height - 1) / 2
+    let beside = [Point(anchor.maxX + 1, row), Point(anchor.x - 1 - width, row)]
+    // A link often meets the middle of an edge, so try either side of it too.
+    let offCenter = [anchor.y - 1, anchor.maxY].flatMap { y in
+      [Point(anchor.middle.x + 2, y), Point(anchor.middle.x - 1 - width, y)]
+    }
+    let spots = beside + Board.spots(width: width, around: anchor).map { Point($0.x, $0.y) } + offCenter
+    for spot in spots {
+      let area = Rect(x: spot.x, y: spot.y, width: width, height: 1)
+      if area.intersection(rect) == area, board.isBlank(area) { return spot }
+    }
+    return nil
   }
 
   private func drawLegend(on board: inout Board, in row: Rect) {
@@ -103,20 +130,5 @@ extension Cluster: DrawableFigure {
     guard firstVoter != nil else { return Caption("\(size) nodes", or: size, state: .muted) }
     let status = 2 * count > total ? "majority" : 2 * count == total ? "half" : "minority"
     return Caption("\(status): \(size)", or: status, size, state: .muted)
-  }
-
-  // MARK: Links
-
-  private func drawLinks(on board: inout Board) {
-    var drawn: Set<Direction> = []
-    for link in links {
-      let direction = Direction(link.from, link.to)
-      guard !drawn.contains(direction.reversed), drawn.insert(direction).inserted,
-        let line = board.map.line(direction), !line.cells.contains(where: board.map.wallCells.contains)
-      else { continue }
-      let style = link.state == .muted ? board.theme.style(.wire) : board.theme.style(link.state)
-      line.draw(line.cells.indices, style: style, on: &board)
-      board.route(from: link.from, to: link.to, along: line.cells)
-    }
   }
 }

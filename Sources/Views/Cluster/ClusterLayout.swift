@@ -4,7 +4,7 @@ import TUI
 
 /// Decides where a cluster's members go, and how much of each card there's room for.
 ///
-/// It depends only on the members, the partition and the area, so nothing moves while the cards change.
+/// It depends only on the members, the root, the partition and the area, so nothing moves while the cards change.
 struct ClusterLayout {
   /// How a member is drawn: as a box, or as a chip with any lines beneath it.
   struct Format {
@@ -35,6 +35,8 @@ struct ClusterLayout {
 
   private let roster: Roster
   private let lineCount: Int
+  private let root: NodeID?
+  private let hasLegend: Bool
   private let nodeChip: Format
   private let clientChip: Format
 
@@ -48,6 +50,8 @@ struct ClusterLayout {
     }
     self.roster = roster
     lineCount = cluster.lineCount
+    root = cluster.root
+    hasLegend = !cluster.legend.isEmpty
     nodeChip = chip(for: nodes, markWidth: cluster.legend.isEmpty ? 0 : 1)
     clientChip = chip(for: clients, markWidth: 0)
     let parts = scene.sides.map { side in
@@ -84,24 +88,28 @@ struct ClusterLayout {
     ]
     .map { (Format(width: max($0, nodeChip.width + 2), lines: min($1, lineCount)), $2) }
     let labeled = [12, 9].map { (Format(width: max($0, nodeChip.width), lines: 1, isBoxed: false), 2) }
-    return boxes + labeled + [(nodeChip, 0)]
+    // A crowd is easier to read as marks than as words, and narrow cards leave more room for its links.
+    let count = roster.nodes.count
+    if hasLegend, count > 16 { return [(nodeChip, 0)] }
+    return boxes.filter { count <= 9 || $0.0.width <= 16 } + labeled + [(nodeChip, 0)]
   }
 
   /// The formats to try for the clients of nodes in the given format, richest first.
   private func clientFormats(beside node: Format) -> [Format] {
     let formats = [
-      Format(width: 22, lines: 2), Format(width: 15, lines: 2, isBoxed: false),
+      Format(width: 22, lines: 2), Format(width: 17, lines: 2), Format(width: 15, lines: 2, isBoxed: false),
       Format(width: 9, lines: 2, isBoxed: false), Format(width: 9, lines: 1, isBoxed: false),
     ]
-    let fitting = formats.filter { $0.width <= node.width && $0.width >= clientChip.width + 2 }
+    let fitting = formats.filter { $0.width <= node.width + 3 && $0.width >= clientChip.width + 2 }
     return fitting + (node.isBoxed && !fitting.isEmpty ? [] : [clientChip])
   }
 
   /// Places every side in the richest format that suits them all. Returns false if even a grid is too big.
   private mutating func arrange(_ sides: [Side]) -> Bool {
     self.sides = sides
+    let trees = sides.map(tree)
     for (format, gap) in nodeFormats {
-      let rings = sides.lazy.map { [self] in ring(of: $0, format: format, gap: gap) }
+      let rings = sides.indices.lazy.map { [self] in trees[$0] ?? ring(of: sides[$0], format: format, gap: gap) }
       var placed: [[(NodeID, Slot)]] = []
       for ring in rings {
         // Chips are the last resort, so a crowded side falls back on rows by itself.
@@ -115,6 +123,25 @@ struct ClusterLayout {
     return false
   }
 
+  /// Places a side as a tree, or returns nil if it doesn't fit or is better off as a ring.
+  private func tree(of side: Side) -> [(NodeID, Slot)]? {
+    let givenRoot = side.nodes.first { $0 == self.root }
+    guard let first = side.nodes.first, side.clients.count <= 1, side.nodes.count <= 3 || givenRoot != nil
+    else { return nil }
+    let server = side.nodes.first { $0 == side.clients.first.flatMap(nearestNode) }
+    let root = givenRoot ?? server ?? first
+    // Every side of a partition leaves room for a client on top, so that their roots line up.
+    var positions: [ClusterTree.ClientPosition] = sides.count > 1 ? [.above] : [.beside, .above]
+    if server != nil, server != root { positions = [.below] }
+    for position in positions {
+      let tree = ClusterTree(
+        root: root, leaves: side.nodes.filter { $0 != root }, client: side.clients.first,
+        clientPosition: position, lineCount: lineCount, nameWidth: max(nodeChip.width, clientChip.width) - 2)
+      if let slots = tree.slots(in: side.area) { return slots }
+    }
+    return nil
+  }
+
   private func grid(of side: Side) -> [(NodeID, Slot)]? {
     let ids = side.nodes + side.clients
     let format = side.clients.isEmpty || nodeChip.width > clientChip.width ? nodeChip : clientChip
@@ -124,15 +151,16 @@ struct ClusterLayout {
 
   /// Places a side's nodes in a ring and its clients around them, or returns nil if they don't fit.
   private func ring(of side: Side, format: Format, gap: Int) -> [(NodeID, Slot)]? {
-    func nodeSlots(left: Int, right: Int) -> [(NodeID, Slot)]? {
+    func nodeSlots(left: Int, right: Int, bottom: Int = 0) -> [(NodeID, Slot)]? {
       let count = side.nodes.count
       // Large cards keep their distance from a wall, so that there's room to see messages hit it.
       let padding = sides.count > 1 && format.width >= 24 ? 3 : 0
-      let room = side.area.split(left: max(left, padding)).1.split(right: max(right, padding)).0
+      let room = side.area.split(left: max(left, padding)).1.split(right: max(right, padding)).0.split(bottom: bottom).0
       // In a narrow ring, wide cards would hide the links between the others.
       guard count < 5 || format.width <= 16 || room.width > 3 * format.width else { return nil }
       // A few nodes in a large window would otherwise drift too far apart.
-      let width = min(room.width, max(count * (format.width + 14), format.width + 2 * room.height))
+      let naturalWidth = count <= 6 ? 3 * format.width + 18 : count * (format.width + 14)
+      let width = min(room.width, max(naturalWidth, format.width + 3 * room.height))
       // Leave a row for remarks above and below the ring.
       let margin = room.height >= 3 * format.size.height + 3 && format.isBoxed ? 1 : 0
       let area = Rect(
@@ -152,11 +180,12 @@ struct ClusterLayout {
       return server.x + server.maxX <= side.area.x + side.area.maxX + 1
     }
     for client in clientFormats(beside: format) {
-      // Prefer a column of their own for the clients, and otherwise use the ring's corners.
+      // Prefer a column of their own for the clients, then the ring's corners, then the rows below it.
       let column = client.width + (client.isBoxed ? 8 : 4)
       let inset = nodeSlots(
         left: isOnLeft.contains(true) ? column : 0, right: isOnLeft.contains(false) ? column : 0)
-      for nodes in [inset, fullRing] {
+      let raised = nodeSlots(left: 0, right: 0, bottom: client.size.height + 1)
+      for nodes in [inset, fullRing, raised] {
         if let nodes, let slots = adding(side.clients, as: client, to: nodes, in: side.area) { return slots }
       }
     }
@@ -196,8 +225,15 @@ struct ClusterLayout {
         let crowding = max(0, 4 - spot.clearance(to: server))
         return dx + 3 * dy + 6 * crowding + (spot.clearance(to: interior) < 0 ? 60 : 0)
       }
+      func hasClearLink(_ spot: Rect) -> Bool {
+        let cells = DottedLine(from: spot, to: server).cells
+        return !slots.contains { cells.contains(where: $0.1.rect.contains) }
+      }
       let free = spots.filter { spot in slots.allSatisfy { $0.1.rect.clearance(to: spot) >= 2 } }
-      guard let spot = free.min(by: { cost($0) < cost($1) }) else { return nil }
+        .sorted { cost($0) < cost($1) }
+      // A bare name is the last resort, so it takes any spot.
+      guard let spot = free.prefix(4).first(where: hasClearLink) ?? (format.lines == 0 ? free.first : nil)
+      else { return nil }
       // A smaller format is better than a spot that's in the way or far from the node.
       if format.isBoxed, spot.clearance(to: interior) < 0 || spot.clearance(to: server) > 16 { return nil }
       slots.append((client, Slot(format: format, rect: spot)))

@@ -34,6 +34,8 @@ struct ClusterRing {
     // A ring looks best with a box at the top. A low area may only have room with one at the left, or none.
     let step = 1 / Double(count)
     var starts = count > 9 ? [0.25] : [startsAtTop ? 0.25 : 1.25 - step, 0, step / 2]
+    // A pentagon that's turned on its side has links that graze its other boxes.
+    if count == 5, area.height >= 13 { starts = [starts[0]] }
     if count == 2, !startsAtTop { starts = [0] }
     for curve in Self.curves {
       var best: (boxes: [Rect], gap: Int)?

@@ -11,7 +11,7 @@ extension Raft: Illustrated {
       let (figure, loss) = logs.mainFigure(with: RecentRequests(run))
       diagram = Diagram(headlines: [overview.leadership, loss ?? overview.writes], figure)
     }
-    diagram.messages = MessageCaptions(caption: caption)
+    diagram.messages = MessageCaptions(areShownWhilePlaying: true, caption: caption)
     return diagram
   }
 
@@ -58,6 +58,15 @@ private struct RaftOverview {
   private var majority: Int { size / 2 + 1 }
   private func name(_ id: NodeID) -> String { run.roster.name(id) }
 
+  private func hasQuorum(_ leader: Server) -> Bool { leader.responsivePeers.count + 1 >= majority }
+
+  private func isStale(_ leader: Server) -> Bool {
+    leaders.contains { $0.disk.currentTerm > leader.disk.currentTerm }
+  }
+
+  /// Whether sending takes time, which makes the leader's fan-out the thing to watch.
+  private var isSendingSlow: Bool { run.system.config.sendTime > .zero }
+
   // MARK: Headlines
 
   var leadership: Headline {
@@ -68,7 +77,6 @@ private struct RaftOverview {
         "\(leaders.count)", "leaders at once", detail: terms.joined(separator: ", "),
         state: isUnsafe ? .bad : .waiting)
     }
-    let hasQuorum = leaders.contains { $0.responsivePeers.count + 1 >= majority }
     let candidate = servers.filter { $0.role == .candidate }
       .max { ($0.disk.currentTerm, $0.votes.count) < ($1.disk.currentTerm, $1.votes.count) }
     if let candidate, candidate.disk.currentTerm > leaders.last?.disk.currentTerm ?? 0 {
@@ -81,9 +89,15 @@ private struct RaftOverview {
         ? Headline("\(servers.count)", unit: "of \(size)", "servers up", detail: "no majority", state: .bad)
         : Headline("0", "leaders", detail: "a timeout starts an election", state: .waiting)
     }
+    let term = leader.disk.currentTerm
+    guard hasQuorum(leader) else {
+      return Headline(
+        "\(leader.responsivePeers.count + 1)", unit: "of \(size)", "servers led by \(name(leader.id))",
+        detail: "it needs \(majority) to commit", state: .bad, knownTo: leader.id)
+    }
     return Headline(
-      "\(leader.responsivePeers.count + 1)", unit: "of \(size)", "servers led by \(name(leader.id))",
-      detail: "a majority is \(majority)", state: hasQuorum ? .normal : .bad, knownTo: leader.id)
+      "\(servers.count)", unit: "of \(size)", "servers up", detail: "\(name(leader.id)) leads term \(term)",
+      state: servers.count < size ? .waiting : .normal)
   }
 
   var writes: Headline {
@@ -96,7 +110,7 @@ private struct RaftOverview {
       return Headline("\(count)", "safety \(count == 1 ? "guarantee" : "guarantees") broken", state: .bad)
     }
     let backlogs = leaders.map { (leader: $0, count: $0.disk.log.count - $0.commitIndex) }
-    if run.system.config.sendTime > .zero, case .int(let rate)? = run.global("throughput") {
+    if isSendingSlow, case .int(let rate)? = run.global("throughput") {
       let backlog = backlogs.last?.count ?? 0
       return Headline(
         "\(rate)", "commits/s", detail: "backlog: \(backlog)", state: backlog > 10 ? .bad : .normal)
@@ -104,9 +118,10 @@ private struct RaftOverview {
     if let (leader, count) = backlogs.first(where: { $0.count > 0 }) {
       let prefix = leader.disk.log.prefix(through: leader.disk.log.count)
       let copies = run.replicas.count { $0.disk?.log.starts(with: prefix) == true }
+      let entries = count == 1 ? "entry" : "entries"
       return Headline(
-        "\(count)", "uncommitted \(count == 1 ? "entry" : "entries")",
-        detail: "on \(copies) of \(size) servers", state: .waiting)
+        "\(count)", isStale(leader) ? "\(entries) stuck on \(name(leader.id))" : "uncommitted \(entries)",
+        detail: "stored on \(copies) of \(size) servers", state: .waiting)
     }
     let committed = servers.map(\.commitIndex).max() ?? 0
     return Headline("\(committed)", "\(committed == 1 ? "entry" : "entries") committed")
@@ -127,20 +142,24 @@ private struct RaftOverview {
     let members = run.replicas.map { replica in
       Cluster.Member(replica.process.map { card(for: $0.raft) } ?? Card(replica.id))
     }
-    let links = servers.compactMap { server in
-      server.leader.flatMap { $0 == server.id ? nil : Cluster.Link($0, server.id) }
+    // A new leader's voters don't know yet that it has won.
+    let links = servers.compactMap { server -> Cluster.Link? in
+      let termLeader = leaders.first { $0.disk.currentTerm == server.disk.currentTerm }?.id
+      guard let leader = server.leader ?? termLeader, leader != server.id else { return nil }
+      return Cluster.Link(leader, server.id)
     }
-    let newestTerm = leaders.last?.disk.currentTerm ?? 0
     let remarks = leaders.compactMap { leader -> Cluster.Remark? in
-      if leader.disk.currentTerm < newestTerm {
-        let caption = Caption("Stale leader, can't commit", or: "Stale leader", "stale", state: .waiting)
+      if isStale(leader) {
+        let caption = Caption("Stale: still thinks it leads", or: "Stale leader", "Stale", state: .waiting)
         return Cluster.Remark(caption, about: leader.id)
       }
-      guard leader.responsivePeers.count + 1 < majority else { return nil }
+      guard !hasQuorum(leader) else { return nil }
       let caption = Caption("No majority, can't commit", or: "No majority", state: .waiting)
       return Cluster.Remark(caption, about: leader.id)
     }
-    return Cluster(members, lineCount: 2, links: links, remarks: remarks, in: run)
+    var cluster = Cluster(members, lineCount: isSendingSlow ? 3 : 2, links: links, remarks: remarks, in: run)
+    if isSendingSlow { cluster.root = leaders.last?.id ?? NodeID(0) }
+    return cluster
   }
 
   private func card(for server: Server) -> Card {
@@ -150,8 +169,8 @@ private struct RaftOverview {
       \.self)
     switch server.role {
     case .leader:
-      return Card(
-        server.id, tag: tag, [Card.Line("LEADER", state: .strong), reach(of: server)], state: .strong)
+      let details = isSendingSlow && hasQuorum(server) ? load(on: server) : [reach(of: server)]
+      return Card(server.id, tag: tag, [Card.Line("LEADER", state: .strong)] + details, state: .strong)
     case .candidate, .precandidate:
       let role = server.role == .candidate ? "CANDIDATE" : "PRE-VOTE"
       let votes = "\(server.votes.count)/\(majority)"
@@ -166,15 +185,22 @@ private struct RaftOverview {
     }
   }
 
-  /// Says which followers a leader has heard from lately.
+  /// Says how much sending a leader has to do.
+  private func load(on leader: Server) -> [Card.Line] {
+    let backlog = leader.disk.log.count - leader.commitIndex
+    let state: State = backlog > 10 ? .bad : .normal
+    let copies = leader.peers.count
+    return [
+      Card.Line("backlog \(backlog)", or: "", state: state, gauge: .bar(Double(backlog) / 40, state)),
+      Card.Line(Caption("sends each write \(copies) times", or: "\(copies) sends per write", "")),
+    ]
+  }
+
+  /// Says whether a leader has heard from enough followers lately.
   private func reach(of leader: Server) -> Card.Line {
+    if hasQuorum(leader) { return Card.Line("has a majority", or: "has quorum", state: .muted) }
     let peers = leader.responsivePeers
-    if peers.count == leader.peers.count {
-      return Card.Line(Caption("reaches everyone", or: "reaches all", "has quorum", state: .muted))
-    }
-    let count = "reaches \(peers.count) of \(leader.peers.count)"
-    if peers.count + 1 >= majority { return Card.Line(count, or: "has quorum", state: .muted) }
     let names = peers.isEmpty ? "nobody" : "only " + peers.map(name).joined(separator: ", ")
-    return Card.Line("reaches \(names)", or: "no quorum", state: .waiting)
+    return Card.Line(Caption("reaches \(names)", or: "can't commit", "no quorum", state: .waiting))
   }
 }
