@@ -11,7 +11,8 @@ extension HeartbeatFailover: Illustrated {
     }
     let links = servers.compactMap { server in server.primary.map { Cluster.Link($0, server.id) } }
     var remarks = primaries.dropLast().map {
-      Cluster.Remark(Caption("Thinks it's still primary", or: "Stale primary", "Stale", state: .waiting), about: $0.id)
+      Cluster.Remark(
+        Caption("Thinks it's still primary", or: "Stale primary", "Stale", state: .waiting), about: $0.id)
     }
     remarks += lostWrites.suffix(1).map {
       Cluster.Remark(Caption("Its write is gone", or: "write lost", state: .bad), about: $0.client)

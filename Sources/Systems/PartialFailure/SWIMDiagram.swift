@@ -71,7 +71,8 @@ private struct MembershipOverview {
     let unit = "of \(members.count - (isAlive ? 1 : 0))"
     guard tally.dead > 0 else {
       return Headline(
-        "\(tally.suspecting)", unit: unit, "suspect \(subject)", detail: isAlive ? "but it's alive" : "it has crashed",
+        "\(tally.suspecting)", unit: unit, "suspect \(subject)",
+        detail: isAlive ? "but it's alive" : "it has crashed",
         state: .waiting)
     }
     return Headline(
@@ -123,7 +124,8 @@ private struct MembershipOverview {
     } else {
       let ping = member.probeTarget.map { Caption("pinging \(name($0))", or: "pinging") }
       let isUnaware = tallies.contains { $0.subject != member.id }
-      let idle = isUnaware ? Caption("hasn't heard", or: "unaware", state: .muted) : Caption("alive", state: .muted)
+      let idle =
+        isUnaware ? Caption("hasn't heard", or: "unaware", state: .muted) : Caption("alive", state: .muted)
       line = ping ?? idle
       mark = ""
     }
@@ -141,7 +143,8 @@ private struct MembershipOverview {
       guard let source = status.source, status.state != .alive, run.now - status.since < Self.afterglow
       else { return nil }
       let state: State = status.state == .dead ? .identity(2) : .waiting
-      return Cluster.Link(source, member.id, state: state, label: Caption("gossip", state: state), isOptional: true)
+      return Cluster.Link(
+        source, member.id, state: state, label: Caption("gossip", state: state), isOptional: true)
     }
     // The first member to suspect it had no source but its own unanswered ping.
     let accuser = newest.last { $0.suspects.contains(subject) && $0.membership[subject.index].source == nil }

@@ -13,7 +13,9 @@ extension TokenBank: Illustrated {
     let links = ids.flatMap { from in ids.filter { $0 != from }.map { Cluster.Link(from, $0) } }
     var cluster = Cluster(members, lineCount: 3, links: links, in: run)
     let requester = run.latestOperations.last { $0.number == audit?.call.number }?.client
-    if let audit, audit.isComplete, let index = cluster.clients.firstIndex(where: { $0.card.node == requester }) {
+    if let audit, audit.isComplete,
+      let index = cluster.clients.firstIndex(where: { $0.card.node == requester })
+    {
       cluster.clients[index].card.lines = verdict(on: audit, expected: total)
     }
     var diagram = Diagram(
@@ -24,7 +26,7 @@ extension TokenBank: Illustrated {
       let coins = amount(in: message)
       return switch message.name.kind {
       case "coins": Caption("\(coins) to \(receiver)", or: "\(coins) coins", state: .identity(7))
-      case "marker": Caption("MARKER to \(receiver)", or: "MARKER", state: .identity(3))
+      case "marker": Caption("MARKER", state: .identity(3))
       case "request": "balance?"
       case "report": Caption("report \(message[field: "held"] ?? .none)", or: "report")
       default: nil

@@ -20,7 +20,7 @@ extension Cluster: DrawableFigure {
     if showsOnlyNames { drawLegend(on: &board, in: legendRow) }
     ClusterLinks(links: links).draw(on: &board)
     // The callout belongs here, and not in a second figure that shows the same node.
-    board.options.spotlight.drawCallout(on: &board)
+    board.options.spotlight.drawCallout(on: &board, within: rect)
     board.map.hasCallout = true
     drawRemarks(showsOnlyNames ? roleRemarks + remarks : remarks, on: &board, in: rect)
   }

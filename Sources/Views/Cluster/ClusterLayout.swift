@@ -109,7 +109,9 @@ struct ClusterLayout {
     self.sides = sides
     let trees = sides.map(tree)
     for (format, gap) in nodeFormats {
-      let rings = sides.indices.lazy.map { [self] in trees[$0] ?? ring(of: sides[$0], format: format, gap: gap) }
+      let rings = sides.indices.lazy.map { [self] in
+        trees[$0] ?? ring(of: sides[$0], format: format, gap: gap)
+      }
       var placed: [[(NodeID, Slot)]] = []
       for ring in rings {
         // Chips are the last resort, so a crowded side falls back on rows by itself.
@@ -155,7 +157,9 @@ struct ClusterLayout {
       let count = side.nodes.count
       // Large cards keep their distance from a wall, so that there's room to see messages hit it.
       let padding = sides.count > 1 && format.width >= 24 ? 3 : 0
-      let room = side.area.split(left: max(left, padding)).1.split(right: max(right, padding)).0.split(bottom: bottom).0
+      let room = side.area.split(left: max(left, padding)).1.split(right: max(right, padding)).0.split(
+        bottom: bottom
+      ).0
       // In a narrow ring, wide cards would hide the links between the others.
       guard count < 5 || format.width <= 16 || room.width > 3 * format.width else { return nil }
       // A few nodes in a large window would otherwise drift too far apart.
@@ -209,12 +213,14 @@ struct ClusterLayout {
     let spots = columns.flatMap { x in
       (area.y...area.maxY - size.height).map { Rect(x: x, y: $0, width: size.width, height: size.height) }
     }
-    // The links between nodes run through the area that their centers span.
+    // The links between nodes run through the middle of the area that their centers span.
     let xs = nodes.map { $0.1.rect.x + $0.1.rect.width / 2 }
     let ys = nodes.map { $0.1.rect.y + $0.1.rect.height / 2 }
     let corner = Point(xs.min() ?? 0, ys.min() ?? 0)
+    let span = Size((xs.max() ?? 0) - corner.x + 1, (ys.max() ?? 0) - corner.y)
     let interior = Rect(
-      x: corner.x, y: corner.y, width: (xs.max() ?? 0) - corner.x + 1, height: (ys.max() ?? 0) - corner.y)
+      x: corner.x + span.width / 4, y: corner.y + span.height / 4, width: span.width / 2 + 1,
+      height: span.height / 2)
     var slots = nodes
     for client in clients {
       let nearestNode = nearestNode(of: client)

@@ -24,7 +24,7 @@ package struct Spotlight: Equatable, Sendable {
 
   /// Writes the callout next to its node, with a pointer. If that would cover a link or anything else, it's
   /// left out, since the pause's message says the same thing.
-  func drawCallout(on board: inout Board) {
+  func drawCallout(on board: inout Board, within region: Rect? = nil) {
     guard !board.map.hasCallout, let callout, board.options.viewpoint == nil,
       let places = board.map.places[callout.node]
     else { return }
@@ -32,6 +32,7 @@ package struct Spotlight: Equatable, Sendable {
     let linkCells = Set((board.map.drawnLinks + busyLinks).flatMap { board.map.route($0) ?? [] })
     func isClear(_ bubble: Bubble) -> Bool {
       let area = bubble.area
+      guard area.intersection(region ?? area) == area else { return false }
       return board.isBlank(area) && !(area.x..<area.maxX).contains { linkCells.contains(Point($0, area.y)) }
         && bubble.stem.allSatisfy { board.isFree($0) && board.canvas[$0].scalar == " " }
     }

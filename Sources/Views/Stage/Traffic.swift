@@ -110,7 +110,13 @@ struct Traffic {
     var labeled = dots.filter(\.isSelected)
     let notable = dots.filter { !$0.isRoutine && !$0.isSelected && !$0.caption.text.isEmpty }
     if notable.count <= Self.maxLabels, captions.areShownWhilePlaying || board.options.isPaused {
-      labeled += notable
+      // Of three or more copies of a message, only the last gets a label.
+      labeled += notable.filter { dot in
+        let copies = notable.filter {
+          $0.caption == dot.caption && $0.message.name.from == dot.message.name.from
+        }
+        return copies.count < 3 || copies.last?.message.name == dot.message.name
+      }
     } else if board.options.isPaused || captions.areShownWhilePlaying {
       // One label is enough for a broadcast.
       var seen: Set<String> = []
