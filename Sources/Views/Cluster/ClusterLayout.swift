@@ -4,7 +4,7 @@ import TUI
 
 /// Decides where a cluster's members go, and how much of each card there's room for.
 ///
-/// It depends only on the members, the root, the partition and the area, so nothing moves while the cards change.
+/// It depends only on the members, the root, the partition and the area, so changing cards move nothing.
 struct ClusterLayout {
   /// How a member is drawn: as a box, or as a chip with any lines beneath it.
   struct Format {
@@ -91,7 +91,7 @@ struct ClusterLayout {
     // A crowd is easier to read as marks than as words, and narrow cards leave more room for its links.
     let count = roster.nodes.count
     if hasLegend, count > 16 { return [(nodeChip, 0)] }
-    return boxes.filter { count <= 9 || $0.0.width <= 16 } + labeled + [(nodeChip, 0)]
+    return boxes.filter { !hasLegend || count <= 9 || $0.0.width <= 16 } + labeled + [(nodeChip, 0)]
   }
 
   /// The formats to try for the clients of nodes in the given format, richest first.
@@ -221,6 +221,9 @@ struct ClusterLayout {
     let interior = Rect(
       x: corner.x + span.width / 4, y: corner.y + span.height / 4, width: span.width / 2 + 1,
       height: span.height / 2)
+    let rim = zip(nodes, nodes.dropFirst() + nodes.prefix(1)).flatMap {
+      DottedLine(from: $0.1.rect, to: $1.1.rect).cells
+    }
     var slots = nodes
     for client in clients {
       let nearestNode = nearestNode(of: client)
@@ -231,14 +234,15 @@ struct ClusterLayout {
         let crowding = max(0, 4 - spot.clearance(to: server))
         return dx + 3 * dy + 6 * crowding + (spot.clearance(to: interior) < 0 ? 60 : 0)
       }
-      func hasClearLink(_ spot: Rect) -> Bool {
+      func isClearOfLinks(_ spot: Rect) -> Bool {
         let cells = DottedLine(from: spot, to: server).cells
-        return !slots.contains { cells.contains(where: $0.1.rect.contains) }
+        return !rim.contains(where: spot.contains)
+          && !slots.contains { cells.contains(where: $0.1.rect.contains) }
       }
       let free = spots.filter { spot in slots.allSatisfy { $0.1.rect.clearance(to: spot) >= 2 } }
         .sorted { cost($0) < cost($1) }
       // A bare name is the last resort, so it takes any spot.
-      guard let spot = free.prefix(4).first(where: hasClearLink) ?? (format.lines == 0 ? free.first : nil)
+      guard let spot = free.prefix(8).first(where: isClearOfLinks) ?? (format.lines == 0 ? free.first : nil)
       else { return nil }
       // A smaller format is better than a spot that's in the way or far from the node.
       if format.isBoxed, spot.clearance(to: interior) < 0 || spot.clearance(to: server) > 16 { return nil }

@@ -28,7 +28,9 @@ struct ClusterTree {
       x: room.x + (room.width - size.width) / 2, y: room.y + (room.height - size.height) / 2,
       width: size.width, height: size.height)
     // The lines in the cards of the root, the leaves and the client. A client with none loses its box.
-    let budgets = [(3, 3, 2), (3, 2, 2), (2, 2, 2), (2, 2, 1), (2, 1, 1), (2, 1, 0), (1, 1, 0)]
+    let budgets = [
+      (6, 6, 2), (4, 4, 2), (3, 3, 2), (3, 2, 2), (2, 2, 2), (2, 2, 1), (2, 1, 1), (2, 1, 0), (1, 1, 0),
+    ]
     for (rootLines, leafLines, clientLines) in budgets {
       let slots = slots(
         in: area, rootLines: min(rootLines, lineCount), leafLines: min(leafLines, lineCount),
@@ -49,7 +51,7 @@ struct ClusterTree {
     let clientWidth = min(width, 22, clientPosition == .beside ? (area.width - width) / 2 - 6 : width)
     // A client that's as tall as the root beside it gets a straight link.
     let clientFormat = Format(
-      width: clientWidth, lines: clientPosition == .beside ? rootLines : max(1, clientLines),
+      width: clientWidth, lines: clientPosition == .beside ? min(rootLines, 3) : max(1, clientLines),
       isBoxed: clientLines > 0)
     let narrowest = client == nil ? width : clientWidth
     guard narrowest >= max(14, nameWidth + 4), leafWidth >= nameWidth + 2 else { return nil }
