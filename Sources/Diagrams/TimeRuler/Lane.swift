@@ -54,6 +54,7 @@ extension TimeRuler {
       }
       for var mark in marks where mark.knownTo ?? node == viewpoint {
         if !mark.isTimestamp { mark.time = mark.time + error }
+        mark.origin = nil
         lane.marks.append(mark)
       }
       return lane
@@ -64,6 +65,10 @@ extension TimeRuler {
   public struct Clock: Sendable {
     /// How far the node believes that its clock can be off, or nil if it doesn't keep track.
     public var uncertainty: Duration?
+
+    /// Whether the ends of the uncertainty interval are labeled with their values.
+    public var labelsBounds = false
+
     public var state: State
 
     public init(uncertainty: Duration? = nil, state: State = .normal) {
@@ -109,6 +114,9 @@ extension TimeRuler {
 
     /// Whether `time` was read from some node's clock, as opposed to being the true time of an event.
     public var isTimestamp = false
+
+    /// The true time at which a timestamp was assigned. An arrow leads from there to the mark.
+    public var origin: Instant?
 
     /// The node that knows about the mark, if that isn't the lane's own node.
     public var knownTo: NodeID?

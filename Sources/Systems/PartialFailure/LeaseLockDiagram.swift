@@ -9,7 +9,9 @@ extension LeaseLock: Illustrated {
       return Diagram(TimeRuler(of: run, in: .seconds, window: window, lanes: []))
     }
     let picture = LeasePicture(run: run, participants: participants)
-    return Diagram(headlines: picture.headlines, picture.ruler)
+    var diagram = Diagram(headlines: picture.headlines, picture.ruler)
+    diagram.messages = MessageCaptions { $0.name.kind == "written" ? Caption("ack", state: .muted) : nil }
+    return diagram
   }
 }
 
@@ -47,8 +49,15 @@ private struct LeasePicture {
     let transits = run.transits(since: window.lowerBound, inLast: 250)
     let writes = transits.filter { $0.name.kind == "write" }
     let grants = transits.filter { $0.name.kind == "grant" }
-    ruler.arrows = (grants.suffix(3) + writes.suffix(3)).map { TimeRuler.Arrow($0) }
-    ruler.legend = [.period(.solid, "lease"), .mark(.write, "write", .good)]
+    let clock = MonotonicClock(of: storageID, in: run)
+    let erasures = storage.disk.writes.suffix(3).filter { !$0.lostLines.isEmpty }.map {
+      clock.trueTime(of: $0.time)
+    }
+    ruler.arrows = (grants.suffix(2) + writes.suffix(2)).map { transit in
+      let isErasing = erasures.contains { ($0 - (transit.end ?? .zero)).magnitude < .milliseconds(1) }
+      return TimeRuler.Arrow(transit, state: isErasing ? .bad : .muted)
+    }
+    ruler.legend = [.mark(.write, "write")]
     return ruler
   }
 
@@ -85,10 +94,11 @@ private struct LeasePicture {
       switch worker.step {
       case .idle: Card.Line("idle", state: .muted)
       case .acquiring: Card.Line("wants the lock", or: "wants lock", state: .waiting)
-      case .reading, .editing, .saving, .writing:
-        Card.Line("holds the lock", or: "holds lock", state: .strong)
+      case .reading: Card.Line("reading the file", or: "reading", state: .strong)
+      case .editing: Card.Line("editing the file", or: "editing", state: .strong)
+      case .saving, .writing: Card.Line("saving the file", or: "saving", state: .strong)
       }
-    let lines = worker.localCopy.isEmpty ? [step, ""] : [contents(worker.localCopy, as: "copy"), step]
+    let lines = worker.localCopy.isEmpty ? [step, ""] : [step, contents(worker.localCopy, as: "copy")]
     var lane = TimeRuler.Lane(Card(id, tag: worker.holdsLock ? Caption("token \(worker.token)") : nil, lines))
     let clock = MonotonicClock(of: id, in: run)
     lane.periods = worker.tenures.map { tenure in
@@ -100,7 +110,7 @@ private struct LeasePicture {
     guard worker.holdsLock, node.condition != .down else { return lane }
     if lock.disk.holder != id {
       lane.remark = Caption(
-        "thinks it still has the lock", or: "its lease has expired", "expired", state: .bad)
+        "thinks it still has the lock", or: "unaware it expired", "expired", state: .bad)
     } else if worker.step == .saving {
       lane.remark = Caption("checked its lease, about to write", or: "about to write")
     }
@@ -133,7 +143,7 @@ private struct LeasePicture {
       return Caption("write, \(token)", or: token, state: .good)
     }
     let kind = write.token < write.highestToken ? "stale write" : "write"
-    return Caption("\(kind) erases \(lost)", or: "erases \(lost)", "lost update", state: .bad)
+    return Caption("\(kind) erases \"\(lost)\"", or: "erases \"\(lost)\"", "lost update", state: .bad)
   }
 
   private func contents(_ lines: [LeaseLock.Line], as name: String) -> Card.Line {
@@ -141,6 +151,6 @@ private struct LeasePicture {
     let count = "\(lines.count) \(lines.count == 1 ? "line" : "lines")"
     guard lines.count <= 4 else { return Card.Line("\(name): \(count)", or: count) }
     let text = lines.map(\.text).joined(separator: ", ")
-    return Card.Line(Caption("\(name): \(text)", or: text, count))
+    return Card.Line(Caption("\(name): \"\(text)\"", or: "\"\(text)\"", count))
   }
 }

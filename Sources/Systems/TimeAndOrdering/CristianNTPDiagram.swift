@@ -92,7 +92,8 @@ private struct SynchronizationPicture {
     var ruler = TimeRuler(
       of: run, in: unit, window: window, keeping: earlier, lanes: [serverLane] + clients.map(lane))
     ruler.legend =
-      [.clock] + (ruler.lanes.contains { $0.clock?.uncertainty != nil } ? [.bounds("error bound")] : [])
+      [.mark(.write, "local clock reading")]
+      + (ruler.lanes.contains { $0.clock?.uncertainty != nil } ? [.bounds("error bound")] : [])
     if lease == nil { ruler.arrows = transits.map(arrow) }
     return ruler
   }
@@ -178,6 +179,7 @@ private struct SynchronizationPicture {
     let bias = (((arrival - request.start) - (end - response.start)) / 2).magnitude
     guard bias >= .milliseconds(1), node.clockError.magnitude >= bias / 2 else { return nil }
     return Caption(
-      "asymmetric delays hide a \(bias.captionText) error", or: "asymmetric delays", state: .waiting)
+      "asymmetric delays hide a \(bias.captionText) error", or: "asymmetry hides the error",
+      "asymmetric delays", state: .waiting)
   }
 }

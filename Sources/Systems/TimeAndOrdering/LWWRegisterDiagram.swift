@@ -52,12 +52,20 @@ private struct LastWriteWinsPicture {
     }
     var ruler = TimeRuler(of: run, in: .seconds, window: window, keeping: earlier, lanes: lanes)
     let transits = run.transits(since: operations.first?.invoked ?? run.now, inLast: 120)
-    let clientTransits = transits.filter { run.roster.isClient($0.name.from) }
-    ruler.arrows = (transits.filter { $0.name.kind == "replicate" } + clientTransits).map {
-      TimeRuler.Arrow($0)
-    }
-    ruler.legend = [.clock, .mark(.write, usesClocks ? "timestamp" : "version")]
+    // Replication takes too little time to tell it apart from the request, so it's drawn only if it fails.
+    ruler.arrows = transits.filter { transit in
+      if transit.name.kind == "replicate" { return transit.outcome == .lost }
+      return shownOperations(of: transit.name.from).contains { $0.invoked == transit.start }
+    }.map { TimeRuler.Arrow($0) }
+    ruler.legend = [.mark(.reply, "request"), .mark(.write, usesClocks ? "its timestamp" : "version")]
     return ruler
+  }
+
+  /// Returns a client's last write, and its last operation if that's a later one.
+  private func shownOperations(of client: NodeID) -> [Operation] {
+    let own = operations.filter { $0.client == client }
+    let lastWrite = own.last { $0.effect == .write }
+    return own.filter { $0.number == lastWrite?.number || $0.number == own.last?.number }
   }
 
   /// The first replica's clients are above it and all other clients are below theirs, so that no message has
@@ -82,10 +90,15 @@ private struct LastWriteWinsPicture {
     }
     var lane = TimeRuler.Lane(card, title: "replica \(run.roster.name(replica.id))", clock: TimeRuler.Clock())
     if let stored, stored.node != replica.id, usesClocks {
-      lane.marks.append(mark(for: stored, on: replica, at: .zero, isLost: false))
+      var copy = mark(for: stored, on: replica, at: .zero, isLost: false)
+      copy.origin = nil
+      copy.label = Caption(
+        "\(stored.value), copied from \(run.roster.name(stored.node))",
+        or: "\(stored.value) from \(run.roster.name(stored.node))", stored.value, state: copy.state)
+      lane.marks.append(copy)
     }
     let clock = MonotonicClock(of: replica.id, in: run)
-    lane.marks += replica.recentWrites.suffix(2).map {
+    lane.marks += replica.recentWrites.suffix(1).map {
       mark(for: $0.version, on: replica, at: clock.trueTime(of: $0.time), isLost: $0.winner != nil)
     }
     return lane
@@ -96,19 +109,22 @@ private struct LastWriteWinsPicture {
     for version: LWWRegister.Version, on replica: LWWRegister.Register, at time: Instant, isLost: Bool
   ) -> TimeRuler.Mark {
     let isStored = replica.disk.versions.contains(version)
-    let state: State = isLost ? .bad : isStored ? .good : .muted
     let stamp = Instant(microseconds: version.stamp)
-    let text = "\(version.value) \(usesClocks ? TimeRuler.Unit.seconds.text(stamp) : "v\(version.stamp)")"
+    let isInFuture = usesClocks && stamp > run.now
+    let state: State = isLost ? .bad : !isStored ? .muted : isInFuture ? .waiting : .normal
+    let value = usesClocks ? TimeRuler.Unit.seconds.text(stamp) : "v\(version.stamp)"
+    let text = "\(version.value) \(usesClocks ? "stamped" : "is") \(value)"
     var mark = TimeRuler.Mark(
       isLost ? .failure : .write, at: usesClocks ? stamp : time,
-      Caption(text, or: version.value, state: state),
+      Caption(text, or: "\(version.value) \(value)", version.value, state: state),
       state: state)
     mark.isTimestamp = usesClocks
+    if usesClocks { mark.origin = time }
     return mark
   }
 
   private func lane(ofClient client: NodeID) -> TimeRuler.Lane {
-    let own = operations.filter { $0.client == client }
+    let own = shownOperations(of: client)
     var lane = TimeRuler.Lane(Card(client, [own.last.map(status) ?? Card.Line("client", state: .muted)]))
     lane.marks = own.map { operation in
       let value = (operation.input ?? operation.output)?.description ?? ""
@@ -127,8 +143,25 @@ private struct LastWriteWinsPicture {
       lane.remark = Caption(
         "\(loser) is newer, but lost: \(comparison)", or: "newer, but lost to \(winner.value)",
         "newer, but lost", "lost", state: .bad)
+    } else {
+      lane.remark = warning(for: client)
     }
     return lane
+  }
+
+  /// Warns a client whose replica stores a timestamp that the replica's own clock hasn't reached.
+  private func warning(for client: NodeID) -> Caption? {
+    let name = run.roster.client(client)?.nearestNode
+    guard run.system.timestampKind == .clock,
+      let replica = replicas.first(where: { run.roster.name($0.id) == name }),
+      run.condition(of: replica.id) == .up,
+      let stored = replica.disk.versions.first(where: { $0.key == key }),
+      Instant(microseconds: stored.stamp) > run.now + run.clockError(of: replica.id)
+    else { return nil }
+    return Caption(
+      "a write now would lose to the older \(stored.value)", or: "a write now would be lost",
+      "writes would lose",
+      state: .waiting)
   }
 
   private func status(of operation: Operation) -> Card.Line {

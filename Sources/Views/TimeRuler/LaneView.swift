@@ -50,6 +50,7 @@ struct LaneView {
     let periods = periods
     for index in periods.indices { drawBar(index, of: periods, on: &board) }
     if let clock = lane.clock { draw(clock, on: &board) }
+    for mark in lane.marks { drawOrigin(of: mark, on: &board) }
     var markLabels: [RulerLabel] = []
     for mark in lane.marks {
       guard let x = scale.x(of: mark.time) else { continue }
@@ -57,12 +58,25 @@ struct LaneView {
       board.canvas[Point(x, y)] = Cell(mark.symbol.scalar, board.theme.style(mark.state))
       board.reserve(Rect(x: x, y: y, width: 1, height: 1))
       if let label = mark.label {
-        markLabels.append(RulerLabel(caption: label, spots: spots(around: x..<x + 1)))
+        markLabels.append(RulerLabel(caption: label, spots: spots(forMarkAt: x)))
       }
     }
     for index in periods.indices { label(periods[index], at: index, on: &board) }
     labels += markLabels
     if let clock = lane.clock { drawHand(of: clock, on: &board) }
+  }
+
+  /// Draws an arrow from the moment that a timestamp was assigned to its value.
+  private func drawOrigin(of mark: TimeRuler.Mark, on board: inout Board) {
+    guard let start = mark.origin.flatMap(scale.x(of:)), let end = scale.x(of: mark.time), start != end else {
+      return
+    }
+    let step = (end - start).signum()
+    for x in stride(from: start, to: end, by: step) {
+      guard [" ", "│", "╎", Self.baseline].contains(board.canvas[Point(x, y)].scalar) else { continue }
+      let scalar: Unicode.Scalar = x == start ? "○" : x != end - step ? "─" : step > 0 ? "►" : "◄"
+      board.canvas[Point(x, y)] = Cell(scalar, board.theme.style(mark.state))
+    }
   }
 
   /// The lane's periods in drawing order. An outage covers the node's own activities, but not what other
@@ -118,13 +132,14 @@ struct LaneView {
       // A short name goes at the very start, so that a row of them lines up.
       let isPadded = text.columns > 3 && run.count >= text.columns + 3
       let indent = isPadded ? min(2, (run.count - text.columns - 1) / 2) : 0
-      let isFilled = isRoomy && period.texture == .solid && start < nowX
+      let isFilled = period.texture != .crossed
       let span = Span(isPadded ? " \(text) " : text, style.adding(isFilled ? .reverse : .bold))
       board.write([span], at: Point(start + (isFilled ? 0 : indent), y))
     } else if isRoomy || period.texture == .thin {
       let whole = start..<(runs.last?.last ?? start) + 1
       let places =
-        period.texture == .thin ? spots(around: whole) : labelRows.flatMap { spots(along: whole, y: $0) }
+        period.texture == .thin
+        ? spots(around: whole) : labelRows.flatMap { spots(along: whole, y: $0) } + spots(around: whole)
       labels.append(RulerLabel(caption: label, spots: places, style: style))
     }
   }
@@ -135,6 +150,8 @@ struct LaneView {
     let style = board.theme.style(clock.state == .normal ? .muted : clock.state)
     let x = scale.present.x(of: reading)
     guard let uncertainty = clock.uncertainty else {
+      // A timestamp's arrow already shows the distance.
+      guard lane.marks.allSatisfy({ $0.origin == nil }) else { return }
       for column in min(x, nowX)...max(x, nowX) where column != nowX {
         board.canvas[Point(column, y)] = Cell("─", style)
       }
@@ -147,6 +164,7 @@ struct LaneView {
       let scalar: Unicode.Scalar = column == earliest ? "┣" : column == latest ? "┫" : isCrossing ? "┿" : "━"
       board.canvas[Point(column, y)] = Cell(scalar, style)
     }
+    guard clock.labelsBounds else { return }
     let ends = [
       (reading - uncertainty, Spot(earliest - 2, y, .right)),
       (reading + uncertainty, Spot(latest + 2, y, .left)),
@@ -167,9 +185,16 @@ struct LaneView {
       board.reserve(Rect(x: x, y: y, width: 1, height: 1))
     }
     let value = ruler.unit.text(reading)
-    let error = ruler.viewpoint == nil ? ", \(lane.clockErrorText)" : ""
-    let caption = Caption("clock \(value)\(error)", or: value + error, value, state: .strong)
-    clockLabels.insert(RulerLabel(caption: caption, spots: spots(around: x..<x + 1)), at: 0)
+    let error = lane.clockErrorText
+    let caption =
+      ruler.viewpoint == nil
+      ? Caption("clock \(value), \(error)", or: "clock \(error)", error, value, state: .strong)
+      : Caption("clock \(value)", or: value, state: .strong)
+    let beside = Spot(max(x, nowX) + 2, y, .left)
+    let afterNow = x > nowX ? labelRows.prefix(2).map { Spot(nowX + 2, $0, .left) } : []
+    let places =
+      [beside].filter { _ in x >= nowX } + [Spot(x, y + 1, .center)] + afterNow + spots(around: x..<x + 1)
+    clockLabels.insert(RulerLabel(caption: caption, spots: places, shortensToAvoidLines: true), at: 0)
   }
 
   // MARK: Labels
@@ -185,7 +210,9 @@ struct LaneView {
       board.map.hasCallout = label.draw(on: &board, in: row.area)
     }
     for remark in [linkFault, lane.remark, fallbackRemark(in: board.scene)] {
-      if let remark { RulerLabel(caption: remark, spots: remarkSpots).draw(on: &board, in: row.area) }
+      guard let remark else { continue }
+      RulerLabel(caption: remark, spots: remarkSpots, shortensToAvoidLines: true).draw(
+        on: &board, in: row.area)
     }
     // Older labels get only one row, so that they don't pile up.
     let lowerRow = row.area.intersection(Rect(x: row.area.x, y: y + 1, width: row.area.width, height: 1))
@@ -218,6 +245,14 @@ struct LaneView {
     }
     let beside = [Spot(last + 2, y, .left), Spot(first - 2, y, .right)]
     return nearby[0] + nearby[1] + beside + nearby[2] + nearby[3]
+  }
+
+  /// A mark's label points away from a close neighbor, so that it's clear which of the two it belongs to.
+  private func spots(forMarkAt x: Int) -> [Spot] {
+    let neighbors = lane.marks.filter { $0.label != nil }.compactMap { scale.x(of: $0.time) }
+    let distance = neighbors.map { $0 - x }.filter { $0 != 0 }.min { abs($0) < abs($1) }
+    guard let distance, abs(distance) < 12 else { return spots(around: x..<x + 1) }
+    return labelRows.prefix(2).map { Spot(x, $0, distance > 0 ? .right : .left) } + spots(around: x..<x + 1)
   }
 
   /// A remark is about the present, so it goes right after it if possible, and otherwise wherever it fits.

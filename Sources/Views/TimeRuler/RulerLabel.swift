@@ -22,16 +22,20 @@ struct RulerLabel {
   /// The style, if not that of the caption's state.
   var style: Style?
 
+  /// Whether the second wording is better than covering a line with the first.
+  var shortensToAvoidLines = false
+
   /// Writes the longest wording that has a spot inside `area`. It prefers a spot where it covers no lines,
   /// and never covers a shape. Returns whether it found one.
   @discardableResult
   func draw(on board: inout Board, in area: Rect) -> Bool {
-    for text in caption.wordings where !text.isEmpty {
+    let wordings = caption.wordings.filter { !$0.isEmpty }
+    let preferred = wordings.prefix(shortensToAvoidLines ? 2 : 0).map { ($0, false) }
+    for (text, coversLines) in preferred + wordings.flatMap({ [($0, false), ($0, true)] }) {
       let rects = spots.compactMap { Self.rect(width: text.columns, at: $0, in: area) }
-      let best =
-        rects.first { Self.isClear($0, on: board, coveringLines: false) }
-        ?? rects.first { Self.isClear($0, on: board, coveringLines: true) }
-      guard let best else { continue }
+      guard let best = rects.first(where: { Self.isClear($0, on: board, coveringLines: coversLines) }) else {
+        continue
+      }
       board.write([Span(text, style ?? board.theme.style(caption.state))], at: Point(best.x, best.y))
       for x in [best.x - 1, best.maxX] where board.canvas[Point(x, best.y)].scalar == LaneView.baseline {
         board.canvas[Point(x, best.y)] = .blank

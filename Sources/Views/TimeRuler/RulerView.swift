@@ -39,7 +39,10 @@ private struct RulerView {
     for row in layout.rows { drawNode(of: row, on: &board) }
     drawHeader(on: &board)
     drawAxis(on: &board)
-    for label in arrowLabels { label.draw(on: &board, in: layout.plot) }
+    let past = layout.plot.split(left: nowX - layout.plot.x).0
+    for label in arrowLabels where !label.draw(on: &board, in: past) {
+      label.draw(on: &board, in: layout.plot)
+    }
     for lane in lanes {
       let node = lane.row.lane.node
       lane.drawLabels(on: &board, linkFault: linkFault(of: node, in: board.scene))
@@ -88,19 +91,25 @@ private struct RulerView {
     let to = Point(section.x(of: min(end, ruler.now)), from.y + Int((Double(rows) * progress).rounded()))
     let style = board.theme.style(transit.outcome == .lost ? .bad : arrow.state)
     let cells = Wire.cells(from: from, to: to).filter { $0.y != from.y }
+    var head = cells.last { $0.y != to.y }
     if abs(to.x - from.x) <= 1 {
-      for cell in cells where board.isFree(Point(from.x, cell.y)) {
-        let isHead = transit.outcome == .received && cell.y == to.y - rows.signum()
-        board.canvas[Point(from.x, cell.y)] = Cell(isHead ? (rows > 0 ? "▼" : "▲") : "│", style)
+      head?.x = to.x
+      for cell in cells where cell.y != to.y && board.isFree(Point(to.x, cell.y)) {
+        board.canvas[Point(to.x, cell.y)] = Cell("│", style)
       }
     } else {
       var dots = DotCanvas(layout.plot, glyphs: board.theme.glyphs)
       dots.addLine(from: DotCanvas.center(of: from), to: DotCanvas.center(of: to))
       dots.draw(on: &board.canvas, style: style)
     }
+    if transit.outcome == .received, let head, board.isFree(head) {
+      board.canvas[head] = Cell(rows > 0 ? "▼" : "▲", style)
+    }
     if transit.outcome == .lost, board.isFree(to) { board.canvas[to] = Cell("×", style) }
     let middle = Point((from.x + to.x) / 2, (from.y + to.y) / 2)
-    return arrow.label.map { RulerLabel($0, beside: middle, prefersLeft: rows < 0) }
+    var label = arrow.label.map { RulerLabel($0, beside: middle, prefersLeft: rows < 0) }
+    label?.shortensToAvoidLines = true
+    return label
   }
 
   /// A message in flight exists only in the present, so it travels along the line that marks the present.
@@ -200,7 +209,9 @@ private struct RulerView {
     guard let x = isBeyond ? header.maxX - 1 : scale.x(of: guide.stamp) else { return }
     let pointer = isBeyond ? "►" : "▼"
     for text in guide.label.wordings {
-      for (start, label) in [(x, "\(pointer) \(text)"), (x - text.columns - 1, "\(text) \(pointer)")] {
+      let sides = [(x, "\(pointer) \(text)"), (x - text.columns - 1, "\(text) \(pointer)")]
+      let hasLaterGuide = ruler.guides.contains { $0.stamp > guide.stamp }
+      for (start, label) in hasLaterGuide ? sides.reversed() : sides {
         let spot = Rect(x: start, y: header.y, width: label.columns, height: 1)
         guard spot.intersection(header) == spot, board.isBlank(spot) else { continue }
         board.write(
@@ -246,7 +257,7 @@ private struct RulerView {
     let now = isInSeconds ? "\(ruler.unit.text(ruler.now)) s" : "\(ruler.unit.text(ruler.now)) ms"
     drawAxisLabel(now, .strong, x: nowX, on: &board)
     for section in scale.sections {
-      for tick in section.ticks(spacing: now.columns - 1) {
+      for tick in section.ticks(spacing: now.columns + 1) {
         let x = section.x(of: tick)
         if axis.height > 1, x != nowX, board.isFree(Point(x, axis.y)) {
           board.canvas[Point(x, axis.y)] = Cell("┬", style)

@@ -3,7 +3,7 @@ import Engine
 import TUI
 
 extension WordFlow: DrawableFigure {
-  func minimumSize(in scene: Scene) -> Size { Size(WordFlowView.minWidth, 3) }
+  func minimumSize(in scene: Scene) -> Size { Size(WordFlowView.minWidth, 6) }
 
   func maximumHeight(in scene: Scene) -> Int? { 2 * max(mappers.count, groups.count) + 1 }
 
@@ -86,7 +86,7 @@ private struct WordFlowView {
     return flow.groups.filter { keys.contains($0.key) }
   }
 
-  /// The column of the line that carries every pair to its group.
+  /// The column of the brace between the pairs and the groups.
   private var busX: Int { map.maxX - 3 }
 
   private func y(ofRow index: Int) -> Int { input.y + 1 + index * pitch }
@@ -97,19 +97,18 @@ private struct WordFlowView {
   }
 
   func draw(on board: inout Board) {
-    let titles = [(Caption("Input"), input), ("Map", map), (flow.shuffleTitle, shuffle), ("Reduce", reduce)]
+    let titles = [
+      (Caption("Input (a sample)", or: "Input"), input), ("Map", map), (flow.shuffleTitle, shuffle),
+      ("Reduce", reduce),
+    ]
     for (title, column) in titles {
       if let text = title.wording(fitting: column.width - 1) {
         board.write(text, .strong, at: Point(column.x, column.y))
       }
     }
-    let lastY = y(ofRow: max(1, mappers.count, groups.count) - 1)
-    let ends = mappers.indices.map { draw(mappers[$0], y: y(ofRow: $0), on: &board) }
-    for (index, end) in ends.enumerated() {
-      board.wire(through: [Point(end, y(ofRow: index)), Point(busX, y(ofRow: index))])
-    }
+    for (index, mapper) in mappers.enumerated() { draw(mapper, y: y(ofRow: index), on: &board) }
     for (index, group) in groups.enumerated() { draw(group, y: y(ofRow: index), on: &board) }
-    if lastY > y(ofRow: 0) { board.wire(through: [Point(busX, y(ofRow: 0)), Point(busX, lastY)]) }
+    drawBrace(on: &board)
     var x = input.x
     for card in others {
       let view = CardView(card, on: board)
@@ -121,8 +120,20 @@ private struct WordFlowView {
     }
   }
 
-  /// Draws a mapper's input and pairs, and returns the column at which its wire starts.
-  private func draw(_ mapper: WordFlow.Mapper, y: Int, on board: inout Board) -> Int {
+  /// Gathers all pairs into one arrow, because a pair's group isn't the one in its row.
+  private func drawBrace(on board: inout Board) {
+    let top = y(ofRow: 0)
+    let bottom = y(ofRow: max(1, mappers.count, groups.count) - 1)
+    let middle = (top + bottom) / 2
+    let style = board.theme.style(Role.text)
+    for y in top...bottom {
+      let scalar: Unicode.Scalar = y == middle ? "├" : y == top ? "┐" : y == bottom ? "┘" : "│"
+      board.canvas[Point(busX, y)] = Cell(scalar, style)
+    }
+    board.canvas[Point(busX + 1, middle)] = Cell("►", style)
+  }
+
+  private func draw(_ mapper: WordFlow.Mapper, y: Int, on board: inout Board) {
     let theme = board.theme
     let chip = CardView(mapper.card, on: board).drawChip(on: &board, at: Point(input.x, y))
     var spans = [Span(mapper.task.padded(to: 3), theme.style(mapper.state))]
@@ -140,12 +151,9 @@ private struct WordFlowView {
       guard x + text.columns <= busX else { continue }
       x = board.write(text, state(of: pair.key), at: Point(x, y)).maxX + 1
     }
-    return min(x, busX - 1)
   }
 
   private func draw(_ group: WordFlow.Group, y: Int, on board: inout Board) {
-    board.wire(through: [Point(busX, y), Point(busX + 1, y)])
-    board.canvas[Point(busX + 1, y)] = Cell("►", board.theme.style(.wire))
     let values = group.values?.map(String.init) ?? ["?"]
     let caption = Caption(
       "\(group.key) [\(values.joined(separator: ", "))]",

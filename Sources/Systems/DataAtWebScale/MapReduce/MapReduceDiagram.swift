@@ -67,7 +67,7 @@ private struct JobPicture {
     let step = (taskTime * 2).inMicroseconds
     let lastActivity = isRunning ? run.now : attempts.map(\.attempt.end).max() ?? run.now
     let elapsed = Duration.microseconds((lastActivity.microseconds / step + 1) * step)
-    let job = TimeRuler.window(endingAt: .zero + elapsed * 4 / 3, length: taskTime * 7...taskTime * 40)
+    let job = TimeRuler.window(endingAt: .zero + elapsed * 3 / 2, length: taskTime * 7...taskTime * 40)
     let present = max(job.lowerBound, run.now - job.length)...max(job.upperBound, run.now + job.length / 8)
     let isLongOver = run.now > job.upperBound + job.length / 4
     var ruler = TimeRuler(
@@ -161,7 +161,8 @@ private struct JobPicture {
     let reduced = master.disk.completedReduceTasks.count
     let isMapping = master.master.completedMapCount < TaskID.maps.count
     if reduced < TaskID.reduces.count, run.condition(of: master.id) != .down {
-      masterLane.remark = Caption(isMapping ? "map phase" : "reduce phase", state: .muted)
+      masterLane.remark = Caption(
+        "assigns \(isMapping ? "map" : "reduce") tasks", or: "assigns tasks", state: .muted)
     }
     let output = Card.Line("output: \(index.totalCount) words", or: "\(index.totalCount) words")
     var storeLane = TimeRuler.Lane(Card(store.id, [output]), isMinor: true)
@@ -170,6 +171,8 @@ private struct JobPicture {
       let label = Caption(index.isCorrect ? "job done" : "wrong counts", state: state)
       let time = MonotonicClock(of: store.id, in: run).trueTime(of: end)
       storeLane.marks = [TimeRuler.Mark(.write, at: time, label, state: state)]
+    } else if run.condition(of: store.id) != .down {
+      storeLane.remark = Caption("stores the job's output", or: "job output", state: .muted)
     }
     return [masterLane, storeLane]
   }

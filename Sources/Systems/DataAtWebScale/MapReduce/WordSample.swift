@@ -10,7 +10,11 @@ extension WordFlow {
     let attempts = run.taskAttempts.filter { !$0.attempt.isLost }
     let mapped = Set(attempts.filter(\.attempt.isFinished).map(\.attempt.task))
     let mappers = zip(workers, cards).map { worker, card in
-      let last = attempts.last { $0.worker == worker.id && $0.attempt.task.isMap }?.attempt
+      let own = attempts.filter { $0.worker == worker.id && $0.attempt.task.isMap }.map(\.attempt)
+      // Prefer a task whose pairs can be followed into the shuffle.
+      let last =
+        own.last { WordSample.isSampled(WordSample.excerpts[$0.task.index].counts.first?.word ?? "") }
+        ?? own.last
       // The first round of tasks is dealt out in order, so there's something to show before the job starts.
       let upcoming =
         run.now < .zero + MapReduce.stepTime * 20 ? MapReduce.TaskID(index: worker.id.index) : nil
@@ -73,7 +77,6 @@ private struct WordSample {
   /// For each map task, a few consecutive words of one sentence, and their counts. If the task has a sampled
   /// word, that's the first or second word, and its count comes first.
   static let excerpts: [(words: [String], counts: [WordCount])] = MapReduce.TaskID.maps.map { task in
-    let isSampled = { (word: String) in all.contains { $0.word == word } }
     let sentences = task.input.split(separator: ".").map { InvertedIndex.words(in: String($0)) }
     let sentence = sentences.first { $0.contains(where: isSampled) } ?? sentences[0]
     let focus = sentence.firstIndex(where: isSampled) ?? min(1, sentence.count - 1)
@@ -83,6 +86,8 @@ private struct WordSample {
     for word in words where !keys.contains(word) { keys.append(word) }
     return (words, keys.compactMap { word in task.counts.first { $0.word == word } })
   }
+
+  static func isSampled(_ word: String) -> Bool { all.contains { $0.word == word } }
 
   private init(_ word: String, reducer: MapReduce.TaskID) {
     self.word = word

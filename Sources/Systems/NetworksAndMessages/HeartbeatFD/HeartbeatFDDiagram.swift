@@ -4,7 +4,13 @@ import Engine
 extension HeartbeatFD: Illustrated {
   static func diagram(of run: Simulation<HeartbeatFD>, topics: [String]) -> Diagram {
     let picture = FailureDetectorPicture(run)
-    return Diagram(headlines: picture.headlines, picture.ruler)
+    var diagram = Diagram(headlines: picture.headlines, picture.ruler)
+    let roster = run.roster
+    diagram.messages = MessageCaptions { message in
+      let sender = roster.name(message.name.from)
+      return Caption("\(sender)'s \(message.name.kind)", or: sender)
+    }
+    return diagram
   }
 }
 
@@ -52,7 +58,9 @@ private struct FailureDetectorPicture {
     let transits = run.transits(since: window.lowerBound - interval, inLast: 100 * run.roster.count)
     let lanes = run.roster.nodes.indices.dropFirst().map { lane(of: NodeID($0), transits: transits) }
     var ruler = TimeRuler(of: run, in: .seconds, window: window, lanes: [monitorLane] + lanes)
-    ruler.legend = [.mark(.beat, "heartbeat", .good), .period(.thin, "timeout", .muted)]
+    ruler.legend = [
+      .mark(.beat, "heartbeat", .good), .period(.thin, "timeout", .muted), .mark(.failure, "timed out", .bad),
+    ]
     return ruler
   }
 
@@ -82,10 +90,13 @@ private struct FailureDetectorPicture {
     lane.periods = own.map { verdict in
       TimeRuler.Period(
         from: trueTime(of: verdict.suspicion.lastHeartbeat), to: trueTime(of: verdict.suspicion.start),
-        Caption("timed out"), texture: .thin, state: .bad, knownTo: monitor.id)
+        texture: .thin, state: .bad, knownTo: monitor.id)
     }
     for transit in transits where transit.name.from == id && transit.outcome == .received {
       lane.marks.append(TimeRuler.Mark(.beat, at: transit.end ?? run.now, state: .good, knownTo: monitor.id))
+    }
+    lane.marks += own.map {
+      TimeRuler.Mark(.failure, at: trueTime(of: $0.suspicion.start), state: .bad, knownTo: monitor.id)
     }
     guard let watch = watches.first(where: { $0.node == id }) else { return lane }
     if let countdown = countdown(of: watch) { lane.periods.append(countdown) }
@@ -112,7 +123,7 @@ private struct FailureDetectorPicture {
 
   private func remark(on verdict: HeartbeatFD.Verdict) -> Caption {
     guard run.condition(of: verdict.suspicion.node) == .down else {
-      return Caption("false positive: it's alive", or: "false positive", state: .bad)
+      return Caption("timed out, but it's alive", or: "suspected, but alive", "false positive", state: .bad)
     }
     guard let crash = verdict.downSince else { return Caption("suspected", state: .bad) }
     let delay = (trueTime(of: verdict.suspicion.start) - crash).captionText

@@ -37,7 +37,7 @@ private struct TrueTimePicture {
   private let history: TrueTime.AppHistory
   private let shards: [Shard]
 
-  /// The two most recent transactions, oldest first.
+  /// The two most recent transactions or, if one is out of order, the pair that shows it. Oldest first.
   private let transactions: [Transaction]
 
   private let unit = TimeRuler.Unit.milliseconds
@@ -51,7 +51,11 @@ private struct TrueTimePicture {
       }
     }
     let all = shards.flatMap { Self.transactions(on: $0, in: run) }
-    transactions = all.sorted { ($0.wait.lowerBound, $0.number) < ($1.wait.lowerBound, $1.number) }.suffix(2)
+    let sorted = all.sorted { ($0.wait.lowerBound, $0.number) < ($1.wait.lowerBound, $1.number) }
+    let latest = Array(sorted.suffix(2))
+    let violation = history.violations.last
+    let pair = sorted.filter { $0.number == violation?.first || $0.number == violation?.second }
+    transactions = pair.count == 2 && latest.contains { $0.number == violation?.second } ? pair : latest
   }
 
   private static func transactions(on shard: Shard, in run: Simulation<TrueTime>) -> [Transaction] {
@@ -108,8 +112,9 @@ private struct TrueTimePicture {
     var ruler = TimeRuler(
       of: run, in: unit, window: window, keeping: ClosedRange(covering: times, margin: reach / 2),
       lanes: shards.map(lane) + [appLane])
-    ruler.guides = transactions.reversed().map(guide)
-    ruler.legend = [.bounds("TT.now()"), .clock]
+    ruler.guides = transactions.reversed().filter { $0.wait.length > .zero }.map(guide)
+    ruler.legend = [.bounds("clock uncertainty")]
+    if ruler.guides.count < transactions.count { ruler.legend.insert(.mark(.reply, "commit"), at: 0) }
     return ruler
   }
 
@@ -125,6 +130,18 @@ private struct TrueTimePicture {
       knownTo: [transaction.shard] + (isReturned ? [app] : []))
   }
 
+  /// Without a commit wait, what matters is how far a timestamp is from the moment of the commit.
+  private func mark(for transaction: Transaction) -> TimeRuler.Mark {
+    let name = "T\(transaction.number)"
+    let stamp = unit.text(transaction.stamp)
+    let state: State = violation?.second == transaction.number ? .bad : .normal
+    let label = Caption("\(name) stamped \(stamp)", or: "\(name) at \(stamp)", name, state: state)
+    var mark = TimeRuler.Mark(.write, at: transaction.stamp, label, state: state)
+    mark.isTimestamp = true
+    mark.origin = transaction.wait.lowerBound
+    return mark
+  }
+
   private func lane(of shard: Shard) -> TimeRuler.Lane {
     let id = shard.node.id
     let waiting = transactions.last { $0.shard == id && $0.isWaiting }
@@ -137,8 +154,10 @@ private struct TrueTimePicture {
       ? Card.Line("\(queued) wait for a lock", or: "\(queued) queued", state: .waiting)
       : Card.Line("ε = \(shard.epsilon.captionText)", state: .muted)
     var lane = TimeRuler.Lane(Card(id, [status, detail]), title: "shard \(shard.node.name)")
+    lane.marks = transactions.filter { $0.shard == id && $0.wait.length == .zero }.map(mark)
     guard shard.node.condition != .down else { return lane }
     lane.clock = TimeRuler.Clock(uncertainty: shard.epsilon, state: waiting == nil ? .normal : .waiting)
+    lane.clock?.labelsBounds = lane.marks.isEmpty
     if shard.node.clockError.magnitude > shard.epsilon {
       lane.remark = Caption("the interval misses the true time", or: "misses true time", state: .bad)
     } else if let waiting {
@@ -171,7 +190,7 @@ private struct TrueTimePicture {
       let second = "T\(violation.second)"
       lane.remark = Caption(
         "\(second) ran after \(first), but its timestamp is lower",
-        or: "\(second) ran later, but is ordered first",
+        or: "\(second) ran later, but sorts first",
         "out of order", state: .bad)
     }
     return lane
