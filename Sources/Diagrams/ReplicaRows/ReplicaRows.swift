@@ -45,6 +45,9 @@ public struct ReplicaRows: Figure, Equatable {
   /// The node that monitors the replicas and the readers.
   public var controller: Party?
 
+  /// A sentence about several tables together.
+  public var remark: Caption?
+
   public init(_ tables: [ReplicaTable], clients: [Party] = []) {
     self.tables = tables
     self.clients = clients
@@ -64,5 +67,6 @@ public struct ReplicaRows: Figure, Equatable {
 
   public func sentences(in roster: Roster) -> [String] {
     tables.flatMap { $0.sentences(in: roster) } + parties.compactMap { $0.judgedCard.sentence(in: roster) }
+      + (remark.map { ["\($0.text)."] } ?? [])
   }
 }

@@ -142,6 +142,9 @@ public struct ReplicaTable: Equatable, Sendable {
     return max(0, end - 64)..<end
   }
 
+  /// The number of cells in the longest row.
+  public var length: Int { rows.map(\.cells.count).max() ?? 0 }
+
   /// The log position of the first column, or nil if the table isn't a log.
   public var firstPosition: Int? { if case .log(_, let first) = columns { first } else { nil } }
 
@@ -168,6 +171,10 @@ public struct ReplicaTable: Equatable, Sendable {
     table.links = if case .leader = links { .leader(nil) } else { links }
     table.boundary = ownRow?.knownBoundary
     table.quorums = quorums.filter { $0.coordinator == viewpoint }
+    // A coordinator can't tell that a complete quorum gave it the wrong answer.
+    for index in table.quorums.indices where table.quorums[index].title.state == .bad {
+      table.quorums[index].title.state = .good
+    }
     return table
   }
 

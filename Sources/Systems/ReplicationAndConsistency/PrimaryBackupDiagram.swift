@@ -11,22 +11,25 @@ extension PrimaryBackup: Illustrated {
       isSynchronous
         ? Caption("Synchronous replication", or: "Sync") : Caption("Asynchronous replication", or: "Async"),
       columns: .log(unit: "write", first: logs.window.lowerBound + 1), rows: run.replicas.map(logs.row))
+    table.links = .leader(logs.primary)
+    let lostLabel = lost.isEmpty ? nil : Caption("acknowledged, then lost", or: "lost", state: .bad)
     table.boundary = ReplicaTable.Boundary(
       before: logs.sharedCount + 1, Caption("on both servers", or: "on both", state: .good),
-      tailLabel: logs.lag > 0 ? Caption("not replicated", or: "lag", state: .waiting) : nil)
+      tailLabel: logs.lag > 0 ? Caption("not replicated", or: "lag", state: .waiting) : lostLabel)
     if logs.disks.count(where: { $0.role == .primary }) > 1, run.replicas.allSatisfy({ $0.process != nil }) {
       table.remark = Caption("Split brain: both act as the primary", or: "Two primaries", state: .bad)
     } else if !lost.isEmpty {
       let values = lost.suffix(8).compactMap { $0.input?.unquotedText }.joined(separator: ", ")
       table.remark = Caption(
-        "Lost in the failover: \(values)", or: "Lost: \(values)", "Writes lost", state: .bad)
+        "Lost in the failover: the new primary never got \(values)", or: "Lost: \(values)", "Writes lost",
+        state: .bad)
     }
     let lag = Headline(
       "\(logs.lag)", logs.lag == 1 ? "write of replication lag" : "writes of replication lag",
       state: logs.lag > 0 ? .waiting : .normal)
     let loss = recent.lostWritesHeadline(lost)
     return Diagram(
-      headlines: lost.isEmpty ? [lag, loss] : [loss, lag],
+      headlines: lost.isEmpty ? [lag, loss] : logs.lag > 0 ? [loss, lag] : [loss],
       ReplicaRows([table], clients: recent.clients(lost: lost)))
   }
 
@@ -34,6 +37,7 @@ extension PrimaryBackup: Illustrated {
   private struct LogComparison {
     let disks: [Server.Disk]
     let window: Range<Int>
+    let primary: NodeID?
 
     /// The number of entries at the start of the log that every node has.
     let sharedCount: Int
@@ -45,7 +49,11 @@ extension PrimaryBackup: Illustrated {
     init(_ run: Simulation<PrimaryBackup>) {
       self.run = run
       let disks = run.replicas.map { $0.disk ?? Server.Disk() }
-      let primaryLog = disks.filter { $0.role == .primary }.max { $0.epoch < $1.epoch }?.log ?? []
+      let latest = disks.enumerated().filter { $1.role == .primary }.max {
+        $0.element.epoch < $1.element.epoch
+      }
+      let primaryLog = latest?.element.log ?? []
+      primary = latest.map { NodeID($0.offset) }
       var count = min(primaryLog.count, disks.map(\.log.count).min() ?? 0)
       while count > 0, disks.contains(where: { $0.log[count - 1] != primaryLog[count - 1] }) { count -= 1 }
       self.disks = disks
@@ -87,7 +95,7 @@ extension PrimaryBackup: Illustrated {
       return ReplicaTable.Cell(
         Caption(
           entry.value, or: entry.value, entry.value, "", state: isShared ? .good : isLost ? .bad : .waiting),
-        note: isLost ? "lost" : isAcknowledged ? "acked" : "", isSettled: isShared)
+        note: isAcknowledged ? "acked" : "", isSettled: isShared)
     }
   }
 }

@@ -10,10 +10,11 @@ extension QuorumKV: Illustrated {
     let n = min(system.n, replicas.count)
     let w = min(system.w, n)
     let r = system.readMode == .quorum ? min(system.r, n) : 1
-    var table = values.table(Caption("Quorum replication, N=\(n)", or: "N=\(n) copies", "N=\(n)")) { node in
+    let title = Caption("Quorum replication: N=\(n), W=\(w), R=\(r)", or: "N=\(n) copies", "N=\(n)")
+    var table = values.table(title) { node in
       system.card(of: node)
     } stampText: {
-      "@\(Duration.microseconds(Int64($0.number)).captionText)"
+      " @\(Duration.microseconds(Int64($0.number)).captionText)"
     }
     for (index, replica) in replicas.enumerated() {
       table.rows[index].remark = table.rows[index].remark ?? skewRemark(run.clockError(of: replica.id))
@@ -21,11 +22,14 @@ extension QuorumKV: Illustrated {
     let quorums = LatestQuorums(merging: replicas.compactMap { $0.process?.quorums })
     table.quorums = quorums.columns(w: w, r: r)
     let stale = recent.staleReads
-    let isLastReadStale = stale.last != nil && stale.last == recent.operations.last { $0.effect == .read }
+    let isLastReadStale = recent.latestStaleReadText(among: stale) != nil
+    if isLastReadStale, quorums.read?.isComplete == true { table.quorums[1].title.state = .bad }
     table.remark =
       quorums.shortfall(w: w, r: r) ?? system.guarantee(n: n, w: w, r: r, isBroken: isLastReadStale)
     return Diagram(
-      headlines: [recent.headline(counting: stale, "stale read", "stale reads"), values.headline],
+      headlines: [
+        recent.headline(counting: stale, "stale read", "stale reads"), values.headline(replicaCount: n),
+      ],
       ReplicaRows([table], clients: recent.clients(stale: stale)))
   }
 
@@ -36,7 +40,7 @@ extension QuorumKV: Illustrated {
   }
 
   private func card(of node: NodeID) -> Card {
-    if node.index >= n { return Card(node, [Card.Line("remote copy", or: "remote", state: .muted)]) }
+    if node.index >= n { return Card(node, [Card.Line("remote, not in N", or: "not in N", state: .muted)]) }
     let isLeader = readMode != .quorum && node.index == 0
     return isLeader
       ? Card(node, [Card.Line("leader", state: .strong)], state: .strong) : Card(node, ["replica"])
@@ -62,7 +66,7 @@ extension QuorumKV: Illustrated {
       Caption("R + W > N: every read quorum overlaps every write quorum", or: "R + W > N", state: state)
     case .quorum:
       Caption(
-        "R + W isn't above N, so a read \(isBroken ? "missed" : "can miss") the latest write",
+        "R + W isn't above N, so the read quorum \(isBroken ? "missed" : "can miss") the latest write",
         or: "Quorums needn't overlap", state: state)
     }
   }

@@ -9,7 +9,7 @@ extension Register3: Illustrated {
     let values = StampedValueRows(disks: replicas.map { $0.disk ?? StampedDisk() }, recent: recent)
     let isLocal = run.system.mode == .local
     let title = Caption("Replicated register", or: "Register")
-    var table = values.table(title, card: { Card($0, ["replica"]) }, stampText: { "rev \($0.number)" })
+    var table = values.table(title, card: { Card($0, ["replica"]) }, stampText: { ", rev \($0.number)" })
     if isLocal {
       table.remark = Caption(
         "Each replica answers from its own copy: always available, but maybe stale",
@@ -26,9 +26,16 @@ extension Register3: Illustrated {
     }
     guard topics != ["values"] else {
       if isLocal { table.remark = nil }
-      return Diagram(headlines: [values.headline], ReplicaRows([table], clients: recent.clients()))
+      return Diagram(
+        headlines: [values.headline(replicaCount: replicas.count)],
+        ReplicaRows([table], clients: recent.clients()))
     }
     let stale = recent.staleReads
+    if isLocal, let read = recent.latestStaleReadText(among: stale) {
+      table.remark = Caption(
+        "Stale read: \(read) from a replica that missed a newer write",
+        or: "Stale read: \(read)", state: .bad)
+    }
     var consistency = recent.headline(counting: stale, "stale read", "stale reads")
     var availability = recent.headline(
       counting: recent.operations.filter { $0.status == .timeout }, "request timed out", "requests timed out")

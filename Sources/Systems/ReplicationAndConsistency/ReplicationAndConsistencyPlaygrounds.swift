@@ -51,8 +51,8 @@ extension QuorumKV: Playable {
     experiments: [
       Experiment(
         "Shrink the quorums",
-        watch: "With R = W = 1, a read from n3 can miss an acknowledged write.",
-        steps: ["set w 1", "set r 1", "link n1-n3 300ms"]),
+        watch: "With R = W = 1, n3 answers reads alone, and misses the writes.",
+        steps: ["set w 1", "set r 1", "partition n1 n2 far west east | n3 mid"]),
       Experiment(
         "Crash one replica",
         watch: "Two of three replicas are still a quorum, so nothing fails.",

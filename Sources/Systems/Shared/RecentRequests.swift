@@ -5,8 +5,8 @@ import Engine
 struct RecentRequests {
   /// Oldest first.
   let operations: [Operation]
+  let roster: Roster
 
-  private let roster: Roster
   private let now: Instant
   private let isComplete: Bool
 
@@ -24,8 +24,10 @@ struct RecentRequests {
   /// Returns a headline that counts some of these requests, and is red unless there are none.
   func headline(counting requests: [Operation], _ singular: String, _ plural: String) -> Headline {
     let values = requests.compactMap { ($0.input ?? $0.output)?.unquotedText }
+    let verb = requests.first?.effect == .read && !values.isEmpty ? "returned " : ""
     let detail =
-      requests.isEmpty ? "" : values.suffix(4).joined(separator: ", ") + (values.count > 4 ? " and more" : "")
+      requests.isEmpty
+      ? "" : verb + values.suffix(4).joined(separator: ", ") + (values.count > 4 ? " and more" : "")
     return Headline(
       "\(requests.count)", requests.count == 1 ? singular : plural,
       detail: isComplete ? detail : "in the last \(Self.capacity) requests",
@@ -49,6 +51,13 @@ struct RecentRequests {
       if sources.isEmpty { return isComplete || completed.count > 1 }
       return sources.allSatisfy { $0.isAcknowledged && $0.returned ?? now < latestStart }
     }
+  }
+
+  /// Says who got which value if the latest completed read is among the `stale` ones.
+  func latestStaleReadText(among stale: [Operation]) -> String? {
+    guard let read = stale.last, read == operations.last(where: { $0.effect == .read && $0.isAcknowledged })
+    else { return nil }
+    return "\(roster.name(read.client)) read \(read.output?.unquotedText ?? "nothing")"
   }
 
   /// Returns each client with its latest request and how that turned out.
@@ -79,13 +88,14 @@ struct RecentRequests {
     }
     let tag: Caption =
       switch operation.status {
-      case .ok: Caption("ok", state: .good)
+      // A read that returned may still have returned the wrong thing.
+      case .ok: Caption("ok", state: operation.effect == .read ? .muted : .good)
       case .pending: Caption("waiting", state: .waiting)
       case .timeout: Caption("timed out", or: "timeout", state: .bad)
       case .refused, .unknown, .other: Caption(operation.status.text, state: .bad)
       }
     let latency = operation.returned.map { ($0 - operation.invoked).captionText }
-    let timing = latency.map { [Card.Line("after \($0)", or: $0, state: .muted)] } ?? []
+    let timing = latency.map { [Card.Line("took \($0)", or: $0, state: .muted)] } ?? []
     return Card(operation.client, tag: tag, [Card.Line(summary)] + timing)
   }
 }

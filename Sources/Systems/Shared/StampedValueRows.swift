@@ -38,7 +38,8 @@ struct LatestQuorums: Sendable {
       Caption("\(name) quorum \(size)", or: "\(name) \(size)", size, state: state),
       coordinator: progress?.coordinator, members: progress?.members ?? [],
       answer: progress?.isComplete == false
-        ? Caption("waiting", or: "wait") : Caption("in quorum", or: "quorum", name))
+        ? Caption("waiting", or: "wait")
+        : name == "write" ? Caption("stored it", or: "stored", "W") : Caption("answered", or: "read", "R"))
   }
 
   /// Says which request is still waiting for its quorum, if any.
@@ -71,11 +72,12 @@ struct StampedValueRows {
     focus = keys.firstIndex { $0 == recent.operations.last?.key } ?? 0
   }
 
-  /// How many nodes have the newest value of every key.
-  var headline: Headline {
+  /// Says how many of the first `replicaCount` nodes have the newest value of every key.
+  func headline(replicaCount: Int) -> Headline {
+    let disks = disks.prefix(replicaCount)
     let count = disks.count { missingValues(on: $0).isEmpty }
     return Headline(
-      "\(count)", unit: "of \(disks.count)", "copies up to date",
+      "\(count)", unit: "of \(disks.count)", "replicas up to date",
       state: count < disks.count ? .waiting : .normal)
   }
 
@@ -83,7 +85,7 @@ struct StampedValueRows {
   ///
   /// - Parameters:
   ///   - card: Returns a node's card.
-  ///   - stampText: Formats a value's timestamp.
+  ///   - stampText: Formats a timestamp, to follow its value.
   func table(_ title: Caption, card: (NodeID) -> Card, stampText: (Stamp) -> String) -> ReplicaTable {
     let rows = disks.enumerated().map { index, disk in
       let cells = newest.map { latest -> ReplicaTable.Cell? in
@@ -91,11 +93,11 @@ struct StampedValueRows {
         guard let value = held.value else { return nil }
         let isCurrent = held.stamp == latest.stamp
         return ReplicaTable.Cell(
-          Caption("\(value) \(stampText(held.stamp))", or: value, state: isCurrent ? .normal : .waiting),
-          note: isCurrent ? "newest" : "stale", isSettled: isCurrent)
+          Caption("\(value)\(stampText(held.stamp))", or: value, state: isCurrent ? .normal : .waiting),
+          note: isCurrent ? "newest" : "older", isSettled: isCurrent)
       }
       let remark = missingValues(on: disk).first?.value.map {
-        Caption("stale: doesn't have \($0) yet", or: "stale: lacks \($0)", "stale", state: .waiting)
+        Caption("◄ stale: doesn't have \($0) yet", or: "◄ lacks \($0)", "◄ stale", "stale", state: .waiting)
       }
       return ReplicaTable.Row(card(NodeID(index)), cells: cells, remark: remark)
     }

@@ -17,7 +17,10 @@ struct CellTile {
     let state = cell.caption.state
     let outline = theme.style(isFaded && state != .bad ? .muted : state)
     let fill = theme.fill(isFaded && state != .bad ? .muted : state)
-    let isFilled = cell.isSettled && (fill.attributes.contains(.reverse) || fill.background >= 0)
+    // A lost entry has to stand out even where there's no room to outline it.
+    let isFilled =
+      (cell.isSettled || state == .bad && !isPadded)
+      && (fill.attributes.contains(.reverse) || fill.background >= 0)
     guard rect.height > 1 else {
       board.write([line(width: rect.width, fill: isFilled ? fill : nil, outline)], at: Point(rect.x, rect.y))
       return

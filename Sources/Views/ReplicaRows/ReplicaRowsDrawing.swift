@@ -15,15 +15,23 @@ extension ReplicaRows: DrawableFigure {
     let layout = ReplicaRowsLayout(self, in: rect, scene: board.scene)
     let wiring = ReplicaWiring(layout: layout)
     wiring.draw(on: &board)
-    for party in layout.left + layout.right + layout.below { draw(party, on: &board) }
+    for party in layout.left + layout.right + layout.below {
+      draw(party, target: layout.targetRow(of: party.party)?.node, on: &board)
+    }
     for (index, table) in layout.tables.enumerated() {
       ReplicaTableView(layout: table, takesCallout: index == 0).draw(on: &board)
     }
     wiring.drawPartition(on: &board)
-    for table in layout.tables { ReplicaTableView(layout: table).drawFooter(on: &board, within: layout.area) }
+    for table in layout.tables {
+      ReplicaLinks(layout: table).drawLabel(on: &board)
+      ReplicaTableView(layout: table).drawFooter(on: &board, within: layout.area)
+    }
+    if let remark, let area = layout.remarkArea {
+      board.writeIfFree(remark, at: Point(area.x + area.width / 2, area.y), width: area.width, .center)
+    }
   }
 
-  private func draw(_ placed: ReplicaRowsLayout.PlacedParty, on board: inout Board) {
+  private func draw(_ placed: ReplicaRowsLayout.PlacedParty, target: NodeID?, on board: inout Board) {
     var card = placed.party.judgedCard
     let area = placed.area
     guard area.height == 1 else {
@@ -40,7 +48,9 @@ extension ReplicaRows: DrawableFigure {
       return
     }
     var x = CardView(card, on: board).drawChip(on: &board, at: Point(area.x, area.y)).maxX + 1
-    for caption in [card.lines.first?.caption, card.tag].compactMap({ $0 }) {
+    let isClient = board.scene.roster.isClient(card.node)
+    let via = isClient ? target.map { Caption("at \(board.scene.roster.name($0))", state: .muted) } : nil
+    for caption in [card.lines.first?.caption, card.tag, via].compactMap({ $0 }) {
       x = (board.writeIfFree(caption, at: Point(x, area.y), width: area.maxX - x)?.maxX ?? x) + 1
     }
   }

@@ -26,6 +26,9 @@ struct ReplicaRowsLayout {
   private(set) var right: [PlacedParty] = []
   private(set) var below: [PlacedParty] = []
 
+  /// The row for the figure's remark, if there's room for one.
+  private(set) var remarkArea: Rect?
+
   private let scene: Scene
 
   init(_ figure: ReplicaRows, in rect: Rect, scene: Scene) {
@@ -34,6 +37,10 @@ struct ReplicaRowsLayout {
     let hasLogs = figure.tables.contains { $0.firstPosition != nil }
     let width = min(rect.width, hasLogs ? 170 : 136)
     area = Rect(x: rect.x + (rect.width - width) / 2, y: rect.y, width: width, height: rect.height)
+    if figure.remark != nil, area.height > RowDensity().height(of: figure.tables, in: scene), width >= 70 {
+      remarkArea = area.split(bottom: 1).1
+      area = area.split(bottom: 1).0
+    }
     if figure.parties.isEmpty {
       placeTables(in: area)
     } else if width < (figure.readers.isEmpty ? 58 : 70) {
@@ -52,13 +59,16 @@ struct ReplicaRowsLayout {
 
   private mutating func placeTables(in rect: Rect) {
     let density = RowDensity.fitting(figure.tables, width: rect.width, height: rect.height, scene: scene)
-    var y = rect.y + max(0, rect.height - density.height(of: figure.tables, in: scene)) / 2
+    let spareRows = max(0, rect.height - density.height(of: figure.tables, in: scene))
+    let gap = min(2, spareRows / max(1, figure.tables.count))
+    var y = rect.y + (spareRows - gap * (figure.tables.count - 1)) / 2
     for table in figure.tables {
       let height = min(density.height(of: table, in: scene), rect.maxY - y)
       guard height > 0 else { return }
       let tableArea = Rect(x: rect.x, y: y, width: rect.width, height: height)
-      tables.append(ReplicaTableLayout(table, density: density, in: tableArea, scene: scene))
-      y += height + density.margin
+      tables.append(
+        ReplicaTableLayout(table, among: figure.tables, density: density, in: tableArea, scene: scene))
+      y += height + gap
     }
   }
 
@@ -91,7 +101,7 @@ struct ReplicaRowsLayout {
     var readers = figure.readers
     if let sink = figure.sink { readers.insert(sink, at: readers.count / 2) }
     // The widths depend only on the stage, so that the picture stays still while the cards' text changes.
-    let share = !readers.isEmpty ? 17 : hasLogs ? 21 : 27
+    let share = !readers.isEmpty ? 17 : hasLogs ? 21 : 29
     let cardWidth = max((figure.parties.map(chipWidth).max() ?? 0) + 2, min(28, area.width * share / 100))
     let gutter = max(3, min(12, (area.width - (hasLogs ? 66 : 54)) / (readers.isEmpty ? 5 : 8)))
     let rightWidth = readers.isEmpty ? 0 : cardWidth + 2
@@ -103,7 +113,10 @@ struct ReplicaRowsLayout {
       // Cards that are taller than the rows couldn't all line up with their replicas.
       let pitch = first.density.rowHeight + first.density.rowGap
       let items = writers.map { ($0, (targetRow(of: $0)?.y ?? area.maxY) - 1) }
-      left = stack(items, maxHeight: first.density.isBoxed ? pitch : 4, gap: 0, in: leftColumn)
+      // The table's remark may need the whole width of its row.
+      let rowsAboveRemark = first.footerY + first.density.margin - leftColumn.y
+      let column = leftColumn.split(top: min(leftColumn.height, max(rowsAboveRemark, 3 * items.count))).0
+      left = stack(items, maxHeight: first.density.isBoxed ? pitch : 4, gap: 0, in: column)
       return
     }
     let top = first.area.y
@@ -121,7 +134,12 @@ struct ReplicaRowsLayout {
     -> [PlacedParty]
   {
     let items = items.sorted { ($0.y, $0.party.card.node) < ($1.y, $1.party.card.node) }
-    func heights(limit: Int) -> [Int] { items.map { min(limit, max(2, $0.party.card.lines.count) + 2) } }
+    let lineCounts = items.map { item in
+      // A narrow card has its tag on a line of its own.
+      let hasTagLine = item.party.card.tag != nil && column.width < chipWidth(of: item.party) + 12
+      return max(2, item.party.card.lines.count + (hasTagLine ? 1 : 0))
+    }
+    func heights(limit: Int) -> [Int] { lineCounts.map { min(limit, $0 + 2) } }
     let limit = [5, 4, 3].first {
       $0 <= maxHeight && heights(limit: $0).reduce(-gap) { $0 + $1 + gap } <= column.height
     }

@@ -4,8 +4,8 @@ import TUI
 
 /// Where the parts of one table of replicas go.
 ///
-/// From left to right, a row has the replica's name and role, its cells, the quorums it belongs to, a remark,
-/// and the links to the other replicas.
+/// From left to right, a row has the replica's name and role, its cells, the quorums it belongs to and a
+/// remark.
 struct ReplicaTableLayout {
   /// A row and the area it covers.
   struct PlacedRow {
@@ -34,27 +34,23 @@ struct ReplicaTableLayout {
   let columns: TableColumns
   let quorumWidth: Int
 
-  /// The columns of the vertical wires between replicas. The second one, if any, skips the middle row.
-  let lanes: [Int]
-
-  init(_ table: ReplicaTable, density: RowDensity, in area: Rect, scene: Scene) {
+  /// - Parameter peers: All of the figure's tables, which share a cell width.
+  init(_ table: ReplicaTable, among peers: [ReplicaTable], density: RowDensity, in area: Rect, scene: Scene) {
     self.table = table
     self.density = density
     self.area = area
     chipWidth = (table.rows.map { scene.roster.name($0.card.node).columns }.max() ?? 0) + 2
+    let hasTags = table.links != .hidden && area.width >= 56 && table.rows.contains { $0.card.tag != nil }
     labelWidth =
       density.isBoxed
       ? max(chipWidth + 2, area.width >= 80 ? 19 : area.width >= 60 ? 15 : 12)
-      : chipWidth + (area.width >= 60 ? 10 : area.width >= 36 ? 9 : 0)
-    let hasTwoLanes = density.isBoxed && table.links == .allPairs && table.rows.count == 3
-    let lastX = area.maxX - 1
-    lanes = table.links == .hidden || table.rows.count < 2 ? [] : hasTwoLanes ? [lastX - 3, lastX] : [lastX]
-    let width = (lanes.first.map { $0 - 2 } ?? area.maxX) - area.x - labelWidth - 1
-    quorumWidth = width >= 56 ? 17 : width >= 44 ? 12 : width >= 30 ? 9 : width >= 18 ? 5 : 0
+      : chipWidth + (area.width >= 60 ? 10 : area.width >= 36 ? 9 : 0) + (hasTags ? 4 : 0)
+    let width = area.width - labelWidth - 1
+    quorumWidth = width >= 64 ? 17 : width >= 48 ? 12 : width >= 32 ? 10 : width >= 18 ? 5 : 0
     let quorumsWidth = quorumWidth == 0 ? 0 : table.quorums.count * (quorumWidth + 1)
     let remarkWidth = table.firstPosition == nil && width - quorumsWidth >= 48 ? 14 : 0
     columns = TableColumns(
-      table, x: area.x + labelWidth + 1, width: width - quorumsWidth - remarkWidth,
+      table, among: peers, x: area.x + labelWidth + 1, width: width - quorumsWidth - remarkWidth,
       showsNotes: density.rowHeight > 3)
     placeRows(in: scene)
   }
@@ -85,8 +81,26 @@ struct ReplicaTableLayout {
   /// The column after the last cell or quorum, and the gap that follows it.
   var contentMaxX: Int { quorumX(quorums.count) }
 
-  /// The column before which a remark has to end.
-  var remarkMaxX: Int { lanes.first.map { $0 - 1 } ?? area.maxX }
+  /// Whether arrows join the replicas. A column of arrows can't show one leader with several followers.
+  var hasArrows: Bool {
+    density.rowGap > 0 && (table.links == .allPairs || table.links != .hidden && table.rows.count == 2)
+  }
+
+  /// The column of the arrows between the replicas.
+  var linkX: Int { area.x + (density.isBoxed ? labelWidth : chipWidth) / 2 }
+
+  /// Returns the column after a row's content. In a log, that's where its next entry goes.
+  func endX(of row: PlacedRow) -> Int {
+    guard table.firstPosition != nil else { return contentMaxX }
+    let next = columns.visible.first { columns.cell(of: row.row, in: $0) == nil }
+    return next?.x ?? max(contentMaxX, (columns.boundaryX ?? 0) + 2)
+  }
+
+  /// Returns where the commit line crosses a row. It steps back where a log has diverged from the others.
+  func boundaryX(in row: PlacedRow) -> Int? {
+    let unsettled = columns.visible.first { columns.cell(of: row.row, in: $0)?.isSettled == false }
+    return columns.boundaryX.map { x in unsettled.map { $0.x < x ? $0.x - 1 : x } ?? x }
+  }
 
   /// Where the cursor points. It's at the first column if its position has scrolled out of view.
   var cursorPoint: Point? {

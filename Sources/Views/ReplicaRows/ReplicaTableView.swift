@@ -14,6 +14,13 @@ struct ReplicaTableView {
   private var density: RowDensity { layout.density }
   private var area: Rect { layout.area }
 
+  /// The columns that get a heading. An empty log keeps a few, to show where its entries will go.
+  private var usedColumns: [TableColumns.Column] {
+    guard table.firstPosition != nil else { return columns.visible }
+    let count = table.length == 0 ? 3 : table.length
+    return columns.visible.filter { $0.index < count }
+  }
+
   func draw(on board: inout Board) {
     drawBoundary(on: &board)
     if density.hasTitleRow { drawTitle(on: &board) }
@@ -40,6 +47,10 @@ struct ReplicaTableView {
 
   private func drawTitle(on board: inout Board) {
     var x = board.writeIfFree(title, at: Point(area.x, area.y), width: area.width)?.maxX ?? area.x
+    guard !density.hasBoundaryRow else {
+      drawTallTitle(after: x, on: &board)
+      return
+    }
     var labelArea: Rect?
     if table.cursor != nil, let boundary = table.boundary, let lineX = columns.boundaryX {
       // The cursor has the footer, so the line is labeled at the top.
@@ -56,8 +67,25 @@ struct ReplicaTableView {
     x = max(x, labelArea?.maxX ?? 0, columns.boundaryX ?? 0)
     let corner = Point(area.maxX - 1, area.y)
     if board.writeIfFree(subtitle, at: corner, width: area.maxX - x - 3, .right) != nil { return }
-    if density.hasHeadings, subtitle.state != .muted {
+    if density.hasHeadings, table.cursor != nil {
       board.writeIfFree(subtitle, at: Point(area.x, area.y + 1), width: layout.labelWidth)
+    }
+  }
+
+  /// Draws the subtitle and a rule after the title, and the commit line's label below them.
+  private func drawTallTitle(after titleMaxX: Int, on board: inout Board) {
+    let start = Point(titleMaxX + 3, area.y)
+    let subtitle = table.subtitle.flatMap { board.writeIfFree($0, at: start, width: area.maxX - start.x) }
+    let ruleX = (subtitle?.maxX ?? titleMaxX) + 1
+    if ruleX < area.maxX {
+      let rule = String(repeating: "─", count: area.maxX - ruleX)
+      board.canvas.write(rule, at: Point(ruleX, area.y), style: board.theme.style(Role.faint))
+    }
+    guard let label = table.boundary?.label, let x = columns.boundaryX else { return }
+    if label.text.columns < x - area.x {
+      board.writeIfFree(label, at: Point(x - 2, area.y + 1), .right)
+    } else {
+      board.writeIfFree(label, at: Point(x + 2, area.y + 1), width: area.maxX - x - 2)
     }
   }
 
@@ -72,10 +100,8 @@ struct ReplicaTableView {
     if case .log(let unit, _) = table.columns, board.isFree(Point(layout.cellsX - unit.columns - 2, y)) {
       board.writeIfFree(Caption(unit, state: .muted), at: Point(layout.cellsX - 2, y), .right)
     }
-    for column in columns.visible {
-      let isEmpty = table.firstPosition != nil && table.rows.allSatisfy { $0[column.index] == nil }
-      guard column.heading.columns <= column.width else { continue }
-      let style = board.theme.style(isEmpty ? Role.faint : .muted)
+    for column in usedColumns where column.heading.columns <= column.width {
+      let style = board.theme.style(Role.muted)
       board.write(
         [Span(column.heading, style)], at: Point(column.x + (column.width - column.heading.columns) / 2, y))
     }
@@ -87,9 +113,6 @@ struct ReplicaTableView {
     if columns.hiddenCount > 0 {
       let more = Caption("+\(columns.hiddenCount) more", or: "+\(columns.hiddenCount)", state: .muted)
       board.writeIfFree(more, at: Point(layout.contentMaxX, y), width: width)
-    } else if !layout.lanes.isEmpty {
-      let label = Caption("replication links", or: "replication", state: .muted)
-      board.writeIfFree(label, at: Point(area.maxX - 1, y), width: width - 1, .right)
     }
   }
 
@@ -109,6 +132,9 @@ struct ReplicaTableView {
     if role.state == .normal { role.state = .muted }
     let x = area.x + layout.chipWidth + 1
     board.writeIfFree(role, at: Point(x, row.y), width: layout.cellsX - 1 - x)
+    if let tag = row.row.card.tag, layout.labelWidth - layout.chipWidth > 12 {
+      board.writeIfFree(tag, at: Point(x + 9, row.y), width: layout.cellsX - x - 10)
+    }
   }
 
   private func faultCaption(of id: NodeID, in scene: Scene) -> Caption? {
@@ -134,7 +160,8 @@ struct ReplicaTableView {
 
   private func drawEmptySlots(of row: ReplicaTableLayout.PlacedRow, on board: inout Board) {
     let faint = board.theme.style(Role.faint)
-    for column in columns.visible where columns.cell(of: row.row, in: column) == nil {
+    guard table.firstPosition == nil || table.length == 0 || board.options.hides(row.node) else { return }
+    for column in usedColumns where columns.cell(of: row.row, in: column) == nil {
       let rect = Rect(x: column.x, y: row.area.y, width: column.width, height: row.area.height)
       guard board.isFree(rect) else { continue }
       if density.isBoxed, column.width > 2, table.firstPosition == nil {
@@ -151,7 +178,9 @@ struct ReplicaTableView {
     if let callout = board.options.spotlight.callout, callout.node == row.node, !board.map.hasCallout,
       board.options.viewpoint == nil, takesCallout
     {
-      if let area = write(Caption(" \(callout.text) "), after: row, on: &board) {
+      if let area = write(
+        Caption(" ◄ \(callout.text) ", or: " \(callout.text) ", callout.text), after: row, on: &board)
+      {
         board.canvas.dim(in: area, board.theme.fill(.waiting))
         board.map.hasCallout = true
         return
@@ -173,23 +202,16 @@ struct ReplicaTableView {
   private func write(_ remark: Caption, after row: ReplicaTableLayout.PlacedRow, on board: inout Board)
     -> Rect?
   {
-    var spans = [(x: layout.contentMaxX, maxX: layout.remarkMaxX)]
-    var y = density.isBoxed ? row.y + 1 : row.y
-    if table.firstPosition != nil {
-      let end =
-        columns.visible.last { columns.cell(of: row.row, in: $0) != nil }.map { $0.maxX + 1 } ?? layout.cellsX
-      let lineX = columns.boundaryX ?? -2
-      spans = [(max(end, lineX + 2), layout.remarkMaxX), (end, lineX - 1)]
-      y = row.y
-    }
+    // Leave room for the messages that arrive at the end of the row.
+    let end = layout.endX(of: row)
+    let start = layout.hasArrows || table.links == .hidden ? end : end + 2
+    let lineX = layout.boundaryX(in: row) ?? 0
     for text in remark.wordings {
-      guard let span = spans.first(where: { text.columns <= $0.maxX - $0.x }) else { continue }
-      guard let written = board.writeIfFree(Caption(text, state: remark.state), at: Point(span.x, y)) else {
-        continue
+      for x in [start, max(start, lineX + 2), end] {
+        let width = (x < lineX ? lineX - 1 : area.maxX) - x
+        let caption = Caption(text, state: remark.state)
+        if let written = board.writeIfFree(caption, at: Point(x, row.y), width: width) { return written }
       }
-      // Keep a wire from touching the text.
-      board.clear(Point(written.maxX, y))
-      return written
     }
     return nil
   }
@@ -227,10 +249,12 @@ struct ReplicaTableView {
 
   private func drawBoundary(on board: inout Board) {
     guard let boundary = table.boundary, let x = columns.boundaryX else { return }
-    let hasLabelOnTop = table.cursor != nil && density.hasTitleRow
+    let hasLabelOnTop = table.cursor != nil && density.hasTitleRow && !density.hasBoundaryRow
     let top = hasLabelOnTop || !density.hasTitleRow ? area.y : area.y + 1
     let bottom = layout.footerY + (table.cursor == nil && density.hasFooter ? 1 : 0)
-    for y in top..<max(top, bottom) {
+    for y in top..<max(top, bottom) where !layout.dividers.contains(y) {
+      let row = layout.rows.last { $0.area.y <= y } ?? (table.cursor == nil ? layout.rows.first : nil)
+      let x = y < layout.footerY ? row.flatMap(layout.boundaryX) ?? x : x
       board.canvas[Point(x, y)] = Cell("┃", board.theme.style(boundary.label.state))
       board.reserve(Rect(x: x, y: y, width: 1, height: 1))
     }
@@ -240,7 +264,7 @@ struct ReplicaTableView {
     guard let cursor = table.cursor, let point = layout.cursorPoint else { return }
     let isOutOfView = cursor.position - (table.firstPosition ?? 0) < columns.visible[0].index
     board.write(isOutOfView ? "◄" : "▲", .strong, at: point)
-    board.writeIfFree(cursor.label, at: Point(point.x - 2, point.y), width: point.x - area.x - 1, .right)
+    drawLabel(of: cursor, at: point, on: &board)
     guard let lag = cursor.lag else { return }
     let lineX = columns.boundaryX ?? point.x
     let text = " \(lag.shortText) "
@@ -252,6 +276,20 @@ struct ReplicaTableView {
     let fitsInside = text.columns < lineX - point.x - 1
     let x = fitsInside ? (point.x + lineX + 2 - text.columns) / 2 : max(lineX, point.x) + 1
     board.writeIfFree(Caption(text, state: lag.state), at: Point(x, point.y), width: area.maxX - x)
+  }
+
+  private func drawLabel(of cursor: ReplicaTable.Cursor, at point: Point, on board: inout Board) {
+    let text = cursor.label.text
+    let width = point.x - area.x - 1
+    if density.margin > 0, cursor.lag == nil, text.columns < area.maxX - point.x - 1 {
+      board.writeIfFree(cursor.label, at: Point(point.x + 2, point.y))
+    } else if density.margin > 0, text.columns > width, let space = text.firstIndex(of: " ") {
+      for (row, part) in [text[..<space], text[space...].dropFirst()].enumerated() {
+        board.writeIfFree(Caption(String(part)), at: Point(point.x - 2, point.y + row), width: width, .right)
+      }
+    } else {
+      board.writeIfFree(cursor.label, at: Point(point.x - 2, point.y), width: width, .right)
+    }
   }
 
   /// Writes the labels of the commit line and the table's remark, which can be as wide as `bounds`.
@@ -286,10 +324,5 @@ extension Board {
       $0.columns <= width && isFree(Self.area(width: $0.columns, at: point, alignment))
     }
     return text.map { write($0, caption.state, at: point, alignment) }
-  }
-
-  /// Erases the wire in a cell, if there is one.
-  fileprivate mutating func clear(_ point: Point) {
-    if isFree(point) { canvas[point] = Cell(" ", .plain) }
   }
 }

@@ -7,9 +7,11 @@ struct ReplicaWiring {
   let layout: ReplicaRowsLayout
 
   func draw(on board: inout Board) {
+    board.map.hasDirectedWires = board.map.hasDirectedWires || !layout.figure.parties.isEmpty
     // The first table's routes are set last, so they're the ones that count where two tables share a link.
+    for table in layout.tables.reversed() { ReplicaLinks(layout: table).connectPairs(on: &board) }
     for table in layout.tables.reversed() {
-      connectReplicas(of: table, on: &board)
+      ReplicaLinks(layout: table).connectLeader(on: &board)
       connectReader(of: table, on: &board)
     }
     for (index, client) in layout.left.enumerated() {
@@ -22,29 +24,8 @@ struct ReplicaWiring {
     connectSink(on: &board)
     for party in layout.below {
       for row in layout.tables.first?.rows ?? [] {
-        let cells = Wire.cells(through: [Point(row.area.x - 1, party.y), Point(row.area.x - 1, row.y)])
-        board.route(from: party.node, to: row.node, along: cells, isDrawn: false)
-      }
-    }
-  }
-
-  // MARK: Between replicas
-
-  private func connectReplicas(of table: ReplicaTableLayout, on board: inout Board) {
-    guard let innerLane = table.lanes.first, let outerLane = table.lanes.last else { return }
-    let x = min(table.quorumX(0), innerLane - 1)
-    for (upperIndex, upper) in table.rows.enumerated() {
-      for (lowerIndex, lower) in table.rows.enumerated().dropFirst(upperIndex + 1) {
-        let isAdjacent = lowerIndex == upperIndex + 1
-        let lane = isAdjacent ? innerLane : outerLane
-        let corners = [Point(x, upper.y), Point(lane, lower.y), Point(x, lower.y)]
-        // Rows that share a lane are all joined once the adjacent ones are.
-        let cells =
-          isAdjacent || lane != innerLane ? board.wire(through: corners) : Wire.cells(through: corners)
-        let isUsed = [.allPairs, .leader(upper.node), .leader(lower.node)].contains(table.table.links)
-        if isUsed || board.map.route(Direction(upper.node, lower.node)) == nil {
-          board.route(from: upper.node, to: lower.node, along: cells, isDrawn: isUsed)
-        }
+        let cell = Point(party.area.maxX - 1, party.y)
+        board.route(from: party.node, to: row.node, along: [cell], isDrawn: false)
       }
     }
   }
@@ -65,22 +46,30 @@ struct ReplicaWiring {
         from: client.node, to: row.node, along: Wire.cells(through: corners(to: row)), isDrawn: false)
     }
     guard let target = layout.targetRow(of: client.party) else { return }
-    board.route(from: client.node, to: target.node, along: arrow(through: corners(to: target), on: &board))
-    for table in layout.tables where layout.tables.count > 1 {
-      // The target passes a request on to the leader of the table that it belongs in.
+    guard layout.tables.count > 1 else {
+      board.route(from: client.node, to: target.node, along: arrow(through: corners(to: target), on: &board))
+      return
+    }
+    // Whichever replica gets a request passes it on to the leader of the table that it belongs in.
+    for table in layout.tables.reversed() {
       guard case .leader(let leader?) = table.table.links, let row = table.row(of: leader) else { continue }
-      arrow(through: corners(to: row), on: &board)
+      let cells = arrow(through: corners(to: row), on: &board)
+      board.route(from: client.node, to: leader, along: cells, isDrawn: leader == target.node)
     }
   }
 
-  /// Shows the controller's messages as they reach its card. Wires to every node would bury the picture.
+  /// Shows the controller's messages above its card, but only on faulty links. The rest end inside the card,
+  /// because heartbeats from every node would bury the picture.
   private func routeMessages(to controller: ReplicaRowsLayout.PlacedParty, on board: inout Board) {
     let area = controller.area
-    let x = area.x + area.width / 2
-    let cells = Wire.cells(through: [Point(x, area.y - 3), Point(x, area.y - 1)])
     for node in (layout.tables.first?.rows.map(\.node) ?? []) + layout.right.map(\.node) {
-      board.route(from: node, to: controller.node, along: cells, isDrawn: false)
+      let cell = Point(area.x + 1, isFaulty(node, controller.node, in: board.scene) ? area.y - 1 : area.y)
+      board.route(from: node, to: controller.node, along: [cell], isDrawn: false)
     }
+  }
+
+  private func isFaulty(_ first: NodeID, _ second: NodeID, in scene: Scene) -> Bool {
+    scene.links[Direction(first, second)] != nil || scene.links[Direction(second, first)] != nil
   }
 
   // MARK: Readers
@@ -105,6 +94,10 @@ struct ReplicaWiring {
       let end = Point(x, isAbove ? sink.area.y - 1 : sink.area.maxY)
       guard isAbove ? start.y <= end.y : start.y >= end.y else { continue }
       let cells = arrow(through: [start, end], head: isAbove ? .arrowDown : .arrowUp, on: &board)
+      // The arrowhead is all there is of a short link, so only a fault may cover it.
+      if !isFaulty(reader.node, sink.node, in: board.scene) {
+        board.reserve(Rect(x: end.x, y: end.y, width: 1, height: 1))
+      }
       board.route(from: reader.node, to: sink.node, along: cells)
     }
   }
@@ -113,7 +106,8 @@ struct ReplicaWiring {
   private func arrow(through corners: [Point], head: Glyph = .arrowRight, on board: inout Board) -> [Point] {
     let cells = board.wire(through: corners)
     if let tip = cells.last, board.isFree(tip) {
-      board.canvas[tip] = Cell(board.theme.glyph(head), board.theme.style(.wire))
+      board.canvas[tip] = Cell(board.theme.glyph(head), board.theme.style(Role.muted))
+      if cells.count > 2 { board.reserve(Rect(x: tip.x, y: tip.y, width: 1, height: 1)) }
     }
     return cells
   }
@@ -127,12 +121,12 @@ struct ReplicaWiring {
       for y in table.dividers {
         let x = dividesClients(at: y, in: table, scene: board.scene) ? layout.area.x : table.area.x
         let cells = (x..<table.area.maxX).map { Point($0, y) }
-        let crossings = cells.filter { board.canvas[$0].scalar != " " }
+        let crossings = cells.filter { board.canvas[$0].scalar != " " || $0.x == table.linkX }
         for cell in cells where board.isFree(cell) { board.canvas[cell] = Cell("╌", style) }
         board.wall(through: crossings)
-        let label = Caption(" ╳ partition ", or: "╳", state: .bad)
-        let width = table.remarkMaxX - table.area.x
-        board.writeIfFree(label, at: Point(table.remarkMaxX - 1, y), width: width, .right)
+        let label = Caption(" network partition ", or: " partition ", state: .bad)
+        let point = Point(table.linkX + 1, y)
+        board.writeIfFree(label, at: point, width: table.area.maxX - point.x)
       }
     }
   }

@@ -11,6 +11,9 @@ struct RowDensity {
   var margin = 0
   var hasTitleRow = true
 
+  /// Whether the commit line's label has a row of its own below the title.
+  var hasBoundaryRow = false
+
   /// Whether a partition gets a line of its own when there's no gap to draw it in.
   var hasDividers = true
   var hasFooter = true
@@ -24,6 +27,7 @@ struct RowDensity {
     let cards = [
       RowDensity(rowHeight: 4, rowGap: 5, margin: 2), RowDensity(rowHeight: 4, rowGap: 3, margin: 1),
       RowDensity(rowHeight: 4, rowGap: 1, margin: 1), RowDensity(rowHeight: 3, rowGap: 1, margin: 1),
+      RowDensity(rowHeight: 3, rowGap: 1), RowDensity(rowHeight: 3, rowGap: 1, hasTitleRow: false),
       RowDensity(rowHeight: 3, margin: 1), RowDensity(rowHeight: 3),
       RowDensity(rowHeight: 3, hasTitleRow: false),
     ]
@@ -37,20 +41,25 @@ struct RowDensity {
       RowDensity(hasTitleRow: false, hasDividers: false, hasFooter: false, hasHeadings: false),
     ]
     let isInset = tables.allSatisfy { $0.links == .hidden }
-    let roomy = isInset ? [] : (width >= minCardTableWidth ? cards : []) + spacedLines
-    let candidates = roomy.filter { !needsTitles || $0.hasTitleRow && $0.margin > 0 } + lines
+    let stackedCards = [
+      RowDensity(rowHeight: 4, margin: 1, hasBoundaryRow: true),
+      RowDensity(rowHeight: 3, margin: 1, hasBoundaryRow: true), RowDensity(rowHeight: 3, margin: 1),
+    ]
+    let stackedLines = [RowDensity(margin: 1, hasBoundaryRow: true), RowDensity(margin: 1)]
+    let boxed = width < minCardTableWidth ? [] : needsTitles ? stackedCards : cards
+    let candidates = (isInset ? [] : boxed + (needsTitles ? stackedLines : spacedLines)) + lines
     return candidates.first { $0.height(of: tables, in: scene) <= height } ?? lines[lines.count - 1]
   }
 
   var isBoxed: Bool { rowHeight > 1 }
-  var headerHeight: Int { (hasTitleRow ? 1 : 0) + (hasHeadings ? 1 : 0) }
+  var headerHeight: Int { (hasTitleRow ? 1 : 0) + (hasBoundaryRow ? 1 : 0) + (hasHeadings ? 1 : 0) }
   var footerHeight: Int { hasFooter ? 1 + margin : 0 }
 
   /// The gap between two rows that are on different sides of a partition.
   var dividerGap: Int { max(rowGap, hasDividers ? 1 : 0) }
 
   func height(of tables: [ReplicaTable], in scene: Scene) -> Int {
-    tables.reduce(-margin) { $0 + height(of: $1, in: scene) + margin }
+    tables.reduce(0) { $0 + height(of: $1, in: scene) }
   }
 
   func height(of table: ReplicaTable, in scene: Scene) -> Int {

@@ -38,9 +38,10 @@ struct TableColumns {
   private static let logRemarkWidth = 18
 
   /// Lays out the columns from `x`, in at most `width` cells.
-  init(_ table: ReplicaTable, x: Int, width: Int, showsNotes: Bool) {
+  init(_ table: ReplicaTable, among peers: [ReplicaTable], x: Int, width: Int, showsNotes: Bool) {
     switch table.columns {
-    case .log(_, let first): layOutLog(table, first: first, x: x, width: width, showsNotes: showsNotes)
+    case .log(_, let first):
+      layOutLog(table, among: peers, first: first, x: x, width: width, showsNotes: showsNotes)
     case .named(let names, let focus):
       layOutNamed(table, names: names, focus: focus, x: x, width: width, showsNotes: showsNotes)
     }
@@ -68,17 +69,19 @@ struct TableColumns {
     return width + 2 * padding
   }
 
-  private mutating func layOutLog(_ table: ReplicaTable, first: Int, x: Int, width: Int, showsNotes: Bool) {
-    let length = table.rows.map(\.cells.count).max() ?? 0
+  private mutating func layOutLog(
+    _ table: ReplicaTable, among peers: [ReplicaTable], first: Int, x: Int, width: Int, showsNotes: Bool
+  ) {
+    let length = table.length
     let lineWidth = table.boundary == nil ? 0 : 2
     let usableWidth = width - lineWidth - (width >= 3 * Self.logRemarkWidth ? Self.logRemarkWidth : 0)
-    let wantedCount = max(4, min(length + 1, 8))
+    let wantedCount = max(3, min(peers.map(\.length).max() ?? 0, 8))
     var cellWidth = 0
     for format in Self.formats {
       wordingIndex = format.0
       padding = format.1
-      let widths = (max(0, length - 24)..<length).map {
-        self.width(of: $0, in: table, showsNotes: showsNotes)
+      let widths = peers.flatMap { peer in
+        (0..<peer.length).suffix(24).map { self.width(of: $0, in: peer, showsNotes: showsNotes) }
       }
       cellWidth = max(widths.max() ?? 4, 2, "\(first + length)".columns)
       if wantedCount * (cellWidth + 1) - 1 <= usableWidth { break }
@@ -123,11 +126,12 @@ struct TableColumns {
       shown.remove(at: last == focus ? 0 : shown.count - 1)
     }
     hiddenCount = names.count - shown.count
+    let gap = shown.reduce(-2) { $0 + widths[$1] + 2 } <= width ? 2 : 1
     var x = x
     for index in shown where widths[index] > 0 {
       let heading = names[index].wording(fitting: widths[index]) ?? ""
       visible.append(Column(index: index, x: x, width: widths[index], heading: heading))
-      x += widths[index] + 1
+      x += widths[index] + gap
     }
   }
 }

@@ -48,17 +48,38 @@ extension Raft {
       let candidates = leader == nil ? logs : [reference]
       let serials = Set(candidates.flatMap { $0.suffix(4 * RecentRequests.capacity).compactMap(\.serial) })
       let lost = recent.acknowledgedWrites.filter { !serials.contains($0.number) }
+      var table = table
+      table.remark = conflictRemark(in: recent.roster)
+      if let value = lost.last?.input?.unquotedText {
+        table.remark = Caption(
+          "\(value) was committed and acknowledged, then overwritten by a new leader",
+          or: "Committed \(value) was overwritten", "\(value) was overwritten", state: .bad)
+        if let leader {
+          table.rows[leader.index].remark = Caption(
+            "◄ elected without \(value)", or: "◄ lacks \(value)", state: .bad)
+        }
+      }
       return (
         ReplicaRows([table], clients: recent.clients(lost: lost)),
         lost.isEmpty ? nil : recent.lostWritesHeadline(lost)
       )
     }
 
+    /// Says whose entries the leader is going to overwrite, if anyone's.
+    private func conflictRemark(in roster: Roster) -> Caption? {
+      let names = replicas.filter { remark(about: $0)?.state == .bad }.map { roster.name($0.id) }
+      guard let leader, !names.isEmpty else { return nil }
+      let holders = names.joined(separator: ", ")
+      return Caption(
+        "Entries on \(holders) conflict with the log of \(roster.name(leader)), the newest leader",
+        or: "The logs conflict", state: .bad)
+    }
+
     private var table: ReplicaTable {
       var table = ReplicaTable(
         Caption("Raft logs", or: "Logs"), columns: .log(unit: "index", first: window.lowerBound + 1),
         rows: replicas.map(row))
-      table.subtitle = Caption("T2 means that the entry is from term 2", or: "T is the term", state: .muted)
+      table.subtitle = Caption("T2 means term 2", or: "T is the term", state: .muted)
       table.links = .leader(leader)
       table.boundary = Self.boundary(after: commitIndex, hasTail: window.upperBound > commitIndex)
       return table

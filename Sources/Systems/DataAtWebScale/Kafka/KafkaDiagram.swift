@@ -14,10 +14,15 @@ extension Kafka: Illustrated {
     }
     figure.readers = consumers.map { consumerParty(replicas[$0.index], in: run) }
     figure.sink = ReplicaRows.Party(bankCard(replicas[bank].ledger, partitions: partitions))
-    figure.controller = ReplicaRows.Party(controllerCard(replicas[controller].cluster))
+    figure.controller = ReplicaRows.Party(controllerCard(replicas[controller].cluster, in: run.roster))
+    let troubles = partitions.compactMap(\.trouble)
+    figure.remark =
+      troubles.first { $0.state == .bad } ?? troubles.first
+      ?? Caption(
+        "Followers copy the leader's log, and consumers read up to the high watermark", state: .muted)
     let losses = lost.isEmpty ? [] : [recent.lostWritesHeadline(lost)]
     let headlines =
-      losses + problems(in: partitions) + health(of: partitions, minInSync: run.system.minInSync)
+      losses + problems(in: partitions) + health(of: partitions, in: run)
     var diagram = Diagram(headlines: Array(headlines.prefix(2)), figure)
     diagram.messages = MessageCaptions(caption: caption)
     return diagram
@@ -45,10 +50,15 @@ extension Kafka: Illustrated {
     }
   }
 
-  private static func health(of partitions: [PartitionSummary], minInSync: Int) -> [Headline] {
+  private static func health(of partitions: [PartitionSummary], in run: Simulation<Kafka>) -> [Headline] {
+    let minInSync = run.system.minInSync
+    let replicas = run.replicas
     let lag = partitions.map(\.lag).reduce(0, +)
-    let inSync = partitions.map(\.state.inSync.count).min() ?? 0
-    return [
+    let inSync = partitions.map { $0.state.inSync.count { replicas[$0.index].process != nil } }.min() ?? 0
+    let uncommitted = Headline(
+      "\(partitions.map(\.uncommittedCount).reduce(0, +))", "records not committed", state: .waiting)
+    let isStalled = partitions.contains { $0.uncommittedCount > 1 }
+    let headlines = [
       Headline(
         "\(lag)", lag == 1 ? "record of consumer lag" : "records of consumer lag",
         state: lag > 1 ? .waiting : .normal),
@@ -57,6 +67,8 @@ extension Kafka: Illustrated {
         detail: "min.insync.replicas is \(minInSync)",
         state: inSync < minInSync ? .bad : inSync < brokers.count ? .waiting : .normal),
     ]
+    guard isStalled else { return headlines }
+    return [uncommitted, headlines[inSync < brokers.count ? 1 : 0]]
   }
 
   private static func consumerParty(_ replica: Replica<Server>, in run: Simulation<Kafka>)
@@ -90,25 +102,26 @@ extension Kafka: Illustrated {
     }
     let count = "\(ledger.count) posted"
     let amounts = ledger.suffix(3).map(\.record.amount).joined(separator: " ")
+    let last = ledger[ledger.count - 1].record.amount
     let lines =
       ledger.count > 3
-      ? [Card.Line(count), Card.Line("latest \(amounts)", or: amounts, state: .muted)]
+      ? [Card.Line(count), Card.Line("the last was \(last)", or: "last \(last)", state: .muted)]
       : [Card.Line(Caption("posted \(amounts)", or: ledger.count > 1 ? amounts : count, count))]
     guard let amount = partitions.flatMap(\.duplicated).last?.amount else { return Card(bank, lines) }
     let warning = Caption("\(amount) posted twice", or: "\(amount) twice", "duplicate", state: .bad)
     return Card(bank, [Card.Line(warning), lines[0]], state: .bad)
   }
 
-  private static func controllerCard(_ cluster: ClusterMetadata) -> Card {
-    let count = cluster.partitions.count { $0.leader != nil }
+  private static func controllerCard(_ cluster: ClusterMetadata, in roster: Roster) -> Card {
+    let leaders = cluster.partitions.enumerated().map { number, partition in
+      let name = partition.leader.map(roster.name) ?? "none"
+      return Card.Line(
+        Caption(
+          "\(name) leads partition \(number)", or: "\(name) leads P\(number)", "P\(number): \(name)",
+          state: partition.leader == nil ? .bad : .muted))
+    }
     return Card(
-      controller,
-      [
-        Card.Line(Caption("elects the leaders", or: "elects leaders", "metadata", state: .muted)),
-        Card.Line(
-          "\(count) of \(partitionCount) elected", or: "\(count) leader\(count == 1 ? "" : "s")",
-          state: count < partitionCount ? .bad : .muted),
-      ])
+      controller, [Card.Line(Caption("elects the leaders", or: "elects leaders", "leaders:"))] + leaders)
   }
 }
 

@@ -58,6 +58,47 @@ extension Kafka {
     var duplicated: [Record] { records.suffix(window.count).filter { postings[$0.call, default: 0] > 1 } }
     var skipped: [Record] { records[postedOffsets].filter { postings[$0.call] == nil } }
 
+    /// The number of records that the leader has, but consumers can't read yet.
+    var uncommittedCount: Int { records.count - watermark }
+
+    /// The followers that the high watermark is waiting for.
+    private var laggards: [NodeID] {
+      state.inSync.filter { replicas[$0].logs[number].records.count < records.count }
+    }
+
+    /// A sentence about the worst thing that has happened to the partition, or nil if it's healthy.
+    var trouble: Caption? {
+      if !lostWrites.isEmpty {
+        let values = lostWrites.suffix(3).compactMap { $0.input?.unquotedText }
+        let amounts = values.map(Record.amount).joined(separator: ", ")
+        return Caption(
+          "Data loss: the producer got an ack for \(amounts), but the leader has no copy",
+          or: "Acknowledged, then lost: \(amounts)", state: .bad)
+      }
+      if let record = duplicated.last {
+        return Caption(
+          "\(record.amount) was posted twice: its offset wasn't committed, so it was read again", state: .bad)
+      }
+      if let record = skipped.last {
+        return Caption("\(record.amount) was never posted: the committed offset moved past it", state: .bad)
+      }
+      guard let leader = state.leader else {
+        return Caption("Partition \(number) is offline: no in-sync replica can lead it", state: .bad)
+      }
+      if replicas[leader.index].process == nil {
+        return Caption(
+          "Partition \(number) is unavailable until the controller replaces its leader, \(roster.name(leader))",
+          state: .bad)
+      }
+      if uncommittedCount > 1, !laggards.isEmpty {
+        let names = laggards.map(roster.name).joined(separator: " and ")
+        return Caption(
+          "The high watermark is waiting for \(names), so new records can't be read", state: .waiting)
+      }
+      guard lag > 2 else { return nil }
+      return Caption("The consumer of partition \(number) is \(lag) records behind", state: .waiting)
+    }
+
     var table: ReplicaTable {
       let order = brokers.filter { $0 == state.leader } + brokers.filter { $0 != state.leader }
       var table = ReplicaTable(
@@ -74,7 +115,9 @@ extension Kafka {
       let cluster = replicas[controller].cluster
       table.cursor = ReplicaTable.Cursor(
         reader: consumers.first { cluster.partitions(of: $0).contains(number) }, position: committedOffset,
-        Caption("committed offset \(committedOffset)", or: "offset \(committedOffset)"),
+        Caption(
+          "committed offset \(committedOffset)", or: "committed: \(committedOffset)",
+          "offset \(committedOffset)"),
         lag: lag > 0 ? Caption("lag \(lag)", state: lag > 1 ? .waiting : .normal) : nil)
       return table
     }
@@ -103,7 +146,7 @@ extension Kafka {
       let survives = offset < records.count && records[offset] == record
       let isCommitted = survives && offset < watermark
       let times = postings[record.call, default: 0]
-      let isMisposted = onLeader && (times > 1 || times == 0 && postedOffsets.contains(offset))
+      let isMisposted = times > 1 || times == 0 && postedOffsets.contains(offset)
       let state: State = !survives || isMisposted ? .bad : isCommitted ? .good : .waiting
       let outcome = times > 1 ? "twice" : times == 1 ? "posted" : isMisposted ? "skipped" : ""
       let note = !survives ? "lost" : onLeader ? outcome : ""
@@ -114,6 +157,12 @@ extension Kafka {
     }
 
     private func remark(about broker: NodeID, log: Log) -> Caption? {
+      if let last = log.records.last,
+        log.records.count > records.count || records[log.records.count - 1] != last,
+        !lostWrites.isEmpty
+      {
+        return Caption("◄ lost in the failover", or: "◄ lost", state: .bad)
+      }
       guard state.inSync.contains(broker) || state.leader == nil && state.eligible.contains(broker) else {
         return Caption("out of the ISR", or: "not in ISR", "left ISR", state: .bad)
       }
@@ -121,22 +170,15 @@ extension Kafka {
         let count = records.count - log.records.count
         return count > 1 ? Caption("\(count) behind", state: .waiting) : nil
       }
-      if !lostWrites.isEmpty {
-        let values = lostWrites.suffix(4).compactMap { $0.input?.unquotedText }.joined(separator: ", ")
-        return Caption("lost after an ack: \(values)", or: "lost \(values)", "data lost", state: .bad)
-      }
-      if let record = duplicated.last {
-        return Caption("\(record.amount) posted twice", or: "duplicate", state: .bad)
-      }
-      if let record = skipped.last {
-        return Caption("\(record.amount) was skipped", or: "skipped", state: .bad)
-      }
-      return records.count > watermark ? Caption("◄ not committed", or: "uncommitted", state: .waiting) : nil
+      return records.count > watermark
+        ? Caption("◄ not committed", or: "◄ uncommitted", state: .waiting) : nil
     }
   }
 }
 
 extension Kafka.Record {
   /// The value as a sum of money if it's a number, so that it can't be mistaken for an offset.
-  var amount: String { Int(value) == nil ? value : "$\(value)" }
+  var amount: String { Self.amount(value) }
+
+  fileprivate static func amount(_ value: String) -> String { Int(value) == nil ? value : "$\(value)" }
 }

@@ -17,24 +17,38 @@ extension CRDT: Illustrated {
       let cells = parts.map { part in own.first { $0.name == part.name }?.cell(isCurrent: own.contains(part))
       }
       let remark = state.remark(comparedWith: merged)
-      let isRight = state.value == merged.value
+      let isRight = state == merged
       let text = state.value == .list([]) ? "empty" : state.value.unquotedText
       let total = ReplicaTable.Cell(
         Caption(text, state: isRight ? .good : remark?.state ?? .waiting), isSettled: isRight)
       return ReplicaTable.Row(Card(replica.id, ["replica"]), cells: [total] + cells, remark: remark)
     }
     let names =
-      [Caption(type.isSet ? "cart" : "total likes", or: type.isSet ? "cart" : "likes")] + parts.map(\.name)
+      [Caption(type.isSet ? "cart" : "total likes", or: type.isSet ? "cart" : "total")] + parts.map(\.name)
     var table = ReplicaTable(type.title, columns: .named(names, focus: 0), rows: rows)
-    table.remark = type.mergeRule
     let count = states.count { $0 == merged }
+    table.remark = type.mergeRule
+    if let wrong = rows.first(where: { $0.remark?.state == .bad }) {
+      let name = run.roster.name(wrong.card.node)
+      table.remark = Caption(
+        "\(name) got the same update twice and added it twice: adding isn't idempotent",
+        or: "\(name) counted an update twice", state: .bad)
+    } else if count < states.count, type != .counter {
+      table.remark = Caption(
+        "Dashed values are out of date until the replicas merge their states",
+        or: "Not merged yet", state: .waiting)
+    }
     let convergence = Headline(
       "\(count)", unit: "of \(states.count)", "replicas have converged",
       state: count == states.count ? .normal : .waiting)
-    let truth = Headline("\(likes)", likes == 1 ? "like sent by users" : "likes sent by users")
+    let noun = likes == 1 ? "like" : "likes"
+    let truth = Headline("\(likes)", type == .pnCounter ? "\(noun), net of unlikes" : "\(noun) sent by users")
+    var clients = RecentRequests(run).clients()
+    // A replica always answers at once, so the latency says nothing.
+    for index in clients.indices { clients[index].card.lines = Array(clients[index].card.lines.prefix(1)) }
     return Diagram(
       headlines: type.isSet ? [convergence] : [convergence, truth],
-      ReplicaRows([table], clients: RecentRequests(run).clients()))
+      ReplicaRows([table], clients: clients))
   }
 }
 
@@ -79,7 +93,7 @@ extension CRDT.State {
   fileprivate func parts(in roster: Roster) -> [Part] {
     func counts(_ texts: [String]) -> [Part] {
       zip(roster.nodes, texts).map {
-        Part(name: Caption("counted at \($0)", or: "at \($0)"), content: Caption($1))
+        Part(name: Caption("counted at \($0)", or: "via \($0)"), content: Caption($1))
       }
     }
     switch self {

@@ -1,0 +1,79 @@
+import Diagrams
+import Engine
+import TUI
+
+/// Draws the links between the replicas of one table, and routes their messages.
+///
+/// Where the rows leave room, arrows join each replica to the next. Otherwise there are no wires, and a
+/// message appears at the end of the row that it concerns.
+struct ReplicaLinks {
+  private typealias Row = ReplicaTableLayout.PlacedRow
+
+  let layout: ReplicaTableLayout
+
+  private var leader: NodeID? { if case .leader(let leader) = layout.table.links { leader } else { nil } }
+
+  /// Gives every pair of replicas a route.
+  func connectPairs(on board: inout Board) {
+    guard layout.table.links != .hidden else { return }
+    for (upperIndex, upper) in layout.rows.enumerated() {
+      for (lowerIndex, lower) in layout.rows.enumerated().dropFirst(upperIndex + 1) {
+        guard layout.hasArrows else {
+          board.route(from: upper.node, to: lower.node, along: inlet(from: upper, to: lower), isDrawn: false)
+          board.route(from: lower.node, to: upper.node, along: inlet(from: lower, to: upper), isDrawn: false)
+          continue
+        }
+        let ends = [Point(layout.linkX, upper.area.maxY), Point(layout.linkX, lower.area.y - 1)]
+        let isAdjacent = lowerIndex == upperIndex + 1
+        if isAdjacent { drawArrow(through: ends, from: upper.node, to: lower.node, on: &board) }
+        // A blocked message stays at the wall, so that it can't be blamed on a healthy link along the way.
+        let cells =
+          (isAdjacent ? nil : wall(between: upper, and: lower)).map { [$0] } ?? Wire.cells(through: ends)
+        board.route(from: upper.node, to: lower.node, along: cells, isDrawn: isAdjacent)
+      }
+    }
+  }
+
+  /// Routes the leader's messages to this table, even if another one has the same replicas.
+  func connectLeader(on board: inout Board) {
+    guard !layout.hasArrows, let source = leader.flatMap(layout.row) else { return }
+    for row in layout.rows where row.node != source.node {
+      board.route(from: source.node, to: row.node, along: inlet(from: source, to: row), isDrawn: false)
+    }
+  }
+
+  /// Says what the arrows are, next to the first one that has no fault to show.
+  func drawLabel(on board: inout Board) {
+    guard layout.hasArrows else { return }
+    for (upper, lower) in zip(layout.rows, layout.rows.dropFirst()) {
+      let y = (upper.area.maxY + lower.area.y - 1) / 2
+      guard !layout.dividers.contains(where: (upper.area.maxY..<lower.area.y).contains),
+        board.scene.links[Direction(upper.node, lower.node)] == nil,
+        board.scene.links[Direction(lower.node, upper.node)] == nil
+      else { continue }
+      let point = Point(layout.linkX + 2, y)
+      board.writeIfFree(Caption("replication", state: .muted), at: point, width: layout.area.maxX - point.x)
+      return
+    }
+  }
+
+  private func drawArrow(through ends: [Point], from upper: NodeID, to lower: NodeID, on board: inout Board) {
+    let style = board.theme.style(Role.muted)
+    board.wire(through: ends, style: style)
+    if leader != upper { board.canvas[ends[0]] = Cell(board.theme.glyph(.arrowUp), style) }
+    if leader != lower { board.canvas[ends[1]] = Cell(board.theme.glyph(.arrowDown), style) }
+    if leader == nil, ends[0] == ends[1] { board.canvas[ends[0]] = Cell("↕", style) }
+  }
+
+  /// Returns the cell at the end of the follower's row, or the wall if there's one between the two rows.
+  private func inlet(from source: Row, to target: Row) -> [Point] {
+    let row = target.node == leader ? source : target
+    return [
+      wall(between: source, and: target) ?? Point(min(layout.endX(of: row), layout.area.maxX - 1), row.y)
+    ]
+  }
+
+  private func wall(between first: Row, and second: Row) -> Point? {
+    layout.dividers.first { ($0 > first.y) != ($0 > second.y) }.map { Point(layout.linkX, $0) }
+  }
+}
