@@ -60,7 +60,7 @@ struct ReplicaRowsLayout {
   private mutating func placeTables(in rect: Rect) {
     let density = RowDensity.fitting(figure.tables, width: rect.width, height: rect.height, scene: scene)
     let spareRows = max(0, rect.height - density.height(of: figure.tables, in: scene))
-    let gap = min(2, spareRows / max(1, figure.tables.count))
+    let gap = min(2, spareRows / max(1, figure.tables.count - 1))
     var y = rect.y + (spareRows - gap * (figure.tables.count - 1)) / 2
     for table in figure.tables {
       let height = min(density.height(of: table, in: scene), rect.maxY - y)
@@ -114,9 +114,9 @@ struct ReplicaRowsLayout {
       let pitch = first.density.rowHeight + first.density.rowGap
       let items = writers.map { ($0, (targetRow(of: $0)?.y ?? area.maxY) - 1) }
       // The table's remark may need the whole width of its row.
-      let rowsAboveRemark = first.footerY + first.density.margin - leftColumn.y
-      let column = leftColumn.split(top: min(leftColumn.height, max(rowsAboveRemark, 3 * items.count))).0
-      left = stack(items, maxHeight: first.density.isBoxed ? pitch : 4, gap: 0, in: column)
+      let lowestTop = items.map(\.1).max() ?? 0
+      let room = max(3, first.footerY + first.density.margin - lowestTop)
+      left = stack(items, maxHeight: min(room, first.density.isBoxed ? pitch : 4), gap: 0, in: leftColumn)
       return
     }
     let top = first.area.y

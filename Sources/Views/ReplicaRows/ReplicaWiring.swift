@@ -58,13 +58,13 @@ struct ReplicaWiring {
     }
   }
 
-  /// Shows the controller's messages above its card, but only on faulty links. The rest end inside the card,
-  /// because heartbeats from every node would bury the picture.
+  /// Shows the controller's messages above its card, but only on faulty links, because heartbeats from every
+  /// node would bury the picture.
   private func routeMessages(to controller: ReplicaRowsLayout.PlacedParty, on board: inout Board) {
     let area = controller.area
     for node in (layout.tables.first?.rows.map(\.node) ?? []) + layout.right.map(\.node) {
-      let cell = Point(area.x + 1, isFaulty(node, controller.node, in: board.scene) ? area.y - 1 : area.y)
-      board.route(from: node, to: controller.node, along: [cell], isDrawn: false)
+      guard isFaulty(node, controller.node, in: board.scene) else { continue }
+      board.route(from: node, to: controller.node, along: [Point(area.x + 1, area.y - 1)], isDrawn: false)
     }
   }
 

@@ -76,6 +76,15 @@ import Testing
     #expect(rows.map { board.canvas.rows[$0].contains("T2") } == [false, false, true, true, true])
   }
 
+  @Test func `the commit line stays to the left of entries that conflict with the committed ones`() throws {
+    let board = try Self.backdrop(of: Self.partitionedRaft(), Size(80, 16), topics: ["log"]).board
+    let columns = try [0, 4].map { index in
+      let y = try #require(board.map.places[NodeID(index)]?.first).y
+      return try #require((0..<80).first { board.canvas[Point($0, y)].scalar == "┃" })
+    }
+    #expect(columns[0] < columns[1])
+  }
+
   @Test func `a node's view shows only its own log and its own commit index`() throws {
     let figure = try Self.figure(of: Self.partitionedRaft())
     let table = figure.seen(by: NodeID(0)).tables[0]

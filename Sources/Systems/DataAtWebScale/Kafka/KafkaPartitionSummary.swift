@@ -93,7 +93,7 @@ extension Kafka {
       if uncommittedCount > 1, !laggards.isEmpty {
         let names = laggards.map(roster.name).joined(separator: " and ")
         return Caption(
-          "The high watermark is waiting for \(names), so new records can't be read", state: .waiting)
+          "Partition \(number) can't commit new records until they reach \(names)", state: .waiting)
       }
       guard lag > 2 else { return nil }
       return Caption("The consumer of partition \(number) is \(lag) records behind", state: .waiting)
