@@ -87,7 +87,7 @@ extension Kafka {
       }
       if replicas[leader.index].process == nil {
         return Caption(
-          "Partition \(number) is unavailable until the controller replaces its leader, \(roster.name(leader))",
+          "Partition \(number) is down until the controller replaces its leader, \(roster.name(leader))",
           state: .bad)
       }
       if uncommittedCount > 1, !laggards.isEmpty {
