@@ -181,7 +181,10 @@ private struct TrueTimePicture {
           knownTo: transaction.shard))
     }
     let clock = MonotonicClock(of: app, in: run)
-    lane.marks = history.returned.suffix(2).map { reply in
+    let replies = history.returned.suffix(8).filter { reply in
+      transactions.contains { $0.number == reply.number }
+    }
+    lane.marks = replies.map { reply in
       let label = Caption("T\(reply.number) acked", or: "T\(reply.number)")
       return TimeRuler.Mark(.reply, at: clock.trueTime(of: reply.at), label)
     }
