@@ -27,7 +27,7 @@ private struct WordFlowView {
 
   private let input: Rect
   private let map: Rect
-  private let shuffle: Rect
+  private let shuffleArea: Rect
   private let reduce: Rect
 
   /// The distance between rows.
@@ -55,10 +55,10 @@ private struct WordFlowView {
     let spare = max(0, width - Self.minWidth)
     let (input, afterInput) = area.split(left: isWide ? 24 + spare / 3 : 9)
     let (map, afterMap) = afterInput.split(left: isWide ? 15 + spare / 3 : 15)
-    let (shuffle, reduce) = afterMap.split(right: isWide ? 16 + spare / 6 : 0)
+    let (shuffleArea, reduce) = afterMap.split(right: isWide ? 16 + spare / 6 : 0)
     self.input = input
     self.map = map
-    self.shuffle = shuffle
+    self.shuffleArea = shuffleArea
     self.reduce = reduce
   }
 
@@ -98,7 +98,7 @@ private struct WordFlowView {
 
   func draw(on board: inout Board) {
     let titles = [
-      (Caption("Input (a sample)", or: "Input"), input), ("Map", map), (flow.shuffleTitle, shuffle),
+      (Caption("Input (a sample)", or: "Input"), input), ("Map", map), (flow.shuffleTitle, shuffleArea),
       ("Reduce", reduce),
     ]
     for (title, column) in titles {
@@ -159,8 +159,8 @@ private struct WordFlowView {
       "\(group.key) [\(values.joined(separator: ", "))]",
       or: "\(group.key) [\(values.joined(separator: ","))]",
       group.key)
-    if let text = caption.wording(fitting: shuffle.width - (reduce.isEmpty ? 0 : 3)) {
-      board.write(text, state(of: group.key), at: Point(shuffle.x, y))
+    if let text = caption.wording(fitting: shuffleArea.width - (reduce.isEmpty ? 0 : 3)) {
+      board.write(text, state(of: group.key), at: Point(shuffleArea.x, y))
     }
     let width = reduce.width - group.task.columns - 1
     guard let result = group.result.wording(fitting: width) else { return }
