@@ -100,9 +100,9 @@ extension Card.Line {
       return
     }
     let values = log.suffix(2).map(\.value).joined(separator: ", ")
-    let earlier = log.count > 2 ? "…, " : ""
+    let earlier = log.count > 2 ? "\(log.count - 2) older, " : ""
     let full = log.count == 1 ? last.text : earlier + values
     self.init(
-      Caption("log: \(full)", or: "log: \(earlier)\(values)", earlier + values, "\(log.count) writes"))
+      Caption("log: \(full)", or: "log: \(earlier)\(values)", "last: \(last.value)", "\(log.count) writes"))
   }
 }

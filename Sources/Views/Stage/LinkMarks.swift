@@ -98,7 +98,8 @@ enum LinkMarks {
   private static func symbol(of link: LinkView, _ theme: Theme) -> Unicode.Scalar {
     if link.isCut || link.isPartitioned { return theme.glyph(.partition) }
     if link.cloggedUntil != nil { return theme.glyph(.clog) }
-    return link.cutKinds.isEmpty ? "~" : theme.glyph(.partialCut)
+    if !link.cutKinds.isEmpty { return theme.glyph(.partialCut) }
+    return link.lossPPM > 0 ? "%" : "~"
   }
 
   /// Describes a link's faults, such as `cut`, `no vote`, `clogged 2.1s` or `200ms 1% lost`.

@@ -127,7 +127,10 @@ struct Traffic {
     if notable.isEmpty, labeled.isEmpty, board.options.isPaused { labeled = Array(dots.prefix(1)) }
     var labeledCells: Set<Point> = []
     for dot in labeled where labeledCells.insert(dot.cell).inserted {
-      board.label(dot.caption, at: dot.cell)
+      let count = notable.count { $0.cell == dot.cell && $0.caption == dot.caption }
+      let stack = Caption(
+        "\(count) × \(dot.caption.shortText)", or: dot.caption.shortText, state: dot.caption.state)
+      board.label(count > 1 && !dot.isSelected ? stack : dot.caption, at: dot.cell)
     }
   }
 }

@@ -178,13 +178,13 @@ package struct Workspace: Sendable {
     }
   }
 
-  /// Returns whether the page can't do without one of the lesson's panels, because the learner acts in it or
-  /// is reading about it. On any other page, the picture matters more.
+  /// Returns whether the page can't do without one of the lesson's panels, because the learner is in control
+  /// or is reading about it. On any other page, the picture matters more.
   private func isSubjectOfPage(_ id: PanelID, in context: ViewContext) -> Bool {
     guard let lesson = context.lesson else { return false }
     switch lesson.page.task {
     case .read, .question: return lesson.step.layout?.panels.contains { PanelID(named: $0) == id } == true
-    case .experiment, .goal, .await: return status(of: id, in: context).actionPrompt != nil
+    case .experiment, .goal, .await: return true
     case .run, .replay: return false
     }
   }

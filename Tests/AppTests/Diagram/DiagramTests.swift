@@ -113,16 +113,16 @@ import Wording
   }
 
   @Test func `a message's position is proportional to its progress`() {
-    var columns: [Int] = []
+    var rows: [Int] = []
     for progress in [0.1, 0.5, 0.9] {
       var scene = Scenes.lane
       scene.inFlightMessages = [Scenes.message(0, 1, "data", progress: progress)]
-      let row = Self.draw(StagePane(scene, theme: Theme())).rows.first { $0.unicodeScalars.contains("●") }
-      columns.append(row.flatMap { Array($0.unicodeScalars).firstIndex(of: "●") } ?? -1)
+      // At this size, the sender is above the receiver.
+      rows.append(Self.draw(StagePane(scene, theme: Theme())).rows.firstIndex { $0.contains("●") } ?? -1)
     }
-    #expect(columns[0] < columns[1] && columns[1] < columns[2])
-    #expect(abs(columns[2] - 2 * columns[1] + columns[0]) <= 1)
-    #expect(abs(columns[1] - Self.size.width / 2) <= 1)
+    #expect(rows[0] < rows[1] && rows[1] < rows[2])
+    #expect(abs(rows[2] - 2 * rows[1] + rows[0]) <= 1)
+    #expect(abs(rows[1] - Self.size.height / 2) <= 1)
   }
 
   @Test func `overlapping messages are drawn as a count`() {
