@@ -187,6 +187,9 @@ import Wording
   @Test func `a node's viewpoint hides the runs`() throws {
     var play = try Self.scene(Size(80, 24))
     _ = play.run(line: "node-view n1")
+    #expect(!play.renderScreen().rows.contains { $0.contains("calm") })
+    // A concealed panel gives its space to the diagram until the learner asks for it.
+    _ = play.run(line: "focus runs")
     let rows = play.renderScreen().rows.joined(separator: "\n")
     #expect(rows.contains("A node can't see") && !rows.contains("calm"))
     #expect(play.workspace.describe([.runs], in: play.context).isEmpty)
