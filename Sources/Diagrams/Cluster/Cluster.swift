@@ -6,7 +6,7 @@ public struct Cluster: Figure {
   public struct Member: Equatable, Sendable {
     public var card: Card
 
-    /// One character that stands in for the card's lines when only the name fits. The legend explains it.
+    /// One character that replaces the card's lines when only the name fits. The legend explains it.
     public var mark: String
 
     /// What this member believes about others. It's shown in this member's view, instead of the remarks.

@@ -57,7 +57,7 @@ extension Cluster: DrawableFigure {
       : Rect(x: rect.x + rect.width / 2 - anchorWidth / 2, y: rect.y, width: anchorWidth, height: rect.height)
   }
 
-  /// What stands in for the first line of each notable card when there's only room for names.
+  /// A substitute for the first line of each notable card, for when there's only room for names.
   private var roleRemarks: [Remark] {
     guard legend.isEmpty else { return [] }
     return nodes.filter { $0.card.state != .normal }.compactMap { member in

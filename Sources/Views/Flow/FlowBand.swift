@@ -100,7 +100,7 @@ struct FlowBand {
     if rowsEach == 0 { return count > 1 ? .crowd : .chips }
     guard squeeze.showsCards else { return .chips }
     if rowsEach < 3 { return count > 1 ? .rows : .chips }
-    // A long queue needs a tall station to stand in front of.
+    // The queue is drawn as tall as its station, so a long one needs a taller station.
     let queueLines = tier.queueScale >= 60 ? min(7, rect.height / 3) : 0
     return .cards(lines: min(max(1, tier.lineCount, queueLines), rowsEach - 2))
   }
