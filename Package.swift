@@ -4,7 +4,12 @@ import PackageDescription
 /// Lets other modules specialize and inline a module's code, which makes the generic engine about five times
 /// faster. `Tests/specialization` checks that it still works.
 let crossModuleOptimized: [SwiftSetting] = [
-  .unsafeFlags(["-cross-module-optimization"], .when(configuration: .release))
+  .unsafeFlags(["-cross-module-optimization"])
+]
+
+/// For the modules that account for most of a simulation's time, which are optimized even in a debug build.
+let alwaysOptimized: [SwiftSetting] = [
+  .unsafeFlags(["-O", "-wmo", "-num-threads", "2"], .when(configuration: .debug))
 ]
 
 /// For tests, and for code that runs only once per key press or subcommand. Optimization would account for
@@ -34,12 +39,12 @@ let package = Package(
     .package(url: "https://github.com/apple/swift-system", from: "1.4.0"),
   ],
   targets: [
-    .target(name: "Engine", swiftSettings: crossModuleOptimized),
+    .target(name: "Engine", swiftSettings: alwaysOptimized + crossModuleOptimized),
     .target(name: "Checkers", dependencies: ["Engine"]),
     .target(name: "HistoryAnalysis", dependencies: ["Checkers", "Engine"]),
     .target(name: "Maelstrom", dependencies: ["HistoryAnalysis", "Checkers", "Engine"]),
     .target(name: "Diagrams", dependencies: ["Engine"]),
-    .target(name: "OnlineShop", dependencies: ["Diagrams", "Engine"]),
+    .target(name: "OnlineShop", dependencies: ["Diagrams", "Engine"], swiftSettings: alwaysOptimized),
     .target(
       name: "Systems", dependencies: ["OnlineShop", "Diagrams", "HistoryAnalysis", "Checkers", "Engine"]),
     .target(name: "Workloads", dependencies: ["Engine"]),
@@ -62,7 +67,7 @@ let package = Package(
       name: "Labs", dependencies: ["Lessons", "Engine"], resources: labResources, swiftSettings: unoptimized),
     .target(name: "Incidents", dependencies: ["Lessons", "Conditions", "Sessions", "Engine"]),
     .target(name: "Interviews", dependencies: ["Lessons", "Engine"]),
-    .target(name: "TUI", swiftSettings: crossModuleOptimized),
+    .target(name: "TUI", swiftSettings: alwaysOptimized + crossModuleOptimized),
     .target(name: "CSupervisor", cSettings: cWarnings),
     .target(name: "CPlatform", cSettings: cWarnings),
     .target(
