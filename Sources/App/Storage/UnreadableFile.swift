@@ -1,0 +1,28 @@
+import Platform
+import Sessions
+
+/// The rule for every file that holds someone's work: if we can't read it, we keep it, say so, and carry on.
+package struct UnreadableFile: Sendable {
+  /// Where the file is now. If this is nil, it couldn't be moved, and nothing may be written in its place.
+  package let backupPath: String?
+  /// Tells the user what's wrong, and where the file went.
+  package let notice: String
+
+  /// Moves a file out of the way, so that a new one can take its place.
+  ///
+  /// - Parameters:
+  ///   - path: The file.
+  ///   - subject: What it holds, as the start of a sentence, such as "Your progress".
+  ///   - problem: Why it can't be read, including its path and line.
+  package static func setAside(_ path: String, holding subject: String, because problem: String) -> Self {
+    let backup = unusedBackupPath(for: path)
+    let isMoved = (try? FileManager.default.moveItem(atPath: path, toPath: backup)) != nil
+    let resolution = isMoved ? "was kept as \(printablePath(backup))" : "won't be overwritten"
+    return Self(
+      backupPath: isMoved ? backup : nil,
+      notice: "\(subject) couldn't be read (\(problem)). The file \(resolution).")
+  }
+}
+
+/// Returns the first of `progress.kept`, `progress.kept-2` and so on that doesn't exist.
+func unusedBackupPath(for path: String) -> String { unusedPath(path + ".kept", suffix: "") }
