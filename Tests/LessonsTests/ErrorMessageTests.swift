@@ -110,6 +110,17 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
     return lines.joined(separator: "\n") + "\n"
   }
 
+  @Test(arguments: [
+    ("{1,2}", true), ("{1} and {}", true), ("{n1} or {n1, n2}", true), ("{milk}", true), ("a {", true),
+    ("{1,2} at {now}", false), ("{n2.dwon}", false), ("{count(nodes) + 1}", false),
+  ])
+  func `a pause and its callout can have a set, but no live value`(words: String, isValid: Bool) {
+    for pause in ["\"\(words)\"", "\"See?\" at n2 \"\(words)\""] {
+      let text = validLesson.replacing("\"See?\"", with: pause)
+      #expect((parseLesson(text).lesson != nil) == isValid)
+    }
+  }
+
   @Test(.long) func `errors match the golden file`() throws {
     try GoldenFile("lesson-errors.txt").check(Self.goldenText())
   }

@@ -145,9 +145,36 @@ extension LessonReader {
     }
   }
 
+  /// Whether any braces in `text` hold a query about the run, as opposed to a set such as {1,2} or {n1}.
+  private func hasLiveValue(_ text: String) -> Bool {
+    text.split(separator: "{", omittingEmptySubsequences: false).dropFirst().contains { rest in
+      guard let end = rest.firstIndex(of: "}"),
+        let expression = try? ConditionText.parse(rest[..<end], at: SourceLocation(1, 1))
+      else { return false }
+      return readsRun(expression)
+    }
+  }
+
+  private func readsRun(_ expression: Expression) -> Bool {
+    switch expression.form {
+    case .literal: return false
+    case .negative(let operand): return readsRun(operand)
+    case .binary(_, let left, let right): return readsRun(left) || readsRun(right)
+    case .list(let items), .and(let items), .or(let items): return items.contains(where: readsRun)
+    case .name(let name, arguments: nil):
+      guard let scope = currentScope() else { return false }
+      return !scope.roster.names.contains(name) && !ConditionChecker(scope).candidates(name).isEmpty
+    default: return true
+    }
+  }
+
   private mutating func pause(_ text: String, at location: SourceLocation) -> Pause? {
     do {
-      return try Pause(parsing: text, at: location, scenario: scenario)
+      let pause = try Pause(parsing: text, at: location, scenario: scenario)
+      if hasLiveValue(pause.message) || hasLiveValue(pause.callout?.text ?? "") {
+        report(location, "live values such as {n1.term} only work in prose, so say it in words here")
+      }
+      return pause
     } catch {
       report([error])
       return nil

@@ -59,9 +59,6 @@ extension Pause {
       throw lexer.error(
         0, "the sentence of a pause has 1 to \(LessonLimits.maxPauseMessageLength) characters")
     }
-    guard !message.contains("{") else {
-      throw lexer.error(0, "live values such as {n1.term} only work in prose, so say it in words here")
-    }
     let rest = String(lexer.characters[lexer.offset...])
     guard !rest.trimmed.isEmpty else {
       self.init(message: message)
