@@ -91,8 +91,10 @@ enum CommandOutcome: Sendable {
       let line = StatusLine(text: text, hint: detail)
       return play.lesson == nil ? StatusLine(text: line.fullText) : line
     case .stalled(let text): return StatusLine(text: play.playhead.stopReason ?? text)
-    // The status line explains why the learner's answer is right, so append to it.
-    case .goalReached(byAnswer: true): return StatusLine(text: "\(play.status) \(goalMessage)")
+    // The status line explains why the learner's answer is right, so append to it. In plain mode, the
+    // page announces the goal.
+    case .goalReached(byAnswer: true):
+      return StatusLine(text: play.hasScreen ? "\(play.status) \(goalMessage)" : play.status)
     case .goalReached(byAnswer: false): return StatusLine(text: goalMessage, repeatsPage: true)
     case .goalBreakdown: return StatusLine(text: "Press Enter to jump to the event that last changed it.")
     case .focusChanged:

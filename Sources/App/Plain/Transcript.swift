@@ -58,13 +58,19 @@ struct Transcript: Sendable {
     let startedReplay =
       play.player.isPlaying && play.session.now == .zero
       && (play.lesson?.isReplayPage == true || play.lesson?.isShowingSolution(in: play.session) == true)
-    if didSubmit || startedReplay {
+    // After a win or a pause, the status no longer describes the command, so the narrator has to.
+    let echoesCommand =
+      switch play.lastOutcome {
+      case .goalReached(byAnswer: false), .alert: false
+      default: didSubmit
+      }
+    if echoesCommand || startedReplay {
       if play.lastOutcome != nil { output.append(play.status) }
       play.clearOutcome()
     }
     let isStep = line == "." || line == StepCommand.name
     output += narrator.narrate(
-      play.visibleWorld, collapsingRepeats: !isStep, omittingCommand: didSubmit)
+      play.visibleWorld, collapsingRepeats: !isStep, omittingCommand: echoesCommand)
     if play.player.isPlaying {
       play.clearOutcome()
       play.perform(PlayUntilNotableEventCommand())

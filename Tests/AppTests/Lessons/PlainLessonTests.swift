@@ -30,6 +30,17 @@ import Testing
     return PlainLearner(app, width: 72)
   }
 
+  @Test func `a command that wins at once is echoed, and then the goal is announced once`() throws {
+    let home = Home()
+    var app = home.app()
+    try app.open(lesson: "broadcast", step: "halfway")
+    let learner = PlainLearner(app, width: 72)
+    for line in ["drop n2>n3 update#1", "seek +500ms"] { _ = learner.type(line) }
+    let output = learner.type("crash n2")
+    #expect(output.first?.contains("n2") == true, "\(output)")
+    #expect(output.count { $0.contains("Goal reached") } == 1, "\(output)")
+  }
+
   @Test func `the course has lessons`() { #expect(Self.lessonIDs.count >= 3) }
 
   /// Every lesson runs at the narrowest width, where lines are most likely to overflow.
