@@ -74,6 +74,17 @@ extension Canvas {
 }
 
 extension TextRows {
+  /// Draws the rows that fit, with an arrow in the margin to the right of `rect` wherever there are more.
+  func drawMarkingOverflow(on canvas: inout Canvas, in rect: Rect, offset: Int = 0, theme: Theme) {
+    guard !rect.isEmpty else { return }
+    draw(on: &canvas, in: rect, offset: offset)
+    let style = theme.style(Role.accent)
+    if offset > 0 { canvas.write("▲", at: Point(rect.maxX, rect.y), style: style) }
+    if max(0, offset) + rect.height < rows.count {
+      canvas.write("▼", at: Point(rect.maxX, rect.maxY - 1), style: style)
+    }
+  }
+
   /// Appends the list of keys on a help page.
   mutating func add(keys: [(key: String, purpose: String)], theme: Theme) {
     for (key, purpose) in keys {

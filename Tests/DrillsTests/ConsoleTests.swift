@@ -64,6 +64,22 @@ import Views
     return texts.joined(separator: "\n")
   }
 
+  @Test(arguments: alertIDs) func `every action is on the screen, with a key of its own`(alertID: String)
+    throws
+  {
+    var drill = try open(Self.incidents.incident(subject: alertID, seed: Self.seed))
+    let situation = try #require(Situation(drill.duty.shift, adviceCount: 0))
+    for service in situation.dashboard.services {
+      let groups = situation.actionGroups(for: service.name)
+      #expect(groups.count <= 10)
+      for size in [Size(60, 20), Size(80, 24), Size(120, 35), Size(160, 40)] {
+        let text = screen(drill, size)
+        #expect(zip(1..., groups).allSatisfy { text.contains("\($0 % 10)  \($1.name)") }, "\(text)")
+      }
+      try press("down", &drill)
+    }
+  }
+
   @Test(.long, arguments: alertIDs)
   func `every cause of an alert gets the same console, which never names it`(alertID: String) throws {
     var outlines: Set<[String]> = []

@@ -25,7 +25,7 @@ struct ChoiceList: Pane {
       let role: Role = isSelected ? .selection : ["0", "off"].contains(value) ? .muted : .text
       text.addRow([Span(group, Style(attributes: .bold)), Span(label + control, theme.style(role))])
     }
-    text.draw(on: &canvas, in: rect, offset: offset(in: rect))
+    text.drawMarkingOverflow(on: &canvas, in: rect, offset: offset(in: rect), theme: theme)
     canvas.moveCursor(to: Point(rect.x, rect.y + selection - offset(in: rect)))
   }
 
@@ -67,7 +67,7 @@ struct OperationsTable: Pane {
         add([row.name, row.rate, row.path, row.consistency], isSelected ? .selection : .text)
       }
     }
-    text.draw(on: &canvas, in: area)
+    text.drawMarkingOverflow(on: &canvas, in: area, theme: theme)
   }
 }
 

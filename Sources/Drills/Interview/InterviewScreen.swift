@@ -160,7 +160,7 @@ struct InterviewScreen {
     }
     let lastRow = text.rows.firstIndex(where: \.isSelected).map { $0 + 2 } ?? text.rows.count
     let offset = max(0, min(lastRow, text.rows.count) - rect.height)
-    text.draw(on: &canvas, in: rect, offset: offset)
+    text.drawMarkingOverflow(on: &canvas, in: rect, offset: offset, theme: theme)
     guard interview.openEstimate != nil else { return }
     canvas.moveCursor(to: Point(rect.x + 2 + focus.typed.columns, rect.y + text.rows.count - 1 - offset))
   }
@@ -209,7 +209,8 @@ struct InterviewScreen {
     }
     ChoiceList(choices: choices, design: interview.design, selection: index, theme: theme)
       .draw(on: &canvas, in: listArea)
-    TextRows(advice, width: adviceArea.width, theme: theme).draw(on: &canvas, in: adviceArea)
+    TextRows(advice, width: adviceArea.width, theme: theme).drawMarkingOverflow(
+      on: &canvas, in: adviceArea, theme: theme)
   }
 
   /// Lists the requirements, and then as many of the other notes as there's room for.
@@ -224,7 +225,8 @@ struct InterviewScreen {
       }
     }
     guard text.rows.count > rect.height, stage == .design else {
-      return text.draw(on: &canvas, in: rect.inset(top: text.rows.count < rect.height ? 1 : 0))
+      return text.drawMarkingOverflow(
+        on: &canvas, in: rect.inset(top: text.rows.count < rect.height ? 1 : 0), theme: theme)
     }
     let (list, last) = rect.split(bottom: 1)
     text.draw(on: &canvas, in: list)

@@ -16,7 +16,7 @@ struct ConsoleLayout {
   let status: Rect
   let footer: Rect
 
-  init(_ size: Size, alertHeight: Int, serviceCount: Int, tab: Console.Pane) {
+  init(_ size: Size, alertHeight: Int, serviceCount: Int, actionRows: Int, tab: Console.Pane) {
     hasTabs = size.width < 110 || size.height < 30
     let gap = size.height >= 33 ? 1 : 0
     let isTall = size.height >= 48
@@ -33,7 +33,7 @@ struct ConsoleLayout {
     footer = Rect(size).split(bottom: 1).1
     _ = takeBottom(1)
     status = takeBottom(1)
-    actions = takeBottom(size.width < 160 ? 3 : 2)
+    actions = takeBottom(1 + actionRows)
     body = rest
     alert = takeTop(alertHeight, then: gap)
     overview = takeTop(isTall ? 8 : size.height >= 30 ? 5 : size.height >= 20 ? 3 : 0, then: gap)

@@ -135,7 +135,11 @@ struct ConsolePanes {
   private var logs: TextRows {
     var text = blank
     let entries = service.logEntries
-    for entry in entries.suffix(200) { text.add(entry.text + entry.repeatNote, prefix: [stamp(entry.time)]) }
+    let latest = entries.suffix(200)
+    if latest.count < entries.count {
+      text.add("The last \(latest.count) of \(entries.count):", style: muted)
+    }
+    for entry in latest { text.add(entry.text + entry.repeatNote, prefix: [stamp(entry.time)]) }
     if entries.isEmpty { text.add("Nothing has been logged.", style: muted) }
     return text
   }

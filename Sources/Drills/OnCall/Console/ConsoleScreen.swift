@@ -31,8 +31,13 @@ struct ConsoleScreen {
     }
     text.add(situation.alert.goal, prefix: [Span(" GOAL ", theme.palette.neutralFill), Span(" ")])
     alertText = text
+    let services = situation.dashboard.services
+    let groups = situation.actionGroups(for: services[console.selectedIndex].name)
+    let usualRows = size.width < 160 ? 2 : 1
+    let caps = Self.caps(for: groups, in: Rect(Size(max(0, size.width - 2), usualRows)), theme: theme)
     layout = ConsoleLayout(
-      size, alertHeight: text.rows.count, serviceCount: situation.dashboard.services.count, tab: console.tab)
+      size, alertHeight: text.rows.count, serviceCount: services.count,
+      actionRows: max(usualRows, caps.last?.rect.maxY ?? 0), tab: console.tab)
   }
 
   var actionGroups: [Situation.ActionGroup] { situation.actionGroups(for: service.name) }
@@ -90,7 +95,7 @@ struct ConsoleScreen {
 
   /// Returns the key that a click stands for.
   func key(at point: Point) -> Key? {
-    actionCaps.first { $0.rect.contains(point) }.flatMap { Key($0.key) }
+    actionCaps.first { $0.rect.contains(point) && layout.actions.contains(point) }.flatMap { Key($0.key) }
       ?? footer.key(at: point, in: layout.footer)
   }
 
@@ -167,12 +172,18 @@ struct ConsoleScreen {
 
   // MARK: The bottom
 
-  /// The actions' key caps, which wrap from row to row. They leave out durations if space is tight.
-  private var actionCaps: [(key: String, spans: [Span], rect: Rect)] {
-    let area = layout.actions.inset(top: 1)
-    func place(showsTimes: Bool) -> [(key: String, spans: [Span], rect: Rect)] {
+  private typealias KeyCap = (key: String, spans: [Span], rect: Rect)
+
+  private var actionCaps: [KeyCap] {
+    Self.caps(for: actionGroups, in: layout.actions.inset(top: 1), theme: theme)
+  }
+
+  /// Wraps the actions' key caps onto as many rows as it takes. They leave out durations if `area` is tight.
+  private static func caps(for groups: [Situation.ActionGroup], in area: Rect, theme: Theme) -> [KeyCap] {
+    let muted = theme.style(.muted)
+    func place(showsTimes: Bool) -> [KeyCap] {
       var point = area.origin
-      return actionGroups.prefix(10).enumerated().map { index, group in
+      return groups.enumerated().map { index, group in
         let key = "\((index + 1) % 10)"
         let detail = group.actions.count > 1 ? "…" : showsTimes ? " \(group.actions[0].seconds) s" : ""
         let spans = [Span(" \(key) ", theme.palette.keyCap), Span(" " + group.name), Span(detail, muted)]
@@ -183,8 +194,7 @@ struct ConsoleScreen {
       }
     }
     let roomy = place(showsTimes: true)
-    return (roomy.allSatisfy { area.encloses($0.rect) } ? roomy : place(showsTimes: false))
-      .filter { $0.rect.y < area.maxY }
+    return roomy.allSatisfy { area.encloses($0.rect) } ? roomy : place(showsTimes: false)
   }
 
   private var footer: FooterBar {

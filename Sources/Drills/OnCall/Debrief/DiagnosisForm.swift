@@ -68,7 +68,7 @@ struct DiagnosisForm: Sendable {
       text.add(option.text, prefix: [number], style: style, fill: style, isSelected: isSelected)
       if isSelected { cursorEnd = text.rows.count }
     }
-    text.draw(on: &canvas, in: area, offset: cursorEnd - area.height)
+    text.drawMarkingOverflow(on: &canvas, in: area, offset: cursorEnd - area.height, theme: theme)
     let keys =
       [("up down", "choose"), ("enter", "answer"), ("tab", "see the evidence")]
       + (answers.isEmpty ? [] : [("left", "back")]) + [("esc", "menu")]
