@@ -136,6 +136,42 @@ import Views
     }
   }
 
+  @Test func `the list of choices shows which way there are more`() throws {
+    func arrows(selection: Int, height: Int) throws -> String {
+      var canvas = Canvas(Size(40, height))
+      ChoiceList(
+        choices: brief.round.choices, design: try open().interview.design, selection: selection,
+        theme: Theme()
+      )
+      .draw(on: &canvas, in: Rect(Size(38, height)))
+      return canvas.rows.joined().filter("▲▼".contains)
+    }
+    let count = brief.round.choices.count
+    #expect(try [0, count / 2, count - 1].map { try arrows(selection: $0, height: 5) } == ["▼", "▲▼", "▲"])
+    #expect(try arrows(selection: 0, height: count) == "")
+  }
+
+  @Test(arguments: [
+    Array(repeating: "scale save 100x", count: 12), (1...12).map { "operation op\($0) read notes 30M/s" },
+  ])
+  func `a load that adds up to too much is refused at the line that overdoes it`(lines: [String]) {
+    let text = Self.text.replacing("failure web-crash", with: lines.joined(separator: "\n"))
+    #expect { try Brief(parsing: text) } throws: { ($0 as? Diagnostic)?.line == 20 }
+  }
+
+  @Test(.long) func `a brief with every number at its limit can be played to the end`() throws {
+    let text = Self.text.replacing("30/s by author", with: "50M/s fan 10000").replacing("10/s", with: "50M/s")
+      .replacing("fan 5", with: "fan 10000").replacing("x notes.bytes bytes", with: "")
+      .replacing("1M bytes 100 active 1000", with: "10T bytes 10M active 1B")
+    let record = DrillRecord(.interview, subject: "notes", seed: 1)
+    var drill = try InterviewDrill(Brief(parsing: text), record: record, isReplay: false)
+    for line in Self.passingLines + Array(repeating: "next", count: 8) {
+      _ = drill.respond(to: line)
+      for size in Self.sizes { _ = screen(drill, size) }
+    }
+    #expect(drill.result?.isPassed == false)
+  }
+
   private static let text = """
     ---
     id: notes

@@ -2,6 +2,12 @@ import Engine
 import Lessons
 
 extension Brief {
+  /// Reads and parses a `*.brief.md` file.
+  package init(file: String) throws(LessonFileError) {
+    let text = try LessonLibrary.text(at: file)
+    do { try self.init(parsing: text) } catch { throw .invalidLesson(file, [error]) }
+  }
+
   /// Parses a brief, in the format that `lessons/interviews/README.md` describes.
   ///
   /// - Throws: A `Diagnostic` for the first mistake.
@@ -124,6 +130,9 @@ private struct Statement {
 // MARK: The load
 
 extension Round {
+  /// The most requests per second, over all operations. It keeps the model's microseconds from overflowing.
+  private static let maxRate = 1e8
+
   fileprivate mutating func read(_ section: ProseDocument.Section) throws(Diagnostic) {
     for var statement in section.statements("load") {
       switch try statement.name(in: ["region", "table", "operation", "scale", "failure", "budget"]) {
@@ -143,6 +152,10 @@ extension Round {
       default: budget = Int(try statement.number(in: 1...1e9))
       }
       try statement.end()
+      guard endpoints.reduce(0, { $0 + $1.rate }) <= Self.maxRate else {
+        throw statement.error(
+          "this takes the load past \(quantityText(Self.maxRate)) requests a second; lower it")
+      }
     }
     guard users.values.contains(where: { $0 > 0 }), budget > 0, disruptions.count <= 8,
       endpoints.contains(where: { $0.kind == .read }), endpoints.contains(where: { $0.kind != .read }),
@@ -173,7 +186,7 @@ extension Round {
     var endpoint = Endpoint(
       name: try statement.word("a name"), kind: try statement.option(Endpoint.Kind.self),
       dataset: try statement.index(in: datasets.map(\.name)),
-      rate: try statement.number(in: 1...1e8, unit: "/s"))
+      rate: try statement.number(in: 1...Self.maxRate, unit: "/s"))
     while !statement.words.isEmpty {
       switch try statement.name(in: ["by", "skewed", "fan", "then", "may-wait"]) {
       case "by": endpoint.keys.append(try statement.name(in: datasets[endpoint.dataset].keys.map(\.name)))
