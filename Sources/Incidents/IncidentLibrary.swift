@@ -17,17 +17,50 @@ package struct IncidentLibrary: Sendable {
     func documents(_ suffix: String) -> [String] {
       drafts.filter { $0.hasSuffix(suffix) } + library.documents(withSuffix: suffix)
     }
+    /// Returns false if a draft has the id, and throws if another file does.
+    func claim(_ id: String, for path: String, in owners: inout [String: String]) throws(LessonFileError)
+      -> Bool
+    {
+      if let owner = owners[id] {
+        guard drafts.contains(owner) else { throw .duplicate(id, at: path, of: owner) }
+        return false
+      }
+      owners[id] = path
+      return true
+    }
+    var alertPaths: [String: String] = [:]
     for path in documents(Self.alertSuffix) {
       do {
         let alert = try Self.alert(at: path, systems: library.systems)
-        if self.alert(alert.id) == nil { alerts.append(alert) }
+        if try claim(alert.id, for: path, in: &alertPaths) { alerts.append(alert) }
       } catch { problems += error.lines }
     }
     for path in documents(Self.incidentSuffix) {
       do {
-        let id = try Self.read(path, Incident.ids).incident
-        paths[id] = paths[id] ?? path
+        _ = try claim(Self.read(path, Incident.ids).incident, for: path, in: &paths)
       } catch { problems += error.lines }
+    }
+    // `check` and `prove` report on drafts themselves.
+    if drafts.isEmpty { removeBroken(among: library.ownDocuments, alertPaths: alertPaths) }
+  }
+
+  /// Reports and leaves out the incidents in `files` that can't be opened, and the alerts that lack a cause.
+  private mutating func removeBroken(among files: [String], alertPaths: [String: String]) {
+    for (id, path) in paths.sorted(by: { $0.key < $1.key }) where files.contains(path) {
+      do {
+        _ = try load(path, seed: 0)
+      } catch {
+        problems += error.lines
+        paths[id] = nil
+      }
+    }
+    for alert in alerts {
+      guard let path = alertPaths[alert.id], files.contains(path),
+        let cause = alert.causes.first(where: { paths[$0] == nil })
+      else { continue }
+      let message = "the incident \(quotedForMessage(cause)) is missing or broken; fix it, or remove it here"
+      problems += LessonFileError.invalidField("causes", at: path, message).lines
+      alerts.removeAll { $0.id == alert.id }
     }
   }
 
@@ -40,7 +73,10 @@ package struct IncidentLibrary: Sendable {
   /// Returns the incident for a seed. The subject is an alert's id, or the path of an incident's file.
   package func incident(subject: String, seed: UInt64) throws(IncidentError) -> Incident {
     if subject.hasSuffix(Self.incidentSuffix) { return try incident(at: subject, seed: seed) }
-    return try incident(id: requireAlert(subject).cause(seed: seed), seed: seed)
+    guard let alert = alert(subject) else {
+      throw IncidentError(description: message(forUnknownAlert: subject))
+    }
+    return try incident(id: alert.cause(seed: seed), seed: seed)
   }
 
   /// Returns a particular incident, whichever one the seed would have picked.
@@ -52,21 +88,20 @@ package struct IncidentLibrary: Sendable {
   }
 
   private func incident(at path: String, seed: UInt64) throws(IncidentError) -> Incident {
-    let alertID: String
-    do { alertID = try Self.read(path, Incident.ids).alert } catch { throw IncidentError(error) }
-    let alert = try requireAlert(alertID)
-    do {
-      return try Self.read(path) { (text) throws(Diagnostic) in
-        try Incident(parsing: text, alert: alert, seed: seed)
-      }
-    } catch { throw IncidentError(error) }
+    do { return try load(path, seed: seed) } catch { throw IncidentError(error) }
   }
 
-  private func requireAlert(_ id: String) throws(IncidentError) -> Alert {
-    if let alert = alert(id) { return alert }
-    let advice = alerts.isEmpty ? "the lessons folder has none" : "choose \(alternatives(alerts.map(\.id)))"
-    let message = "no alert \(quotedForMessage(id)); \(advice)"
-    throw IncidentError(description: ([message] + problems).joined(separator: "\n"))
+  private func load(_ path: String, seed: UInt64) throws(LessonFileError) -> Incident {
+    let id = try Self.read(path, Incident.ids).alert
+    guard let alert = alert(id) else { throw .invalidField("alert", at: path, message(forUnknownAlert: id)) }
+    return try Self.read(path) { (text) throws(Diagnostic) in
+      try Incident(parsing: text, alert: alert, seed: seed)
+    }
+  }
+
+  private func message(forUnknownAlert id: String) -> String {
+    let advice = alerts.isEmpty ? "add one" : "choose \(alternatives(alerts.map(\.id)))"
+    return "the alert \(quotedForMessage(id)) is missing or broken; check its file, or \(advice)"
   }
 
   private static func read<Content>(_ path: String, _ parse: (String) throws(Diagnostic) -> Content)

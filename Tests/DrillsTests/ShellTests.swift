@@ -35,6 +35,7 @@ private struct Digits: Drill {
 
 private struct DigitsSeries: DrillSeries {
   let kind = DrillRecord.Kind.onCall
+  let problems: [String] = []
   let subjects = [DrillSubject(id: "digits", title: "Digits", summary: "Type three.")]
 
   func resume(_ record: DrillRecord) -> any Drill { Digits(record: record) }

@@ -62,7 +62,7 @@ import Testing
     try pty.type("wipe", until: "crash the node and wipe its disk")
     try pty.type("\r", until: "crashed")
     try pty.type("\u{1B}OP", until: "play / pause")
-    pty.send("q")
+    pty.send("\u{1B}")
     try pty.wait(untilGone: "play / pause")
   }
 

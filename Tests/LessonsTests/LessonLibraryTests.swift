@@ -13,11 +13,10 @@ import Views
   }
 
   private func searchPaths(
-    _ folder: TemporaryFolder, _ environment: [String: String] = [:], executable: String? = nil,
-    named: String? = nil
+    _ folder: TemporaryFolder, _ environment: [String: String] = [:], named: String? = nil
   ) -> LessonSearchPaths {
     LessonSearchPaths(
-      folder: named, environment: environment, workingFolder: "\(folder.path)/here", executable: executable)
+      folder: named, environment: environment, workingFolder: "\(folder.path)/here")
   }
 
   @Test func `lessons are sorted by folder and numeric prefix`() throws {
@@ -36,18 +35,17 @@ import Views
         "10-ten/1-a.lesson.md", "intro/x.lesson.md",
       ])
     #expect(shelf.problems == [])
-    #expect(shelf.entries.allSatisfy { $0.chapterTitle == Chapter.title(1) && !$0.isUserLesson })
+    #expect(shelf.entries.allSatisfy { $0.chapterTitle == Chapter.title(1) && $0.isUserLesson })
     #expect(shelf.entries.allSatisfy { $0.chapterTitle != nil && $0.problem == nil })
   }
 
-  @Test func `the first search location that has lessons wins`() throws {
+  @Test func `a folder that is named replaces the course`() throws {
     let folder = try TemporaryFolder()
-    let executable = "\(folder.path)/project/.build/debug/netsplit"
     let environment = ["NETSPLIT_LESSONS": "\(folder.path)/env", "XDG_DATA_HOME": "\(folder.path)/data"]
 
     func lessonIDs(named: String? = nil) -> [String] {
       LessonLibrary(
-        searchPaths(folder, environment, executable: executable, named: named), systems: .netsplit,
+        searchPaths(folder, environment, named: named), systems: .netsplit,
         panels: PanelInfo.lessonNames
       )
       .entries
@@ -56,12 +54,6 @@ import Views
     #expect(lessonIDs() == [])
     try folder.write("data/netsplit/lessons/own.lesson.md", header("own"))
     #expect(lessonIDs() == ["own"])
-    try folder.write("project/.build/share/netsplit/lessons/a.lesson.md", header("installed"))
-    #expect(lessonIDs() == ["installed", "own"])
-    try folder.write("project/lessons/a.lesson.md", header("project"))
-    #expect(lessonIDs() == ["project", "own"])
-    try folder.write("here/lessons/a.lesson.md", header("here"))
-    #expect(lessonIDs() == ["here", "own"])
     try folder.write("env/a.lesson.md", header("env"))
     #expect(lessonIDs() == ["env", "own"])
     try folder.write("named/a.lesson.md", header("named"))
@@ -96,7 +88,21 @@ import Views
     let shelf = LessonLibrary(
       searchPaths(folder, environment), systems: .netsplit, panels: PanelInfo.lessonNames)
     #expect(shelf.entries.map(\.path) == [first])
-    #expect(shelf.problems == ["\(second):1:1: the lesson \"same\" already exists in \(first)"])
+    #expect(shelf.problems == ["\(second):2:1: the id \"same\" is already used in \(first); choose another"])
+  }
+
+  @Test func `a glossary's bad lines are reported, and its other terms are added`() throws {
+    let folder = try TemporaryFolder()
+    try folder.write("here/lessons/1.lesson.md", header("mine"))
+    let path = try folder.write(
+      "here/lessons/glossary.md", "- **early**: A.\n\n## mine\n- plain: B.\n- **good**: C.\n")
+    let shelf = LessonLibrary(searchPaths(folder), systems: .netsplit, panels: [])
+    #expect(shelf.ownTerms.map(\.term) == ["good"])
+    #expect(
+      shelf.problems == [
+        "\(path):1:1: put this term under ## and its lesson's id",
+        "\(path):4:1: write an entry as - **term**: Definition.",
+      ])
   }
 
   @Test func `listing reads only the front matter`() throws {
@@ -141,7 +147,7 @@ import Views
     }
   }
 
-  @Test(.long) func `the built-in lessons are used when no folder has any`() throws {
+  @Test(.long) func `the built-in lessons are used unless a folder is named, or this is a checkout`() throws {
     let folder = try TemporaryFolder()
     var places = searchPaths(folder, ["XDG_DATA_HOME": "\(folder.path)/data"])
     places.hasBuiltIn = true
@@ -166,6 +172,7 @@ import Views
     #expect(splitBrain?.translation?.path == splitBrain?.path.replacing(".lesson.md", with: ".de.md"))
     #expect(try shelf.lesson("split-brain").header.lang == "de")
     try folder.write("here/lessons/a.lesson.md", header("here"))
+    try folder.write("here/Sources/LessonTexts/Texts.swift", "")
     #expect(
       LessonLibrary(places, systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap(
         \.header?.id)

@@ -37,7 +37,9 @@ import Views
 
   /// Returns a lesson's problems as `line:column: message`, as if `check` had been given the folder `place`.
   private func problems(in name: String, of place: String = "lessons") throws -> [String] {
-    let paths = LessonSearchPaths(environment: ["XDG_DATA_HOME": folder.path], workingFolder: folder.path)
+    let paths = LessonSearchPaths(
+      folder: "\(folder.path)/lessons", environment: ["XDG_DATA_HOME": folder.path],
+      workingFolder: folder.path)
     let library = LessonLibrary(paths, systems: .netsplit, panels: PanelInfo.lessonNames)
     let path = "\(folder.path)/\(place)/\(name).lesson.md"
     let lesson = try LessonFile.read(path, systems: .netsplit, panels: PanelInfo.lessonNames)

@@ -61,10 +61,7 @@ import Testing
   }
 
   @Test func `every environment variable is explained in the help`() throws {
-    let help =
-      try SourceTree.files(in: "Sources/netsplit/Help").flatMap(\.lines)
-      + SourceTree.text("Sources/Lessons/Course/LessonLibrary.swift").split(separator: "\n").map(String.init)
-      .filter { $0.hasPrefix("    \"") }
+    let help = try SourceTree.files(in: "Sources/netsplit/Help").flatMap(\.lines)
     let variables = try SourceTree.files(in: "Sources").flatMap { file in
       file.lines.filter { $0.contains("environment[") }.flatMap {
         $0.matches(of: #/environment\["([A-Z_]+)"\]/#).map { String($0.output.1) }

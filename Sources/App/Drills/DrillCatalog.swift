@@ -11,6 +11,11 @@ package struct DrillCatalog: DrillJudge {
     series.flatMap { series in series.subjects.map { DrillID(series.kind, $0.id) } }
   }
 
+  /// Returns what's wrong with the files of one kind of drill, or of every kind.
+  package func problems(of kind: DrillRecord.Kind? = nil) -> [String] {
+    series.filter { kind == nil || $0.kind == kind }.flatMap(\.problems)
+  }
+
   package func result(of record: DrillRecord) throws -> DrillResult? { try caughtUp(with: record).result }
 
   /// Returns the drill at the end of a record, which can take seconds.

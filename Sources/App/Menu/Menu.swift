@@ -16,7 +16,7 @@ package struct Menu: Sendable {
     /// The recap of a lesson, in which a search has found something.
     case recap(lesson: String)
     /// A lesson that failed to load, with the error message.
-    case brokenLesson(String)
+    case brokenFile(String)
     case lab(id: String)
     case challenge(id: String)
     case drill(DrillID)
@@ -160,7 +160,7 @@ package struct Menu: Sendable {
         id.kind == .onCall ? "Press Enter to take the page." : "Press Enter for the interview."
       case .system: "Press Enter to open this system in free play."
       case .recording: "Press Enter to continue from the end of this recording."
-      case .brokenLesson(let problem): problem
+      case .brokenFile(let problem): problem
       }
   }
 
@@ -246,7 +246,7 @@ package struct Menu: Sendable {
     case .lab(let id): return [.openLab(id, withHint: false)]
     case .drill(let id): return [.openDrill(.latest(id))]
     case .system(let name): return [.openSystem(name)]
-    case .brokenLesson(let problem):
+    case .brokenFile(let problem):
       status = problem
       return []
     }

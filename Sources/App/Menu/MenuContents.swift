@@ -7,8 +7,13 @@ import Sessions
 extension Menu {
   /// Creates a menu of the course and the learner's recordings, preceded by an offer to review any questions
   /// that are due.
-  init(library: LessonLibrary, progress: CourseProgress, files: UserFiles, drills: [DrillStanding] = []) {
-    self.init(library: library, progress: progress, recordings: files.listRecordings(), drills: drills)
+  init(
+    library: LessonLibrary, progress: CourseProgress, files: UserFiles, drills: [DrillStanding] = [],
+    drillProblems: [String] = []
+  ) {
+    self.init(
+      library: library, progress: progress, recordings: files.listRecordings(), drills: drills,
+      drillProblems: drillProblems)
     offerReview(
       dueCount: ReviewSchedule(progress: progress, library: library, today: files.today).dueCards.count)
   }
@@ -17,7 +22,7 @@ extension Menu {
   /// the systems and the first 30 recordings.
   package init(
     library: LessonLibrary, progress: CourseProgress, recordings: [UserFiles.RecordingEntry],
-    drills: [DrillStanding] = []
+    drills: [DrillStanding] = [], drillProblems: [String] = []
   ) {
     var sections: [Section] = []
     let fastTrack = library.fastTrack
@@ -32,6 +37,10 @@ extension Menu {
         sections.append(Section(title: title, rows: [row], topics: topics ?? ""))
       }
     }
+    let problems = (library.problems + drillProblems).map {
+      Row(item: .brokenFile($0), view: MenuView.Row($0, marker: .broken, details: [$0]))
+    }
+    if !problems.isEmpty { sections.append(Section(title: "Problems in your files", rows: problems)) }
     let coursework = library.coursework
     if !library.entries.isEmpty, coursework == nil { sections.append(Self.labsSection(progress, library)) }
     if progress.state(of: FinalReview.lastLesson) == .done {
@@ -65,7 +74,7 @@ extension Menu {
       status = "Your work is saved as you go. Quit with q to get the file to hand in."
       if lessons.isEmpty { progressSummary = "" }
     } else if lessons.isEmpty {
-      status = "No lessons found. Run netsplit from its own directory, or pass --lessons DIR."
+      status = "No lessons found. Leave out --lessons to take the built-in course."
     }
   }
 
@@ -75,7 +84,7 @@ extension Menu {
   ) -> Row {
     guard let header = entry.header else {
       return Row(
-        item: .brokenLesson(entry.problem ?? "This lesson failed to load."),
+        item: .brokenFile(entry.problem ?? "This lesson failed to load."),
         view: MenuView.Row(entry.path, marker: .broken, details: [entry.problem ?? ""]))
     }
     let marker: MenuView.Marker

@@ -24,9 +24,10 @@ struct MenuSearch: Sendable {
       Menu.Section(title: "In the title", rows: lessons.filter { query.isMentioned(in: $0.view.title) }),
       Menu.Section(title: "In the topics", rows: lessons.filter { !query.isMentioned(in: $0.view.title) }),
     ]
-    var terms = Glossary.entries(for: text)
+    let ownTerms = library?.ownTerms ?? []
+    var terms = Glossary.entries(for: text, adding: ownTerms)
     if searchesProse {
-      terms += Glossary.all.filter {
+      terms += (Glossary.all + ownTerms).filter {
         query.isMentioned(in: "\($0.term) \($0.definition)") && !$0.matches(text)
       }
     }

@@ -15,15 +15,12 @@ struct Help: Sendable {
 
   init(_ page: HelpPane.Page) { self.page = page }
 
-  /// Whether letters such as `m` and `q` are shortcuts, as opposed to part of the filter.
-  private var acceptsShortcuts: Bool { filter.isEmpty && page != .palette }
-
   // MARK: Keys
 
   var footer: [Footer.Item] {
-    if page == .machine { return [("m", "the keys"), ("esc", "close")] }
+    if page == .machine { return [("tab", "the keys"), ("esc", "close")] }
     let listKeys = [("enter", "run it"), ("up down", "move"), ("pgup pgdn", "page"), ("a-z", "find")]
-    return listKeys + (acceptsShortcuts ? [("m", "the machine")] : []) + [("esc", "close")]
+    return listKeys + (page == .keys ? [("tab", "the machine")] : []) + [("esc", "close")]
   }
 
   mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
@@ -31,7 +28,6 @@ struct Help: Sendable {
     switch key {
     case .escape: return [.close]
     case .backspace where filter.isEmpty: return [.close]
-    case .character("q") where acceptsShortcuts: return [.close]
     case .enter:
       guard let binding = entries[ifPresent: selectedIndex] else { return [.close] }
       return [.close, .activate(binding)]
@@ -42,10 +38,11 @@ struct Help: Sendable {
     case .home: selectedIndex = 0
     case .end: selectedIndex = entries.count - 1
     case .control("p"): self = Help(.palette)
-    case .character("m") where acceptsShortcuts: page = page == .keys ? .machine : .keys
+    case .tab where page != .palette: page = page == .keys ? .machine : .keys
     // People type a slash out of habit to start a search, but any typing already searches here.
-    case .character("/") where acceptsShortcuts: break
+    case .character("/") where filter.isEmpty && page != .palette: break
     case .character(let scalar):
+      if page == .machine { page = .keys }
       filter.append(Character(scalar))
       selectedIndex = 0
     case .backspace:
@@ -62,7 +59,7 @@ struct Help: Sendable {
   private func entries(in play: Play) -> [KeyBinding] {
     switch page {
     case .machine: []
-    case .keys: matchingKeys(focus: play.workspace.focus) + matchingTerms
+    case .keys: matchingKeys(focus: play.workspace.focus) + matchingTerms(adding: play.ownTerms)
     case .palette: paletteEntries(in: play)
     }
   }
@@ -82,8 +79,8 @@ struct Help: Sendable {
     return matches.sorted { section(of: $0) < section(of: $1) }
   }
 
-  private var matchingTerms: [KeyBinding] {
-    let entries = filter.isEmpty ? Glossary.all : Glossary.entries(for: filter.lowercased())
+  private func matchingTerms(adding ownTerms: [Glossary.Entry]) -> [KeyBinding] {
+    let entries = filter.isEmpty ? Glossary.all + ownTerms : Glossary.entries(for: filter, adding: ownTerms)
     return entries.map(DefineTermCommand.init).map { KeyBinding("", $0.definition, $0) }
   }
 

@@ -32,6 +32,8 @@ package struct Play: Sendable {
   var nextLesson: (request: Request, title: String)?
   /// The challenges that go with this lesson, or in free play, with this system.
   var challenges: [ChallengeStanding] = []
+  /// What the user's own glossaries add to the help.
+  var ownTerms: [Glossary.Entry] = []
   /// Set while an author is previewing the lesson's file.
   var authoring: Authoring?
   /// If this run was resumed in a changed lesson or system, a message that says what has changed since then.

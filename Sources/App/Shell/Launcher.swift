@@ -48,7 +48,11 @@ struct Launcher {
     ReviewSchedule(progress: progress, library: library, today: files.today)
   }
 
-  var menu: Menu { Menu(library: library, progress: progress, files: files, drills: drillStandings) }
+  var menu: Menu {
+    Menu(
+      library: library, progress: progress, files: files, drills: drillStandings,
+      drillProblems: drills.problems())
+  }
 
   /// The menu at startup, which offers to resume the last run, and reports a damaged drill.
   var firstMenu: Menu {
@@ -67,6 +71,7 @@ struct Launcher {
   /// Returns a run that knows its challenges, and what follows its lesson.
   func placeInCourse(_ original: Play, onFastTrack: Bool) -> Play {
     var play = original
+    play.ownTerms = library.ownTerms
     play.challenges = ChallengeStanding.all(for: play, in: library, progress: progress)
     // A preview doesn't lead on to another lesson.
     guard play.authoring == nil, let id = play.lesson?.lesson.header.id else { return play }

@@ -6,15 +6,23 @@ import Views
 /// The design interviews in a library.
 package struct InterviewSeries: DrillSeries {
   package let kind = DrillRecord.Kind.interview
-  private let paths: [String]
+  package private(set) var problems: [String] = []
+  private var briefs: [Brief] = []
 
-  package init(library: LessonLibrary) { paths = library.documents(withSuffix: Brief.suffix) }
-
-  /// The briefs that can be read. Opening one that can't says why.
-  package var subjects: [DrillSubject] {
-    paths.compactMap { try? Self.brief(at: $0) }.map {
-      DrillSubject(id: $0.id, title: $0.title, summary: $0.opening.first ?? "")
+  package init(library: LessonLibrary) {
+    var paths: [String: String] = [:]
+    for path in library.documents(withSuffix: Brief.suffix) {
+      do throws(LessonFileError) {
+        let brief = try Brief(file: path)
+        if let other = paths[brief.id] { throw .duplicate(brief.id, at: path, of: other) }
+        paths[brief.id] = path
+        briefs.append(brief)
+      } catch { problems += error.lines }
     }
+  }
+
+  package var subjects: [DrillSubject] {
+    briefs.map { DrillSubject(id: $0.id, title: $0.title, summary: $0.opening.first ?? "") }
   }
 
   package func resume(_ record: DrillRecord) throws(DrillError) -> any Drill {
@@ -27,23 +35,11 @@ package struct InterviewSeries: DrillSeries {
 
   /// Returns the brief with an ID, or at a path.
   func brief(_ subject: String) throws(DrillError) -> Brief {
-    if subject.hasSuffix(Brief.suffix) { return try Self.brief(at: subject) }
-    if let path = paths.first(where: { $0.hasSuffix("/" + subject + Brief.suffix) }) {
-      return try Self.brief(at: path)
+    if subject.hasSuffix(Brief.suffix) {
+      do { return try Brief(file: subject) } catch { throw DrillError(error.lines.joined(separator: "\n")) }
     }
-    let briefs = paths.compactMap { try? Self.brief(at: $0) }
     if let brief = briefs.first(where: { $0.id == subject }) { return brief }
     let advice = briefs.isEmpty ? "None are installed." : "Try \(alternatives(briefs.map(\.id)))."
     throw DrillError("There's no brief named \(quotedForMessage(subject)). \(advice)")
-  }
-
-  private static func brief(at path: String) throws(DrillError) -> Brief {
-    do {
-      return try Brief(parsing: LessonLibrary.text(at: path))
-    } catch let diagnostic as Diagnostic {
-      throw DrillError("\(path):\(diagnostic)")
-    } catch {
-      throw DrillError("\(error)")
-    }
   }
 }

@@ -13,6 +13,8 @@ package struct OnCallSeries: DrillSeries {
     incidents = IncidentLibrary(library: library)
   }
 
+  package var problems: [String] { incidents.problems }
+
   package var subjects: [DrillSubject] {
     incidents.alerts.map { DrillSubject(id: $0.id, title: $0.title, summary: $0.page) }
   }

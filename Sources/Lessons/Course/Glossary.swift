@@ -1,3 +1,4 @@
+import Engine
 import LessonTexts
 
 /// The terms that the course teaches, from `lessons/glossary.md`.
@@ -20,24 +21,37 @@ package enum Glossary {
     }
   }
 
-  /// Returns the entries that match `query`, in alphabetical order. An empty query matches nothing.
-  package static func entries(for query: String) -> [Entry] {
-    query.isEmpty ? [] : all.filter { $0.matches(query) }
+  static let fileName = "glossary.md"
+
+  /// Returns the entries that match `query`, with the user's own last. An empty query matches nothing.
+  package static func entries(for query: String, adding ownTerms: [Entry] = []) -> [Entry] {
+    query.isEmpty ? [] : (all + ownTerms).filter { $0.matches(query) }
   }
 
   package static func entry(of term: String) -> Entry? { all.first { $0.term == term } }
 
-  /// Every entry, in alphabetical order.
-  package static let all = parse(LessonTexts.all.first { $0.path == "glossary.md" }?.text ?? "")
+  /// The course's entries, in alphabetical order.
+  package static let all = parse(LessonTexts.all.first { $0.path == fileName }?.text ?? "").entries
     .sorted { $0.term.lowercased() < $1.term.lowercased() }
 
   /// Parses lines such as `- **term** [other, forms]: Definition.`, grouped under `## lesson-id` headings.
-  private static func parse(_ text: String) -> [Entry] {
+  ///
+  /// - Parameter lessons: The ids that a heading can have, or nil to accept any.
+  static func parse(_ text: String, lessons: [String]? = nil) -> (entries: [Entry], problems: [Diagnostic]) {
     var entries: [Entry] = []
+    var problems: [Diagnostic] = []
     var lesson = ""
-    for line in text.split(separator: "\n") {
-      if line.hasPrefix("## ") { lesson = String(line.dropFirst(3)) }
-      guard line.hasPrefix("- **"), let colon = line.firstIndex(of: ":") else { continue }
+    for (number, line) in zip(1..., text.split(separator: "\n", omittingEmptySubsequences: false)) {
+      if line.hasPrefix("## ") { lesson = line.dropFirst(3).trimmed }
+      guard line.hasPrefix("- ") else { continue }
+      guard line.hasPrefix("- **"), let colon = line.firstIndex(of: ":") else {
+        problems.append(Diagnostic(line: number, column: 1, "write an entry as - **term**: Definition."))
+        continue
+      }
+      guard lessons?.contains(lesson) != false else {
+        problems.append(Diagnostic(line: number, column: 1, "put this term under ## and its lesson's id"))
+        continue
+      }
       let names = line[..<colon].dropFirst(4)
       let forms = names.drop { $0 != "[" }.dropFirst().dropLast().split(separator: ",")
       entries.append(
@@ -45,6 +59,6 @@ package enum Glossary {
           term: String(names.prefix { $0 != "*" }), alternateForms: forms.map(\.trimmed),
           definition: line[colon...].dropFirst().trimmed, lesson: lesson))
     }
-    return entries
+    return (entries, problems)
   }
 }

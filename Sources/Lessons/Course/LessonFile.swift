@@ -123,6 +123,18 @@ package enum LessonFileError: Error, Equatable, Sendable {
   /// The lesson has no step with this id or number.
   case unknownStep(String, known: [Step])
 
+  /// Returns an error on the line of a file's front matter that has `key`.
+  package static func invalidField(_ key: String, at path: String, _ message: String) -> Self {
+    let index = (try? LessonFile.text(of: path))?.lines.firstIndex { $0.hasPrefix(key + ":") }
+    return .invalidLesson(path, [Diagnostic(line: (index ?? 0) + 1, column: 1, message)])
+  }
+
+  /// Returns the error for a file that has the same id as an earlier one.
+  package static func duplicate(_ id: String, at path: String, of earlier: String) -> Self {
+    let message = "the id \"\(id)\" is already used in \(printablePath(earlier)); choose another"
+    return invalidField("id", at: path, message)
+  }
+
   /// The error message, one line per element.
   package var lines: [String] {
     switch self {

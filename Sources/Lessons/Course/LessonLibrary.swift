@@ -9,19 +9,17 @@ package struct LessonSearchPaths: Sendable {
   package var folder: String?
   package var environment: [String: String]
   package var workingFolder: String
-  /// The path of the executable, with symlinks resolved.
-  package var executable: String?
-  /// Whether to fall back to the built-in lessons if no folder has any.
+  /// Whether the user's own files are added to the course.
+  package var includesOwnFiles = true
+  /// Whether to use the built-in course, unless a folder replaces it.
   package var hasBuiltIn: Bool
 
   package init(
-    folder: String? = nil, environment: [String: String], workingFolder: String, executable: String? = nil,
-    hasBuiltIn: Bool = false
+    folder: String? = nil, environment: [String: String], workingFolder: String, hasBuiltIn: Bool = false
   ) {
     self.folder = folder
     self.environment = environment
     self.workingFolder = workingFolder
-    self.executable = executable
     self.hasBuiltIn = hasBuiltIn
   }
 
@@ -29,39 +27,26 @@ package struct LessonSearchPaths: Sendable {
   package static func current(folder: String? = nil) -> LessonSearchPaths {
     LessonSearchPaths(
       folder: folder, environment: ProcessInfo.processInfo.environment,
-      workingFolder: FileManager.default.currentDirectoryPath,
-      executable: CurrentProcess.executable?.string,
-      hasBuiltIn: true)
+      workingFolder: FileManager.default.currentDirectoryPath, hasBuiltIn: true)
   }
 
-  /// The search order as `netsplit help files` describes it: `candidates`, then the built-in lessons.
-  package static let helpLines = [
-    "the folder given with `--lessons DIR`, which overrides the rest",
-    "the folder in the NETSPLIT_LESSONS environment variable",
-    "`./lessons`",
-    "a `lessons` folder next to the program, or in a folder above it",
-    "`../share/netsplit/lessons`, relative to the program",
-    "the program itself, which contains the lessons of the course",
-  ]
-
-  /// The folders that might hold the course, in search order. Only the first one that contains a lesson is
-  /// used.
-  var candidates: [String] {
-    if let folder { return [folder] }
-    var folders: [String] = []
-    if let override = environment["NETSPLIT_LESSONS"], !override.isEmpty { folders.append(override) }
-    folders.append(LessonSearchPaths.joined(workingFolder, "lessons"))
-    guard let executable else { return folders }
-    let executableFolder = FilePath(executable).removingLastComponent()
-    var ancestor = executableFolder
-    repeat {
-      folders.append(ancestor.appending("lessons").string)
-    } while ancestor.removeLastComponent()
-    return folders + [executableFolder.removingLastComponent().appending("share/netsplit/lessons").string]
+  /// The folder that replaces the built-in course. In a checkout, it lets edits show without a build.
+  var courseFolder: String? {
+    if let folder { return folder }
+    if let override = environment["NETSPLIT_LESSONS"], !override.isEmpty { return override }
+    return LessonLibrary.isFolder(Self.joined(workingFolder, "Sources/LessonTexts")) ? localFolder : nil
   }
 
-  /// The folder for the user's own lessons.
-  var userFolder: String? { XDGDirectory.data.path(in: environment).map { $0 + "/lessons" } }
+  /// The folders whose files are added to the course.
+  var ownFolders: [String] {
+    guard includesOwnFiles else { return [] }
+    let installed = XDGDirectory.data.path(in: environment).map { $0 + "/lessons" }
+    var seen = Set([courseFolder].compactMap(\.self).map { FilePath($0).resolvingSymlinks() })
+    return [courseFolder == nil ? localFolder : nil, installed].compactMap(\.self)
+      .filter { seen.insert(FilePath($0).resolvingSymlinks()).inserted }
+  }
+
+  private var localFolder: String { Self.joined(workingFolder, "lessons") }
 
   static func joined(_ folder: String, _ name: String) -> String {
     folder.hasSuffix("/") ? folder + name : "\(folder)/\(name)"
@@ -100,8 +85,9 @@ package struct LessonLibrary: Sendable {
   private var challengePaths: [String: String] = [:]
   /// Errors that aren't recorded in an entry, such as a duplicate lesson id.
   package private(set) var problems: [String] = []
-  /// The folder that the course was loaded from, or nil if the search found none. In that case, any course
-  /// lessons are the built-in ones.
+  /// The entries in the user's own glossaries.
+  package private(set) var ownTerms: [Glossary.Entry] = []
+  /// The folder that the course was loaded from, or nil for the built-in one.
   package private(set) var folder: String?
   /// The systems that lessons can simulate.
   package let systems: Catalog
@@ -111,10 +97,10 @@ package struct LessonLibrary: Sendable {
   package let coursework: Coursework?
   /// The other Markdown files that were found, such as incidents.
   private var otherPaths: [String] = []
+  /// The ones among them that aren't part of the course.
+  package private(set) var ownDocuments: [String] = []
   private let searchPaths: LessonSearchPaths
   private let languages: Languages?
-  /// Every folder on the search path.
-  package let searchedFolders: [String]
 
   /// How many levels of subfolders to search.
   private static let maxDepth = 8
@@ -133,20 +119,18 @@ package struct LessonLibrary: Sendable {
     self.systems = systems
     self.panels = panels
     self.languages = languages
-    let userFolder = searchPaths.userFolder
-    searchedFolders = searchPaths.candidates + [userFolder].compactMap(\.self)
-    for candidate in searchPaths.candidates {
-      let files = LessonLibrary.files(in: candidate)
-      if files.lessons.isEmpty, candidate == searchPaths.environment["NETSPLIT_LESSONS"] {
-        problems.append("NETSPLIT_LESSONS: no *.lesson.md under \(printablePath(candidate))")
+    if let course = searchPaths.courseFolder {
+      let files = LessonLibrary.files(in: course)
+      if files.lessons.isEmpty, searchPaths.folder == nil {
+        problems.append("no *.lesson.md under \(printablePath(course)); check NETSPLIT_LESSONS")
+      } else {
+        folder = course
+        add(files, isUserLesson: false)
       }
-      guard !files.lessons.isEmpty || searchPaths.folder != nil else { continue }
-      folder = candidate
-      add(files, isUserLesson: false)
-      break
     }
     if folder == nil, searchPaths.hasBuiltIn { add(LessonLibrary.builtIn, isUserLesson: false) }
-    if let userFolder, userFolder != folder { add(LessonLibrary.files(in: userFolder), isUserLesson: true) }
+    for own in searchPaths.ownFolders { add(LessonLibrary.files(in: own), isUserLesson: true) }
+    for path in ownDocuments where path.hasSuffix("/" + Glossary.fileName) { addGlossary(at: path) }
     sortChallenges()
     guard let seeds = coursework?.seeds else { return }
     entries.removeAll { seeds[$0.header?.id ?? ""] == nil }
@@ -194,9 +178,8 @@ package struct LessonLibrary: Sendable {
     for path in files.lessons {
       do {
         var header = try LessonFile.header(of: path)
-        if let duplicate = entries.first(where: { $0.header?.id == header.id }) {
-          let message = "the lesson \"\(header.id)\" already exists in \(printablePath(duplicate.path))"
-          problems.append(locatedMessage(path, Diagnostic(line: 1, column: 1, message)))
+        if let other = self.path(of: header.id) {
+          problems += LessonFileError.duplicate(header.id, at: path, of: other).lines
           continue
         }
         let translations = files.translations(of: path)
@@ -216,6 +199,23 @@ package struct LessonLibrary: Sendable {
     }
     for path in files.challenges { addChallenge(at: path) }
     otherPaths += files.others
+    if isUserLesson { ownDocuments += files.others }
+  }
+
+  /// Returns the file of the lesson or challenge with this id.
+  private func path(of id: String) -> String? {
+    entries.first { $0.header?.id == id }?.path ?? challengePaths[id]
+  }
+
+  private mutating func addGlossary(at path: String) {
+    do {
+      let (terms, mistakes) = Glossary.parse(
+        try Self.text(at: path), lessons: entries.compactMap(\.header?.id))
+      ownTerms += terms
+      problems += mistakes.map { locatedMessage(path, $0) }
+    } catch {
+      problems += error.lines
+    }
   }
 
   /// Returns the paths of the files that are neither lessons nor challenges, and that end in `suffix`.
@@ -230,10 +230,8 @@ package struct LessonLibrary: Sendable {
     do {
       let challenge = try LessonFile.challenge(at: path)
       let id = challenge.id
-      let lesson = entries.first { $0.header?.id == id || $0.header?.formerID == id }
-      if let otherPath = lesson?.path ?? challengePaths[id] {
-        let message = "the id \"\(id)\" is already used in \(printablePath(otherPath))"
-        problems.append(locatedMessage(path, Diagnostic(line: 1, column: 1, message)))
+      if let other = self.path(of: id) {
+        problems += LessonFileError.duplicate(id, at: path, of: other).lines
         return
       }
       challenges.append(challenge)

@@ -46,6 +46,8 @@ package enum DrillRequest: Equatable, Sendable {
 package protocol DrillSeries: Sendable {
   var kind: DrillRecord.Kind { get }
   var subjects: [DrillSubject] { get }
+  /// Why files were left out, as `file:line:column: message`.
+  var problems: [String] { get }
   /// Opens a drill, with pending work that brings it to the end of the record. An empty record starts it.
   ///
   /// - Throws: `DrillError` if the subject can't be loaded, or a line makes no sense.

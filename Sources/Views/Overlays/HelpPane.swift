@@ -88,8 +88,7 @@ package struct HelpPane: Pane {
   // MARK: Keys
 
   private func drawKeys(on canvas: inout Canvas, in box: Rect) {
-    // The m key opens "The machine" only while the filter is empty. After that, it types a letter.
-    let machineKey = filter.isEmpty && page == .keys ? ["m the machine"] : []
+    let machineKey = page == .keys ? ["Tab the machine"] : []
     let purpose = page == .keys ? "filter" : "find"
     let keys = ["Esc closes", "Enter runs it", "type to \(purpose)"] + machineKey
     let position = rows.isEmpty ? "" : "\(min(selectedIndex, rows.count - 1) + 1) of \(rows.count)"
@@ -219,7 +218,7 @@ package struct HelpPane: Pane {
     let text = spacedText.rows.count + 2 <= box.height ? spacedText : typeset(isSpaced: false)
     let box = box.centered(Size(box.width, text.rows.count + 2))
     let frame = theme.dialogFrame(
-      "The machine", note: joinedToFit(["Esc closes", "m keys"], width: box.width - 6))
+      "The machine", note: joinedToFit(["Esc closes", "Tab keys"], width: box.width - 6))
     let inside = frame.draw(on: &canvas, in: box, glyphs: theme.glyphs)
     let content = Rect(x: inside.x + 2, y: inside.y, width: inside.width - 3, height: inside.height)
     canvas.withClip(to: content) { canvas in text.draw(on: &canvas, in: content) }

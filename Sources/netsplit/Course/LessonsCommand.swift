@@ -12,8 +12,8 @@ struct LessonsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lessons", abstract: "List the lessons in course order.",
     discussion:
-      "netsplit looks for lessons in NETSPLIT_LESSONS, then in ./lessons, then next to the executable, and "
-      + "falls back to the built-in ones. Your own are added from ~/.local/share/netsplit/lessons.")
+      "Your own lessons in ./lessons and ~/.local/share/netsplit/lessons are added to the course. See "
+      + "`netsplit help files`.")
 
   @Argument(help: "A topic to search for, such as clock or linearizable.") var words: [String] = []
   @Option(help: "The folder to read lessons from.", completion: .directory) var lessons: String?
@@ -86,7 +86,7 @@ struct LessonsCommand: ParsableCommand {
     }
     let allRows = (track ? library.fastTrack : library.entries).map(Row.init)
     let query = words.joined(separator: " ")
-    let definitions = Glossary.entries(for: query)
+    let definitions = Glossary.entries(for: query, adding: library.ownTerms)
     let rows = allRows.filter { row in
       SearchQuery(query).isMentioned(
         in: ([row.id, row.title].compactMap(\.self) + row.concepts).joined(separator: " "))
@@ -104,13 +104,8 @@ struct LessonsCommand: ParsableCommand {
     }
     for problem in library.entries.compactMap(\.problem) + library.problems { printError(problem) }
     guard rows.isEmpty else { return }
-    guard library.entries.isEmpty else {
-      throw ExitStatus.cannotOpen.error(
-        "no fast track lessons found in \(printablePath(library.folder ?? "."))")
-    }
-    let searchedFolders = library.searchedFolders.prefix(3).map(printablePath).joined(separator: ", ")
-    throw ExitStatus.cannotOpen.error(
-      "no lessons found (looked in \(searchedFolders) and other places); use --lessons DIR")
+    let wanted = library.entries.isEmpty ? "lessons" : "fast track lessons"
+    throw ExitStatus.cannotOpen.error("no \(wanted) found in \(printablePath(library.folder ?? "."))")
   }
 
   private func print(_ rows: [Row]) {

@@ -57,6 +57,7 @@ struct DrillOptions: ParsableArguments {
     let files = UserFiles(environment: ProcessInfo.processInfo.environment)
     let catalog = DrillCatalog(library: LessonLibrary(in: .current(folder: screen.lessons)))
     let standings = DrillStanding.all(in: catalog, files: files).filter { $0.id.kind == kind }
+    for problem in catalog.problems(of: kind) { printError(problem) }
     if list {
       try reject(["A name": name != nil], with: "--list")
       return printList(standings)

@@ -56,9 +56,8 @@ struct CourseExport: ParsableArguments {
     try requireFolder(ofLessons: lessons)
     let settings = UserFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
     var searchPaths = LessonSearchPaths.current(folder: lessons)
-    // A site is made to be published, so leave out the user's own lessons, which these variables locate.
-    searchPaths.environment["HOME"] = nil
-    searchPaths.environment[XDGDirectory.data.variable] = nil
+    // A site is made to be published, so leave out the user's own lessons.
+    searchPaths.includesOwnFiles = false
     let library = LessonLibrary(in: searchPaths, languages: language.languages(settings))
     let problems = library.problems + library.entries.compactMap(\.problem)
     guard problems.isEmpty else {

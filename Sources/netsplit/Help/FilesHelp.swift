@@ -42,12 +42,16 @@ enum FilesHelp {
     explainReplacing(on: &page)
     explainSettings(on: &page)
     page.addSection("Lessons")
-    page.addParagraph("netsplit looks for lessons in these places, and uses the first one that has any:")
-    page.addTable(LessonSearchPaths.helpLines.enumerated().map { ("\($0 + 1)", $1) })
     page.addParagraph(
       """
-      To add your own lessons, put them in \(location(of: .data, subfolder: "lessons")). `netsplit lessons` \
-      lists every lesson it finds. Challenges go in the same places, and `netsplit challenges` lists them.
+      The course is built in. To add your own lessons, challenges, alerts, incidents, briefs or \
+      `glossary.md`, put them in `./lessons`, or in \(location(of: .data, subfolder: "lessons")). A file \
+      that's broken, or whose id is taken, is reported with its line, and everything else still works.
+      """)
+    page.addParagraph(
+      """
+      To use another folder instead of the course and `./lessons`, pass `--lessons DIR` or set \
+      NETSPLIT_LESSONS. In a checkout of netsplit's source, `./lessons` is the course.
       """)
     return page
   }

@@ -104,7 +104,7 @@ enum ViewExamples {
     "choice": Recipe(steps: partitionSteps + ["i down"]),
     "dial": Recipe(steps: partitionSteps + ["a down"]),
     "keys": Recipe(steps: partitionSteps + ["? down"]),
-    "machine": Recipe(steps: partitionSteps + ["? m"]),
+    "machine": Recipe(steps: partitionSteps + ["? tab"]),
     "palette": Recipe(steps: partitionSteps + ["ctrl-p p a r"]),
     "work": Recipe(steps: [":seek 2s", ":chaos 200"]),
     "chaos": Recipe(steps: [":seek 2s", ":chaos 3"]),
