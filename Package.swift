@@ -186,7 +186,7 @@ let package = Package(
       ]),
     .testTarget(
       name: "EndToEndTests",
-      dependencies: ["Sampling", "TestSupport", "TUI", "Sessions", "Systems", "netsplit"]),
+      dependencies: ["Sampling", "TestSupport", "TUI", "Lessons", "Sessions", "Systems", "netsplit"]),
     .testTarget(
       name: "OwnNodesTests",
       dependencies: [
@@ -196,7 +196,8 @@ let package = Package(
     .testTarget(
       name: "DrillsTests",
       dependencies: [
-        "Sampling", "Drills", "App", "Interviews", "Incidents", "OnlineShop", "Views", "TUI", "Lessons",
+        "Sampling", "TestSupport", "Drills", "App", "Interviews", "Incidents", "OnlineShop", "Views", "TUI",
+        "Lessons",
         "Systems", "Engine",
       ]),
     .testTarget(name: "TidyTests"),

@@ -45,8 +45,8 @@ import Views
     let drill = try #require(app.drill)
     let resumed = try catalog.caughtUp(with: drill.record)
     #expect(resumed.record == drill.record && resumed.result == drill.result, hint)
-    let saved = home.files.drills.contents()
-    #expect(saved.problems == [] && saved.files.contains { $0.saved.record == drill.record }, hint)
+    let saved = try home.files.progressFile.peek().drills.attempts
+    #expect(saved.contains { $0.drill.record == drill.record }, hint)
   }
 
   /// Presses a key in a window of a new size, and draws the screen.

@@ -83,26 +83,26 @@ final class DrillHome {
     #expect(try type("1").drill?.result?.isPassed == true)
     #expect(try type("").drill?.record.lines == [])
     #expect(home.app(catalog).menu.rows.first { $0.item == .drill(id) }?.view.marker == .done)
-    _ = try home.files.drills.reset()
+    _ = home.files.progressFile.reset()
     #expect(home.app(catalog).menu.rows.first { $0.item == .drill(id) }?.view.marker == .notStarted)
   }
 
-  @Test func `a damaged file is reported and never overwritten`() throws {
+  @Test func `a file that's damaged during a drill is kept, and so is the drill`() throws {
     var app = try type("1")
-    let path = try #require(home.files.drills.contents().files.first).path
+    let path = home.files.progressPath
     try "damaged\n".write(toFile: path, atomically: true, encoding: .utf8)
     _ = app.update(.character("2"))
-    #expect(try String(contentsOfFile: path, encoding: .utf8) == "damaged\n")
-    #expect(home.files.drills.contents().files.map(\.saved.record.lines) == [["1", "2"]])
-    #expect(home.app(catalog).menu.status.contains(path))
+    #expect(try String(contentsOfFile: path + ".kept", encoding: .utf8) == "damaged\n")
+    #expect(try home.files.progressFile.peek().drills.attempts.map(\.drill.record.lines) == [["1", "2"]])
+    #expect(app.drill?.status.contains(path + ".kept") == true)
   }
 
-  @Test func `a file that was cut short is rejected`() throws {
-    let saved = SavedDrill(DrillRecord(.interview, subject: "a b", seed: 7, lines: ["end", "", " x"]))
-    #expect(try SavedDrill(parsing: saved.lines) == saved)
-    for count in saved.lines.indices {
-      #expect((try? SavedDrill(parsing: Array(saved.lines.prefix(count)))) == nil)
-    }
+  @Test func `two apps that continue the same attempt both keep their work`() throws {
+    var app = try type("1")
+    try type("11")
+    _ = app.update(.character("2"))
+    let attempts = try home.files.progressFile.peek().drills.attempts
+    #expect(attempts.map(\.drill.record.lines) == [["1", "2"], ["1", "1", "1"]])
   }
 
   @Test func `X writes a page and a report`() throws {
@@ -140,7 +140,7 @@ final class DrillHome {
     let own = GradedSubmission(honest, path: "ada", for: assignment)
     #expect(own.drillResults == ["not passed: 3 digits"] && own.rejections.isEmpty)
 
-    let edited = try Submission(parsing: lines.map { $0 == "    2" || $0 == "    3" ? "    1" : $0 })
+    let edited = try Submission(parsing: lines.map { $0.replacing(#/"[23]"/#, with: "\"1\"") })
     #expect(GradedSubmission(edited, path: "ada", for: assignment).rejections.map(\.kind) == [.edited])
 
     var copied = honest

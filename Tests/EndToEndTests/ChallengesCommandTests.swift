@@ -1,4 +1,5 @@
 import Foundation
+import Lessons
 import TestSupport
 import Testing
 
@@ -8,7 +9,8 @@ import Testing
     let program = try Program()
     let folder = program.folder + "/own"
     try SampleChallenge.install(in: folder)
-    let exported = try program.write("exported", "netsplit progress 6\nwon two-down in 4\n")
+    let progress = CourseProgress().applying([.win(.init(challenge: "two-down", moveCount: 4))])
+    let exported = try program.write("exported", progress.text)
     #expect(try program.run("progress", "import", exported).exitCode == 0)
     let run = try program.run("challenges", "heartbeat-failover", "--lessons", folder)
     #expect(run.output == "two-down  heartbeat-failover  par 2  best 4  Two down\n", "\(run.errors)")

@@ -1,4 +1,5 @@
 import Foundation
+import Lessons
 import Sampling
 import TestSupport
 import Testing
@@ -20,17 +21,68 @@ import Testing
   }
 
   @Test(.long) func `an incident resumes, and nothing names its cause before the diagnosis`() throws {
-    let file = "state/netsplit/drills/on-call-timeouts-1.drill"
+    let file = "mine.drill"
+    let save = "progress export --drill timeouts \(file)"
     var earlier = try run("on-call timeouts --seed 1 --plain", ["wait 2", "services", "changes", "quit"])
-    earlier += try run("on-call --list") + run("export \(file) --to cast -o -")
-    earlier += try run("on-call --plain", ["give up", "1", "quit"]) + run("export \(file) --report -o -")
+    earlier += try run(save) + run("on-call --list") + run("export \(file) --to cast -o -")
+    earlier += try run("on-call --plain", ["give up", "1", "quit"]) + run(save)
+    earlier += try run("export \(file) --report -o -")
     earlier += try String(contentsOfFile: "\(home.folder)/\(file)", encoding: .utf8)
     try run("on-call --plain", ["1", "1"])
+    try run(save)
 
     let report = try run("export \(file) --report -o -")
     let title = try #require(report.firstMatch(of: #/^# Postmortem: (.+)/#), "\(report)").1
     #expect(!earlier.split(whereSeparator: \.isWhitespace).joined(separator: " ").contains(title))
     #expect(try run("on-call --list").contains("not passed"))
+  }
+
+  private func attempts() throws -> [DrillHistory.Attempt] {
+    try CourseProgress(parsing: run("progress export")).drills.attempts
+  }
+
+  @Test(.long) func `incidents and interviews move to another machine with the rest of the progress`() throws
+  {
+    try run("on-call timeouts --seed 1 --plain", ["wait 1"])
+    try run("interview url-shortener --plain", Array(repeating: "next", count: 8))
+    try run("progress export mine")
+    let other = try DrillCommandTests()
+    try other.run("progress import \(home.folder)/mine")
+    #expect(try other.run("on-call --list").contains("under way"))
+    #expect(try other.run("interview --list").contains("not passed"))
+    #expect(try Set(other.attempts()) == Set(attempts()))
+  }
+
+  @Test(
+    .long,
+    arguments: [
+      ("on-call", "on-call/retry-storm.incident.md", "wait 1"),
+      ("interview", "interviews/url-shortener.brief.md", "1"),
+    ])
+  func `an attempt whose file was renamed or broken is kept, and doesn't block a new one`(
+    _ kind: String, _ source: String, _ move: String
+  ) throws {
+    let name = "own" + source.drop { $0 != "." }
+    let path = "\(home.folder)/\(name)"
+    try FileManager.default.copyItem(atPath: "\(Program.lessonsFolder)/\(source)", toPath: path)
+    try run("\(kind) \(name) --plain", [move])
+    let attempt = try #require(try attempts().first)
+    try FileManager.default.moveItem(atPath: path, toPath: path + ".old")
+    #expect(try run("\(kind) --plain").contains("can't be resumed"))
+    _ = try home.write(name, "nonsense\n")
+    #expect(try run("\(kind) --plain", [move]).contains("can't be resumed"))
+    #expect(try attempts().dropFirst() == [attempt])
+  }
+
+  @Test(.long, arguments: [("on-call", "wait 1"), ("interview", "1")])
+  func `a home that can't be written to is explained in words`(_ kind: String, _ move: String) throws {
+    // Permissions wouldn't stop root.
+    _ = try home.write("state", "in the way")
+    let result = try ProcessRun(
+      [Home.executable, kind, "--seed", "1", "--plain"], environment: home.environment, input: move + "\n",
+      seconds: 300)
+    #expect(result.exitCode == 66 && result.errors.contains("isn't writable"), "\(result.errors)")
+    #expect(!(result.output + result.errors).contains("Cocoa"))
   }
 
   @Test(.long) func `an assigned interview is graded by replaying it`() throws {

@@ -60,7 +60,7 @@ final class Home {
   var recordings: [String] {
     let folder = "\(folder)/state/netsplit/recordings"
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []
-    return names.sorted().map { "\(folder)/\($0)" }
+    return names.filter { $0.hasSuffix(".netsplit") }.sorted().map { "\(folder)/\($0)" }
   }
 
   /// Returns the text of the saved recording, and fails the test unless there's exactly one.

@@ -151,10 +151,10 @@ import Testing
     #expect(result.output == "mine\n-rw-------\n", "\(result.errors)")
   }
 
-  @Test func `a FIFO in place of the progress file is an error, not a hang`() throws {
+  @Test func `a FIFO in place of the progress file is reported, without a hang`() throws {
     let line = "mkdir -p state/netsplit/; cd state/netsplit/; mkfifo progress; netsplit progress 3<>progress"
     let result = try Self.shell(line, in: try Program())
-    #expect(result.exitCode != 0 && result.errors.contains("a pipe"), "\(result.errors)")
+    #expect(result.exitCode == 0 && result.errors.contains("a pipe"), "\(result.errors)")
   }
 
   @Test func `an unknown locale does not change the progress summary`() throws {

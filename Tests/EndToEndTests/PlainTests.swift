@@ -1,4 +1,5 @@
 import Foundation
+import Lessons
 import Sampling
 import TUI
 import TestSupport
@@ -34,7 +35,7 @@ import Testing
     #expect(run.isTerminalSafe && run.outputLines.allSatisfy { $0.hasPrefix("> ") || $0.count <= 72 })
     #expect(try Self.learn(otherHome, arguments, Self.sampleInput).output == run.output)
     let progress = try String(contentsOfFile: "\(home.folder)/state/netsplit/progress", encoding: .utf8)
-    #expect(progress.contains("done greeting"))
+    #expect(try CourseProgress(parsing: progress).state(of: "greeting") == .done)
     let replay = try home.run(["replay", "--headless"] + home.recordings)
     #expect(replay.status == .exited(0), "\(replay.errors)")
   }
@@ -119,7 +120,7 @@ import Testing
     pty.signal(SIGTERM)
     #expect(try pty.exitStatus() == .killed(by: SIGTERM))
     let progress = try String(contentsOfFile: "\(home.folder)/state/netsplit/progress", encoding: .utf8)
-    #expect(progress.contains("at what-is-a-distributed-system see"))
+    #expect(try CourseProgress(parsing: progress).currentStep(in: "what-is-a-distributed-system") == "see")
   }
 
   @Test func `the course menu still needs a capable terminal`() throws {

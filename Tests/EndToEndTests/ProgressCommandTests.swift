@@ -1,20 +1,34 @@
 import Foundation
+import Lessons
 import Sampling
 import TestSupport
 import Testing
 
 /// The `progress`, `review` and `stats` subcommands.
 @Suite(.timeLimit(.minutes(10))) struct ProgressCommandTests {
-  static let sampleProgress = """
-    netsplit progress 2
-    done what-is-a-distributed-system
-    at split-brain rule
-    answer what-is-a-distributed-system p1 3 sure 3 wrong predict day 10000 finished 0
-    answer what-is-a-distributed-system why 1 sure 3 wrong check day 10001 finished 0
-    answer what-is-a-distributed-system q-stale 3 sure 3 right check day 10001 finished 0
-    answer split-brain why 2 sure 1 right check day 10002 finished 1
+  private static let firstLesson = "what-is-a-distributed-system"
+  private static let sample = CourseProgress().applying([
+    .finish(firstLesson), .reach(step: "rule", lesson: "split-brain"),
+    answer("p1", option: 3, isCorrect: false), answer("why", option: 1, isCorrect: false),
+    answer("q-stale", option: 3, isCorrect: true),
+    answer("why", in: "split-brain", option: 2, confidence: 1, isCorrect: true),
+  ])
+  static let sampleProgress = sample.text
+  static let newerProgress = #"{"format": "netsplit progress", "version": 9}"#
 
-    """
+  private static func answer(
+    _ question: String, in lesson: String = firstLesson, option: Int, confidence: Int = 3, isCorrect: Bool
+  ) -> CourseProgress.Change {
+    .answer(
+      .init(
+        lesson: lesson, question: question, fingerprint: "0", option: option, confidence: confidence,
+        isCorrect: isCorrect,
+        occasion: .init(question == "p1" ? .predict : .check, day: 10_000, lessonsFinished: 0)))
+  }
+
+  private static func saved(by program: Program) throws -> CourseProgress {
+    try CourseProgress(parsing: readFile(program) ?? "")
+  }
 
   /// Returns a program whose progress file contains `text`, or that has no progress file if it's nil.
   static func makeProgram(_ text: String? = sampleProgress) throws -> Program {
@@ -41,8 +55,6 @@ import Testing
         split-brain                   at rule
 
         """)
-    let legacyProgress = Self.sampleProgress.replacing("what-is-a-distributed-system", with: "hello-nodes")
-    #expect(try Self.makeProgram(legacyProgress).run("progress").output == result.output)
     let firstRun = try Self.makeProgram(nil).run("progress")
     #expect(firstRun.exitCode == 0 && firstRun.output == "You haven't started any lessons yet.\n")
     #expect(try Self.makeProgram().run("progress", "exprot").exitCode == 64)
@@ -56,15 +68,16 @@ import Testing
     #expect(try source.run("progress", "export", file).exitCode == 0)
     #expect(Self.readFile(source, "mine") == Self.sampleProgress)
     let destination = try Self.makeProgram(
-      "netsplit progress 2\ndone split-brain\n"
-        + "answer split-brain why 3 sure 2 wrong check day 10001 finished 0\n")
+      CourseProgress().applying([
+        .finish("split-brain"), Self.answer("why", in: "split-brain", option: 3, isCorrect: false),
+      ]).text)
     let importResult = try destination.run("progress", "import", file)
     #expect(
       importResult.exitCode == 0 && importResult.output == "Imported: 1 lesson done, 4 answers.\n",
       "\(importResult.errors)")
     let mergedText = try #require(Self.readFile(destination))
-    #expect(mergedText.contains("done split-brain\nat split-brain rule\ndone what-is-a-distributed-system\n"))
-    #expect(mergedText.hasSuffix("answer split-brain why 2 sure 1 right check day 10002 finished 1\n"))
+    let merged = try Self.saved(by: destination)
+    #expect(merged.lessonIDs.map(merged.state) == [.done, .done] && merged.answers.count == 5)
     let secondImport = try destination.run("progress", "import", file)
     #expect(
       secondImport.output == "Imported: 0 lessons done, 0 answers.\n"
@@ -75,10 +88,8 @@ import Testing
   }
 
   @Test(arguments: [
-    ("netsplit progress 9\ndone a\n", "1:19: a newer netsplit wrote this"),
-    ("netsplit progress 2\ndone a\nanswer a p1 0\n", "3:13: expected the number of an option"),
-    ("netsplit progress 2\ndone a", "2:1: the last line is incomplete"), ("", "1:1: the file is empty"),
-    ("---\nid: a\n", "1:1: expected \"netsplit progress 7\" in the first line"),
+    (newerProgress, " a newer netsplit wrote it"), ("", "1:1: the file is empty"),
+    ("{\nid: a\n", " it isn't valid JSON"),
   ])
   func `a damaged or newer file is rejected with the error's location`(_ text: String, _ message: String)
     throws
@@ -88,12 +99,10 @@ import Testing
     let result = try program.run("progress", "import", file)
     #expect(result.exitCode == 65 && result.errors.hasPrefix("\(file):\(message)"), "\(result.errors)")
     #expect(Self.readFile(program) == Self.sampleProgress)
-    // Read-only subcommands leave the learner's file untouched.
+    // An empty export could replace a good one.
     let damagedProgram = try Self.makeProgram(text)
-    for subcommand in [["progress"], ["progress", "export"], ["stats"]] {
-      let result = try damagedProgram.run(subcommand)
-      #expect(result.exitCode == 65 && result.errors.contains("/progress:\(message)"), "\(result.errors)")
-    }
+    let export = try damagedProgram.run("progress", "export")
+    #expect(export.exitCode == 65 && export.errors.contains("/progress:\(message)"), "\(export.errors)")
     #expect(Self.readFile(damagedProgram) == text)
   }
 
@@ -111,29 +120,28 @@ import Testing
   }
 
   @Test func `importing backs up a damaged progress file`() throws {
-    let program = try Self.makeProgram("netsplit progress 9\nnews\n")
+    let program = try Self.makeProgram(Self.newerProgress)
     let result = try program.run("progress", "import", try program.write("other", Self.sampleProgress))
-    #expect(result.exitCode == 0 && result.errors.contains("it was saved as"), "\(result.errors)")
+    #expect(result.exitCode == 0 && result.errors.contains("progress.kept"), "\(result.errors)")
     #expect(Self.readFile(program) == Self.sampleProgress)
-    #expect(Self.readFile(program, "state/netsplit/progress.kept-1") == "netsplit progress 9\nnews\n")
+    #expect(Self.readFile(program, "state/netsplit/progress.kept") == Self.newerProgress)
   }
 
   @Test func `reset clears progress and says where the backup is`() throws {
     let program = try Self.makeProgram()
-    let backupPath = "\(program.folder)/state/netsplit/progress.kept-1"
+    let backupPath = "\(program.folder)/state/netsplit/progress.kept"
     let lessonReset = try program.run("progress", "reset", "--lesson", "what-is-a-distributed-system")
     #expect(
       lessonReset.exitCode == 0
         && lessonReset.output == "Reset: what-is-a-distributed-system. A backup is in \(backupPath).\n")
     #expect(try String(contentsOfFile: backupPath, encoding: .utf8) == Self.sampleProgress)
-    #expect(
-      Self.readFile(program) == "netsplit progress 2\nat split-brain rule\n"
-        + "answer split-brain why 2 sure 1 right check day 10002 finished 1\n")
+    let remaining = try Self.saved(by: program)
+    #expect(remaining.lessonIDs == ["split-brain"] && remaining.answers.map(\.lesson) == ["split-brain"])
     let misspelledReset = try program.run("progress", "reset", "--lesson", "split-brian")
     #expect(
       misspelledReset.exitCode == 64 && misspelledReset.errors.contains("did you mean \"split-brain\"?"))
     #expect(try program.run("progress", "reset").output.hasPrefix("Reset: all progress."))
-    #expect(Self.readFile(program) == "netsplit progress 2\n")
+    #expect(try Self.saved(by: program).isEmpty)
     let emptyReset = try Self.makeProgram(nil).run("progress", "reset")
     #expect(emptyReset.exitCode == 0 && emptyReset.output == "There was nothing to reset.\n")
   }
@@ -143,7 +151,7 @@ import Testing
     let path = BuiltProgram.path("netsplit")
     let folder = program.folder
     let names = (1...12).map { "lesson-\($0)" }
-    for name in names { _ = try program.write(name, "netsplit progress 2\ndone \(name)\nat \(name) see\n") }
+    for name in names { _ = try program.write(name, CourseProgress().applying([.finish(name)]).text) }
     try await withThrowingTaskGroup(of: ProcessRun.self) { group in
       for name in names {
         group.addTask {
@@ -154,8 +162,7 @@ import Testing
       }
       for try await result in group { #expect(result.exitCode == 0, "\(result.errors)") }
     }
-    let text = try #require(Self.readFile(program))
-    for name in names { #expect(text.contains("done \(name)\nat \(name) see\n"), "\(text)") }
+    #expect(try Self.saved(by: program).lessonIDs.sorted() == names.sorted())
   }
 
   @Test(.long) func `a killed import leaves a valid file and no stale lock`() throws {
@@ -165,20 +172,19 @@ import Testing
     let environment = ["HOME": folder, "XDG_STATE_HOME": "\(folder)/state"]
     var previousText = Self.sampleProgress
     for attempt in 1...40 {
-      let file = try program.write("other", "netsplit progress 2\ndone lesson-\(attempt)\n")
+      let file = try program.write("other", CourseProgress().applying([.finish("lesson-\(attempt)")]).text)
       // An import takes a few milliseconds, so these timeouts kill it at a variety of points.
       let run = try ProcessRun(
         [path, "progress", "import", file], environment: environment, seconds: 0.0005 * Double(attempt))
       let currentText = try #require(Self.readFile(program))
-      #expect(currentText.hasPrefix("netsplit progress 2\n") && currentText.hasSuffix("\n"), "\(currentText)")
-      let wasImported = currentText.contains("done lesson-\(attempt)\n")
+      let wasImported = try Self.saved(by: program).state(of: "lesson-\(attempt)") == .done
       #expect(wasImported || currentText == previousText, "\(attempt): \(currentText)")
       #expect(wasImported || run.exitCode != 0, "\(attempt)")
       previousText = currentText
     }
     #expect(try program.run("progress").exitCode == 0)
     #expect(try program.run("progress", "import", "\(folder)/other").exitCode == 0)
-    #expect(Self.readFile(program)?.contains("done lesson-40\n") == true)
+    #expect(try Self.saved(by: program).state(of: "lesson-40") == .done)
   }
 
   @Test(.long) func `two lessons taken concurrently both save their progress`() async throws {
@@ -198,11 +204,11 @@ import Testing
       }
       for try await result in group { #expect(result.exitCode == 0, "\(result.errors)") }
     }
-    let text = try #require(Self.readFile(program))
+    let progress = try Self.saved(by: program)
     for lesson in ["what-is-a-distributed-system", "split-brain"] {
       // The input skips the goals.
-      #expect(text.contains("read \(lesson)\n"), "\(text)")
-      #expect(text.contains("answer \(lesson) p1 "))
+      #expect(progress.isOnlyRead(lesson))
+      #expect(progress.answers.contains { $0.lesson == lesson && $0.question == "p1" })
     }
   }
 
@@ -246,11 +252,9 @@ import Testing
     // Two of the three due questions need their lessons, and only the finished lesson offers a replacement.
     #expect(
       firstReview.output.contains("Question 1 of 2.") && firstReview.output.contains("Question 2 of 2."))
-    let text = try #require(Self.readFile(program))
-    #expect(
-      text.contains(
-        #/answer what-is-a-distributed-system q-stale text \w+ [123] sure 2 (right|wrong) review day/#),
-      "\(text)")
+    let progress = try Self.saved(by: program)
+    let answer = try #require(progress.answers.last)
+    #expect(answer.question == "q-stale" && answer.confidence == 2 && answer.occasion.kind == .review)
     #expect(try review("").output.contains("Question 1 of 1."))
     #expect(try Self.makeProgram(nil).run("review", "--plain").output.contains("Nothing to review yet"))
   }
@@ -269,42 +273,24 @@ import Testing
     try pty.type("v", until: "Question 1 of")
     try pty.type(Pty.Arrow.right.rawValue + "1", until: lesson.explanation("quiz q-stale"))
     let text = try String(contentsOfFile: file, encoding: .utf8)
-    #expect(text.contains(#/ q-stale text \w+ [123] sure 1 (right|wrong) review day /#), "\(text)")
+    let answer = try #require(try CourseProgress(parsing: text).answers.last)
+    #expect(answer.question == "q-stale" && answer.confidence == 1 && answer.occasion.kind == .review)
     try pty.type("q", until: "Review (1 due)")
     pty.send("q")
     #expect(try pty.exitStatus() == .exited(0))
-  }
-
-  @Test func `progress under former lesson IDs is migrated at launch`() throws {
-    let home = try Home()
-    try FileManager.default.createDirectory(
-      atPath: "\(home.folder)/state/netsplit", withIntermediateDirectories: true)
-    let currentProgress = ProgressCommandTests.sampleProgress.replacing(
-      "at split-brain rule", with: "at unreliable-networks see")
-    let legacyProgress = currentProgress.replacing("what-is-a-distributed-system", with: "hello-nodes")
-      .replacing("unreliable-networks", with: "misbehaving-network")
-    let file = try home.write("state/netsplit/progress", legacyProgress)
-    let pty = try home.launch()
-    try pty.wait(forText: "Review (3 due)")
-    pty.send("q")
-    #expect(try pty.exitStatus() == .exited(0))
-    #expect(try String(contentsOfFile: file, encoding: .utf8) == currentProgress)
-    let position = try LessonWording(LessonWording.networks).position(ofStep: "see")
-    let resumedRun = try PlainTests.learn(home, ["unreliable-networks"], [])
-    #expect(resumedRun.output.contains("Step \(position): "), "\(resumedRun.output)")
   }
 
   @Test func `a damaged progress file is backed up and reported at launch`() throws {
     let home = try Home()
     try FileManager.default.createDirectory(
       atPath: "\(home.folder)/state/netsplit", withIntermediateDirectories: true)
-    let file = try home.write("state/netsplit/progress", "netsplit progress 9\nnews\n")
+    let file = try home.write("state/netsplit/progress", ProgressCommandTests.newerProgress)
     let pty = try home.launch(size: .init(220, 30))
-    try pty.wait(forText: "The progress file could not be read")
+    try pty.wait(forText: "Your progress couldn't be read")
     pty.send("\r")
     try pty.wait(forText: "Step 1 of")
     #expect(try pty.quitFromRun() == .exited(0))
-    #expect(try String(contentsOfFile: file + ".kept-1", encoding: .utf8) == "netsplit progress 9\nnews\n")
-    #expect(try String(contentsOfFile: file, encoding: .utf8).hasPrefix("netsplit progress 2\n"))
+    #expect(try String(contentsOfFile: file + ".kept", encoding: .utf8) == ProgressCommandTests.newerProgress)
+    #expect(try !CourseProgress(parsing: String(contentsOfFile: file, encoding: .utf8)).isEmpty)
   }
 }

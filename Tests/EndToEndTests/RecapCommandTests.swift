@@ -15,13 +15,6 @@ import Testing
     #expect(!run.output.contains("```") && !run.output.contains("**"), "\(run.output)")
   }
 
-  @Test func `a former ID prints the same recap`() throws {
-    let home = try Home()
-    let currentRun = try home.run(["recap", "what-is-a-distributed-system"])
-    let legacyRun = try home.run(["recap", "hello-nodes"])
-    #expect(legacyRun.exitCode == 0 && legacyRun.output == currentRun.output, "\(legacyRun.errors)")
-  }
-
   @Test func `an unknown ID is an error with a suggestion`() throws {
     let run = try Home().run(["recap", "split-brian"])
     #expect(run.exitCode == 64 && run.output == "")

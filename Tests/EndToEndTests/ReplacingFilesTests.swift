@@ -15,7 +15,7 @@ import Testing
   /// Files that netsplit didn't write, most of which start out like one that it did.
   private static let foreignTexts = [
     "print('hello')\n", "netsplit recording 2\nimport os\n", "netsplit recording 2\n# to do\n",
-    "netsplit progress 2\nimport os\n", "0s n1 start\nDear diary\n", "0s set timer 5\n",
+    ProgressCommandTests.sampleProgress + "import os\n", "0s n1 start\nDear diary\n", "0s set timer 5\n",
     "{:process 0, :type :invoke, :f :read, :value nil}\n", "no newline",
   ]
 

@@ -7,7 +7,8 @@ import Testing
     _ kind: CourseProgress.Occasion.Kind = .check
   ) -> CourseProgress.Answer {
     CourseProgress.Answer(
-      lesson: "a", question: question, option: option, confidence: confidence, isCorrect: isCorrect,
+      lesson: "a", question: question, fingerprint: "0", option: option, confidence: confidence,
+      isCorrect: isCorrect,
       occasion: .init(kind, day: 1, lessonsFinished: 0))
   }
 

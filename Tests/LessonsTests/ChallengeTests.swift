@@ -40,7 +40,6 @@ import Views
     ("par: 2\n", "", "the front matter has no"),
     ("par: 2", "par: 0", "must be a number"),
     ("id: two-down", "id: raft", "a challenge's id can't be the name of a system"),
-    ("failover/old_stretch", "failover", "write this line as was: LESSON/GOAL"),
     ("Three nodes", "## a · B\nThree nodes", "a challenge has no headings"),
     (
       "Three nodes", String(repeating: "word ", count: 77) + "Three nodes",
@@ -122,10 +121,10 @@ import Views
   }
 
   @Test func `progress keeps the best result through saving and merging`() throws {
-    var progress = try CourseProgress(parsing: "netsplit progress 5\ndone a\n")
-    for count in [nil, 5, 3, 4, nil] { progress.apply(.win(.init(challenge: "x", moveCount: count))) }
-    progress.merge(try CourseProgress(parsing: "netsplit progress 6\nwon x in 7\nwon y\n"))
-    #expect(progress.wins == [.init(challenge: "x", moveCount: 3), .init(challenge: "y", moveCount: nil)])
+    var progress = CourseProgress().applying([.finish("a")])
+    for count in [5, 3, 4] { progress.apply(.win(.init(challenge: "x", moveCount: count))) }
+    progress.merge(CourseProgress().applying(["x", "y"].map { .win(.init(challenge: $0, moveCount: 7)) }))
+    #expect(progress.wins == [.init(challenge: "x", moveCount: 3), .init(challenge: "y", moveCount: 7)])
     #expect(try CourseProgress(parsing: progress.text) == progress && progress.lessonIDs == ["a"])
   }
 

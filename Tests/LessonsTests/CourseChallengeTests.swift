@@ -25,13 +25,4 @@ import Views
     let lessonIDs = Self.library.entries.compactMap(\.header?.id)
     #expect(Self.library.challenges.filter { !lessonIDs.contains($0.lesson ?? "") }.map(\.id) == [])
   }
-
-  @Test(.long) func `no required goal has the id of a goal that became a challenge`() throws {
-    for challenge in Self.library.challenges {
-      guard let former = challenge.formerGoal else { continue }
-      let lesson = try #require(courseLessons.first { $0.header.id == former.lesson }, "\(challenge.id)")
-      let pages = lesson.steps.flatMap(Page.pages)
-      #expect(!pages.contains { $0.goalID == former.goal && !$0.isStretch }, "\(challenge.id)")
-    }
-  }
 }

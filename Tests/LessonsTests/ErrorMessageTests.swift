@@ -91,9 +91,6 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
     lines +=
       ["", "no step"]
       + parseLesson(lessonWithoutSteps).problems.prefix(4).map { "  \($0)" }
-    let oversizedProgress = "netsplit progress 1\n" + String(repeating: "\n", count: 100_001)
-    let sizeError = #expect(throws: Diagnostic.self) { try CourseProgress(parsing: oversizedProgress) }
-    lines += ["", "progress of 100,002 lines", "  \(sizeError?.description ?? "")"]
     let schema = try Catalog.netsplit.entry(named: "heartbeat-failover").schema
     let roster = Roster(nodes: ["n1", "n2", "n3"])
     let scope = ConditionScope(schema, roster: roster, goals: ["g1"], questions: ["p1"], runs: ["alone"])

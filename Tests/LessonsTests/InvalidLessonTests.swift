@@ -103,7 +103,7 @@ private func problems(_ text: String) -> [String] {
     (
       "needs: [hello]", "need: [hello]",
       [
-        "5:1: unknown key \"need\"; keys are id, was, title, subtitle, summary, chapter, needs, minutes, "
+        "5:1: unknown key \"need\"; keys are id, title, subtitle, summary, chapter, needs, minutes, "
           + "breaks, concepts, lang; did you mean \"needs\"?"
       ]
     ),

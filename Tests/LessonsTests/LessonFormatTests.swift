@@ -4,7 +4,7 @@ import Testing
 
 @testable import Lessons
 
-/// Recaps, key caps, `try:` lines, page limits and renamed lessons.
+/// Recaps, key caps, `try:` lines and page limits.
 @Suite struct LessonFormatTests {
   private static let problem = """
     ```do
@@ -38,7 +38,6 @@ import Testing
     let text = """
       ---
       id: new-name
-      was: old-name
       title: Message loss
       chapter: 1
       minutes: 1
@@ -114,27 +113,12 @@ import Testing
     #expect(parse("```do\n\(workload)\n```").lesson == nil)
   }
 
-  @Test func `progress under a former id moves to the current one`() throws {
-    var progress = try CourseProgress(
-      parsing: """
-        netsplit progress 2
-        done old-name
-        at old-name intro
-        at new-name recap
-        at other intro
-        answer old-name q1 2 sure 3 right
-
-        """)
-    progress.rename(["old-name": "new-name"])
-    #expect(Set(progress.lessonIDs) == ["new-name", "other"])
-    #expect(progress.state(of: "new-name") == .done && progress.currentStep(in: "new-name") == "recap")
-    #expect(progress.answers.map(\.lesson) == ["new-name"])
-  }
-
   @Test func `an answer without a confidence is saved, and left out of the calibration`() throws {
     var progress = CourseProgress()
     progress.record(
-      CourseProgress.Answer(lesson: "paxos", question: "q1", option: 2, confidence: nil, isCorrect: true))
+      CourseProgress.Answer(
+        lesson: "paxos", question: "q1", fingerprint: "0", option: 2, confidence: nil, isCorrect: true,
+        occasion: .init(.check, day: 1, lessonsFinished: 0)))
     #expect(try CourseProgress(parsing: progress.text) == progress)
     let stats = AnswerStats(progress.answers)
     #expect(stats.questions.first?.options.first?.unratedCount == 1)

@@ -1,6 +1,7 @@
 import Engine
 import Lessons
 import Sampling
+import Sessions
 import TestSupport
 import Testing
 
@@ -10,69 +11,99 @@ import Testing
     progress.reach(step: "see", of: "what-is-a-distributed-system")
     progress.finish("what-is-a-distributed-system")
     progress.reach(step: "break", of: "split-brain")
-    progress.record(.init(lesson: "split-brain", question: "p1", option: 3, confidence: 2, isCorrect: true))
-    progress.record(
-      .init(
-        lesson: "split-brain", question: "why", option: 1, confidence: 3, isCorrect: false,
-        occasion: .init(.check, day: 20_417, lessonsFinished: 4)))
+    progress.record(answer("p1", option: 3, day: 20_415))
+    progress.record(answer("why", option: 1, day: 20_417))
+    progress.apply(.win(.init(challenge: "two-down", moveCount: 5)))
+    progress.apply(attempt("a", lines: ["wait \"\u{202E}\u{7F}"], isPassed: true))
     return progress
   }
 
-  @Test func `progress round-trips through its file format`() throws {
-    #expect(
-      Self.sample.text == """
-        netsplit progress 2
-        done what-is-a-distributed-system
-        at split-brain break
-        answer split-brain p1 3 sure 2 right
-        answer split-brain why 1 sure 3 wrong check day 20417 finished 4
+  private static func answer(_ question: String, option: Int, day: Int) -> CourseProgress.Answer {
+    .init(
+      lesson: "split-brain", question: question, fingerprint: "1f", option: option, confidence: 2,
+      isCorrect: true, occasion: .init(.check, day: day, lessonsFinished: 4))
+  }
 
-        """)
-    #expect(try CourseProgress(parsing: Self.sample.text) == Self.sample)
-    #expect(try CourseProgress(parsing: Self.sample.text.replacing("\n", with: "\r\n")) == Self.sample)
+  private static func attempt(_ id: String, lines: [String], isPassed: Bool? = nil) -> CourseProgress.Change {
+    let record = DrillRecord(.onCall, subject: "errors", seed: .max, lines: lines)
+    let drill = SavedDrill(record, result: isPassed.map { DrillResult(isPassed: $0, summary: id) })
+    return .drill(.init(id: id, drill: drill), replacing: drill)
+  }
+
+  @Test func `progress round-trips through a text file`() throws {
+    let file = try TextFile(Array(Self.sample.text.utf8), path: "progress")
+    #expect(try CourseProgress(parsing: file.text) == Self.sample)
     #expect(try CourseProgress(parsing: CourseProgress().text).isEmpty)
   }
 
-  @Test func `hint counts require version 3, and merging doesn't add them up`() throws {
+  @Test func `a file in version 1 of the format stays readable`() throws {
+    let text = """
+      {"format": "netsplit progress", "version": 1, "wins": [{"challenge": "c", "moveCount": 5}],
+       "records": [{"lesson": "a", "step": "s", "isDone": false, "isRead": false, "isTestedOut": false,
+         "hintCount": 0, "goals": [], "retiredQuestions": []}],
+       "answers": [{"lesson": "split-brain", "question": "q", "fingerprint": "1f", "option": 1,
+         "confidence": 2, "isCorrect": true, "occasion": {"kind": "check", "day": 7, "lessonsFinished": 4}}],
+       "drills": {"attempts": [{"id": "x", "drill": {"result": {"isPassed": true, "summary": "x"},
+         "record": {"kind": "on-call", "subject": "errors", "seed": \(UInt64.max), "lines": []}}}]}}
+      """
+    let expected = CourseProgress().applying([
+      .win(.init(challenge: "c", moveCount: 5)), .reach(step: "s", lesson: "a"),
+      .answer(Self.answer("q", option: 1, day: 7)), Self.attempt("x", lines: [], isPassed: true),
+    ])
+    #expect(try CourseProgress(parsing: text) == expected)
+  }
+
+  @Test func `merging an earlier and a later copy gives the later one, in either order`() {
+    let stages: [[CourseProgress.Change]] = [
+      [.reach(step: "first", lesson: "a"), Self.attempt("x", lines: ["1"])],
+      [.reach(step: "second", lesson: "a"), .goal("g", lesson: "a"), Self.attempt("x", lines: ["1", "2"])],
+      [.finish("a"), Self.attempt("x", lines: ["1", "2"], isPassed: true)],
+    ]
+    let copies = stages.map(CourseProgress().applying)
+    for here in copies.indices {
+      for there in copies.indices {
+        #expect(copies[here].applying([.merge(copies[there])]) == copies[max(here, there)])
+      }
+    }
+  }
+
+  @Test func `merged attempts displace neither a pass nor the attempt under way`() {
+    let here = CourseProgress().applying([
+      Self.attempt("x", lines: ["1"], isPassed: true), Self.attempt("y", lines: ["1"]),
+    ])
+    let there = CourseProgress().applying([
+      Self.attempt("x", lines: ["2", "3"], isPassed: false), Self.attempt("z", lines: ["4"]),
+    ])
+    let merged = here.applying([.merge(there), .merge(there)])
+    #expect(merged.drills.attempts == here.drills.attempts + there.drills.attempts)
+  }
+
+  @Test func `merging doesn't add up hint counts`() throws {
     var progress = Self.sample
     for lesson in ["split-brain", "two-generals", "split-brain"] { progress.apply(.hint(lesson)) }
-    #expect(
-      progress.text.hasPrefix("netsplit progress 3\n") && progress.text.contains("\nhints split-brain 2\n"))
     let parsed = try CourseProgress(parsing: progress.text)
     #expect(parsed == progress && parsed.hintCounts.map(\.count) == [2, 1])
     progress.merge(parsed)
     #expect(progress == parsed)
-    #expect(throws: Diagnostic.self) { try CourseProgress(parsing: "netsplit progress 3\nhints a 0\n") }
-    #expect(throws: Diagnostic.self) { try CourseProgress(parsing: "netsplit progress 3\nhints a\n") }
   }
 
   @Test func `a goal is kept until its lesson is finished`() throws {
     var progress = Self.sample
     progress.apply(.goal("s1", lesson: "two-generals"))
     progress.apply(.goal("s1", lesson: "two-generals"))
-    #expect(progress.text.hasPrefix("netsplit progress 4\n"))
-    #expect(progress.text.contains("\ngoal two-generals s1\n"))
     var parsed = try CourseProgress(parsing: progress.text)
     #expect(parsed == progress && parsed.reachedGoals(in: "two-generals") == ["s1"])
     parsed.merge(progress)
     #expect(parsed == progress)
     parsed.apply(.finish("two-generals"))
-    #expect(parsed.reachedGoals(in: "two-generals") == [] && !parsed.text.contains("goal"))
+    #expect(parsed.reachedGoals(in: "two-generals") == [])
   }
 
-  @Test func `a version 1 file is read and then saved as version 2`() throws {
-    let old = "netsplit progress 1\ndone a\nat a hook\nanswer a p1 3 sure 2 right\n"
-    let progress = try CourseProgress(parsing: old)
-    #expect(progress.state(of: "a") == .done && progress.answers.map(\.occasion) == [nil])
-    #expect(progress.text == old.replacing("progress 1", with: "progress 2"))
-  }
-
-  @Test func `passing a chapter's test counts as done and is saved on its own line`() throws {
+  @Test func `passing a chapter's test counts as done`() throws {
     var progress = CourseProgress()
     progress.testOut(of: "a")
     progress.finish("b")
     progress.testOut(of: "b")
-    #expect(progress.text == "netsplit progress 2\ntested a\ndone b\ntested b\n")
     #expect(try CourseProgress(parsing: progress.text) == progress)
     #expect(progress.state(of: "a") == .done && progress.isOnlyTestedOut("a"))
     #expect(progress.state(of: "b") == .done && !progress.isOnlyTestedOut("b"))
@@ -100,16 +131,14 @@ import Testing
         let kind = kinds[Int(random.below(Int64(kinds.count)))]
         let occasion = CourseProgress.Occasion(
           kind, day: 20_000 + day / 3, lessonsFinished: progress.finishedCount(excluding: lesson))
-        // The earliest answers simulate version 1, which had no occasions.
-        let isOld = day < 6
         progress.apply(
           .answer(
             .init(
               lesson: lesson, question: pick(["why", "q-1", "p1"]),
-              fingerprint: isOld ? nil : pick(["1f", "0"]),
+              fingerprint: pick(["1f", "0"]),
               option: 1 + Int(random.below(4)), confidence: 1 + Int(random.below(3)),
               isCorrect: random.below(2) == 0,
-              occasion: isOld ? nil : occasion)))
+              occasion: occasion)))
       }
     }
     return progress
@@ -142,7 +171,7 @@ import Testing
     for lesson in mergedOnLaptop.lessonIDs where common.state(of: lesson) == .done {
       #expect(mergedOnLaptop.state(of: lesson) == .done, "seed \(seed), \(lesson)")
     }
-    let days = mergedOnLaptop.answers.compactMap { $0.occasion?.day }
+    let days = mergedOnLaptop.answers.map(\.occasion.day)
     #expect(days == days.sorted(), "seed \(seed)")
   }
 
@@ -152,7 +181,8 @@ import Testing
     for (option, kind) in zip([1, 2, 3, 1], [CourseProgress.Occasion.Kind.check, .check, .review, .test]) {
       progress.record(
         .init(
-          lesson: "failover", question: "why", fingerprint: lesson.quiz("why")?.fingerprint, option: option,
+          lesson: "failover", question: "why", fingerprint: lesson.quiz("why")?.fingerprint ?? "",
+          option: option,
           confidence: 1, isCorrect: true, occasion: .init(kind, day: 20_418, lessonsFinished: 4)))
     }
     #expect(progress.latestAnswers(in: lesson).map(\.option) == [2])
@@ -179,12 +209,12 @@ import Testing
     other.reach(step: "hook", of: "what-is-a-distributed-system")
     other.finish("split-brain")
     other.reach(step: "act", of: "two-generals")
-    other.record(.init(lesson: "split-brain", question: "why", option: 2, confidence: 1, isCorrect: true))
+    other.record(Self.answer("why", option: 2, day: 20_416))
     progress.merge(other)
     #expect(progress.lessonIDs == ["what-is-a-distributed-system", "split-brain", "two-generals"])
     #expect(
       progress.state(of: "what-is-a-distributed-system") == .done
-        && progress.currentStep(in: "what-is-a-distributed-system") == "hook")
+        && progress.currentStep(in: "what-is-a-distributed-system") == nil)
     #expect(progress.state(of: "split-brain") == .done && progress.currentStep(in: "split-brain") == nil)
     #expect(progress.answers.map(\.option) == [3, 2, 1])
     let afterFirstMerge = progress
@@ -193,102 +223,29 @@ import Testing
   }
 
   @Test(arguments: [
-    ("", "1:1: expected \"netsplit progress 7\" in the first line, found the end of the line"),
-    ("netsplit recording 2\n", "1:1: expected \"netsplit progress 7\" in the first line, found \"netsplit\""),
-    (
-      "netsplit progress 8\n",
-      "1:19: a newer netsplit wrote this (format 8, this program reads up to 7)"
-    ),
-    ("netsplit progress x\n", "1:19: expected version 7, the format that this program writes, found \"x\""),
-    ("netsplit progress 1\ndone hel", "2:1: the last line is incomplete: the file was truncated"),
-    (
-      "netsplit progress 1\ndonne a\n",
-      "2:1: expected at, done, tested, answer, hints, goal, retired, won or read, found \"donne\"; "
-        + "did you mean \"done\"?"
-    ),
-    ("netsplit progress 1\ndone ../x\n", "2:6: expected the id of a lesson, found \"../x\""),
-    ("netsplit progress 1\nat a\n", "2:5: expected the id of a step, found the end of the line"),
-    ("netsplit progress 1\ndone a b\n", "2:8: expected the end of the line, found \"b\""),
-    (
-      "netsplit progress 1\nanswer a p1 0 sure 2 right\n",
-      "2:13: expected the number of an option from 1 to 9, found \"0\""
-    ),
-    (
-      "netsplit progress 1\nanswer a p1 1 sure 9 right\n",
-      "2:20: expected how sure you are from 1 to 3, found \"9\""
-    ),
-    ("netsplit progress 1\nanswer a p1 1 sure 2 rihgt\n", "2:22: expected right or wrong, found \"rihgt\""),
-    (
-      "netsplit progress 2\nanswer a p1 1 sure 2 right chekc day 3 finished 1\n",
-      "2:28: expected predict, check, review, test or the end of the line, found \"chekc\"; "
-        + "did you mean \"check\"?"
-    ),
-    (
-      "netsplit progress 2\nanswer a p1 1 sure 2 right check day -3 finished 1\n",
-      "2:38: expected the number of a day from 0 to 9999999, found \"-3\""
-    ),
-    (
-      "netsplit progress 2\nanswer a p1 1 sure 2 right check day 3\n",
-      "2:39: expected \"finished\", found the end of the line"
-    ),
-    ("netsplit progress 1\ndone \u{1B}[2J\n", "2:6"),
-    ("\u{0}\u{0}\u{0}\n", "1:1"),
+    ("version", "2", FormatError.newerVersion), ("version", "0", .invalidField("version")),
+    ("format", "\"x\"", .otherFormat(expected: "netsplit progress")),
+    ("confidence", "?", .notJSON), ("confidence", "4", .invalidField("answers.0")),
+    ("option", "0", .invalidField("answers.0")), ("option", "true", .invalidField("answers.0.option")),
+    ("day", "\(Int.max)", .invalidField("answers.0")), ("moveCount", "-1", .invalidField("wins.0")),
+    ("lessonsFinished", "\(Int.min)", .invalidField("answers.0")),
+    ("hintCount", "\(Int.max)", .invalidField("records.0")),
+    ("step", #""\u001B[2J""#, .invalidField("records.1")), ("lesson", "\"a\"", .invalidField("records.1")),
   ])
-  func `a corrupt file is reported with its location`(_ text: String, _ expected: String) {
-    do {
-      let progress = try CourseProgress(parsing: text)
-      Issue.record("unexpectedly parsed as \(progress.text)")
-    } catch {
-      #expect(error.description.hasPrefix(expected), "\(error)")
-      #expect(!error.description.unicodeScalars.contains { $0.value < 32 })
-    }
+  func `a bad value is rejected with its location`(_ key: String, _ value: String, _ error: FormatError)
+    throws
+  {
+    let text = Self.sample.text.replacing(try Regex("\"\(key)\" : [^,\n]+"), with: "\"\(key)\" : \(value)")
+    #expect(throws: error) { try CourseProgress(parsing: text) }
   }
 
-  /// Returns the text with a few bytes changed, deleted, duplicated or swapped.
-  private static func mutated(_ text: String, _ random: inout Random) -> String {
-    var bytes = Array(text.utf8)
-    for _ in 0...random.below(3) where !bytes.isEmpty {
-      let offset = Int(random.below(Int64(bytes.count)))
-      let otherOffset = Int(random.below(Int64(bytes.count)))
-      switch random.below(5) {
-      case 0: bytes[offset] = UInt8(random.below(256))
-      case 1: bytes.remove(at: offset)
-      case 2:
-        bytes.insert(
-          contentsOf: bytes[min(offset, otherOffset)...max(offset, otherOffset)].prefix(40), at: offset)
-      case 3: bytes.swapAt(offset, otherOffset)
-      default: bytes[offset] = Array("019 \n-\"|#".utf8)[Int(random.below(9))]
-      }
-    }
-    return String(decoding: bytes, as: UTF8.self)
-  }
-
-  @Test(.long, arguments: 1...10 as ClosedRange<UInt64>)
-  func `a mutated file either round-trips or is rejected with a location`(_ seed: UInt64) {
-    var random = Random(seed: seed, stream: "damage")
-    let text = Self.randomProgress(seed, changes: 12).text
-    var rejectedCount = 0
-    for index in 0..<500 {
-      let mutant = Self.mutated(text, &random)
-      do {
-        let progress = try CourseProgress(parsing: mutant)
-        #expect(
-          (try? CourseProgress(parsing: progress.text)) == progress, "seed \(seed), \(index): \(mutant)")
-      } catch {
-        rejectedCount += 1
-        let lineCount = mutant.utf8.count { $0 == 0x0A } + 1
-        #expect((1...lineCount).contains(error.line) && error.column >= 1, "seed \(seed), \(index): \(error)")
-      }
-    }
-    #expect((100..<500).contains(rejectedCount), "\(rejectedCount)")
-  }
-
-  @Test func `a truncated file parses only if it ends at a line break`() {
-    let text = Self.sample.text
-    for count in 0..<text.count {
-      let prefix = String(text.prefix(count))
-      let didParse = (try? CourseProgress(parsing: prefix)) != nil
-      #expect(didParse == (prefix.hasSuffix("\n") && count > 0), "\(count)")
+  @Test(.long) func `a damaged file either round-trips or is rejected`() throws {
+    let original = Array(Self.sample.text.utf8)
+    for damage in (0..<3_000).map(Damage.init) {
+      let text = String(decoding: damage.applied(to: original), as: UTF8.self)
+      guard let progress = try? CourseProgress(parsing: text) else { continue }
+      #expect(try CourseProgress(parsing: progress.text) == progress, "\(damage)")
+      #expect(damage.kind != .truncated || progress == Self.sample, "\(damage)")
     }
   }
 }

@@ -11,7 +11,8 @@ import Testing
     day: Int = 100, finished: Int = 0, lesson: String = "a"
   ) -> CourseProgress.Answer {
     CourseProgress.Answer(
-      lesson: lesson, question: question, option: 1, confidence: confidence, isCorrect: isCorrect,
+      lesson: lesson, question: question, fingerprint: "0", option: 1, confidence: confidence,
+      isCorrect: isCorrect,
       occasion: .init(kind, day: day, lessonsFinished: finished))
   }
 
@@ -99,15 +100,6 @@ import Testing
       Self.dueQuestions([Self.answer("p", isCorrect: false, confidence: 3, .predict)], day: 1000).isEmpty)
   }
 
-  @Test func `undated quiz answers from older files are due immediately`() {
-    let legacyAnswers = [
-      CourseProgress.Answer(lesson: "a", question: "q", option: 1, confidence: 2, isCorrect: true)
-    ]
-    #expect(Self.dueQuestions(legacyAnswers, day: 0) == ["q"])
-    #expect(Self.dueQuestions(legacyAnswers + [Self.answer("q", .review, day: 7)], day: 11) == [])
-    #expect(Self.dueQuestions(legacyAnswers + [Self.answer("q", .review, day: 7)], day: 12) == ["q"])
-  }
-
   @Test func `forgetting a lesson removes its cards`() {
     var progress = CourseProgress()
     progress.record(Self.answer("q"))
@@ -132,7 +124,8 @@ import Testing
       let due = deck.dueCards(on: day)
       for card in deck.cards {
         var shouldBeDue = card.isScheduled
-        if card.isScheduled, let occasion = card.answer.occasion {
+        if card.isScheduled {
+          let occasion = card.answer.occasion
           let interval = ReviewDeck.intervals[card.level]
           shouldBeDue = day - occasion.day >= interval.days || card.lessonsFinishedSince >= interval.lessons
         }

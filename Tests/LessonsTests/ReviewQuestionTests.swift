@@ -94,7 +94,7 @@ import Testing
     for (id, confidence, day) in [("a", 3, 2), ("c", 1, 1), ("d", 3, 1)] {
       progress.record(
         .init(
-          lesson: "small", question: id, fingerprint: lesson.quiz(id)?.fingerprint, option: 2,
+          lesson: "small", question: id, fingerprint: lesson.quiz(id)?.fingerprint ?? "", option: 2,
           confidence: confidence, isCorrect: false, occasion: .init(.check, day: day, lessonsFinished: 0)))
     }
     let questions = FinalReview.questions(of: [lesson], after: progress, today: 2)

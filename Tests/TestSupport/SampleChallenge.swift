@@ -11,7 +11,6 @@ package enum SampleChallenge {
     summary: Take down two nodes.
     par: 2
     lesson: failover
-    was: failover/old_stretch
     ---
 
     ```scenario

@@ -143,10 +143,10 @@ import Testing
     }
   }
 
-  /// The only files in the deterministic modules that may access the file system.
+  /// The only files in the deterministic modules that may use the file system or Foundation's JSON.
   private static let filesWithDiskAccess: Set = [
     "Sources/Lessons/Course/LessonLibrary.swift", "Sources/Lessons/Course/LessonOrder.swift",
-    "Sources/Sessions/Files/TextFile.swift",
+    "Sources/Lessons/Learner/VersionedJSON.swift", "Sources/Sessions/Files/TextFile.swift",
   ]
 
   @Test(arguments: deterministicModules) func `deterministic modules import Platform only for file access`(

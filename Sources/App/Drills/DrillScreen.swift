@@ -1,4 +1,5 @@
 import Lessons
+import Platform
 import TUI
 import Views
 
@@ -9,8 +10,8 @@ package enum DrillChoice: Equatable, Sendable {
   case latest(DrillID)
   /// A new attempt, which starts where the record ends.
   case new(DrillRecord)
-  /// The attempt that's saved at this path.
-  case file(String)
+  /// An earlier attempt, and what to start instead if it no longer fits its incident or brief.
+  case resume(DrillHistory.Attempt, orStart: DrillRecord?)
   /// A record that plays by itself, and isn't saved.
   case replay(DrillRecord)
 }
@@ -19,38 +20,52 @@ package enum DrillChoice: Equatable, Sendable {
 struct DrillScreen: Sendable {
   enum Destination: Sendable {
     case nowhere
-    /// A file of its own, whose path is nil until there's something to save.
-    case file(path: String?)
+    case progress(attemptID: String)
     case submission
   }
 
   static let practiceNotice = "This is practice. Only your first attempt counts in the assignment."
 
   var drill: any Drill
-  var destination = Destination.file(path: nil)
+  var destination = Destination.progress(attemptID: UUID().uuidString)
   /// What was last saved or read.
   var saved: SavedDrill
+  /// A problem with the learner's saved work that plain mode has yet to print.
+  var notice: String?
   private var keyboard = Keyboard()
 
-  /// - Throws: `DrillError`, or `StoreError` if a file can't be read.
-  init(_ choice: DrillChoice, from catalog: DrillCatalog, files: UserFiles, coursework: Coursework?) throws {
+  init(
+    _ choice: DrillChoice, from catalog: DrillCatalog, history: DrillHistory, files: UserFiles,
+    coursework: Coursework?
+  ) throws(DrillError) {
+    var attempt: DrillHistory.Attempt?
     switch choice {
     case .new(let record): saved = SavedDrill(record)
     case .replay(let record):
       saved = SavedDrill(record)
       destination = .nowhere
-    case .file(let path):
-      saved = try DrillFolder.read(path)
-      destination = .file(path: path)
+    case .resume(let earlier, let fallback):
+      attempt = earlier
+      saved = SavedDrill(fallback ?? earlier.drill.record)
     case .latest(let id):
       let seed = coursework?.drillSeeds[id] ?? id.kind.freshSeed()
       saved = SavedDrill(DrillRecord(id.kind, subject: id.subject, seed: seed))
       if let coursework {
         if let earlier = SubmissionFile(coursework, files: files).submission.drill(id) { saved = earlier }
         destination = .submission
-      } else if let file = files.drills.unfinished(where: { DrillID(of: $0) == id }) {
-        saved = file.saved
-        destination = .file(path: file.path)
+      } else {
+        attempt = history.unfinished { DrillID(of: $0) == id }
+      }
+    }
+    if let attempt {
+      do {
+        let resumed = try catalog.series(of: attempt.drill.record.kind).resume(attempt.drill.record)
+        saved = attempt.drill
+        destination = .progress(attemptID: attempt.id)
+        drill = resumed
+        return
+      } catch {
+        notice = "Your last attempt is still saved, but can't be resumed (\(error)). This is a new one."
       }
     }
     let record = saved.record

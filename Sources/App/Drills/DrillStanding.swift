@@ -9,11 +9,12 @@ package struct DrillStanding: Sendable {
   let attempts: [SavedDrill]
 
   /// Lists every alert and brief, or only those of an assignment.
-  package static func all(in catalog: DrillCatalog, files: UserFiles, coursework: Coursework? = nil) -> [Self]
-  {
+  package static func all(
+    in catalog: DrillCatalog, history: DrillHistory, files: UserFiles, coursework: Coursework? = nil
+  ) -> [Self] {
     let saved =
       coursework.map { SubmissionFile($0, files: files).submission.drills }
-      ?? files.drills.contents().files.map(\.saved)
+      ?? history.attempts.map(\.drill)
     let standings = catalog.series.flatMap { series in
       series.subjects.map { subject in
         let id = DrillID(series.kind, subject.id)

@@ -7,9 +7,9 @@ extension LessonLibrary {
     entries.compactMap { entry in entry.header.map { ($0.id, $0.title) } }
   }
 
-  /// Returns the title of the lesson or challenge whose current or former ID is `id`, if there is one.
+  /// Returns the title of the lesson or challenge with this ID, if there is one.
   func title(of id: String) -> String? {
-    entries.first { $0.header?.id == id || $0.header?.formerID == id }?.header?.title ?? challenge(id)?.title
+    entries.first { $0.header?.id == id }?.header?.title ?? challenge(id)?.title
   }
 
   /// Returns what to offer after a lesson. After the course's last lesson, that's the final review. Otherwise

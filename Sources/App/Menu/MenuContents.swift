@@ -230,7 +230,7 @@ extension Menu {
     _ recording: UserFiles.RecordingEntry, library: LessonLibrary, progress: CourseProgress
   ) {
     guard let summary = RecordingSummary(reading: recording.path) else { return }
-    if let id = summary.lesson, progress.state(of: library.renamedIDs[id] ?? id) == .done { return }
+    if let id = summary.lesson, progress.state(of: id) == .done { return }
     if summary.lesson.flatMap(progress.win) != nil { return }
     let subject = summary.lesson.map { library.title(of: $0) ?? $0 } ?? summary.system
     let row = Row(

@@ -47,7 +47,8 @@ package struct PlainDrill: PlainDialogue {
   ) -> [String] {
     var reply: (lines: [ReferenceCard.Line], request: DrillRequest?) = ([], nil)
     app.updateDrill { reply = change(&$0) }
-    var output = reply.lines.flatMap(format)
+    let notices = [app.takeDrillNotice()].compactMap(\.self)
+    var output = formatter.lines(of: notices) + reply.lines.flatMap(format)
     switch reply.request {
     case nil: break
     case .openMenu: isOver = true

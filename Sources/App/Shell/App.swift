@@ -42,7 +42,7 @@ package struct App {
     self.settings = settings
     terminalTheme = theme
     autosaver = Autosaver(files: files, library: library)
-    notice = autosaver.startupProblem ?? problem
+    notice = joinedNotices(autosaver.startupProblem, problem)
     menu = Launcher(files: files, library: library, drills: drills, progress: autosaver.progress).firstMenu
     if let notice { menu.status = notice }
   }
@@ -51,6 +51,7 @@ package struct App {
   package var play: Play? { screen.play }
   package var review: Review? { screen.review }
   package var drill: (any Drill)? { screen.drill }
+  package var damageNotice: String? { autosaver.damageNotice }
   package var isInMenu: Bool { if case .menu = screen { true } else { false } }
   package var theme: Theme { terminalTheme.applying(settings) }
   /// Whether a run or the menu's preview is playing, so frames have to be drawn even without input.
@@ -78,7 +79,7 @@ package struct App {
   /// Opens an incident or an interview.
   package mutating func open(_ choice: DrillChoice) throws {
     close()
-    screen = .drill(try DrillScreen(choice, from: drills, files: files, coursework: library.coursework))
+    screen = .drill(try launcher.drill(choice, notice: notice))
   }
 
   /// Opens a run of the learner's programs.
@@ -264,6 +265,8 @@ package struct App {
     screen.updateDrill { change(&$0.drill) }
     save()
   }
+
+  mutating func takeDrillNotice() -> String? { screen.updateDrill { $0.notice.take() } ?? nil }
 
   /// Advances a playing run, a drill or the menu's preview, by the given wall-clock time.
   package mutating func tick(_ elapsed: Duration) {

@@ -34,7 +34,7 @@ package struct ProgramLaunch {
   }
 }
 
-/// Prepares the menu, and runs from lessons, systems and recordings. It reads files, but changes nothing.
+/// Prepares the menu, and runs from lessons, systems and recordings. It sets damaged recordings aside.
 struct Launcher {
   /// The slow part of a launch, which can run in the background.
   typealias Loader = @Sendable (JobProgress) -> Result<Launch, StoreError>
@@ -54,18 +54,17 @@ struct Launcher {
       drillProblems: drills.problems())
   }
 
-  /// The menu at startup, which offers to resume the last run, and reports a damaged drill.
+  /// The menu at startup, which offers to resume the last run.
   var firstMenu: Menu {
     var menu = menu
     if let newest = files.listRecordings().first {
       menu.offerResume(newest, library: library, progress: progress)
     }
-    if let problem = files.drills.contents().problems.first { menu.status = problem }
     return menu
   }
 
   private var drillStandings: [DrillStanding] {
-    DrillStanding.all(in: drills, files: files, coursework: library.coursework)
+    DrillStanding.all(in: drills, history: progress.drills, files: files, coursework: library.coursework)
   }
 
   /// Returns a run that knows its challenges, and what follows its lesson.
@@ -91,15 +90,20 @@ struct Launcher {
     let id = lesson.header.id
     let savedStep = progress.currentStep(in: id)
     // If a lesson carries settings over from step to step, only its recording has their values.
-    if step == nil, lesson.inheritsSettings, let savedStep, let path = newestRecording(of: id, in: savedStep)
+    var damageNotice: String?
+    if step == nil, lesson.inheritsSettings, let savedStep,
+      let path = files.listRecordings().first(where: { $0.name.hasPrefix(id) })?.path
     {
-      return try recording(at: path)
+      do {
+        let position = try files.readRecording(path, systems: library.systems).recording.lesson
+        if position?.lesson == id, position?.step == savedStep { return try recording(at: path) }
+      } catch { damageNotice = files.setAside(recording: path, because: error) }
     }
     let startStep = try step.map { try lesson.step(named: $0).id } ?? savedStep
     var run = LessonRun(lesson)
     // A finished lesson has no saved step, and starts over.
     if savedStep != nil || lesson.challenge != nil { run.restore(progress) }
-    let notice = step == nil ? progress.revisionNotice(resuming: lesson) : nil
+    let notice = joinedNotices(damageNotice, step == nil ? progress.revisionNotice(resuming: lesson) : nil)
     return { [run] jobProgress in
       jobProgress.start("Opening \(lesson.header.title)")
       var play = Play(run, LessonRun.makeSession(for: lesson), step: startStep)
@@ -112,8 +116,11 @@ struct Launcher {
   ///
   /// - Throws: `StoreError` if the file can't be read.
   func recording(at path: String) throws -> Loader {
-    let file = try files.text(ofRecording: path)
-    return { [library, progress] jobProgress in
+    let file: TextFile
+    do {
+      file = try files.text(ofRecording: path)
+    } catch { throw StoreError(message: files.setAside(recording: path, because: error)) }
+    return { [files, library, progress] jobProgress in
       jobProgress.start("Replaying the run to where you left off")
       return Result { () throws(StoreError) in
         let resumption = try Resumption(of: file, library: library, progress: progress)
@@ -125,8 +132,16 @@ struct Launcher {
           case .restart(let lesson): .newFile(named: lesson)
           }
         return Launch(play: resumption.play, destination: destination)
-      }
+      }.mapError { StoreError(message: files.setAside(recording: path, because: $0)) }
     }
+  }
+
+  /// Prepares an incident or an interview, with any notices in its status line.
+  func drill(_ choice: DrillChoice, notice: String?) throws -> DrillScreen {
+    var screen = try DrillScreen(
+      choice, from: drills, history: progress.drills, files: files, coursework: library.coursework)
+    if let status = joinedNotices(screen.notice, notice) { screen.drill.status = status }
+    return screen
   }
 
   /// Prepares an author's preview of a lesson file.
@@ -142,13 +157,5 @@ struct Launcher {
     let standard = Scenario(playground: try library.systems.entry(named: name), seed: seed)
     let scenario = settings.reduce(standard) { $0.starting(with: $1) }
     return Launch(play: Play(playground: scenario), destination: .newFile(named: name))
-  }
-
-  /// Returns the path of a lesson's newest recording, provided that it ends in the given step.
-  private func newestRecording(of lesson: String, in step: String) -> String? {
-    guard let newest = files.listRecordings().first(where: { $0.name.hasPrefix(lesson) }),
-      let position = try? files.readRecording(newest.path, systems: library.systems).recording.lesson
-    else { return nil }
-    return position.lesson == lesson && position.step == step ? newest.path : nil
   }
 }

@@ -7,24 +7,23 @@ struct Autosaver {
   var tracker: ProgressTracker
   /// The work to hand in, if the learner is doing an assignment.
   private var submissionFile: SubmissionFile?
-  private let drills: DrillFolder
   /// Why the latest change to a drill couldn't be saved; nil if it was.
   private var drillFailure: String?
-  /// Why nothing can be saved, or why the saved progress couldn't be read; nil if both work.
+  /// Which files couldn't be read at startup, and where they are now.
+  let damageNotice: String?
+  /// The same, preceded by why nothing can be saved; nil if all is well.
   let startupProblem: String?
 
   /// Creates the learner's folders if necessary, and reads their saved progress.
   init(files: UserFiles, library: LessonLibrary) {
     let storageProblem =
       files.createFolders() ? nil : "Nothing from this session will be saved: \(files.unavailableReason)."
-    let outcome = files.progressFile.read(renaming: library.renamedIDs)
-    startupProblem = storageProblem ?? outcome.problem
-    drills = files.drills
+    let outcome = files.progressFile.read()
+    damageNotice = joinedNotices(outcome.problem, files.checkNewestRecording(systems: library.systems))
+    startupProblem = joinedNotices(storageProblem, damageNotice)
     recorder = Recorder(files: files, storageProblem: storageProblem)
     tracker = ProgressTracker(outcome.progress, files: files, storageProblem: storageProblem)
     submissionFile = library.coursework.map { SubmissionFile($0, files: files) }
-    // Finishing a lesson clears its goals, so these have to be saved before that can happen.
-    _ = tracker.apply(library.carriedOverWins(in: outcome.progress))
   }
 
   var progress: CourseProgress { tracker.progress }
@@ -47,11 +46,14 @@ struct Autosaver {
     switch screen.destination {
     case .nowhere: break
     case .submission: failure = submissionFile?.record(unsaved)
-    case .file(let path):
-      do {
-        let previous = path.map { DrillFolder.File(path: $0, saved: screen.saved) }
-        screen.destination = .file(path: try drills.save(unsaved, replacing: previous))
-      } catch { failure = "This can't be saved: \(error)." }
+    case .progress(let id):
+      // The tracker retries by itself, so a failure isn't one of ours.
+      let wasFailing = tracker.failure != nil
+      let message = tracker.apply([.drill(.init(id: id, drill: unsaved), replacing: screen.saved)])
+      if let message, !wasFailing {
+        screen.drill.status = message
+        screen.notice = message
+      }
     }
     // After a failure, every change tries again, but only the first one says so.
     if let failure, drillFailure == nil { screen.drill.status = failure }

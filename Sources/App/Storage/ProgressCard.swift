@@ -31,7 +31,7 @@ package struct ProgressCard {
     if let summary = ChallengeStanding.summary(of: library, progress: progress) { lines.append(summary) }
     var seenQuestions: Set<[String]> = []
     let firstAnswers = lessonAnswers.filter { seenQuestions.insert([$0.lesson, $0.question]).inserted }
-    let reviewAnswers = progress.answers.filter { $0.occasion?.kind == .review }
+    let reviewAnswers = progress.answers.filter { $0.occasion.kind == .review }
     let groups = [("First answers", firstAnswers), ("Review answers", reviewAnswers)]
     for (name, answers) in groups where !answers.isEmpty {
       lines.append("\(name): \(answers.count(where: \.isCorrect)) of \(answers.count) right")
@@ -54,7 +54,7 @@ package struct ProgressCard {
     let readCount = ids.count(where: progress.isOnlyRead)
     if readCount > 0 { summary += ", \(readCount) only read" }
     summary += ", " + counted(hintCount, "hint")
-    let days = lessonAnswers.filter { ids.contains($0.lesson) }.compactMap(\.occasion?.day)
+    let days = lessonAnswers.filter { ids.contains($0.lesson) }.map(\.occasion.day)
     guard let first = days.min(), let last = days.max() else { return summary }
     summary += ", " + LocalTime(dayNumber: first).dateText
     return first == last ? summary : summary + " to " + LocalTime(dayNumber: last).dateText

@@ -1,5 +1,4 @@
 import Platform
-import Engine
 import Lessons
 import Sessions
 
@@ -26,16 +25,6 @@ package struct ProgressFile: Sendable {
     guard exists else { return Outcome(progress: Lessons.CourseProgress()) }
     return withLock { load(fallingBackTo: Lessons.CourseProgress()) }
       ?? lockTimeoutOutcome(Lessons.CourseProgress())
-  }
-
-  /// Reads the progress, migrating the file if it uses old lesson IDs.
-  ///
-  /// - Parameter ids: Maps each old ID to its replacement.
-  package func read(renaming ids: [String: String]) -> Outcome {
-    let outcome = read()
-    let lessons = outcome.progress.lessonIDs + outcome.progress.answers.map(\.lesson)
-    guard lessons.contains(where: { ids[$0] != nil }) else { return outcome }
-    return apply([.rename(ids)], fallingBackTo: outcome.progress)
   }
 
   /// Reads the progress without locking or changing anything.
@@ -79,7 +68,7 @@ package struct ProgressFile: Sendable {
         guard exists else { return (outcome, nil) }
         outcome.progress.forget(lesson)
       }
-      guard let backupPath = backUp(copying: true) else {
+      guard let backupPath = copyToBackup(path) else {
         outcome.problem = "Nothing was reset: couldn't back up \(printablePath(path))."
         return (outcome, nil)
       }
@@ -95,13 +84,12 @@ package struct ProgressFile: Sendable {
 
   /// Parses the progress file at any path, such as one being imported.
   ///
-  /// - Throws: `TextFileError` if the file can't be read, or `StoreError` with the location of a syntax
-  ///   error.
+  /// - Throws: `TextFileError` if the file can't be read, or `StoreError` if it can't be parsed.
   package static func progress(in path: String) throws -> Lessons.CourseProgress {
     let text = try TextFile(reading: path).text
     do {
       return try Lessons.CourseProgress(parsing: text)
-    } catch { throw StoreError(message: locatedMessage(path, error)) }
+    } catch { throw StoreError(message: "\(printablePath(path)): \(error)") }
   }
 
   /// Reads the file while the lock is held. If the file is unreadable, moves it to a backup and returns
@@ -111,27 +99,9 @@ package struct ProgressFile: Sendable {
     do {
       return Outcome(progress: try peek())
     } catch {
-      let backupPath = backUp(copying: false)
-      let resolution = backupPath.map { "it was saved as \(printablePath($0))" } ?? "it won't be overwritten"
-      return Outcome(
-        progress: fallback, problem: "The progress file could not be read (\(error)); \(resolution).")
+      let file = UnreadableFile.setAside(path, holding: "Your progress", because: "\(error)")
+      return Outcome(progress: fallback, problem: file.notice)
     }
-  }
-
-  /// Moves or copies the file to the first unused name of the form `progress.kept-1`. Returns that path, or
-  /// nil on failure.
-  private func backUp(copying: Bool) -> String? {
-    let manager = FileManager.default
-    let names = (1...9999).lazy.map { "\(path).kept-\($0)" }
-    guard let backupPath = names.first(where: { !manager.fileExists(atPath: $0) }) else { return nil }
-    do {
-      if copying {
-        try manager.copyItem(atPath: path, toPath: backupPath)
-      } else {
-        try manager.moveItem(atPath: path, toPath: backupPath)
-      }
-    } catch { return nil }
-    return backupPath
   }
 
   // MARK: Writing
@@ -141,7 +111,10 @@ package struct ProgressFile: Sendable {
     do {
       try target.replaceFile(with: outcome.progress.text)
       outcome.isWritten = true
-    } catch { outcome.problem = "Progress could not be saved: \(printablePath(target.string)): \(error)." }
+    } catch {
+      let failure = "Progress could not be saved: \(printablePath(target.string)): \(error)."
+      outcome.problem = joinedNotices(outcome.problem, failure)
+    }
   }
 
   // MARK: Locking

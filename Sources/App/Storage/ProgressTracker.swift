@@ -57,11 +57,12 @@ struct ProgressTracker {
 
   private func changes(saving answer: LessonRun.Answer, in run: LessonRun) -> [CourseProgress.Change] {
     let id = run.lesson.header.id
+    guard let question = run.question(answer.question) else { return [] }
     let isQuiz = run.lesson.quiz(answer.question) != nil
     let occasion = CourseProgress.Occasion(
       isQuiz ? .check : .predict, day: files.today, lessonsFinished: progress.finishedCount(excluding: id))
     let entry = CourseProgress.Answer(
-      lesson: id, question: answer.question, fingerprint: run.question(answer.question)?.fingerprint,
+      lesson: id, question: answer.question, fingerprint: question.fingerprint,
       option: answer.option, confidence: answer.confidence, isCorrect: answer.isCorrect, occasion: occasion)
     // The menu counts the due questions without reading their lessons.
     let staysInLesson = isQuiz && !run.lesson.reviewQuestions.contains { $0.question.id == answer.question }
@@ -111,10 +112,7 @@ struct ProgressTracker {
     let (outcome, backup) = files.progressFile.reset()
     if let problem = outcome.problem { return problem }
     let note = backup.map { " A backup is saved as \($0)." } ?? ""
-    do {
-      let drillNote = try files.drills.reset().map { " \($0)" } ?? ""
-      return "Progress has been reset. Your recordings are kept.\(note)\(drillNote)"
-    } catch { return "\(error)" }
+    return "Progress has been reset. Your recordings are kept.\(note)"
   }
 
   private mutating func write() -> String? {
@@ -138,8 +136,6 @@ struct ProgressTracker {
     } else {
       changes = [.reach(step: run.step.id, lesson: id)]
     }
-    var updatedProgress = progress
-    for change in changes { updatedProgress.apply(change) }
-    return updatedProgress == progress ? [] : changes
+    return progress.applying(changes) == progress ? [] : changes
   }
 }

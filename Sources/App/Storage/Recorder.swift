@@ -50,6 +50,13 @@ struct Recorder {
       switch destination {
       case .newFile(let name): state = .buffering(name: name, lines: [])
       case .sameFile(let text):
+        if text.hasPartialLastLine {
+          guard let backup = copyToBackup(text.path) else {
+            throw StoreError(message: "cannot back up \(printablePath(text.path))")
+          }
+          play.status =
+            "The recording's last line was cut off. The file was kept as \(printablePath(backup))."
+        }
         if let file = try RecordingFile(continuing: text) {
           state = .writing(file)
         } else {

@@ -26,3 +26,17 @@ package struct UnreadableFile: Sendable {
 
 /// Returns the first of `progress.kept`, `progress.kept-2` and so on that doesn't exist.
 func unusedBackupPath(for path: String) -> String { unusedPath(path + ".kept", suffix: "") }
+
+/// Copies a file that's about to lose something. Returns the path of the copy, or nil on failure.
+func copyToBackup(_ path: String) -> String? {
+  let backup = unusedBackupPath(for: path)
+  // A copy of a link would change along with the original.
+  let source = FilePath(path).resolvingSymlinks().string
+  return (try? FileManager.default.copyItem(atPath: source, toPath: backup)) == nil ? nil : backup
+}
+
+/// Combines messages, so that one problem doesn't hide another. Returns nil if there are none.
+func joinedNotices(_ notices: String?...) -> String? {
+  let present = notices.compactMap(\.self)
+  return present.isEmpty ? nil : present.joined(separator: " ")
+}

@@ -22,14 +22,13 @@ package struct UserFiles: Sendable {
 
   /// A file or folder in the state folder. The raw value is its name.
   package enum StateItem: String, CaseIterable, Sendable {
-    case progress, recordings, drills, failures, log, copied, assignments
+    case progress, recordings, failures, log, copied, assignments
 
     /// A description of the contents, for `netsplit help files`.
     package var summary: String {
       switch self {
-      case .progress: "a text file: which lessons are done, where you left the others, and your answers"
+      case .progress: "a JSON file with your lessons, answers, challenges, labs, incidents and interviews"
       case .recordings: "a folder with one text file for each run you've played"
-      case .drills: "a folder with one text file for each incident and interview you've started"
       case .failures: "a folder with the latest recording of each seed that failed `netsplit test`"
       case .log: "anything written to standard error while the interface was open"
       case .copied: "the text that you copied last, for terminals without a clipboard"
@@ -114,15 +113,11 @@ package struct UserFiles: Sendable {
 
   /// Returns the recordings, newest first. Anything that isn't a regular file is skipped.
   package func listRecordings() -> [RecordingEntry] {
-    Self.list(recordingsPath, suffix: Self.recordingSuffix)
-  }
-
-  /// Returns a folder's regular files whose names end in `suffix`, newest first.
-  static func list(_ folder: String, suffix: String) -> [RecordingEntry] {
+    let suffix = Self.recordingSuffix
     let manager = FileManager.default
-    let names = (try? manager.contentsOfDirectory(atPath: folder)) ?? []
+    let names = (try? manager.contentsOfDirectory(atPath: recordingsPath)) ?? []
     let entries = names.filter { $0.hasSuffix(suffix) }.compactMap { name -> RecordingEntry? in
-      let path = folder + "/" + name
+      let path = recordingsPath + "/" + name
       guard (try? TextFile.requireRegularFile(path)) != nil else { return nil }
       let attributes = try? manager.attributesOfItem(atPath: path)
       return RecordingEntry(
@@ -162,7 +157,10 @@ package struct UserFiles: Sendable {
     let folder = path(of: .failures)
     let path = "\(folder)/\(name)\(Self.recordingSuffix)"
     do {
-      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+      // Foundation's own errors aren't fit to print.
+      guard
+        (try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)) != nil
+      else { throw Errno.last }
       try FilePath(path).replaceFile(with: text)
       return path
     } catch { throw StoreError(message: "cannot write \(printablePath(path)): \(error)") }
@@ -176,6 +174,22 @@ package struct UserFiles: Sendable {
   ) {
     let text = try text(ofRecording: path)
     return (try Recording(parsing: text, systems: systems), text)
+  }
+
+  /// Moves a recording that can't be read out of the list, and returns what to tell the user. One from
+  /// outside the recordings folder stays where it is.
+  func setAside(recording path: String, because error: any Error) -> String {
+    guard path.hasPrefix(recordingsPath + "/"), FilePath(path).metadata != nil else { return "\(error)" }
+    return UnreadableFile.setAside(path, holding: "A recording", because: "\(error)").notice
+  }
+
+  /// Sets the newest recording aside if it's too damaged for the menu to offer, and says so.
+  func checkNewestRecording(systems: Catalog) -> String? {
+    guard let path = listRecordings().first?.path, RecordingSummary(reading: path) == nil else { return nil }
+    do {
+      _ = try readRecording(path, systems: systems)
+      return nil
+    } catch { return setAside(recording: path, because: error) }
   }
 
   func text(ofRecording path: String) throws(StoreError) -> TextFile {
@@ -209,7 +223,6 @@ package struct UserFiles: Sendable {
 
   // MARK: Progress
 
-  package var drills: DrillFolder { DrillFolder(path: path(of: .drills)) }
   package var progressFile: ProgressFile { ProgressFile(progressPath) }
 
   /// Today in the local time zone, as the number of days since January 1, 1970.

@@ -76,7 +76,7 @@ package struct Submission: Equatable, Sendable {
   package var text: String {
     var lines = [Self.header, "assignment \(assignment)", "student \(student)"]
     lines += readLessons.map { "read \($0)" }
-    for drill in drills { lines += ["drill"] + drill.lines.map { Self.indent + $0 } }
+    for drill in drills { lines += ["drill"] + drill.text.split(separator: "\n").map { Self.indent + $0 } }
     for win in wins { lines += ["goal \(win.lesson) \(win.goal)"] + win.lines.map { Self.indent + $0 } }
     return (lines + [Self.checksumLine(of: lines)]).joined(separator: "\n") + "\n"
   }
@@ -134,8 +134,8 @@ package struct Submission: Equatable, Sendable {
     }
     for text in drillTexts {
       do {
-        record(try SavedDrill(parsing: text))
-      } catch { throw Rejection(.damaged, "a drill can't be read: \(error.message)") }
+        record(try SavedDrill(parsing: text.joined()))
+      } catch { throw Rejection(.damaged, "a drill can't be read: \(error)") }
     }
   }
 }

@@ -6,12 +6,6 @@ import Sessions
 /// A challenge is a goal with no lesson around it. It's loaded as a `Lesson` with a single step, so that it
 /// shares the parser, the screen and the recordings, and its id can't be the same as a lesson's.
 package struct Challenge: Equatable, Sendable {
-  /// A stretch goal that has since become a challenge.
-  package struct FormerGoal: Equatable, Sendable {
-    package let lesson: String
-    package let goal: String
-  }
-
   package var id = ""
   package var title = ""
   package var summary = ""
@@ -21,7 +15,6 @@ package struct Challenge: Equatable, Sendable {
   package var par = 0
   /// The id of the lesson that teaches what it takes to win.
   package var lesson: String?
-  package var formerGoal: FormerGoal?
 
   static let fileSuffix = ".challenge.md"
   static let stepID = "challenge"

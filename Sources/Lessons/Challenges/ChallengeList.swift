@@ -14,15 +14,4 @@ extension LessonLibrary {
       $0.id != id && progress.win(of: $0.id) == nil
     }
   }
-
-  /// Returns the changes that credit the learner with challenges that they solved as stretch goals.
-  package func carriedOverWins(in progress: CourseProgress) -> [CourseProgress.Change] {
-    challenges.compactMap { challenge in
-      guard let former = challenge.formerGoal, progress.win(of: challenge.id) == nil,
-        // A saved key is the goal's id, which has no dash, and then perhaps a dash and a hash.
-        progress.reachedGoals(in: former.lesson).contains(where: { $0.prefix { $0 != "-" } == former.goal })
-      else { return nil }
-      return .win(CourseProgress.Win(challenge: challenge.id, moveCount: nil))
-    }
-  }
 }

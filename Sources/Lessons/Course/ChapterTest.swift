@@ -16,7 +16,7 @@ package enum ChapterTest {
 
   /// Returns the days on which the learner has started the test of the chapter with these lessons.
   package static func attemptDays(at lessons: [String], in progress: CourseProgress) -> Set<Int> {
-    let occasions = progress.answers.filter { lessons.contains($0.lesson) }.compactMap(\.occasion)
+    let occasions = progress.answers.filter { lessons.contains($0.lesson) }.map(\.occasion)
     return Set(occasions.filter { $0.kind == .test }.map(\.day))
   }
 }

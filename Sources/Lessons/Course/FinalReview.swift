@@ -17,7 +17,7 @@ package enum FinalReview {
   ) -> [ReviewQuestion] {
     lessons.flatMap(\.reviewQuestions).interleaved(by: \.lesson.header.chapter, count: questionCount) {
       let answers = progress.answers(to: $0.question, in: $0.lesson.header.id)
-      if answers.last?.occasion?.day == today { return unaskedRank + 1 }
+      if answers.last?.occasion.day == today { return unaskedRank + 1 }
       return answers.map(\.reviewRank).min() ?? unaskedRank
     }
   }

@@ -142,18 +142,7 @@ package struct LessonLibrary: Sendable {
     LessonLibrary(searchPaths, systems: systems, panels: panels, languages: languages, coursework: coursework)
   }
 
-  /// Maps the former id of each renamed lesson to its current one, omitting ids that have been reused.
-  package var renamedIDs: [String: String] {
-    let headers = entries.compactMap(\.header)
-    var ids: [String: String] = [:]
-    for header in headers {
-      guard let formerID = header.formerID, !headers.contains(where: { $0.id == formerID }) else { continue }
-      ids[formerID] = ids[formerID] ?? header.id
-    }
-    return ids
-  }
-
-  /// Reads and validates the lesson with this current or former id, or the challenge with this id.
+  /// Reads and validates the lesson or the challenge with this id.
   package func lesson(_ id: String) throws(LessonFileError) -> Lesson {
     let lesson = try read(id)
     return coursework?.seeds[lesson.header.id].map(lesson.seeded) ?? lesson
@@ -164,7 +153,7 @@ package struct LessonLibrary: Sendable {
     if current == nil, let path = challengePaths[id] {
       return try LessonFile.read(path, systems: systems, panels: panels)
     }
-    guard let entry = current ?? entries.first(where: { $0.header?.formerID == id }) else {
+    guard let entry = current else {
       throw .unknownLesson(id, known: entries.compactMap(\.header?.id))
     }
     guard let translation = entry.translation else {

@@ -35,8 +35,7 @@ package struct LessonOrder: Sendable {
   }
 
   private func problem(needing id: String, at index: Int) -> String? {
-    let current = entries.firstIndex { $0.header?.id == id }
-    guard let needed = current ?? entries.firstIndex(where: { $0.header?.formerID == id }) else {
+    guard let needed = entries.firstIndex(where: { $0.header?.id == id }) else {
       let suggestion = didYouMean(id, among: entries.compactMap(\.header?.id))
       return "this lesson needs \"\(id)\", but no lesson has that id\(suggestion)"
     }

@@ -1,9 +1,9 @@
 /// Everything that a learner did in an incident or an interview, which is enough to replay it exactly.
 ///
 /// It never says what caused an incident, so it's safe to look at, or to share, before the postmortem.
-package struct DrillRecord: Equatable, Sendable {
+package struct DrillRecord: Codable, Hashable, Sendable {
   /// The raw value is the subcommand that opens this kind of drill.
-  package enum Kind: String, CaseIterable, Sendable {
+  package enum Kind: String, CaseIterable, Codable, Sendable {
     case onCall = "on-call"
     case interview
   }
@@ -24,7 +24,7 @@ package struct DrillRecord: Equatable, Sendable {
 }
 
 /// How a finished drill went.
-package struct DrillResult: Codable, Equatable, Sendable {
+package struct DrillResult: Codable, Hashable, Sendable {
   package let isPassed: Bool
   /// A few words for the menu or a gradebook, such as `restored in 70 s; 2 of 3 in the diagnosis`.
   package let summary: String

@@ -18,10 +18,10 @@ struct FrontMatter: ProblemCollector {
   }
 
   private static let lessonKeys = [
-    "id", "was", "title", "subtitle", "summary", "chapter", "needs", "minutes", "breaks", "concepts", "lang",
+    "id", "title", "subtitle", "summary", "chapter", "needs", "minutes", "breaks", "concepts", "lang",
   ]
 
-  private static let challengeKeys = ["id", "title", "summary", "par", "lesson", "was"]
+  private static let challengeKeys = ["id", "title", "summary", "par", "lesson"]
 
   private static let listKeys = ["needs", "breaks", "concepts"]
   private static let maxLines = 50
@@ -154,8 +154,7 @@ struct FrontMatter: ProblemCollector {
       case "title": challenge.title = parseSingleLine(text, key, limit: 28, location)
       case "summary": challenge.summary = parseSingleLine(text, key, limit: 240, location)
       case "par": challenge.par = parseNumber(text, 1...30, key, location)
-      case "lesson": challenge.lesson = parseIdentifier(text, location)
-      default: challenge.formerGoal = parseFormerGoal(text, location)
+      default: challenge.lesson = parseIdentifier(text, location)
       }
     }
     return problems.isEmpty ? challenge : nil
@@ -174,7 +173,6 @@ struct FrontMatter: ProblemCollector {
       case ("title", .scalar(let text)): header.title = parseSingleLine(text, key, limit: 80, location)
       case ("subtitle", .scalar(let text)): header.subtitle = parseSingleLine(text, key, limit: 80, location)
       case ("summary", .scalar(let text)): header.summary = parseSingleLine(text, key, limit: 240, location)
-      case ("was", .scalar(let text)): header.formerID = parseIdentifier(text, location)
       case ("chapter", .scalar(let text)): header.chapter = parseNumber(text, 1...99, key, location)
       case ("minutes", .scalar(let text)): header.minutes = parseNumber(text, 1...240, key, location)
       case ("lang", .scalar(let text)): header.lang = parseIdentifier(text, location)
@@ -216,7 +214,7 @@ struct FrontMatter: ProblemCollector {
     for (key, value, location) in entries {
       switch (key, value) {
       case ("id", .scalar(original.id)), ("title", _), ("subtitle", _), ("summary", _), ("concepts", _),
-        ("was", .scalar(original.formerID ?? "")), ("needs", .list(original.prerequisites)),
+        ("needs", .list(original.prerequisites)),
         ("breaks", .list(original.misconceptions)), ("chapter", .scalar("\(original.chapter)")),
         ("minutes", .scalar("\(original.minutes)")):
         break
@@ -235,16 +233,6 @@ struct FrontMatter: ProblemCollector {
       report(location, "\(quotedForMessage(text)) is not an id (a letter, then letters, digits, -)")
     }
     return text
-  }
-
-  private mutating func parseFormerGoal(_ text: String, _ location: SourceLocation) -> Challenge.FormerGoal? {
-    let ids = text.split(separator: "/").map(String.init)
-    guard ids.count == 2 else {
-      report(location, "write this line as was: LESSON/GOAL")
-      return nil
-    }
-    return Challenge.FormerGoal(
-      lesson: parseIdentifier(ids[0], location), goal: parseIdentifier(ids[1], location))
   }
 
   private mutating func parseSingleLine(_ text: String, _ key: String, limit: Int, _ location: SourceLocation)

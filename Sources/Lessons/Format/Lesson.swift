@@ -54,8 +54,6 @@ package struct LessonHeader: Equatable, Sendable {
   package var subtitle = ""
   /// What the learner will do, in a sentence or two. May be empty.
   package var summary = ""
-  /// The id that the lesson used to have. Saved progress and recordings with that id still apply.
-  package var formerID: String?
   /// The ids of the lessons recommended first. The learner can take this lesson without them.
   package var prerequisites: [String] = []
   /// The codes of the misconceptions that the lesson corrects, such as `M4`.

@@ -51,7 +51,7 @@ package enum LessonHelp {
     let paragraphs = [
       "A lesson is a Markdown file NAME.lesson.md. `netsplit new lesson ID` creates one from a template.",
       "It starts with front matter between two --- lines: id, title, chapter, minutes, and optionally "
-        + "subtitle, summary, was: the lesson's former id, needs: [lesson ids], breaks: [M1, M4], concepts: "
+        + "subtitle, summary, needs: [lesson ids], breaks: [M1, M4], concepts: "
         + "[search terms, such as Lamport clock], lang: en.",
       "Then come the steps: ## step-id · Title. Never change a step's id, because progress and translations "
         + "depend on it. The learner reads everything outside the fences: **term** goes on the reference "
@@ -72,8 +72,8 @@ package enum LessonHelp {
       "`netsplit check FILE` reports errors in the text, `netsplit prove FILE` verifies the lesson's claims "
         + "by running them, and `netsplit author FILE` previews it as you write.",
       "A challenge is a file ID.challenge.md, with no steps. Its front matter has id, title, summary and "
-        + "par, and optionally lesson: the lesson that teaches it, and was: LESSON/GOAL for a former stretch "
-        + "goal. Then come a scenario, a brief, do with allow, one goal, hints, a closing paragraph and a "
+        + "par, and optionally lesson: the lesson that teaches it. "
+        + "Then come a scenario, a brief, do with allow, one goal, hints, a closing paragraph and a "
         + "solution of exactly par moves. `netsplit prove` fails if doing nothing wins, or if it finds a win "
         + "under par.",
       "To translate a lesson, put NAME.de.md next to NAME.lesson.md. It has front matter with id, lang and "

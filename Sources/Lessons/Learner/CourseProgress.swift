@@ -1,9 +1,9 @@
 import Engine
 
-/// A learner's progress through the course, stored as text with one entry per line.
+/// A learner's progress in lessons, challenges, labs, incidents and interviews.
 ///
 /// This type does no I/O and reads no clock. Callers must back up a corrupt file before overwriting it.
-package struct CourseProgress: Hashable, Sendable {
+package struct CourseProgress: VersionedJSON, Hashable, Sendable {
   /// How far the learner has gotten in a lesson.
   package enum State: Equatable, Sendable {
     case notStarted
@@ -12,22 +12,21 @@ package struct CourseProgress: Hashable, Sendable {
   }
 
   /// One answer to a quiz question or prediction.
-  package struct Answer: Hashable, Sendable {
-    package fileprivate(set) var lesson: String
+  package struct Answer: Codable, Hashable, Sendable {
+    package let lesson: String
     package let question: String
-    /// The question's fingerprint at the time, or nil if the answer was saved before version 6 of the format.
-    package let fingerprint: String?
+    /// The question's fingerprint at the time.
+    package let fingerprint: String
     /// The option's number in the lesson file, counting from 1.
     package let option: Int
     /// The learner's confidence from 1 (a guess) to 3 (certain), or nil if they didn't rate it.
     package let confidence: Int?
     package let isCorrect: Bool
-    /// Where and when the answer was given, or nil if it was saved in version 1 of the format.
-    package let occasion: Occasion?
+    package let occasion: Occasion
 
     package init(
-      lesson: String, question: String, fingerprint: String? = nil, option: Int, confidence: Int?,
-      isCorrect: Bool, occasion: Occasion? = nil
+      lesson: String, question: String, fingerprint: String, option: Int, confidence: Int?,
+      isCorrect: Bool, occasion: Occasion
     ) {
       self.lesson = lesson
       self.question = question
@@ -40,16 +39,16 @@ package struct CourseProgress: Hashable, Sendable {
 
     /// Identifies the question as it was worded when it was answered. It equals `Question.key` until the
     /// question is edited.
-    package var key: String { fingerprint.map { savedKey(question, $0) } ?? question }
+    package var key: String { savedKey(question, fingerprint) }
     /// Whether the answer was given in the question's lesson, rather than in a review or a test.
-    package var isFromLesson: Bool { occasion?.kind != .review && occasion?.kind != .test }
+    package var isFromLesson: Bool { occasion.kind != .review && occasion.kind != .test }
   }
 
   /// Where and when an answer was given.
-  package struct Occasion: Hashable, Sendable {
+  package struct Occasion: Codable, Hashable, Sendable {
     /// Whether the question was a prediction, a quiz in its lesson (`check`), or part of a review or of a
     /// chapter's test.
-    package enum Kind: String, CaseIterable, Sendable { case predict, check, review, test }
+    package enum Kind: String, CaseIterable, Codable, Sendable { case predict, check, review, test }
     package let kind: Kind
     /// The learner's local date, in days since 1970-01-01.
     package let day: Int
@@ -64,19 +63,18 @@ package struct CourseProgress: Hashable, Sendable {
   }
 
   /// The learner's best result in a challenge.
-  package struct Win: Hashable, Sendable {
+  package struct Win: Codable, Hashable, Sendable {
     package let challenge: String
-    /// Nil if the challenge was still a lesson's stretch goal at the time, so nobody counted the moves.
-    package let moveCount: Int?
+    package let moveCount: Int
 
-    package init(challenge: String, moveCount: Int?) {
+    package init(challenge: String, moveCount: Int) {
       self.challenge = challenge
       self.moveCount = moveCount
     }
   }
 
   /// The progress within one lesson.
-  private struct LessonRecord: Hashable, Sendable {
+  private struct LessonRecord: Codable, Hashable, Sendable {
     var lesson: String
     var step: String?
     var isDone = false
@@ -98,10 +96,11 @@ package struct CourseProgress: Hashable, Sendable {
   package private(set) var answers: [Answer] = []
   /// One result per challenge, in the order they were first won.
   package private(set) var wins: [Win] = []
+  package private(set) var drills = DrillHistory()
 
   package init() {}
 
-  package var isEmpty: Bool { records.isEmpty && answers.isEmpty && wins.isEmpty }
+  package var isEmpty: Bool { self == CourseProgress() }
   /// The ids of all lessons with any progress, in the order they were first opened.
   package var lessonIDs: [String] { records.map(\.lesson) }
 
@@ -169,7 +168,7 @@ package struct CourseProgress: Hashable, Sendable {
   /// Returns whether a result is the first in its challenge, or takes fewer moves than the best so far.
   package func isImproved(by result: Win) -> Bool {
     guard let best = win(of: result.challenge) else { return true }
-    return result.moveCount ?? .max < best.moveCount ?? .max
+    return result.moveCount < best.moveCount
   }
 
   // MARK: Changes
@@ -190,8 +189,11 @@ package struct CourseProgress: Hashable, Sendable {
     case win(Win)
     case forget(String)
     case merge(CourseProgress)
-    /// Renames lessons. The dictionary maps former ids to current ones.
-    case rename([String: String])
+    case drill(DrillHistory.Attempt, replacing: SavedDrill)
+  }
+
+  package func applying(_ changes: [Change]) -> CourseProgress {
+    changes.reduce(into: self) { $0.apply($1) }
   }
 
   package mutating func apply(_ change: Change) {
@@ -207,7 +209,7 @@ package struct CourseProgress: Hashable, Sendable {
     case .win(let win): record(win)
     case .forget(let lesson): forget(lesson)
     case .merge(let other): merge(other)
-    case .rename(let ids): rename(ids)
+    case .drill(let attempt, let previous): drills.record(attempt, replacing: previous)
     }
   }
 
@@ -258,18 +260,23 @@ package struct CourseProgress: Hashable, Sendable {
 
   /// Merges in progress from another machine.
   ///
-  /// A finished lesson stays finished. If both values have a current step for a lesson, the step in `other`
-  /// wins. An answer that appears in both counts once, and a challenge keeps its better result.
+  /// A finished lesson stays finished. An unfinished one keeps its step, unless `other` has done more of
+  /// it. An answer that appears in both counts once, and a challenge keeps its better result.
   package mutating func merge(_ other: CourseProgress) {
     for win in other.wins { record(win) }
+    drills.merge(other.drills)
     for record in other.records {
       let index = recordIndex(for: record.lesson)
-      records[index].isDone = records[index].isDone || record.isDone
+      if record.isDone, !records[index].isDone { finish(record.lesson) }
+      if record.isDone == records[index].isDone {
+        if records[index].step == nil || other.workCount(in: record.lesson) > workCount(in: record.lesson) {
+          records[index].step = record.step ?? records[index].step
+        }
+        for goal in record.goals { reach(goal: goal, of: record.lesson) }
+      }
       records[index].isRead = records[index].isRead || record.isRead
       records[index].isTestedOut = records[index].isTestedOut || record.isTestedOut
       records[index].hintCount = max(records[index].hintCount, record.hintCount)
-      records[index].step = record.step ?? (record.isDone ? nil : records[index].step)
-      for goal in record.goals { reach(goal: goal, of: record.lesson) }
       for key in record.retiredQuestions { retire(question: key, of: record.lesson) }
     }
     var unmatchedCounts: [Answer: Int] = [:]
@@ -283,28 +290,15 @@ package struct CourseProgress: Hashable, Sendable {
     }
   }
 
-  /// Moves progress from lessons' former ids to their current ones. If a lesson has progress under both ids,
-  /// the two are merged, and the step saved under the current id wins.
-  package mutating func rename(_ ids: [String: String]) {
-    var renamed = CourseProgress()
-    for var record in records {
-      guard let id = ids[record.lesson] else { continue }
-      record.lesson = id
-      renamed.records.append(record)
-    }
-    var current = CourseProgress()
-    current.records = records.filter { ids[$0.lesson] == nil }
-    renamed.merge(current)
-    records = renamed.records
-    for index in answers.indices {
-      answers[index].lesson = ids[answers[index].lesson] ?? answers[index].lesson
-    }
+  /// Counts the goals reached and the questions answered, as a measure of how far along a lesson is.
+  private func workCount(in lesson: String) -> Int {
+    let questions = answers.filter { $0.lesson == lesson && $0.isFromLesson }.map(\.question)
+    return reachedGoals(in: lesson).count + Set(questions).count
   }
 
   /// Inserts an answer after all answers from the same day or earlier.
   private mutating func insert(_ answer: Answer) {
-    let day = answer.occasion?.day ?? 0
-    let predecessor = answers.lastIndex { ($0.occasion?.day ?? 0) <= day }
+    let predecessor = answers.lastIndex { $0.occasion.day <= answer.occasion.day }
     answers.insert(answer, at: predecessor.map { $0 + 1 } ?? 0)
   }
 
@@ -317,156 +311,28 @@ package struct CourseProgress: Hashable, Sendable {
 
   // MARK: File format
 
-  private static let currentVersion = "7"
-  /// Version 2 added occasions and repeated answers, version 3 added hints, version 4 added goals, version 5
-  /// made the confidence optional, version 6 added fingerprints, tests, retired questions and challenges, and
-  /// version 7 added lessons that were only read.
-  private static let supportedVersions = ["1", "2", "3", "4", "5", "6", currentVersion]
-  private static let keywords = ["at", "done", "tested", "answer", "hints", "goal", "retired", "won", "read"]
-  private static let maxLines = 100_000
+  package static let format = FileFormat(format: "netsplit progress", version: 1)
 
-  /// The oldest format version that can represent this progress. Files are written in that version, so that
-  /// older releases can still read them.
-  private var oldestSufficientVersion: String {
-    if records.contains(where: \.isRead) { return Self.currentVersion }
-    if answers.contains(where: { $0.fingerprint != nil || $0.occasion?.kind == .test })
-      || records.contains(where: { !$0.retiredQuestions.isEmpty }) || !wins.isEmpty
-    {
-      return "6"
+  /// Rejects numbers that could overflow or index out of range, and names that aren't safe to print.
+  package func validate() throws(FormatError) {
+    func isValid(names: [String], counts: [Int]) -> Bool {
+      !names.contains { $0.unicodeScalars.contains(where: isForbiddenInText) }
+        && counts.allSatisfy { (0...9_999_999).contains($0) }
     }
-    if answers.contains(where: { $0.confidence == nil }) { return "5" }
-    if records.contains(where: { !$0.goals.isEmpty }) { return "4" }
-    return hintCounts.isEmpty ? "2" : "3"
-  }
-
-  /// The contents of the progress file. Parsing this text produces an equal value.
-  package var text: String {
-    var lines = ["netsplit progress \(oldestSufficientVersion)"]
-    for record in records {
-      if record.isDone { lines.append("done \(record.lesson)") }
-      if record.isRead { lines.append("read \(record.lesson)") }
-      if record.isTestedOut { lines.append("tested \(record.lesson)") }
-      if let step = record.step { lines.append("at \(record.lesson) \(step)") }
-      if record.hintCount > 0 { lines.append("hints \(record.lesson) \(record.hintCount)") }
-      lines += record.goals.map { "goal \(record.lesson) \($0)" }
-      lines += record.retiredQuestions.map { "retired \(record.lesson) \($0)" }
+    var seenLessons: Set<String> = []
+    for (index, record) in records.enumerated() {
+      guard isValid(names: [record.lesson, record.step ?? ""], counts: [record.hintCount]),
+        seenLessons.insert(record.lesson).inserted
+      else { throw .invalidField("records.\(index)") }
     }
-    for win in wins { lines.append("won \(win.challenge)" + (win.moveCount.map { " in \($0)" } ?? "")) }
-    for answer in answers {
-      let verdict = answer.isCorrect ? "right" : "wrong"
-      let fingerprint = answer.fingerprint.map { " text \($0)" } ?? ""
-      let confidence = answer.confidence.map { " sure \($0)" } ?? ""
-      let occasion = answer.occasion.map {
-        " \($0.kind.rawValue) day \($0.day) finished \($0.lessonsFinished)"
-      }
-      lines.append(
-        "answer \(answer.lesson) \(answer.question)\(fingerprint) \(answer.option)\(confidence) \(verdict)"
-          + (occasion ?? ""))
+    for (index, answer) in answers.enumerated() {
+      let counts = [answer.occasion.day, answer.occasion.lessonsFinished]
+      guard isValid(names: [answer.lesson, answer.question], counts: counts), (1...9).contains(answer.option),
+        (1...3).contains(answer.confidence ?? 1)
+      else { throw .invalidField("answers.\(index)") }
     }
-    return lines.joined(separator: "\n") + "\n"
-  }
-
-  /// Parses the contents of a progress file.
-  ///
-  /// - Throws: A `Diagnostic` if the text is corrupt or was written in a newer format.
-  package init(parsing text: String) throws(Diagnostic) {
-    let newline = UInt8(ascii: "\n")
-    guard text.isEmpty || text.utf8.last == newline else {
-      let lineCount = text.utf8.count { $0 == newline } + 1
-      throw Diagnostic(line: lineCount, column: 1, "the last line is incomplete: the file was truncated")
+    for (index, win) in wins.enumerated() where !isValid(names: [win.challenge], counts: [win.moveCount]) {
+      throw .invalidField("wins.\(index)")
     }
-    for (number, line) in zip(1..., text.utf8.split(separator: newline, omittingEmptySubsequences: false)) {
-      guard number <= Self.maxLines else {
-        throw Diagnostic(line: number, column: 1, "more than \(Self.maxLines) lines; wrong file?")
-      }
-      let bytes = line.last == UInt8(ascii: "\r") ? line.dropLast() : line
-      var reader = try TokenReader(String(decoding: bytes, as: UTF8.self), line: number)
-      if number == 1 {
-        try Self.readHeader(&reader)
-      } else {
-        try readEntry(&reader)
-      }
-    }
-  }
-
-  private static func readHeader(_ reader: inout TokenReader) throws(Diagnostic) {
-    let start = reader
-    guard reader.take(word: "netsplit"), reader.take(word: "progress") else {
-      throw start.unexpected("\"netsplit progress \(currentVersion)\" in the first line")
-    }
-    let token = try reader.unquotedToken("the format version, \(currentVersion)")
-    if let fileVersion = Int(token.text), let maxVersion = Int(currentVersion), fileVersion > maxVersion {
-      throw reader.diagnostic(
-        "a newer netsplit wrote this (format \(fileVersion), this program reads up to \(currentVersion))",
-        at: token)
-    }
-    guard supportedVersions.contains(token.text) else {
-      throw reader.unexpected("version \(currentVersion), the format that this program writes", at: token)
-    }
-    try reader.expectEnd()
-  }
-
-  private mutating func readEntry(_ reader: inout TokenReader) throws(Diagnostic) {
-    guard let firstToken = reader.peek else { return }
-    guard let keyword = reader.take(anyOf: Self.keywords) else {
-      throw reader.unexpected(
-        "at, done, tested, answer, hints, goal, retired, won or read", at: firstToken,
-        suggesting: Self.keywords)
-    }
-    let lesson = try Self.readID("the id of a \(keyword == "won" ? "challenge" : "lesson")", &reader)
-    switch keyword {
-    case "at": reach(step: try Self.readID("the id of a step", &reader), of: lesson)
-    case "done": finish(lesson)
-    case "read": apply(.read(lesson))
-    case "tested": testOut(of: lesson)
-    case "goal": reach(goal: try Self.readID("the id of a goal", &reader), of: lesson)
-    case "retired": retire(question: try Self.readID("the id of a question", &reader), of: lesson)
-    case "won":
-      let moveCount =
-        reader.take(word: "in") ? try reader.integer("how many moves", in: 0...999_999_999) : nil
-      record(Win(challenge: lesson, moveCount: moveCount))
-    case "hints":
-      records[recordIndex(for: lesson)].hintCount = try reader.integer("how many hints", in: 1...999_999_999)
-    default:
-      let question = try Self.readID("the id of a question", &reader)
-      let fingerprint = reader.take(word: "text") ? try Self.readFingerprint(&reader) : nil
-      let option = try reader.integer("the number of an option", in: 1...9)
-      let confidence = reader.take(word: "sure") ? try reader.integer("how sure you are", in: 1...3) : nil
-      guard let verdict = reader.take(anyOf: ["right", "wrong"]) else {
-        throw reader.unexpected("right or wrong", suggesting: ["right", "wrong"])
-      }
-      record(
-        Answer(
-          lesson: lesson, question: question, fingerprint: fingerprint, option: option,
-          confidence: confidence, isCorrect: verdict == "right",
-          occasion: reader.isAtEnd ? nil : try Self.readOccasion(&reader)))
-    }
-    try reader.expectEnd()
-  }
-
-  private static func readOccasion(_ reader: inout TokenReader) throws(Diagnostic) -> Occasion {
-    let kinds = Occasion.Kind.allCases.map(\.rawValue)
-    guard let kind = reader.take(anyOf: kinds).flatMap(Occasion.Kind.init(rawValue:)) else {
-      throw reader.unexpected("predict, check, review, test or the end of the line", suggesting: kinds)
-    }
-    try reader.expect(word: "day")
-    let day = try reader.integer("the number of a day", in: 0...9_999_999)
-    try reader.expect(word: "finished")
-    return Occasion(kind, day: day, lessonsFinished: try reader.integer("how many lessons", in: 0...maxLines))
-  }
-
-  private static func readFingerprint(_ reader: inout TokenReader) throws(Diagnostic) -> String {
-    let expected = "up to six hexadecimal digits"
-    let token = try reader.unquotedToken(expected)
-    guard token.text.count <= 6, token.text.allSatisfy({ $0.isASCII && $0.isHexDigit }) else {
-      throw reader.unexpected(expected, at: token)
-    }
-    return token.text
-  }
-
-  private static func readID(_ expected: String, _ reader: inout TokenReader) throws(Diagnostic) -> String {
-    let token = try reader.unquotedToken(expected)
-    guard token.text.isIdentifier(allowingDashes: true) else { throw reader.unexpected(expected, at: token) }
-    return token.text
   }
 }

@@ -17,16 +17,14 @@ package struct ReviewDeck: Equatable, Sendable {
     package var question: String { answer.question }
     /// Whether the question will come up for review again.
     package var isScheduled: Bool { ReviewDeck.intervals.indices.contains(level) }
-    /// The day by which the question comes due, or nil if it's retired or its answer has no date.
+    /// The day by which the question comes due, or nil if it's retired.
     var dueDay: Int? {
       guard isScheduled else { return nil }
-      return answer.occasion.map { $0.day + ReviewDeck.intervals[level].days }
+      return answer.occasion.day + ReviewDeck.intervals[level].days
     }
 
-    /// Whether the question is due. A question whose answer has no date is due immediately.
     package func isDue(on day: Int) -> Bool {
-      guard isScheduled else { return false }
-      guard let dueDay else { return true }
+      guard let dueDay else { return false }
       return day >= dueDay || lessonsFinishedSince >= ReviewDeck.intervals[level].lessons
     }
   }
@@ -43,7 +41,7 @@ package struct ReviewDeck: Equatable, Sendable {
   /// questions that have since been rewritten, which `ReviewSchedule` replaces.
   package init(_ progress: CourseProgress) {
     var cardIndices: [[String]: Int] = [:]
-    for answer in progress.answers where answer.occasion?.kind != .predict && answer.occasion?.kind != .test {
+    for answer in progress.answers where answer.occasion.kind != .predict && answer.occasion.kind != .test {
       let key = [answer.lesson, answer.key]
       guard let index = cardIndices[key] else {
         guard !progress.retiredQuestions(in: answer.lesson).contains(answer.key) else { continue }
@@ -54,7 +52,7 @@ package struct ReviewDeck: Equatable, Sendable {
       cards[index].update(with: answer)
     }
     for index in cards.indices {
-      let finishedAtAnswer = cards[index].answer.occasion?.lessonsFinished ?? 0
+      let finishedAtAnswer = cards[index].answer.occasion.lessonsFinished
       cards[index].lessonsFinishedSince =
         progress.finishedCount(excluding: cards[index].lesson) - finishedAtAnswer
     }
@@ -89,9 +87,9 @@ extension ReviewDeck.Card {
   fileprivate mutating func update(with newAnswer: CourseProgress.Answer) {
     var cardAtAnswer = self
     cardAtAnswer.lessonsFinishedSince =
-      (newAnswer.occasion?.lessonsFinished ?? 0) - (answer.occasion?.lessonsFinished ?? 0)
-    let wasDue = newAnswer.occasion.map { cardAtAnswer.isDue(on: $0.day) } ?? true
-    if newAnswer.occasion?.kind != .review || !newAnswer.isCorrect {
+      newAnswer.occasion.lessonsFinished - answer.occasion.lessonsFinished
+    let wasDue = cardAtAnswer.isDue(on: newAnswer.occasion.day)
+    if newAnswer.occasion.kind != .review || !newAnswer.isCorrect {
       level = 0
     } else if wasDue {
       level += 1

@@ -59,8 +59,7 @@ struct ChallengesCommand: ParsableCommand {
         "no challenge or system \(quotedForMessage(name))\(suggestion); `netsplit challenges` lists them")
     }
     if plain { throw ExitStatus.usage.error("--plain needs the id of a challenge") }
-    var progress = SavedProgress().current
-    for change in library.carriedOverWins(in: progress) { progress.apply(change) }
+    let progress = SavedProgress().current
     let standings = ChallengeStanding.all(in: library, progress: progress)
       .filter { name == nil || $0.challenge.system == name }
     if json { try printJSON(standings.map(Row.init)) } else { print(standings) }

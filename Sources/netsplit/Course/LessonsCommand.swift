@@ -76,8 +76,7 @@ struct LessonsCommand: ParsableCommand {
       } catch {
         throw ExitCode(error.report().rawValue)
       }
-      var progress = SavedProgress().current
-      progress.rename(library.renamedIDs)
+      let progress = SavedProgress().current
       let id = lesson.header.id
       let isDone = progress.state(of: id) == .done || progress.win(of: id) != nil
       let paragraphs = ReferenceCard(lesson, showsAnswers: isDone).paragraphs

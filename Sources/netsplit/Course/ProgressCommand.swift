@@ -17,13 +17,11 @@ struct ProgressCommand: ParsableCommand {
   func run() throws {
     let files = try UserFiles.current
     let library = LessonLibrary()
-    guard files.progressFile.exists else {
+    let progress = SavedProgress().current
+    guard !progress.isEmpty else {
       printLine("You haven't started any lessons yet.")
-      printDrills(in: library, files: files)
       return
     }
-    var progress = try files.progressFile.readStrictly(to: "read")
-    progress.rename(library.renamedIDs)
     let labs = LabProgress.all(in: progress).filter(\.isStarted)
     let lessonIDs = progress.lessonIDs.filter { !labs.map(\.lab.recordID).contains($0) }
     let states = lessonIDs.map { (id: $0, state: progress.state(of: $0)) }
@@ -44,14 +42,10 @@ struct ProgressCommand: ParsableCommand {
     }
     for lab in labs { printLine("Lab \(lab.lab.id): \(lab.summary)") }
     if let summary = ChallengeStanding.summary(of: library, progress: progress) { printLine(summary) }
-    printDrills(in: library, files: files)
-  }
-
-  private func printDrills(in library: LessonLibrary, files: UserFiles) {
-    for standing in DrillStanding.all(in: DrillCatalog(library: library), files: files) {
+    let catalog = DrillCatalog(library: library)
+    for standing in DrillStanding.all(in: catalog, history: progress.drills, files: files) {
       if let summary = standing.summary { printLine(sanitizedForTerminal("\(standing.id): \(summary)")) }
     }
-    for problem in files.drills.contents().problems { printError("netsplit: \(problem)") }
   }
 
   /// `netsplit progress card`, which prints a summary to share.
@@ -61,8 +55,7 @@ struct ProgressCommand: ParsableCommand {
 
     func run() throws {
       let library = LessonLibrary()
-      var progress = try UserFiles.current.progressFile.readStrictly(to: "print")
-      progress.rename(library.renamedIDs)
+      let progress = try UserFiles.current.progressFile.readStrictly(to: "print")
       for line in ProgressCard(progress, of: library).lines { printLine(line) }
     }
   }
@@ -73,6 +66,8 @@ struct ProgressCommand: ParsableCommand {
       commandName: "export", abstract: "Write your progress to a file or to standard output.")
 
     @Argument(help: "The file to write. Default: standard output.", completion: .file()) var file: String?
+    @Option(help: "Write only your latest attempt at this alert or brief, as a *.drill file to replay.")
+    var drill: String?
     @Flag(help: "Replace the file even if it isn't an earlier export.") var force = false
 
     func validate() throws {
@@ -82,12 +77,25 @@ struct ProgressCommand: ParsableCommand {
     func run() throws {
       let files = try UserFiles.current
       let progress = try files.progressFile.readStrictly(to: "export")
+      let text = try drill.map { try latestAttempt(at: $0, in: progress, files: files).text } ?? progress.text
       guard let file else {
-        printLine(progress.text, terminator: "")
+        printLine(text, terminator: "")
         return
       }
-      try OutputKind.progress.file(at: file, force: force, inputs: [files.progressPath])
-        .writeOrFail(progress.text)
+      let kind: OutputKind = drill == nil ? .progress : .drill
+      try kind.file(at: file, force: force, inputs: [files.progressPath]).writeOrFail(text)
+    }
+
+    private func latestAttempt(at name: String, in progress: CourseProgress, files: UserFiles) throws
+      -> SavedDrill
+    {
+      let drills = progress.drills.attempts.map(\.drill)
+      let subjects = [name, files.path(typed: name)]
+      guard let latest = drills.first(where: { subjects.contains($0.record.subject) }) else {
+        let suggestion = didYouMean(name, among: drills.map(\.record.subject))
+        throw ExitStatus.usage.error("you haven't started \(quotedForMessage(name))\(suggestion)")
+      }
+      return latest
     }
   }
 
@@ -113,6 +121,11 @@ struct ProgressCommand: ParsableCommand {
       let newStageCount = passedStageCount(in: outcome.progress) - passedStageCount(in: original.progress)
       var counts = ["\(counted(newLessonCount, "lesson")) done", counted(newAnswerCount, "answer")]
       if newStageCount > 0 { counts.append("\(counted(newStageCount, "lab stage")) passed") }
+      let newAttempts = Set(outcome.progress.drills.attempts).subtracting(original.progress.drills.attempts)
+      for kind in DrillRecord.Kind.allCases {
+        let count = newAttempts.count { $0.drill.record.kind == kind }
+        if count > 0 { counts.append(counted(count, kind == .onCall ? "incident" : "interview")) }
+      }
       printLine("Imported: \(counts.joined(separator: ", ")).")
     }
 
@@ -150,13 +163,8 @@ struct ProgressCommand: ParsableCommand {
       let (outcome, backupPath) = files.progressFile.reset(lesson: recordID)
       if let problem = outcome.problem { printError("netsplit: \(problem)") }
       guard outcome.isWritten else { throw ExitCode(ExitStatus.cannotOpen.rawValue) }
-      let drillNote: String?
-      do {
-        drillNote = recordID == nil ? try files.drills.reset() : nil
-      } catch { throw ExitStatus.cannotOpen.error("\(error)") }
-      if let drillNote { printLine(drillNote) }
       guard let backupPath else {
-        if drillNote == nil { printLine("There was nothing to reset.") }
+        printLine("There was nothing to reset.")
         return
       }
       printLine("Reset: \(lab ?? lesson ?? "all progress"). A backup is in \(printablePath(backupPath)).")

@@ -56,35 +56,42 @@ struct DrillOptions: ParsableArguments {
     try requireFolder(ofLessons: screen.lessons)
     let files = UserFiles(environment: ProcessInfo.processInfo.environment)
     let catalog = DrillCatalog(library: LessonLibrary(in: .current(folder: screen.lessons)))
-    let standings = DrillStanding.all(in: catalog, files: files).filter { $0.id.kind == kind }
     for problem in catalog.problems(of: kind) { printError(problem) }
+    // Unless this only lists, it's up to the app to report a damaged file.
+    let progress = list ? SavedProgress().current : (try? files.progressFile.peek()) ?? CourseProgress()
+    let history = progress.drills
+    let standings = DrillStanding.all(in: catalog, history: history, files: files).filter {
+      $0.id.kind == kind
+    }
     if list {
       try reject(["A name": name != nil], with: "--list")
       return printList(standings)
     }
-    let choice = try choice(of: kind, named: name, among: standings, files: files)
+    let choice = try choice(of: kind, named: name, among: standings, history: history, files: files)
     try screen.runLesson(isPlain: plain) { app in try withDrillErrors { try app.open(choice) } }
   }
 
   private func choice(
-    of kind: DrillRecord.Kind, named name: String?, among standings: [DrillStanding], files: UserFiles
+    of kind: DrillRecord.Kind, named name: String?, among standings: [DrillStanding], history: DrillHistory,
+    files: UserFiles
   ) throws -> DrillChoice {
     if let name, name.hasSuffix(SavedDrill.fileExtension) {
       try reject(["--seed": seed != nil, "--new": new], with: "a saved drill")
-      _ = try loadDrill(name)
-      return .file(files.path(typed: name))
+      return .resume(.init(id: UUID().uuidString, drill: try loadDrill(name)), orStart: nil)
     }
     let named = try name.map { try subject(named: $0, of: kind, among: standings, files: files) }
-    let unfinished = files.drills.unfinished { $0.kind == kind && (named == nil || $0.subject == named) }
-    if let unfinished, seed == nil, !new { return .file(unfinished.path) }
+    let unfinished = history.unfinished { $0.kind == kind && (named == nil || $0.subject == named) }
+    let resumable = seed == nil && !new ? unfinished : nil
     guard !standings.isEmpty || named != nil else {
+      if let resumable { return .resume(resumable, orStart: nil) }
       throw ExitStatus.cannotOpen.error("the lesson folder has nothing for \(kind.rawValue)")
     }
     let actualSeed = seed ?? kind.freshSeed()
     // A seed by itself has to mean the same thing to everyone, whatever they've tried before.
     let next = seed == nil ? standings.first { !$0.isTried } ?? standings.first { !$0.isPassed } : nil
     let chosen = named ?? (next ?? standings[Int(actualSeed % UInt64(standings.count))]).id.subject
-    return .new(DrillRecord(kind, subject: chosen, seed: actualSeed))
+    let record = DrillRecord(kind, subject: chosen, seed: actualSeed)
+    return resumable.map { .resume($0, orStart: record) } ?? .new(record)
   }
 
   private func subject(
@@ -114,11 +121,11 @@ struct DrillOptions: ParsableArguments {
 /// Reads a saved drill.
 ///
 /// - Throws: An exit code if the file is unreadable or malformed.
-func loadDrill(_ path: String) throws -> DrillRecord {
-  let lines = try readTextFile(path).lines
+func loadDrill(_ path: String) throws -> SavedDrill {
+  let text = try readTextFile(path).text
   do {
-    return try SavedDrill(parsing: lines).record
-  } catch { throw ExitStatus.badInput.error(withLocation: locatedMessage(path, error)) }
+    return try SavedDrill(parsing: text)
+  } catch { throw ExitStatus.badInput.error(withLocation: "\(printablePath(path)): \(error)") }
 }
 
 /// Returns what `body` returns.

@@ -109,7 +109,7 @@ struct ExportCommand: ParsableCommand {
     let filmFormat = try report ? nil : chosenFormat()
     let camera = try picture.camera()
     let moment = try Times(from: nil, until: nil, at: at).at
-    let record = try loadDrill(path)
+    let record = try loadDrill(path).record
     let file = try destination(for: .recording(path: path), fileExtension: filmFormat?.fileExtension ?? "md")
     let catalog = DrillCatalog(library: LessonLibrary())
     let text = try withDrillErrors {

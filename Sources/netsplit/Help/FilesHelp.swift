@@ -69,7 +69,8 @@ enum FilesHelp {
       """
       Each answer is saved with its date and your confidence, if you gave one. Two copies of netsplit can \
       save progress at the same time without losing anything. If the file is damaged or was written by a \
-      newer version, netsplit sets it aside as `progress.kept-1`, tells you, and starts a new one.
+      newer version, netsplit sets it aside as `progress.kept`, tells you, and starts a new one. A damaged \
+      recording is set aside in the same way.
       """)
     page.addTable(
       [
@@ -107,10 +108,10 @@ enum FilesHelp {
     page.addSection("Incidents and interviews")
     page.addParagraph(
       """
-      Each attempt is saved as you go, in a `.drill` file with its seed and what you did. The file doesn't \
-      name an incident's cause. `netsplit replay FILE` plays it back, and `netsplit export FILE` turns it \
-      into html, svg or a cast, or with `--report`, into Markdown. A damaged file is reported and left as it \
-      is. `progress reset` moves these files to a backup, and `progress export` leaves them out.
+      Each attempt is saved in your progress as you go, with its seed and what you did. `netsplit progress \
+      export --drill ID FILE.drill` writes your latest attempt at an alert or a brief to a file, which \
+      doesn't name an incident's cause. `netsplit replay` plays that file back, and `netsplit export` turns \
+      it into html, svg or a cast, or with `--report`, into Markdown.
       """)
   }
 

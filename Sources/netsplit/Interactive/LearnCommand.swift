@@ -47,6 +47,9 @@ struct ScreenOptions: ParsableArguments {
     let environment = ProcessInfo.processInfo.environment
     let files = UserFiles(environment: environment, coursework: coursework)
     var app = try makeApp(files, environment, coursework: coursework)
+    // The status line may be too short for this, and we may never get as far as showing it.
+    var damageNotice = app.damageNotice
+    defer { if let damageNotice { printError("netsplit: \(damageNotice)") } }
     // Do this before opening the terminal, so that any errors are printed on the normal screen.
     try prepare(&app)
     var terminal: CursesTerminal
@@ -58,6 +61,7 @@ struct ScreenOptions: ParsableArguments {
       guard let fallback, error != .outOfResources else {
         throw ExitStatus.noTerminal.error(error.description)
       }
+      damageNotice = nil
       try fallback(app, error)
       return
     }
@@ -81,7 +85,12 @@ struct ScreenOptions: ParsableArguments {
       let environment = ProcessInfo.processInfo.environment
       let files = UserFiles(environment: environment, coursework: coursework)
       var app = try makeApp(files, environment, coursework: coursework)
-      try open(&app)
+      do {
+        try open(&app)
+      } catch {
+        if let notice = app.damageNotice { printError("netsplit: \(notice)") }
+        throw error
+      }
       try PlainModeLoop(app).run()
       return
     }

@@ -52,7 +52,7 @@ struct ReplayCommand: ParsableCommand {
 
   private func replayDrill() throws {
     try reject(["--json": json], with: "a drill")
-    let record = try loadDrill(file)
+    let record = try loadDrill(file).record
     guard headless else {
       return try screen.run { app in try withDrillErrors { try app.open(.replay(record)) } }
     }

@@ -12,6 +12,7 @@ import Systems
 enum OutputKind: String {
   case trace, history, recording, submission
   case progress = "progress export"
+  case drill = "saved drill"
 
   /// Checks that this kind of output can be written to `path`.
   ///
@@ -43,6 +44,7 @@ enum OutputKind: String {
       return result?.recording.runs.isEmpty == false
     case .submission:
       return (try? Submission(parsing: text.split(whereSeparator: \.isNewline).map(String.init))) != nil
+    case .drill: return (try? SavedDrill(parsing: text)) != nil
     case .progress: return (try? CourseProgress(parsing: text)) != nil
     }
   }

@@ -121,14 +121,6 @@ import Views
     #expect(app.play?.lesson?.challenge != nil)
   }
 
-  @Test func `a stretch goal that was reached counts, even after its lesson is finished`() throws {
-    #expect(home.files.createFolders())
-    _ = home.files.progressFile.apply([.goal("old_stretch", lesson: "failover")], fallingBackTo: .init())
-    _ = try makeApp()
-    let progress = home.files.progressFile.apply([.finish("failover")], fallingBackTo: .init()).progress
-    #expect(progress.wins == [.init(challenge: SampleChallenge.id, moveCount: nil)])
-  }
-
   @Test func `an attempt can be resumed from its recording`() throws {
     var earlier = try play(["seek 1s", "freeze n3", "crash n1"])
     earlier.close()

@@ -111,7 +111,7 @@ final class QuizCourse {
 
   /// Backdates every saved answer by a day.
   func waitUntilTomorrow() throws {
-    let text = progress.text.replacing(#/ day (\d+) /#) { " day \((Int($0.1) ?? 1) - 1) " }
+    let text = progress.text.replacing(#/("day" : )(\d+)/#) { "\($0.1)\((Int($0.2) ?? 1) - 1)" }
     try text.write(toFile: files.progressPath, atomically: false, encoding: .utf8)
   }
 }

@@ -41,7 +41,7 @@ import Testing
     try app.answerQuestions(wrongCount: 1)
     #expect(app.review?.stage == .results && app.screenText.contains("2 of 3"))
     let answers = course.progress.answers.suffix(3)
-    #expect(answers.allSatisfy { $0.occasion?.kind == .review && $0.occasion?.day == course.files.today })
+    #expect(answers.allSatisfy { $0.occasion.kind == .review && $0.occasion.day == course.files.today })
     #expect(answers.map(\.isCorrect) == [false, true, true] && answers.map(\.confidence) == [3, nil, nil])
     #expect(answers.map { $0.option == 2 } == [false, true, true])
     try app.press(keys: "enter")
@@ -191,7 +191,7 @@ import Testing
     #expect(text.contains("how sure you are (1 to 3)"))
     #expect(output.allSatisfy { $0.count <= PlainText.comfortableWidth || $0.hasPrefix("> ") })
     let answers = course.progress.answers.suffix(3)
-    #expect(answers.map(\.confidence) == [nil, 2, 1] && answers.allSatisfy { $0.occasion?.kind == .review })
+    #expect(answers.map(\.confidence) == [nil, 2, 1] && answers.allSatisfy { $0.occasion.kind == .review })
   }
 
   @Test func `quitting partway keeps the answers given so far`() throws {

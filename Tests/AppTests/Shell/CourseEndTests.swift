@@ -49,17 +49,14 @@ import Testing
   }
 
   @Test func `the progress card lists completed lessons, dates and hints`() throws {
-    let progress = try CourseProgress(
-      parsing: """
-        netsplit progress 4
-        done what-is-a-distributed-system
-        hints what-is-a-distributed-system 2
-        tested two-generals
-        answer what-is-a-distributed-system p1 1 sure 3 wrong predict day 20000 finished 0
-        answer what-is-a-distributed-system p1 2 sure 3 right predict day 20002 finished 0
-        answer what-is-a-distributed-system q1 2 sure 3 right review day 20009 finished 0
-
-        """)
+    let id = "what-is-a-distributed-system"
+    var progress = CourseProgress().applying([.finish(id), .hint(id), .hint(id), .testOut("two-generals")])
+    for (question, isCorrect, day) in [("p1", false, 20_000), ("p1", true, 20_002), ("q1", true, 20_009)] {
+      progress.record(
+        .init(
+          lesson: id, question: question, fingerprint: "0", option: 1, confidence: 3, isCorrect: isCorrect,
+          occasion: .init(question == "p1" ? .predict : .review, day: day, lessonsFinished: 0)))
+    }
     #expect(
       ProgressCard(progress, of: home.app().library).lines.dropFirst(2) == [
         "- 1 Networks and messages: 2 of 7 done (1 by test), 2 hints, 2024-10-04 to 2024-10-06",

@@ -27,13 +27,17 @@ import Testing
     }
   }
 
+  private static func text(finishing lessons: [String]) -> String {
+    CourseProgress().applying(lessons.map { .finish($0) }).text
+  }
+
   @Test func `saved progress reads back, and leaves no temporary files`() throws {
     let folder = try Folder()
     #expect(folder.file.read().progress.isEmpty && folder.names == [])
     let outcome = folder.file.apply([.finish("a")], fallingBackTo: .init())
     #expect(outcome.isWritten && outcome.problem == nil)
     #expect(folder.file.read().progress == outcome.progress)
-    #expect(folder.text == "netsplit progress 2\ndone a\n" && folder.names == ["progress"])
+    #expect(folder.text == Self.text(finishing: ["a"]) && folder.names == ["progress"])
   }
 
   @Test func `two processes taking turns lose no updates`() throws {
@@ -69,24 +73,24 @@ import Testing
   }
 
   @Test(arguments: [
-    "netsplit progress 9\ndone a\nnews b\n", "netsplit progress 2\ndone", "netsplit progress 2\nfinished a\n",
+    #"{"format": "netsplit progress", "version": 9}"#, #"{"format": "netsplit progress", "version": 1}"#, "{",
     "", "\u{0}\u{1}\u{2}", "netsplit recording 2\n",
   ]) func `an unreadable file is backed up and never overwritten`(_ text: String) throws {
     let folder = try Folder()
     try folder.write(text)
     let readOutcome = folder.file.read()
-    #expect(readOutcome.progress.isEmpty && folder.names == ["progress.kept-1"])
+    #expect(readOutcome.progress.isEmpty && folder.names == ["progress.kept"])
     let problem = try #require(readOutcome.problem)
     #expect(problem.contains("progress:"))
-    #expect(problem.hasSuffix("it was saved as \(folder.path)/progress.kept-1."))
+    #expect(problem.hasSuffix("was kept as \(folder.path)/progress.kept."))
     // If the file is corrupted while the app is running, the in-memory progress takes its place.
     try folder.write(text)
     var progressInMemory = Lessons.CourseProgress()
     progressInMemory.finish("b")
     let writeOutcome = folder.file.apply([.finish("c")], fallingBackTo: progressInMemory)
     #expect(writeOutcome.isWritten && writeOutcome.problem != nil)
-    #expect(folder.names == ["progress", "progress.kept-1", "progress.kept-2"])
-    #expect(folder.text == "netsplit progress 2\ndone b\ndone c\n")
+    #expect(folder.names == ["progress", "progress.kept", "progress.kept-2"])
+    #expect(folder.text == Self.text(finishing: ["b", "c"]))
     for name in folder.names.dropFirst() {
       #expect(try String(contentsOfFile: "\(folder.path)/\(name)", encoding: .utf8) == text)
     }
@@ -105,21 +109,23 @@ import Testing
     _ = folder.file.apply([.finish("a"), .finish("b")], fallingBackTo: .init())
     let originalText = folder.text
     let (outcome, backupPath) = folder.file.reset(lesson: "a")
-    #expect(outcome.progress.lessonIDs == ["b"] && backupPath == folder.file.path + ".kept-1")
-    #expect(folder.text == "netsplit progress 2\ndone b\n")
-    #expect(try String(contentsOfFile: folder.file.path + ".kept-1", encoding: .utf8) == originalText)
+    #expect(outcome.progress.lessonIDs == ["b"] && backupPath == folder.file.path + ".kept")
+    #expect(folder.text == Self.text(finishing: ["b"]))
+    #expect(try String(contentsOfFile: folder.file.path + ".kept", encoding: .utf8) == originalText)
     #expect(folder.file.reset().backupPath == folder.file.path + ".kept-2")
-    #expect(folder.text == "netsplit progress 2\n")
+    #expect(folder.text == Self.text(finishing: []))
   }
 
   @Test func `writing through a symlink preserves the link`() throws {
     let folder = try Folder()
     let target = folder.path + "/elsewhere"
-    try "netsplit progress 2\ndone a\n".write(toFile: target, atomically: false, encoding: .utf8)
+    try Self.text(finishing: ["a"]).write(toFile: target, atomically: false, encoding: .utf8)
     try FileManager.default.createSymbolicLink(atPath: folder.file.path, withDestinationPath: target)
     #expect(folder.file.apply([.finish("b")], fallingBackTo: .init()).isWritten)
     #expect(try FileManager.default.destinationOfSymbolicLink(atPath: folder.file.path) == target)
-    #expect(try String(contentsOfFile: target, encoding: .utf8).contains("done a\ndone b"))
+    #expect(try String(contentsOfFile: target, encoding: .utf8) == Self.text(finishing: ["a", "b"]))
+    let backup = try #require(folder.file.reset().backupPath)
+    #expect(try ProgressFile(backup).peek().lessonIDs == ["a", "b"])
   }
 
   @Test func `a missing folder is reported without crashing`() {
@@ -136,7 +142,7 @@ import Testing
     try #require(lock >= 0 && flock(lock, LOCK_EX) == 0)
     let outcome = folder.file.apply([.finish("b")], fallingBackTo: .init())
     #expect(!outcome.isWritten && outcome.problem?.contains("Another netsplit") == true)
-    #expect(outcome.progress.lessonIDs == ["a", "b"] && folder.text == "netsplit progress 2\ndone a\n")
+    #expect(outcome.progress.lessonIDs == ["a", "b"] && folder.text == Self.text(finishing: ["a"]))
     close(lock)
     #expect(folder.file.apply([.finish("b")], fallingBackTo: .init()).isWritten)
   }
@@ -157,8 +163,8 @@ import Testing
     let progress = home.files.progressFile.read().progress
     #expect(Set(progress.lessonIDs) == ["greeting", "failover"])
     #expect(progress.answers.map(\.lesson) == ["greeting", "failover"])
-    #expect(progress.answers.allSatisfy { $0.confidence == 3 && $0.occasion?.kind == .predict })
-    #expect(progress.answers.allSatisfy { $0.occasion?.day == home.files.today })
+    #expect(progress.answers.allSatisfy { $0.confidence == 3 && $0.occasion.kind == .predict })
+    #expect(progress.answers.allSatisfy { $0.occasion.day == home.files.today })
   }
 
   @Test func `answering again after restarting a lesson records a second answer`() throws {

@@ -6,19 +6,24 @@ import Testing
 
 /// Saved progress and recordings outlive the steps, questions and goals that they name.
 @Suite struct RewrittenLessonTests {
-  /// What the last release before fingerprints saved, after a learner took two sample lessons.
-  private static let oldProgress = """
-    netsplit progress 4
-    done greeting
-    at failover rule
-    goal failover g1
-    answer greeting p1 2 sure 3 wrong predict day 20814 finished 0
-    answer greeting why 3 sure 3 wrong check day 20814 finished 0
-    answer greeting q-pause 1 sure 3 wrong check day 20814 finished 0
-    answer failover p1 4 sure 3 wrong predict day 20814 finished 1
-    answer failover why 2 sure 2 right check day 20814 finished 1
-
-    """
+  /// What a learner saved yesterday, after taking two sample lessons.
+  private var oldProgress: CourseProgress {
+    var progress = CourseProgress().applying([
+      .finish("greeting"), .reach(step: "rule", lesson: "failover"), .goal("g1", lesson: "failover"),
+    ])
+    for (lesson, questions) in [("greeting", ["p1", "why", "q-pause"]), ("failover", ["p1", "why"])] {
+      for question in questions {
+        let occasion = CourseProgress.Occasion(
+          question == "p1" ? .predict : .check, day: course.files.today - 1,
+          lessonsFinished: progress.finishedCount(excluding: lesson))
+        progress.record(
+          .init(
+            lesson: lesson, question: question, fingerprint: "0", option: 2, confidence: 3,
+            isCorrect: lesson == "failover", occasion: occasion))
+      }
+    }
+    return progress
+  }
 
   /// The end of that learner's recording.
   private static let oldRecording = """
@@ -53,8 +58,7 @@ import Testing
 
   /// Installs the old progress, and rewrites both of its lessons so that they reuse the question id `why`.
   private func updateCourse(stepID: String = "start") throws {
-    let progress = Self.oldProgress.replacing("day 20814", with: "day \(course.files.today - 1)")
-    try progress.write(toFile: course.files.progressPath, atomically: false, encoding: .utf8)
+    try oldProgress.text.write(toFile: course.files.progressPath, atomically: false, encoding: .utf8)
     for id in ["greeting", "failover"] {
       let text = QuizCourse.lesson(id).replacing("quiz q1", with: "quiz why")
       try course.write(text.replacing("## start", with: "## \(stepID)"), to: "\(id).lesson.md")

@@ -96,7 +96,7 @@ import Testing
 
   @Test func `stages and hints survive saving and merging, and don't count as lessons`() throws {
     let lab = try #require(Lab.named("broadcast"))
-    var here = try CourseProgress(parsing: "netsplit progress 2\ndone timeouts\n")
+    var here = CourseProgress().applying([.finish("timeouts")])
     here.apply(LabProgress(of: lab, in: here).passing(lab.stages[0]))
     var there = CourseProgress()
     for stage in lab.stages[1...] { there.apply(LabProgress(of: lab, in: there).passing(stage)) }
