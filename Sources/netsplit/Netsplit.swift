@@ -18,7 +18,7 @@ struct Netsplit: ParsableCommand {
         subcommands: [
           CourseCommand.self, LearnCommand.self, LessonsCommand.self, ChallengesCommand.self,
           RecapCommand.self, ReviewCommand.self, OnCallCommand.self, InterviewCommand.self,
-          PlayCommand.self, SystemsCommand.self, ReplayCommand.self, ProgressCommand.self, StatsCommand.self,
+          PlayCommand.self, SystemsCommand.self, ReplayCommand.self, ProgressCommand.self,
           AssignmentCommand.self, KeysCommand.self,
         ]),
       CommandGroup(

@@ -4,7 +4,7 @@ import Sampling
 import TestSupport
 import Testing
 
-/// The `progress`, `review` and `stats` subcommands.
+/// The `progress` and `review` subcommands.
 @Suite(.timeLimit(.minutes(10))) struct ProgressCommandTests {
   private static let firstLesson = "what-is-a-distributed-system"
   private static let sample = CourseProgress().applying([
@@ -214,7 +214,7 @@ import Testing
 
   @Test func `stats counts answers by confidence and reports calibration`() throws {
     let program = try Self.makeProgram()
-    let result = try program.run("stats")
+    let result = try program.run("progress", "stats")
     #expect(result.exitCode == 0 && result.errors == "")
     #expect(
       result.output == """
@@ -229,12 +229,14 @@ import Testing
         Given as "certain": 1 of 3 right, 33%
 
         """, "\(result.output)")
-    let json = try program.run("stats", "--json")
+    let json = try program.run("progress", "stats", "--json")
     let report = try #require(
       try JSONSerialization.jsonObject(with: Data(json.output.utf8)) as? [String: Any])
     #expect((report["options"] as? [Any])?.count == 4)
     #expect((report["calibration"] as? [[String: Int]])?.last == ["sure": 3, "right": 1, "answers": 3])
-    #expect(try Self.makeProgram(nil).run("stats").output == "You haven't answered any questions yet.\n")
+    #expect(
+      try Self.makeProgram(nil).run("progress", "stats").output == "You haven't answered any questions yet.\n"
+    )
   }
 
   @Test func `a plain review asks the due questions and saves the answers`() throws {

@@ -12,12 +12,12 @@ struct ProgressCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "progress", abstract: "Show, export, import or reset your progress.",
     discussion: "Progress is stored in $XDG_STATE_HOME/netsplit/progress (~/.local/state by default).",
-    subcommands: [Card.self, Export.self, Import.self, Reset.self])
+    subcommands: [Card.self, StatsCommand.self, Export.self, Import.self, Reset.self])
 
   func run() throws {
     let files = try UserFiles.current
     let library = LessonLibrary()
-    let progress = SavedProgress().current
+    let progress = SavedProgress(files: files).current
     guard !progress.isEmpty else {
       printLine("You haven't started any lessons yet.")
       return

@@ -3,7 +3,7 @@ import ArgumentParser
 import Console
 import Lessons
 
-/// `netsplit stats`, which summarizes the learner's answers, confidence and use of hints.
+/// `netsplit progress stats`, which summarizes the learner's answers, confidence and use of hints.
 struct StatsCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "stats", abstract: "Summarize your answers, confidence and hints.",
@@ -51,11 +51,7 @@ struct StatsCommand: ParsableCommand {
   }
 
   func run() throws {
-    let files = try UserFiles.current
-    var progress = Lessons.CourseProgress()
-    if files.progressFile.exists {
-      progress = try files.progressFile.readStrictly(to: "count")
-    }
+    let progress = SavedProgress(files: try .current).current
     let stats = AnswerStats(progress.answers)
     if json {
       try printJSON(report(stats, progress))

@@ -81,7 +81,7 @@ enum FilesHelp {
           "clears all progress and keeps a backup; `--lesson ID` or `--lab ID` clears just one"
         ),
         (
-          "netsplit stats", "counts your answers by option and confidence, and your hints by lesson"
+          "netsplit progress stats", "counts your answers by option and confidence, and your hints by lesson"
         ),
       ], maxNameWidth: 30)
     page.addParagraph(

@@ -7,9 +7,10 @@ import Lessons
 /// printed as warnings.
 struct SavedProgress {
   private(set) var current = Lessons.CourseProgress()
-  private let files = UserFiles(environment: ProcessInfo.processInfo.environment)
+  private let files: UserFiles
 
-  init() {
+  init(files: UserFiles = UserFiles(environment: ProcessInfo.processInfo.environment)) {
+    self.files = files
     guard files.hasStateFolder else { return }
     adopt(files.progressFile.read())
   }
