@@ -97,6 +97,19 @@ private let safetyNames = RaftReconfig.Store.safetyInvariants.map(\.name)
     #expect(world.violations == [])
   }
 
+  /// Requests that are made at a server are never retried, so each one that's dropped stays unanswered.
+  @Test(arguments: ["n1", "n2", "n3", "n5"], ["write cart book", "read cart", "add n4"])
+  func `a leader that removes itself leaves no request unanswered`(_ server: String, _ request: String) throws
+  {
+    // The first requests arrive after the last step of the removal has begun, so they can't supersede it.
+    let requests = stride(from: 1_025, to: 1_500, by: 10).map { "\($0)ms op \(server) \(request)" }
+    let script = ["10ms fire n1 election", "1s op n1 remove n1"] + requests
+    let world = try play("raft-reconfig", script.joined(separator: "\n"), until: "4s")
+    #expect(world.history.filter { $0.status != .ok }.map(\.invoked) == [])
+    #expect(leaders(world).count == 1 && leaders(world) != ["n1"])
+    #expect(RunVerdict(of: world, requiresProgress: false, requiresLinearizability: true).violations == [])
+  }
+
   @Test(arguments: [true, false])
   func `a learner that never catches up doesn't block writes, but a voter does`(_ usesLearners: Bool) throws {
     let script = """

@@ -41,19 +41,24 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
   typealias Message = RaftMessage<Request>
   typealias Timer = RaftTimer
   typealias Disk = RaftDisk<Request>
+  typealias Call = (request: Request, id: CallID)
 
   var raft: RaftServer<Self>
   /// Every node in the run, whether or not it's a member.
   private let nodes: [NodeID]
   private(set) var state = KeyValueState()
   /// On a leader: the writes that are waiting for their entries to be applied, by log index.
-  private var pendingWrites: [Int: CallID] = [:]
+  private var pendingWrites: [Int: Call] = [:]
   /// On a leader: the reads that are waiting for a majority to confirm its leadership.
-  private(set) var pendingReads: [(key: String, call: CallID, readIndex: RaftServer<Self>.ReadIndex)] = []
+  private(set) var pendingReads: [(key: String, call: Call, readIndex: RaftServer<Self>.ReadIndex)] = []
   /// On a leader: the membership changes that haven't been answered. It works toward the last one.
-  private var pendingChanges: [(change: MembershipChange, call: CallID)] = []
+  private var pendingChanges: [(change: MembershipChange, call: Call)] = []
   /// The requests that are waiting for a leader to be known.
-  private var queuedRequests: [(request: Request, call: CallID)] = []
+  private var queuedRequests: [Call] = []
+  /// The requests that were sent to every server for lack of a leader. Whoever wins the election serves them.
+  private var unclaimedRequests: [Call] = []
+  /// On a leader that has removed itself: until when it passes on the requests that were on their way to it.
+  private var handoffEnd = Instant.zero
 
   init(raft: RaftServer<Self>, nodes: [NodeID]) {
     self.raft = raft
@@ -61,6 +66,11 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
   }
 
   var disk: Disk { raft.disk }
+
+  /// The leader to send requests to, unless it's another server that's on its way out of the cluster.
+  private var activeLeader: NodeID? {
+    raft.leader.flatMap { $0 == raft.id || raft.membership.isVoter($0) ? $0 : nil }
+  }
 
   static func message(_ message: Message) -> Message { message }
   static func timer(_ timer: Timer) -> Timer { timer }
@@ -147,9 +157,15 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
 
   mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
     if case .forward(let request, let call) = message {
-      // Never forward twice. Otherwise, two servers that each think the other is the leader would bounce
-      // the request back and forth forever.
-      if raft.role == .leader { handle(request, call: call, &io) }
+      // Only forward again during a handoff. Otherwise, two servers that each think the other is the leader
+      // would bounce the request back and forth forever.
+      if raft.role == .leader {
+        handle(request, call: call, &io)
+      } else if Request.changesMembership, raft.mayCampaign {
+        unclaimedRequests.append((request, call))
+      } else if io.monotonic < handoffEnd {
+        io.broadcast(message, to: raft.membership.voters)
+      }
     } else {
       raft.receive(message, from: sender, &io)
     }
@@ -157,9 +173,10 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
   }
 
   mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
-    if Request.changesMembership, raft.leader == nil {
+    if Request.changesMembership, activeLeader == nil {
       // No leader will ever contact a server that isn't a member, so it has to ask around.
       io.broadcast(.forward(request, call), to: nodes.filter { $0 != raft.id })
+      if raft.mayCampaign { unclaimedRequests.append((request, call)) }
     } else {
       queuedRequests.append((request, call))
     }
@@ -170,7 +187,9 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
 
   /// Routes queued requests to the leader, applies committed entries and responds to waiting clients.
   private mutating func processPendingWork(_ io: inout Effects<Self>) {
-    if let leader = raft.leader {
+    if let leader = activeLeader {
+      if leader == raft.id { queuedRequests += unclaimedRequests }
+      unclaimedRequests = []
       for (request, call) in queuedRequests {
         if leader == raft.id {
           handle(request, call: call, &io)
@@ -188,7 +207,7 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     }
     applyCommittedEntries(&io)
     for read in pendingReads where raft.isReady(read.readIndex) {
-      replyWithValue(of: read.key, to: read.call, &io)
+      replyWithValue(of: read.key, to: read.call.id, &io)
     }
     pendingReads = pendingReads.filter { !raft.isReady($0.readIndex) }
     if Request.changesMembership, raft.role == .leader { advanceMembership(&io) }
@@ -199,7 +218,7 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     if let snapshot = raft.takeSnapshotToLoad() { state = snapshot }
     while let (index, entry) = raft.takeNextCommitted() {
       state.apply(entry, usesSessions: raft.config.usesSessions)
-      if let call = pendingWrites.removeValue(forKey: index) { io.reply(.none, to: call) }
+      if let call = pendingWrites.removeValue(forKey: index) { io.reply(.none, to: call.id) }
     }
   }
 
@@ -211,14 +230,25 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
       let isLastDone = pendingChanges.last?.change.isDone(in: membership) == true
       for (change, call) in pendingChanges {
         if change.isDone(in: membership) {
-          io.reply(.none, to: call)
+          io.reply(.none, to: call.id)
         } else if isLastDone {
-          io.reply(.text("superseded by a later change"), to: call, .refused)
+          io.reply(.text("superseded by a later change"), to: call.id, .refused)
         }
       }
       pendingChanges.removeAll { isLastDone || $0.change.isDone(in: membership) }
     }
     raft.advanceMembership(toward: pendingChanges.last?.change, &io)
+    if raft.role != .leader { handOffRequests(&io) }
+  }
+
+  /// Passes a removed leader's unanswered requests to the voters, since it will never learn their outcomes.
+  /// Sessions keep a write that's already in the log from taking effect twice.
+  private mutating func handOffRequests(_ io: inout Effects<Self>) {
+    handoffEnd = io.monotonic + raft.config.electionTimeout
+    let writes: [Call] = pendingWrites.sorted { $0.key < $1.key }.map(\.value)
+    for (request, call) in writes + pendingReads.map(\.call) + pendingChanges.map(\.call) {
+      io.broadcast(.forward(request, call), to: raft.membership.voters)
+    }
   }
 
   /// Handles a client's request on the leader.
@@ -226,12 +256,12 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     guard let key = request.key else { return startChange(request, call: call, &io) }
     if request.effect == .read {
       if raft.config.readMode == .local { return replyWithValue(of: key, to: call, &io) }
-      pendingReads.append((key, call, raft.beginRead(&io)))
+      pendingReads.append((key, (request, call), raft.beginRead(&io)))
     } else if raft.config.usesSessions, state.applyCounts[call.number] != nil {
       io.reply(.none, to: call)  // §8
     } else {
       let index = raft.submit(request, serial: call.number, &io)
-      pendingWrites[index] = call
+      pendingWrites[index] = (request, call)
     }
   }
 
@@ -242,7 +272,7 @@ struct RaftStore<Request: RaftRequest>: RaftHost {
     guard change.isAddition || !raft.membership.voters.allSatisfy(change.servers.contains) else {
       return io.reply(.text("no voters would be left"), to: call, .refused)
     }
-    pendingChanges.append((change, call))
+    pendingChanges.append((change, (request, call)))
   }
 
   private func replyWithValue(of key: String, to call: CallID, _ io: inout Effects<Self>) {
