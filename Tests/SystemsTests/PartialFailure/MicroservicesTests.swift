@@ -34,6 +34,14 @@ import Wording
     #expect(world.field("db2", "handled") == .int(0))
   }
 
+  @Test(arguments: [("recs1", false), ("db1", true)])
+  func `skipping the retry is a violation only if it costs the page`(_ node: String, _ isViolation: Bool)
+    throws
+  {
+    let world = try play(Self.system, "set retry off\n100ms crash \(node)", until: "1s")
+    #expect(world.violations.isEmpty != isViolation)
+  }
+
   @Test func `a page falls back to the popular list when recommendations fail`() throws {
     let world = try play(Self.system, "600ms crash recs1\n600ms crash recs2", until: "1490ms")
     #expect(pages("web1", in: world) == "FFddd", "\(world.traceDump)")
@@ -142,7 +150,7 @@ import Wording
     .long,
     arguments: [
       ("fallback", "a page fails only if no database responds"),
-      ("retry", "a page degrades or fails only after trying every instance"),
+      ("retry", "a page fails only after trying every instance"),
     ]) func `random faults expose a missing fallback or retry`(_ rule: String, _ guarantee: String) throws
   {
     let failures = try violations(" --set \(rule)=off", [.set(parameter: rule, to: .bool(false))])
