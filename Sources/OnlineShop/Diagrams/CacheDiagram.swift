@@ -37,7 +37,7 @@ extension Shop {
           Headline(count: lookups.missCount, "lookup", "missed the cache"),
         ]
       }
-      let (hits, total) = lookups.recentCounts(at: run.now)
+      let (hits, total) = run.latestShare { lookups.recentCounts(at: $0) }
       let ratio = Headline(
         Percentage(hits, of: total), "of cache lookups hit", state: hits * 2 >= total ? .normal : .waiting)
       return [

@@ -51,7 +51,7 @@ extension Shop {
         [host.primary(ofShard: $0), host.reader(ofShard: $0)]
       }
       return run.topology.nodes(.database).filter(used.contains).map {
-        Flow.Link(server, $0, rate: tiers.sample(server)?.callCounts[$0] ?? 0)
+        Flow.Link(server, $0, rate: tiers.callRate(from: server, to: $0))
       }
     }
 

@@ -74,9 +74,19 @@ extension Shop: Illustrated {
       return run.latestProcess(at: node)?.component.host.telemetry.lastSecond
     }
 
+    /// Returns a count for a node's last second, or for the current one as soon as that's higher, so that a
+    /// surge shows while it's happening.
+    func rate(at node: NodeID, of count: (Telemetry.Sample) -> Int) -> Int? {
+      guard let last = sample(node), let machine = run.latestProcess(at: node) else { return nil }
+      return max(count(last), count(machine.component.host.telemetry.current))
+    }
+
+    func callRate(from node: NodeID, to target: NodeID) -> Int {
+      rate(at: node) { $0.callCounts[target] ?? 0 } ?? 0
+    }
+
     func station(_ node: NodeID) -> Flow.Station {
-      guard let sample = sample(node) else { return Flow.Station(Card(node)) }
-      let rate = sample.requestCount
+      guard let rate = rate(at: node, of: \.requestCount) else { return Flow.Station(Card(node)) }
       return Flow.Station(Card(node, [Card.Line("\(rate) req/s", or: "\(rate)/s")]))
     }
 
@@ -99,21 +109,26 @@ extension Shop: Illustrated {
         default: []
         }
       return roles.flatMap { topology.nodes($0, near: node) }.map {
-        Flow.Link(node, $0, rate: sample(node)?.callCounts[$0] ?? 0)
+        Flow.Link(node, $0, rate: callRate(from: node, to: $0))
       }
     }
   }
 }
 
 extension Simulation<Shop> {
+  /// Returns a share of the complete seconds before now. If those were idle, it includes the current one.
+  func latestShare(_ share: (_ end: Instant) -> (Int, Int)) -> (part: Int, total: Int) {
+    let (part, total) = share(now)
+    return total > 0 ? (part, total) : share(now + .seconds(1))
+  }
+
   /// The share of the users' requests that succeeded in the last three seconds.
   var successHeadline: Headline {
     let outcomes = ledger.outcomes
-    let (succeeded, total) = outcomes.counts(inLast: 3, at: now)
+    let (succeeded, total) = latestShare { outcomes.counts(inLast: 3, at: $0) }
     let headline = Headline(
       Percentage(succeeded, of: total), "of requests succeed", detail: "over the last 3 s",
       state: succeeded * 100 >= total * 99 ? .normal : succeeded * 10 >= total * 9 ? .waiting : .bad)
-    if now.microseconds < 1_000_000 { return headline.unsampled(since: nil) }
     if total == 0 { return headline.unsampled(since: outcomes.lastTime) }
     return headline.sampled(at: outcomes.lastTime, now: now)
   }

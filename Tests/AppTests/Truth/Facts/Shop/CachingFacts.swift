@@ -11,7 +11,8 @@ enum CachingFacts: PictureFacts {
       Fact("{n} lookup|lookups missed the cache", .total, equals: { $0.cacheLookups().count { !$0.isHit } }),
       Fact("{n} % of cache lookups hit") { said, evidence in
         let end = evidence.now.microseconds / 1_000_000
-        let recent = evidence.cacheLookups(inLast: .seconds(4)).filter { (end - 3..<end).contains($0.second) }
+        var recent = evidence.cacheLookups(inLast: .seconds(4)).filter { $0.second >= end - 3 }
+        if recent.contains(where: { $0.second < end }) { recent.removeAll { $0.second == end } }
         return !recent.isEmpty && said.counts[0] == recent.count { $0.isHit } * 100 / recent.count
       },
     ]

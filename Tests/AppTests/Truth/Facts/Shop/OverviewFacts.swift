@@ -1,13 +1,18 @@
 import Engine
 
+@testable import OnlineShop
+
 /// What the shop says in free play, and on the cards that its pictures share.
 enum OverviewFacts: PictureFacts {
   static var facts: [Fact] {
     [
       Fact("{n} % of requests succeed") { said, evidence in
         let end = Int(evidence.now.microseconds / 1_000_000)
-        let window = max(0, end - 3)..<end
-        func total(_ series: String) -> Int { evidence.world.series(series)[window].reduce(0, +) }
+        var window = max(0, end - 3)..<end
+        func total(_ series: String) -> Int {
+          evidence.world.series(series).dropFirst(window.lowerBound).prefix(window.count).reduce(0, +)
+        }
+        if total("served") + total("failed") == 0 { window = end..<end + 1 }
         let responseCount = evidence.messages(.receive, "response", inLast: .seconds(4)).count {
           $0.node.map(evidence.nodes(named: "users").contains) == true
         }
@@ -65,8 +70,11 @@ extension Evidence {
   fileprivate func isPlausibleRate(_ rate: Int, at node: NodeID) -> Bool {
     guard running.contains(node) else { return false }
     guard ["lb", "web", "cache", "db", "payments"].contains(where: world.roster.name(node).hasPrefix) else {
+      let machine = (world as? Simulation<Shop>)?.latestProcess(at: node)
       return rate <= field("rps", of: node).int ?? 0
+        || rate == machine?.component.host.telemetry.current.requestCount
     }
-    return rate * 9 <= lastSecond(of: node, .send, "response").count * 10
+    let latestCount = messages(.send, "response", inLast: .seconds(1)).count { $0.node == node }
+    return rate * 9 <= max(lastSecond(of: node, .send, "response").count, latestCount) * 10
   }
 }
