@@ -20,6 +20,7 @@ extension Violation {
     case .messageStorm(let count): ", after \(count) events"
     case .lostWrite(let write, let otherCount):
       ", \(describe(acknowledgedWrite: write)), can no longer be read\(andMore(otherCount))"
+    case .lostUserWrites(let count): ", \(counted(count, "write")) confirmed to users can no longer be read"
     case .staleRead(let read, let missedWrite, let otherCount):
       ", " + describe(staleRead: read, missedWrite: missedWrite) + andMore(otherCount)
     case .notLinearizable(let finding): ", \(finding)"

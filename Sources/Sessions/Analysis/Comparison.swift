@@ -150,7 +150,7 @@ package struct Difference: Equatable, Sendable {
   private static func countedValues(_ world: any World) -> [Int] {
     [
       world.nodes.count { $0.condition != .down && $0.inspection?.tone == .strong },
-      world.rows(of: "lost_acked")?.count ?? 0, world.rows(of: "stale_reads")?.count ?? 0,
+      world.lostAcknowledgedCount, world.rows(of: "stale_reads")?.count ?? 0,
       world.violations.count,
     ]
   }
@@ -161,11 +161,14 @@ package struct Difference: Equatable, Sendable {
     guard id.index < right.roster.count else { return [] }
     let leftNode = left.node(id)
     let rightNode = right.node(id)
-    var names = (leftNode.inspection?.fields ?? []).map(\.name)
-    names += (rightNode.inspection?.fields ?? []).map(\.name).filter { !names.contains($0) }
+    // A crashed node's inspection is the memory that it has lost.
+    let leftState = leftNode.condition == .down ? nil : leftNode.inspection
+    let rightState = rightNode.condition == .down ? nil : rightNode.inspection
+    var names = (leftState?.fields ?? []).map(\.name)
+    names += (rightState?.fields ?? []).map(\.name).filter { !names.contains($0) }
     let fields = names.compactMap { name -> Difference? in
-      let leftValue = leftNode.inspection?[name]?.description
-      let rightValue = rightNode.inspection?[name]?.description
+      let leftValue = leftState?[name]?.description
+      let rightValue = rightState?[name]?.description
       return Difference(.node(id, field: name), leftValue ?? "-", rightValue ?? "-")
     }
     let condition = Difference(

@@ -22,6 +22,8 @@ package struct Violation: Equatable, Sendable {
     case messageStorm(eventCount: Int)
     /// An acknowledged write can no longer be read.
     case lostWrite(Engine.Operation, otherCount: Int)
+    /// Writes that were acknowledged to the system's simulated users, who aren't in the history, are gone.
+    case lostUserWrites(count: Int)
     /// A read missed a write that was acknowledged before the read started.
     case staleRead(Engine.Operation, missedWrite: Engine.Operation?, otherCount: Int)
     /// The history isn't linearizable. Holds the checker's explanation.
@@ -158,15 +160,27 @@ extension World {
 
   // MARK: History guarantees
 
+  /// How many acknowledged writes are gone.
+  ///
+  /// The history has only the clients' operations. A system that also simulates its own users counts
+  /// everyone's losses in a `lost_writes` metric.
+  package var lostAcknowledgedCount: Int {
+    let clientCount = rows(of: "lost_acked")?.count ?? 0
+    guard case .int(let count)? = global("lost_writes") else { return clientCount }
+    return max(count, clientCount)
+  }
+
   /// Returns a violation for the first operation that breaks `guarantee`, if any. Linearizability is checked
   /// separately.
   fileprivate func violation(of guarantee: HistoryGuarantee) -> Violation? {
     switch guarantee {
     case .lostAcked:
-      let lostWrites = operations(where: "survives", is: false)
-      return lostWrites.first.map {
-        violation(of: guarantee.summary, .lostWrite($0, otherCount: lostWrites.count - 1))
+      let count = lostAcknowledgedCount
+      guard count > 0 else { return nil }
+      guard let first = operations(where: "survives", is: false).first else {
+        return violation(of: guarantee.summary, .lostUserWrites(count: count))
       }
+      return violation(of: guarantee.summary, .lostWrite(first, otherCount: count - 1))
     case .staleReads:
       let staleReads = operations(where: "stale", is: true)
       guard let first = staleReads.first else { return nil }

@@ -54,7 +54,7 @@ struct BarsPanel: Panel {
     let isFocused = isFocused(in: context)
     let inside = rect.inset(by: 1)
     let column = table.fields.firstIndex(of: field) ?? 0
-    let rows = context.world.rows(of: table.name) ?? []
+    let rows = context.rows(of: table)
     let bars = rows.map { row in
       (name: RunGrid.cellText(row[0]), amount: row[column].amount ?? 0, text: RunGrid.cellText(row[column]))
     }

@@ -9,7 +9,6 @@ package struct ChartsPane: Pane {
   var roster: Roster
   /// The series that the system defines. They're drawn first.
   var systemSeries: [SystemSeries] = []
-  var hasClients: Bool
   /// Whether any client has sent a request yet.
   var hasRequests: Bool
   /// The number of messages in flight right now.
@@ -22,18 +21,14 @@ package struct ChartsPane: Pane {
   var cursor: Instant?
   var theme: Theme
   var isFocused: Bool
-  /// False in a replay or an export, where there's no point in suggesting a request.
-  var canSendRequests = true
 
   package init(
-    series: RunSeries, roster: Roster, systemSeries: [SystemSeries] = [], hasClients: Bool, hasRequests: Bool,
-    now: Instant,
+    series: RunSeries, roster: Roster, systemSeries: [SystemSeries] = [], hasRequests: Bool, now: Instant,
     markers: [TimelinePane.Marker], cursor: Instant? = nil, theme: Theme, isFocused: Bool
   ) {
     self.series = series
     self.roster = roster
     self.systemSeries = systemSeries
-    self.hasClients = hasClients
     self.hasRequests = hasRequests
     self.now = now
     self.markers = markers
@@ -104,13 +99,6 @@ package struct ChartsPane: Pane {
   }
 
   private func drawContent(_ columns: ChartColumns, on canvas: inout Canvas, in content: Rect) {
-    var content = content
-    if hasClients, !hasRequests {
-      let message = "No requests yet." + (canSendRequests ? " Press i to send one." : "")
-      canvas.write(
-        message.truncated(to: content.width), at: Point(content.x, content.y), style: theme.style(.muted))
-      content = content.split(top: 1).1
-    }
     let systemCharts = columns.charts(of: systemSeries)
     var charts = columns.charts(hasClients: hasRequests)
     for index in charts.indices where cursor == nil {

@@ -46,12 +46,11 @@ struct ChartsPanel: Panel {
     let world = context.world
     var pane = ChartsPane(
       series: series, roster: context.roster, systemSeries: SystemSeries.all(of: world),
-      hasClients: !world.schema.requests.isEmpty, hasRequests: world.operationCount > 0, now: world.now,
+      hasRequests: world.operationCount > 0, now: world.now,
       markers: (context.run.session?.markers.all ?? []).map {
         TimelinePane.Marker($0.instant, TimelinePanel.markerKind(of: $0.kind))
       },
       cursor: validCursor(in: context), theme: theme, isFocused: isFocused)
-    pane.canSendRequests = !context.isReplay
     pane.inFlightCount = world.inFlightMessages.count
     pane.pendingCount = world.history.suffix(2_000).count { $0.status == .pending }
     return pane

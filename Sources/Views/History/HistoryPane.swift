@@ -71,7 +71,7 @@ package struct HistoryPane: Pane {
       frame.draw(on: &canvas, in: rect, glyphs: theme.glyphs)
       let content = Self.contentRect(in: rect)
       if operations.isEmpty {
-        let message = "No requests yet. \(emptyHint)".truncated(to: content.width)
+        let message = "The history is empty. \(emptyHint)".truncated(to: content.width)
         canvas.write(message, at: Point(content.x, content.y), style: theme.style(.muted))
       } else {
         canvas.withClip(to: rect.inset(by: 1)) { canvas in

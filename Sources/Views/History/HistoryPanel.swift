@@ -199,7 +199,7 @@ struct HistoryPanel: Panel {
     let culprit = counterexample(in: context)?.culprit
     let numbers = context.world.history.filter { !isOrdering || context.world.interpreted($0).canBeOrdered }
       .map(\.number)
-    guard let newest = numbers.last else { return .showMessage("No requests yet. Press i to send one.") }
+    guard let newest = numbers.last else { return .showMessage("The history is empty. Press i to send one.") }
     let order = (culprit.map { [$0] } ?? []) + numbers.filter { $0 != culprit }
     guard let current = operationUnderCursor(in: context).flatMap({ order.firstIndex(of: $0.number) }) else {
       return .status(select(isOrdering ? order[0] : (culprit ?? newest), in: context))

@@ -17,7 +17,7 @@ struct MatrixPanel: Panel {
   private struct Cache: Sendable {
     let table: String
     let generation: Int
-    let eventCount: Int
+    let traceCount: Int
     let now: Instant
     let rows: [[Value]]
   }
@@ -41,19 +41,19 @@ struct MatrixPanel: Panel {
 
   private mutating func updateCache(_ table: TableSchema, in context: ViewContext) {
     guard let session = context.run.session else { return }
-    let eventCount = session.world.eventCount
+    let traceCount = session.world.traceCount
     if let cache, cache.table == table.name, cache.generation == session.generation {
-      if cache.eventCount == eventCount, cache.now == session.now { return }
+      if cache.traceCount == traceCount, cache.now == session.now { return }
       if context.isPlaying, cache.rows.count > Self.liveRowLimit { return }
     }
     cache = Cache(
-      table: table.name, generation: session.generation, eventCount: eventCount, now: session.now,
-      rows: session.world.rows(of: table.name) ?? [])
+      table: table.name, generation: session.generation, traceCount: traceCount, now: session.now,
+      rows: context.rows(of: table))
   }
 
   private func rows(of table: TableSchema, in context: ViewContext) -> [[Value]] {
     if let cache, cache.table == table.name { return cache.rows }
-    return context.world.rows(of: table.name) ?? []
+    return context.rows(of: table)
   }
 
   /// Returns a grid with up to a few screenfuls of rows, starting at the scroll position, and the table's
@@ -119,7 +119,7 @@ struct MatrixPanel: Panel {
 
   func describe(in context: ViewContext) -> [String] {
     guard isOpen(in: context), let table = table(in: context) else { return [] }
-    let allRows = context.world.rows(of: table.name) ?? []
+    let allRows = context.rows(of: table)
     let rows = allRows.suffix(20).map { row in
       // A row without a name continues the one above it.
       if row.first == .text("") { return row.map(RunGrid.cellText).joined() }

@@ -86,6 +86,19 @@ package struct ViewContext {
   // Inlining this crashes the optimizer's CopyPropagation pass in Swift 6.3.1.
   @inline(never) var selectedNode: NodeID? { selection?.node }
 
+  /// Returns a table's rows for display. The `nodes` table keeps a crashed node's last fields for conditions
+  /// to read, but they're no longer true, so each one says "crashed" instead.
+  func rows(of table: TableSchema) -> [[Value]] {
+    var rows = world.rows(of: table.name) ?? []
+    guard table.name == "nodes" else { return rows }
+    for node in rows.indices where world.condition(of: NodeID(node)) == .down {
+      for column in rows[node].indices.suffix(world.schema.nodeFields.count) {
+        rows[node][column] = .text("crashed")
+      }
+    }
+    return rows
+  }
+
   // MARK: The stage
 
   /// The names on the lesson's `fields:` line, which say what the page is about.

@@ -49,7 +49,7 @@ struct RunReport: Encodable {
     lost = count(.lost)
     inFlight = world.inFlightMessages.count
     operations = Dictionary(grouping: world.history, by: \.status.text).mapValues(\.count)
-    lostAcknowledged = world.rows(of: "lost_acked")?.count ?? 0
+    lostAcknowledged = world.lostAcknowledgedCount
     staleReads = world.rows(of: "stale_reads")?.count ?? 0
     violations = verdict.violations.map(\.summary)
     digest = RecordingText.digestText(world.digest)
@@ -72,7 +72,7 @@ struct RunReport: Encodable {
     printLine("messages: \(sent) sent, \(received) received, \(lost) lost, \(inFlight) in flight")
     let outcomes = operations.sorted { $0.key < $1.key }.map { "\($0.value) \($0.key)" }
     printLine("operations: " + (outcomes.isEmpty ? "none" : outcomes.joined(separator: ", ")))
-    printLine("acknowledged writes lost: \(lostAcknowledged); stale reads: \(staleReads)")
+    printLine("acknowledged writes lost: \(lostAcknowledged); operations that read stale data: \(staleReads)")
     printMetrics()
     printIgnoredCommands()
     printLine("violations: \(violations.isEmpty ? "none" : "\(violations.count)")")

@@ -26,6 +26,14 @@ import Testing
     #expect(rows.contains { $0.contains("paris") && !$0.contains("█") }, "\(rows)")
   }
 
+  @Test(arguments: ["crash", "freeze"]) func `only a crash takes a node's bar away`(_ fault: String) throws {
+    var play = try Play.free("raft")
+    for line in ["seek 2s", "view bars nodes committed", "\(fault) n1"] { _ = play.run(line: line) }
+    let bars = try Self.panel(play, .barChart).filter { $0.contains("█") }
+    #expect(bars.contains { $0.contains("n2") })
+    #expect(bars.contains { $0.contains("n1") } == (fault == "freeze"), "\(bars)")
+  }
+
   @Test func `an unknown table gets a suggestion`() throws {
     var play = try Play.free("raft")
     _ = play.run(line: "view bars nodse")

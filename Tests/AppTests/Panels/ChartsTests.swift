@@ -33,6 +33,13 @@ import Wording
     return play
   }
 
+  @Test func `the charts don't deny the requests of simulated users`() throws {
+    var play = try Play.free("shop")
+    for line in ["seek 2s", "view charts"] { _ = play.run(line: line) }
+    let screen = play.renderScreen().rows.joined(separator: "\n")
+    #expect(screen.contains("served") && !screen.contains("No requests"), "\(screen)")
+  }
+
   @Test func `charts match their golden file`() throws {
     try Golden.checkScene(named: "charts") { try Self.scene($0).renderScreen($1) }
   }

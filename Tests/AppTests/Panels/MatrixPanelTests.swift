@@ -25,6 +25,18 @@ import Testing
     #expect(play.workspace.focus == .diagram && play.layout[.diagram] != nil && play.layout[.matrix] == nil)
   }
 
+  @Test func `a leader loses its role as soon as it crashes`() throws {
+    var play = try Play.free("raft", Size(300, 40))
+    func row(after lines: String...) throws -> String {
+      for line in lines { _ = play.run(line: line) }
+      let rows = play.renderScreen().cropped(to: try #require(play.layout[.matrix])).rows
+      return try #require(rows.first { $0.contains("n1") })
+    }
+    #expect(
+      try row(after: "seek 10ms", "fire n1 election", "seek 1s", "view matrix nodes").contains("leader"))
+    #expect(try !row(after: "crash n1").contains("leader"))
+  }
+
   @Test func `a misspelled table name gets a suggestion`() throws {
     var play = try Play.free("ping-stream")
     _ = play.run(line: "view matrix nodse")

@@ -41,6 +41,9 @@ import Testing
     let lostCount = integer(world.global("lost_writes"))
     // Arrivals are Poisson, so this allows three standard deviations.
     #expect((lostCount - rate * lag) * (lostCount - rate * lag) <= 9 * rate * lag, "\(lostCount) were lost")
+    #expect(world.lostAcknowledgedCount == lostCount)
+    let causes = RunVerdict(of: world, requiresProgress: false).violations.map(\.cause)
+    #expect(causes.contains(.lostUserWrites(count: lostCount)))
     // The old primary also has whatever it committed too late for the user to hear about it.
     #expect((lostCount...lostCount + 2).contains(integer(world.field("db1a", "set_aside"))))
     #expect(world.field("db1a", "role") == .text("replica"))
