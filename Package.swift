@@ -51,7 +51,8 @@ let package = Package(
     .target(name: "Sessions", dependencies: ["Checkers", "Engine", "Platform"]),
     .target(
       name: "OwnNodes", dependencies: ["Maelstrom", "Sessions", "Diagrams", "Checkers", "Engine", "Platform"]),
-    .target(name: "ModelChecking", dependencies: ["Sessions", "Checkers", "Engine"]),
+    .target(
+      name: "ModelChecking", dependencies: ["Sessions", "Checkers", "Engine"], swiftSettings: alwaysOptimized),
     .target(name: "Wording", dependencies: ["Sessions", "Engine"]),
     .target(name: "LessonTexts", plugins: ["EmbedLessons"]),
     .plugin(

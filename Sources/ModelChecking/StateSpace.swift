@@ -21,9 +21,11 @@ final class StateSpace {
     static let duplicates = 3
     /// A bit for each request that has been made.
     static let requests = 4
-    static let history = 5
-    static let monitors = 6
-    static let firstNode = 7
+    /// A bit for each request that has finished.
+    static let finished = 5
+    static let history = 6
+    static let monitors = 7
+    static let firstNode = 8
   }
 
   private struct Edge<Label: Hashable>: Hashable {
@@ -61,13 +63,17 @@ final class StateSpace {
 
   /// The state in which every node has started.
   var initialState: [Int] {
-    var state = [problem.timers, problem.crashes, problem.wipes, problem.duplicates, 0, 0, 0]
+    var state = [problem.timers, problem.crashes, problem.wipes, problem.duplicates, 0, 0, 0, 0]
     state += model.initialStates
     for node in 0..<problem.roster.count { apply(Action(node: node, input: .start), to: &state) }
     return state
   }
 
   func nodes(in state: [Int]) -> ArraySlice<Int> { state[Field.firstNode..<firstMessage] }
+
+  func hasFinishedRequests(in state: [Int]) -> Bool {
+    state[Field.finished].nonzeroBitCount == problem.requests.count
+  }
 
   /// Returns the steps that the bounds allow next.
   func actions(in state: [Int]) -> [Action] {
@@ -141,6 +147,11 @@ final class StateSpace {
       }
     }
     for reply in transition.replies { record(reply, in: &state) }
+    // Giving up on a request doesn't finish it, since a timeout can skip the whole protocol.
+    for case .returned(let index, _, let status) in transition.replies
+    where status == .ok || action.input == .request(index) {
+      state[Field.finished] |= 1 << index
+    }
     for message in transition.messages { state.insert(message, at: position(of: message, in: state)) }
     return !isIgnored
   }

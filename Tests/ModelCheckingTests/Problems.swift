@@ -29,7 +29,7 @@ func problem(
 func solve(_ problem: SearchProblem) -> (counterexample: ModelChecking.Counterexample?, stateCount: Int) {
   var search = Search(problem)
   switch search.run() {
-  case .holds: break
+  case .holds, .tooShort: break
   case .violated(let counterexample):
     #expect(counterexample.run != nil, "\(counterexample.steps)")
     return (counterexample, search.stateCount)

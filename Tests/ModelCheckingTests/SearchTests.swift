@@ -157,9 +157,39 @@ private struct Enumeration {
   }
 
   @Test func `a search says whether the bound on steps cut it short`() throws {
-    for (steps, expected) in [(3, false), (30, true)] {
+    for (steps, expected) in [(8, false), (30, true)] {
       var search = Search(try problem("two-phase-commit", steps: steps))
       if case .holds(expected) = search.run() {} else { Issue.record("wrong outcome for \(steps) steps") }
+    }
+  }
+
+  @Test(.long) func `bounds that leave no room for a system's normal work don't pass`() throws {
+    let cases: [(SearchProblem, Search.Shortfall)] = [
+      (try problem("synod", ["set adopt off"], steps: 12), .unfinishedRequests),
+      (try problem("synod", nodes: 6, ["set adopt off"]), .unfinishedRequests),
+      (try problem("register-3", ["set write_back off"], steps: 6), .unfinishedRequests),
+      (try problem("two-phase-commit", ["set wait off"], steps: 3), .unfinishedRequests),
+      (try problem("token-ring", ["set check off"], steps: 3), .unreachedNode(name: "n3")),
+      (try problem("token-ring", ["set check off"], timers: 1), .unreachedNode(name: "n3")),
+    ]
+    for (index, (problem, expected)) in cases.enumerated() {
+      var search = Search(problem)
+      if case .tooShort(expected) = search.run() {} else { Issue.record("wrong outcome in case \(index)") }
+    }
+  }
+
+  @Test(.long, arguments: Catalog.netsplit.searchableNames)
+  func `the default bounds are long enough`(_ system: String) throws {
+    var search = Search(try problem(system))
+    if case .holds = search.run() {} else { Issue.record("it should pass") }
+  }
+
+  @Test func `a request that can't succeed doesn't make a search inconclusive`() throws {
+    let overdraft = try problem("two-phase-commit", ["op paris transfer 1000"])
+    let misdirected = try problem("synod", ["op p1 propose mia", "op a1 propose tom"], steps: 10)
+    for problem in [overdraft, misdirected] {
+      var search = Search(problem)
+      if case .holds = search.run() {} else { Issue.record("\(problem.entry.name) should pass") }
     }
   }
 

@@ -414,5 +414,5 @@ struct Synod: System {
 
 extension Synod: Searchable {
   static let searchDefaults = SearchDefaults(
-    requests: ["p1 propose mia", "p2 propose tom"], nodeCounts: 3...7, steps: 16, timers: 0)
+    requests: ["p1 propose mia", "p2 propose tom"], nodeCounts: 3...7, steps: 18, timers: 0)
 }

@@ -98,7 +98,8 @@ enum CommandsHelp {
       `netsplit search SYSTEM` is a model checker. It tries every order of requests, messages, timers and \
       crashes, within bounds that you can change. It either saves the shortest run that violates a \
       guarantee, or says how many states it checked. In that run, `fire n1 timeout#2` picks the second \
-      oldest of n1's running timers with that name.
+      oldest of n1's running timers with that name. If the bounds are too short for any run to finish all of \
+      the requests, finding nothing is reported as inconclusive.
       """)
     page.addExamples("netsplit search two-phase-commit")
   }

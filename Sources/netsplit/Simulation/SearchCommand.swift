@@ -17,7 +17,8 @@ struct SearchCommand: ParsableCommand {
       checks the system's invariants, and linearizability if the system guarantees it, but not liveness.
 
       Exits with status 0 if no run within the bounds violates a guarantee. If one does, the shortest is \
-      saved as a recording, and the status is 1. If memory runs out first, the status is 2.
+      saved as a recording, and the status is 1. The status is 2 if memory runs out first, or if the \
+      bounds are too short for any run to finish all of the requests. A bigger cluster needs more steps.
       """)
 
   @Argument(help: "The system's name. Only a few support searching.", completion: .searchable)
@@ -74,6 +75,14 @@ struct SearchCommand: ParsableCommand {
       printLine(isExhausted ? "More steps would reach no new state." : "Longer runs weren't checked.")
     case .violated(let counterexample):
       try report(counterexample, after: states, to: file)
+    case .tooShort(.unfinishedRequests):
+      printLine(
+        "Inconclusive: no violation in \(states), but no run was long enough to finish every request.")
+      throw ExitStatus.unknown.error("raise --steps from \(problem.steps), or use fewer nodes or requests")
+    case .tooShort(.unreachedNode(let name)):
+      printLine("Inconclusive: no violation in \(states), but no run was long enough to reach \(name).")
+      throw ExitStatus.unknown.error(
+        "raise --steps from \(problem.steps), or --timers from \(problem.timers)")
     case .outOfMemory:
       printLine("Inconclusive: out of memory \(coverage)")
       throw ExitStatus.unknown.error("lower the bounds, or raise --memory from \(memory)")
