@@ -63,6 +63,25 @@ import Views
     #expect(drill.record.lines.count { $0.hasPrefix("set") } == 1)
   }
 
+  @Test(arguments: [(["3"], true), (["2", "3"], true), (["3", "4"], false), (["3", "1"], false)])
+  func `going back to a design brings back its test`(_ counts: [String], isPassed: Bool) throws {
+    var drill = try open(["next", "next", "set web us-east 3", "test"])
+    for line in ["set web us-east 1", "test"] { _ = drill.respond(to: line) }
+    #expect(!drill.interview.hasPassedRound)
+    for count in counts { _ = drill.respond(to: "set web us-east \(count)") }
+    #expect(drill.interview.hasPassedRound == isPassed)
+    for line in ["next", "next", "set web us-east 3", "test", "next", "next"] { _ = drill.respond(to: line) }
+    #expect(drill.result?.isPassed == isPassed)
+    #expect(try open(drill.record.lines).report == drill.report)
+  }
+
+  @Test func `of two passes, the one with the better answers scores higher`() throws {
+    let rounds = ["next", "next", "set web us-east 3", "test", "next", "next", "test", "next", "next"]
+    let silent = try #require(open(rounds).result)
+    let curious = try #require(open(["ask uptime"] + rounds).result)
+    #expect(silent.score.lexicographicallyPrecedes(curious.score))
+  }
+
   @Test func `neither pressing Enter nor giving up passes`() throws {
     var drill = try open(["next", "next"])
     press("enter enter enter enter enter enter", &drill)

@@ -112,35 +112,19 @@ final class DrillHome {
     #expect(try String(contentsOfFile: stem + ".md", encoding: .utf8) == "# Digits\n\n- 1\n- 2\n")
   }
 
-  @Test func `merging two copies of a submission keeps the later work`() {
-    func submission(_ lines: String...) -> Submission {
-      var submission = Submission(assignment: "week", student: "ada")
-      submission.record(SavedDrill(DrillRecord(.onCall, subject: "digits", seed: 1, lines: lines)))
-      return submission
-    }
-    let earlier = submission("reached 5", "advice 1")
-    let later = submission("at 7 warm on", "reached 9", "advice 1")
-    for (var merged, other) in [(earlier, later), (later, earlier)] {
-      merged.merge(other)
-      #expect(merged == later)
-    }
-  }
-
   @Test func `only a student's own first attempt counts`() throws {
     let assignment = try Assignment(
       parsing: [Assignment.header, "name week", "on-call digits"], library: home.library(), knownLabs: [],
       drillJudge: catalog)
-    let coursework = Coursework(assignment, student: "ada", seeds: [])
+    let coursework = Coursework(
+      assignment, student: "ada", seeds: [], handInPath: home.folder + "/ada.submission", command: "")
     try type("12", coursework: coursework)
     try type("3r111", coursework: coursework)
-    let files = UserFiles(environment: home.environment, coursework: coursework)
-    let lines = SubmissionFile(coursework, files: files).submission.text.split(separator: "\n").map(
-      String.init)
-    let honest = try Submission(parsing: lines)
+    let honest = try Submission(reading: coursework.handInPath)
     let own = GradedSubmission(honest, path: "ada", for: assignment)
     #expect(own.drillResults == ["not passed: 3 digits"] && own.rejections.isEmpty)
 
-    let edited = try Submission(parsing: lines.map { $0.replacing(#/"[23]"/#, with: "\"1\"") })
+    let edited = try Submission(parsing: honest.text.replacing(#/"[23]"/#, with: "\"1\""))
     #expect(GradedSubmission(edited, path: "ada", for: assignment).rejections.map(\.kind) == [.edited])
 
     var copied = honest

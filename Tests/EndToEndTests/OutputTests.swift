@@ -108,7 +108,7 @@ import Testing
     for (line, environment) in failingCases {
       let result = try Self.shell(line, in: program, environment)
       #expect(result.exitCode == 66 && result.errorLines.count == 1, "\(result.errors)")
-      let farewell = "Progress wasn't saved. Run netsplit learn what-is-a-distributed-system --step "
+      let farewell = "netsplit learn what-is-a-distributed-system --plain --step "
       #expect(result.output.replacing("\n", with: " ").contains(farewell), "\(result.output)")
       #expect(!result.output.contains("Progress saved"), "\(result.output)")
     }

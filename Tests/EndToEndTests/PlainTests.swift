@@ -49,8 +49,8 @@ import Testing
     #expect(
       firstRun.output.contains("\"crsh\" isn't a command; did you mean \"crash\"?"), "\(firstRun.output)")
     let resumePosition = lesson.position(ofStep: "see")
-    let farewell = "Run netsplit learn what-is-a-distributed-system to resume at step \(resumePosition). "
-    #expect(firstRun.output.replacing("\n", with: " ").hasSuffix("Progress saved. \(farewell)"))
+    let farewell = "step \(resumePosition):\n  netsplit learn what-is-a-distributed-system --plain\n"
+    #expect(firstRun.output.hasSuffix(farewell))
     let secondRun = try Self.learn(home, ["what-is-a-distributed-system"], ["next"])
     let title = lesson.title(ofStep: "see")
     let startPosition = lesson.position(ofStep: "predict")

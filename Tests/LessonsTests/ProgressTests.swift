@@ -43,7 +43,8 @@ import Testing
          "hintCount": 0, "goals": [], "retiredQuestions": []}],
        "answers": [{"lesson": "split-brain", "question": "q", "fingerprint": "1f", "option": 1,
          "confidence": 2, "isCorrect": true, "occasion": {"kind": "check", "day": 7, "lessonsFinished": 4}}],
-       "drills": {"attempts": [{"id": "x", "drill": {"result": {"isPassed": true, "summary": "x"},
+       "drills": {"attempts": [{"id": "x", "drill": {"result": {"isPassed": true, "summary": "x",
+         "score": []},
          "record": {"kind": "on-call", "subject": "errors", "seed": \(UInt64.max), "lines": []}}}]}}
       """
     let expected = CourseProgress().applying([

@@ -7,6 +7,7 @@ package struct DrillStanding: Sendable {
   package let subject: DrillSubject
   /// Newest first.
   let attempts: [SavedDrill]
+  let isAssigned: Bool
 
   /// Lists every alert and brief, or only those of an assignment.
   package static func all(
@@ -18,7 +19,9 @@ package struct DrillStanding: Sendable {
     let standings = catalog.series.flatMap { series in
       series.subjects.map { subject in
         let id = DrillID(series.kind, subject.id)
-        return Self(id: id, subject: subject, attempts: saved.filter { DrillID(of: $0.record) == id })
+        return Self(
+          id: id, subject: subject, attempts: saved.filter { DrillID(of: $0.record) == id },
+          isAssigned: coursework != nil)
       }
     }
     return standings.filter { coursework == nil || coursework?.drillSeeds[$0.id] != nil }
@@ -52,7 +55,7 @@ package struct DrillStanding: Sendable {
     let details: [String?] = [
       subject.summary, isUnfinished ? "In progress. Enter picks up where you left off." : nil,
       best.map { "Your best so far, \($0.text)." }, id.kind.introduction,
-      attempts.first.map { "To share your latest: `\($0.record.command)`" },
+      isAssigned ? nil : attempts.first.map { "To share your latest: `\($0.record.command)`" },
     ]
     var view = MenuView.Row(
       subject.title, note: isUnfinished ? "resume" : "",

@@ -71,7 +71,7 @@ extension Menu {
     }
     if let coursework {
       welcome = "Assignment \(coursework.assignment), for \(coursework.student)"
-      status = "Your work is saved as you go. Quit with q to get the file to hand in."
+      status = "The file to hand in is saved as you go. Quit with q to see its name."
       if lessons.isEmpty { progressSummary = "" }
     } else if lessons.isEmpty {
       status = "No lessons found. Leave out --lessons to take the built-in course."

@@ -7,15 +7,21 @@ package struct PlainDrill: PlainDialogue {
   package private(set) var farewell: [String] = []
   private var app: App
   private let formatter: PlainText
+  private let commands: SuggestedCommands
 
-  /// - Parameter app: An app that has a drill open.
-  package init(_ app: App, width: Int = PlainText.comfortableWidth) {
+  /// - Parameters:
+  ///   - app: An app that has a drill open.
+  ///   - options: What to add to any command that's suggested.
+  package init(_ app: App, width: Int = PlainText.comfortableWidth, options: [String] = []) {
     self.app = app
+    commands = SuggestedCommands(coursework: app.library.coursework, options: options)
     formatter = PlainText(width: width, isASCII: app.theme.glyphs == .ascii)
   }
 
   package mutating func start(notice: String?) -> [String] {
-    let restart = app.drill.map { "To start this one over: \($0.record.command)" }
+    let restart = app.drill.map {
+      "To start this one over: \(commands.drill(DrillID(of: $0.record))) --seed \($0.record.seed)"
+    }
     let notices = [notice, app.notice, app.library.coursework == nil ? restart : nil]
     return formatter.lines(of: notices.compactMap(\.self)) + update { ($0.introduce(), nil) }
   }
@@ -34,9 +40,10 @@ package struct PlainDrill: PlainDialogue {
     app.close()
     let problem = app.finishSaving()
     if problem == nil, let drill = app.drill, drill.result == nil, !drill.record.lines.isEmpty {
-      let command =
-        app.library.coursework == nil ? "netsplit \(DrillID(of: drill.record))" : "the same command"
-      farewell = formatter.lines(of: ["Saved. Run \(command) to resume."])
+      let id = DrillID(of: drill.record)
+      // An assignment always reopens the attempt that counts, rather than any later practice.
+      if let coursework = commands.coursework, coursework.drillSeeds[id] != drill.record.seed { return nil }
+      farewell = [.text("Saved. Run this to resume:"), .code(commands.drill(id))].flatMap(format)
     }
     return problem
   }
@@ -47,12 +54,12 @@ package struct PlainDrill: PlainDialogue {
   ) -> [String] {
     var reply: (lines: [ReferenceCard.Line], request: DrillRequest?) = ([], nil)
     app.updateDrill { reply = change(&$0) }
-    let notices = [app.takeDrillNotice()].compactMap(\.self)
+    let notices = [app.takeDrillNotice()].compactMap(\.self) + app.autosaver.takeSubmissionNotices()
     var output = formatter.lines(of: notices) + reply.lines.flatMap(format)
     switch reply.request {
     case nil: break
     case .openMenu: isOver = true
-    case .openLesson(let id): output += formatter.lines(of: ["Run netsplit learn \(id) --plain to take it."])
+    case .openLesson(let id): output += formatter.lines(of: ["Run \(commands.lesson(id)) to take it."])
     case .export:
       _ = app.perform([.exportDrill])
       output += formatter.lines(of: [app.drill?.status ?? ""])

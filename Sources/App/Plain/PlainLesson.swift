@@ -11,12 +11,16 @@ package struct PlainLesson: PlainDialogue {
   private var transcript: Transcript
   private let width: Int
   private var resumePoint: ResumePoint?
+  private let commands: SuggestedCommands
 
-  /// - Parameter app: An app that has a lesson open.
-  package init(_ app: App, width: Int = PlainText.comfortableWidth) {
+  /// - Parameters:
+  ///   - app: An app that has a lesson open.
+  ///   - options: What to add to any command that's suggested.
+  package init(_ app: App, width: Int = PlainText.comfortableWidth, options: [String] = []) {
     self.app = app
+    commands = SuggestedCommands(coursework: app.library.coursework, options: options)
     self.width = width
-    transcript = Transcript(course: app.library.course)
+    transcript = Transcript(course: app.library.course, commands: commands)
   }
 
   private var formatter: PlainText { PlainText(width: width, isASCII: app.theme.glyphs == .ascii) }
@@ -42,7 +46,15 @@ package struct PlainLesson: PlainDialogue {
 
   package var farewell: [String] {
     guard let resumePoint else { return [] }
-    return formatter.lines(of: [resumePoint.instructions(isSaved: app.autosaver.tracker.failure == nil)])
+    var advice =
+      "Progress saved. Run this to resume at step \(resumePoint.stepNumber) of \(resumePoint.stepCount):"
+    var command = commands.lesson(resumePoint.lessonID)
+    if app.autosaver.tracker.failure != nil {
+      advice = "Progress wasn't saved. Run this to return to the lesson:"
+      if commands.coursework == nil { command += " --step \(resumePoint.stepID)" }
+    }
+    // A command that's wrapped can't be pasted.
+    return formatter.lines(of: [advice]) + ["  " + formatter.sanitized(command)]
   }
 
   /// Applies a change to the run, and returns the lines that it added to the transcript.
@@ -55,7 +67,7 @@ package struct PlainLesson: PlainDialogue {
       resumePoint = play.lesson.flatMap(ResumePoint.init)
       return requests
     }
-    var paragraphs = transcript.takeOutput()
+    var paragraphs = transcript.takeOutput() + app.autosaver.takeSubmissionNotices()
     self.transcript = transcript
     self.resumePoint = resumePoint
     if app.isInMenu || outcome == .quit { isOver = true }
@@ -65,7 +77,7 @@ package struct PlainLesson: PlainDialogue {
       paragraphs.append(app.menu.status)
       self.resumePoint = nil
     } else if requests.contains(.openMenu), app.review == nil {
-      paragraphs.append("Run netsplit lessons to list the lessons, and netsplit learn NAME to open one.")
+      paragraphs.append(commands.menuAdvice)
     }
     return formatter.lines(of: paragraphs)
   }
@@ -84,11 +96,5 @@ private struct ResumePoint {
     stepID = run.step.id
     stepNumber = run.stepIndex + 1
     stepCount = run.lesson.steps.count
-  }
-
-  func instructions(isSaved: Bool) -> String {
-    isSaved
-      ? "Progress saved. Run netsplit learn \(lessonID) to resume at step \(stepNumber) of \(stepCount)."
-      : "Progress wasn't saved. Run netsplit learn \(lessonID) --step \(stepID) to get back here."
   }
 }

@@ -10,11 +10,15 @@ import Wording
 struct Transcript: Sendable {
   /// The lessons in course order.
   private let course: [(id: String, title: String)]
+  private let commands: SuggestedCommands
   private var narrator = Narrator()
   private var page: PageNarration?
   private var output: [String] = []
 
-  init(course: [(id: String, title: String)]) { self.course = course }
+  init(course: [(id: String, title: String)], commands: SuggestedCommands = SuggestedCommands()) {
+    self.course = course
+    self.commands = commands
+  }
 
   /// Returns the paragraphs that were added since the last call.
   mutating func takeOutput() -> [String] {
@@ -229,7 +233,7 @@ struct Transcript: Sendable {
     guard let lesson = play.lesson else { return }
     let current = PageNarration(
       lesson, session: play.session, next: nextDescription(after: lesson, in: play),
-      challenges: play.challenges.map { Self.describeChallenge($0.challenge.id, title: $0.challenge.title) })
+      challenges: play.challenges.map { describeChallenge($0.challenge.id, title: $0.challenge.title) })
     let usesSettingsPanel = play.workspace.actionPanel(in: play.context) == .settings
     if let page, current.isSamePage(as: page) {
       let changes = current.changes(since: page)
@@ -260,18 +264,20 @@ struct Transcript: Sendable {
   /// Returns the title of what follows a lesson, and the command that opens it.
   private func nextDescription(after lesson: LessonRun, in play: Play) -> String? {
     if lesson.challenge != nil, case (.openLesson(let id, _), let title)? = play.nextLesson {
-      return Self.describeChallenge(id, title: title)
+      return describeChallenge(id, title: title)
     }
     let id = lesson.lesson.header.id
-    if id == FinalReview.lastLesson { return "\(Review.finalTitle) (netsplit review --final --plain)" }
+    if id == FinalReview.lastLesson, commands.coursework == nil {
+      return "\(Review.finalTitle) (\(commands.finalReview))"
+    }
     guard let index = course.firstIndex(where: { $0.id == id }), let next = course[ifPresent: index + 1]
     else {
       return nil
     }
-    return "\(next.title) (netsplit learn \(next.id) --plain)"
+    return "\(next.title) (\(commands.lesson(next.id)))"
   }
 
-  private static func describeChallenge(_ id: String, title: String) -> String {
-    "\(title) (netsplit challenges \(id) --plain)"
+  private func describeChallenge(_ id: String, title: String) -> String {
+    "\(title) (\(commands.challenge(id)))"
   }
 }

@@ -75,6 +75,9 @@ struct Autosaver {
     if let message = submissionFile?.record(lesson, in: play.session) { play.status = message }
   }
 
+  /// Returns what a student has yet to be told about their submission, if there's no status line to show it.
+  mutating func takeSubmissionNotices() -> [String] { submissionFile?.takeNotices() ?? [] }
+
   /// Retries any failed writes. Returns a message if some of the learner's work still isn't saved.
   mutating func finish() -> String? {
     tracker.retryWrites()

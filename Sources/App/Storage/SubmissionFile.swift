@@ -4,27 +4,35 @@ import Platform
 import Sessions
 
 /// A student's work on an assignment, saved after every goal that they reach.
+///
+/// There are two copies: one with their progress, and the file to hand in, which may have come from another
+/// computer. Every save merges and writes both, so either one restores the other.
 package struct SubmissionFile {
   package private(set) var submission: Submission
   /// Why the latest change couldn't be saved; nil if it was.
   package private(set) var failure: String?
-  private let path: String
+  private let coursework: Coursework
+  private let copies: [(path: String, subject: String)]
+  private var notices: [String] = []
   /// The win that was looked at last, since the same one stays on the screen for many frames.
   private var lastWin: (lesson: String, goal: String, position: Position, generation: Int)?
 
-  /// Opens the work that's saved among `files`, if there is any.
+  /// Reads the work so far, without changing any file.
   package init(_ coursework: Coursework, files: UserFiles) {
-    path = files.submissionPath
+    self.coursework = coursework
+    copies = [
+      (files.submissionPath, "The saved copy of your work"), (coursework.handInPath, "Your submission"),
+    ]
     submission = Submission(assignment: coursework.assignment, student: coursework.student)
-    merge(contentsOf: path)
+    for copy in copies {
+      if let work = try? read(copy.path) { submission.merge(work, for: coursework) }
+    }
   }
 
-  /// Adds the work in another file, provided that it's intact, and this student's on this assignment.
-  package mutating func merge(contentsOf path: String) {
-    guard let other = try? Submission(reading: path), other.isIntact, other.student == submission.student,
-      other.assignment == submission.assignment
-    else { return }
-    submission.merge(other)
+  /// Returns the messages since the last call, each of them once.
+  mutating func takeNotices() -> [String] {
+    defer { notices = [] }
+    return notices
   }
 
   /// Saves a newly reached goal or finished lesson. Returns a message if it can't be saved or won't count.
@@ -45,7 +53,7 @@ package struct SubmissionFile {
       let moveCount = try goal.judge(win)
       guard moveCount < bestMoveCount ?? .max else { return nil }
     } catch {
-      return bestMoveCount == nil ? "This won't count in the assignment: \(error.reason)." : nil
+      return bestMoveCount == nil ? announce("This won't count in the assignment: \(error.reason).") : nil
     }
     submission.record(win)
     return save()
@@ -57,14 +65,62 @@ package struct SubmissionFile {
     return save()
   }
 
-  /// Writes the file, keeping whatever another process has added. Returns a message if that fails.
+  /// Writes both copies, keeping whatever has been added to them. Returns a message if one of them had to be
+  /// set aside, or can't be written.
   @discardableResult
   package mutating func save() -> String? {
-    merge(contentsOf: path)
+    var warnings: [String] = []
+    var failures: [String] = []
+    var targets: [(path: String, contents: Submission?)] = []
+    for (path, subject) in copies {
+      do {
+        let work = try read(path)
+        if let work { submission.merge(work, for: coursework) }
+        targets.append((path, work))
+      } catch {
+        let file = UnreadableFile.setAside(path, holding: subject, because: error.message)
+        if file.backupPath == nil {
+          failures.append(file.notice + " Move it away, so that your work can be saved there.")
+        } else {
+          warnings.append(file.notice)
+          targets.append((path, nil))
+        }
+      }
+    }
+    if !warnings.isEmpty {
+      warnings.append(
+        "If work from another computer is missing, open the assignment there, and copy its file again.")
+    }
+    for (path, contents) in targets where contents != submission {
+      do {
+        try OutputFile(path, replacing: .anything, inputs: []).write(submission.text)
+      } catch { failures.append("Your work on the assignment couldn't be saved: \(error).") }
+    }
+    failure = failures.isEmpty ? nil : failures.joined(separator: " ")
+    let problems = failures + warnings
+    return problems.isEmpty ? nil : announce(problems.joined(separator: " "))
+  }
+
+  private mutating func announce(_ message: String) -> String {
+    if !notices.contains(message) { notices.append(message) }
+    return message
+  }
+
+  /// Returns the work in a file, or nil if there's no such file.
+  ///
+  /// - Throws: `StoreError` unless it's intact, and this student's on this assignment.
+  private func read(_ path: String) throws(StoreError) -> Submission? {
+    guard FilePath(path).metadata != nil else { return nil }
+    let work: Submission
     do {
-      try FilePath(path).replaceFile(with: submission.text)
-      failure = nil
-    } catch { failure = "Your work on the assignment could not be saved: \(printablePath(path)): \(error)." }
-    return failure
+      work = try Submission(reading: path)
+    } catch { throw StoreError(message: error.reason) }
+    guard work.isIntact else {
+      throw StoreError(message: "\(printablePath(path)) was changed after netsplit wrote it")
+    }
+    guard work.student == submission.student, work.assignment == submission.assignment else {
+      throw StoreError(message: "\(printablePath(path)) is \(work.student)'s work on \(work.assignment)")
+    }
+    return work
   }
 }

@@ -24,12 +24,31 @@ struct Interview: Sendable {
 
   /// The tests of one round.
   struct Attempts: Sendable {
-    var count = 0
-    /// The design that was tested last.
-    var design: Design?
+    private var designs: [Design] = []
+    private var otherTrials: [Design: Trial] = [:]
+    /// The design whose test counts: the one on the whiteboard if it has been tested, and otherwise the one
+    /// that was tested last.
+    private(set) var design: Design?
+    /// Its test, or nil if that has yet to start.
     var trial: Trial?
 
+    var count: Int { designs.count }
+    /// The number of the test that counts, starting from 1.
+    var number: Int { designs.lastIndex { $0 == design }.map { $0 + 1 } ?? 0 }
     var awaitsReport: Bool { design != nil && trial?.report == nil }
+
+    mutating func test(_ new: Design) {
+      designs.append(new)
+      select(new)
+      trial = nil
+    }
+
+    /// Follows a change to the whiteboard.
+    mutating func select(_ current: Design) {
+      if let design { otherTrials[design] = trial }
+      design = designs.contains(current) ? current : designs.last
+      trial = design.flatMap { otherTrials.removeValue(forKey: $0) }
+    }
   }
 
   static let maxMoveCount = 10_000
@@ -96,7 +115,7 @@ struct Interview: Sendable {
     case (.estimate(let guess), .estimate) where openEstimate != nil: guesses.append(guess)
     case (.set(let id, let option), .design), (.set(let id, let option), .test): try set(id, to: option)
     case (.test, .design), (.test, .test):
-      attempts[roundIndex] = Attempts(count: attempts[roundIndex].count + 1, design: design)
+      attempts[roundIndex].test(design)
       stage = .test
     case (.revise, .test): stage = .design
     case (.answer(let index), .followUps) where answers.count < followUps?.count ?? Self.maxFollowUpCount:
@@ -131,6 +150,7 @@ struct Interview: Sendable {
       throw DrillError("`\(id)` can be \(alternatives(choice.options)).")
     }
     design[choice] = option
+    attempts[roundIndex].select(design)
     stage = .design
   }
 

@@ -52,7 +52,8 @@ struct InterviewDrill: Drill {
     let testCount = counted(interview.attempts.reduce(0) { $0 + $1.count }, "test")
     return DrillResult(
       isPassed: interview.isPassed,
-      summary: "\(interview.rubric.verdict.lowercased()); passed \(passCount) of 2 rounds in \(testCount)")
+      summary: "\(interview.rubric.verdict.lowercased()); passed \(passCount) of 2 rounds in \(testCount)",
+      score: [passCount, interview.rubric.percentage])
   }
 
   var report: ReferenceCard {

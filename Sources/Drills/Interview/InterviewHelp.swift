@@ -9,6 +9,7 @@ enum InterviewHelp {
     .item("**Curveball.** The requirements change, and your design has to follow.", mark: "5"),
     .item("**Follow-ups.** Predict how your own design behaves.", mark: "6"),
     .text("To pass, meet every requirement within the budget, before and after the curveball."),
+    .text("Your last test counts, unless you change back to a design that you tested earlier."),
   ]
 
   static let keys: [(key: String, purpose: String)] = [

@@ -67,7 +67,7 @@ struct InterviewNotes {
     case .requirements: opening + questions
     case .estimate: estimates
     case .design: requirements
-    case .test: interview.trial.map(results) ?? []
+    case .test: results(of: interview.attempts[interview.roundIndex])
     case .curveball: curveball + requirements
     case .followUps: followUps(from: max(0, interview.answers.count - 1))
     case .verdict: rubric + modelAnswer
@@ -79,7 +79,8 @@ struct InterviewNotes {
     guard interview.stage != .requirements, interview.stage != .estimate else {
       return answers + requirements
     }
-    let status = interview.trial?.report == nil ? requirements : interview.trial.map(results) ?? []
+    let status =
+      interview.trial?.report == nil ? requirements : results(of: interview.attempts[interview.roundIndex])
     let parts = [status, bill, interview.roundIndex > 0 ? curveball : [], answers, estimates, opening]
     return parts.flatMap { $0 }
   }
@@ -93,8 +94,8 @@ struct InterviewNotes {
     for (index, attempts) in interview.attempts.enumerated() where index <= interview.roundIndex {
       if index > 0 { notes += curveball }
       guard let trial = attempts.trial, trial.report != nil else { continue }
-      notes += Self.description(of: trial.run.blueprint, title: "The design in test \(attempts.count)")
-      notes += results(of: trial)
+      notes += Self.description(of: trial.run.blueprint, title: "The design in test \(attempts.number)")
+      notes += results(of: attempts)
     }
     if interview.stage == .design { notes += requirements + whiteboard }
     if interview.followUps != nil { notes += followUps(from: 0) }
@@ -182,7 +183,8 @@ struct InterviewNotes {
       + interview.blueprint.costs.map { .item("\(dollarText($0.dollars)) \($0.name)") }
   }
 
-  private func results(of trial: Trial) -> [InterviewNote] {
+  private func results(of attempts: Interview.Attempts) -> [InterviewNote] {
+    guard let trial = attempts.trial else { return [] }
     let episodes = trial.run.episodes
     guard let report = trial.report else {
       let items = episodes.map { episode -> InterviewNote in
@@ -193,9 +195,8 @@ struct InterviewNotes {
         + (items.isEmpty ? [.text("Nothing yet.", .muted)] : items) + requirements
     }
     let count = report.failures.count
-    var notes: [InterviewNote] = [
-      .heading(count == 0 ? "The last test passed" : "The last test missed \(counted(count, "requirement"))")
-    ]
+    let outcome = count == 0 ? "passed" : "missed \(counted(count, "requirement"))"
+    var notes: [InterviewNote] = [.heading("Test \(attempts.number) \(outcome)")]
     for finding in report.failures + report.findings.filter(\.passes) {
       let isSurprise = !finding.passes && interview.overlooked.contains { $0.text == finding.text }
       notes.append(.outcome("\(finding.text) (**\(finding.measured)**)", isGood: finding.passes))

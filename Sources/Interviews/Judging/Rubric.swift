@@ -11,6 +11,8 @@ package struct Rubric: Sendable {
   }
 
   package let rows: [Row]
+  /// The average of the rows, from 0 to 100.
+  package let percentage: Int
   /// "Strong hire", "Hire", "Leaning no" or "No hire". Being hired means passing both rounds.
   package let verdict: String
 
@@ -19,8 +21,8 @@ package struct Rubric: Sendable {
   /// - Parameters:
   ///   - asked: The IDs of the questions that the candidate asked.
   ///   - guesses: The answer to each of the brief's estimates, or nil if it was skipped.
-  ///   - design: The report on the last test of the first round, if there was one.
-  ///   - curveball: The report on the last test of the curveball, if there was one.
+  ///   - design: The report on the test that counts in the first round, if there was one.
+  ///   - curveball: The report on the test that counts in the curveball, if there was one.
   ///   - followUps: Whether each follow-up question was answered correctly.
   package init(
     brief: Brief, asked: [String], guesses: [Double?], design: Report?, curveball: Report?, followUps: [Bool]
@@ -46,6 +48,7 @@ package struct Rubric: Sendable {
     ]
     let scored = rows.filter { $0.maximum > 0 }
     let mean = scored.reduce(0) { $0 + Double($1.score) / Double($1.maximum) } / Double(scored.count)
+    percentage = Int(mean * 100)
     let passCount = [design, curveball].count { $0?.passes == true }
     if passCount == 2 {
       verdict = mean >= 0.85 ? "Strong hire" : "Hire"

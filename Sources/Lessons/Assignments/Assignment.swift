@@ -121,14 +121,29 @@ package struct Coursework: Sendable {
   /// The student's seed in each assigned lesson and challenge, by id.
   package let seeds: [String: UInt64]
   package let drillSeeds: [DrillID: UInt64]
+  /// The path of the file to hand in.
+  package let handInPath: String
+  /// The shell command that opens this.
+  package let command: String
+  private let lessons: [Lesson]
 
   /// - Parameter seeds: The student's seed in each of `assignment.lessons`.
-  package init(_ assignment: Assignment, student: String, seeds: [UInt64]) {
+  package init(
+    _ assignment: Assignment, student: String, seeds: [UInt64], handInPath: String, command: String
+  ) {
+    self.handInPath = handInPath
+    self.command = command
+    lessons = zip(assignment.lessons, seeds).map { $0.seeded($1) }
     self.assignment = assignment.name
     self.student = student
     drillSeeds = Dictionary(
       uniqueKeysWithValues: assignment.drills.map { ($0, assignment.seed(of: student, in: $0)) })
     self.seeds = Dictionary(uniqueKeysWithValues: zip(assignment.lessons.map(\.header.id), seeds))
+  }
+
+  /// Replays a win, and returns its number of moves, or nil if it would earn nothing.
+  func moveCount(of win: Submission.Win) -> Int? {
+    try? lessons.first { $0.header.id == win.lesson }?.gradedGoals.first { $0.id == win.goal }?.judge(win)
   }
 }
 

@@ -64,7 +64,7 @@ package struct GradedSubmission: Codable, Sendable {
     student = submission.student
     fingerprints = Self.fingerprints(of: submission, for: assignment)
     if !submission.isIntact {
-      rejections = [Rejection(.edited, "the checksum is wrong or missing, so it was changed or cut short")]
+      rejections = [Rejection(.edited, "the checksum is wrong or missing, so the file was changed")]
     } else if submission.assignment != assignment.name {
       rejections = [Rejection(.otherAssignment, "it's for the assignment \(submission.assignment)")]
     } else if !isNamedAfterStudent {

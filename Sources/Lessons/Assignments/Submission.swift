@@ -3,11 +3,11 @@ import Sessions
 
 /// The file that a student hands in: the lessons they read, their winning runs and their drills.
 ///
-/// Its last line is a checksum, which shows accidents and casual edits. Anyone can compute one, so credit
+/// The file has a checksum, which shows accidents and casual edits. Anyone can compute one, so credit
 /// comes only from replaying the runs.
 package struct Submission: Equatable, Sendable {
   /// The claim that a goal was reached, with the recording that's meant to show it.
-  package struct Win: Equatable, Sendable {
+  package struct Win: Codable, Equatable, Sendable {
     /// The id of the lesson or the challenge.
     package let lesson: String
     package let goal: String
@@ -15,10 +15,9 @@ package struct Submission: Equatable, Sendable {
     package var lines: [String]
   }
 
-  package static let header = "netsplit submission 1"
   package static let fileExtension = ".submission"
   private static let maxBytes = 4 << 20
-  private static let indent = "  "
+  private static let maxItemCount = 2_000
 
   /// The name of the assignment.
   package var assignment: String
@@ -61,82 +60,87 @@ package struct Submission: Equatable, Sendable {
     if !readLessons.contains(lesson) { readLessons.append(lesson) }
   }
 
-  /// Adds what another copy has and this one lacks.
-  package mutating func merge(_ other: Submission) {
+  /// Adds another copy's work, keeping the better result wherever both have one.
+  package mutating func merge(_ other: Submission, for coursework: Coursework) {
     for lesson in other.readLessons { markRead(lesson) }
-    for new in other.wins where win(of: new.goal, in: new.lesson) == nil { wins.append(new) }
+    for new in other.wins where !wins.contains(new) {
+      if let current = win(of: new.goal, in: new.lesson) {
+        guard coursework.moveCount(of: new) ?? .max < coursework.moveCount(of: current) ?? .max else {
+          continue
+        }
+      }
+      record(new)
+    }
     for new in other.drills {
-      let current = drill(DrillID(of: new.record))
-      if current.map(new.isFurtherAlong) != false { record(new) }
+      if let index = drills.firstIndex(where: { DrillID(of: $0.record) == DrillID(of: new.record) }) {
+        if new.isBetter(than: drills[index]) { drills[index] = new }
+      } else {
+        drills.append(new)
+      }
     }
   }
+}
 
-  // MARK: File format
+extension Submission: VersionedJSON {
+  private enum CodingKeys: CodingKey { case assignment, student, readLessons, wins, drills, checksum }
 
-  package var text: String {
-    var lines = [Self.header, "assignment \(assignment)", "student \(student)"]
-    lines += readLessons.map { "read \($0)" }
-    for drill in drills { lines += ["drill"] + drill.text.split(separator: "\n").map { Self.indent + $0 } }
-    for win in wins { lines += ["goal \(win.lesson) \(win.goal)"] + win.lines.map { Self.indent + $0 } }
-    return (lines + [Self.checksumLine(of: lines)]).joined(separator: "\n") + "\n"
-  }
+  package static let format = FileFormat(format: "netsplit submission", version: 1)
 
-  private static func checksumLine(of lines: [String]) -> String {
-    "checksum \(RecordingText.digestText(Digest(lines: lines).value))"
-  }
-
-  /// Reads a file that nobody has vouched for.
+  /// Reads a file that nobody has vouched for, but doesn't parse the recordings in it.
   ///
-  /// - Throws: `Rejection` if it isn't a regular file, is too large, or can't be parsed.
+  /// - Throws: `Rejection` if it isn't a regular file, is too large, or can't be parsed. A wrong checksum
+  ///   only clears `isIntact`.
   package init(reading path: String) throws(Rejection) {
     let file: TextFile
     do {
       try TextFile.requireRegularFile(path)
       file = try TextFile(TextFile.bytes(of: path, maxBytes: Self.maxBytes), path: path)
     } catch { throw Rejection(.damaged, error.description) }
-    try self.init(parsing: file.lines)
+    do {
+      try self.init(parsing: file.text)
+    } catch { throw Rejection(.damaged, "\(printablePath(path)): \(error)") }
   }
 
-  /// Parses a submission, but not the recordings in it. A wrong checksum only clears `isIntact`.
-  package init(parsing lines: [String]) throws(Rejection) {
-    func value(of keyword: String, at index: Int) -> String? {
-      guard index < lines.count, lines[index].hasPrefix(keyword + " ") else { return nil }
-      let name = String(lines[index].dropFirst(keyword.count + 1))
-      return Assignment.isValid(name: name) ? name : nil
+  package init(from decoder: any Decoder) throws {
+    let fields = try decoder.container(keyedBy: CodingKeys.self)
+    assignment = try fields.decode(String.self, forKey: .assignment)
+    student = try fields.decode(String.self, forKey: .student)
+    readLessons = try fields.decode([String].self, forKey: .readLessons)
+    wins = try fields.decode([Win].self, forKey: .wins)
+    drills = try fields.decode([SavedDrill].self, forKey: .drills)
+    isIntact = try fields.decodeIfPresent(String.self, forKey: .checksum) == checksum
+  }
+
+  package func encode(to encoder: any Encoder) throws {
+    var fields = encoder.container(keyedBy: CodingKeys.self)
+    try fields.encode(assignment, forKey: .assignment)
+    try fields.encode(student, forKey: .student)
+    try fields.encode(readLessons, forKey: .readLessons)
+    try fields.encode(wins, forKey: .wins)
+    try fields.encode(drills, forKey: .drills)
+    try fields.encode(checksum, forKey: .checksum)
+  }
+
+  package func validate() throws(FormatError) {
+    guard Assignment.isValid(name: assignment) else { throw .invalidField("assignment") }
+    guard Assignment.isValid(name: student) else { throw .invalidField("student") }
+    guard readLessons.count <= Self.maxItemCount else { throw .invalidField("readLessons") }
+    // A line break within a line would get a recording past the limits on its size.
+    let hasLineBreak = wins.flatMap(\.lines).contains { $0.contains(where: \.isNewline) }
+    guard wins.count <= Self.maxItemCount, !hasLineBreak else {
+      throw .invalidField("wins")
     }
-    guard lines.first == Self.header, let assignment = value(of: "assignment", at: 1),
-      let student = value(of: "student", at: 2)
-    else { throw Rejection(.damaged, "it doesn't start like a submission") }
-    self.init(assignment: assignment, student: student)
-    isIntact = lines.last == Self.checksumLine(of: Array(lines.dropLast()))
-    var drillTexts: [[String]] = []
-    for (number, line) in zip(1..., lines).dropFirst(3) {
-      // The drills come before the wins.
-      if line.hasPrefix(Self.indent), wins.isEmpty, !drillTexts.isEmpty {
-        drillTexts[drillTexts.count - 1].append(String(line.dropFirst(Self.indent.count)))
-        continue
-      }
-      if line.hasPrefix(Self.indent), !wins.isEmpty {
-        wins[wins.count - 1].lines.append(String(line.dropFirst(Self.indent.count)))
-        continue
-      }
-      guard wins.count + readLessons.count + drillTexts.count < 2_000 else {
-        throw Rejection(.damaged, "it has too many goals")
-      }
-      let words = line.split(separator: " ", maxSplits: 3).map(String.init)
-      switch (words.first, words.count) {
-      case ("read", 2): markRead(words[1])
-      case ("drill", 1) where wins.isEmpty: drillTexts.append([])
-      case ("goal", 3): record(Win(lesson: words[1], goal: words[2], lines: []))
-      case ("checksum", 2), (nil, _): break
-      default: throw Rejection(.damaged, "line \(number) doesn't belong in a submission")
-      }
+    guard drills.count <= Self.maxItemCount else { throw .invalidField("drills") }
+  }
+
+  /// Covers the values rather than the text, so that spacing and line endings don't matter.
+  private var checksum: String {
+    var groups = [[assignment, student], readLessons] + wins.map { [$0.lesson, $0.goal] + $0.lines }
+    for drill in drills {
+      groups.append([DrillID(of: drill.record).description, "\(drill.record.seed)"] + drill.record.lines)
+      groups.append(drill.result.map { [$0.text, "\($0.score)"] } ?? [])
     }
-    for text in drillTexts {
-      do {
-        record(try SavedDrill(parsing: text.joined()))
-      } catch { throw Rejection(.damaged, "a drill can't be read: \(error)") }
-    }
+    return RecordingText.digestText(Digest(lines: groups.flatMap { ["\($0.count)"] + $0 }).value)
   }
 }
 

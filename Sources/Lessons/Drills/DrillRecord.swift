@@ -28,10 +28,14 @@ package struct DrillResult: Codable, Hashable, Sendable {
   package let isPassed: Bool
   /// A few words for the menu or a gradebook, such as `restored in 70 s; 2 of 3 in the diagnosis`.
   package let summary: String
+  /// Ranks results of the same drill that have the same verdict. Higher is better, and earlier numbers matter
+  /// more.
+  package let score: [Int]
 
-  package init(isPassed: Bool, summary: String) {
+  package init(isPassed: Bool, summary: String, score: [Int] = []) {
     self.isPassed = isPassed
     self.summary = summary
+    self.score = score
   }
 
   /// The verdict and the summary.

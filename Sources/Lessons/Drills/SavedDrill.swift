@@ -11,6 +11,13 @@ package struct SavedDrill: Codable, Hashable, Sendable {
     self.result = result
   }
 
+  /// Whether this has the better result or, unless both are finished, is further along.
+  func isBetter(than other: SavedDrill) -> Bool {
+    guard let result, let rival = other.result else { return isFurtherAlong(than: other) }
+    guard result.isPassed == rival.isPassed else { return result.isPassed }
+    return rival.score.lexicographicallyPrecedes(result.score)
+  }
+
   /// Whether this is finished and the other isn't, or else has more in its record.
   func isFurtherAlong(than other: SavedDrill) -> Bool {
     (result == nil) == (other.result == nil) ? record.lines.count > other.record.lines.count : result != nil

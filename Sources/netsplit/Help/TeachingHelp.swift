@@ -10,12 +10,18 @@ enum TeachingHelp {
       "interview url-shortener", "lab broadcast")
     page.addParagraph(
       """
-      A student opens it with their ID, works in the usual screens, and can stop and resume. Quitting writes \
-      the file to hand in, such as `week-3-ada.submission`, which holds the moves that reached each goal. \
-      You replay those against your own copy of the goals, with their allowed moves and budgets:
+      A student opens it with their ID, works in the usual screens, and can stop and resume. The file to \
+      hand in, such as `week-3-ada.submission`, is saved as they go, and holds the moves that reached each \
+      goal. You replay those against your own copy of the goals, with their allowed moves and budgets:
       """)
     page.addExamples(
       "netsplit assignment week-3.txt --id ada", "netsplit grade week-3.txt submissions/ > grades.csv")
+    page.addParagraph(
+      """
+      To switch computers, a student takes that file along. It's merged with any work that's already there, \
+      keeping the better result for each goal, incident and interview. A file that's damaged, edited or \
+      someone else's is renamed to end in `.kept`, and a new one is written from the work on this computer.
+      """)
     page.addSection("The grades")
     page.addParagraph(
       """
@@ -28,7 +34,7 @@ enum TeachingHelp {
       ("invalid run", "a run breaks its goal's rules or misses the goal; the other runs still count"),
       ("other id", "the file's name lacks the ID that's inside, or a run has someone else's seed"),
       ("other assignment", "the file is for an assignment with another name"),
-      ("edited", "the checksum is wrong: the file was changed, cut short or written by hand"),
+      ("edited", "the checksum is wrong: the file was changed or written by hand"),
       ("damaged", "the file can't be read, is too large, or crashes the replay or exceeds its limits"),
       ("labs only", "the ID has lab reports, but no readable file is named after it"),
     ])

@@ -32,6 +32,13 @@ struct ScreenOptions: ParsableArguments {
     }
   }
 
+  /// The options that another command needs to find the same lessons, quoted for the shell.
+  private var courseOptions: [String] {
+    [("--lessons", lessons), ("--lang", language.lang)].compactMap { name, value in
+      value.map { "\(name) \(shellQuoted($0))" }
+    }
+  }
+
   /// Opens the terminal, runs the app until the user quits, and restores the terminal.
   ///
   /// - Parameters:
@@ -91,12 +98,12 @@ struct ScreenOptions: ParsableArguments {
         if let notice = app.damageNotice { printError("netsplit: \(notice)") }
         throw error
       }
-      try PlainModeLoop(app).run()
+      try PlainModeLoop(app, options: courseOptions).run()
       return
     }
     try run(coursework: coursework, open) { app, error in
       let reason = error == .notATerminal ? nil : error.description
-      try PlainModeLoop(app, reason: reason).run()
+      try PlainModeLoop(app, options: courseOptions, reason: reason).run()
     }
   }
 

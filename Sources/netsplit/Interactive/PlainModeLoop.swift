@@ -11,8 +11,11 @@ struct PlainModeLoop {
   /// Why we fell back to plain mode, if that's worth telling the user.
   private let reason: String?
 
-  init(_ app: App, reason: String? = nil) {
-    dialogue = app.drill == nil ? PlainLesson(app, width: Self.width) : PlainDrill(app, width: Self.width)
+  init(_ app: App, options: [String], reason: String? = nil) {
+    dialogue =
+      app.drill == nil
+      ? PlainLesson(app, width: Self.width, options: options)
+      : PlainDrill(app, width: Self.width, options: options)
     self.reason = reason
   }
 

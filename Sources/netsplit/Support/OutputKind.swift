@@ -10,7 +10,7 @@ import Systems
 /// What a subcommand writes to a file that the user names. Without `--force`, it only replaces a file of the
 /// same kind.
 enum OutputKind: String {
-  case trace, history, recording, submission
+  case trace, history, recording
   case progress = "progress export"
   case drill = "saved drill"
 
@@ -23,9 +23,9 @@ enum OutputKind: String {
       return try OutputFile(path, replacing: force ? .anything : .earlierOutput(matches), inputs: inputs)
     } catch {
       guard case .exists = error else { throw ExitStatus.cannotOpen.error(error.description) }
-      let advice = self == .submission ? "move it away" : "choose another name, or pass --force to replace it"
       throw ExitStatus.cannotOpen.error(
-        "\(printablePath(path)) already exists, and isn't a \(rawValue) that netsplit wrote; \(advice)")
+        "\(printablePath(path)) already exists, and isn't a \(rawValue) that netsplit wrote; "
+          + "choose another name, or pass --force to replace it")
     }
   }
 
@@ -42,8 +42,6 @@ enum OutputKind: String {
     case .recording:
       let result = try? RecordingText.read(text, systems: .netsplit.readingProgramRecordings)
       return result?.recording.runs.isEmpty == false
-    case .submission:
-      return (try? Submission(parsing: text.split(whereSeparator: \.isNewline).map(String.init))) != nil
     case .drill: return (try? SavedDrill(parsing: text)) != nil
     case .progress: return (try? CourseProgress(parsing: text)) != nil
     }

@@ -39,15 +39,14 @@ struct AssignmentCommand: ParsableCommand {
     }
     let student = id.lowercased()
     let seeds = concurrentMap(ids.count) { assignment.seed(of: student, in: assignment.lessons[$0]) }
-    let coursework = Coursework(assignment, student: student, seeds: seeds)
+    let path = "\(assignment.name)-\(student)\(Submission.fileExtension)"
+    let coursework = Coursework(
+      assignment, student: student, seeds: seeds, handInPath: path,
+      command: "netsplit assignment \(shellQuoted(file)) --id \(student)")
     let files = UserFiles(environment: ProcessInfo.processInfo.environment, coursework: coursework)
     guard files.createFolders() else { throw ExitStatus.cannotOpen.error(files.unavailableReason) }
-    let path = "\(assignment.name)-\(student)\(Submission.fileExtension)"
-    let output = try OutputKind.submission.file(at: path, force: false, inputs: [file])
-    // The file may have come along from another machine.
-    var work = SubmissionFile(coursework, files: files)
-    work.merge(contentsOf: path)
-    if let failure = work.save() { throw ExitStatus.cannotOpen.error(failure) }
+    let opensApp = !status && !items.isEmpty
+    if opensApp { save(coursework, files: files, beforeOpeningScreen: !plain) }
     if let item {
       try screen.runLesson(isPlain: plain, coursework: coursework) { app in
         guard !ids.contains(item), let drill = assignment.drills.first(where: { $0.subject == item }) else {
@@ -55,12 +54,27 @@ struct AssignmentCommand: ParsableCommand {
         }
         try withDrillErrors { try app.open(.latest(drill)) }
       }
-    } else if !status, !items.isEmpty {
+    } else if opensApp {
       try screen.run(coursework: coursework) { _ in }
     }
-    let submission = SubmissionFile(coursework, files: files).submission
-    try output.writeOrFail(submission.text)
-    report(GradedSubmission(submission, path: path, for: assignment), assignment)
+    let work = save(coursework, files: files, beforeOpeningScreen: false)
+    guard work.failure == nil else { throw ExitCode(ExitStatus.cannotOpen.rawValue) }
+    report(GradedSubmission(work.submission, path: path, for: assignment), assignment)
+  }
+
+  /// Brings both copies of the work up to date, and prints any problems.
+  ///
+  /// - Parameter beforeOpeningScreen: Whether they're about to be covered, and so have to be read first.
+  @discardableResult
+  private func save(_ coursework: Coursework, files: UserFiles, beforeOpeningScreen: Bool) -> SubmissionFile {
+    var work = SubmissionFile(coursework, files: files)
+    guard let problems = work.save() else { return work }
+    printError("netsplit: \(problems)")
+    if beforeOpeningScreen, FileDescriptor.standardInput.isTerminal {
+      printError("Press Enter to continue.")
+      _ = readLine()
+    }
+    return work
   }
 
   private func report(_ graded: GradedSubmission, _ assignment: Assignment) {

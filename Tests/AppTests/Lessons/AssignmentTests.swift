@@ -32,6 +32,11 @@ import Views
       parsing: [Assignment.header, "name week-1"] + lines, library: library(in: folder), knownLabs: ["echo"])
   }
 
+  private func coursework(_ assignment: Assignment, student: String, seeds: [UInt64]) -> Coursework {
+    Coursework(
+      assignment, student: student, seeds: seeds, handInPath: "\(home.folder)/\(student)", command: "")
+  }
+
   private func files(_ coursework: Coursework) -> UserFiles {
     UserFiles(environment: ["XDG_STATE_HOME": home.folder], coursework: coursework)
   }
@@ -48,7 +53,7 @@ import Views
     _ lines: [String] = ["seek 1s", "crash n1", "seek 2s", "crash n2"]
   ) throws -> Submission {
     let seeds = assignment.lessons.map { $0.header.id == id ? assignment.seed(of: student, in: $0) : 1 }
-    let coursework = Coursework(assignment, student: student, seeds: seeds)
+    let coursework = coursework(assignment, student: student, seeds: seeds)
     var app = try open(id, coursework, in: folder)
     for line in lines { _ = app.updatePlay { $0.run(line: line) } }
     app.close()
@@ -90,8 +95,11 @@ import Views
   }
 
   @Test func `an edited file and a hand-written one are flagged, and earn nothing`() throws {
-    let edited = try work(as: "ada").text.replacing("student ada\n", with: "student ada\nread failover\n")
-    let handWritten = "\(Submission.header)\nassignment week-1\nstudent ada\ngoal two-down down\n"
+    let edited = try work(as: "ada").text.replacing("crash n2", with: "crash n3")
+    let handWritten = """
+      {"version": 1, "format": "netsplit submission",
+        "assignment": "week-1", "student": "ada", "readLessons": ["failover"], "wins": [], "drills": []}
+      """
     for text in [edited, handWritten] {
       let graded = try grade(text)
       #expect(graded.rejections.map(\.kind) == [.edited] && graded.scores.allSatisfy { $0.text.isEmpty })
@@ -113,6 +121,12 @@ import Views
     let graded = try grade(submission.text)
     #expect(graded.scores[0].solvedCount == 0, "\(win.lines)")
     #expect(graded.rejections.first?.reason.contains(reason) == true, "\(graded.rejections)")
+  }
+
+  @Test func `a line can't hide more lines`() throws {
+    var submission = Submission(assignment: "week-1", student: "ada")
+    submission.record(.init(lesson: "two-down", goal: "down", lines: ["run a\nrun b"]))
+    #expect(throws: FormatError.invalidField("wins")) { try Submission(parsing: submission.text) }
   }
 
   @Test func `a goal's budget and starting time are the teacher's`() throws {
@@ -208,7 +222,7 @@ import Views
     let folder = projectRoot.path + "/lessons"
     let assignment = try Self.assignment(["lesson \(id)"], in: folder)
     let seeds = [assignment.seed(of: "ada", in: assignment.lessons[0])]
-    let coursework = Coursework(assignment, student: "ada", seeds: seeds)
+    let coursework = coursework(assignment, student: "ada", seeds: seeds)
     let learner = PlainLearner(try open(id, coursework, in: folder))
     #expect(learner.completeLesson() && learner.run?.isSolved == true)
     let submission = SubmissionFile(coursework, files: files(coursework)).submission
@@ -223,7 +237,7 @@ import Views
     let folder = projectRoot.path + "/lessons"
     let assignment = try Self.assignment(["challenge \(id)"], in: folder)
     let seeds = [assignment.seed(of: "ada", in: assignment.lessons[0])]
-    let coursework = Coursework(assignment, student: "ada", seeds: seeds)
+    let coursework = coursework(assignment, student: "ada", seeds: seeds)
     let learner = PlainLearner(try open(id, coursework, in: folder))
     _ = learner.completeLesson()
     let submission = SubmissionFile(coursework, files: files(coursework)).submission

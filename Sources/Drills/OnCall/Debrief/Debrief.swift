@@ -60,7 +60,8 @@ struct Debrief: Sendable {
     let ending = shift.restoredSecond.map { "restored in \($0) s" } ?? "not restored"
     return DrillResult(
       isPassed: shift.restoredSecond != nil && form.score * 2 > form.questions.count,
-      summary: "\(ending); \(form.score) of \(form.questions.count) in the diagnosis")
+      summary: "\(ending); \(form.score) of \(form.questions.count) in the diagnosis",
+      score: shift.restoredSecond.map { [1, form.score, -$0] } ?? [0, form.score])
   }
 
   /// The written postmortem, or nil until the diagnosis is in.

@@ -1,0 +1,36 @@
+import Lessons
+
+/// The shell commands that plain mode suggests. They stay in plain mode, in the same course, and in the
+/// assignment, since work outside it earns nothing.
+struct SuggestedCommands: Sendable {
+  var coursework: Coursework?
+  /// The options that chose the course, such as `--lessons DIR`, quoted for the shell.
+  var options: [String] = []
+
+  var finalReview: String { plain("netsplit review --final") }
+
+  func lesson(_ id: String) -> String { opening(id, with: "learn", isAssigned: coursework?.seeds[id] != nil) }
+
+  func challenge(_ id: String) -> String {
+    opening(id, with: "challenges", isAssigned: coursework?.seeds[id] != nil)
+  }
+
+  func drill(_ id: DrillID) -> String {
+    opening(id.subject, with: id.kind.rawValue, isAssigned: coursework?.drillSeeds[id] != nil)
+  }
+
+  /// Says how to do without the menu.
+  var menuAdvice: String {
+    let list = coursework.map { "\($0.command) --status" } ?? "netsplit lessons"
+    let open = opening("NAME", with: "learn", isAssigned: true)
+    return "Run \(withOptions(list)) to list the lessons, and \(open) to open one."
+  }
+
+  private func opening(_ id: String, with subcommand: String, isAssigned: Bool) -> String {
+    guard isAssigned, let coursework else { return plain("netsplit \(subcommand) \(id)") }
+    return plain("\(coursework.command) \(id)")
+  }
+
+  private func plain(_ command: String) -> String { withOptions(command + " --plain") }
+  private func withOptions(_ command: String) -> String { ([command] + options).joined(separator: " ") }
+}

@@ -1,0 +1,70 @@
+import Foundation
+import Sampling
+import TestSupport
+import Testing
+
+/// `netsplit assignment`, for a student who changes computers, closes terminals and pastes commands.
+@Suite(.timeLimit(.minutes(10))) struct AssignmentCommandTests {
+  private let home: Home
+  private let command = "netsplit assignment 'week 1.txt' --id ada --lessons course"
+  private let win = ["crash n1", "crash n2"]
+
+  init() throws {
+    home = try Home([
+      "PATH": URL(filePath: Home.executable).deletingLastPathComponent().path + ":/usr/bin:/bin"
+    ])
+    try SampleChallenge.install(in: home.folder + "/course")
+    _ = try home.write("week 1.txt", "netsplit assignment 1\nname week\nchallenge two-down\n")
+  }
+
+  private func shell(_ script: String) -> [String] { ["/bin/sh", "-c", "cd '\(home.folder)' && \(script)"] }
+
+  @discardableResult
+  private func run(_ script: String, _ lines: [String] = []) throws -> ProcessRun {
+    let result = try ProcessRun(
+      shell(script), environment: home.environment, input: lines.map { $0 + "\n" }.joined(), seconds: 300)
+    #expect(result.exitCode == 0, "\(script): \(result.errors)")
+    return result
+  }
+
+  @Test func `on another computer, a blank line is harmless, and a damaged file is kept`() throws {
+    try run("\(command) two-down --plain", win)
+    #expect(
+      try run("rm -r state; echo >> week-ada.submission; \(command) --status").output.contains("2 moves"))
+    try run("rm -r state; echo oops >> week-ada.submission; cp week-ada.submission damaged")
+    #expect(try run("\(command) --status").errors.contains("week-ada.submission.kept"))
+    try run("cmp damaged week-ada.submission.kept")
+  }
+
+  @Test func `a better win from another computer is kept`() throws {
+    try run("\(command) two-down --plain; mv week-ada.submission better; rm -r state", win)
+    #expect(try run("\(command) two-down --plain", ["freeze n3"] + win).output.contains("solved in 3 moves"))
+    #expect(
+      try run("mv better week-ada.submission; \(command) --status").output.contains("solved in 2 moves"))
+  }
+
+  @Test(.long, arguments: [SIGHUP, SIGKILL])
+  func `a finished incident is handed in even if netsplit is killed`(_ signal: Int32) throws {
+    _ = try home.write("pager.txt", "netsplit assignment 1\nname week\non-call timeouts\n")
+    let assignment = "pager.txt --lessons '\(Program.lessonsFolder)'"
+    let pty = try Pty(
+      shell("exec netsplit assignment \(assignment) timeouts --id ada --plain"), environment: home.environment
+    )
+    pty.send("give up\n1\n1\n1\nexport\n")
+    try pty.wait(forText: ".html", seconds: 300)
+    pty.signal(signal)
+    _ = try pty.exitStatus()
+    #expect(try run("netsplit grade \(assignment) week-ada.submission").output.contains("not passed"))
+  }
+
+  @Test(.long) func `the suggested commands stay in the assignment`() throws {
+    try run("echo lesson failover >> 'week 1.txt'")
+    let output = try run("\(command) failover --plain", ["quit"]).outputLines
+    let resume = String(try #require(output.last { $0.hasPrefix("  netsplit ") }))
+    let ending = try run(resume, Array(repeatElement(["answer 1", "next"], count: 30).joined())).output
+    let words = ending.split(whereSeparator: \.isWhitespace)
+    #expect(
+      Set(zip(words, words.dropFirst()).filter { $0.0.hasSuffix("netsplit") }.map(\.1)) == ["assignment"])
+    #expect(try run("\(command) --status").output.contains("only read"))
+  }
+}
