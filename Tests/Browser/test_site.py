@@ -18,7 +18,7 @@ def setUpModule():
     for pattern in ["*/*-unreliable-networks.lesson.md", "*/*-split-brain.lesson.md"]:
         shutil.copy(next(COURSE.glob(pattern)), lessons)
     shutil.copy(COURSE.parents[1] / "lessons" / "challenges" / "lose-a-write.challenge.md", lessons)
-    netsplit("export", "--course", SITE, "--lessons", lessons, "--lang", "en")
+    netsplit("export", "--course", SITE, "--lessons", lessons)
 
 
 class SiteTests(BrowserTest):

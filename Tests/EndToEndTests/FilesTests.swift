@@ -100,7 +100,6 @@ import Testing
     needs: []
     minutes: 1
     breaks: []
-    lang: en
     ---
 
     ## hook · Hello

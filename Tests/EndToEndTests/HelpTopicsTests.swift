@@ -88,7 +88,7 @@ import Testing
     for name in ["progress", "recordings", "log", "copied", "config", "NETSPLIT_LESSONS"] {
       #expect(files.contains(name))
     }
-    for name in ["speed", "glyphs", "theme", "motion", "mouse", "lang", "stamps"] {
+    for name in ["speed", "glyphs", "theme", "motion", "mouse", "stamps"] {
       #expect(files.contains(" \(name) "), "\(name)")
     }
   }

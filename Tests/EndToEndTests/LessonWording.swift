@@ -7,7 +7,6 @@ struct LessonWording {
   static let first = SampleCourse.path(of: "what-is-a-distributed-system")
   static let networks = SampleCourse.path(of: "unreliable-networks")
   static let splitBrain = SampleCourse.path(of: "split-brain")
-  static let german = SampleCourse.path(of: "split-brain", suffix: "de")
 
   let lines: [String]
 

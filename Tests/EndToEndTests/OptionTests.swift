@@ -31,7 +31,7 @@ import Testing
 
   @Test(arguments: [
     "learn split-brain --plain --theme=dark", "review --plain --theme=dark",
-    "replay some.netsplit --headless --glyphs=ascii", "replay some.netsplit --json --lang=de",
+    "replay some.netsplit --headless --glyphs=ascii", "replay some.netsplit --json --theme=light",
     "lessons --card split-brain --json", "chaos --join some.txt --seeds=3",
     "chaos ping-stream --digests --linearizable", "play ping-stream --until=1s/3",
   ])

@@ -44,20 +44,6 @@ import Wording
     #expect((playback.observer as? GoalMonitor)?.isReached == true)
   }
 
-  @Test func `a translation can repeat the claim but not change it`() throws {
-    let text = try SampleLesson.failover.text()
-    let lesson = try lesson()
-
-    func problems(_ claim: String) -> [String] {
-      let copy = text.replacing("lang: en", with: "lang: de").replacing(Self.originalClaim, with: claim)
-      return LessonTranslation.apply(copy, to: lesson, original: text, lang: "de").problems.map(\.message)
-    }
-    #expect(problems(Self.originalClaim) == [])
-    #expect(
-      problems("impossible under: set rule alone")
-        == ["the original does not say that this goal is impossible under set rule alone"])
-  }
-
   @Test func `a claim must name a setting, and its goal can't query other runs`() throws {
     let text = try SampleLesson.failover.text()
 

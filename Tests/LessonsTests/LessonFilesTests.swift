@@ -57,7 +57,7 @@ func makeRun(_ name: String, _ lesson: Lesson, _ script: Script) -> Run {
     #expect(courseLessons.count == allLessonPaths.count, "netsplit check lessons/*/*.lesson.md says why not")
   }
 
-  /// This covers translations too. The limit allows for the status line wrapping.
+  /// The limit allows for the status line wrapping.
   @Test func `every watch message fits in the status line`() throws {
     let files = FileManager.default.subpaths(atPath: lessonFolder.path()) ?? []
     for file in files where file.hasSuffix(".md") {

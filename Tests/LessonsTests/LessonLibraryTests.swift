@@ -25,7 +25,7 @@ import Views
       let id = String(name.map { $0 == "/" ? "-" : $0 }.drop { !$0.isLetter })
       try folder.write("here/lessons/\(name).lesson.md", header(id))
     }
-    try folder.write("here/lessons/2-two/9-b.de.md", "a translation")
+    try folder.write("here/lessons/2-two/9-b.draft.md", "a draft")
     try folder.write("here/lessons/README.md", "not a lesson")
     try folder.write("here/lessons/.hidden/a.lesson.md", header("hidden"))
     let shelf = LessonLibrary(searchPaths(folder), systems: .netsplit, panels: PanelInfo.lessonNames)
@@ -153,7 +153,7 @@ import Views
     places.hasBuiltIn = true
     try folder.write("data/netsplit/lessons/own.lesson.md", header("own"))
     let shelf = LessonLibrary(
-      places, systems: .netsplit, panels: PanelInfo.lessonNames, languages: Languages("de"))
+      places, systems: .netsplit, panels: PanelInfo.lessonNames)
     let paths = shelf.entries.map(\.path)
     #expect(
       paths == allLessonPaths.map { "built-in:\($0).lesson.md" } + [
@@ -165,12 +165,9 @@ import Views
     for (path, entry) in zip(allLessonPaths, shelf.entries) {
       let id = try #require(entry.header?.id)
       let lesson = try #require(parseLesson(try lessonText(path)).lesson)
-      if entry.translation == nil { #expect(try shelf.lesson(id) == lesson) }
+      #expect(try shelf.lesson(id) == lesson)
       #expect(try LessonFile.read(entry.path, systems: .netsplit, panels: PanelInfo.lessonNames) == lesson)
     }
-    let splitBrain = shelf.entries.first { $0.header?.id == "split-brain" }
-    #expect(splitBrain?.translation?.path == splitBrain?.path.replacing(".lesson.md", with: ".de.md"))
-    #expect(try shelf.lesson("split-brain").header.lang == "de")
     try folder.write("here/lessons/a.lesson.md", header("here"))
     try folder.write("here/Sources/LessonTexts/Texts.swift", "")
     #expect(
@@ -186,53 +183,6 @@ import Views
       try LessonFile.read("built-in:x.lesson.md", systems: .netsplit, panels: PanelInfo.lessonNames)
     } throws: {
       ($0 as? LessonFileError)?.lines == ["cannot open built-in:x.lesson.md: no such built-in file"]
-    }
-  }
-
-  @Test func `lessons are listed and loaded in the preferred language`() throws {
-    let folder = try TemporaryFolder()
-    let text = try SampleLesson.failover.text()
-    try folder.write("here/lessons/1.lesson.md", text)
-    try folder.write("here/lessons/2.lesson.md", header("other"))
-
-    func frontMatter(_ lang: String, _ title: String) -> String {
-      "---\nid: failover\nlang: \(lang)\ntitle: \(title)\n---\n"
-    }
-    try folder.write("here/lessons/1.de.md", frontMatter("de", "Zwei") + "\n## hook · Haken\n")
-    try folder.write("here/lessons/1.fr.md", frontMatter("de", "Deux"))
-    try folder.write("here/lessons/3.de.md", frontMatter("de", "Keine"))
-
-    func shelf(_ lang: String) -> LessonLibrary {
-      LessonLibrary(
-        searchPaths(folder), systems: .netsplit, panels: PanelInfo.lessonNames, languages: Languages(lang))
-    }
-    let german = shelf("de-AT")
-    #expect(german.entries.map(\.header?.title) == ["Zwei", "On other"])
-    #expect(german.entries.map { $0.translations.map(\.lang) } == [["de", "fr"], []])
-    #expect(try german.lesson("failover").steps[0].title == "Haken")
-    #expect(german.problems == [])
-    let title = try #require(parseLesson(text).lesson).header.title
-    #expect(shelf("en").entries.map(\.header?.title) == [title, "On other"])
-    // An invalid translation is listed under the original's title, and fails when it's opened.
-    let french = shelf("fr")
-    let path = "\(folder.path)/here/lessons/1.fr.md"
-    #expect(french.entries.map(\.header?.title) == [title, "On other"])
-    #expect(french.problems == ["\(path):3:7: the file name says that the language is fr"])
-    #expect {
-      try french.lesson("failover")
-    } throws: {
-      ($0 as? LessonFileError)?.lines.first?.hasPrefix("\(path):") == true
-    }
-    #expect(
-      LessonLibrary.filePaths(in: "\(folder.path)/here").map { $0.dropFirst(folder.path.count + 14) } == [
-        "1.lesson.md", "1.de.md", "1.fr.md", "2.lesson.md",
-      ])
-    #expect {
-      try LessonFile.read(path, systems: .netsplit, panels: PanelInfo.lessonNames)
-    } throws: {
-      ($0 as? LessonFileError)?.lines == [
-        "\(path):1:1: this is a translation; its lesson is \(folder.path)/here/lessons/1.lesson.md"
-      ]
     }
   }
 }

@@ -51,18 +51,13 @@ import Testing
     parseLesson(template.replacing("VARIANTS\n", with: lines))
   }
 
-  @Test func `a variant's swaps are applied all together or not at all`() throws {
+  @Test func `a variant's swaps are applied all together`() throws {
     let lesson = try #require(try Self.parse("variant: Four = Six, 4 = 6, 2 = 3, 3 = 4\n").lesson)
     let question = try #require(lesson.quiz("q-even"))
     #expect(question.prompt == "Four nodes, cut 2 | 2, majority rule. Who continues?")
     let rewritten = question.variant(round: 0, in: "x")
     #expect(rewritten.prompt == "Six nodes, cut 3 | 3, majority rule. Who continues?")
     #expect(rewritten.options.first { $0.isCorrect }?.reason == "a majority of 6 is 4.")
-    // A translation lacks some of the variant's words, and applying only the rest would make the question
-    // wrong.
-    var translation = question
-    translation.prompt = "Vier Knoten, Schnitt 2 | 2, Mehrheitsregel. Wer macht weiter?"
-    #expect(translation.variant(round: 0, in: "x").prompt == translation.prompt)
   }
 
   @Test(arguments: [

@@ -25,18 +25,18 @@ package enum SampleLesson: String, CaseIterable, Sendable {
 
 /// The small course in `Tests/SampleCourse`, for tests that need more than a `SampleLesson`.
 ///
-/// It has frozen copies of three whole lessons and a translation, and the first steps of lessons that have an
+/// It has frozen copies of three whole lessons, and the first steps of lessons that have an
 /// unusual kind of exercise. They don't follow changes to the real course.
 package enum SampleCourse {
   package static let folder =
     GoldenFile.folder.deletingLastPathComponent().appending(path: "SampleCourse").path
 
-  /// Returns the path of the lesson with this id, or of its translation if `suffix` is a language.
+  /// Returns the path of the lesson with this id.
   ///
   /// - Parameter folder: Another course to look in.
-  package static func path(of id: String, suffix: String = "lesson", in folder: String = folder) -> String {
+  package static func path(of id: String, in folder: String = folder) -> String {
     let paths = (try? FileManager.default.subpathsOfDirectory(atPath: folder)) ?? []
-    let name = "\(id).\(suffix).md"
+    let name = "\(id).lesson.md"
     let path = paths.first { $0.split(separator: "/").last?.drop { !$0.isLetter } == name[...] }
     return "\(folder)/\(path ?? name)"
   }

@@ -1,6 +1,5 @@
 import Views
 import Engine
-import Lessons
 import TUI
 
 /// A preference, from a command such as `:set theme light` or a line of the configuration file.
@@ -11,13 +10,11 @@ package enum Setting: Hashable, Sendable {
   case theme(Palette.Name)
   case motion(Bool)
   case mouse(Bool)
-  /// The language of lessons.
-  case lang(Languages)
   /// The logical timestamps shown next to events in the space-time diagram.
   case stamps(TimestampKind)
 
   /// The names of all settings. No system may use one of them for a parameter.
-  package static let names = ["speed", "glyphs", "theme", "motion", "mouse", "lang", "stamps"]
+  package static let names = ["speed", "glyphs", "theme", "motion", "mouse", "stamps"]
 
   package var name: String {
     switch self {
@@ -26,7 +23,6 @@ package enum Setting: Hashable, Sendable {
     case .theme: "theme"
     case .motion: "motion"
     case .mouse: "mouse"
-    case .lang: "lang"
     case .stamps: "stamps"
     }
   }
@@ -39,7 +35,6 @@ package enum Setting: Hashable, Sendable {
     case .theme(let theme): "theme \(theme.rawValue)"
     case .motion(let isOn): "motion \(isOn ? "on" : "off")"
     case .mouse(let isOn): "mouse \(isOn ? "on" : "off")"
-    case .lang(let languages): "lang \(languages.text)"
     case .stamps(let kind): "stamps \(kind.rawValue)"
     }
   }
@@ -59,7 +54,6 @@ package enum Setting: Hashable, Sendable {
     case "theme": "the color theme"
     case "motion": "whether messages and nodes glide or jump"
     case "mouse": "whether the mouse is enabled"
-    case "lang": "the lesson language, if a translation exists"
     default: "the timestamps in the space-time diagram"
     }
   }
@@ -71,14 +65,6 @@ package enum Setting: Hashable, Sendable {
     case "glyphs": self = .glyphs(try reader.choice(of: GlyphLevel.self))
     case "theme": self = .theme(try reader.choice(of: Palette.Name.self))
     case "stamps": self = .stamps(try reader.choice(of: TimestampKind.self))
-    case "lang":
-      let expected = alternatives(Languages.builtIn)
-      reader.offer(words: Languages.builtIn)
-      let tag = try reader.unquotedToken(expected)
-      guard let languages = Languages(tag.text) else {
-        throw reader.unexpected(expected, at: tag, suggesting: Languages.builtIn)
-      }
-      self = .lang(languages)
     case "motion": self = .motion(try reader.choice(of: ["on", "off"]) == "on")
     default: self = .mouse(try reader.choice(of: ["on", "off"]) == "on")
     }
@@ -94,7 +80,6 @@ package enum Setting: Hashable, Sendable {
     case .motion(false): "Messages jump from the sender to the midpoint to the receiver."
     case .mouse(true): "Mouse on. Shift-drag to select text, or press F12 to turn it off."
     case .mouse(false): "Mouse off, so you can select and copy text. Press F12 to turn it back on."
-    case .lang(let languages): "Lessons will now open in \(languages.text) if a translation exists."
     case .stamps(.none): "The space-time diagram shows no timestamps."
     case .stamps(.lamport): "The space-time diagram shows each event's Lamport timestamp."
     case .stamps(.vector): "The space-time diagram shows each event's vector clock, in node order."
@@ -113,8 +98,6 @@ package struct Settings: Equatable, Sendable {
   /// Whether messages and nodes glide instead of jumping.
   package var isMotionSmooth = true
   package var isMouseEnabled = true
-  /// The preferred lesson languages, or nil to take them from the environment.
-  package var languages: Languages?
   package var timestampKind: TimestampKind?
 
   package init() {}
@@ -126,7 +109,6 @@ package struct Settings: Equatable, Sendable {
     case .theme(let theme): self.theme = theme
     case .motion(let isOn): isMotionSmooth = isOn
     case .mouse(let isOn): isMouseEnabled = isOn
-    case .lang(let languages): self.languages = languages
     case .stamps(let kind): timestampKind = kind
     }
   }

@@ -422,7 +422,6 @@ package struct App {
     case .record(let changes): if let message = autosaver.tracker.apply(changes) { report(message) }
     case .set(let setting):
       settings.apply(setting)
-      if case .lang(let languages) = setting { library = library.localized(to: languages) }
     case .toggleMouse:
       settings.isMouseEnabled.toggle()
       report(Setting.mouse(settings.isMouseEnabled).confirmation)

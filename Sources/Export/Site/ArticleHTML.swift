@@ -31,8 +31,8 @@ struct ArticleHTML {
     case .replay(nil, _):
       """
       <aside class="exercise">
-      <p class="label" lang="en">In the terminal</p>
-      <p lang="en">This run depends on what you did earlier, so you can only watch it in netsplit.</p>
+      <p class="label">In the terminal</p>
+      <p>This run depends on what you did earlier, so you can only watch it in netsplit.</p>
       \(command(opening: step))
       </aside>
       """
@@ -40,7 +40,7 @@ struct ArticleHTML {
     case .observations(let labels):
       """
       <aside class="observations">
-      <p class="label" lang="en">What to look for</p>
+      <p class="label">What to look for</p>
       \(list(labels))
       </aside>
       """
@@ -91,7 +91,7 @@ struct ArticleHTML {
     let hasValues = passages.contains { !$0.values.isEmpty }
     return """
       <div class="outcome">
-      <p class="label" lang="en">\(hasValues ? "In a sample solution" : "Once you reach the goal")</p>
+      <p class="label">\(hasValues ? "In a sample solution" : "Once you reach the goal")</p>
       \(prose(passages))
       </div>
       """
@@ -114,13 +114,13 @@ struct ArticleHTML {
     let pauses = film.markers.filter { $0.kind == .pause }.map(\.label)
     let summary: HTML = """
       <details class="moments">
-      <summary lang="en">Read the key moments</summary>
+      <summary>Read the key moments</summary>
       \(list(pauses))
       </details>
       """
     return """
       <figure class="run">
-      \(caption.map { "<figcaption lang=\"en\">\($0)</figcaption>" as HTML })
+      \(caption.map { "<figcaption>\($0)</figcaption>" as HTML })
       \(HTML(trusted: Player(film).element))
       \(pauses.isEmpty ? nil : summary)
       </figure>
@@ -148,7 +148,7 @@ struct ArticleHTML {
     }
     return """
       <details class="solution">
-      <summary lang="en">\(exercise.solution == nil ? "Show the answer" : "Watch a solution")</summary>
+      <summary>\(exercise.solution == nil ? "Show the answer" : "Watch a solution")</summary>
       \(exercise.solution.map { figure(of: $0, caption: nil) })
       \(moves.isEmpty ? nil : "<ol class=\"moves\" aria-label=\"Moves\">\n\(moves)\n</ol>" as HTML)
       </details>
@@ -159,21 +159,21 @@ struct ArticleHTML {
   /// nothing in a browser.
   private func card(_ exercise: Article.Exercise, step: String) -> HTML {
     let title = exercise.goals.isEmpty ? "Try it" : exercise.isOptional ? "Optional goal" : "Your goal"
-    var parts: [HTML] = ["<p class=\"label\" lang=\"en\">\(title)</p>"]
+    var parts: [HTML] = ["<p class=\"label\">\(title)</p>"]
     if !exercise.goals.isEmpty { parts.append(list(exercise.goals)) }
     parts.append(
       """
-      <p class="keys" lang="en"><span>Work out what you'd do, or try it in a terminal with
+      <p class="keys"><span>Work out what you'd do, or try it in a terminal with
       <a href="../\(InstallGuide.path)">netsplit</a>:</span></p>
       """)
     parts.append(command(opening: step))
     parts += exercise.instructions.map { passage in
-      "<p class=\"keys\"><span lang=\"en\">Once it's open:</span> \(text(of: passage))</p>"
+      "<p class=\"keys\"><span>Once it's open:</span> \(text(of: passage))</p>"
     }
     parts += zip(1..., exercise.hints).map { number, hint in
       // A hint that starts with a colon is a list of commands, which has no markup.
       let text: HTML = hint.hasPrefix(":") ? "<code>\(hint)</code>" : HTML(markup: hint)
-      return "<details class=\"hint\"><summary lang=\"en\">Hint \(number)</summary><p>\(text)</p></details>"
+      return "<details class=\"hint\"><summary>Hint \(number)</summary><p>\(text)</p></details>"
     }
     return "<aside class=\"exercise\">\n\(parts)\n</aside>"
   }
@@ -181,7 +181,6 @@ struct ArticleHTML {
   private func command(opening step: String) -> HTML {
     let header = article.header
     if article.challenge != nil { return HTML(command: "netsplit challenges \(header.id)") }
-    let language = header.lang == "en" ? "" : " --lang \(header.lang)"
-    return HTML(command: "netsplit learn \(header.id) --step \(step)\(language)")
+    return HTML(command: "netsplit learn \(header.id) --step \(step)")
   }
 }

@@ -75,7 +75,7 @@ struct CourseIndex {
 
   private func item(number: Int, lesson: LessonHeader) -> HTML {
     """
-    <li><a href="\(CourseSite.path(of: lesson))" lang="\(lesson.lang)" data-page="\(lesson.id)">
+    <li><a href="\(CourseSite.path(of: lesson))" data-page="\(lesson.id)">
     <span class="name"><span class="number">\(number)</span> \(lesson.title)</span>
     <span class="aside">\(lesson.minutes) min</span>
     <span class="summary">\(HTML(markup: lesson.summary.isEmpty ? lesson.subtitle : lesson.summary))</span>

@@ -81,7 +81,6 @@ package struct CourseSite: Sendable {
       """
     let path = article.challenge.map { Self.path(of: $0) } ?? Self.path(of: header)
     var page = SitePage(path: path, title: header.title, summary: header.summary, content: content)
-    page.lang = header.lang
     return LessonPage(file: file(of: page), searchEntries: searchEntries(of: article, at: path))
   }
 
@@ -117,10 +116,10 @@ package struct CourseSite: Sendable {
     let prerequisites: HTML = " · Builds on \(HTML(joining: Array(links.flatMap { [", ", $0] }.dropFirst())))"
     return """
       <header class="title">
-      <p class="label" lang="en"><a href="../index.html#chapter-\(header.chapter)">\(chapter)</a></p>
+      <p class="label"><a href="../index.html#chapter-\(header.chapter)">\(chapter)</a></p>
       <h1>\(header.title)</h1>
       \(header.subtitle.isEmpty ? nil : "<p class=\"subtitle\">\(HTML(markup: header.subtitle))</p>" as HTML)
-      <p class="facts" lang="en">\(header.minutes) min\(links.isEmpty ? nil : prerequisites)</p>
+      <p class="facts">\(header.minutes) min\(links.isEmpty ? nil : prerequisites)</p>
       </header>
       """
   }
@@ -139,7 +138,7 @@ package struct CourseSite: Sendable {
   private func challengeList(of lesson: LessonHeader) -> HTML? {
     let items = challenges.filter { $0.lesson == lesson.id }.map { CourseIndex.item($0, root: "../") }
     guard !items.isEmpty else { return nil }
-    return "<section lang=\"en\">\n<h2>Put it to use</h2>\n\(CourseIndex.list(items))\n</section>"
+    return "<section>\n<h2>Put it to use</h2>\n\(CourseIndex.list(items))\n</section>"
   }
 
   private func neighbors(of article: Article) -> HTML? {
@@ -154,7 +153,7 @@ package struct CourseSite: Sendable {
       guard pages.indices.contains(index) else { return nil }
       return """
         <a rel="\(relation)" href="../\(pages[index].path)">\
-        <span class="label" lang="en">\(label)</span> \(pages[index].title)</a>
+        <span class="label">\(label)</span> \(pages[index].title)</a>
         """
     }
     return """
@@ -172,7 +171,6 @@ private struct SitePage {
   let title: String
   let summary: String
   let content: HTML
-  var lang = "en"
 
   func document(hasChallenges: Bool) -> HTML {
     let root = path.contains("/") ? "../" : ""
@@ -180,7 +178,7 @@ private struct SitePage {
     // The empty icon keeps browsers from asking the server for one.
     return """
       <!DOCTYPE html>
-      <html lang="\(lang)">
+      <html lang="en">
       <head>
       <meta charset="utf-8">
       <meta name="viewport" content="width=device-width, initial-scale=1">
@@ -194,7 +192,7 @@ private struct SitePage {
       <script defer src="\(root)site.js"></script>
       </head>
       <body>
-      <nav class="masthead" lang="en" aria-label="Site">
+      <nav class="masthead" aria-label="Site">
       <a class="brand" href="\(root)index.html">netsplit</a>
       <a class="home" href="\(root)index.html">Lessons</a>
       \(hasChallenges ? challenges : nil)

@@ -13,7 +13,7 @@ struct QuestionHTML {
       """
       <div class="option \(option.isCorrect ? "right" : "wrong")">
       \(button(option))
-      <p class="feedback"><b lang="en">\(option.isCorrect ? "Correct." : "Not quite.")</b> \
+      <p class="feedback"><b>\(option.isCorrect ? "Correct." : "Not quite.")</b> \
       \(HTML(markup: option.reason))</p>
       </div>
       """
@@ -24,7 +24,7 @@ struct QuestionHTML {
   /// A question that keeps its answer to itself. `result` has the feedback.
   var prediction: HTML {
     let options = question.options.map { "<div class=\"option\">\(button($0))</div>" as HTML }
-    let note: HTML = "<p class=\"pending\" lang=\"en\">Keep reading to find out.</p>"
+    let note: HTML = "<p class=\"pending\">Keep reading to find out.</p>"
     return fieldset(kind: "prediction", label: "Predict", content: options + [note])
   }
 
@@ -33,14 +33,14 @@ struct QuestionHTML {
     let options = question.options.map { option -> HTML in
       """
       <li class="\(option.isCorrect ? "right" : "wrong")" data-option="\(option.number)">
-      <p><b lang="en">\(option.isCorrect ? "Right:" : "Wrong:")</b> \(HTML(markup: option.text))</p>
+      <p><b>\(option.isCorrect ? "Right:" : "Wrong:")</b> \(HTML(markup: option.text))</p>
       <p class="reason">\(HTML(markup: option.reason))</p>
       </li>
       """
     }
     return """
       <details class="result" data-question="\(anchor)">
-      <summary lang="en">Check your prediction</summary>
+      <summary>Check your prediction</summary>
       <p class="prompt">\(HTML(markup: question.prompt))</p>
       <ul>
       \(options)
@@ -63,7 +63,7 @@ struct QuestionHTML {
     """
     <fieldset class="question \(kind)" id="\(anchor)" data-version="\(question.fingerprint)"
     aria-live="polite">
-    <legend><span class="label" lang="en">\(label)</span> \(HTML(markup: question.prompt))</legend>
+    <legend><span class="label">\(label)</span> \(HTML(markup: question.prompt))</legend>
     \(content)
     </fieldset>
     """

@@ -80,7 +80,7 @@ struct SiteGlossary: Sendable {
     <div id="\(entry.anchor)">
     <dt>\(entry.source.term)</dt>
     <dd>\(HTML(markup: entry.source.definition))
-    <a href="\(CourseSite.path(of: entry.lesson))" lang="\(entry.lesson.lang)">\(entry.lesson.title)</a></dd>
+    <a href="\(CourseSite.path(of: entry.lesson))">\(entry.lesson.title)</a></dd>
     </div>
     """
   }

@@ -6,14 +6,10 @@ import Sessions
 package enum LessonFile {
   /// Reads and validates the lesson or challenge at `path`.
   ///
-  /// - Throws: `.file` if it can't be read, or `.invalidLesson` if it has errors or is a translation.
+  /// - Throws: `.file` if it can't be read, or `.invalidLesson` if it has errors.
   package static func read(_ path: String, systems: Catalog, panels: [String]) throws(LessonFileError)
     -> Lesson
   {
-    if let original = original(of: path)?.path {
-      let message = "this is a translation; its lesson is \(printablePath(original))"
-      throw .invalidLesson(path, [Diagnostic(line: 1, column: 1, message)])
-    }
     let text = try text(of: path).text
     let (lesson, problems) =
       path.hasSuffix(Challenge.fileSuffix)
@@ -43,45 +39,6 @@ package enum LessonFile {
     let systemLine = lines.drop { !$0.hasPrefix("```scenario") }.first { $0.words.first?.text == "system" }
     challenge.system = systemLine?.words.dropFirst().first?.text ?? ""
     return challenge
-  }
-
-  /// Reads a lesson and applies a translation. `missing` lists any untranslated text.
-  package static func read(
-    _ path: String, translation: String, systems: Catalog, panels: [String]
-  ) throws(LessonFileError) -> (lesson: Lesson, missing: [Diagnostic]) {
-    let original = try text(of: path).text
-    let (originalLesson, originalProblems) = LessonText.parse(original, systems: systems, panels: panels)
-    guard let originalLesson else { throw .invalidLesson(path, originalProblems) }
-    let (lesson, problems, missing) = LessonTranslation.apply(
-      try text(of: translation).text, to: originalLesson, original: original,
-      lang: self.original(of: translation)?.lang)
-    guard let lesson else { throw .invalidLesson(translation, problems) }
-    return (lesson, missing)
-  }
-
-  /// Reads a translation's front matter and applies it to the original header.
-  static func header(
-    translating original: LessonHeader, _ translation: String
-  ) throws(LessonFileError) -> LessonHeader {
-    let source = LessonSource(headerOf: try firstLines(of: translation))
-    guard source.problems.isEmpty else { throw .invalidLesson(translation, source.problems) }
-    var frontMatter = FrontMatter(source.frontMatter)
-    let header = frontMatter.header(translating: original, lang: self.original(of: translation)?.lang)
-    guard let header, frontMatter.problems.isEmpty else {
-      throw .invalidLesson(translation, frontMatter.problems)
-    }
-    return header
-  }
-
-  /// Given the path of a translation, such as `x.de.md`, returns the path of its original and its language.
-  /// Returns nil for any other path.
-  package static func original(of path: String) -> (path: String, lang: String)? {
-    guard path.hasSuffix(".md"), !path.hasSuffix(".lesson.md") else { return nil }
-    let stem = path.dropLast(".md".count)
-    guard let dot = stem.lastIndex(of: ".") else { return nil }
-    let lang = String(stem[stem.index(after: dot)...])
-    guard Languages.isTag(lang) else { return nil }
-    return (String(stem[..<dot]) + ".lesson.md", lang)
   }
 
   /// The path prefix of built-in lessons, as in `built-in:01-networks-and-messages/...`.

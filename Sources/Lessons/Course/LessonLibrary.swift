@@ -57,18 +57,9 @@ package struct LessonSearchPaths: Sendable {
 ///
 /// The library reads only the front matter of each file. Use `lesson(_:)` to load a whole lesson.
 package struct LessonLibrary: Sendable {
-  /// A translation file and its language.
-  package struct Translation: Equatable, Sendable {
-    package let lang: String
-    package let path: String
-  }
-
   /// A lesson file and its front matter.
   package struct Entry: Equatable, Sendable {
     package let path: String
-    package let translations: [Translation]
-    /// The translation that best matches the user's languages, or nil to use the original.
-    package let translation: Translation?
     /// Nil if the front matter can't be read.
     package let header: LessonHeader?
     /// The first error in the front matter, as `file:line:column: message`.
@@ -99,26 +90,20 @@ package struct LessonLibrary: Sendable {
   private var otherPaths: [String] = []
   /// The ones among them that aren't part of the course.
   package private(set) var ownDocuments: [String] = []
-  private let searchPaths: LessonSearchPaths
-  private let languages: Languages?
 
   /// How many levels of subfolders to search.
   private static let maxDepth = 8
 
   /// Finds the lessons and reads their front matter.
   ///
-  /// - Parameters:
-  ///   - languages: The user's preferred languages, or nil to use each lesson's original language.
-  ///   - coursework: Limits the library to an assignment's lessons and challenges, with a student's seeds.
+  /// - Parameter coursework: Limits the library to an assignment's lessons and challenges, with a student's seeds.
   package init(
-    _ searchPaths: LessonSearchPaths, systems: Catalog, panels: [String], languages: Languages? = nil,
+    _ searchPaths: LessonSearchPaths, systems: Catalog, panels: [String],
     coursework: Coursework? = nil
   ) {
     self.coursework = coursework
-    self.searchPaths = searchPaths
     self.systems = systems
     self.panels = panels
-    self.languages = languages
     if let course = searchPaths.courseFolder {
       let files = LessonLibrary.files(in: course)
       if files.lessons.isEmpty, searchPaths.folder == nil {
@@ -137,11 +122,6 @@ package struct LessonLibrary: Sendable {
     challenges.removeAll { seeds[$0.id] == nil }
   }
 
-  /// Returns the same library with different preferred languages.
-  package func localized(to languages: Languages) -> LessonLibrary {
-    LessonLibrary(searchPaths, systems: systems, panels: panels, languages: languages, coursework: coursework)
-  }
-
   /// Reads and validates the lesson or the challenge with this id.
   package func lesson(_ id: String) throws(LessonFileError) -> Lesson {
     let lesson = try read(id)
@@ -156,34 +136,20 @@ package struct LessonLibrary: Sendable {
     guard let entry = current else {
       throw .unknownLesson(id, known: entries.compactMap(\.header?.id))
     }
-    guard let translation = entry.translation else {
       return try LessonFile.read(entry.path, systems: systems, panels: panels)
-    }
-    return try LessonFile.read(entry.path, translation: translation.path, systems: systems, panels: panels)
-      .lesson
   }
 
   private mutating func add(_ files: Files, isUserLesson: Bool) {
     for path in files.lessons {
       do {
-        var header = try LessonFile.header(of: path)
+        let header = try LessonFile.header(of: path)
         if let other = self.path(of: header.id) {
           problems += LessonFileError.duplicate(header.id, at: path, of: other).lines
           continue
         }
-        let translations = files.translations(of: path)
-        let language = languages?.best(of: translations.map(\.lang), original: header.lang)
-        let translation = translations.first { $0.lang == language }
-        if let translation { translate(&header, translation) }
-        entries.append(
-          Entry(
-            path: path, translations: translations, translation: translation, header: header, problem: nil,
-            isUserLesson: isUserLesson))
+entries.append(Entry(path: path, header: header, problem: nil, isUserLesson: isUserLesson))
       } catch {
-        entries.append(
-          Entry(
-            path: path, translations: [], translation: nil, header: nil, problem: error.lines.first,
-            isUserLesson: isUserLesson))
+entries.append(Entry(path: path, header: nil, problem: error.lines.first, isUserLesson: isUserLesson))
       }
     }
     for path in files.challenges { addChallenge(at: path) }
@@ -236,23 +202,13 @@ package struct LessonLibrary: Sendable {
     challenges = ranked.sorted { ($0.0, $0.1.par, $0.1.id) < ($1.0, $1.1.par, $1.1.id) }.map(\.1)
   }
 
-  /// Translates the header. On failure, keeps the original and records the error in `problems`.
-  private mutating func translate(_ header: inout LessonHeader, _ translation: Translation) {
-    do {
-      header = try LessonFile.header(translating: header, translation.path)
-    } catch {
-      problems += error.lines.prefix(1)
-    }
-  }
-
   // MARK: Files
 
-  /// The paths of lessons in course order, along with their translations, and the paths of challenges.
+  /// The paths of lessons in course order, and the paths of challenges.
   private struct Files {
     private(set) var lessons: [String] = []
     private(set) var challenges: [String] = []
     private(set) var others: [String] = []
-    private var allTranslations: [(original: String, translation: Translation)] = []
     /// The maximum number of lessons. The other kinds of file have separate limits of the same size.
     private static let maxCount = 5_000
 
@@ -264,25 +220,18 @@ package struct LessonLibrary: Sendable {
       } else if others.count < Self.maxCount {
         others.append(path)
       }
-      if let (original, lang) = LessonFile.original(of: path), allTranslations.count < Self.maxCount {
-        allTranslations.append((original, Translation(lang: lang, path: path)))
-      }
-    }
-
-    func translations(of lesson: String) -> [Translation] {
-      allTranslations.filter { $0.original == lesson }.map(\.translation)
     }
   }
 
-  /// Returns the paths of all lessons under a folder, each followed by its translations, then the
+  /// Returns the paths of all lessons under a folder, then the
   /// challenges, and then any other documents that have one of `suffixes`.
   package static func filePaths(in folder: String, suffixes: [String] = []) -> [String] {
     let files = files(in: folder)
-    return files.lessons.flatMap { [$0] + files.translations(of: $0).map(\.path) } + files.challenges
+    return files.lessons + files.challenges
       + files.others.filter { suffixes.contains(where: $0.hasSuffix) }
   }
 
-  /// The built-in lessons and translations.
+  /// The built-in documents.
   private static var builtIn: Files {
     let paths = LessonTexts.all.map(\.path).sorted { first, second in
       let first = first.split(separator: "/")
@@ -297,7 +246,7 @@ package struct LessonLibrary: Sendable {
     return files
   }
 
-  /// Returns the lessons and translations under a folder.
+  /// Returns the documents under a folder.
   private static func files(in folder: String) -> Files {
     var files = Files()
     collect(folder, depth: 0, into: &files)

@@ -47,7 +47,6 @@ package struct LessonOrder: Sendable {
 
   /// Reports the first use of each term that only a later lesson introduces. The recap is free to look ahead.
   private func earlyTerms(in lesson: Lesson, at index: Int) -> [Diagnostic] {
-    guard lesson.header.lang == "en" else { return [] }
     // What a user adds to the course can't make the course wrong.
     let later = entries[(index + 1)...].filter { $0.isUserLesson == entries[index].isUserLesson }
     let passages = lesson.steps.filter { $0.id != Step.recapID }.flatMap(\.blocks)

@@ -13,14 +13,11 @@ package struct RecapIndex: Sendable {
 
   private var passages: [Passage] = []
 
-  /// Reads each lesson in the language that the learner takes it in. Unreadable files are left out.
+  /// Reads each lesson. Unreadable files are left out.
   package init(_ library: LessonLibrary) {
     for entry in library.entries {
-      guard let id = entry.header?.id else { continue }
-      let recaps = [entry.translation?.path, entry.path].lazy.compactMap { path in
-        path.flatMap { try? LessonFile.text(of: $0) }.map { Self.recapParagraphs(in: $0.lines) }
-      }
-      for text in recaps.first(where: { !$0.isEmpty }) ?? [] {
+      guard let id = entry.header?.id, let file = try? LessonFile.text(of: entry.path) else { continue }
+      for text in Self.recapParagraphs(in: file.lines) {
         passages.append(Passage(lesson: id, text: text, lowercasedText: text.lowercased()))
       }
     }

@@ -18,7 +18,7 @@ struct FrontMatter: ProblemCollector {
   }
 
   private static let lessonKeys = [
-    "id", "title", "subtitle", "summary", "chapter", "needs", "minutes", "breaks", "concepts", "lang",
+    "id", "title", "subtitle", "summary", "chapter", "needs", "minutes", "breaks", "concepts",
   ]
 
   private static let challengeKeys = ["id", "title", "summary", "par", "lesson"]
@@ -175,7 +175,6 @@ struct FrontMatter: ProblemCollector {
       case ("summary", .scalar(let text)): header.summary = parseSingleLine(text, key, limit: 240, location)
       case ("chapter", .scalar(let text)): header.chapter = parseNumber(text, 1...99, key, location)
       case ("minutes", .scalar(let text)): header.minutes = parseNumber(text, 1...240, key, location)
-      case ("lang", .scalar(let text)): header.lang = parseIdentifier(text, location)
       case ("needs", .list(let items)): header.prerequisites = items.map { parseIdentifier($0, location) }
       case ("breaks", .list(let items)):
         header.misconceptions = items.map { parseMisconception($0, location) }
@@ -187,46 +186,6 @@ struct FrontMatter: ProblemCollector {
   }
 
   func hasKey(_ key: String) -> Bool { entries.contains { $0.key == key } }
-
-  /// Returns `original` with the translated text and language applied, or nil if the translation is invalid.
-  ///
-  /// - Parameter lang: The language in the translation's file name, if any.
-  mutating func header(translating original: LessonHeader, lang: String?) -> LessonHeader? {
-    require(["id", "lang"])
-    var header = original
-    fill(&header)
-    guard problems.isEmpty else { return nil }
-    var expected = original
-    expected.title = header.title
-    expected.subtitle = header.subtitle
-    expected.summary = header.summary
-    expected.concepts = header.concepts
-    expected.lang = lang ?? header.lang
-    guard header == expected, header.lang != original.lang else {
-      reportForbiddenChanges(of: original, expected)
-      return nil
-    }
-    return header
-  }
-
-  /// Reports each key that the translation changes but isn't allowed to, and a `lang` that's wrong.
-  private mutating func reportForbiddenChanges(of original: LessonHeader, _ expected: LessonHeader) {
-    for (key, value, location) in entries {
-      switch (key, value) {
-      case ("id", .scalar(original.id)), ("title", _), ("subtitle", _), ("summary", _), ("concepts", _),
-        ("needs", .list(original.prerequisites)),
-        ("breaks", .list(original.misconceptions)), ("chapter", .scalar("\(original.chapter)")),
-        ("minutes", .scalar("\(original.minutes)")):
-        break
-      case ("lang", .scalar(original.lang)):
-        report(location, "the original is already in \(original.lang)")
-      case ("lang", .scalar(expected.lang)): break
-      case ("lang", _): report(location, "the file name says that the language is \(expected.lang)")
-      case ("id", _): report(location, "this is the translation of \"\(original.id)\" and must use that id")
-      default: report(location, "\"\(key)\" differs from the original; leave it out")
-      }
-    }
-  }
 
   private mutating func parseIdentifier(_ text: String, _ location: SourceLocation) -> String {
     if !text.isIdentifier(allowingDashes: true) {

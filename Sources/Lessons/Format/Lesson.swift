@@ -60,18 +60,17 @@ package struct LessonHeader: Equatable, Sendable {
   package var misconceptions: [String] = []
   /// The standard terms that the lesson teaches, such as `Lamport clock`. They double as search keywords.
   package var concepts: [String] = []
-  package var lang = "en"
 }
 
 /// A `##` section of a lesson, shown as one or more pages.
 package struct Step: Equatable, Sendable {
-  /// A stable identifier. Saved progress and translations refer to it, so it must never change.
+  /// A stable identifier. Saved progress refers to it, so it must never change.
   package var id: String
   package var title: String
   package var line: Int
   /// The blocks in file order.
   package var blocks: [Block]
-  /// A hash of the step's source text. Moving the step within its file or translating it doesn't change it.
+  /// A hash of the step's source text. Moving the step within its file doesn't change it.
   var sourceHash: UInt64
 }
 

@@ -52,9 +52,9 @@ package enum LessonHelp {
       "A lesson is a Markdown file NAME.lesson.md. `netsplit new lesson ID` creates one from a template.",
       "It starts with front matter between two --- lines: id, title, chapter, minutes, and optionally "
         + "subtitle, summary, needs: [lesson ids], breaks: [M1, M4], concepts: "
-        + "[search terms, such as Lamport clock], lang: en.",
-      "Then come the steps: ## step-id · Title. Never change a step's id, because progress and translations "
-        + "depend on it. The learner reads everything outside the fences: **term** goes on the reference "
+        + "[search terms, such as Lamport clock].",
+      "Then come the steps: ## step-id · Title. Never change a step's id, because saved progress "
+        + "depends on it. The learner reads everything outside the fences: **term** goes on the reference "
         + "card, `code` is something to type, <kbd>p</kbd> is a key, and {n1.epoch} is a live value from "
         + "the simulation (or its final value, once the run is over). At 80x24, about 85 words fit below "
         + "the picture, including a page's question or goal. `netsplit check` reports a page that's too "
@@ -76,12 +76,6 @@ package enum LessonHelp {
         + "Then come a scenario, a brief, do with allow, one goal, hints, a closing paragraph and a "
         + "solution of exactly par moves. `netsplit prove` fails if doing nothing wins, or if it finds a win "
         + "under par.",
-      "To translate a lesson, put NAME.de.md next to NAME.lesson.md. It has front matter with id, lang and "
-        + "title, then the same step ids with their paragraphs in order. Its fences contain only the text "
-        + "that learners read, in order: the question, options and reasons in predict and quiz; one label "
-        + "per line in goal and stretch; label -> pause \"sentence\" in watch; and the hints in hint. Omit "
-        + "everything else or leave it unchanged, because changing a condition, script or correct option is "
-        + "an error. Anything missing falls back to the original.",
     ]
     return ["WRITING A LESSON", ""]
       + paragraphs.map { wrapped($0, width: width) }.joined(separator: [""])

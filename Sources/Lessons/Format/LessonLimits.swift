@@ -48,14 +48,12 @@ package enum LessonLimits {
 
 extension Step {
   /// Returns a diagnostic for each page with more than `LessonLimits.maxWordsPerPage` words.
-  ///
-  /// - Parameter lines: The line number of each block, or nil for a block that a translation omits.
-  func pageLengthDiagnostics(lineNumbers: [Int?]) -> [Diagnostic] {
+  func pageLengthDiagnostics() -> [Diagnostic] {
     guard !isRecap else { return [] }
-    let paragraphLines = indices { if case .paragraph = $0 { true } else { false } }.map { lineNumbers[$0] }
+    let paragraphLines = blocks.compactMap { if case .paragraph = $0.content { $0.line } else { nil } }
     var remainingLines = paragraphLines[...]
     return Page.pages(of: self).compactMap { page in
-      let line = remainingLines.prefix(page.prose.count).compactMap(\.self).last
+      let line = remainingLines.prefix(page.prose.count).last
       remainingLines = remainingLines.dropFirst(page.prose.count)
       let wordCount = page.prose.reduce(0) { $0 + $1.wordCount }
       guard wordCount > LessonLimits.maxWordsPerPage, let line else { return nil }

@@ -148,8 +148,7 @@ extension LessonReader {
     guard problems.isEmpty else { return }
     var labelsByRun: [(run: String, labels: [String])] = []
     for step in steps {
-      var lines = step.indices { if case .scene = $0 { true } else { false } }.map { step.blocks[$0].line }[
-        ...]
+      var lines = step.blocks.compactMap { if case .scene = $0.content { $0.line } else { nil } }[...]
       let pages = Page.pages(of: step)
       if lines.count > pages.count(where: { $0.scene != nil }), let line = lines.last {
         report(line, 1, "a page has one scene; start a new step for another")

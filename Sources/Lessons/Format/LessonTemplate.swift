@@ -77,7 +77,6 @@ package struct LessonTemplate {
       minutes: 5
       breaks: []
       concepts: []
-      lang: en
       ---
       """
   }

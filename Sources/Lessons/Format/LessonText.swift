@@ -235,7 +235,7 @@ struct LessonReader: ProblemCollector {
           id: sourceStep.id, title: sourceStep.title, line: sourceStep.line, blocks: blocks,
           sourceHash: sourceStep.hash))
     }
-    report(steps.flatMap { $0.pageLengthDiagnostics(lineNumbers: $0.blocks.map(\.line)) })
+    report(steps.flatMap { $0.pageLengthDiagnostics() })
     return steps
   }
 

@@ -13,8 +13,7 @@ extension Question {
   /// - Parameter round: How often the question has been asked. The same round always gives the same result.
   func variant(round: Int, in lesson: String) -> Question {
     var random = Random(seed: UInt64(round), stream: "review \(lesson) \(id)")
-    let candidates = variants.filter { $0.allSatisfy(canApply) }
-    let substitutions = candidates.isEmpty ? [] : candidates[Int(random.below(Int64(candidates.count)))]
+    let substitutions = variants.isEmpty ? [] : variants[Int(random.below(Int64(variants.count)))]
     var variant = self
     variant.prompt = prompt.applying(substitutions)
     for index in options.indices {
@@ -25,8 +24,7 @@ extension Question {
     return variant
   }
 
-  /// Whether the question contains the word that a substitution replaces. A translated question might lack
-  /// it, in which case reviews don't use that variant.
+  /// Whether the question contains the word that a substitution replaces.
   func canApply(_ substitution: Substitution) -> Bool {
     allText.wholeWords.contains { $0 == substitution.from }
   }

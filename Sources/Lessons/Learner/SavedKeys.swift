@@ -2,7 +2,7 @@ import Engine
 import Sessions
 
 // Authors reuse ids such as `q1` and `g1` when they rewrite a lesson. Progress is therefore saved under keys,
-// which add a hash of what the id stood for. Translating a lesson doesn't change them.
+// which add a hash of what the id stood for.
 
 extension Digest {
   /// Returns a hash of up to six hexadecimal digits.

@@ -6,7 +6,7 @@ import Lessons
 import Sessions
 import Systems
 
-/// `netsplit check`, which validates lessons and translations without running them.
+/// `netsplit check`, which validates lessons without running them.
 struct CheckCommand: ParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "check", abstract: "Check lesson files for errors without running them.",
@@ -17,7 +17,7 @@ struct CheckCommand: ParsableCommand {
       + "simulation, use `netsplit prove`.")
 
   @Argument(
-    help: "Lessons (*.lesson.md), their translations (*.de.md), challenges (*.challenge.md), or folders.",
+    help: "Lessons (*.lesson.md), challenges (*.challenge.md), or folders.",
     completion: .lessonFile)
   var files: [String]
 
@@ -38,12 +38,6 @@ struct CheckCommand: ParsableCommand {
       do throws(LessonFileError) {
         if file.hasSuffix(Brief.suffix) {
           _ = try Brief(file: file)
-        } else if let original = LessonFile.original(of: file) {
-          let translation = try LessonFile.read(
-            original.path, translation: file, systems: .netsplit, panels: PanelInfo.lessonNames)
-          for diagnostic in translation.missing {
-            printError(locatedMessage(file, diagnostic) + " (the original is shown)")
-          }
         } else {
           let lesson = try LessonFile.read(file, systems: .netsplit, panels: PanelInfo.lessonNames)
           let warnings = lesson.warnings + PageBudget(lesson).warnings + order.problems(in: lesson, at: file)

@@ -17,7 +17,6 @@ struct LessonsCommand: ParsableCommand {
 
   @Argument(help: "A topic to search for, such as clock or linearizable.") var words: [String] = []
   @Option(help: "The folder to read lessons from.", completion: .directory) var lessons: String?
-  @OptionGroup var language: LanguageOption
   @Flag(help: "Only the fast track, which prepares you for a system design interview.") var track = false
   @Option(help: "Print a lesson's reference card, with the answers once it's done.", completion: .lesson)
   var card: String?
@@ -36,8 +35,6 @@ struct LessonsCommand: ParsableCommand {
     let needs: [String]
     /// Whether the lesson is part of the fast track.
     let isOnTrack: Bool
-    let lang: String?
-    let translations: [String]
     /// Whether the lesson comes from the user's own lesson folder.
     let isOwn: Bool
     /// Why the lesson can't be loaded, if it can't.
@@ -52,8 +49,6 @@ struct LessonsCommand: ParsableCommand {
       minutes = entry.header?.minutes
       needs = entry.header?.prerequisites ?? []
       concepts = entry.header?.concepts ?? []
-      lang = entry.header?.lang
-      translations = entry.translations.map(\.lang)
       isOnTrack = entry.header.map { FastTrack.ids.contains($0.id) } ?? false
       isOwn = entry.isUserLesson
       problem = entry.problem
@@ -66,8 +61,7 @@ struct LessonsCommand: ParsableCommand {
   }
 
   func run() throws {
-    let settings = UserFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
-    let library = LessonLibrary(in: .current(folder: lessons), languages: language.languages(settings))
+    let library = LessonLibrary(in: .current(folder: lessons))
     try requireFolder(ofLessons: lessons)
     if let card {
       let lesson: Lesson

@@ -14,12 +14,10 @@ struct RecapCommand: ParsableCommand {
 
   @Argument(help: "The lesson's id, as listed by `netsplit lessons`.", completion: .lesson) var lesson: String
   @Option(help: "The folder to read lessons from.", completion: .directory) var lessons: String?
-  @OptionGroup var language: LanguageOption
 
   func run() throws {
     try requireFolder(ofLessons: lessons)
-    let settings = UserFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
-    let library = LessonLibrary(in: .current(folder: lessons), languages: language.languages(settings))
+    let library = LessonLibrary(in: .current(folder: lessons))
     let loadedLesson: Lesson
     do {
       loadedLesson = try library.lesson(lesson)

@@ -20,12 +20,11 @@ struct CourseExport: ParsableArguments {
     name: .customLong("project-url"),
     help: ArgumentHelp("Where the site sends visitors for netsplit's source code.", valueName: "url"))
   var projectURL: String?
-  @OptionGroup var language: LanguageOption
 
   func validate() throws {
     if destination == "" { throw ValidationError("--course needs the name of a folder.") }
-    if destination == nil, lessons != nil || language.lang != nil || projectURL != nil {
-      throw ValidationError("--lessons, --lang and --project-url only work with --course.")
+    if destination == nil, lessons != nil || projectURL != nil {
+      throw ValidationError("--lessons and --project-url only work with --course.")
     }
     if let projectURL, !["https://", "http://"].contains(where: { projectURL.hasPrefix($0) }) {
       throw ValidationError("--project-url needs an address that starts with https:// or http://.")
@@ -54,11 +53,10 @@ struct CourseExport: ParsableArguments {
 
   private func loadLibrary() throws -> LessonLibrary {
     try requireFolder(ofLessons: lessons)
-    let settings = UserFiles(environment: ProcessInfo.processInfo.environment).readSettings().settings
     var searchPaths = LessonSearchPaths.current(folder: lessons)
     // A site is made to be published, so leave out the user's own lessons.
     searchPaths.includesOwnFiles = false
-    let library = LessonLibrary(in: searchPaths, languages: language.languages(settings))
+    let library = LessonLibrary(in: searchPaths)
     let problems = library.problems + library.entries.compactMap(\.problem)
     guard problems.isEmpty else {
       for problem in problems { printError(problem) }

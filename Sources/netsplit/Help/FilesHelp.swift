@@ -143,8 +143,7 @@ enum FilesHelp {
     page.addParagraph(
       """
       By default, the theme matches your terminal's background, and playback is slow enough to follow the \
-      messages. The lesson language comes from LANGUAGE, LC_ALL, LC_MESSAGES or LANG; the interface itself \
-      is always in English. The options `--theme`, `--glyphs` and `--lang` apply to one session only.
+      messages. The options `--theme` and `--glyphs` apply to one session only.
       """)
   }
 }

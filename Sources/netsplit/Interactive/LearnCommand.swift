@@ -21,7 +21,6 @@ struct ScreenOptions: ParsableArguments {
   var theme: String?
   @Option(help: "A lesson folder to use instead of the built-in one.", completion: .directory)
   var lessons: String?
-  @OptionGroup var language: LanguageOption
 
   func validate() throws {
     if let glyphs, GlyphLevel(rawValue: glyphs) == nil {
@@ -121,7 +120,7 @@ struct ScreenOptions: ParsableArguments {
     let background = Background(reportedColor: nil, environment: environment)
     let library = LessonLibrary(
       .current(folder: lessons), systems: .netsplit.readingProgramRecordings, panels: PanelInfo.lessonNames,
-      languages: language.languages(settings), coursework: coursework)
+      coursework: coursework)
     return App(
       files: files, library: library, theme: Theme(capabilities, isLight: background == .light),
       settings: settings, drills: DrillCatalog(library: library), problem: problems.first)
@@ -165,7 +164,6 @@ struct LearnCommand: ParsableCommand {
   private func open(_ app: inout App) throws {
     do {
       try app.open(lesson: lesson, step: step)
-      warnIfUntranslated()
     } catch let error as LessonFileError {
       if case .unknownStep = error { throw ExitStatus.usage.error(error.lines.joined(separator: "\n")) }
       guard case .unknownLesson = error else { throw ExitCode(error.report().rawValue) }
@@ -181,20 +179,5 @@ struct LearnCommand: ParsableCommand {
   private var loadErrors: [String] {
     LessonLibrary(in: .current(folder: screen.lessons)).entries
       .compactMap(\.problem)
-  }
-
-  /// Warns if the lesson isn't available in the language that `--lang` requests.
-  private func warnIfUntranslated() {
-    guard let lang = screen.language.lang, let languages = Languages(lang) else { return }
-    let library = LessonLibrary(
-      .current(folder: screen.lessons), systems: .netsplit.readingProgramRecordings,
-      panels: PanelInfo.lessonNames,
-      languages: languages)
-    guard let entry = library.entries.first(where: { $0.header?.id == lesson }),
-      let header = entry.header, entry.translation == nil, !lang.hasPrefix(header.lang)
-    else { return }
-    let translations = entry.translations.map(\.lang)
-    let hint = translations.isEmpty ? "" : " (available: \(translations.joined(separator: ", ")))"
-    printError("netsplit: \(lesson) is not translated to \(lang); showing it in \(header.lang)\(hint)")
   }
 }

@@ -26,7 +26,6 @@ struct ReplayCommand: ParsableCommand {
     try reject(
       [
         "--glyphs": screen.glyphs != nil, "--theme": screen.theme != nil, "--lessons": screen.lessons != nil,
-        "--lang": screen.language.lang != nil,
       ], with: headless ? "--headless" : "--json")
   }
 

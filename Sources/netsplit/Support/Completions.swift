@@ -69,7 +69,7 @@ extension CompletionKind {
     }
   }
 
-  /// Lessons, their translations, and challenges.
+  /// Lessons and challenges.
   static var lessonFile: CompletionKind { .file(extensions: ["md"]) }
 
   /// Recorded runs and drills.

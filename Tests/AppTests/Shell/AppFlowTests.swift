@@ -50,7 +50,7 @@ import Testing
     "node-view n2", "node-view off", "bookmark a", "replay a as b with set rule majority", "compare a b",
     "compare off", "chaos 1",
     "chaos seed 3", "é\u{301}x", "set rule majority", "set theme light", "set glyphs ascii", "set motion off",
-    "set speed 1/4", "set mouse off", "set mouse on", "set lang de", "filter node n2 kind receive",
+    "set speed 1/4", "set mouse off", "set mouse on", "filter node n2 kind receive",
     "filter off", "find vote", "find next", "why", "why g1", "copy", "view space-time", "view charts",
     "view runs", "set stamps vector", "focus runs", "view cluster",
     "partition n1 | n2", "heal", "cut n1>n2", "clog n1>n2 for 1s", "link n1-n2 200ms loss 5%", "hold",

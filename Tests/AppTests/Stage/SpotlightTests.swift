@@ -167,7 +167,6 @@ import Testing
     summary: A prediction and its run.
     chapter: 1
     minutes: 1
-    lang: en
     ---
 
     ## guess · Guess

@@ -158,7 +158,6 @@ struct PreferenceCommand: NamedCommand {
   static let bindings = [
     KeyBinding.prompt("set theme ", "colors: dark, light or mono", example: "set theme light"),
     KeyBinding.prompt("set glyphs ", "characters: braille, plain or ascii", example: "set glyphs ascii"),
-    KeyBinding.prompt("set lang ", "the lesson language, if a translation exists", example: "set lang de"),
     KeyBinding.prompt(
       "set stamps ", "space-time timestamps: none, lamport or vector", example: "set stamps vector"),
     KeyBinding.prompt("set motion ", "turn message animation on or off", example: "set motion off"),

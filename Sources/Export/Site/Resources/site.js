@@ -7,7 +7,7 @@
   const prefersStill = matchMedia("(prefers-reduced-motion: reduce)").matches;
 
   function makeElement(tag, className, text) {
-    return Object.assign(document.createElement(tag), { className, lang: "en", textContent: text });
+    return Object.assign(document.createElement(tag), { className, textContent: text });
   }
 
   function makeButton(className, text, action) {
