@@ -104,7 +104,11 @@ import Testing
     try pty.press(" ")
     #expect(pty.displayedMilliseconds == 1000, "Space didn't play the replay\n\(pty.screenshot)")
     try pty.proceed(to: "Goals  2 of 2")
-    try pty.proceed(to: Self.skipPrompt)
+    try pty.proceed(to: "Now produce duplicates")
+    for line in ["set transport tcp", "seek 270ms", "cut n2>n1", "seek 360ms", "cut n1>n2", "seek 1300ms", "heal"] {
+      try pty.press(":\(line)\r")
+    }
+    try pty.type(":seek 4s\r", until: Self.goalReached)
     try pty.proceed(to: "Lesson done.")
     try quitAndVerify(pty, home)
   }
@@ -132,7 +136,6 @@ import Testing
     try pty.proceed(to: Self.endOfRun)
     try pty.proceed(to: "Goals  2 of 2")
     try pty.answer(lesson.correctOption("quiz q-even"))
-    try pty.proceed(to: Self.skipPrompt)
     try pty.proceed(to: "Lesson done.")
     try quitAndVerify(pty, home)
   }

@@ -79,7 +79,7 @@ import Views
       "```hint", "```run extra\nuntil 1s\n```\n```hint", "a challenge can't have this fence; it uses scenario"
     ),
     ("```hint", "```do\nallow: op\n```\n```hint", "a challenge has only one do fence"),
-    ("```hint", "```note", "a challenge needs a hint fence"),
+    ("```hint", "```watch", "a challenge needs a hint fence"),
   ]
 
   @Test(arguments: mistakes)

@@ -73,35 +73,3 @@ private struct GoalMonitor: Observer {
     isReached = isReached || parts.allSatisfy { $0.holds(in: world) }
   }
 }
-
-/// Tests the detection of unreachable steps and branches.
-@Suite struct ReachabilityTests {
-  private func problems(_ branches: String) throws -> [String] {
-    let text = try SampleLesson.failover.text()
-    let old = "when g1 -> rule\nwhen tries >= 4 -> rescue"
-    try #require(text.ranges(of: old).count == 1)
-    return parseLesson(text.replacing(old, with: branches)).problems.map(
-      \.description)
-  }
-
-  @Test func `a step that is always skipped is reported`() throws {
-    let line = lineNumber(containing: "## rescue ", in: try SampleLesson.failover.text())
-    let expected =
-      "\(line):4: nothing leads to the step \"rescue\": \"break\" always branches past it, and no branch or "
-      + "timeout names it"
-    #expect(try problems("when g1 -> rule\nwhen not g1 -> rule") == [expected])
-    #expect(try problems("when g1 -> rule\nwhen true -> check") == [expected])
-  }
-
-  @Test func `a branch after an unconditional one is reported`() throws {
-    let line = lineNumber(containing: "-> rescue", in: try SampleLesson.failover.text())
-    #expect(
-      try problems("when true -> rescue\nwhen g1 -> rule")
-        == ["\(line):6: this branch is never taken: an earlier one always matches"])
-  }
-
-  @Test func `a step that some path leads to is accepted`() throws {
-    #expect(try problems("when g1 -> rule\nwhen not g1 -> rescue") == [])
-    #expect(try problems("when tries >= 4 -> check") == [])
-  }
-}

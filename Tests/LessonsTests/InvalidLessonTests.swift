@@ -53,15 +53,8 @@ let validLesson = """
   1. Look.
   2. Look again.
   ```
-  ```branch
-  when g1 -> start
-  ```
   ```contrast
   replay first as second with set count 3
-  ```
-  ```await
-  n2.down
-  timeout 60s -> start
   ```
   ```solution g1
   at 1s crash n2
@@ -89,7 +82,7 @@ private func problems(_ text: String) -> [String] {
     let lesson = try #require(parseLesson(validLesson).lesson)
     #expect(lesson.header.misconceptions == ["M1", "M2"] && lesson.header.prerequisites == ["hello"])
     #expect(lesson.steps.map(\.id) == ["start", "ask"])
-    #expect(lesson.steps[1].blocks.map(\.line) == [27, 35, 39, 43, 45, 50, 53, 56, 60])
+    #expect(lesson.steps[1].blocks.map(\.line) == [27, 35, 39, 43, 45, 50, 53])
   }
 
   @Test func `Windows line endings are accepted`() {
@@ -130,8 +123,8 @@ private func problems(_ text: String) -> [String] {
     (
       "```predict p1", "```predikt p1",
       [
-        "27:4: unknown fence \"predikt\"; fences are scenario, show, scene, run, predict, do, await, goal, "
-          + "watch, hint, branch, contrast, quiz, solution, stretch, note; "
+        "27:4: unknown fence \"predikt\"; fences are scenario, show, scene, run, predict, do, goal, "
+          + "watch, hint, contrast, quiz, solution; "
           + "did you mean \"predict\"?"
       ]
     ),
@@ -162,15 +155,13 @@ private func problems(_ text: String) -> [String] {
       ["43:37: no node or client \"n22\"; did you mean \"n2\"?"]
     ),
     ("2. Look again.", "3. Look again.", ["48:1: the next hint is number 2"]),
-    ("when g1 -> start", "when g1 -> sart", ["51:12: there is no step \"sart\"; did you mean \"start\"?"]),
-    ("when g1 -> start", "when g2 -> start", ["51:6: unknown name \"g2\"; did you mean \"n2\"?"]),
-    ("replay first as", "replay last as", ["54:8: no run \"last\" is defined before this line"]),
-    ("timeout 60s ->", "timeout 60 ->", ["58:1: write this line as timeout 60s -> step-id"]),
+    ("when: tries >= 2", "when: g2", ["46:7: unknown name \"g2\"; did you mean \"n2\"?"]),
+    ("replay first as", "replay last as", ["51:8: no run \"last\" is defined before this line"]),
     (
       "```solution g1\n", "```solution g3\n",
       [
         "39:1: the goal \"g1\" has no solution; add a fence: solution g1",
-        "60:13: there is no goal \"g3\"; did you mean \"g1\"?",
+        "53:13: there is no goal \"g3\"; did you mean \"g1\"?",
       ]
     ),
     (
@@ -178,8 +169,7 @@ private func problems(_ text: String) -> [String] {
       [
         "39:1: the goal \"n1\" has no solution; add a fence: solution n1",
         "39:9: \"n1\" is already a node; choose another name",
-        "51:6: unknown name \"g1\"; did you mean \"n1\"?",
-        "60:13: there is no goal \"g1\"; did you mean \"n1\"?",
+        "53:13: there is no goal \"g1\"; did you mean \"n1\"?",
       ]
     ),
     (
@@ -210,8 +200,8 @@ private func problems(_ text: String) -> [String] {
       "\n## start · Begin here\n", "\n",
       [
         "1:1: a lesson needs a scenario: a fence that begins with system and its name",
-        "10:1: text before the first step: begin with ## id · Title", "50:12: there is no step \"start\"",
-        "53:8: no run \"first\" is defined before this line", "57:16: there is no step \"start\"",
+        "10:1: text before the first step: begin with ## id · Title",
+        "50:8: no run \"first\" is defined before this line",
       ]
     ),
     (
@@ -278,7 +268,7 @@ private func problems(_ text: String) -> [String] {
       validLesson.replacing("at 1s crash n2\nuntil", with: "at 1s crush n2\nuntil"))
     #expect(commandErrors.first?.hasPrefix("22:7: ") == true)
     let nodeErrors = problems(validLesson.replacing("set count 3", with: "crash n9"))
-    #expect(nodeErrors.first?.hasPrefix("54:35: ") == true)
+    #expect(nodeErrors.first?.hasPrefix("51:35: ") == true)
   }
 
   @Test func `errors are sorted by location and capped`() {

@@ -145,9 +145,9 @@ import Testing
       ],
       failures: [("goal g1: its solution takes 70s, but the lesson says minutes: 1", "")]),
     Mutant(
-      name: "a stretch goal is reached by doing nothing", sample: .numbers,
+      name: "a second goal is reached by doing nothing", sample: .numbers,
       changes: [("n2.received == [1, 2, 3, 2, 3, 4, 5]", "no(messages)")],
-      failures: [("stretch tcp: is already reached at the start", "")]),
+      failures: [("goal tcp: is already reached at the start", "")]),
   ]
 
   @Test(.long, arguments: mutants)

@@ -10,7 +10,7 @@ import Testing
     let card = ReferenceCard(lesson)
     #expect(card.title == lesson.header.title)
     let headings = card.lines.compactMap { if case .heading(let text) = $0 { text } else { nil } }
-    #expect(headings == ["Start", "Terms", "Questions", "Goals", "What if", "Stretch goals"])
+    #expect(headings == ["Start", "Terms", "Questions", "Goals", "What if"])
     let commands = card.lines.compactMap { if case .code(let text) = $0 { text } else { nil } }
     #expect(commands.contains("set promote_after 600ms"))
     #expect(commands.contains("4s partition n1 west | n2 n3 east"))

@@ -4,7 +4,7 @@ import Platform
 ///
 /// A test of how lessons work uses one of these, so that rewriting the course can't break it.
 package enum SampleLesson: String, CaseIterable, Sendable {
-  /// A watched run, a goal with hints and a rescue step, a replay, and a stretch goal.
+  /// A watched run, a goal with hints, and a replay.
   case failover
   /// A first page that plays by itself, live values in the prose, and a goal that needs a node's view.
   case greeting

@@ -70,9 +70,7 @@ struct PageNarration: Sendable {
     case .experiment:
       let commands = view.commands.isEmpty ? "anything goes" : view.commands.joined(separator: ", ")
       return ["Your turn: \(commands).", "Press Enter to continue."]
-    case .await:
-      return [view.isTaskDone ? "Done. Press Enter to continue." : "Type play to let the run advance."]
-    case .goal(_, let isStretch): return goal(isStretch: isStretch)
+    case .goal: return goal()
     case .read, .question, .run, .replay: return ["Press Enter to continue."]
     }
   }
@@ -110,15 +108,13 @@ struct PageNarration: Sendable {
     return output
   }
 
-  private func goal(isStretch: Bool) -> [String] {
+  private func goal() -> [String] {
     if view.isTaskDone { return [goalReachedMessage] }
-    let heading = isStretch ? "Stretch goal (optional):" : "Goal:"
     let parts = view.goalParts.map { "- \($0.holds ? "done" : "open"): \($0.label)" }
     let instructions =
       "Type play to run to the next key event, step for one event, or seek +100ms to skip. "
       + "Type status to see the current state\(view.hasMoreHints ? ", or hint for a hint" : "")."
-    return [heading] + parts + scoreLine + [instructions]
-      + (isStretch ? ["Press Enter twice to skip it."] : [])
+    return ["Goal:"] + parts + scoreLine + [instructions]
   }
 
   private var goalReachedMessage: String { "\(view.winSummary ?? "Goal reached"). Press Enter to continue." }

@@ -20,7 +20,7 @@ struct PageInstructions {
     case .goal, .experiment: return panelInstructions ?? ""
     case .replay where lesson.runToReplay(in: session) == nil: return LessonRun.noRunToReplayMessage
     case .replay where isDone: return "You've seen this run. Press R to replay it."
-    case .read, .question, .run, .replay, .await: return ""
+    case .read, .question, .run, .replay: return ""
     }
   }
 }

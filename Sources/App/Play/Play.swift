@@ -379,7 +379,7 @@ package struct Play: Sendable {
     switch lesson.page.task {
     case .experiment: workspace.focus = actionPanel
     case .goal where lesson.taskState == .open || actionPanel == .settings: workspace.focus = actionPanel
-    case .run, .await: if actionPanel == .deliveries { workspace.focus = actionPanel }
+    case .run: if actionPanel == .deliveries { workspace.focus = actionPanel }
     case .question, .replay, .read, .goal: workspace.focus = .lesson
     }
     let instructions = PageInstructions(

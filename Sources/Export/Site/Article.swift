@@ -25,7 +25,6 @@ package struct Article: Sendable {
   struct Exercise: Sendable {
     /// The parts of the goal. An open-ended experiment has none.
     var goals: [String] = []
-    var isOptional = false
     /// The `try:` line, which names the keys to press.
     let instructions: [Passage]
     let hints: [String]

@@ -134,7 +134,7 @@ struct ArticleHTML {
     let card = self.card(exercise, step: step)
     guard let id = exercise.id else { return card }
     return """
-      <div class="goal\(exercise.isOptional ? "" : " required")" id="goal.\(id)">
+      <div class="goal required" id="goal.\(id)">
       \(card)
       \(solution(of: exercise))
       </div>
@@ -158,7 +158,7 @@ struct ArticleHTML {
   /// Returns a card that sends the reader to the terminal. Keys and hints appear only here, since they mean
   /// nothing in a browser.
   private func card(_ exercise: Article.Exercise, step: String) -> HTML {
-    let title = exercise.goals.isEmpty ? "Try it" : exercise.isOptional ? "Optional goal" : "Your goal"
+    let title = exercise.goals.isEmpty ? "Try it" : "Your goal"
     var parts: [HTML] = ["<p class=\"label\">\(title)</p>"]
     if !exercise.goals.isEmpty { parts.append(list(exercise.goals)) }
     parts.append(

@@ -55,7 +55,7 @@ struct Walkthrough {
     switch run.page.task {
     case .run, .replay: return false
     case .goal: return run.hasOwnRun || !run.wasDoneOnOpen
-    case .experiment, .await: return true
+    case .experiment: return true
     case .read, .question:
       let changesPanels = run.step.layout?.panels.isEmpty == false
       return run.pageIndex == 0 && !run.step.isRecap && (run.stepIndex == 0 || changesPanels)
@@ -75,7 +75,7 @@ struct Walkthrough {
     let extra: [Article.Block] = exercise.instructions.isEmpty ? [] : [.exercise(exercise)]
     switch run.page.task {
     case .read: return []
-    case .experiment, .await: return [.exercise(exercise)]
+    case .experiment: return [.exercise(exercise)]
     case .question(let question, isPrediction: false): return extra + [.quiz(question)]
     case .question(let question, isPrediction: true):
       openPredictions.append(question)
@@ -90,12 +90,11 @@ struct Walkthrough {
         repeatsSolution: solutionRuns.contains(replay.originalName))
       let wasPlayed = learner.watchRun()
       return extra + [.replay(wasPlayed ? clip(.run) : nil, change)] + takeResults()
-    case .goal(let goal, let isStretch):
+    case .goal(let goal):
       let labels = goal.parts.map(\.label)
       if run.wasDoneOnOpen, !run.hasOwnRun { return [.observations(labels)] + takeResults() }
       var exercise = exercise
       exercise.goals = labels
-      exercise.isOptional = isStretch
       exercise.id = goal.id
       reach(goal, for: &exercise)
       return [.exercise(exercise)] + takeResults()

@@ -9,7 +9,7 @@ struct ChallengeRules: ProblemCollector {
   /// The limit for the brief, and again for the closing text, so that each fits beside the picture.
   static let maxWords = 80
 
-  private static let fences = ["scenario", "show", "do", "goal", "hint", "watch", "solution", "note"]
+  private static let fences = ["scenario", "show", "do", "goal", "hint", "watch", "solution"]
 
   /// Checks the fences before they're parsed, and adds the line that starts the learner's run.
   mutating func prepare(_ step: inout LessonSource.Step) {

@@ -34,10 +34,6 @@ package struct ReferenceCard: Equatable, Sendable {
     addQuestions(lesson)
     addGoals(lesson)
     addSection("What if", lesson.blocks.compactMap { Self.replayLine($0, lesson) })
-    let stretchGoals = lesson.blocks.flatMap { block -> [Line] in
-      if case .stretch(let goal) = block { goal.parts.map { .item($0.label) } } else { [] }
-    }
-    addSection("Stretch goals", stretchGoals)
   }
 
   /// The card as paragraphs of plain text, with an empty paragraph before each heading.

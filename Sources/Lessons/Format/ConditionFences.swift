@@ -2,7 +2,7 @@ import Conditions
 import Engine
 import Sessions
 
-/// Parses the fences (fenced code blocks) that contain conditions, such as `goal`, `watch` and `branch`.
+/// Parses the fences (fenced code blocks) that contain conditions, such as `goal`, `watch` and `hint`.
 extension LessonReader {
   /// Parses and type-checks a condition that extends to the end of the line. `includingLaterRuns` lets it
   /// refer to runs from later steps.
@@ -179,70 +179,6 @@ extension LessonReader {
       report([error])
       return nil
     }
-  }
-
-  mutating func branches(_ fence: LessonSource.Fence) -> [Branch]? {
-    var branches: [Branch] = []
-    for (text, location) in statements(fence) {
-      let keyword = "when "
-      guard text.hasPrefix(keyword) else {
-        report(location, "write a branch line as when condition -> step-id")
-        continue
-      }
-      let start = SourceLocation(location.line, location.column + keyword.count)
-      guard let (condition, rest) = condition(text.dropFirst(keyword.count), at: start, endsWithArrow: true)
-      else {
-        continue
-      }
-      let target = SourceLocation(location.line, location.column + text.count - rest.count + rest.indent)
-      guard let step = stepID(rest.trimmed, at: target), let condition else { continue }
-      branches.append(Branch(condition: condition, stepID: step))
-    }
-    if statements(fence).isEmpty { report(fence.line, 1, "a branch needs a line: when condition -> step-id") }
-    return branches.isEmpty ? nil : branches
-  }
-
-  private mutating func stepID(_ text: String, at location: SourceLocation) -> String? {
-    if stepIDs.contains(text) { return text }
-    report(location, "there is no step \(quotedForMessage(text))\(didYouMean(text, among: stepIDs))")
-    return nil
-  }
-
-  mutating func awaitFence(_ fence: LessonSource.Fence) -> Await? {
-    var awaitedCondition: CheckedCondition?
-    var timeout: Await.Timeout?
-    var hasCondition = false
-    for (text, location) in statements(fence) {
-      if text.hasPrefix("timeout ") {
-        if timeout != nil { report(location, "timeout appears twice") }
-        timeout = awaitTimeout(text, at: location)
-      } else {
-        if hasCondition { report(location, "await has one condition; join two with \"and\"") }
-        hasCondition = true
-        awaitedCondition = condition(text, at: location)
-      }
-    }
-    if !hasCondition { report(fence.line, 1, "await needs a condition") }
-    return awaitedCondition.map { Await(condition: $0, timeout: timeout) }
-  }
-
-  /// Parses `timeout 60s -> step-id`.
-  private mutating func awaitTimeout(_ text: String, at location: SourceLocation) -> Await.Timeout? {
-    var lexer = ConditionLexer(text, at: location)
-    do {
-      _ = try lexer.next()
-      let argument = try lexer.next().token
-      let arrow = try lexer.next().token
-      if case .value(.time(let duration)) = argument, arrow == .arrow {
-        let rest = String(lexer.characters[lexer.offset...])
-        let target = SourceLocation(location.line, location.column + lexer.offset + rest.indent)
-        return stepID(rest.trimmed, at: target).map { Await.Timeout(duration: duration, stepID: $0) }
-      }
-      report(location, "write this line as timeout 60s -> step-id")
-    } catch {
-      report([error])
-    }
-    return nil
   }
 
   mutating func hints(_ fence: LessonSource.Fence) -> Hints? {

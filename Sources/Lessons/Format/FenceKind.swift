@@ -84,9 +84,6 @@ package struct FenceKind: Sendable {
         + "which settings they can change. offer adds a request to the picker, which otherwise lists "
         + "those in the solution and in earlier runs."),
     FenceKind(
-      "await", "await", ["condition", "timeout 60s -> step-id"],
-      "Waits until the condition holds. After the timeout, in simulated time, Enter leads to that step."),
-    FenceKind(
       "goal", "goal ID",
       ["label: condition", "lost: condition -> \"why\"", "impossible under: set rule majority"],
       "What the learner has to achieve. Each line is shown with its label, and all must hold at once. "
@@ -108,9 +105,6 @@ package struct FenceKind: Sendable {
       "Progressive hints for the previous page. The last can be a command, which prefills the prompt."
     ),
     FenceKind(
-      "branch", "branch", ["when g1 -> step-id"],
-      "Jumps to the first step whose condition holds, or else to the next step in the file."),
-    FenceKind(
       "contrast", "contrast", ["replay RUN as NAME with set rule majority"],
       "Replays the same seed and faults with one setting changed."),
     FenceKind(
@@ -126,10 +120,6 @@ package struct FenceKind: Sendable {
         + "3s order impossible c), or a snapshot taken after one event on each node (3s snapshot n1 3 n2 5 "
         + "n3 4). A solution with only such answers applies to the run on screen. A goal that queries "
         + "bookmarked runs needs one solution per run, each of which bookmarks it: 3s bookmark one."),
-    FenceKind(
-      "stretch", "stretch [ID]", ["label: condition"], "An optional extra goal. It doesn't need a solution."
-    ),
-    FenceKind("note", "note", ["any text"], "A comment that learners never see."),
   ]
 
   package static let names = all.map(\.name)

@@ -6,7 +6,7 @@ import Sessions
 package struct Lesson: Equatable, Sendable {
   package var header: LessonHeader
   package var scenario: Scenario
-  /// The steps in file order. Learners see them in this order unless a branch jumps elsewhere.
+  /// The steps in file order.
   package var steps: [Step]
   /// Set if this is a challenge, which has a single step with one goal.
   package var challenge: Challenge?
@@ -24,11 +24,10 @@ package struct Lesson: Equatable, Sendable {
     return steps[number - 1]
   }
 
-  /// Returns the goal or stretch goal with this id.
+  /// Returns the goal with this id.
   package func goal(_ id: String) -> Goal? {
     for block in steps.flatMap(\.blocks) {
       if case .goal(let goal) = block.content, goal.id == id { return goal }
-      if case .stretch(let goal) = block.content, goal.id == id { return goal }
     }
     return nil
   }
@@ -92,16 +91,11 @@ package struct Block: Equatable, Sendable {
     case quiz(Question)
     /// A `do` fence.
     case activity(Activity)
-    case await(Await)
     case goal(Goal)
-    /// An optional extra goal.
-    case stretch(Goal)
     case watch(Watch)
     case hint(Hints)
-    case branch([Branch])
     case contrast(ReplayWithChange)
     case solution(Solution)
-    case note(String)
   }
 }
 
@@ -313,18 +307,6 @@ package struct Activity: Equatable, Sendable {
   package var freezesClock: Bool { newRunName != nil && allowedCommands == ["set"] }
 }
 
-/// An `await` fence, which blocks the page until a condition holds.
-package struct Await: Equatable, Sendable {
-  /// How long to wait in simulated time, and the id of the step to jump to after that.
-  package struct Timeout: Equatable, Sendable {
-    package var duration: Duration
-    package var stepID: String
-  }
-
-  package var condition: CheckedCondition
-  package var timeout: Timeout?
-}
-
 /// A state that the learner has to reach in the simulation. It consists of labeled conditions, called parts,
 /// that must all hold at the same time.
 package struct Goal: Equatable, Sendable {
@@ -334,7 +316,7 @@ package struct Goal: Equatable, Sendable {
     package var line: Int
   }
 
-  /// The goal's id. Only a stretch goal (an optional extra challenge) may omit it.
+  /// The goal's id.
   package var id: String?
   package var parts: [Part]
   /// The `lost:` lines. Once one of them holds, the run can't reach the goal anymore.
@@ -356,12 +338,6 @@ package struct Hints: Equatable, Sendable {
   package var condition: CheckedCondition?
   /// The hints, from the gentlest nudge to the most explicit.
   package var texts: [String]
-}
-
-/// A conditional jump to another step. The first branch whose condition holds is taken.
-package struct Branch: Equatable, Sendable {
-  package var condition: CheckedCondition
-  package var stepID: String
 }
 
 /// A `contrast` fence: a replay with the same scenario, seed and commands, but one setting changed.

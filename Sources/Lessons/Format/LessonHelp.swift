@@ -62,7 +62,7 @@ package enum LessonHelp {
       "The last step is ## recap · Recap. It scrolls and has no word limit, and it can have ### headings, "
         + "lists and ```text blocks. `netsplit recap ID` prints it. `netsplit check` fails if a lesson has "
         + "no recap, or lists a concept that its text never mentions.",
-      "Learners can skip a goal, a stretch goal, a replay or a wait, and must never be told its outcome. "
+      "Learners can skip a goal or a replay, and must never be told its outcome. "
         + "Skipping one skips the rest of its step and leaves the predictions it tests unscored, so put the "
         + "outcome in the same step and begin a new step for anything that stands on its own. In a later "
         + "step, begin a paragraph with [after NAME] to show it only once that goal or replay is done. A "

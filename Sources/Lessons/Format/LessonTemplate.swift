@@ -95,11 +95,6 @@ package struct LessonTemplate {
       topology: \(fields.isEmpty ? "up" : fields.joined(separator: " "))
       panel: events
       ```
-      ```note
-      Only authors see this. netsplit author FILE shows the lesson while you write it;
-      netsplit check FILE validates it, netsplit prove FILE tests its claims,
-      netsplit inspect \(schema.description.name) lists the names you can use in conditions.
-      ```
       """
   }
 

@@ -45,7 +45,6 @@ package enum LessonText {
     reader.collectNames()
     let steps = reader.readSteps()
     reader.checkGoalsHaveSolutions(steps)
-    reader.checkReachability(steps)
     reader.checkScenes(steps)
     let problems = reader.sortedProblems
     guard problems.isEmpty, let header, let scenario = reader.scenario else { return (nil, problems) }
@@ -72,7 +71,7 @@ struct LessonReader: ProblemCollector {
   private var runs: [(name: String, step: Int)] = []
   /// The index of the step being read.
   private(set) var stepIndex = 0
-  /// The ids of the goals read so far, excluding stretch goals.
+  /// The ids of the goals read so far.
   var goalsSoFar: [String] = []
   /// The names of the goals and replays read so far, which `[after NAME]` can refer to.
   private(set) var tasksSoFar: [String] = []
@@ -83,7 +82,6 @@ struct LessonReader: ProblemCollector {
     problems = source.problems
   }
 
-  var stepIDs: [String] { source.steps.map(\.id) }
 
   private var fences: [(fence: LessonSource.Fence, step: Int)] {
     source.steps.enumerated().flatMap { index, step in
@@ -137,20 +135,17 @@ struct LessonReader: ProblemCollector {
     for (fence, step) in fences {
       let location = SourceLocation(fence.line, fence.words.count > 1 ? fence.words[1].column : 1)
       switch fence.kind {
-      case "goal", "stretch":
-        guard let id = validatedID(fence, location, allowingDashes: false, isRequired: fence.kind == "goal")
-        else {
-          continue
-        }
+      case "goal":
+        guard let id = validatedID(fence, location, allowingDashes: false) else { continue }
         if goalIDs.contains(id) { report(location, "the goal \"\(id)\" already exists") }
         checkForNameCollision(id, location)
         goalIDs.append(id)
       case "predict", "quiz":
-        guard let id = validatedID(fence, location, allowingDashes: true, isRequired: true) else { continue }
+        guard let id = validatedID(fence, location, allowingDashes: true) else { continue }
         if questions.contains(id) { report(location, "the question \"\(id)\" already exists") }
         questions.append(id)
       case "run":
-        if let id = validatedID(fence, location, allowingDashes: false, isRequired: true) {
+        if let id = validatedID(fence, location, allowingDashes: false) {
           runs.append((id, step))
         }
       case "do":
@@ -158,7 +153,7 @@ struct LessonReader: ProblemCollector {
       case "contrast":
         if let name = Self.replayName(fence) { runs.append((name, step)) }
       case "solution":
-        guard let id = validatedID(fence, location, allowingDashes: false, isRequired: true) else { continue }
+        guard let id = validatedID(fence, location, allowingDashes: false) else { continue }
         if solvedGoalIDs.contains(id), !bookmarksRun(fence) {
           report(location, "the goal \"\(id)\" already has a solution")
         }
@@ -174,10 +169,10 @@ struct LessonReader: ProblemCollector {
   }
 
   private mutating func validatedID(
-    _ fence: LessonSource.Fence, _ location: SourceLocation, allowingDashes: Bool, isRequired: Bool
+    _ fence: LessonSource.Fence, _ location: SourceLocation, allowingDashes: Bool
   ) -> String? {
     guard let id = fence.id else {
-      if isRequired { report(fence.line, 1, "\"\(fence.kind)\" needs a name after it") }
+      report(fence.line, 1, "\"\(fence.kind)\" needs a name after it")
       return nil
     }
     guard id.isIdentifier(allowingDashes: allowingDashes) else {
@@ -226,7 +221,7 @@ struct LessonReader: ProblemCollector {
           blocks.append(Block(line: first.number, content: .paragraph(paragraph)))
         case .fence(let fence):
           blocks += read(fence).map { Block(line: $0.line, content: $0.content) }
-          if ["goal", "stretch"].contains(fence.kind), let id = fence.id { tasksSoFar.append(id) }
+          if fence.kind == "goal", let id = fence.id { tasksSoFar.append(id) }
           if fence.kind == "contrast", let name = Self.replayName(fence) { tasksSoFar.append(name) }
         }
       }
@@ -249,18 +244,14 @@ struct LessonReader: ProblemCollector {
     case "predict": return singleBlock(question(fence).map(Block.Content.predict))
     case "quiz": return singleBlock(question(fence).map(Block.Content.quiz))
     case "do": return singleBlock(activity(fence).map(Block.Content.activity))
-    case "await": return singleBlock(awaitFence(fence).map(Block.Content.await))
     case "goal":
       let goal = self.goal(fence)
       if let id = fence.id { goalsSoFar.append(id) }
       return singleBlock(goal.map(Block.Content.goal))
-    case "stretch": return singleBlock(goal(fence).map(Block.Content.stretch))
     case "watch": return watches(fence).map { (line: $0.line, content: .watch($0.watch)) }
     case "hint": return singleBlock(hints(fence).map(Block.Content.hint))
-    case "branch": return singleBlock(branches(fence).map(Block.Content.branch))
     case "contrast": return singleBlock(contrast(fence).map(Block.Content.contrast))
     case "solution": return singleBlock(solution(fence).map(Block.Content.solution))
-    case "note": return singleBlock(.note(fence.lines.map(\.text).joined(separator: "\n")))
     case "":
       report(fence.line, 1, "a fence must begin with its type: \(FenceKind.names.joined(separator: ", "))")
     default:

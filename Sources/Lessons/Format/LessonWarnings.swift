@@ -21,12 +21,12 @@ extension Lesson {
       let message = "let the learner act on the system within the first two steps, with a do fence"
       warnings.append(Diagnostic(line: steps.prefix(2).last?.line ?? 1, column: 1, message))
     }
-    let requiredGoals = steps.flatMap(Page.pages).filter { $0.goal != nil && !$0.isStretch }
-    if !requiredGoals.contains(where: isHandsOn) {
+    let goalPages = steps.flatMap(Page.pages).filter { $0.goal != nil }
+    if !goalPages.contains(where: isHandsOn) {
       warnings.append(
         Diagnostic(line: 1, column: 1, "give the learner a problem to solve, with a goal fence"))
     }
-    for goal in requiredGoals.compactMap(\.goal) {
+    for goal in goalPages.compactMap(\.goal) {
       guard let part = goal.parts.first(where: \.condition.readsOtherRuns) else { continue }
       if goal.id.flatMap(solution) == nil {
         let message =
@@ -77,7 +77,7 @@ extension Block.Content {
     switch self {
     case .paragraph(let paragraph): [paragraph.markup()]
     case .predict(let question), .quiz(let question): [question.allText]
-    case .goal(let goal), .stretch(let goal): goal.parts.map(\.label) + goal.failures.map(\.pause.message)
+    case .goal(let goal): goal.parts.map(\.label) + goal.failures.map(\.pause.message)
     case .watch(let watch): [watch.pause.message]
     case .hint(let hints): hints.texts
     default: []

@@ -92,7 +92,7 @@ extension LessonRun {
   package var goalIDs: [String] {
     lesson.steps.flatMap(\.blocks).compactMap { block in
       switch block.content {
-      case .goal(let goal), .stretch(let goal): goal.id
+      case .goal(let goal): goal.id
       default: nil
       }
     }

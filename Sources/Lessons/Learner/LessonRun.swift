@@ -23,8 +23,6 @@ package struct LessonRun: Sendable {
   private(set) var answerSheet = AnswerSheet()
   private(set) var tasks = LessonTaskProgress()
   private(set) var runs = PageRuns()
-  /// The indices of the steps that led to this one, in order. Paging back retraces them.
-  private(set) var visitedSteps: [Int] = []
   /// The wall-clock time since the learner last pressed a key.
   private(set) var idleTime = Duration.zero
 
@@ -54,7 +52,6 @@ package struct LessonRun: Sendable {
   package mutating func open(step id: String?, in session: inout Session) {
     let index = lesson.steps.firstIndex { $0.id == id } ?? 0
     if runs.isEmpty { playRuns(ofStepsBefore: index, in: &session) }
-    visitedSteps = []
     stepState = StepState(index, of: lesson)
     session.record(lesson: stepReference)
     answerSheet.enterStep(at: position, in: outline)
@@ -89,7 +86,6 @@ package struct LessonRun: Sendable {
     switch page.task {
     case .read: pageState.taskState = .done
     case .question(let question, _): if answer(to: question.id) != nil { pageState.taskState = .done }
-    case .goal: if tasks.wasStretchGoalReachedEarlier(on: page) { pageState.taskState = .done }
     default: break
     }
     runs = PageRuns(bookmarkedIn: session, on: outline.entries(before: position))
@@ -111,8 +107,6 @@ package struct LessonRun: Sendable {
       reopen(run, in: &session)
     } else if case .run(let run) = page.task {
       startRun(lesson.scenario(of: run), named: run.name, in: &session)
-    } else if page.isStretch, page.activity == nil {
-      startRun(lesson.scenario, named: "stretch", in: &session)
     } else if let activity = page.activity, let name = activity.newRunName {
       let settingsSource = runs.settingsSource(for: position, in: outline, session: session)
       startRun(lesson.scenario(for: activity, after: settingsSource), named: name, in: &session)
@@ -222,11 +216,8 @@ package struct LessonRun: Sendable {
   private mutating func openNextPage(in session: inout Session) {
     if pageIndex + 1 < pages.count, !stepEndsEarly(at: pageIndex) {
       open(page: pageIndex + 1, in: &session)
-    } else if let id = nextStepID(in: session) {
-      // Opening a step clears `visitedSteps`, so restore them afterward.
-      let stepsSoFar = visitedSteps + [stepIndex]
-      open(step: id, in: &session)
-      visitedSteps = stepsSoFar
+    } else if stepIndex + 1 < lesson.steps.count {
+      open(step: lesson.steps[stepIndex + 1].id, in: &session)
     } else {
       isFinished = true
     }
@@ -237,9 +228,8 @@ package struct LessonRun: Sendable {
       open(page: pageIndex - 1, in: &session)
       return
     }
-    // A step that a branch jumped over is skipped on the way back, too.
-    guard let index = visitedSteps.popLast() ?? (stepIndex > 0 ? stepIndex - 1 : nil) else { return }
-    stepState = StepState(index, of: lesson)
+    guard stepIndex > 0 else { return }
+    stepState = StepState(stepIndex - 1, of: lesson)
     session.record(lesson: stepReference)
     open(page: pages.indices.first(where: stepEndsEarly) ?? pages.count - 1, in: &session)
   }
@@ -255,7 +245,7 @@ package struct LessonRun: Sendable {
   /// Prepares to leave the page: clears its skipped flag if the task is now done, and saves the learner's run
   /// if the page has one.
   private mutating func leavePage(_ session: inout Session) {
-    if taskState == .done, pageState.timeoutStepID == nil { tasks.skippedPages.remove(position) }
+    if taskState == .done { tasks.skippedPages.remove(position) }
     guard goal != nil || page.task == .experiment, page.activity?.newRunName != nil else { return }
     // The run was already saved when the goal was reached. Save it again only on a page for choosing
     // settings, where the learner may have changed them since.
@@ -403,30 +393,10 @@ package struct LessonRun: Sendable {
         runs.record(session.runUpToPlayhead(named: session.name), at: position)
       }
       completeTask()
-    case .await(let wait):
-      let isSatisfied = Evaluator(wait.condition).holds(
-        in: session.world, learnerState: state, runs: bookmarks)
-      if isSatisfied {
-        pageState.taskState = .done
-      } else if let timeout = wait.timeout {
-        apply(timeout, at: session.now)
-      }
     case .run, .replay:
       if let end = runEnd, session.now >= end || hasHitEventLimit(in: session) { finishRun(in: &session) }
     default: break
     }
-  }
-
-  /// Ends the page's `await` if it has timed out. A timeout counts as skipping the task, since the awaited
-  /// event never happened.
-  private mutating func apply(_ timeout: Await.Timeout, at now: Instant) {
-    // Rewinding or restarting can move the playhead to before the wait began.
-    let start = min(pageState.waitStart ?? now, now)
-    pageState.waitStart = start
-    guard now - start >= timeout.duration else { return }
-    pageState.taskState = .done
-    pageState.timeoutStepID = timeout.stepID
-    _ = skipTask()
   }
 
   /// Marks the page's goal, run or replay as done, and scores the predictions that were waiting for it.

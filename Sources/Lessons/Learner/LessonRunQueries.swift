@@ -139,22 +139,8 @@ extension LessonRun {
     return LessonObserver(goal: goal, watches: step.watches, columns: columns, learnerState: learnerState)
   }
 
-  /// Returns the id of the next step, or nil at the end of the lesson.
-  ///
-  /// In order of precedence, that's the target of an `await` that timed out, the target of the first branch
-  /// whose condition holds, or the next step in the file.
-  func nextStepID(in session: Session) -> String? {
-    if let id = pageState.timeoutStepID { return id }
-    let state = learnerStateWithGoals
-    let bookmarks = BookmarkedRuns(runs: session.bookmarks)
-    let branch = step.branches.first {
-      Evaluator($0.condition).holds(in: session.world, learnerState: state, runs: bookmarks)
-    }
-    return branch?.stepID ?? lesson.steps.dropFirst(stepIndex + 1).first?.id
-  }
-
   /// Whether the step ends early at the page with this index, because its task wasn't completed. The step's
-  /// pages after a goal, replay or `await` discuss its outcome, so skipping the task skips them too.
+  /// pages after a goal or replay discuss its outcome, so skipping the task skips them too.
   func stepEndsEarly(at index: Int) -> Bool {
     !isPreview && !tasks.isCompleted(pages[index], at: PagePosition(step: stepIndex, page: index))
   }
@@ -277,8 +263,6 @@ extension LessonRun {
     guard case .question(let question, isPrediction: true) = page.task, taskState == .done,
       unscoredPredictions.contains(question.id)
     else { return false }
-    // At the end of a step, a branch could lead somewhere other than the next page in the file.
-    guard pageIndex + 1 < pages.count || step.branches.isEmpty else { return false }
     switch outline.entries(after: position).first?.page.task {
     case .run, .replay: return true
     default: return false
@@ -324,13 +308,11 @@ extension LessonRun {
   }
   /// The number of hints that the learner asked for during this visit.
   package var hintCount: Int { tasks.hintCount }
-  /// The id of the first step with a required goal that the learner hasn't reached on any visit, or nil if
-  /// there's none. Steps that a branch jumped over don't count.
+  /// The id of the first step with a goal that the learner hasn't reached on any visit, or nil if
+  /// there's none.
   package var unsolvedStep: String? {
-    let passedSteps = min(visitedSteps.first ?? stepIndex, stepIndex)..<stepIndex
     let entry = outline.entries.first { entry in
-      entry.page.goal != nil && !entry.page.isStretch && !tasks.isCompleted(entry.page, at: entry.position)
-        && (!passedSteps.contains(entry.position.step) || visitedSteps.contains(entry.position.step))
+      entry.page.goal != nil && !tasks.isCompleted(entry.page, at: entry.position)
     }
     return entry.map { lesson.steps[$0.position.step].id }
   }
@@ -354,16 +336,9 @@ extension LessonRun {
     return state
   }
 
-  /// Returns the number of goals that the learner has reached, and the total. Steps that a branch jumped over
-  /// don't count.
-  ///
-  /// - Parameter isStretch: True to count the optional stretch goals, or false to count the regular ones.
-  package func goalCount(stretch isStretch: Bool) -> (reached: Int, total: Int) {
-    let earlierSteps = min(visitedSteps.first ?? stepIndex, stepIndex)..<stepIndex
-    let goals = outline.entries.filter { entry in
-      guard case .goal(_, isStretch: isStretch) = entry.page.task else { return false }
-      return !earlierSteps.contains(entry.position.step) || visitedSteps.contains(entry.position.step)
-    }
+  /// Returns the number of goals that the learner has reached, and the total.
+  package var goalCount: (reached: Int, total: Int) {
+    let goals = outline.entries.filter { $0.page.goal != nil }
     return (goals.count { tasks.isCompleted($0.page, at: $0.position) }, goals.count)
   }
 }

@@ -1,7 +1,6 @@
 /// Which of a lesson's tasks the learner has completed or skipped, and how much help they needed.
 ///
-/// A task is a goal to reach, a replay to watch or a condition to wait for. A stretch goal is an optional
-/// extra challenge. A visit lasts from opening the lesson until leaving it.
+/// A task is a goal to reach or a replay to watch. A visit lasts from opening the lesson until leaving it.
 struct LessonTaskProgress: Sendable {
   /// The ids of the goals reached during this visit.
   private(set) var reachedGoals: [String] = []
@@ -10,8 +9,7 @@ struct LessonTaskProgress: Sendable {
   /// The ids of the goals and replays that were completed on an earlier visit.
   ///
   /// They count as completed, but the learner is asked to do them again, because later pages may need their
-  /// runs and those runs weren't saved. Stretch goals are the exception: their pages are already marked
-  /// complete when they open.
+  /// runs and those runs weren't saved.
   var previouslyCompletedIDs: [String] = []
   /// The pages whose task was skipped during this visit and hasn't been done since.
   var skippedPages: Set<PagePosition> = []
@@ -29,11 +27,6 @@ struct LessonTaskProgress: Sendable {
   /// visit can be skipped on this one, in which case its run doesn't exist.
   func isCompletedAndNotSkipped(_ page: Page, at position: PagePosition) -> Bool {
     isCompleted(page, at: position) && !skippedPages.contains(position)
-  }
-
-  /// Whether the page has a stretch goal that was reached on an earlier visit.
-  func wasStretchGoalReachedEarlier(on page: Page) -> Bool {
-    page.isStretch && page.goalID.map(previouslyCompletedIDs.contains) == true
   }
 
   /// Records that a page's goal was reached, or that its replay was played to the end.

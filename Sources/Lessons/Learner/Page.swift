@@ -13,10 +13,8 @@ package struct Page: Equatable, Sendable {
     case run(ScriptedRun)
     /// The learner experiments with the allowed commands, without a goal.
     case experiment
-    /// The learner has to reach a goal. A stretch goal is an optional extra challenge.
-    case goal(Goal, isStretch: Bool)
-    /// The page waits until a condition holds.
-    case await(Await)
+    /// The learner has to reach a goal.
+    case goal(Goal)
     /// The learner watches a replay of an earlier run with one setting changed (a `contrast` fence).
     case replay(ReplayWithChange)
   }
@@ -29,15 +27,11 @@ package struct Page: Equatable, Sendable {
   /// The picture that the page loads, or nil if it keeps the one from the page before.
   package var scene: LessonScene?
 
-  var goal: Goal? { if case .goal(let goal, _) = task { goal } else { nil } }
+  var goal: Goal? { if case .goal(let goal) = task { goal } else { nil } }
   var isPrediction: Bool { if case .question(_, isPrediction: true) = task { true } else { false } }
-  var isStretch: Bool { if case .goal(_, isStretch: true) = task { true } else { false } }
 
   /// The id under which the page's goal is recorded as reached, or nil if the page has no goal.
-  var goalID: String? {
-    guard case .goal(let goal, let isStretch) = task else { return nil }
-    return goal.id ?? (isStretch ? "stretch" : nil)
-  }
+  var goalID: String? { goal?.id }
 
   /// The id under which the page's goal or replay is saved as completed. Goal ids can't contain a dash, so
   /// they never collide with replay ids.
@@ -52,7 +46,7 @@ package struct Page: Equatable, Sendable {
   /// because moving on plays it to the end.
   var isSkippable: Bool {
     switch task {
-    case .goal, .replay, .await: true
+    case .goal, .replay: true
     case .read, .question, .run, .experiment: false
     }
   }
@@ -61,7 +55,7 @@ package struct Page: Equatable, Sendable {
   var scoresPredictions: Bool {
     switch task {
     case .run, .goal, .replay: true
-    case .read, .question, .experiment, .await: false
+    case .read, .question, .experiment: false
     }
   }
 
@@ -73,19 +67,19 @@ package struct Page: Equatable, Sendable {
     switch task {
     case .run(let run): run.name
     case .replay(let replay): replay.name
-    default: activity?.newRunName ?? (isStretch && activity == nil ? "stretch" : nil)
+    default: activity?.newRunName
     }
   }
 
   /// Whether the page's goal comes with a fresh run, which the learner can restart at any time.
-  var hasOwnRun: Bool { goal != nil && (activity?.newRunName != nil || isStretch) }
+  var hasOwnRun: Bool { goal != nil && activity?.newRunName != nil }
 
   /// Whether the learner is only meant to watch the page's run, not to change it.
   var isReadOnly: Bool {
     switch task {
     case .read, .question, .run, .replay: return true
-    case .experiment, .await: return false
-    case .goal(let goal, _):
+    case .experiment: return false
+    case .goal(let goal):
       guard let activity = self.activity else { return goal.parts.allSatisfy(\.condition.readsOtherRuns) }
       return activity.newRunName == nil && !activity.allowedCommands.isEmpty
         && !activity.allowedCommands.contains(where: CommandText.commandNames.contains)
@@ -97,8 +91,7 @@ package struct Page: Equatable, Sendable {
     switch task {
     case .read, .run: ""
     case .question: "Pick an option first: press its number."
-    case .experiment, .await: "Press Enter again to continue."
-    case .goal(_, isStretch: true): "Press Enter again to skip this for now."
+    case .experiment: "Press Enter again to continue."
     case .goal: "Not reached yet" + (hints.isEmpty ? "" : " (H for a hint)") + ". Press Enter again to skip."
     case .replay: "Press Space to replay with one setting changed, or Enter again to skip it."
     }
@@ -122,7 +115,7 @@ package struct Page: Equatable, Sendable {
     switch task {
     case .read, .question: true
     case .run, .replay: state == .done
-    case .experiment, .await, .goal: false
+    case .experiment, .goal: false
     }
   }
 
@@ -144,9 +137,7 @@ package struct Page: Equatable, Sendable {
       case .run(let run): endPage(with: .run(run))
       case .predict(let question): endPage(with: .question(question, isPrediction: true))
       case .quiz(let question): endPage(with: .question(question, isPrediction: false))
-      case .goal(let goal): endPage(with: .goal(goal, isStretch: false))
-      case .stretch(let goal): endPage(with: .goal(goal, isStretch: true))
-      case .await(let wait): endPage(with: .await(wait))
+      case .goal(let goal): endPage(with: .goal(goal))
       case .contrast(let replay): endPage(with: .replay(replay))
       case .hint(let hints):
         // Hints are written after the task that they help with.
@@ -155,7 +146,7 @@ package struct Page: Equatable, Sendable {
         } else {
           pages[pages.count - 1].hints.append(hints)
         }
-      case .scenario, .show, .watch, .branch, .solution, .note: break
+      case .scenario, .show, .watch, .solution: break
       }
     }
     if page.activity != nil {
@@ -170,12 +161,6 @@ package struct Page: Equatable, Sendable {
 extension Step {
   package var watches: [Watch] {
     blocks.compactMap { if case .watch(let watch) = $0.content { watch } else { nil } }
-  }
-
-  package var branches: [Branch] {
-    blocks.flatMap { block -> [Branch] in
-      if case .branch(let branches) = block.content { branches } else { [] }
-    }
   }
 
   /// The step's `show` fences combined, or nil if it has none.
@@ -193,7 +178,7 @@ extension Lesson {
   func operations(upToStep index: Int) -> [Command] {
     let goalIDs = steps[index].blocks.compactMap { block -> String? in
       switch block.content {
-      case .goal(let goal), .stretch(let goal): goal.id
+      case .goal(let goal): goal.id
       default: nil
       }
     }
@@ -214,7 +199,7 @@ extension Lesson {
   /// Returns the names of the earlier runs that must be played in order to start the lesson at a step.
   ///
   /// These are the last run before the step, plus any run that a later page replays, quotes in its prose,
-  /// or queries in a goal, `await` or branch. If a remaining step shows the table of runs, all earlier runs
+  /// or queries in a goal. If a remaining step shows the table of runs, all earlier runs
   /// are needed.
   func runNames(neededFromStep step: Int) -> [String] {
     let earlierPages = steps[..<step].flatMap(Page.pages)
@@ -227,12 +212,10 @@ extension Lesson {
         page.prose.flatMap(\.liveValues).flatMap(\.runs) + page.prose.compactMap(\.requiredTask)
       return switch page.task {
       case .replay(let replay): quotedRuns + [replay.originalName]
-      case .goal(let goal, _): quotedRuns + goal.parts.flatMap(\.condition.runs)
-      case .await(let wait): quotedRuns + wait.condition.runs
+      case .goal(let goal): quotedRuns + goal.parts.flatMap(\.condition.runs)
       default: quotedRuns
       }
     }
-    names += steps[step...].flatMap(\.branches).flatMap(\.condition.runs)
     if let latestRun = earlierPages.last(where: { $0.runName != nil })?.runName { names.append(latestRun) }
     // A replay depends on its original run.
     for page in earlierPages.reversed() {

@@ -34,7 +34,7 @@ struct PageRuns: Sendable {
   )? {
     for entry in outline.entries(before: position).reversed() where entry.page.runName != nil {
       if let run = self[entry.position] {
-        return (run, entry.page.activity?.newRunName != nil || entry.page.isStretch)
+        return (run, entry.page.activity?.newRunName != nil)
       }
       // This page has no saved run. A replay that was never started leaves the run before it on screen, so
       // keep looking. Any other kind of page would have replaced the earlier run, so there's nothing to show.

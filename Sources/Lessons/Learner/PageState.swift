@@ -46,10 +46,6 @@ struct PageState: Sendable {
   var hasChangedRun = false
   /// The alert that last paused the run, if any.
   var alert: LessonRun.Alert?
-  /// The simulated time from which an `await` counts its timeout.
-  var waitStart: Instant?
-  /// The id of the step to jump to, once the page's `await` has timed out.
-  var timeoutStepID: String?
   var liveValues = LiveValues()
   /// How a challenge was won in the run on the screen.
   private(set) var win: ChallengeWin?
@@ -71,9 +67,9 @@ struct PageState: Sendable {
       taskState = .done
     case .goal:
       let isReached = page.goalID.map(tasks.reachedGoals.contains) == true
-      if isReached || tasks.wasStretchGoalReachedEarlier(on: page) { taskState = .done }
+      if isReached { taskState = .done }
     case .experiment: if page.activity?.freezesClock == true { taskState = .done }
-    case .run, .replay, .await: break
+    case .run, .replay: break
     }
   }
 

@@ -9,11 +9,9 @@ extension Prover {
   /// Checks that a goal is unmet when its step starts and that its solution reaches it, then looks for other
   /// ways to reach it with random faults.
   ///
-  /// - Parameters:
-  ///   - activity: The page's `do` fence, which sets up the learner's run and restricts their commands.
-  ///   - isStretch: Whether the goal is an optional extra challenge, which needs no solution.
-  mutating func prove(_ goal: Goal, line: Int, activity: Activity?, isStretch: Bool) {
-    let subject = (isStretch ? "stretch" : "goal") + (goal.id.map { " \($0)" } ?? "")
+  /// - Parameter activity: The page's `do` fence, which sets up the learner's run and restricts their commands.
+  mutating func prove(_ goal: Goal, line: Int, activity: Activity?) {
+    let subject = "goal" + (goal.id.map { " \($0)" } ?? "")
     let startsNewRun = activity?.newRunName != nil
     let startsUnmet = proveInitiallyUnmet(goal, line: line, subject: subject, startsNewRun: startsNewRun)
     let solutions = goal.id.map(lesson.solutions) ?? []
@@ -30,7 +28,7 @@ extension Prover {
         reportParts(of: goal, subject: subject, playback: result.playback)
         finishRun(result.run, world: result.playback.world, shouldBookmark: startsNewRun)
       }
-    } else if !isStretch {
+    } else {
       proveFromOtherRuns(goal, subject: subject)
     }
     if let par = lesson.challenge?.par {

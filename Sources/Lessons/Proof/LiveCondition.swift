@@ -5,9 +5,9 @@ import Sessions
 /// The current value of one of a page's conditions, for authors debugging a lesson.
 package struct LiveCondition: Equatable, Sendable {
   /// Where the condition appears in the lesson. `truth` is the condition attached to a question's option.
-  package enum Kind: String, Sendable { case goal, await, watch, hint, branch, truth }
+  package enum Kind: String, Sendable { case goal, watch, hint, truth }
   package let kind: Kind
-  /// Identifies the condition: a goal part's or watch's label, a branch's target, or an option's text.
+  /// Identifies the condition: a goal part's or watch's label, or an option's text.
   package let label: String
   /// Whether the condition holds, or nil if it depends on a missing value or on a run that doesn't exist yet.
   package let holds: Bool?
@@ -21,7 +21,7 @@ extension ConditionScope {
     self.init(lesson.scenario.system.schema, roster: lesson.scenario.roster)
     for block in lesson.steps.flatMap(\.blocks) {
       switch block.content {
-      case .goal(let goal), .stretch(let goal): if let id = goal.id { goals.append(id) }
+      case .goal(let goal): if let id = goal.id { goals.append(id) }
       case .predict(let question), .quiz(let question): questions.append(question.id)
       case .run(let run): runs.append(run.name)
       case .activity(let activity): if let name = activity.newRunName { runs.append(name) }
@@ -33,7 +33,7 @@ extension ConditionScope {
 }
 
 extension LessonRun {
-  /// Evaluates the conditions of the page's task and hints, and of the step's watches and branches.
+  /// Evaluates the conditions of the page's task and hints, and of the step's watches.
   package func conditions(in session: Session) -> [LiveCondition] {
     let context = EvaluationContext(
       session: session, learnerState: learnerState, reachedGoals: reachedGoals,
@@ -41,12 +41,10 @@ extension LessonRun {
     let observer = session.observer as? LessonObserver
     var results: [LiveCondition] = []
     switch page.task {
-    case .goal(let goal, _):
+    case .goal(let goal):
       results += zip(goal.parts, observer?.parts ?? []).map { part, evaluator in
         context.evaluate(.goal, part.label, evaluator)
       }
-    case .await(let wait):
-      results.append(context.evaluate(.await, wait.condition.text, Evaluator(wait.condition)))
     case .question(let question, _):
       results += question.options.compactMap { option in
         option.truth.map { truth in
@@ -60,9 +58,6 @@ extension LessonRun {
     }
     results += page.hints.compactMap { hints in
       hints.condition.map { context.evaluate(.hint, $0.text, Evaluator($0)) }
-    }
-    results += step.branches.map { branch in
-      context.evaluate(.branch, "\(branch.stepID) when \(branch.condition.text)", Evaluator(branch.condition))
     }
     return results
   }

@@ -149,9 +149,7 @@ struct Prover {
       case .contrast(let replay): play(replay, line: block.line)
       case .predict(let question): answer(question, subject: "predict \(question.id)", isPrediction: true)
       case .quiz(let question): answer(question, subject: "quiz \(question.id)", isPrediction: false)
-      case .goal(let goal): prove(goal, line: block.line, activity: activity, isStretch: false)
-      case .stretch(let goal): prove(goal, line: block.line, activity: activity, isStretch: true)
-      case .await: break
+      case .goal(let goal): prove(goal, line: block.line, activity: activity)
       default: continue
       }
       activity = nil

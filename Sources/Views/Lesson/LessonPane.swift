@@ -218,8 +218,8 @@ extension LessonView {
     }
     if let replay { return replay.isReady ? [("space", "replay")] : [("backspace", "back")] }
     let restart = canRestart ? [("0", "restart")] : []
-    guard case .goal(_, let isStretch) = task else { return [("enter", "next")] + restart + hint }
+    guard case .goal = task else { return [("enter", "next")] + restart + hint }
     let rewind = setback == nil ? [] : [("z", "rewind")]
-    return rewind + hint + restart + (isStretch ? [("enter", "skip")] : [])
+    return rewind + hint + restart
   }
 }

@@ -285,7 +285,7 @@ extension LessonView {
     case .replay(let contrast):
       replay = Replay(
         change: contrast.change(printedBy: session.commandText), isReady: run.runToReplay(in: session) != nil)
-    case .read, .await: break
+    case .read: break
     }
   }
 
@@ -316,11 +316,8 @@ extension LessonView {
     }
     let untested = run.answers.count - scoredAnswers.count
     if untested > 0 { lines.append("\(counted(untested, "prediction")) not tested") }
-    for (name, isStretch) in [("goal", false), ("stretch goal", true)] {
-      let (reached, total) = run.goalCount(stretch: isStretch)
-      guard total > 0 else { continue }
-      lines.append("\(reached) of \(counted(total, name)) reached")
-    }
+      let (reached, total) = run.goalCount
+    if total > 0 { lines.append("\(reached) of \(counted(total, "goal")) reached") }
     return lines
   }
 }

@@ -32,7 +32,7 @@ package struct PageBudget {
           quiz.picked = zip(1..., quiz.options).max { $0.1.text.count < $1.1.text.count }?.0
           predictions.append(quiz)
         case .run, .goal, .replay: predictions = []
-        case .read, .experiment, .await: break
+        case .read, .experiment: break
         }
       }
     }
@@ -76,10 +76,10 @@ extension LessonView {
     prose = page.prose.map { $0.markup { _ in "1,000" } }
     switch page.task {
     case .question(let question, let isPrediction): quiz = Quiz(question, isPrediction: isPrediction)
-    case .goal(let goal, _): goalParts = goal.parts.map { GoalPart($0.label, false) }
+    case .goal(let goal): goalParts = goal.parts.map { GoalPart($0.label, false) }
     case .replay: replay = Replay(change: "`a_switch` set to `a_value`", isReady: true)
     case .experiment where page.prose.last?.role == .instruction: instruction = prose.popLast()
-    case .read, .run, .experiment, .await: break
+    case .read, .run, .experiment: break
     }
   }
 }

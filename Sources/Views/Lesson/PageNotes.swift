@@ -33,10 +33,7 @@ extension PageText {
     view.setback == nil ? view.pauseMessage.map(pauseBlock) ?? [] : setbackBlock
   }
 
-  private var goalTitle: String {
-    guard case .goal(_, let isStretch) = view.task, isStretch else { return "Goal " }
-    return "Optional goal "
-  }
+  private static let goalTitle = "Goal "
 
   /// A box for each part of the goal, followed by the first part that doesn't hold.
   private var goalNote: Block {
@@ -44,7 +41,7 @@ extension PageText {
       let part = view.goalParts.first(where: { !$0.holds }) ?? view.goalParts.last
     else { return [] }
     let style = view.isTaskDone ? theme.style(.good) : .plain
-    let title = Span(goalTitle, style.adding(.bold))
+    let title = Span(Self.goalTitle, style.adding(.bold))
     let boxes = view.goalParts.map { $0.holds ? Span("■", theme.style(.good)) : Span("□") }
     return block { $0.add(part.label, prefix: [title] + boxes + [Span(" ")], style: style) }
   }
@@ -61,7 +58,7 @@ extension PageText {
     if view.run != nil, !reminderBlocks.isEmpty || !news.isEmpty { return reminderBlocks }
     let offer = view.hints.isEmpty ? hintBlocks : []
     guard view.goalParts.isEmpty else {
-      let indent = Span(String(repeating: " ", count: goalTitle.count + view.goalParts.count - 1) + "□ ")
+      let indent = Span(String(repeating: " ", count: Self.goalTitle.count + view.goalParts.count - 1) + "□ ")
       let laterParts = view.goalParts.filter { !$0.holds }.dropFirst().prefix(1)
       return offer + laterParts.map { part in block { $0.add(part.label, prefix: [indent]) } }
     }

@@ -184,19 +184,18 @@ struct PageText {
     case .experiment where view.instruction == nil:
       let commands = view.commands.joined(separator: ", ")
       rows.add(commands.isEmpty ? "Try anything you like." : "Try these: \(commands).")
-    case .await: rows.add("Press <kbd>Space</kbd> to run the clock.")
     default: break
     }
   }
 
   private var goalBlock: Block {
-    guard case .goal(_, let isStretch) = view.task else { return [] }
+    guard case .goal = view.task else { return [] }
     return block { rows in
       let progress = Span(view.goalProgress.map { "  " + $0 } ?? "", theme.style(.muted))
-      let title = inflected(isStretch ? "Optional goal" : "Goal", for: max(1, view.goalParts.count))
+      let title = inflected("Goal", for: max(1, view.goalParts.count))
       if view.isTaskDone, view.goalParts.count <= 1 || density == .packed {
         rows.add("Goal reached.", style: theme.style(.good).adding(.bold))
-      } else if density != .packed || isStretch {
+      } else if density != .packed {
         let style = view.isTaskDone ? theme.style(.good) : .plain
         rows.addRow([Span(title, style.adding(.bold)), progress])
       }

@@ -128,7 +128,7 @@ package struct ViewContext {
     }
     return switch lesson.page.task {
     case .read, .question, .run, .replay: focus == .inspector
-    case .experiment, .goal, .await: true
+    case .experiment, .goal: true
     }
   }
 

@@ -208,7 +208,7 @@ package struct Workspace: Sendable {
     guard let lesson = context.lesson else { return false }
     switch lesson.page.task {
     case .read, .question: return lesson.step.layout?.panels.contains { PanelID(named: $0) == id } == true
-    case .experiment, .goal, .await: return true
+    case .experiment, .goal: return true
     case .run, .replay: return false
     }
   }

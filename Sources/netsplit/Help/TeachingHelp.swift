@@ -26,7 +26,7 @@ enum TeachingHelp {
     page.addParagraph(
       """
       Each file gets a row. Each lesson or challenge gets a column, which says "solved", "2 of 3 goals", \
-      "only read" or nothing. Questions and stretch goals aren't graded. The status is one of these:
+      "only read" or nothing. Questions aren't graded. The status is one of these:
       """)
     page.addTable([
       ("ok", "every run in the file replays and reaches its goal"),

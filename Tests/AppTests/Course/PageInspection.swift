@@ -113,10 +113,9 @@ struct PageInspection {
   /// A goal's last hint spells out the solution, so typing it must reach the goal, even after a failed
   /// attempt.
   func expectHintsToReachGoal() {
-    guard case .goal(_, let isStretch) = lesson.page.task, lesson.taskState == .open else { return }
+    guard case .goal = lesson.page.task, lesson.taskState == .open else { return }
     guard let solution = stop.solution else {
-      // A stretch goal doesn't need a solution.
-      #expect(isStretch, report(on: play))
+      #expect(stop.solution != nil, report(on: play))
       return
     }
     expectGoalReached(by: solution, "right away")

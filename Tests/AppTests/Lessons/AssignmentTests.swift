@@ -229,7 +229,7 @@ import Views
     let graded = GradedSubmission(submission, path: "ada", for: assignment)
     let complaints = learner.transcript.filter { $0.contains("won't count") }
     #expect(graded.rejections == [] && graded.scores[0].isSolved, "\(graded.scores) \(complaints)")
-    #expect(graded.scores[0].goalCount == learner.run?.goalCount(stretch: false).total)
+    #expect(graded.scores[0].goalCount == learner.run?.goalCount.total)
   }
 
   @Test(.long, arguments: AppFlowTests.Home().app().library.challenges.map(\.id).prefix(isSweep ? .max : 1))

@@ -9,12 +9,12 @@ import Testing
 
 /// Hints, and the ways to start over.
 @Suite struct HintAndResetTests {
-  /// Opens a lesson at the step with its first required goal.
+  /// Opens a lesson at the step with its first goal.
   private static func play(_ sample: SampleLesson) throws -> Play {
     let lesson = try Lesson.sample(sample)
     let step = try #require(
       lesson.steps.first { step in
-        Page.pages(of: step).contains { if case .goal(_, isStretch: false) = $0.task { true } else { false } }
+        Page.pages(of: step).contains { if case .goal = $0.task { true } else { false } }
       })
     return Play(lesson, step: step.id)
   }

@@ -64,7 +64,7 @@ import Testing
     let run = try #require(learner.run)
     #expect(run.answers.allSatisfy(\.isCorrect) && !run.answers.isEmpty)
     let goals = run.lesson.steps.flatMap(Page.pages).compactMap { page -> String? in
-      if case .goal(let goal, isStretch: false) = page.task { goal.id } else { nil }
+      if case .goal(let goal) = page.task { goal.id } else { nil }
     }
     #expect(Set(goals).isSubset(of: run.reachedGoals), "\(goals) \(run.reachedGoals)")
     let outcomes = run.lesson.steps.flatMap(Page.pages).flatMap(\.prose).filter { paragraph in

@@ -56,8 +56,7 @@ import Testing
     #expect(
       run.answers.filter { !run.hasVerdict(on: $0.question) }.count == untestedPredictions.count,
       "\(reproSteps)")
-    let counts = [false, true].map(run.goalCount(stretch:))
-    #expect(counts.reduce(0) { $0 + $1.total - $1.reached } >= skippedGoals, "\(reproSteps)")
+    #expect(run.goalCount.total - run.goalCount.reached >= skippedGoals, "\(reproSteps)")
   }
 
   private static let text = """

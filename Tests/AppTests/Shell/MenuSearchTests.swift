@@ -44,7 +44,7 @@ import Testing
     let filler = String(repeating: "Some filler.\n\n", count: 30)
     let recap = "## recap · Recap\n\(filler)First this. The old primary\nis fenced off.\n"
     let lessons = [
-      "a": QuizCourse.lesson("a") + recap + "```note\nzebra\n```\n",
+      "a": QuizCourse.lesson("a") + recap + "```hint\n1. zebra\n```\n",
       "b": QuizCourse.lesson("b").replacing("minutes: 1", with: "minutes: 1\nconcepts: [fenced primary]")
         + recap,
       "c": QuizCourse.lesson("c").replacing("Lesson c", with: "A fenced primary") + recap,
@@ -61,7 +61,7 @@ import Testing
     try app.press(keys: "esc esc")
     #expect(app.menu.selectedItem == .lesson(id: "a"))
     try app.press(keys: "/ z e b r a")
-    #expect(app.menu.rows.isEmpty, "notes and solutions aren't part of the recap")
+    #expect(app.menu.rows.isEmpty, "hints and solutions aren't part of the recap")
   }
 
   @Test func `a glossary term is found by its definition`() throws {

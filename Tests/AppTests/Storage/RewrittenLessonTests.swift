@@ -148,6 +148,6 @@ import Testing
     try write(state)
     app = course.app()
     try app.open(lesson: "a")
-    #expect(app.play?.lesson?.goalCount(stretch: false).reached == count)
+    #expect(app.play?.lesson?.goalCount.reached == count)
   }
 }

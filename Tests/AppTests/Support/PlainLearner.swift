@@ -39,13 +39,13 @@ final class PlainLearner {
     guard let run else { return [] }
     switch run.page.task {
     case .read, .experiment: return ["next", "next"]
-    case .await, .run: return ["play", "next", "next"]
+    case .run: return ["play", "next", "next"]
     case .question(let question, _):
       return ["answer \(1 + (question.options.firstIndex(where: \.isCorrect) ?? 0)) sure 3", ""]
     case .replay(let contrast):
       let command = play?.commandText.print(contrast.command) ?? ""
       return ["replay \(contrast.originalName) as \(contrast.name) with \(command)", "next", "next"]
-    case .goal(let goal, _):
+    case .goal(let goal):
       guard run.taskState == .open, let solutions = goal.id.map(run.lesson.solutions), !solutions.isEmpty
       else {
         return ["", ""]
