@@ -83,17 +83,10 @@ extension Core {
     }
   }
 
-  /// Returns a command's text, with `restore` under its former name so that saved digests still match.
-  private func hashedText(of command: Command) -> String {
-    let printer = CommandText(roster: setup.roster)
-    guard case .fault(.restore) = command else { return printer.print(command) }
-    return "\(CommandText.legacyRestoreName) \(printer.arguments(of: command))"
-  }
-
   private func fold(contentOf record: TraceRecord, _ payloads: MessagePayloads, into digest: inout Digest) {
     let content = Int(record.content)
     switch record.kind {
-    case .command: digest.fold(hashedText(of: trace.commands[content]))
+    case .command: digest.fold(CommandText(roster: setup.roster).print(trace.commands[content]))
     case .send: digest.fold(payloads(record.content).description)
     case .corruption:
       digest.fold(CommandText(roster: setup.roster).print(name(of: trace.messages[content])))

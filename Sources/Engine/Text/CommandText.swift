@@ -31,12 +31,9 @@ public struct CommandText: Sendable {
     "link", "drop", "duplicate", "hold", "release", "deliver", "corrupt", "clock", "fire", "op", "set",
   ]
 
-  /// The old name of `restore`. Saved recordings contain it, so it's accepted but never suggested.
-  static let legacyRestoreName = "mend"
-
   /// Returns whether a command can start with `word`.
   public static func isCommand(_ word: String) -> Bool {
-    commandNames.contains(word) || word == legacyRestoreName
+    commandNames.contains(word)
   }
 
   /// Keywords that can't be used to name a node, client or group.
@@ -84,9 +81,7 @@ public struct CommandText: Sendable {
   /// Parses the rest of a line into one or more commands.
   public func parse(_ reader: inout TokenReader) throws(Diagnostic) -> [Command] {
     let start = reader
-    let usesLegacyName = !reader.isAtEnd && reader.take(word: CommandText.legacyRestoreName)
-    let commandName: String? = usesLegacyName ? "restore" : reader.take(anyOf: CommandText.commandNames)
-    guard let commandName else {
+    guard let commandName = reader.take(anyOf: CommandText.commandNames) else {
       throw reader.unexpected(
         "a command (\(CommandText.commandNames.joined(separator: ", ")))",
         suggesting: CommandText.commandNames)

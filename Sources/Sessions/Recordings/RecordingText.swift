@@ -2,10 +2,8 @@ import Engine
 
 /// Parses and prints recordings. The format is append-only, with one action per line.
 package enum RecordingText {
-  /// The current format version. In version 1, a run's digest (the hash that verifies a replay) also depended
-  /// on the wording of its events.
+  /// The format version.
   static let version = "2"
-  static let legacyVersion = "1"
   package static let header = "netsplit recording \(version)"
   package static let maxLines = 1_000_000
   package static let maxRuns = 1_000
@@ -128,8 +126,6 @@ struct RecordingReader {
   private var recording = Recording()
   private var warnings: [Diagnostic] = []
   private var hasHeader = false
-  /// False for a version 1 recording, whose digests were computed differently and can't be checked.
-  private var hasComparableDigests = true
   private var currentRun: PartialRun?
   /// The total number of commands in all finished runs and bookmarks.
   private var commandCount = 0
@@ -166,12 +162,12 @@ struct RecordingReader {
     }
     guard let firstToken = reader.peek else { return }
     let lineStart = reader
-    let keywords = ["lesson", "run", "undo", "redo", "bookmark", "node-view", "fog"] + Claim.commandNames
+    let keywords = ["lesson", "run", "undo", "redo", "bookmark", "node-view"] + Claim.commandNames
     switch reader.take(anyOf: keywords) {
     case "lesson": try readLesson(&reader)
     case "run": try readRun(&reader)
     case "bookmark": try readBookmark(&reader, at: nil, lineStart)
-    case "node-view", "fog": try readNodeView(&reader)
+    case "node-view": try readNodeView(&reader)
     case let keyword? where Claim.commandNames.contains(keyword):
       var claimReader = lineStart
       recording.claims.append(try Claim(&claimReader))
@@ -212,10 +208,9 @@ struct RecordingReader {
     guard reader.take(word: "netsplit"), reader.take(word: "recording") else {
       throw lineStart.unexpected("\"\(RecordingText.header)\" in the first line")
     }
-    guard let version = reader.take(anyOf: [RecordingText.version, RecordingText.legacyVersion]) else {
-      throw reader.unexpected("version \(RecordingText.version), the newest that this program reads")
+    guard reader.take(word: RecordingText.version) else {
+      throw reader.unexpected("version \(RecordingText.version), the only one that this program reads")
     }
-    hasComparableDigests = version == RecordingText.version
     try reader.expectEnd()
     hasHeader = true
   }
@@ -236,7 +231,7 @@ struct RecordingReader {
     recording.hasUsedNodeView = false
   }
 
-  /// Parses `node-view n3` or `node-view off`. Older recordings use the keyword `fog` instead.
+  /// Parses `node-view n3` or `node-view off`.
   private mutating func readNodeView(_ reader: inout TokenReader) throws(Diagnostic) {
     let node = try reader.name("a node, or off", dashes: true).text
     recording.viewedNode = node == "off" ? nil : node
@@ -381,7 +376,7 @@ struct RecordingReader {
     currentRun?.run?.extend(to: position)
     // Any change to the run clears its digest, so an existing digest is still valid. Prefer it to this one,
     // which may come from a later replay.
-    if hasComparableDigests, currentRun?.run?.digest == nil { currentRun?.run?.digest = digest }
+    if currentRun?.run?.digest == nil { currentRun?.run?.digest = digest }
   }
 
   private mutating func readUndoOrRedo(

@@ -147,9 +147,9 @@ import Testing
     #expect(try read("netsplit recording 2\nrun a\nsys").recording.runs == [])
   }
 
-  @Test func `digests in a version 1 recording are ignored`() throws {
+  @Test func `a recording in another version of the format is rejected`() throws {
     let run = "run a\nsystem heartbeat-failover\n4s end digest=0000000000000001\n"
-    #expect(try read("netsplit recording 1\n" + run).recording.runs[0].digest == nil)
+    #expect(throws: (any Error).self) { try read("netsplit recording 1\n" + run) }
     #expect(try read("netsplit recording 2\n" + run).recording.runs[0].digest?.bits == 1)
   }
 
@@ -164,7 +164,7 @@ import Testing
     ("", "1:1: expected \"netsplit recording 2\", found the end of the text"),
     ("netsplit recor", "1:1: expected \"netsplit recording 2\", found \"netsplit recor\""),
     ("hello\n", "1:1: expected \"netsplit recording 2\" in the first line, found \"hello\""),
-    ("netsplit recording 3\n", "1:20: expected version 2, the newest that this program reads, found \"3\""),
+    ("netsplit recording 3\n", "1:20: expected version 2, the only one that this program reads, found \"3\""),
     ("netsplit recording 2\n4s heal\n", "2:1: expected a run line first, found \"4s\""),
     ("netsplit recording 2\nheal\n", "2:1: expected a run line first, found \"heal\""),
     ("netsplit recording 2\nbookmark a\n", "2:1: expected a run line first, found \"bookmark\""),
