@@ -59,7 +59,6 @@ import Views
     ),
     ("settings: heartbeat", "settings: hb", "\"hb\" is not a setting"),
     ("allow:", "reset: mine\nallow:", "a challenge always starts a fresh run, so leave out reset:"),
-    ("allow:", "keep: settings\nallow:", "a challenge has no earlier run, so leave out keep:"),
     ("allow:", "moves: 2\nallow:", "a challenge has a par instead of moves:"),
     (condition, "did(crash)", "a challenge is judged by its run alone; use the faults table instead of did"),
     (

@@ -89,21 +89,11 @@ struct Launcher {
     let lesson = try library.lesson(name)
     let id = lesson.header.id
     let savedStep = progress.currentStep(in: id)
-    // If a lesson carries settings over from step to step, only its recording has their values.
-    var damageNotice: String?
-    if step == nil, lesson.inheritsSettings, let savedStep,
-      let path = files.listRecordings().first(where: { $0.name.hasPrefix(id) })?.path
-    {
-      do {
-        let position = try files.readRecording(path, systems: library.systems).recording.lesson
-        if position?.lesson == id, position?.step == savedStep { return try recording(at: path) }
-      } catch { damageNotice = files.setAside(recording: path, because: error) }
-    }
     let startStep = try step.map { try lesson.step(named: $0).id } ?? savedStep
     var run = LessonRun(lesson)
     // A finished lesson has no saved step, and starts over.
     if savedStep != nil || lesson.challenge != nil { run.restore(progress) }
-    let notice = joinedNotices(damageNotice, step == nil ? progress.revisionNotice(resuming: lesson) : nil)
+    let notice = step == nil ? progress.revisionNotice(resuming: lesson) : nil
     return { [run] jobProgress in
       jobProgress.start("Opening \(lesson.header.title)")
       var play = Play(run, LessonRun.makeSession(for: lesson), step: startStep)

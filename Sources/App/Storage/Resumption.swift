@@ -36,15 +36,13 @@ struct Resumption: Sendable {
     lessonRun.restore(progress)
     let edit = LessonEdit(since: lessonStep, in: lessonRun.lesson)
     if let edit, !edit.preservesRun {
-      // If the scenario was edited, don't carry over the old settings, because they would override the edit.
-      self.init(
-        restarting: lessonRun, at: lessonStep, settingsOf: edit == .scenario ? nil : run, edit.summary)
+      self.init(restarting: lessonRun, at: lessonStep, edit.summary)
       return
     }
     let session = Session(resuming: run, bookmarks: recording.bookmarks)
     let mismatch = ReplayMismatch(of: run, replayedAs: session.world)
     if let mismatch, mismatch.isInSync != true {
-      self.init(restarting: lessonRun, at: lessonStep, settingsOf: run, mismatch.summary)
+      self.init(restarting: lessonRun, at: lessonStep, mismatch.summary)
       return
     }
     let changes = [mismatch?.summary, edit.map { "\($0.summary), but your run still fits" }]
@@ -72,17 +70,9 @@ struct Resumption: Sendable {
     continuation = .copy
   }
 
-  /// - Parameter earlierRun: The run whose settings carry over, if the lesson keeps the learner's settings.
-  private init(
-    restarting lessonRun: LessonRun, at lessonStep: LessonStep, settingsOf earlierRun: Run?, _ reason: String
-  ) {
+  private init(restarting lessonRun: LessonRun, at lessonStep: LessonStep, _ reason: String) {
     play = Play(lessonRun, LessonRun.makeSession(for: lessonRun.lesson), step: lessonStep.step)
     let hasStep = lessonRun.lesson.step(lessonStep.step) != nil
-    if let earlierRun, hasStep, lessonRun.lesson.inheritsSettings,
-      earlierRun.scenario.system == play.session.scenario.system
-    {
-      play.restartStep(from: lessonRun.lesson.scenario(withSettingsOf: earlierRun))
-    }
     play.announce("\(reason). The \(hasStep ? "step" : "lesson") starts over.")
     continuation = .restart(lesson: lessonStep.lesson)
   }
@@ -93,12 +83,5 @@ extension Play {
   mutating func announce(_ message: String, hint: String? = nil) {
     show(.message(message, hint: hint))
     resumeNotice = message
-  }
-
-  fileprivate mutating func restartStep(from scenario: Scenario) {
-    turnPage { lesson, session in
-      session.start(scenario, name: session.name)
-      lesson.open(page: 0, in: &session, restartingRun: true)
-    }
   }
 }

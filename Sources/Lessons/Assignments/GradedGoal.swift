@@ -47,12 +47,8 @@ package struct GradedGoal: Sendable {
 
   private var modelAttempt: Attempt? {
     guard let solution = lesson.solution(of: id) else { return nil }
-    var run: Run?
-    for page in LessonOutline(lesson).entries.filter({ $0.position <= entry.position }).map(\.page) {
-      guard page.hasOwnRun, let solution = page.goalID.flatMap(lesson.solution) else { continue }
-      let (scenario, moves) = solution.setup(in: lesson.scenario(for: page.activity, after: run))
-      run = Run(name: "main", scenario: scenario, branches: Branches(commands: moves, end: solution.end))
-    }
+      let (scenario, moves) = solution.setup(in: lesson.scenario(for: entry.page.activity))
+    let run = Run(name: "main", scenario: scenario, branches: Branches(commands: moves, end: solution.end))
     return (entry.page.hasOwnRun ? run : discussedRun).map {
       Attempt(
         run: $0, claims: solution.claims.map(\.content),
@@ -132,17 +128,6 @@ package struct GradedGoal: Sendable {
       // Parsing checks the range, as it does when a learner types the command.
       let text = CommandText(roster: expected.roster, schema: expected.system.schema)
       if (try? text.parse(text.print(resize))) != nil { expected = expected.starting(with: resize) }
-    }
-    if activity.inheritsSettings {
-      let earlier = LessonOutline(lesson).entries(before: entry.position).compactMap(\.page.activity)
-      func isInherited(_ timed: Timed<Command>) -> Bool {
-        guard timed.position.instant == .zero, case .set(let name, _) = timed.content,
-          !activity.settings.contains(where: { if case .set(name, _) = $0 { true } else { false } })
-        else { return false }
-        return earlier.contains { $0.permits(setting: name) || $0.settings.contains(timed.content) }
-      }
-      expected.script.removeAll(where: isInherited)
-      actual.script.removeAll(where: isInherited)
     }
     actual.version = expected.version
     guard ScenarioText.print(actual) == ScenarioText.print(expected) else {

@@ -85,6 +85,5 @@ struct ChallengeRules: ProblemCollector {
       report(line, 1, "list the settings that the learner may change, such as settings: timeout retries")
     }
     if activity.maxMoves != nil { report(line, 1, "a challenge has a par instead of moves:") }
-    if activity.inheritsSettings { report(line, 1, "a challenge has no earlier run, so leave out keep:") }
   }
 }

@@ -57,8 +57,7 @@ package struct FenceKind: Sendable {
         + "callout."),
     FenceKind(
       "run", "run NAME", ["at 4s partition n1 | n2 n3", "until 12s"],
-      "Runs these commands from the start of the scenario and saves the run under that name. `from "
-        + "solution` plays the previous goal's solution."),
+      "Runs these commands from the start of the scenario and saves the run under that name."),
     FenceKind(
       "predict", "predict ID",
       [
@@ -71,12 +70,12 @@ package struct FenceKind: Sendable {
     FenceKind(
       "do", "do",
       [
-        "try: Press <kbd>c</kbd> to crash a node.", "allow: crash heal", "reset: NAME", "keep: settings",
+        "try: Press <kbd>c</kbd> to crash a node.", "allow: crash heal", "reset: NAME",
         "with: set rule majority", "workload: every 1s until 1m op west read cart",
         "start: at 3s playing", "moves: 2", "offer: op west read cart", "settings: rule heartbeat",
       ],
       "What the learner can do in this step (everything, by default). reset starts a fresh run from the "
-        + "beginning of the scenario, keep carries over the previous run's initial settings, and with "
+        + "beginning of the scenario, and with "
         + "changes a setting. If such a run allows only set, the clock doesn't advance. try tells the "
         + "learner which keys to press. workload adds a script line to that run only; it and with can be "
         + "repeated. start opens the run at a later time, or with the clock running, or both. moves limits "

@@ -224,8 +224,6 @@ package struct ScriptedRun: Equatable, Sendable {
   package var name: String
   /// The commands to play. `Lesson.end(of:)` says when the run ends.
   package var script: Script
-  /// The id of a goal whose solution is played instead of `script`.
-  package var solutionGoalID: String?
 }
 
 /// A multiple-choice question with one correct option, used as a prediction or a quiz.
@@ -270,8 +268,6 @@ package struct Activity: Equatable, Sendable {
   package var newRunName: String?
   /// The `set` commands to apply at the start of the fresh run.
   package var settings: [Command] = []
-  /// Whether the fresh run inherits the previous run's initial settings.
-  package var inheritsSettings = false
   /// Scripted commands added to the fresh run only, such as a steady stream of client requests.
   package var workload: [Timed<Command>] = []
   /// Whether the clock is already running when the page opens.

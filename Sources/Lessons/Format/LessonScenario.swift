@@ -3,33 +3,16 @@ import Sessions
 
 extension Lesson {
   /// Returns the scenario for the learner's own run.
-  ///
-  /// - Parameter previousRun: The run whose settings are inherited if the activity has `keep: settings`.
-  func scenario(for activity: Activity?, after previousRun: Run? = nil) -> Scenario {
+  func scenario(for activity: Activity?) -> Scenario {
     var result = scenario
-    if let previousRun, activity?.inheritsSettings == true { result = scenario(withSettingsOf: previousRun) }
     result.seed = activity?.seed ?? result.seed
     result.script = sortedByPosition(result.script + (activity?.workload ?? []))
     return (activity?.settings ?? []).reduce(result) { $0.starting(with: $1) }
   }
 
-  /// Returns the lesson's scenario with the settings that another run started with.
-  package func scenario(withSettingsOf run: Run) -> Scenario {
-    var result = scenario
-    for command in run.scenario.script + run.commands where command.position.instant == .zero {
-      if case .set = command.content { result = result.starting(with: command.content) }
-    }
-    return result
-  }
-
-  /// Whether any step inherits settings that the learner chose in an earlier one.
-  package var inheritsSettings: Bool {
-    steps.flatMap(Page.pages).contains { $0.activity?.inheritsSettings == true }
-  }
-
   /// Returns the scenario in which the learner attempts a goal.
-  func scenario(of goal: Goal, after previousRun: Run? = nil) -> Scenario {
-    scenario(for: activity(of: goal), after: previousRun)
+  func scenario(of goal: Goal) -> Scenario {
+    scenario(for: activity(of: goal))
   }
 
   /// Returns the `do` fence on a goal's page.
@@ -40,23 +23,16 @@ extension Lesson {
   /// Returns the lesson's scenario with the commands of a scripted run added to its script.
   package func scenario(of run: ScriptedRun) -> Scenario {
     var result = scenario
-    if let goal = run.solutionGoalID.flatMap(goal) { result = scenario(of: goal) }
-    result.seed = scenario.seed
-    result.script = sortedByPosition(result.script + script(of: run).commands)
+    result.script = sortedByPosition(result.script + run.script.commands)
     return result
   }
 
   /// Returns the time at which a scripted run ends. That's its `until` time if it has one, and otherwise 2 s
   /// after its last command. A run with neither ends at 10 s.
   package func end(of run: ScriptedRun) -> Instant {
-    let script = script(of: run)
-    if let until = run.script.until ?? script.until { return until.instant }
-    guard let lastCommand = script.commands.last else { return Instant(microseconds: 10_000_000) }
+    if let until = run.script.until { return until.instant }
+    guard let lastCommand = run.script.commands.last else { return Instant(microseconds: 10_000_000) }
     return lastCommand.position.instant + .seconds(2)
-  }
-
-  private func script(of run: ScriptedRun) -> Script {
-    run.solutionGoalID.flatMap { solution(of: $0)?.script } ?? run.script
   }
 
   /// All predictions and quiz questions, in file order.

@@ -71,8 +71,6 @@ struct LessonReader: ProblemCollector {
   private var runs: [(name: String, step: Int)] = []
   /// The index of the step being read.
   private(set) var stepIndex = 0
-  /// The ids of the goals read so far.
-  var goalsSoFar: [String] = []
   /// The names of the goals and replays read so far, which `[after NAME]` can refer to.
   private(set) var tasksSoFar: [String] = []
 
@@ -244,10 +242,7 @@ struct LessonReader: ProblemCollector {
     case "predict": return singleBlock(question(fence).map(Block.Content.predict))
     case "quiz": return singleBlock(question(fence).map(Block.Content.quiz))
     case "do": return singleBlock(activity(fence).map(Block.Content.activity))
-    case "goal":
-      let goal = self.goal(fence)
-      if let id = fence.id { goalsSoFar.append(id) }
-      return singleBlock(goal.map(Block.Content.goal))
+    case "goal": return singleBlock(goal(fence).map(Block.Content.goal))
     case "watch": return watches(fence).map { (line: $0.line, content: .watch($0.watch)) }
     case "hint": return singleBlock(hints(fence).map(Block.Content.hint))
     case "contrast": return singleBlock(contrast(fence).map(Block.Content.contrast))

@@ -5,18 +5,6 @@ import Sessions
 /// Parses the fences (fenced code blocks) that set up runs: `run`, `solution`, `do` and `contrast`.
 extension LessonReader {
   mutating func scriptedRun(_ fence: LessonSource.Fence) -> ScriptedRun? {
-    let lines = statements(fence)
-    if let first = lines.first, first.text.hasPrefix("from ") || first.text == "from" {
-      guard first.text.words.map(\.text) == ["from", "solution"], lines.count == 1 else {
-        report(first.location, "\"from solution\" must be the only thing in this run")
-        return nil
-      }
-      guard let goal = goalsSoFar.last else {
-        report(first.location, "from solution needs a goal before it")
-        return nil
-      }
-      return fence.id.map { ScriptedRun(name: $0, script: Script(), solutionGoalID: goal) }
-    }
     guard let script = script(fence) else { return nil }
     return fence.id.map { ScriptedRun(name: $0, script: script) }
   }
@@ -182,9 +170,6 @@ extension LessonReader {
       case "reset":
         if !rest.isIdentifier(allowingDashes: false) { report(start, "reset: needs the name of one run") }
         activity.newRunName = rest
-      case "keep":
-        if rest != "settings" { report(start, "write this line as keep: settings") }
-        activity.inheritsSettings = true
       case "with": activity.settings += setting(rest, at: start, after: "with").map { [$0] } ?? []
       case "workload": activity.workload += workload(rest, at: start)
       case "offer": activity.offeredRequests += request(rest, at: start).map { [$0] } ?? []
@@ -193,7 +178,7 @@ extension LessonReader {
         activity.maxMoves = Int(rest)
         if activity.maxMoves ?? 0 < 1 { report(start, "moves: needs a number, at least 1") }
       default:
-        let keys = "try:, allow:, settings:, offer:, reset:, keep:, with:, workload:, start: or moves:"
+        let keys = "try:, allow:, settings:, offer:, reset:, with:, workload:, start: or moves:"
         report(location, "a line in a do fence starts with \(keys)")
         continue
       }
@@ -202,7 +187,7 @@ extension LessonReader {
       }
       seenKeys.append(key)
     }
-    let setupKeys = ["keep", "with", "workload", "moves"] + (activity.start > .zero ? ["start"] : [])
+    let setupKeys = ["with", "workload", "moves"] + (activity.start > .zero ? ["start"] : [])
     if activity.newRunName == nil, let key = setupKeys.first(where: seenKeys.contains) {
       report(fence.line, 1, "\(key): needs reset: NAME, the run that it applies to")
     }

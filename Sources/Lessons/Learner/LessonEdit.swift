@@ -79,7 +79,6 @@ extension Lesson {
       if let seed = activity.seed { lines.append("seed \(seed)") }
       if let moves = activity.maxMoves { lines.append("moves \(moves)") }
       lines += activity.workload.map { "\($0.position.text) \(printer.print($0.content))" }
-      if activity.inheritsSettings { lines.append("keep settings") }
     }
     return lines
   }

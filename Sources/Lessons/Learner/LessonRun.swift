@@ -108,8 +108,7 @@ package struct LessonRun: Sendable {
     } else if case .run(let run) = page.task {
       startRun(lesson.scenario(of: run), named: run.name, in: &session)
     } else if let activity = page.activity, let name = activity.newRunName {
-      let settingsSource = runs.settingsSource(for: position, in: outline, session: session)
-      startRun(lesson.scenario(for: activity, after: settingsSource), named: name, in: &session)
+      startRun(lesson.scenario(for: activity), named: name, in: &session)
     } else if let scene = outline.scene(at: position),
       let run = lesson.run(of: scene, preferring: session.bookmarks)
     {
@@ -279,7 +278,7 @@ package struct LessonRun: Sendable {
     } else if page.runName == nil, let (run, _) = runs.precedingRun(before: position, in: outline) {
       session.open(run)
     } else {
-      let scenario = lesson.scenario(for: page.activity, after: session.run)
+      let scenario = lesson.scenario(for: page.activity)
       startRun(scenario, named: page.activity?.newRunName ?? session.name, in: &session)
     }
     resetObserver(in: &session)
@@ -289,7 +288,7 @@ package struct LessonRun: Sendable {
   package mutating func restart(with setting: Command, in session: inout Session) {
     stepState.actions = LearnerActions()
     session.record(lesson: stepReference)
-    let scenario = lesson.scenario(for: page.activity, after: session.run).starting(with: setting)
+    let scenario = lesson.scenario(for: page.activity).starting(with: setting)
     startRun(scenario, named: page.activity?.newRunName ?? session.name, in: &session)
     resetObserver(in: &session)
   }

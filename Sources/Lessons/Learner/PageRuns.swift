@@ -42,15 +42,4 @@ struct PageRuns: Sendable {
     }
     return nil
   }
-
-  /// Returns the run whose settings a page inherits.
-  ///
-  /// Normally that's the run on screen. If that's only a scene, or belongs to a later page because the
-  /// learner has paged back, the last run before `position` is used instead.
-  func settingsSource(for position: PagePosition, in outline: LessonOutline, session: Session) -> Run {
-    let runName = session.name
-    let isFromLaterPage = outline.entries(after: position).contains { $0.page.runName == runName }
-    guard isFromLaterPage || runName == LessonScene.runName else { return session.run }
-    return outline.entries(before: position).compactMap { self[$0.position] }.last ?? session.run
-  }
 }

@@ -47,7 +47,7 @@ extension Prover {
   private mutating func proveInitiallyUnmet(
     _ goal: Goal, line: Int, subject: String, startsNewRun: Bool
   ) -> Bool {
-    let scenario = lesson.scenario(of: goal, after: current?.run)
+    let scenario = lesson.scenario(of: goal)
     let start = lesson.activity(of: goal)?.start ?? .zero
     let emptyRun = Run(name: "main", scenario: scenario, branches: Branches(end: Position(start)))
     var startingPoints: [(run: Run, description: String)] = [(emptyRun, "at the start")]
@@ -101,7 +101,7 @@ extension Prover {
   private mutating func playSolution(
     _ solution: Solution, to goal: Goal, line: Int, subject: String, activity: Activity?
   ) -> (run: Run, playback: Playback)? {
-    let (solutionScenario, commands) = solution.setup(in: lesson.scenario(of: goal, after: current?.run))
+    let (solutionScenario, commands) = solution.setup(in: lesson.scenario(of: goal))
     let actions = timeline(of: solution, commands: commands)
     let end = solution.end.instant
     checkLimits(of: solution, in: activity, line: line, subject: subject)
@@ -181,7 +181,7 @@ extension Prover {
     }
     let end = solution.end.instant + (solution.end.instant - .zero)
     var playback = Playback(
-      lesson.scenario(of: goal, after: current?.run),
+      lesson.scenario(of: goal),
       observer: LessonObserver(goal: goal, watches: [], learnerState: learnerState))
     playback.run([], to: Position(end), maxEvents: LessonLimits.maxEvents)
     guard var observer = playback.observer as? LessonObserver else { return }

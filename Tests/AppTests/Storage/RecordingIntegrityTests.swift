@@ -172,7 +172,6 @@ import Testing
     ```do
     allow: set crash
     reset: mine
-    keep: settings
     ```
 
     ## end · The end
@@ -253,7 +252,7 @@ import Testing
   }
 
   @Test(arguments: ["digest", "fingerprint"])
-  func `a lesson run that can't be verified restarts its step and keeps the settings`(_ part: String) throws {
+  func `a lesson run that can't be verified restarts its step`(_ part: String) throws {
     let path = try recordLesson()
     try edit(path) { text in
       part == "digest"
@@ -263,7 +262,7 @@ import Testing
     try app.resume(path)
     let play = try #require(app.play)
     #expect(play.status.contains("starts over") && play.session.end == .zero, "\(play.status)")
-    #expect(play.world.global("heartbeat") == .time(.milliseconds(123)))
+    #expect(play.world.global("heartbeat") != .time(.milliseconds(123)))
   }
 
   @Test func `a deleted lesson is reported, and its run opens as free play`() throws {
