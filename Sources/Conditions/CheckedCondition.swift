@@ -45,7 +45,7 @@ indirect enum Term: Hashable, Sendable {
   case parameter(String)
   case now, seed
   /// Queries about the learner, which read `LearnerState`.
-  case did(String), answered(String), answer(String), goal(String), tries, idle
+  case did(String), goal(String), tries, idle
   case list([Term])
   case or([Term]), and([Term]), not(Term), negative(Term), magnitude(Term)
   case isNil(Term)
@@ -72,8 +72,6 @@ struct RowSelection: Hashable, Sendable {
   /// The stack level of the first bound row. A pair takes two levels.
   let level: Int
   let filter: Term?
-  /// The index of the column that marks unfinished operations as `pending`, if the table has one.
-  let statusColumn: Int?
 }
 
 /// A term whose value depends on earlier events, so it has to be updated after every event.

@@ -159,7 +159,7 @@ struct EventSearch: Equatable, Sendable {
     switch quantifier {
     case .any: return .bool(matchCount > 0)
     case .no: return .bool(matchCount == 0)
-    case .count, .share: return .int(matchCount)
+    case .count: return .int(matchCount)
     }
   }
 }

@@ -59,7 +59,7 @@ package struct ConditionKeyword: Sendable {
     ConditionKeyword(
       "number", .syntax, .values, "12   0.5   250ms   2s   1.5h   10%   20ppm",
       "The unit directly follows the number: us ms s m h d for times, % and ppm for ratios. Times and "
-        + "ratios are exact; share(), avg() and quotients are decimal numbers.",
+        + "ratios are exact; avg() and quotients are decimal numbers.",
       "max(latency of ops) < 1.5s"),
     ConditionKeyword(
       "text", .syntax, .values, "\"cart\"",
@@ -111,10 +111,6 @@ package struct ConditionKeyword: Sendable {
     ConditionKeyword(
       "count", .query(.count), .rows, "count(table where c)", "How many rows match.",
       "count(nodes where role == primary) == 1"),
-    ConditionKeyword(
-      "share", .query(.share), .rows, "share(table where c)",
-      "The fraction of finished rows that match, from 0 to 1; nil if none has finished.",
-      "share(ops where acked) >= 90%"),
     ConditionKeyword(
       "where", .syntax, .rows, "a, b in table where c",
       "With two names, the query checks every pair of distinct rows, in both orders.",
@@ -218,12 +214,6 @@ package struct ConditionKeyword: Sendable {
     ConditionKeyword(
       "did", .function, .learner, "did(command)", "The learner used that command in this step.",
       "did(crash) and did(step_back)"),
-    ConditionKeyword(
-      "answered", .function, .learner, "answered(\"id\")", "The learner answered that question.",
-      "answered(\"p1\")"),
-    ConditionKeyword(
-      "answer", .function, .learner, "answer(\"id\")", "The number of the option that the learner chose.",
-      "answer(\"p1\") == 3"),
     ConditionKeyword(
       "labels", .syntax, .learner, "count(labels where correct)",
       "One row for each pair of events that the learner labeled before, after or concurrent: correct, said, "

@@ -101,7 +101,7 @@ extension ConditionChecker {
     throws(Diagnostic)
   {
     switch term {
-    case .did, .answered, .answer, .goal, .tries, .idle: break
+    case .did, .goal, .tries, .idle: break
     default: return
     }
     guard !isInOtherRun else {
@@ -193,8 +193,6 @@ extension ConditionChecker {
       return TypedTerm(.magnitude(value.term), value.type)
     }
     if name == "linearizable" { return try linearizable(argument) }
-    let result: TypedTerm
-    if name == "did" {
       guard case .name(let commandName, nil) = argument.form else {
         throw error(argument.location, "\"did\" takes the name of a command, such as crash")
       }
@@ -205,17 +203,7 @@ extension ConditionChecker {
           ? "is a command that lessons don't track" : "is not a command"
         throw error(argument.location, "\"\(commandName)\" \(problem)\(suggestion)")
       }
-      result = TypedTerm(.did(commandName), .bool)
-    } else {
-      guard case .literal(.text(let id)) = argument.form else {
-        throw error(argument.location, "\"\(name)\" takes a question id in quotes")
-      }
-      guard scope.questions.contains(id) else {
-        let suggestion = didYouMean(id, among: scope.questions)
-        throw error(argument.location, "this lesson has no question \(quotedForMessage(id))\(suggestion)")
-      }
-      result = name == "answered" ? TypedTerm(.answered(id), .bool) : TypedTerm(.answer(id), .any)
-    }
+      let result = TypedTerm(.did(commandName), .bool)
     try recordLearnerAccess(result.term, name, at: location)
     return result
   }
@@ -238,7 +226,6 @@ extension ConditionChecker {
     let type: ValueType =
       switch quantifier {
       case .count: .int
-      case .share: .number
       case .any, .no: .bool
       }
     if source.table == ConditionScope.runsTableName {
@@ -248,7 +235,7 @@ extension ConditionChecker {
     let (rows, _) = try bind(source, value: nil)
     // The events table is append-only, so a filter that depends only on its rows can be evaluated
     // incrementally.
-    if source.table == "events", frames.isEmpty, quantifier != .share, rows.filter?.dependsOnlyOnRows ?? true
+    if source.table == "events", frames.isEmpty, rows.filter?.dependsOnlyOnRows ?? true
     {
       temporalTerms.append(TemporalTerm(kind: .events(quantifier, rows), inner: .constant(.bool(true))))
       return TypedTerm(.temporal(temporalTerms.count - 1), type)
@@ -301,16 +288,10 @@ extension ConditionChecker {
     try checkCombinations(at: source.location)
     let inner = try value.map { (value) throws(Diagnostic) in try check(value) }
     let filter = try source.filter.map { (filter) throws(Diagnostic) in try condition(filter) }
-    let statusColumn = table.fields.firstIndex { field in
-      if case .symbol(let symbols) = field.type {
-        return field.name == "status" && symbols.contains("pending")
-      }
-      return false
-    }
     let rows = RowSelection(
-      table: registerTable(table.name, reading: statusColumn.map { [$0] } ?? []),
+      table: registerTable(table.name, reading: []),
       isPair: source.variables.count == 2,
-      level: level, filter: filter, statusColumn: statusColumn)
+      level: level, filter: filter)
     return (rows, inner)
   }
 

@@ -8,20 +8,17 @@ package struct ConditionScope: Sendable {
   package let roster: Roster
   /// The ids of the goals in scope.
   package var goals: [String]
-  /// The ids of the questions in scope.
-  package var questions: [String]
   /// The names of the runs in scope.
   package var runs: [String]
   /// The system's tables, followed by `claimTables`.
   let tables: [TableSchema]
 
   package init(
-    _ schema: Schema, roster: Roster, goals: [String] = [], questions: [String] = [], runs: [String] = []
+    _ schema: Schema, roster: Roster, goals: [String] = [], runs: [String] = []
   ) {
     self.schema = schema
     self.roster = roster
     self.goals = goals
-    self.questions = questions
     self.runs = runs
     tables = schema.tables.map { Self.addingSymbolTypes($0, schema) } + Self.claimTables
   }
@@ -90,18 +87,6 @@ package struct ConditionScope: Sendable {
 package struct LearnerState: Equatable, Sendable {
   /// The names of the commands that the learner has used in this step.
   package var commandNames: [String]
-
-  /// The learner's answers, by question id. Each value is the number of the chosen option.
-  package var answers: [(id: String, value: Value)] {
-    get { zip(answerIDs, answerValues).map { (id: $0, value: $1) } }
-    set {
-      answerIDs = newValue.map(\.id)
-      answerValues = newValue.map(\.value)
-    }
-  }
-
-  private var answerIDs: [String]
-  private var answerValues: [Value]
   /// The claims that the learner has made about the run in this step.
   package var claims: [CheckedClaim]
   /// The ids of the goals reached so far.
@@ -112,19 +97,13 @@ package struct LearnerState: Equatable, Sendable {
   package var idle: Duration
 
   package init(
-    commandNames: [String] = [], answers: [(id: String, value: Value)] = [], claims: [CheckedClaim] = [],
+    commandNames: [String] = [], claims: [CheckedClaim] = [],
     goals: [String] = [], tries: Int = 0, idle: Duration = .zero
   ) {
     self.commandNames = commandNames
-    answerIDs = answers.map(\.id)
-    answerValues = answers.map(\.value)
     self.claims = claims
     self.goals = goals
     self.tries = tries
     self.idle = idle
-  }
-
-  func answer(_ id: String) -> Value? {
-    answerIDs.firstIndex(of: id).map { answerValues[$0] }
   }
 }

@@ -265,7 +265,7 @@ struct Evaluation {
     case .parameter(let name): return world.parameters.first { $0.name == name }?.value ?? .none
     case .now: return .time(world.now - .zero)
     case .seed: return .int(Int(truncatingIfNeeded: world.setup.seed))
-    case .did, .answered, .answer, .goal, .tries, .idle: return learnerValue(term)
+    case .did, .goal, .tries, .idle: return learnerValue(term)
     case .list(let items): return .list(items.map { value($0) })
     case .or(let items): return .bool(items.contains { isTrue($0) })
     case .and(let items): return .bool(items.allSatisfy { isTrue($0) })
@@ -310,8 +310,6 @@ struct Evaluation {
   private func learnerValue(_ term: Term) -> Value {
     switch term {
     case .did(let commandName): .bool(learnerState.commandNames.contains(commandName))
-    case .answered(let id): .bool(learnerState.answer(id) != nil)
-    case .answer(let id): learnerState.answer(id) ?? .none
     case .goal(let id): .bool(learnerState.goals.contains(id))
     case .tries: .int(learnerState.tries)
     case .idle: .time(learnerState.idle)
@@ -321,16 +319,13 @@ struct Evaluation {
 
   /// Calls `body` for each row or pair that passes the filter, with those rows pushed on the stack.
   private mutating func forEachMatch(
-    in selection: RowSelection, skippingPending: Bool = false, _ body: (inout Evaluation) -> Void
+    in selection: RowSelection, _ body: (inout Evaluation) -> Void
   ) {
     let allRows = table(selection.table)
     let depth = rows.count
     defer { rows.removeLast(rows.count - depth) }
     for (i, row) in allRows.enumerated() {
       if isOverBudget { return }
-      if skippingPending, let status = selection.statusColumn, cell(status, of: row) == .text("pending") {
-        continue
-      }
       rows.append(row)
       if selection.isPair {
         for (j, other) in allRows.enumerated() where i != j && !isOverBudget {
@@ -350,14 +345,8 @@ struct Evaluation {
       return .bool(hasMatch(in: selection) == (quantifier == .any))
     }
     var count = 0
-    forEachMatch(in: selection, skippingPending: quantifier == .share) { _ in count += 1 }
-    if quantifier == .count { return .int(count) }
-    var total = 0
-    let unfilteredSelection = RowSelection(
-      table: selection.table, isPair: selection.isPair, level: selection.level, filter: nil,
-      statusColumn: selection.statusColumn)
-    forEachMatch(in: unfilteredSelection, skippingPending: true) { _ in total += 1 }
-    return total == 0 ? .none : .number(Double(count) / Double(total))
+    forEachMatch(in: selection) { _ in count += 1 }
+    return .int(count)
   }
 
   /// Whether any row or pair passes the filter. Stops at the first match.
@@ -396,7 +385,6 @@ struct Evaluation {
       case .any: return .bool(count > 0)
       case .no: return .bool(count == 0)
       case .count: return .int(count)
-      case .share: return runs.names.isEmpty ? .none : .number(Double(count) / Double(runs.names.count))
       }
     case .aggregateRuns(let aggregate, let runValue, let filter, let zero):
       let values = matchingRuns(filter).map { runs.finalValue(of: runValue, inRunNamed: $0) ?? .none }

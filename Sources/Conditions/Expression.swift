@@ -119,7 +119,7 @@ package enum Operator: String, Hashable, Sendable, CaseIterable {
 }
 
 /// What a query computes from the rows that match its filter.
-package enum Quantifier: String, Hashable, Sendable, CaseIterable { case any, no, count, share }
+package enum Quantifier: String, Hashable, Sendable, CaseIterable { case any, no, count }
 
 /// A function that reduces the values of many rows to one.
 package enum Aggregate: String, Hashable, Sendable, CaseIterable {

@@ -41,13 +41,12 @@ import Testing
     (
       "diverged(\"x\")",
       "1: \"diverged(...)\" is not known; functions are abs, "
-        + "happened_before, concurrent, link, reachable, linearizable, did, answered, answer"
+        + "happened_before, concurrent, link, reachable, linearizable, did"
     ),
     (
       "linearizable(n1)",
       "14: \"linearizable\" takes a key in quotes, such as \"x\""
     ),
-    ("answered(\"q-on\")", "10: this lesson has no question \"q-on\"; did you mean \"q-one\"?"),
     ("n1.vector(\"x\") == [1]", "4: fields don't take arguments; write .vector"),
     ("n1.term", "4: this is a whole number, expected a condition (true or false)"),
     ("n1.term and n1.up", "4: this is a whole number, expected a condition (true or false)"),

@@ -24,8 +24,7 @@ struct ToyRuns: RunProvider {
   private static let expectedValues: [(String, String)] = [
     ("count(nodes)", "3"), ("count(nodes where up)", "2"), ("any(nodes where not up)", "on"),
     ("any(empty)", "off"), ("no(empty)", "on"), ("no(nodes where term > 2)", "on"), ("any(nodes)", "on"),
-    ("share(nodes where up) == 2 / 3", "on"), ("share(ops where acked) == 2 / 3", "on"),
-    ("share(empty)", "-"),
+    ("count(nodes where up) / count(nodes) == 2 / 3", "on"),
     ("sum(term of nodes)", "5"), ("sum(size of empty)", "0"), ("sum(latency of ops where acked)", "400ms"),
     ("sum(latency of ops where key == \"none\") == 0s", "on"),
     ("min(term of nodes)", "1"), ("max(latency of ops)", "1s"), ("max(size of empty)", "-"),
@@ -52,8 +51,8 @@ struct ToyRuns: RunProvider {
     ("count(ops where status == timeout or status == refused)", "1"), ("refused", "3"), ("now", "5s"),
     ("seed", "7"),
     ("rule == alone", "on"), ("count(faults where verb == crash)", "1"), ("now - 1s >= 4s", "on"),
-    ("did(crash) and not did(heal)", "on"), ("answered(\"q-one\")", "on"), ("answer(\"q-one\") == 2", "on"),
-    ("answered(\"peak\")", "off"), ("abs(answer(\"q-one\") - 8) <= 6", "on"),
+    ("did(crash) and not did(heal)", "on"),
+    ("abs(2 - 8) <= 6", "on"),
     ("tries >= 2 or idle >= 90s", "on"),
     ("idle", "2s"), ("g1", "on"), ("count(labels where correct)", "2"),
     ("any(labels where pair == \"n1 1 n2 2\" and correct and said == after)", "on"),
@@ -62,7 +61,6 @@ struct ToyRuns: RunProvider {
     ("in_run(majority, n1.up)", "off"),
     ("in_run(alone, ever(n1.up))", "on"), ("count(runs)", "2"), ("distinct(load of runs)", "2"),
     ("max(load of runs where n1.up)", "0.25"), ("any(runs where load > 0.5)", "on"),
-    ("share(runs where load > 0.5)", "0.5"),
     ("true or n1.term == 2", "on"), ("9223372036 * 1000000000 * 10", "-"),
   ]
 
@@ -74,7 +72,7 @@ struct ToyRuns: RunProvider {
     majorityWorld.tables["nodes"]?[0][1] = .bool(false)
     let runs = ToyRuns(worlds: [("alone", .sample), ("majority", majorityWorld)])
     let learnerState = LearnerState(
-      commandNames: ["crash"], answers: [("q-one", .int(2))],
+      commandNames: ["crash"],
       claims: [("n1", true), ("n2", false), ("n3", true)].map { name, isRight in
         CheckedClaim(
           .label(EventLabel(EventName("n2", 2), EventName(name, 1), .after)), isCorrect: isRight)

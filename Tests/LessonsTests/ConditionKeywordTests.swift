@@ -17,7 +17,7 @@ private struct Fixture {
     lesson = try SampleLesson.failover.lesson()
     let schema = lesson.scenario.system.schema
     scope = ConditionScope(
-      schema, roster: lesson.scenario.roster, goals: ["g1"], questions: ["p1"], runs: ["alone"])
+      schema, roster: lesson.scenario.roster, goals: ["g1"], runs: ["alone"])
   }
 
   func condition(_ text: String, as type: ValueType? = .bool) throws -> CheckedCondition {

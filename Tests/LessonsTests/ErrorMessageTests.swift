@@ -60,7 +60,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
   /// Conditions that each produce an error.
   static let invalidConditions = [
     "-n1.role == 1", "n1.label == \"a\\b\"", "abs(1, 2) == 1", "abs(n1.up) == 1", "did(\"crash\")",
-    "answered(p1)", "any(x in nodes where any(x in ops where x.acked))", "in_run(alone, any(labels))",
+    "any(x in nodes where any(x in ops where x.acked))", "in_run(alone, any(labels))",
     "any(a in runs where up)", "ever(any(runs where n1.up))", "n1. == 2", "any(a, b)", "linearizable(\"x\")",
     "sum(up of runs) > 1", "rule", "any(nodes where n1)",
     "any(a, b in ops where any(c, d in ops where a.attempts + b.attempts < c.attempts))",
@@ -90,7 +90,7 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
       + parseLesson(lessonWithoutSteps).problems.prefix(4).map { "  \($0)" }
     let schema = try Catalog.netsplit.entry(named: "heartbeat-failover").schema
     let roster = Roster(nodes: ["n1", "n2", "n3"])
-    let scope = ConditionScope(schema, roster: roster, goals: ["g1"], questions: ["p1"], runs: ["alone"])
+    let scope = ConditionScope(schema, roster: roster, goals: ["g1"], runs: ["alone"])
     let clientlessSchema = try Catalog.netsplit.entry(named: "ping-stream").schema
     let clientlessScope = ConditionScope(clientlessSchema, roster: Roster(nodes: ["n1", "n2"]))
     lines += ["", "# Conditions"]

@@ -47,12 +47,12 @@ import Testing
     "c": [
       "n1.up", "<c> and <c>", "<c> or <c>", "not <c>", "(<c>)", "<v> <op> <v>", "any(<over>)", "no(<over>)",
       "ever(<c>)", "always(<c>)", "held(<c>, 2s)", "before(<c>, <c>)", "at(4s, <c>)", "in_run(alone, <c>)",
-      "did(crash)", "answered(\"p1\")", "g1", "linearizable(\"cart\")", "reachable(<n>, <n>)",
+      "did(crash)", "g1", "linearizable(\"cart\")", "reachable(<n>, <n>)",
       "any(a, b in events where concurrent(a, b))",
     ],
     "v": [
       "3", "2s", "10%", "0.5", "nil", "true", "\"book\"", "<n>.<f>", "<f>", "<n>", "count(<over>)",
-      "share(<over>)", "<agg>(<v> of <over>)", "<v> + <v>", "<v> * <v>", "-<v>", "abs(<v>)", "[<v>, <v>]",
+      "<agg>(<v> of <over>)", "<v> + <v>", "<v> * <v>", "-<v>", "abs(<v>)", "[<v>, <v>]",
       "first(<c>)", "link(<n>, <n>).rtt", "tries", "idle", "now", "primary", "(<v>)",
     ],
     "over": [
@@ -111,7 +111,7 @@ import Testing
     let lesson = try SampleLesson.failover.lesson()
     let schema = lesson.scenario.system.schema
     let scope = ConditionScope(
-      schema, roster: lesson.scenario.roster, goals: ["g1"], questions: ["p1"], runs: ["alone"])
+      schema, roster: lesson.scenario.roster, goals: ["g1"], runs: ["alone"])
     return (lesson, scope, CommandText(roster: lesson.scenario.roster, schema: schema))
   }
 

@@ -28,7 +28,7 @@ let sampleConditions = #"""
   count(external_order_violations) == 0 and avg(commit_wait of txns) >= 1.8 * avg(epsilon of txns))
   in_run(mono, ever(availability == 0%)) and in_run(mesh, count(nodes where not up) >= 2 and \#
   availability >= 90%) and ever(reachable(web1, db) and not reachable(web2, db) and db.up) and \#
-  ever(rack("R1").down and share(requests where degraded) >= 90%)
+  ever(rack("R1").down and count(requests where degraded) >= 90%)
   in_run(unfenced, any(writes where applied and token < max_token_at(at))) and in_run(fenced, \#
   count(writes where rejected and reason == stale_token) >= 1 and no(writes where applied and token \#
   < max_token_at(at)))
@@ -64,10 +64,10 @@ let sampleConditions = #"""
   in_run(mod, moved >= 70%) and in_run(ring, moved <= 25% and max(load of nodes) >= 1.5 * avg(load \#
   of nodes)) and in_run(vnodes, moved <= 25% and max(load of nodes) <= 1.2 * avg(load of nodes))
   in_run(nine, throughput <= 0.3 * in_run(three, throughput)) and in_run(shards, count(groups) >= 3 \#
-  and throughput >= 2.5 * in_run(three, throughput)) and abs(answer("peak") - 8) <= 1
+  and throughput >= 2.5 * in_run(three, throughput)) and abs(peak - 8) <= 1
   in_run(hash, avg(hops of ops) >= 6) and in_run(near, avg(hops of ops) <= 2 and max(load of \#
   shards) >= 2 * avg(load of shards))
-  in_run(plain, share(ops where latency > 100ms) >= 55%) and in_run(tuned, share(ops where latency \#
+  in_run(plain, count(ops where latency > 100ms) >= 55%) and in_run(tuned, count(ops where latency \#
   > 100ms) <= 8% and avg(coverage of ops) >= 95% and extra_load <= 10%)
   ever(any(chunks where live_replicas == 1)) and held(no(chunks where live_replicas < 3), 5s) and \#
   count(lost_acked) == 0 and any(tablets where moves >= 1 and recovered_from_log) and did(crash)
@@ -80,7 +80,7 @@ let sampleConditions = #"""
   never(any(a, b in records where a.partition == b.partition and a.offset < b.offset and \#
   b.first_consumed < a.first_consumed)) and any(records where times_processed >= 2)
   in_run(prefill, p50(latency of ops where region == tokyo) <= 20ms and origin_offload >= 95%) and \#
-  in_run(pull, origin_link.utilisation >= 99%) and ever(not origin.up and share(ops where status == \#
+  in_run(pull, origin_link.utilisation >= 99%) and ever(not origin.up and count(ops where status == \#
   ok) >= 95%) and ever(any(ops where stale))
   ever(any(requests where routed_to_dead)) and ever(held(no(requests where routed_to_dead), 5s)) \#
   and ever(registry.self_preservation and registry.size >= 6) and ever(any(nodes where service == \#
@@ -88,20 +88,20 @@ let sampleConditions = #"""
   in_run(bare, ever(held(success_rate("playback") <= 20%, 5s))) and in_run(breaker, \#
   always(success_rate("playback") >= 95%) and count(ops where degraded) >= 10 and \#
   ever(breaker("recs").state == half_open) and breaker("recs").state == closed)
-  answered("hypothesis") and in_run(first, ever(sps < 95)) and in_run(second, count(faults where by \#
+  in_run(first, ever(sps < 95)) and in_run(second, count(faults where by \#
   == monkey) >= 10 and always(sps >= 95))
   in_run(plain, attacker.read contains "100") and in_run(encrypted, count(ledger where order == \#
   "o1") == 2 and not (attacker.read contains "100")) and in_run(fresh, count(ledger where order == \#
   "o1") == 1 and count(messages_rejected where reason == replay) >= 1)
   in_run(trusting, any(responses where field == "card_no" and receiver == "recs")) and \#
-  in_run(scoped, no(responses where field == "card_no" and receiver == "recs") and share(ops where \#
+  in_run(scoped, no(responses where field == "card_no" and receiver == "recs") and count(ops where \#
   status == ok) >= 95%) and did(clock) and ever(any(requests where refused and reason == expired))
-  in_run(strict, share(frames where rejected) >= 50%) and in_run(tolerant, no(frames where \#
+  in_run(strict, count(frames where rejected) >= 50%) and in_run(tolerant, no(frames where \#
   rejected)) and in_run(edge, ever(wan_cut and alarm_raised and alarm_latency <= 200ms)) and \#
   in_run(edge, held(not diverged(gateways), 2s))
   in_run(fifo, p99(latency of ops where tenant == shop) >= 500ms) and in_run(fair, p99(latency of \#
   ops where tenant == shop) <= 120ms and throughput("batch") > 0 and cost <= 9)
-  answered("tradeoff") and availability >= 99% and count(lost_acked) == 0 and cost <= budget and \#
+  availability >= 99% and count(lost_acked) == 0 and cost <= budget and \#
   p99(latency of ops) <= slo_p99 and count(faults where by == monkey) >= 10
   count(lost_acked) == 1 and any(ops where client == west and acked and not survives)
   in_run(majority, any(ops where client == west and status == timeout))

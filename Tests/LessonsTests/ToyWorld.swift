@@ -42,7 +42,7 @@ let toySchema = Schema(
 
 let toyRoster = Roster(nodes: toySchema.description.nodes, clients: toySchema.description.clients)
 let toyScope = ConditionScope(
-  toySchema, roster: toyRoster, goals: ["g1"], questions: ["q-one", "peak"], runs: ["alone", "majority"])
+  toySchema, roster: toyRoster, goals: ["g1"], runs: ["alone", "majority"])
 
 /// A fake world that contains only the tables and globals it's given.
 struct ToyWorld: World {

@@ -163,7 +163,6 @@ struct LessonReader: ProblemCollector {
       if fence.words.count > 2 { report(fence.line, fence.words[2].column, "expected only one name") }
     }
     scope?.goals = goalIDs
-    scope?.questions = questions
   }
 
   private mutating func validatedID(

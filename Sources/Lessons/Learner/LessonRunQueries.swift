@@ -321,12 +321,11 @@ extension LessonRun {
   /// How a finished lesson ended, in a few words.
   package var verdict: String { isSolved ? "Lesson done" : "Read, but not solved" }
 
-  /// The learner's commands, answers and claims (statements about the run), for evaluating conditions. The
+  /// The learner's commands and claims (statements about the run), for evaluating conditions. The
   /// reached goals are left out; `learnerStateWithGoals` includes them.
   package var learnerState: LearnerState {
     LearnerState(
       commandNames: stepState.actions.commandNames,
-      answers: answers.map { (id: $0.question, value: .int($0.option)) },
       claims: stepState.actions.claims.all, tries: stepState.restartCount, idle: idleTime)
   }
 

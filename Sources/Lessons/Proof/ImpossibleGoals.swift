@@ -105,9 +105,6 @@ struct GoalSearch {
     let scenario = lesson.scenario(of: goal)
     self.scenario = setting.map(scenario.starting) ?? scenario
     var state = LearnerState(commandNames: CommandNames.tracked.filter { !CommandNames.world.contains($0) })
-    state.answers = lesson.questions.compactMap { question in
-      question.options.firstIndex(where: \.isCorrect).map { (id: question.id, value: .int($0 + 1)) }
-    }
     state.goals = lesson.steps.flatMap(\.blocks).compactMap { block in
       if case .goal(let other) = block.content, other.id != goal.id { other.id } else { nil }
     }

@@ -16,13 +16,12 @@ package struct LiveCondition: Equatable, Sendable {
 }
 
 extension ConditionScope {
-  /// Creates a scope containing all of a lesson's goals, questions and runs.
+  /// Creates a scope containing all of a lesson's goals and runs.
   package init(of lesson: Lesson) {
     self.init(lesson.scenario.system.schema, roster: lesson.scenario.roster)
     for block in lesson.steps.flatMap(\.blocks) {
       switch block.content {
       case .goal(let goal): if let id = goal.id { goals.append(id) }
-      case .predict(let question), .quiz(let question): questions.append(question.id)
       case .run(let run): runs.append(run.name)
       case .activity(let activity): if let name = activity.newRunName { runs.append(name) }
       case .contrast(let contrast): runs.append(contrast.name)

@@ -147,8 +147,8 @@ struct Prover {
         continue
       case .run(let run): play(run, line: block.line)
       case .contrast(let replay): play(replay, line: block.line)
-      case .predict(let question): answer(question, subject: "predict \(question.id)", isPrediction: true)
-      case .quiz(let question): answer(question, subject: "quiz \(question.id)", isPrediction: false)
+      case .predict(let question): check(question, subject: "predict \(question.id)", isPrediction: true)
+      case .quiz(let question): check(question, subject: "quiz \(question.id)", isPrediction: false)
       case .goal(let goal): prove(goal, line: block.line, activity: activity)
       default: continue
       }
@@ -270,11 +270,10 @@ struct Prover {
 
   // MARK: Questions
 
-  /// Answers a question correctly, and checks its options now or queues them until their runs exist.
-  private mutating func answer(_ question: Question, subject: String, isPrediction: Bool) {
+  /// Checks a question's options now or queues them until their runs exist.
+  private mutating func check(_ question: Question, subject: String, isPrediction: Bool) {
     let runNames = runs.names
-    for (index, option) in question.options.enumerated() {
-      if option.isCorrect { learnerState.answers.append((id: question.id, value: .int(index + 1))) }
+    for option in question.options {
       guard let truth = option.truth else { continue }
       let pending = PendingOption(subject: subject, option: option, truth: truth)
       let isReady = !isPrediction && current != nil && truth.runs.allSatisfy { runNames.contains($0) }
