@@ -193,17 +193,17 @@ extension ConditionChecker {
       return TypedTerm(.magnitude(value.term), value.type)
     }
     if name == "linearizable" { return try linearizable(argument) }
-      guard case .name(let commandName, nil) = argument.form else {
-        throw error(argument.location, "\"did\" takes the name of a command, such as crash")
-      }
-      guard CommandNames.tracked.contains(commandName) else {
-        let suggestion = didYouMean(commandName, among: CommandNames.tracked)
-        let problem =
-          CommandNames.all.contains(commandName)
-          ? "is a command that lessons don't track" : "is not a command"
-        throw error(argument.location, "\"\(commandName)\" \(problem)\(suggestion)")
-      }
-      let result = TypedTerm(.did(commandName), .bool)
+    guard case .name(let commandName, nil) = argument.form else {
+      throw error(argument.location, "\"did\" takes the name of a command, such as crash")
+    }
+    guard CommandNames.tracked.contains(commandName) else {
+      let suggestion = didYouMean(commandName, among: CommandNames.tracked)
+      let problem =
+        CommandNames.all.contains(commandName)
+        ? "is a command that lessons don't track" : "is not a command"
+      throw error(argument.location, "\"\(commandName)\" \(problem)\(suggestion)")
+    }
+    let result = TypedTerm(.did(commandName), .bool)
     try recordLearnerAccess(result.term, name, at: location)
     return result
   }
@@ -235,8 +235,7 @@ extension ConditionChecker {
     let (rows, _) = try bind(source, value: nil)
     // The events table is append-only, so a filter that depends only on its rows can be evaluated
     // incrementally.
-    if source.table == "events", frames.isEmpty, rows.filter?.dependsOnlyOnRows ?? true
-    {
+    if source.table == "events", frames.isEmpty, rows.filter?.dependsOnlyOnRows ?? true {
       temporalTerms.append(TemporalTerm(kind: .events(quantifier, rows), inner: .constant(.bool(true))))
       return TypedTerm(.temporal(temporalTerms.count - 1), type)
     }

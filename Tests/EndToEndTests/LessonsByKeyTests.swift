@@ -105,7 +105,9 @@ import Testing
     #expect(pty.displayedMilliseconds == 1000, "Space didn't play the replay\n\(pty.screenshot)")
     try pty.proceed(to: "Goals  2 of 2")
     try pty.proceed(to: "Now produce duplicates")
-    for line in ["set transport tcp", "seek 270ms", "cut n2>n1", "seek 360ms", "cut n1>n2", "seek 1300ms", "heal"] {
+    for line in [
+      "set transport tcp", "seek 270ms", "cut n2>n1", "seek 360ms", "cut n1>n2", "seek 1300ms", "heal",
+    ] {
       try pty.press(":\(line)\r")
     }
     try pty.type(":seek 4s\r", until: Self.goalReached)

@@ -80,7 +80,7 @@ package struct CourseSite: Sendable {
       \(neighbors(of: article))
       """
     let path = article.challenge.map { Self.path(of: $0) } ?? Self.path(of: header)
-    var page = SitePage(path: path, title: header.title, summary: header.summary, content: content)
+    let page = SitePage(path: path, title: header.title, summary: header.summary, content: content)
     return LessonPage(file: file(of: page), searchEntries: searchEntries(of: article, at: path))
   }
 

@@ -47,7 +47,7 @@ package struct GradedGoal: Sendable {
 
   private var modelAttempt: Attempt? {
     guard let solution = lesson.solution(of: id) else { return nil }
-      let (scenario, moves) = solution.setup(in: lesson.scenario(for: entry.page.activity))
+    let (scenario, moves) = solution.setup(in: lesson.scenario(for: entry.page.activity))
     let run = Run(name: "main", scenario: scenario, branches: Branches(commands: moves, end: solution.end))
     return (entry.page.hasOwnRun ? run : discussedRun).map {
       Attempt(

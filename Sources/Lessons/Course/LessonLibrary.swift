@@ -96,7 +96,7 @@ package struct LessonLibrary: Sendable {
 
   /// Finds the lessons and reads their front matter.
   ///
-  /// - Parameter coursework: Limits the library to an assignment's lessons and challenges, with a student's seeds.
+  /// - Parameter coursework: Limits the library to an assignment, with a student's seeds.
   package init(
     _ searchPaths: LessonSearchPaths, systems: Catalog, panels: [String],
     coursework: Coursework? = nil
@@ -136,7 +136,7 @@ package struct LessonLibrary: Sendable {
     guard let entry = current else {
       throw .unknownLesson(id, known: entries.compactMap(\.header?.id))
     }
-      return try LessonFile.read(entry.path, systems: systems, panels: panels)
+    return try LessonFile.read(entry.path, systems: systems, panels: panels)
   }
 
   private mutating func add(_ files: Files, isUserLesson: Bool) {
@@ -147,9 +147,9 @@ package struct LessonLibrary: Sendable {
           problems += LessonFileError.duplicate(header.id, at: path, of: other).lines
           continue
         }
-entries.append(Entry(path: path, header: header, problem: nil, isUserLesson: isUserLesson))
+        entries.append(Entry(path: path, header: header, problem: nil, isUserLesson: isUserLesson))
       } catch {
-entries.append(Entry(path: path, header: nil, problem: error.lines.first, isUserLesson: isUserLesson))
+        entries.append(Entry(path: path, header: nil, problem: error.lines.first, isUserLesson: isUserLesson))
       }
     }
     for path in files.challenges { addChallenge(at: path) }

@@ -80,7 +80,6 @@ struct LessonReader: ProblemCollector {
     problems = source.problems
   }
 
-
   private var fences: [(fence: LessonSource.Fence, step: Int)] {
     source.steps.enumerated().flatMap { index, step in
       step.parts.compactMap { part in

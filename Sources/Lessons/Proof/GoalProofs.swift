@@ -9,7 +9,7 @@ extension Prover {
   /// Checks that a goal is unmet when its step starts and that its solution reaches it, then looks for other
   /// ways to reach it with random faults.
   ///
-  /// - Parameter activity: The page's `do` fence, which sets up the learner's run and restricts their commands.
+  /// - Parameter activity: The page's `do` fence, which sets up the run and restricts the commands.
   mutating func prove(_ goal: Goal, line: Int, activity: Activity?) {
     let subject = "goal" + (goal.id.map { " \($0)" } ?? "")
     let startsNewRun = activity?.newRunName != nil

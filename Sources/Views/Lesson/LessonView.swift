@@ -316,7 +316,7 @@ extension LessonView {
     }
     let untested = run.answers.count - scoredAnswers.count
     if untested > 0 { lines.append("\(counted(untested, "prediction")) not tested") }
-      let (reached, total) = run.goalCount
+    let (reached, total) = run.goalCount
     if total > 0 { lines.append("\(reached) of \(counted(total, "goal")) reached") }
     return lines
   }
