@@ -65,7 +65,7 @@ func pieces(of text: String, after opening: String, upTo closing: Character) -> 
     #expect(shownPages(.run).compactMap(\.runName) == runNames)
     #expect(shownPages(.still).compactMap(\.scene) == pages.compactMap(\.scene))
     let solvedGoals = pages.filter { page in
-      guard let solution = page.goal?.id.flatMap(lesson.solution) else { return false }
+      guard let solution = page.goal.map(\.id).flatMap(lesson.solution) else { return false }
       return page.hasOwnRun || !solution.script.commands.isEmpty
     }
     #expect(shownPages(.solution).map(\.goalID) == solvedGoals.map(\.goalID))

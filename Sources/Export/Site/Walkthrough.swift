@@ -140,7 +140,8 @@ struct Walkthrough {
   /// Plays the goal's solution, if it has one, and adds it to the exercise.
   private mutating func reach(_ goal: Goal, for exercise: inout Article.Exercise) {
     followsGoal = true
-    guard let solutions = goal.id.map(run.lesson.solutions), !solutions.isEmpty else { return }
+    let solutions = run.lesson.solutions(of: goal.id)
+    guard !solutions.isEmpty else { return }
     exercise.moves = learner.play(solutions)
     if run.hasOwnRun || solutions.last?.script.commands.isEmpty == false {
       exercise.solution = clip(.solution)

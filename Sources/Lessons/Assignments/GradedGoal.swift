@@ -20,10 +20,10 @@ package struct GradedGoal: Sendable {
   /// Fails unless the page has a required goal, which either has a run of its own or asks about an earlier
   /// one. Any other goal depends on what the learner did on other pages.
   init?(_ entry: LessonOutline.Entry, of lesson: Lesson) {
-    guard let goal = entry.page.goal, let id = goal.id,
+    guard let goal = entry.page.goal,
       entry.page.hasOwnRun || entry.page.isReadOnly, !goal.parts.contains(where: \.condition.readsOtherRuns)
     else { return nil }
-    self.id = id
+    id = goal.id
     self.lesson = lesson
     self.goal = goal
     self.entry = entry

@@ -112,7 +112,7 @@ package struct ReferenceCard: Equatable, Sendable {
     var sectionLines: [Line] = []
     for case .goal(let goal) in lesson.blocks {
       sectionLines += goal.parts.map { .item($0.label) }
-      let solutions = goal.id.map(lesson.solutions) ?? []
+      let solutions = lesson.solutions(of: goal.id)
       if !solutions.isEmpty { sectionLines.append(.text("One solution:")) }
       let lines = solutions.map { Self.lines(of: $0, in: lesson) }
       sectionLines += lines.joined(separator: ["reset step"]).map(Line.code)

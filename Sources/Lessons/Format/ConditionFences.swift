@@ -89,8 +89,8 @@ extension LessonReader {
     if statements(fence).allSatisfy({ line in otherKeys.contains { line.text.hasPrefix($0 + ":") } }) {
       report(fence.line, 1, "a goal needs a line: label: condition")
     }
-    guard !parts.isEmpty else { return nil }
-    let goal = Goal(id: fence.id, parts: parts, failures: failures, impossibleUnder: assertions)
+    guard let id = fence.id, !parts.isEmpty else { return nil }
+    let goal = Goal(id: id, parts: parts, failures: failures, impossibleUnder: assertions)
     checkImpossibilityAssertions(of: goal)
     return goal
   }

@@ -312,8 +312,7 @@ package struct Goal: Equatable, Sendable {
     package var line: Int
   }
 
-  /// The goal's id.
-  package var id: String?
+  package var id: String
   package var parts: [Part]
   /// The `lost:` lines. Once one of them holds, the run can't reach the goal anymore.
   package var failures: [Watch] = []

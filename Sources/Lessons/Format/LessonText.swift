@@ -261,14 +261,14 @@ struct LessonReader: ProblemCollector {
   /// exempt, because playing those runs reaches it.
   mutating func checkGoalsHaveSolutions(_ steps: [Step]) {
     for block in steps.flatMap(\.blocks) {
-      guard case .goal(let goal) = block.content, let id = goal.id, !solvedGoalIDs.contains(id) else {
+      guard case .goal(let goal) = block.content, !solvedGoalIDs.contains(goal.id) else {
         continue
       }
       let onlyQueriesRuns = goal.parts.allSatisfy {
         $0.condition.readsOtherRuns && $0.condition.tables.isEmpty && !$0.condition.needsTrace
       }
       if !onlyQueriesRuns {
-        report(block.line, 1, "the goal \"\(id)\" has no solution; add a fence: solution \(id)")
+        report(block.line, 1, "the goal \"\(goal.id)\" has no solution; add a fence: solution \(goal.id)")
       }
     }
   }

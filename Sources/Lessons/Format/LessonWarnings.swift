@@ -28,7 +28,7 @@ extension Lesson {
     }
     for goal in goalPages.compactMap(\.goal) {
       guard let part = goal.parts.first(where: \.condition.readsOtherRuns) else { continue }
-      if goal.id.flatMap(solution) == nil {
+      if solution(of: goal.id) == nil {
         let message =
           "this goal only confirms runs that were already played; ask a question about them instead"
         warnings.append(Diagnostic(line: part.line, column: 1, message))
@@ -47,7 +47,7 @@ extension Lesson {
       guard page.task == .experiment, let activity = page.activity else { return false }
       return CommandText.commandNames.contains(where: activity.permits)
     }
-    guard let solution = goal.id.flatMap(solution) else { return false }
+    guard let solution = solution(of: goal.id) else { return false }
     return !solution.script.commands.isEmpty || !solution.claims.isEmpty
   }
 

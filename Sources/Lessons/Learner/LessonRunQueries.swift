@@ -209,7 +209,7 @@ extension LessonRun {
   /// An estimate of when the learner's run will end: the end of the longest run so far or of the goal's
   /// solution, whichever is later.
   package var estimatedRunEnd: Instant? {
-    [runs.latestEnd, goal?.id.flatMap(lesson.solution)?.script.until?.instant].compactMap(\.self).max()
+    [runs.latestEnd, goal.map(\.id).flatMap(lesson.solution)?.script.until?.instant].compactMap(\.self).max()
   }
 
   /// Whether the run has hit the lesson's event limit.

@@ -11,10 +11,10 @@ extension Prover {
   ///
   /// - Parameter activity: The page's `do` fence, which sets up the run and restricts the commands.
   mutating func prove(_ goal: Goal, line: Int, activity: Activity?) {
-    let subject = "goal" + (goal.id.map { " \($0)" } ?? "")
+    let subject = "goal \(goal.id)"
     let startsNewRun = activity?.newRunName != nil
     let startsUnmet = proveInitiallyUnmet(goal, line: line, subject: subject, startsNewRun: startsNewRun)
-    let solutions = goal.id.map(lesson.solutions) ?? []
+    let solutions = lesson.solutions(of: goal.id)
     if let finalSolution = solutions.last {
       if startsUnmet, lesson.challenge == nil {
         proveNeedsMoves(goal, solution: finalSolution, line: line, subject: subject)
@@ -37,7 +37,7 @@ extension Prover {
       findRandomSolutions(to: goal, line: line, subject: subject, activity: activity)
     }
     for assertion in goal.impossibleUnder { proveImpossible(goal, assertion: assertion, subject: subject) }
-    if let id = goal.id { learnerState.goals.append(id) }
+    learnerState.goals.append(goal.id)
   }
 
   // MARK: Initially unmet

@@ -110,7 +110,7 @@ struct GoalSearch {
     }
     learnerState = state
     // Inject faults for at least as long as the author's solution takes, then give the system time to settle.
-    let solutionEnd = goal.id.flatMap { lesson.solution(of: $0)?.script.commands.last?.position.instant }
+    let solutionEnd = lesson.solution(of: goal.id)?.script.commands.last?.position.instant
     let faultDuration = max((solutionEnd ?? .zero) - .zero, .seconds(10))
     let settlingTime = scenario.system.schema.guarantees.recoveryTime + scenario.roster.maxOperationTime * 2
     end = .zero + faultDuration * 4 / 3 + settlingTime

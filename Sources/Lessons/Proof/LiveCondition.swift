@@ -21,7 +21,7 @@ extension ConditionScope {
     self.init(lesson.scenario.system.schema, roster: lesson.scenario.roster)
     for block in lesson.steps.flatMap(\.blocks) {
       switch block.content {
-      case .goal(let goal): if let id = goal.id { goals.append(id) }
+      case .goal(let goal): goals.append(goal.id)
       case .run(let run): runs.append(run.name)
       case .activity(let activity): if let name = activity.newRunName { runs.append(name) }
       case .contrast(let contrast): runs.append(contrast.name)

@@ -296,7 +296,7 @@ struct Prover {
     }
     let part = Goal.Part(label: "", condition: pending.truth, line: pending.option.line)
     let emptyRun = Run(name: "main", scenario: lesson.scenario, branches: Branches(end: Position(.zero)))
-    let initialObserver = ProofObserver(Goal(id: nil, parts: [part]), scope: scope)
+    let initialObserver = ProofObserver(Goal(id: pending.subject, parts: [part]), scope: scope)
     guard let playback = playedRuns.play(current?.run ?? emptyRun, initialObserver),
       var observer = playback.observer as? ProofObserver
     else { return }

@@ -58,7 +58,7 @@ struct LessonMoment: CustomTestStringConvertible, Sendable {
       }
     }
     if play.session.now > target { _ = play.run(line: "seek \(time)") }
-    let script = play.lesson?.goal?.id.flatMap(lesson.solution)?.script.commands ?? []
+    let script = play.lesson?.goal.map(\.id).flatMap(lesson.solution)?.script.commands ?? []
     for command in script where command.position.instant <= target {
       advance(to: command.position.instant)
       _ = play.run(line: play.commandText.print(command.content))

@@ -46,7 +46,8 @@ final class PlainLearner {
       let command = play?.commandText.print(contrast.command) ?? ""
       return ["replay \(contrast.originalName) as \(contrast.name) with \(command)", "next", "next"]
     case .goal(let goal):
-      guard run.taskState == .open, let solutions = goal.id.map(run.lesson.solutions), !solutions.isEmpty
+      let solutions = run.lesson.solutions(of: goal.id)
+      guard run.taskState == .open, !solutions.isEmpty
       else {
         return ["", ""]
       }
