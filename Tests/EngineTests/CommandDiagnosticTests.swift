@@ -201,7 +201,7 @@ import Testing
     #expect(diagnostic("freeze n1 for \(digits)s").contains("is too large; times"))
     #expect(diagnostic("freeze n1 for 9999999999999999d").contains("is too large"))
     #expect(diagnostic("slow n1 \(digits)").contains("expected how many times slower, from 1 to 10000"))
-    #expect(diagnostic("drop s>c reply \(digits)").contains("expected the number of the message"))
+    #expect(diagnostic("drop s>c reply#\(digits)").contains("expected the number of the message"))
     #expect(diagnostic("link all loss \(digits)%").contains("is too large"))
     #expect(
       diagnostic("set \(String(repeating: "x", count: 33)) 1").contains("names can have up to 32 characters"))

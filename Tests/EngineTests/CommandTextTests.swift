@@ -113,13 +113,8 @@ import Wording
     }
   }
 
-  @Test func `a message number parses with a number sign or in the legacy form`() throws {
-    for (legacyForm, currentForm) in [
-      ("drop s>c reply 1", "drop s>c reply#1"), ("hold s>c reply 2 copy 1", "hold s>c reply#2 copy 1"),
-    ] {
-      #expect(try Example.parser.parse(legacyForm) == Example.parser.parse(currentForm))
-      #expect(Example.parser.print(try Example.parser.parse(legacyForm)) == currentForm)
-    }
+  @Test func `a message number follows a number sign`() throws {
+    #expect(throws: Diagnostic.self) { try Example.parser.parse("drop s>c reply 1") }
     #expect(
       try Example.parser.parse("drop s>c reply#1 # the first") == Example.parser.parse("drop s>c reply#1"))
     #expect(try Example.parser.parse("heal#at once") == .fault(.heal))

@@ -218,10 +218,12 @@ extension CommandText {
     }
   }
 
-  /// Parses a message's kind and number: `reply#1`, or the legacy form `reply 1`.
+  /// Parses a message's kind and number, such as `reply#1`.
   private func kindAndNumber(_ reader: inout TokenReader) throws(Diagnostic) -> (kind: String, number: Int) {
+    let isNumbered = reader.peek?.text.contains("#") == true
     reader.splitAtNumberSign()
     let kind = try messageKind(&reader)
+    guard isNumbered || reader.isAtEnd else { throw reader.unexpected("# and a number, as in \(kind)#1") }
     return (kind, try reader.integer("the number of the message", in: 1...1_000_000_000))
   }
 
