@@ -13,15 +13,6 @@ package enum ConditionCheck {
     return try checker.checkRoot(expression, as: expected)
   }
 
-  /// Checks a column of the runs table. A column can have any type, but can't query other runs.
-  package static func column(_ expression: Expression, in scope: ConditionScope) throws(Diagnostic)
-    -> CheckedCondition
-  {
-    var checker = ConditionChecker(scope)
-    checker.isInOtherRun = true
-    checker.isInRunColumn = true
-    return try checker.checkRoot(expression, as: nil)
-  }
 }
 
 /// A resolved expression and its type.
@@ -48,11 +39,8 @@ package struct ConditionChecker {
   }
 
   let scope: ConditionScope
-  /// Whether the checker is inside `in_run`, a query over `runs`, or a column of the runs table. The
-  /// learner's state is unavailable there.
+  /// Whether the checker is inside `in_run` or a query over `runs`. The learner's state is unavailable there.
   var isInOtherRun = false
-  /// Whether the checker is inside a column of the runs table, which can't query other runs.
-  var isInRunColumn = false
   /// The name of the innermost enclosing temporal operator, such as `ever`.
   var enclosingTemporalOperator: String?
   /// The enclosing queries, outermost first.

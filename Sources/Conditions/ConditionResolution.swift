@@ -359,7 +359,6 @@ extension ConditionChecker {
     if let outerOperator = enclosingTemporalOperator {
       throw error(location, "\"in_run\" can't be used inside \"\(outerOperator)\"; reverse the nesting")
     }
-    if isInRunColumn { throw error(location, Self.nestedRunsMessage) }
     guard scope.runs.contains(run) else {
       let suggestion = didYouMean(run, among: scope.runs)
       throw error(location, "no run \"\(run)\" is defined before this line\(suggestion)")
@@ -368,8 +367,6 @@ extension ConditionChecker {
     if !runs.contains(run) { runs.append(run) }
     return TypedTerm(.inRun(run, runCondition), runCondition.type)
   }
-
-  private static let nestedRunsMessage = "a column in the table of runs can't query other runs"
 
   /// Checks an expression about another run. It uses a fresh checker, because the rows bound here aren't
   /// visible there.
@@ -388,7 +385,6 @@ extension ConditionChecker {
   private mutating func bindRuns(
     _ value: Expression?, _ source: QuerySource
   ) throws(Diagnostic) -> (value: CheckedCondition?, filter: CheckedCondition?) {
-    if isInRunColumn { throw error(source.location, Self.nestedRunsMessage) }
     guard source.variables.isEmpty else {
       throw error(source.location, "runs cannot be named; write only \"runs\"")
     }

@@ -2,10 +2,6 @@
 let panelTypes: [any Panel.Type] = [
   DiagramPanel.self,
   SpaceTimePanel.self,
-  ChartsPanel.self,
-  RunsPanel.self,
-  CurvePanel.self,
-  MatrixPanel.self,
   BarsPanel.self,
   DeliveriesPanel.self,
   SettingsPanel.self,

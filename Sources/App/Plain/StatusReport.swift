@@ -115,7 +115,10 @@ struct StatusReport {
 
   /// The latest per-second value of each of the system's own time series, one sentence per chart.
   private var chartSummaries: [String] {
-    let allSeries = SystemSeries.all(of: world).filter { !$0.values.isEmpty }
+    let completedSeconds = Int(world.now.microseconds / 1_000_000)
+    let allSeries = world.schema.series
+      .map { (schema: $0, values: world.series($0.name).prefix(completedSeconds)) }
+      .filter { !$0.values.isEmpty }
     guard let latestSecond = allSeries.map(\.values.count).max() else { return [] }
     var charts: [String] = []
     for series in allSeries where !charts.contains(series.schema.chart) { charts.append(series.schema.chart) }

@@ -176,7 +176,6 @@ extension Play {
     case .seek(let time): perform(SeekCommand(target: .time(min(time, session.end) - .zero)))
     case .jump(let index): perform(JumpCommand(destination: .event(index)))
     case .switchBranch(let isNext): perform(SwitchBranchCommand(isNext: isNext))
-    case .compare(let left, let right): perform(CompareCommand.runs(left, right))
     case .set(let parameter, let value): perform(SubmitCommand(.set(parameter: parameter, to: value)))
     case .deliver(let messages): perform(DeliverCommand(messages: messages))
     case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])

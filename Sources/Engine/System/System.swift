@@ -22,7 +22,7 @@ public protocol System: Sendable {
   /// Tables that conditions and views can read, in addition to the built-in ones.
   static var tables: [Table<Self>] { get }
 
-  /// Time series for charts.
+  /// Per-second time series, which plain mode's status reports.
   static var series: [Series<Self>] { get }
 
   /// The initial one-way delay of the links between nodes. The default is 10 ms.

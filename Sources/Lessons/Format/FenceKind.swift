@@ -23,23 +23,17 @@ package struct FenceKind: Sendable {
     FenceKind(
       "show", "show",
       [
-        "topology: role epoch", "panel: history runs", "panel: bars nodes epoch", "panel: curve tries lost",
-        "runs: tries = count(ops)", "runs: lost = count(lost_acked)", "stamps: vector",
+        "topology: role epoch", "panel: history", "panel: bars nodes epoch", "stamps: vector",
         "events: n1 3, n2 5", "judge: learner",
       ],
       "topology: the fields to show on the node cards. Every node has lamport, vector, clock and error; "
         + "none replaces the cluster with the first panel. panel: the panels that are open from this step "
         + "on, most important first; see PANELS. "
-        + "matrix and bars each show a table, which you can name after the panel: matrix "
-        + "shows all of it, and "
-        + "bars compares the numbers in one column. curve plots one point per run and takes the x and y "
-        + "axes (curve servers throughput), each a metric or a column in the table of runs. settings has "
+        + "bars takes a table and a column, and compares the numbers in that column. settings has "
         + "controls that the arrow keys adjust, and takes the settings to show and the metrics for its "
-        + "frame. messages appear inside the cluster. space-time and charts replace the cluster, and so does "
-        + "curve at 80x24. The others go next to it if there's room: runs (28 columns "
-        + "of text), bars or deliveries at 80x24, and two of them at 100x30. Tab reaches the rest. runs: "
-        + "adds a column to the table of runs, with a name and an expression that's evaluated for every "
-        + "saved run and the current one. stamps: shows none, lamport or vector timestamps in space-time. "
+        + "frame. messages appear inside the cluster. space-time replaces the cluster. The others go "
+        + "next to it if there's room: bars or deliveries at 80x24, and two panels at 100x30. Tab reaches "
+        + "the rest. stamps: shows none, lamport or vector timestamps in space-time. "
         + "events: in this example, labels n1's third event a and n2's fifth event b in space-time, which "
         + "shows all events during this step. Each line such as pair: n1 3, n2 5 adds a question for a goal "
         + "on labels; space-time asks them one at a time, and takes only the first answer. "

@@ -174,11 +174,8 @@ package struct Layout: Equatable, Sendable {
   /// from earlier steps.
   package var showsCluster: Bool?
   package var panels: [String] = []
-  /// Each panel's arguments, keyed by panel name. Most panels take a table name; `bars` also takes a column
-  /// (`nodes balance`), and `curve` takes two metrics (`servers throughput`).
+  /// Each panel's arguments, keyed by panel name. For example, `bars` takes `nodes balance`.
   package var panelArguments: [String: String] = [:]
-  /// The columns of the runs table.
-  package var columns: [RunColumn] = []
   /// The logical timestamps shown in the space-time diagram, or nil to let the learner choose.
   package var timestamps: TimestampKind?
   /// The events that the space-time diagram labels a, b and so on. The labels apply only to this step.
@@ -200,19 +197,12 @@ package struct Layout: Equatable, Sendable {
       layout.panels = later.panels
       layout.panelArguments = later.panelArguments
     }
-    if !later.columns.isEmpty { layout.columns = later.columns }
     if let timestamps = later.timestamps { layout.timestamps = timestamps }
     if let judge = later.judge { layout.judge = judge }
     layout.events = later.events
     layout.pairs = later.pairs
     return layout
   }
-}
-
-/// A column of the runs table: a heading, and an expression to evaluate in each run.
-package struct RunColumn: Equatable, Sendable {
-  package var name: String
-  package var condition: CheckedCondition
 }
 
 /// Who decides whether a history is consistent. With `learner`, the checker's verdict stays hidden until the

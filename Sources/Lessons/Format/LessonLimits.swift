@@ -19,10 +19,6 @@ package enum LessonLimits {
 
   /// The maximum number of words on a page. Authors should aim for about 120. The recap has no limit.
   package static let maxWordsPerPage = 140
-  /// The maximum number of columns in the runs table.
-  package static let maxColumns = 8
-  /// The maximum length of a column's name, in characters.
-  package static let maxColumnNameLength = 16
   /// The maximum duration of a run that a lesson plays, in simulated time.
   package static let maxRunDuration = Duration.seconds(86_400)
   /// The event limit for a single run. It also caps the total for the scripted runs, replays and solutions
@@ -42,7 +38,6 @@ package enum LessonLimits {
       + "pairs of the first \(ConditionLimits.maxPairedEvents) events, "
       + "\(ConditionLimits.maxCombinations) combinations of rows, "
       + "\(ConditionLimits.maxStepsPerEvaluation) steps",
-    "a table of runs: \(maxColumns) columns, \(maxColumnNameLength) characters in a column name",
   ]
 }
 

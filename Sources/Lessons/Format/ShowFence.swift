@@ -3,17 +3,15 @@ import Engine
 
 /// Parses the `show` fence, which chooses what's on screen.
 extension LessonReader {
-  private static let showKeys = ["topology", "panel", "runs", "stamps", "events", "pair", "judge"]
+  private static let showKeys = ["topology", "panel", "stamps", "events", "pair", "judge"]
 
   mutating func layout(_ fence: LessonSource.Fence) -> Layout? {
     var layout = Layout()
-    // Parse `panel:` lines last, because a curve can plot a column that a later `runs:` line defines.
-    var panelLines: [(text: String, location: SourceLocation)] = []
     for (text, location) in statements(fence) {
       guard let (key, rest, start) = splitAtColon(text, at: location), Self.showKeys.contains(key) else {
         report(
           location,
-          "write a show line as topology: fields, panel: names, runs: name = value, stamps: lamport, "
+          "write a show line as topology: fields, panel: names, stamps: lamport, "
             + "events: n1 3, n2 5, or judge: learner")
         continue
       }
@@ -21,8 +19,7 @@ extension LessonReader {
       case "topology":
         layout.showsCluster = rest.trimmed != "none"
         if rest.trimmed != "none" { layout.fields += cardFields(rest, at: start) }
-      case "panel": panelLines.append((rest, start))
-      case "runs": readRunColumn(rest, at: start, into: &layout)
+      case "panel": readPanels(rest, at: start, into: &layout)
       case "events":
         layout.events += eventNames(rest, at: start)
         if layout.events.count > Layout.maxEvents {
@@ -46,7 +43,6 @@ extension LessonReader {
         layout.timestamps = choices.last.flatMap(TimestampKind.init) ?? layout.timestamps
       }
     }
-    for (text, location) in panelLines { readPanels(text, at: location, into: &layout) }
     if statements(fence).isEmpty {
       report(fence.line, 1, "show needs a line: topology: fields, or panel: names")
     }
@@ -62,7 +58,7 @@ extension LessonReader {
       }
       let panel = layout.panels.last ?? ""
       let arguments = layout.panelArguments[panel]
-      let validWords = validArguments(of: panel, after: arguments, in: layout)
+      let validWords = validArguments(of: panel, after: arguments)
       if validWords.contains(word) {
         layout.panelArguments[panel] = arguments.map { "\($0) \(word)" } ?? word
       } else {
@@ -76,17 +72,12 @@ extension LessonReader {
 
   /// Returns the words that are valid as a panel's next argument, given the arguments so far.
   ///
-  /// `matrix` and `bars` take a table, and `bars` then takes a numeric column. `curve` takes
-  /// two metrics or columns of the runs table, and `settings` takes any number of metrics.
-  private func validArguments(of panel: String, after arguments: String?, in layout: Layout) -> [String] {
+  /// `bars` takes a table and then a numeric column, and `settings` takes any number of metrics.
+  private func validArguments(of panel: String, after arguments: String?) -> [String] {
     let tables = scope?.schema.tables ?? []
     switch (panel, arguments) {
-    case ("curve", nil):
-      return layout.columns.map(\.name) + numericFieldNames(in: scope?.schema.globals ?? [])
-    case ("curve", let first?) where !first.contains(" "):
-      return validArguments(of: panel, after: nil, in: layout)
     case ("settings", _): return scope?.schema.globals.map(\.name) ?? []
-    case ("matrix", nil), ("bars", nil): return tables.map(\.name)
+    case ("bars", nil): return tables.map(\.name)
     case ("bars", let table?):
       return numericFieldNames(in: tables.first { $0.name == table }?.fields ?? [])
     default: return []
@@ -144,37 +135,9 @@ extension LessonReader {
     return events
   }
 
-  /// Parses a column such as `client saw = client_view`.
-  private mutating func readRunColumn(_ text: String, at location: SourceLocation, into layout: inout Layout)
-  {
-    guard let equalsSign = text.firstIndex(of: "="), !text[..<equalsSign].trimmed.isEmpty,
-      !text[text.index(after: equalsSign)...].trimmed.isEmpty
-    else {
-      report(location, "write a column of runs as runs: name = value")
-      return
-    }
-    let name = text[..<equalsSign].trimmed
-    let rest = text[text.index(after: equalsSign)...]
-    let column = location.column + text.distance(from: text.startIndex, to: rest.startIndex) + rest.indent
-    if name.count > LessonLimits.maxColumnNameLength {
-      report(location, "the name of a column has at most \(LessonLimits.maxColumnNameLength) characters")
-    } else if layout.columns.contains(where: { $0.name == name }) {
-      report(location, "the column \(quotedForMessage(name)) appears twice")
-    } else if layout.columns.count == LessonLimits.maxColumns {
-      report(location, "a table of runs has at most \(LessonLimits.maxColumns) columns")
-    }
-    do {
-      let expression = try ConditionText.parse(rest.trimmed, at: SourceLocation(location.line, column))
-      guard let scope else { return }
-      layout.columns.append(
-        RunColumn(name: name, condition: try ConditionCheck.column(expression, in: scope)))
-    } catch {
-      report([error])
-    }
-  }
 }
 
 extension ValueType {
-  /// Whether the type is numeric, so that bar charts and curves can plot it.
+  /// Whether the type is numeric, so that bar charts can plot it.
   package var isNumeric: Bool { [.int, .number, .percent, .time].contains(self) }
 }

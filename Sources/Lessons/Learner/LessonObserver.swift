@@ -18,8 +18,6 @@ struct LessonObserver: Observer {
   /// replay those runs, so they're evaluated in `update` rather than after every event.
   var crossRunResults: [Bool?]
   var watchers: [Watcher]
-  /// One evaluator for each column in the table of runs.
-  private(set) var columns: [Evaluator]
   var learnerState: LearnerState
   /// The first moment in this run at which all parts of the goal held simultaneously.
   private(set) var goalPosition: Position?
@@ -29,8 +27,7 @@ struct LessonObserver: Observer {
   /// Whether each part of the goal held when the goal was lost.
   private var resultsAtSetback: [Bool]?
 
-  init(goal: Goal?, watches: [Watch], columns: [RunColumn] = [], learnerState: LearnerState) {
-    self.columns = columns.map { Evaluator($0.condition) }
+  init(goal: Goal?, watches: [Watch], learnerState: LearnerState) {
     parts = goal?.parts.map { Evaluator($0.condition) } ?? []
     crossRunResults = parts.map { $0.condition.readsOtherRuns ? false : nil }
     watchers = watches.map { Watcher(watch: $0, evaluator: Evaluator($0.condition)) }
@@ -45,7 +42,6 @@ struct LessonObserver: Observer {
 
   mutating func observe(_ world: any World) {
     parts.observe(world, learnerState: learnerState)
-    columns.observe(world)
     setbacks.observe(world, learnerState: learnerState)
     for index in watchers.indices where !watchers[index].hasFired {
       watchers[index].evaluator.observe(world, learnerState: learnerState)

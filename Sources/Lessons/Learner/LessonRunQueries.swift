@@ -16,8 +16,6 @@ extension LessonRun {
   package var stepReference: LessonStep { lesson.stepReference(at: stepIndex) }
   /// The panels and fields that the lesson shows in this step.
   package var layout: Layout { stepState.layout }
-  /// The columns of the table that compares runs.
-  package var columns: [RunColumn] { stepState.layout.columns }
   var position: PagePosition { PagePosition(step: stepIndex, page: pageIndex) }
 
   // MARK: The page's task
@@ -132,11 +130,11 @@ extension LessonRun {
 
   // MARK: Turning pages
 
-  /// A new observer for the page's goal, watches (conditions that pause the run) and table columns, or nil if
+  /// A new observer for the page's goal and watches (conditions that pause the run), or nil if
   /// the page has none. Installing an observer replays the run, so nil saves time.
   var freshObserver: LessonObserver? {
-    if goal == nil, step.watches.isEmpty, columns.isEmpty { return nil }
-    return LessonObserver(goal: goal, watches: step.watches, columns: columns, learnerState: learnerState)
+    if goal == nil, step.watches.isEmpty { return nil }
+    return LessonObserver(goal: goal, watches: step.watches, learnerState: learnerState)
   }
 
   /// Whether the step ends early at the page with this index, because its task wasn't completed. The step's

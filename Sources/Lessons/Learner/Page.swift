@@ -199,14 +199,10 @@ extension Lesson {
   /// Returns the names of the earlier runs that must be played in order to start the lesson at a step.
   ///
   /// These are the last run before the step, plus any run that a later page replays, quotes in its prose,
-  /// or queries in a goal. If a remaining step shows the table of runs, all earlier runs
-  /// are needed.
+  /// or queries in a goal.
   func runNames(neededFromStep step: Int) -> [String] {
     let earlierPages = steps[..<step].flatMap(Page.pages)
     let remainingPages = steps[step...].flatMap(Page.pages)
-    if steps[step...].contains(where: { $0.layout?.panels.contains("runs") == true }) {
-      return earlierPages.compactMap(\.runName)
-    }
     var names = remainingPages.flatMap { page -> [String] in
       let quotedRuns =
         page.prose.flatMap(\.liveValues).flatMap(\.runs) + page.prose.compactMap(\.requiredTask)

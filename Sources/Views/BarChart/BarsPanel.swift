@@ -56,7 +56,7 @@ struct BarsPanel: Panel {
     let column = table.fields.firstIndex(of: field) ?? 0
     let rows = context.rows(of: table)
     let bars = rows.map { row in
-      (name: RunGrid.cellText(row[0]), amount: row[column].amount ?? 0, text: RunGrid.cellText(row[column]))
+      (name: Self.cellText(row[0]), amount: row[column].amount ?? 0, text: Self.cellText(row[column]))
     }
     let showsAll = rows.count <= inside.height
     let offset = offset.clamped(toLast: rows.count - inside.height)
@@ -134,6 +134,16 @@ struct BarsPanel: Panel {
     }
     guard let next = Self.numericFields(of: table).cycle(from: field, by: move.step) else { return [] }
     return show("\(table.name) \(next.name)", in: context)
+  }
+
+  /// Formats a value for a bar's label.
+  private static func cellText(_ value: Value) -> String {
+    switch value {
+    case .none: "-"
+    case .bool(let isTrue): isTrue ? "yes" : "no"
+    case .number(let number): roundedText(number)
+    default: abbreviated(value)
+    }
   }
 }
 

@@ -8,7 +8,7 @@ extension PanelID { package static let history = PanelID("history") }
 /// The clients' requests and responses, and whether they're consistent.
 struct HistoryPanel: Panel {
   static let info = PanelInfo(
-    id: .history, title: "The client history", aliases: ["acked-writes"],
+    id: .history, title: "The client history",
     traits: .showsInNodeView, view: ViewInfo(name: "history", cycle: { _ in [] }),
     keys: [
       PanelKey(key: .enter, help: "jump to the end of the selected operation", label: "go there"),

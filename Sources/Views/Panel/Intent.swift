@@ -33,8 +33,6 @@ package enum Intent: Sendable {
   /// Moves the playhead to the event at a trace index.
   case jump(toEvent: Int)
   case switchBranch(toNext: Bool)
-  /// Opens a side-by-side comparison of two named runs.
-  case compare(String, with: String)
 
   // The run
   /// Changes one of the system's settings.

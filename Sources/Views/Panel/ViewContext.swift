@@ -151,13 +151,6 @@ package struct ViewContext {
   /// Returns the text after a panel's name in the lesson's `panel:` line.
   func lessonArgument(for panel: PanelID) -> String? { lesson?.layout.panelArguments[panel.rawValue] }
 
-  /// Whether the lesson is still waiting for the current run to end.
-  var isRunUndecided: Bool {
-    guard let lesson, lesson.taskState == .open else { return false }
-    guard let runEnd = lesson.runEnd else { return lesson.hasOwnRun }
-    return now < runEnd
-  }
-
   /// The footer item for the hint key, or an empty array if the page has no hints.
   var hintFooterItems: [(key: String, label: String)] {
     lesson?.page.hints.isEmpty == false ? [("H", "hint")] : []

@@ -15,7 +15,7 @@ struct PictureOptions: ParsableArguments {
   var speed: String?
   @Option(help: "The colors. Default: dark.") var theme: Palette.Name?
   @Option(help: "The characters to draw with. Default: braille.") var glyphs: GlyphLevel?
-  @Option(help: "A view to open, as with :view, such as space-time or charts.") var view: String?
+  @Option(help: "A view to open, as with :view, such as space-time or history.") var view: String?
   @Flag(help: "Leave out the title, the caption and the timeline.") var stageOnly = false
 
   /// Each option's name, and whether the user passed it.

@@ -103,7 +103,7 @@ enum KeysHelp {
   }
 
   private static func explainViews(on page: inout HelpPage) {
-    page.addSection("Space-time, lists and charts")
+    page.addSection("Space-time and lists")
     page.addParagraph(
       """
       The space-time diagram has a line for each node and shows every message from send to receive. The \
@@ -115,7 +115,7 @@ enum KeysHelp {
       """)
     page.addParagraph(
       """
-      In the event list, the history, charts and the inspector, the arrow keys move a cursor and `enter` \
+      In the event list, the history and the inspector, the arrow keys move a cursor and `enter` \
       jumps to that moment. The history shows the clients' requests and responses. If no order of operations \
       explains every response, it starts at the operation that doesn't fit and explains why.
       """)
@@ -130,11 +130,6 @@ enum KeysHelp {
       moment. Nodes that differ are marked ≠, a list shows the differences, and the top line says when the \
       runs diverge. `[` and `]` jump to that moment. You can't change a run while comparing; press `esc` to \
       end the comparison.
-      """)
-    page.addParagraph(
-      """
-      `:view runs` lists the bookmarked runs and the current one. Use `up`, `down` and `enter` to pick one \
-      to compare with the current run.
       """)
   }
 

@@ -52,7 +52,7 @@ struct InspectCommand: ParsableCommand {
     }
     printLine("Tolerates: " + guarantees.survives.map(\.rawValue).joined(separator: " "))
     printTable("Metrics", schema.globals.map { ("\($0.name): \($0.type.displayName)", $0.summary) })
-    printTable("Charts", schema.series.map { ("\($0.name) in \($0.chart)", $0.summary) })
+    printTable("Time series", schema.series.map { ("\($0.name) in \($0.chart)", $0.summary) })
     for table in schema.tables {
       printTable(
         "Table \(table.name): \(table.summary)",

@@ -121,12 +121,13 @@ import Testing
     func layout(minimumWidth: Int, _ priority: ScreenLayout.Companion.Priority) -> ScreenLayout {
       let space = PreferredSize(size: Size(60, 8), minimumWidth: minimumWidth)
       return ScreenLayout(
-        Size(80, 24), lesson: Self.lesson, companions: [.init(id: .runs, space: space, priority: priority)])
+        Size(80, 24), lesson: Self.lesson,
+        companions: [.init(id: .barChart, space: space, priority: priority)])
     }
-    #expect(layout(minimumWidth: 30, .low)[.runs] == nil)
+    #expect(layout(minimumWidth: 30, .low)[.barChart] == nil)
     #expect(layout(minimumWidth: 30, .normal)[.diagram]?.width == 40)
-    #expect(layout(minimumWidth: 50, .normal)[.runs] == nil)
-    #expect(layout(minimumWidth: 50, .required)[.runs]?.width == 80)
+    #expect(layout(minimumWidth: 50, .normal)[.barChart] == nil)
+    #expect(layout(minimumWidth: 50, .required)[.barChart]?.width == 80)
   }
 
   @Test func `a narrow screen and a zoomed screen each show a single panel`() throws {

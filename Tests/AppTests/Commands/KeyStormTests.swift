@@ -26,8 +26,8 @@ import Testing
 
   /// Inputs that open or focus a list. Each burst starts with one.
   private static let openers = [
-    "i", "a", "m", "K", "e", "R", "p", "?", "ctrl-p", "t", "y", "V", ":view charts", ":view runs",
-    ":view bars", ":view matrix", ":view curve", ":view settings",
+    "i", "a", "m", "K", "e", "R", "p", "?", "ctrl-p", "t", "y", "V",
+    ":view bars", ":view settings",
     ":view deliveries", ":view history", ":focus inspector", ":focus timeline", ":filter kind receive",
   ]
   private static let moves = [

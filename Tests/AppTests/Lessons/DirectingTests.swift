@@ -1,3 +1,4 @@
+import Conditions
 import Engine
 import Lessons
 import Sessions
@@ -74,9 +75,10 @@ import Views
   }
 
   private func holds(_ condition: String, in play: Play) throws -> Bool {
-    let parsed = RunColumn("value", parsing: condition, in: play.world)
-    let column = try #require(parsed)
-    return play.lesson?.value(of: column.condition, in: play.session) == .bool(true)
+    let scope = ConditionScope(play.world.schema, roster: play.world.roster)
+    let expression = try ConditionText.parse(condition, at: SourceLocation(1, 1))
+    let checked = try ConditionCheck.check(expression, in: scope)
+    return play.lesson?.value(of: checked, in: play.session) == .bool(true)
   }
 
   private func setback(in play: Play) -> String? { play.lesson?.setback(in: play.session)?.reason }

@@ -53,12 +53,6 @@ import Testing
     #expect(play.lesson?.goal?.id == "g2" && play.lesson?.taskState == .done)
   }
 
-  @Test func `a replayed run has one row in the runs table`() throws {
-    var play = try Self.startReplay()
-    _ = play.run(line: "view runs")
-    #expect(play[RunsPanel.self].pane(in: play.context, Theme()).rows.count { $0.name == "majority" } == 1)
-  }
-
   @Test func `in plain mode, the verdict follows the replay's events`() throws {
     let learner = try PlainLessonTests.learner(AppFlowTests.Home(), .failover)
     for _ in 0..<80 where learner.run?.isReplayPage != true { #expect(learner.completePage()) }

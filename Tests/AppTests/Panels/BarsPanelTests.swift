@@ -79,6 +79,5 @@ import Testing
     }
     let votes = try Self.panel(play("panel: bars electable votes"), .barChart)
     #expect(votes[0].contains("electable: votes") && votes.contains { $0.contains("█ 5 ") }, "\(votes)")
-    #expect(try Self.panel(play("panel: matrix writes"), .matrix)[0].contains("Every client write"))
   }
 }

@@ -31,10 +31,4 @@ import Testing
     }
   }
 
-  @Test(.long) func `a long table fills a very tall screen`() throws {
-    var play = try Play.free("heartbeat-failover", Size(80, 230))
-    for _ in 0..<220 { _ = play.run(line: "op west read cart") }
-    for line in ["view matrix ops", "zoom"] { _ = play.run(line: line) }
-    #expect(play.renderScreen().rows.count { $0.contains("west") } >= 220)
-  }
 }

@@ -8,7 +8,7 @@ import Testing
 @testable import App
 @testable import Views
 
-/// The history, charts, events and runs panels, and the overlays that cover them.
+/// The history and events panels, and the overlays that cover them.
 @Suite struct PanelTests {
   /// Returns a run with a stale read, followed 100 ms later by a harmless write from the same client.
   private static func staleReadRun(_ size: Size) throws -> Play {
@@ -94,65 +94,6 @@ import Testing
     let bars = canvas.rows.dropFirst().prefix(3)
     #expect(bars.allSatisfy { $0.contains("├") } && !canvas.rows[4].contains("├"), "\(canvas.rows)")
     #expect(canvas.rows[1].contains("write x 0") && canvas.rows[2].contains("write x 2"))
-  }
-
-  // MARK: Charts
-
-  @Test(.long, arguments: GlyphLevel.allCases)
-  func `the chart cursor doesn't change the height of any bar`(_ level: GlyphLevel) throws {
-    var play = try Play.free("queue-server", seed: 3, Size(140, 40))
-    for line in ["seek 42s", "view charts"] { _ = play.run(line: line) }
-    let theme = Theme(.dark, glyphs: level)
-    let rect = try #require(play.layout[.chart])
-    // Finish loading the data that didn't fit in one frame's time budget.
-    while play.isLoadingPanels { play.refreshPanels() }
-    let before = play.renderScreen(theme)
-    for _ in 0..<6 { _ = play.update(.left) }
-    let after = play.renderScreen(theme)
-    let bars: Set<Unicode.Scalar> = ["█", "▒", "⣿", "⣶", "⣤", "⣀", "#", "&", "="]
-    for y in rect.y..<rect.maxY {
-      for x in rect.x..<rect.maxX where bars.contains(before[Point(x, y)].scalar) {
-        let cell = after[Point(x, y)]
-        #expect(cell.scalar == before[Point(x, y)].scalar && !cell.style.attributes.contains(.reverse))
-      }
-    }
-  }
-
-  @Test func `chart counts match the cluster, and rates state their time window`() throws {
-    var play = try Play.free("heartbeat-failover", Size(200, 60))
-    for line in ["seek 1s", "op west write cart 1", "op east write cart 2", "seek 1010ms", "view charts"] {
-      _ = play.run(line: line)
-    }
-    let count = play.world.inFlightMessages.count
-    let rows = play.renderScreen().rows
-    #expect(count > 0)
-    let chart = try #require(play.layout[.chart])
-    let text = rows[chart.y..<chart.maxY].map { row in
-      String(String.UnicodeScalarView(row.unicodeScalars.dropFirst(chart.x).prefix(chart.width)))
-    }
-    let title = try #require(text.first { $0.contains("Messages in flight") }, "\(text)")
-    #expect(title.split(separator: " ").last == "\(count)", "\(title)")
-    #expect(text.last?.contains("counts are live, others for") == true)
-  }
-
-  @Test func `the load chart says how many nodes it omits`() throws {
-    let nodes = (1...9).map { "n\($0)" }
-    var play = Play(
-      Session(
-        Scenario(
-          system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1,
-          roster: Roster(nodes: nodes))))
-    play.size = Size(200, 60)
-    _ = play.run(line: "seek 2s")
-    var canvas = Canvas(Size(100, 12))
-    play[ChartsPanel.self].pane(in: play.context, Theme()).draw(on: &canvas, in: Rect(canvas.size))
-    let visibleCount = canvas.rows.filter { row in nodes.contains { row.contains(" \($0) ") } }.count
-    #expect(
-      visibleCount < 9 && canvas.rows.contains { $0.contains("and \(9 - visibleCount) more nodes") },
-      "\(canvas.rows)")
-    canvas = Canvas(Size(100, 40))
-    play[ChartsPanel.self].pane(in: play.context, Theme()).draw(on: &canvas, in: Rect(canvas.size))
-    #expect(!canvas.rows.contains { $0.contains("more nodes") })
   }
 
   // MARK: Overlays
@@ -284,16 +225,6 @@ import Testing
     }
     #expect(groups.count == Set(groups).count)
     #expect(Golden.text(play.renderScreen()).contains("Smallest plans are first"))
-  }
-
-  @Test func `the runs table lists the selected run's commands and how the current run differs`() throws {
-    var play = try CompareTests.scene(Size(100, 30))
-    for line in ["compare off", "view runs"] { _ = play.run(line: line) }
-    _ = play.update(.up)
-    let text = Golden.text(play.renderScreen())
-    #expect(text.contains("alone: 5.000 s"), "\(text)")
-    #expect(text.contains("Only in majority, the current run:"))
-    #expect(text.contains("≠   0.000  set rule majority"), "\(text)")
   }
 
   @Test func `jumping to a marker that only one run has names the run and the time`() throws {

@@ -114,22 +114,8 @@ enum ViewExamples {
     "lesson-contrast": lesson("rule", "2 right right right enter enter"),
     "space-time": Recipe(steps: partitionSteps + ["t left left enter"], isCoveredElsewhere: true),
     "space-time-turned": Recipe(steps: partitionSteps + ["t v"], isCoveredElsewhere: true),
-    "runs": Recipe(
-      steps: partitionSteps + [
-        ":bookmark alone", ":replay alone as majority with set rule majority", ":view runs", "up",
-      ]),
     "bars": Recipe(
       system: "two-phase-commit", steps: [":seek 1s", ":op ana transfer 100", ":seek 2s", ":view bars"]),
-    "curve": Recipe(
-      system: "web-tiers",
-      steps: [
-        ":set rate 160", ":set web 1", ":set databases 1", ":seek 6s", ":bookmark one",
-        ":replay one as two with set web 2", ":replay one as four with set web 4",
-        ":replay one as eight with set web 8", ":view curve web pages",
-      ]),
-    "charts": Recipe(
-      system: "replicated-kv", steps: [":seek 1900ms", ":op user read greeting", ":seek 2s", ":view charts"],
-      isCoveredElsewhere: true),
     "compare": Recipe(
       steps: partitionSteps + [
         ":bookmark alone", ":replay alone as majority with set rule majority", ":compare alone majority",

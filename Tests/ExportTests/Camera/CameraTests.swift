@@ -92,7 +92,7 @@ import Views
     }
   }
 
-  @Test(arguments: ["cluster", "space-time", "charts"], [Size(40, 8), Size(80, 24), Size(160, 50)])
+  @Test(arguments: ["cluster", "space-time", "history"], [Size(40, 8), Size(80, 24), Size(160, 50)])
   func `a still has the chosen size and mentions no keys`(_ view: String, _ size: Size) throws {
     var footage = try Self.footage("raft", until: Self.time(500))
     var reader = try TokenReader(view)
