@@ -187,7 +187,7 @@ let package = Package(
       ]),
     .testTarget(
       name: "EndToEndTests",
-      dependencies: ["Sampling", "TestSupport", "TUI", "Lessons", "Sessions", "Systems", "netsplit"]),
+      dependencies: ["App", "Sampling", "TestSupport", "TUI", "Lessons", "Sessions", "Systems", "netsplit"]),
     .testTarget(
       name: "OwnNodesTests",
       dependencies: [

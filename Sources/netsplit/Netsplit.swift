@@ -19,7 +19,7 @@ struct Netsplit: ParsableCommand {
           CourseCommand.self, LearnCommand.self, LessonsCommand.self, ChallengesCommand.self,
           RecapCommand.self, ReviewCommand.self, OnCallCommand.self, InterviewCommand.self,
           PlayCommand.self, SystemsCommand.self, ReplayCommand.self, ProgressCommand.self,
-          AssignmentCommand.self, KeysCommand.self,
+          AssignmentCommand.self,
         ]),
       CommandGroup(
         name: "Builders'",

@@ -1,5 +1,7 @@
+import App
 import Foundation
 import Sampling
+import TUI
 import TestSupport
 import Testing
 
@@ -43,13 +45,11 @@ import Testing
   @Test func `the keys and commands topics cover the whole command table`() throws {
     let keys = try help("keys")
     let commands = try help("commands")
-    let json = try Program().run("keys", "--json").output
-    let rows = try #require(try JSONSerialization.jsonObject(with: Data(json.utf8)) as? [[String: Any]])
-    #expect(rows.count > 80)
-    for row in rows {
-      let names = try #require(row["keys"] as? [String])
-      let title = try #require(row["title"] as? String)
-      let command = try #require(row["command"] as? String)
+    #expect(CommandTable.bindings.count > 80)
+    for binding in CommandTable.bindings {
+      let names = binding.keys.map(\.description)
+      let title = binding.help
+      let command = binding.example
       if !names.isEmpty { #expect(keys.contains("\(names.joined(separator: " ")) \(title)")) }
       // A command with several keys is only listed once, so don't look for this row's title.
       if !command.isEmpty { #expect(commands.contains(" \(command) "), "\(command)") }

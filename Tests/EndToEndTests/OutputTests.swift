@@ -19,8 +19,8 @@ import Testing
 
   static let subcommands = [
     "systems", "systems --json", "inspect ping-stream", "lessons",
-    "lessons --card what-is-a-distributed-system", "keys",
-    "keys --json", "run ping-stream", "run ping-stream --json", "chaos ping-stream --seeds 0...2",
+    "lessons --card what-is-a-distributed-system",
+    "run ping-stream", "run ping-stream --json", "chaos ping-stream --seeds 0...2",
     "chaos ping-stream --seeds 0 --digests", "check \(Program.lessonsFolder)",
     "prove \(Program.lessonPath("what-is-a-distributed-system")) --seeds 0",
     "progress", "progress export",
@@ -49,7 +49,7 @@ import Testing
   func `a subcommand exits quietly when its output pipe is closed`(_ setup: String) throws {
     let program = try ProgressCommandTests.makeProgram()
     for subcommand in [
-      "keys", "chaos ping-stream --seeds 0...99", "learn what-is-a-distributed-system --plain", "help keys",
+      "chaos ping-stream --seeds 0...99", "learn what-is-a-distributed-system --plain", "help keys",
     ] {
       let waitUntilClosed = "(trap '' PIPE; while echo; do sleep 0.01; done) 2>/dev/null"
       let line = "\(setup){ \(waitUntilClosed); netsplit \(subcommand); echo $? >status; } | true"

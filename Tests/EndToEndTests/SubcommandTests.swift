@@ -15,17 +15,6 @@ import Testing
     #expect(rows.count == result.outputLines.count && rows.allSatisfy { $0["name"] is String })
   }
 
-  @Test func `keys lists each key with its command`() throws {
-    let result = try Program().run("keys")
-    #expect(result.exitCode == 0 && result.errors == "")
-    #expect(result.outputLines.contains { $0.hasPrefix("c ") && $0.contains(":crash n2") })
-    #expect(result.outputLines.contains { $0.contains("(in the space-time panel)") })
-    let json = try Program().run("keys", "--json")
-    let rows = try #require(
-      try JSONSerialization.jsonObject(with: Data(json.output.utf8)) as? [[String: Any]])
-    #expect(rows.count == result.outputLines.count && rows.allSatisfy { $0["title"] is String })
-  }
-
   @Test func `inspect says when each guarantee holds`() throws {
     let output = try Program().run("inspect", "token-ring").output
     #expect(output.contains("Guarantees, at all times\n  at most one station holds the token\n"))

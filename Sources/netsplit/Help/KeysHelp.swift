@@ -8,7 +8,7 @@ enum KeysHelp {
     page.addParagraph(
       """
       These keys work during a run. Press `?` to see them on screen; the footer shows the ones that are \
-      useful right now. `netsplit keys` lists the command behind each key.
+      useful right now. `netsplit help commands` lists the command behind each key.
       """)
     for (title, bindings) in sections {
       page.addSection(title)
