@@ -95,7 +95,8 @@ import Testing
   @Test(.long) func onlyUnnecessaryPartsAreReported() throws {
     let ledger = try brief("payments-ledger")
     let padded = try ledger.design(changing: "workers: 1", "cache europe: 1")
-    let savings = padded.test(ledger.round, seed: 0).unnecessaryParts().map(\.part)
+    let savings = padded.test(ledger.round, seed: 0).economies
+      .filter { $0.design.test(ledger.round, seed: 0).meetsRequirements }.map(\.saving.part)
     #expect(savings.filter { !$0.hasPrefix("some") } == ["the queue", "the caches"])
   }
 

@@ -117,7 +117,6 @@ public struct Note: Equatable, Sendable, ExpressibleByStringInterpolation {
   public private(set) var parts: [Part] = []
 
   public var isLog: Bool { if case .log? = parts.first { true } else { false } }
-  public var isProblem: Bool { if case .problem? = parts.first { true } else { false } }
 
   public init(_ part: Part) { parts = [part] }
   public init(stringLiteral text: String) { parts = [.text(text)] }

@@ -51,14 +51,7 @@ package struct Report: Sendable {
       ]
   }
 
-  /// Reruns the test without each part in turn, and returns the ones that made no difference, largest first.
-  ///
-  /// This takes up to ten tests. It returns nothing if the design doesn't meet the requirements.
-  package func unnecessaryParts() -> [Saving] {
-    economies.filter { $0.design.test(blueprint.round, seed: seed).meetsRequirements }.map(\.saving)
-  }
-
-  /// The cheaper designs that `unnecessaryParts()` tries.
+  /// The cheaper designs that each leave out a part, or none if this design misses the requirements.
   package var economies: [(saving: Saving, design: Design)] {
     guard meetsRequirements else { return [] }
     let round = blueprint.round

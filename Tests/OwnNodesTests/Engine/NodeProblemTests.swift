@@ -68,7 +68,7 @@ import Testing
     #expect(mistake.evidence.isEmpty || problem.message.contains(mistake.evidence))
     #expect(!problem.message.unicodeScalars.contains { $0 != "\n" && isForbiddenInText($0) })
     let notes = cluster.trace.filter {
-      if case .note(let note) = $0.content { note.isProblem } else { false }
+      if case .note(let note) = $0.content, case .problem? = note.parts.first { true } else { false }
     }
     #expect(notes.map(\.time) == [problem.time])
     #expect(cluster.world.history.map(\.isAcknowledged) == [false])
