@@ -1,25 +1,80 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-/// Lets other modules specialize and inline a module's code, which makes the generic engine about five times
-/// faster. `Tests/specialization` checks that it still works.
-let crossModuleOptimized: [SwiftSetting] = [
-  .unsafeFlags(["-cross-module-optimization"])
+// MARK: Compiler settings
+
+let oneJob = ["-whole-module-optimization", "-disable-batch-mode", "-num-threads", "2"]
+
+/// Compiles a module in one piece, with nothing for a debugger, which shortens the first build.
+let wholeModule = SwiftSetting.unsafeFlags(
+  oneJob + ["-no-emit-module-separately-wmo", "-Xfrontend", "-gnone"],
+  .when(configuration: .debug, traits: ["WholeModule"]))
+
+/// Editors build an index of their own. SwiftPM only needs one for test targets, to find their tests.
+let unindexed = SwiftSetting.unsafeFlags(
+  ["-index-store-path", ""], .when(configuration: .debug, traits: ["WholeModule"]))
+
+/// For the modules in which a simulation spends most of its time. They're optimized even in a debug build.
+let optimized: [SwiftSetting] = [
+  .unsafeFlags(oneJob + ["-O"], .when(configuration: .debug, traits: ["Optimized"]))
 ]
 
-/// For the modules that account for most of a simulation's time, which are optimized even in a debug build.
-let alwaysOptimized: [SwiftSetting] = [
-  .unsafeFlags(["-O", "-wmo", "-num-threads", "2"], .when(configuration: .debug))
-]
+/// Lets other modules specialize and inline a module's code, which makes the generic engine about five times
+/// faster. `Tests/Scripts/specialization` checks that it still works.
+let inlinable: [SwiftSetting] = [.unsafeFlags(["-cross-module-optimization"])]
 
 /// For tests, and for code that runs only once per key press or subcommand. Optimization would account for
 /// four fifths of their compile time.
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
-let cWarnings: [CSetting] = [.enableWarning("all"), .enableWarning("extra")]
+// MARK: Kinds of target
+
+/// The package that each outside library comes from.
+let packages = [
+  "ArgumentParser": "swift-argument-parser", "SystemPackage": "swift-system",
+]
+
+func dependencies(_ names: [String]) -> [Target.Dependency] {
+  names.map { name in packages[name].map { .product(name: name, package: $0) } ?? .target(name: name) }
+}
+
+/// Every target is named after its folder.
+func name(of path: String) -> String { String(path.split(separator: "/").last ?? "") }
+
+func library(
+  _ path: String, uses names: [String], settings: [SwiftSetting] = [], resources: [String] = [],
+  plugins: [Target.PluginUsage] = []
+) -> Target {
+  .target(
+    name: name(of: path), dependencies: dependencies(names), path: path,
+    resources: resources.map(Resource.embedInCode), swiftSettings: [wholeModule, unindexed] + settings,
+    plugins: plugins)
+}
+
+func cLibrary(_ path: String, uses names: [String] = [], linking libraries: [LinkerSetting] = []) -> Target {
+  .target(
+    name: name(of: path), dependencies: dependencies(names), path: path,
+    cSettings: [.enableWarning("all"), .enableWarning("extra")], linkerSettings: libraries)
+}
+
+func executable(_ path: String, uses names: [String]) -> Target {
+  .executableTarget(
+    name: name(of: path), dependencies: dependencies(names), path: path,
+    swiftSettings: [wholeModule, unindexed] + unoptimized)
+}
+
+func plugin(_ path: String, uses names: [String]) -> Target {
+  .plugin(name: name(of: path), capability: .buildTool(), dependencies: dependencies(names), path: path)
+}
+
+func tests(_ path: String, uses names: [String]) -> Target {
+  .testTarget(
+    name: name(of: path), dependencies: dependencies(names), path: path,
+    swiftSettings: [wholeModule, .unsafeFlags(["-index-ignore-system-modules"])] + unoptimized)
+}
 
 /// Each lab's text, and the pieces of the starter files: for each language, a library and the stubs.
-let labResources: [Resource] = {
+let labResources: [String] = {
   let labs = [
     "echo", "unique-ids", "broadcast", "counter", "kafka", "transactions", "election", "raft-log",
     "raft-persistence", "lin-kv",
@@ -28,184 +83,163 @@ let labResources: [Resource] = {
   let starters = languages.flatMap { folder, suffix in
     ["node", "stubs"].map { "Starters/\(folder)/\($0).\(suffix)" }
   }
-  return (labs.map { "Texts/\($0).md" } + starters).map(Resource.embedInCode)
+  return labs.map { "Texts/\($0).md" } + starters
 }()
+
+// MARK: The layers
+
+// Each layer imports only itself and the layers before it, which `LayerTests` enforces.
+
+let support = [
+  cLibrary("Sources/Support/CPlatform"),
+  library("Sources/Support/Platform", uses: ["CPlatform", "SystemPackage"]),
+]
+
+let simulator = [
+  library("Sources/Simulator/Engine", uses: [], settings: optimized + inlinable),
+  library("Sources/Simulator/Checkers", uses: ["Engine"]),
+  library("Sources/Simulator/Sessions", uses: ["Checkers", "Engine", "Platform"]),
+  library("Sources/Simulator/Conditions", uses: ["Checkers", "Engine", "Sessions"]),
+  library("Sources/Simulator/ModelChecking", uses: ["Checkers", "Engine", "Sessions"], settings: optimized),
+  library("Sources/Simulator/Figures", uses: ["Engine"]),
+]
+
+let models = [
+  library("Sources/Models/OnlineShop", uses: ["Engine", "Figures"], settings: optimized),
+  library("Sources/Models/Systems", uses: ["Checkers", "Engine", "Figures", "OnlineShop"]),
+]
+
+let programs = [
+  cLibrary("Sources/Programs/CSupervisor"),
+  library("Sources/Programs/Maelstrom", uses: ["Checkers", "Engine"]),
+  library(
+    "Sources/Programs/NodeRunner",
+    uses: ["Checkers", "Engine", "Figures", "Maelstrom", "Platform", "Sessions"]),
+]
+
+let course = [
+  executable("Sources/Course/Embedding/lesson-embedder", uses: []),
+  plugin("Sources/Course/Embedding/EmbedLessons", uses: ["lesson-embedder"]),
+  library("Sources/Course/Embedding/LessonTexts", uses: [], plugins: ["EmbedLessons"]),
+  library("Sources/Course/Lessons", uses: ["Conditions", "Engine", "LessonTexts", "Platform", "Sessions"]),
+  library(
+    "Sources/Course/Labs", uses: ["Engine", "Lessons"], settings: unoptimized, resources: labResources),
+  library("Sources/Course/Incidents", uses: ["Conditions", "Engine", "Lessons", "Sessions"]),
+  library("Sources/Course/Interviews", uses: ["Engine", "Lessons"], settings: optimized),
+]
+
+let interface = [
+  library("Sources/Interface/TUI", uses: [], settings: optimized + inlinable),
+  cLibrary(
+    "Sources/Interface/CTerminal", uses: ["CPlatform"],
+    linking: [
+      .linkedLibrary("ncursesw", .when(platforms: [.linux])),
+      .linkedLibrary("ncurses", .when(platforms: [.macOS])),
+    ]),
+  library("Sources/Interface/Curses", uses: ["CTerminal", "Platform", "TUI"]),
+  library(
+    "Sources/Interface/Panels",
+    uses: ["Checkers", "Conditions", "Engine", "Figures", "Lessons", "Sessions", "TUI"]),
+  library(
+    "Sources/Interface/Export", uses: ["Engine", "Lessons", "Platform", "Sessions", "TUI"],
+    resources: ["site.css", "site.js", "search.js"].map { "Site/Resources/\($0)" }
+      + ["film.js", "screen.js", "player.js", "player.css", "player-page.css"].map { "Web/Resources/\($0)" }),
+  library(
+    "Sources/Interface/App",
+    uses: [
+      "Checkers", "Conditions", "Engine", "Export", "Figures", "Labs", "Lessons", "Panels", "Platform",
+      "Sessions", "TUI",
+    ], settings: unoptimized),
+  library(
+    "Sources/Interface/Drills",
+    uses: ["Engine", "Figures", "Incidents", "Interviews", "Lessons", "OnlineShop", "Panels", "TUI"],
+    settings: unoptimized),
+  library(
+    "Sources/Interface/Console", uses: ["ArgumentParser", "Engine", "Platform", "Sessions"],
+    settings: unoptimized),
+]
+
+let netsplit = executable(
+  "Sources/netsplit",
+  uses: [
+    "App", "ArgumentParser", "CSupervisor", "Checkers", "Console", "Curses", "Drills", "Engine", "Export",
+    "Incidents", "Interviews", "Labs", "Lessons", "Maelstrom", "ModelChecking", "NodeRunner", "Panels",
+    "Platform", "Sessions", "Systems", "TUI",
+  ])
+
+let testTargets = [
+  library("Tests/Support/TestSupport", uses: ["Platform", "TUI"]),
+  library("Tests/Support/Sampling", uses: []),
+  executable("Tests/Support/terminal-probe", uses: ["Curses", "Platform", "TUI", "TestSupport"]),
+  tests("Tests/Support/TidyTests", uses: []),
+  tests("Tests/Simulator/EngineTests", uses: ["Engine", "Sampling", "Sessions", "Systems"]),
+  tests("Tests/Simulator/CheckersTests", uses: ["Checkers", "Engine", "Sampling"]),
+  tests("Tests/Simulator/SessionsTests", uses: ["Checkers", "Engine", "Sampling", "Sessions", "Systems"]),
+  tests(
+    "Tests/Simulator/ModelCheckingTests",
+    uses: ["Engine", "Lessons", "ModelChecking", "Sampling", "Sessions", "Systems"]),
+  tests(
+    "Tests/Models/SystemsTests",
+    uses: ["Checkers", "Engine", "OnlineShop", "Sampling", "Sessions", "Systems", "TestSupport", "Workloads"]),
+  tests("Tests/Programs/MaelstromTests", uses: ["Engine", "Maelstrom", "Sampling"]),
+  tests(
+    "Tests/Programs/NodeRunnerTests",
+    uses: [
+      "App", "Checkers", "Engine", "Figures", "Labs", "Lessons", "Maelstrom", "NodeRunner", "Panels",
+      "Platform", "Sampling", "Sessions", "Systems", "TUI", "TestSupport", "netsplit",
+    ]),
+  tests(
+    "Tests/Course/LessonsTests",
+    uses: ["Conditions", "Engine", "Lessons", "Panels", "Sampling", "Sessions", "Systems", "TestSupport"]),
+  tests(
+    "Tests/Course/IncidentsTests",
+    uses: ["Engine", "Incidents", "Lessons", "OnlineShop", "Sampling", "TestSupport"]),
+  tests("Tests/Course/InterviewsTests", uses: ["Engine", "Interviews", "Lessons", "Sampling"]),
+  tests("Tests/Interface/TUITests", uses: ["TUI"]),
+  tests("Tests/Interface/CursesTests", uses: ["Curses", "TUI", "TestSupport", "terminal-probe"]),
+  tests(
+    "Tests/Interface/ExportTests",
+    uses: [
+      "App", "Engine", "Export", "Lessons", "Panels", "Platform", "Sampling", "Sessions", "Systems", "TUI",
+      "TestSupport", "netsplit",
+    ]),
+  tests(
+    "Tests/Interface/AppTests",
+    uses: [
+      "App", "Checkers", "Conditions", "Engine", "Figures", "Lessons", "OnlineShop", "Panels", "Platform",
+      "Sampling", "Sessions", "Systems", "TUI", "TestSupport", "Workloads",
+    ]),
+  tests(
+    "Tests/Interface/DrillsTests",
+    uses: [
+      "App", "Drills", "Engine", "Incidents", "Interviews", "Lessons", "OnlineShop", "Panels", "Sampling",
+      "Systems", "TUI", "TestSupport",
+    ]),
+  tests(
+    "Tests/netsplit/EndToEndTests",
+    uses: ["App", "Lessons", "Sampling", "Sessions", "Systems", "TUI", "TestSupport", "netsplit"]),
+  library("Tests/Benchmarks/Workloads", uses: ["Engine"]),
+  executable(
+    "Tests/Benchmarks/netsplit-bench",
+    uses: [
+      "App", "ArgumentParser", "Checkers", "Console", "Curses", "Engine", "Lessons", "Maelstrom",
+      "ModelChecking", "NodeRunner", "Panels", "Platform", "Sessions", "Systems", "TUI", "Workloads",
+    ]),
+]
 
 let package = Package(
   name: "netsplit",
   platforms: [.macOS(.v15)],  // for Synchronization and Int128
+  // `--traits Optimized` recompiles only the files that you edit. For a debugger, `--disable-default-traits`.
+  traits: [
+    .default(enabledTraits: ["Optimized", "WholeModule"]),
+    .trait(name: "Optimized", description: "Optimizes the engine and the largest models in a debug build."),
+    .trait(name: "WholeModule", description: "Shortens the first build, and leaves out debug information."),
+  ],
   dependencies: [
     .package(url: "https://github.com/apple/swift-argument-parser", from: "1.6.0"),
     .package(url: "https://github.com/apple/swift-system", from: "1.4.0"),
   ],
-  targets: [
-    .target(name: "Engine", swiftSettings: alwaysOptimized + crossModuleOptimized),
-    .target(name: "Checkers", dependencies: ["Engine"]),
-    .target(name: "HistoryAnalysis", dependencies: ["Checkers", "Engine"]),
-    .target(name: "Maelstrom", dependencies: ["HistoryAnalysis", "Checkers", "Engine"]),
-    .target(name: "Diagrams", dependencies: ["Engine"]),
-    .target(name: "OnlineShop", dependencies: ["Diagrams", "Engine"], swiftSettings: alwaysOptimized),
-    .target(
-      name: "Systems", dependencies: ["OnlineShop", "Diagrams", "HistoryAnalysis", "Checkers", "Engine"]),
-    .target(name: "Workloads", dependencies: ["Engine"]),
-    .target(name: "Sessions", dependencies: ["Checkers", "Engine", "Platform"]),
-    .target(
-      name: "OwnNodes", dependencies: ["Maelstrom", "Sessions", "Diagrams", "Checkers", "Engine", "Platform"]),
-    .target(
-      name: "ModelChecking", dependencies: ["Sessions", "Checkers", "Engine"], swiftSettings: alwaysOptimized),
-    .target(name: "Wording", dependencies: ["Sessions", "Engine"]),
-    .target(name: "LessonTexts", plugins: ["EmbedLessons"]),
-    .plugin(
-      name: "EmbedLessons", capability: .buildTool(),
-      dependencies: ["lesson-embedder"],
-      path: "Sources/EmbedLessons"),
-    .executableTarget(name: "lesson-embedder"),
-    .target(name: "Conditions", dependencies: ["Sessions", "Checkers", "Engine"]),
-    .target(
-      name: "Lessons",
-      dependencies: ["LessonTexts", "Conditions", "Sessions", "Engine", "Platform"]),
-    .target(
-      name: "Labs", dependencies: ["Lessons", "Engine"], resources: labResources, swiftSettings: unoptimized),
-    .target(name: "Incidents", dependencies: ["Lessons", "Conditions", "Sessions", "Engine"]),
-    .target(name: "Interviews", dependencies: ["Lessons", "Engine"]),
-    .target(name: "TUI", swiftSettings: alwaysOptimized + crossModuleOptimized),
-    .target(name: "CSupervisor", cSettings: cWarnings),
-    .target(name: "CPlatform", cSettings: cWarnings),
-    .target(
-      name: "Platform",
-      dependencies: ["CPlatform", .product(name: "SystemPackage", package: "swift-system")]),
-    .target(
-      name: "CTerminal",
-      dependencies: ["CPlatform"],
-      cSettings: cWarnings,
-      linkerSettings: [
-        .linkedLibrary("ncursesw", .when(platforms: [.linux])),
-        .linkedLibrary("ncurses", .when(platforms: [.macOS])),
-      ]),
-    .target(name: "Curses", dependencies: ["TUI", "CTerminal", "Platform"]),
-    .target(
-      name: "Views",
-      dependencies: ["TUI", "Lessons", "Conditions", "Wording", "Sessions", "Diagrams", "Checkers", "Engine"]),
-    .target(
-      name: "Drills",
-      dependencies: [
-        "Interviews", "Incidents", "OnlineShop", "Views", "TUI", "Lessons", "Diagrams", "Engine",
-      ],
-      swiftSettings: unoptimized),
-    .target(
-      name: "Export",
-      dependencies: ["TUI", "Lessons", "Wording", "Sessions", "Engine", "Platform"],
-      resources: [
-        .embedInCode("Site/Resources/site.css"),
-        .embedInCode("Site/Resources/site.js"),
-        .embedInCode("Site/Resources/search.js"),
-        .embedInCode("Web/Resources/film.js"),
-        .embedInCode("Web/Resources/screen.js"),
-        .embedInCode("Web/Resources/player.js"),
-        .embedInCode("Web/Resources/player.css"),
-        .embedInCode("Web/Resources/player-page.css"),
-      ]),
-    .target(
-      name: "App",
-      dependencies: [
-        "Export", "Views", "TUI", "Labs", "Lessons", "Conditions", "Wording", "Sessions", "Diagrams",
-        "Checkers", "Engine", "Platform",
-      ],
-      swiftSettings: unoptimized),
-    .target(
-      name: "Console",
-      dependencies: [
-        "Sessions", "Engine", "Platform", .product(name: "ArgumentParser", package: "swift-argument-parser"),
-      ],
-      swiftSettings: unoptimized),
-    .executableTarget(
-      name: "netsplit-bench",
-      dependencies: [
-        "ModelChecking", "OwnNodes", "Maelstrom", "Workloads", "Systems", "Console", "App", "Views", "Curses",
-        "TUI",
-        "Lessons", "Sessions",
-        "HistoryAnalysis", "Checkers", "Engine", "Platform",
-        .product(name: "ArgumentParser", package: "swift-argument-parser"),
-      ],
-      exclude: ["README.md", "textual_peer.py"],
-      swiftSettings: unoptimized),
-    .executableTarget(
-      name: "netsplit",
-      dependencies: [
-        "Drills", "Incidents", "Interviews", "ModelChecking",
-        "OwnNodes", "Maelstrom", "Wording", "Systems", "Console", "App", "Export", "Views", "Curses", "TUI",
-        "Labs", "Lessons", "Sessions", "HistoryAnalysis", "Checkers", "Engine", "Platform", "CSupervisor",
-        .product(name: "ArgumentParser", package: "swift-argument-parser"),
-      ],
-      swiftSettings: unoptimized),
-    .target(name: "TestSupport", dependencies: ["TUI", "Platform"], path: "Tests/TestSupport"),
-    .target(name: "Sampling", path: "Tests/Sampling"),
-    // Unoptimized so that runtime traps keep their messages, which ExitTests looks for.
-    .executableTarget(
-      name: "terminal-probe",
-      dependencies: ["Curses", "TUI", "TestSupport", "Platform"],
-      path: "Tests/TerminalProbe",
-      swiftSettings: unoptimized),
-    .testTarget(name: "EngineTests", dependencies: ["Sampling", "Wording", "Sessions", "Systems", "Engine"]),
-    .testTarget(name: "CheckersTests", dependencies: ["Sampling", "HistoryAnalysis", "Checkers", "Engine"]),
-    .testTarget(
-      name: "SystemsTests",
-      dependencies: [
-        "Sampling", "TestSupport", "Workloads", "Wording", "Sessions", "Systems", "OnlineShop",
-        "HistoryAnalysis", "Checkers", "Engine",
-      ]),
-    .testTarget(
-      name: "SessionsTests",
-      dependencies: ["Sampling", "Wording", "Sessions", "Systems", "HistoryAnalysis", "Checkers", "Engine"]),
-    .testTarget(
-      name: "LessonsTests",
-      dependencies: [
-        "Sampling", "TestSupport", "Views", "Lessons", "Conditions", "Wording", "Sessions", "Systems",
-        "Engine",
-      ]),
-    .testTarget(name: "MaelstromTests", dependencies: ["Sampling", "Maelstrom", "Engine"]),
-    .testTarget(
-      name: "IncidentsTests",
-      dependencies: ["Sampling", "TestSupport", "Incidents", "OnlineShop", "Lessons", "Engine"]),
-    .testTarget(name: "InterviewsTests", dependencies: ["Sampling", "Interviews", "Lessons", "Engine"]),
-    .testTarget(
-      name: "ModelCheckingTests",
-      dependencies: ["Sampling", "ModelChecking", "Lessons", "Sessions", "Systems", "Engine"]),
-    .testTarget(name: "TUITests", dependencies: ["TUI"]),
-    .testTarget(name: "CursesTests", dependencies: ["Curses", "TUI", "TestSupport", "terminal-probe"]),
-    .testTarget(
-      name: "AppTests",
-      dependencies: [
-        "Sampling", "TestSupport", "App", "Views", "TUI", "Lessons", "Conditions", "Wording", "Sessions",
-        "Workloads", "Systems", "OnlineShop", "Diagrams", "Checkers", "Engine", "Platform",
-      ]),
-    .testTarget(
-      name: "ExportTests",
-      dependencies: [
-        "Sampling", "TestSupport", "App", "Export", "Views", "TUI", "Lessons", "Sessions", "Systems",
-        "Engine", "Platform", "netsplit",
-      ]),
-    .testTarget(
-      name: "EndToEndTests",
-      dependencies: ["App", "Sampling", "TestSupport", "TUI", "Lessons", "Sessions", "Systems", "netsplit"]),
-    .testTarget(
-      name: "OwnNodesTests",
-      dependencies: [
-        "Sampling", "TestSupport", "App", "Views", "TUI", "Labs", "Lessons", "OwnNodes", "Maelstrom",
-        "Systems", "Sessions", "Diagrams", "HistoryAnalysis", "Checkers", "Engine", "Platform", "netsplit",
-      ]),
-    .testTarget(
-      name: "DrillsTests",
-      dependencies: [
-        "Sampling", "TestSupport", "Drills", "App", "Interviews", "Incidents", "OnlineShop", "Views", "TUI",
-        "Lessons",
-        "Systems", "Engine",
-      ]),
-    .testTarget(name: "TidyTests"),
-  ],
+  targets: [support, simulator, models, programs, course, interface, [netsplit], testTargets].flatMap { $0 },
   swiftLanguageModes: [.v6]
 )
-
-for target in package.targets where target.isTest {
-  target.swiftSettings = unoptimized
-}

@@ -1,8 +1,8 @@
-import Views
 import ArgumentParser
 import Console
 import Interviews
 import Lessons
+import Panels
 import Sessions
 import Systems
 

@@ -1,9 +1,9 @@
-import Views
 import ArgumentParser
 import Console
 import Engine
 import Interviews
 import Lessons
+import Panels
 import Sessions
 import Systems
 

@@ -1,11 +1,11 @@
-import Platform
 import App
 import ArgumentParser
 import Console
 import Engine
 import Lessons
+import Panels
+import Platform
 import Sessions
-import Views
 
 /// `netsplit lessons`, which lists or searches the lessons, or prints a lesson's reference card.
 struct LessonsCommand: ParsableCommand {

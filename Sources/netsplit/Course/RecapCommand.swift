@@ -1,10 +1,10 @@
-import Platform
 import App
 import ArgumentParser
 import Console
 import Lessons
+import Panels
+import Platform
 import Sessions
-import Views
 
 /// `netsplit recap`, which prints a lesson's recap as plain text.
 struct RecapCommand: ParsableCommand {

@@ -4,9 +4,9 @@ import Console
 import Engine
 import Export
 import Lessons
+import Panels
 import Platform
 import Sessions
-import Views
 
 /// `netsplit export`, which turns a run into a file that people can open without netsplit.
 struct ExportCommand: ParsableCommand {

@@ -1,7 +1,7 @@
 import Engine
+import Panels
 import Platform
 import Synchronization
-import Views
 
 /// Shows how far an export has come, if standard error is a terminal.
 final class ExportProgress: ProgressReporting {

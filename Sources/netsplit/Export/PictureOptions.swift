@@ -1,8 +1,8 @@
 import App
 import ArgumentParser
 import Engine
+import Panels
 import TUI
-import Views
 
 /// The options of `netsplit export` for the formats that show the screen.
 ///

@@ -1,7 +1,7 @@
-import Views
 import Console
 import Engine
 import Lessons
+import Panels
 
 /// A topic of `netsplit help` other than a subcommand. Its lists of keys, commands and settings are generated
 /// from the tables that the program itself uses, so they stay up to date.

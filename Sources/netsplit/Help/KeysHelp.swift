@@ -1,5 +1,5 @@
 import App
-import Views
+import Panels
 
 /// `netsplit help keys`: the key bindings, and how to use the features behind them.
 enum KeysHelp {

@@ -1,6 +1,6 @@
 import Engine
 import Maelstrom
-import OwnNodes
+import NodeRunner
 
 /// `netsplit help nodes`: how to write a node program, and how netsplit runs and tests it.
 enum NodesHelp {

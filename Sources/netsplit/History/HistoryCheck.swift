@@ -1,4 +1,3 @@
-import HistoryAnalysis
 import Checkers
 import Engine
 

@@ -1,5 +1,4 @@
 import ArgumentParser
-import HistoryAnalysis
 import Checkers
 import Console
 import Dispatch

@@ -1,11 +1,11 @@
-import Platform
 import App
 import ArgumentParser
 import Console
 import Curses
-import Views
 import Lessons
-import OwnNodes
+import NodeRunner
+import Panels
+import Platform
 import Systems
 import TUI
 

@@ -1,7 +1,7 @@
-import Platform
 import App
 import Console
-import Views
+import Panels
+import Platform
 
 /// Runs a lesson, a drill or a review in plain mode, line by line on standard input and output.
 struct PlainModeLoop {

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Labs
-import OwnNodes
+import NodeRunner
 
 /// Tests one program against a lab's stages.
 struct LabTest {

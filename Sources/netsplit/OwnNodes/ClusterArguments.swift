@@ -1,9 +1,9 @@
-import Platform
 import ArgumentParser
 import Console
 import Engine
 import Maelstrom
-import OwnNodes
+import NodeRunner
+import Platform
 
 /// The options that describe a cluster of the learner's nodes, which `play` and `test` share. They have the
 /// same names as in Maelstrom.

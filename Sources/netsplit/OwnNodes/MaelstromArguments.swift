@@ -1,7 +1,7 @@
 import ArgumentParser
 import Engine
 import Maelstrom
-import OwnNodes
+import NodeRunner
 
 /// The options of `netsplit test` that are only there so that a Maelstrom command line works.
 struct MaelstromArguments: ParsableArguments {

@@ -3,7 +3,7 @@ import ArgumentParser
 import Console
 import Engine
 import Maelstrom
-import OwnNodes
+import NodeRunner
 import Sessions
 
 /// The half of `netsplit play` that puts the learner's program on the stage.

@@ -1,8 +1,8 @@
-import Platform
 import App
 import Console
 import Engine
-import OwnNodes
+import NodeRunner
+import Platform
 import Sessions
 
 /// How to run a test and report on it. None of this affects what happens in a seed's run.

@@ -1,9 +1,9 @@
 import ArgumentParser
+import Checkers
 import Console
 import Engine
-import HistoryAnalysis
 import Maelstrom
-import OwnNodes
+import NodeRunner
 import Sessions
 
 /// The options that describe a test. Those that Maelstrom has go by the same names.

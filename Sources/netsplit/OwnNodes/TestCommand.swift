@@ -2,7 +2,7 @@ import ArgumentParser
 import Console
 import Engine
 import Maelstrom
-import OwnNodes
+import NodeRunner
 
 /// `netsplit test`, which runs the learner's program under random faults and explains the first failure.
 struct TestCommand: ParsableCommand {

@@ -1,5 +1,5 @@
 import Engine
-import OwnNodes
+import NodeRunner
 
 /// The report of `netsplit test --json`. Times are in microseconds, and what doesn't apply is left out.
 struct TestJSON: Encodable {

@@ -1,5 +1,5 @@
 import Console
-import OwnNodes
+import NodeRunner
 
 /// The combined results of a test's seeds.
 struct TestOutcome {

@@ -1,5 +1,5 @@
 import Engine
-import OwnNodes
+import NodeRunner
 
 /// The report of `netsplit test`, in English.
 struct TestReport {

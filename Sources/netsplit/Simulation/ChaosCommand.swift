@@ -1,10 +1,9 @@
-import Platform
 import ArgumentParser
 import Checkers
 import Console
 import Engine
+import Platform
 import Sessions
-import Wording
 
 /// `netsplit chaos`, which runs a system under random faults and reports the seeds that break a guarantee.
 struct ChaosCommand: ParsableCommand {

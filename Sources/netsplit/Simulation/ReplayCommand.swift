@@ -3,10 +3,10 @@ import ArgumentParser
 import Console
 import Engine
 import Lessons
-import OwnNodes
+import NodeRunner
+import Panels
 import Sessions
 import Systems
-import Views
 
 /// `netsplit replay`, which plays back a recording's last run. With `--headless`, it instead verifies the
 /// run's digest, a hash of everything that happened.

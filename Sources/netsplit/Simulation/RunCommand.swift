@@ -1,6 +1,5 @@
 import App
 import ArgumentParser
-import HistoryAnalysis
 import Checkers
 import Console
 import Engine

@@ -1,7 +1,6 @@
 import Console
 import Engine
 import Sessions
-import Wording
 
 /// The summary of a headless run, printed as text or as JSON. The property names are the JSON keys.
 struct RunReport: Encodable {

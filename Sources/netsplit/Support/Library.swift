@@ -1,8 +1,8 @@
 import App
 import Drills
 import Lessons
+import Panels
 import Systems
-import Views
 
 extension LessonLibrary {
   /// Finds the lessons for this program's systems and panels.

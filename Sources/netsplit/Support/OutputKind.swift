@@ -1,9 +1,9 @@
 import App
+import Checkers
 import Console
 import Engine
-import HistoryAnalysis
 import Lessons
-import OwnNodes
+import NodeRunner
 import Sessions
 import Systems
 

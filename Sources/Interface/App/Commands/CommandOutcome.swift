@@ -1,0 +1,114 @@
+import Lessons
+import Panels
+import Sessions
+import TUI
+
+/// The result of a command. The full-screen interface and plain mode each word it differently.
+enum CommandOutcome: Sendable {
+  /// A purely informational message. If code has to recognize an outcome, give it its own case instead.
+  case status(StatusLine)
+  /// The command had nothing to act on, and any explanation has already been shown.
+  case ignored
+  /// The command's syntax or arguments were wrong.
+  case invalid(String)
+  /// The current mode doesn't allow the named command.
+  case refused(Refusal, command: String)
+  /// A key or a help entry can't be used right now.
+  case unavailable(Refusal, key: Key?)
+
+  /// The playhead has moved, so describe the most recent event at its new position.
+  case describeCurrentEvent
+  /// A seek has finished.
+  case seekFinished
+  /// No more events can happen. The text is shown unless the simulation reports its own `stopReason`.
+  case stalled(String)
+  /// The run paused because a condition that the lesson watches for came true.
+  case alert(String)
+  /// The lesson's goal was reached. `byAnswer` is true if the learner reached it by answering an exercise,
+  /// such as ordering two events, and false if the run itself changed.
+  case goalReached(byAnswer: Bool)
+  /// The parts of a goal, and what last changed each of them.
+  case goalBreakdown(GoalBreakdown)
+  case focusChanged
+
+  /// The command opens an overlay, to ask for more input or to show a long task's progress.
+  case present(Overlay, message: String? = nil)
+  /// The command needs something that only `App` can do.
+  case request(Request, confirmation: String? = nil)
+  /// The command delegates to another command, which runs in its place.
+  case redirect(any UserCommand)
+
+  /// An informational message. The hint is dropped first when space is short.
+  static func message(_ text: String, hint: String? = nil) -> CommandOutcome {
+    .status(StatusLine(text: text, hint: hint))
+  }
+
+  /// A message about the present, which `text` keeps up to date, or withdraws by returning nil.
+  static func message(
+    about session: Session, hint: String? = nil, _ text: @escaping @Sendable (Session) -> String?
+  ) -> CommandOutcome {
+    .status(StatusLine(text: text(session) ?? "", hint: hint, currentText: text))
+  }
+
+  /// A message that the lesson's page also shows, so that plain mode doesn't have to repeat it.
+  static func messageRepeatingPage(_ text: String) -> CommandOutcome {
+    .status(StatusLine(text: text, repeatsPage: true))
+  }
+
+  /// Whether the command counts toward `did(...)`, a lesson's condition on what the learner has done.
+  var countsAsDone: Bool { if case .ignored = self { false } else { true } }
+
+  /// Whether the command didn't take effect.
+  var isFailure: Bool {
+    switch self {
+    case .ignored, .invalid, .refused, .unavailable: true
+    default: false
+    }
+  }
+
+  /// The overlay that this outcome opens, if any.
+  var overlay: Overlay? {
+    switch self {
+    case .present(let overlay, _): overlay
+    case .goalBreakdown(let breakdown): .picker(breakdown.picker)
+    default: nil
+    }
+  }
+
+  /// Returns the full-screen interface's wording, or nil to leave the status line as it is.
+  func statusLine(in play: Play) -> StatusLine? {
+    let goalMessage = "\(play.lesson?.winSummary ?? "Goal reached"). Press Enter to continue."
+    switch self {
+    case .status(let line): return line
+    case .invalid(let text), .alert(let text): return StatusLine(text: text)
+    case .refused(let refusal, let command): return StatusLine(text: refusal.message(for: command))
+    case .unavailable(let refusal, let key):
+      return StatusLine(text: "\(key?.description ?? "That") \(refusal.reason).")
+    case .describeCurrentEvent: return StatusLine(text: play.playhead.lastEvent)
+    case .seekFinished:
+      let (text, detail) = play.playhead.seekMessage
+      // In a lesson, a second row would take the timeline's place, just when it's needed.
+      let line = StatusLine(text: text, hint: detail)
+      return play.lesson == nil ? StatusLine(text: line.fullText) : line
+    case .stalled(let text): return StatusLine(text: play.playhead.stopReason ?? text)
+    // The status line explains why the learner's answer is right, so append to it. In plain mode, the
+    // page announces the goal.
+    case .goalReached(byAnswer: true):
+      return StatusLine(text: play.hasScreen ? "\(play.status) \(goalMessage)" : play.status)
+    case .goalReached(byAnswer: false): return StatusLine(text: goalMessage, repeatsPage: true)
+    case .goalBreakdown: return StatusLine(text: "Press Enter to jump to the event that last changed it.")
+    case .focusChanged:
+      let focus = play.workspace.focus
+      let title = play.workspace.title(of: focus, in: play.context)
+      let reminder = focus == .lesson ? nil : play.lesson?.pendingQuestionReminder
+      return StatusLine(text: "\(title) has focus. Use the arrows to move, Z to zoom.\(reminder ?? "")")
+    case .present(_, let text), .request(_, let text): return text.map { StatusLine(text: $0) }
+    case .ignored, .redirect: return nil
+    }
+  }
+}
+
+extension LessonRun {
+  /// A sentence to append while a question waits for an answer. It starts with a space.
+  var pendingQuestionReminder: String? { answerShortcut.map { " Question pending: \($0.key) \($0.label)." } }
+}

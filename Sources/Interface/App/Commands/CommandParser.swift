@@ -1,0 +1,109 @@
+import Engine
+import Panels
+
+/// Parses command lines for one run. A line is either a `NamedCommand` or a command for the simulation.
+struct CommandParser {
+  /// The kind of thing that a simulation command acts on.
+  enum Target {
+    case node, link, message
+
+    init?(commandName: Substring) {
+      switch commandName {
+      case "crash", "restart", "freeze", "thaw", "isolate", "slow", "clock", "fire": self = .node
+      case "cut", "restore", "clog", "link": self = .link
+      case "drop", "duplicate", "hold", "release", "deliver", "corrupt": self = .message
+      default: return nil
+      }
+    }
+  }
+
+  private let commandText: CommandText
+  private let selection: Selection?
+  private let isManualScheduling: Bool
+  private let startsClock: Bool
+
+  /// - Parameter isTyped: Whether a person typed the line. If so, a request starts the clock.
+  init(_ play: Play, isTyped: Bool = false) {
+    startsClock = isTyped && play.lesson?.isFollowingHint != true
+    commandText = play.commandText
+    selection = play.selection
+    isManualScheduling = play.world.isManualScheduling
+  }
+
+  /// Parses a line. The column of an error refers to `insertingSelection(into: line)`.
+  func parse(_ line: String) throws(Diagnostic) -> any UserCommand {
+    if let command = try Self.parseNamed(line) { return command }
+    let line = insertingSelection(into: line)
+    guard isManualScheduling, line.hasPrefix("deliver ") else {
+      return SubmitCommand(try commandText.parse(line), startsClock: startsClock)
+    }
+    // One line can match several messages, and then it delivers all of them.
+    let messages = try commandText.parseAll(line).compactMap { command in
+      if case .fault(.deliver(let message)) = command { message } else { nil }
+    }
+    return DeliverCommand(messages: messages)
+  }
+
+  /// Inserts the selected node, link or message into a command that needs one but doesn't name any.
+  func insertingSelection(into line: String) -> String {
+    let parts = line.split(separator: " ", maxSplits: 1)
+    guard let commandName = parts.first else { return line }
+    let arguments = parts.dropFirst()
+    let firstArgument = arguments.first?.split(separator: " ").first.map(String.init)
+    guard let target = implicitTarget(of: commandName, firstArgument: firstArgument) else { return line }
+    return ([commandName, target[...]] + arguments).joined(separator: " ")
+  }
+
+  private func implicitTarget(of commandName: Substring, firstArgument: String?) -> String? {
+    /// Returns whether the line leaves out the target. That's the case if it has no arguments, or if they
+    /// start with a keyword, a digit or a sign.
+    func omitsTarget(keywords: [String]) -> Bool {
+      guard let firstArgument, let first = firstArgument.first else { return true }
+      return keywords.contains(firstArgument) || first.isNumber || first == "+" || first == "-"
+    }
+    switch (Target(commandName: commandName), selection) {
+    case (.node, .node(let id)):
+      let keywords =
+        commandName == "fire"
+        ? commandText.schema?.timers ?? [] : CrashKind.allCases.map(\.rawValue) + ["for", "drift"]
+      return omitsTarget(keywords: keywords) ? commandText.print(id) : nil
+    case (.link, .link(let link)):
+      return omitsTarget(keywords: CommandText.linkWords) ? commandText.print(link.oneWay) : nil
+    case (.message, .message(let name)): return firstArgument == nil ? commandText.print(name) : nil
+    default: return nil
+    }
+  }
+
+  // MARK: Named commands
+
+  /// Parses a line as a named command. Returns nil if it doesn't start with one.
+  static func parseNamed(_ line: String) throws(Diagnostic) -> (any NamedCommand)? {
+    if let name = line.split(separator: " ").first, let type = CommandTable.namedCommands[String(name)],
+      let command = try type.parse(rawLine: line)
+    {
+      return command
+    }
+    var reader = try TokenReader(line)
+    return try parseNamed(&reader)
+  }
+
+  /// Returns what can come next in a partly typed named command, in the order that the parser tries.
+  static func continuations(after text: String) -> [Continuation] {
+    guard var reader = try? TokenReader(text, collectsContinuations: true) else { return [] }
+    _ = try? parseNamed(&reader)
+    return reader.continuations ?? []
+  }
+
+  private static func parseNamed(_ reader: inout TokenReader) throws(Diagnostic) -> (any NamedCommand)? {
+    guard let name = reader.take(anyOf: [PreferenceCommand.name] + CommandTable.names),
+      let command = try CommandTable.namedCommands[name]?.parse(&reader)
+    else { return nil }
+    try reader.expectEnd()
+    return command
+  }
+}
+
+extension Direction {
+  /// This direction of the link, as commands refer to it.
+  var oneWay: LinkSet { .one(from: from, to: to) }
+}

@@ -1,0 +1,115 @@
+import Engine
+import Panels
+import TUI
+
+/// Connects keys to a command, and describes that command in the help, the command palette and the footer.
+///
+/// A binding may have no keys, in which case it's only an entry in the help and the palette.
+package struct KeyBinding: Sendable {
+  package let keys: [Key]
+  /// The description that the help shows.
+  package let help: String
+  /// A typical command line with the same effect; empty if there is none.
+  package let example: String
+  /// The panel that must have focus; nil if the keys work everywhere.
+  package internal(set) var panel: PanelID?
+  /// The title of the topic that lists the binding.
+  package internal(set) var topic = ""
+
+  private(set) var traits: CommandTraits
+  /// Returns the command to run right now; nil if there's nothing to act on.
+  let command: @Sendable (Play) -> (any UserCommand)?
+  /// Returns the footer's label for the first key, or nil to leave the key out for now.
+  private(set) var label: (@Sendable (Play) -> String?)?
+  /// Returns help text that's specific to a run, or nil to use `help`.
+  private(set) var tailoredHelp: @Sendable (Play) -> String? = { _ in nil }
+  /// Returns an example that's specific to a run, or nil to use `example`.
+  private(set) var tailoredExample: @Sendable (Play) -> String? = { _ in nil }
+
+  /// The simulation command that the example names. It decides whether the binding is refused when `command`
+  /// doesn't supply a name, such as when nothing is selected.
+  private let simulationCommandName: String?
+  /// Returns a reason to refuse the binding that doesn't come from the mode, such as an empty selection.
+  private var requirement: @Sendable (Play) -> Refusal? = { _ in nil }
+
+  /// Binds keys to a command that depends on the state of the run.
+  ///
+  /// - Parameters:
+  ///   - keys: The names of the keys, separated by spaces.
+  ///   - label: A word or two for the footer; nil to leave the key out of it.
+  ///   - traits: The traits that decide when the binding is refused. The default is the example's traits.
+  init(
+    _ keys: String, _ help: String, label: String? = nil, example: String, traits: CommandTraits? = nil,
+    command: @escaping @Sendable (Play) -> (any UserCommand)?
+  ) {
+    let exampleCommand = try? CommandParser.parseNamed(example)
+    let firstWord = String(example.prefix { $0 != " " })
+    self.keys = Key.list(keys)
+    self.help = help
+    self.example = example
+    self.traits = traits ?? exampleCommand?.traits ?? []
+    self.command = command
+    if let label { self.label = { _ in label } }
+    simulationCommandName =
+      exampleCommand == nil && CommandText.commandNames.contains(firstWord) ? firstWord : nil
+  }
+
+  /// Binds keys to a fixed command. The example defaults to the command's own text.
+  init(
+    _ keys: String, _ help: String, label: String? = nil, example: String? = nil, _ command: some UserCommand
+  ) {
+    let example = example ?? (command as? any NamedCommand)?.text ?? ""
+    self.init(keys, help, label: label, example: example, traits: command.traits) { _ in command }
+  }
+
+  /// Returns a help entry without a key, which opens the prompt with `prefix` already typed.
+  static func prompt(_ prefix: String, _ help: String, example: String) -> KeyBinding {
+    KeyBinding("", help, example: example) { _ in OpenPromptCommand(text: prefix) }
+  }
+
+  /// Returns a help entry without a key, which runs a command.
+  static func keyless(_ help: String, _ command: some NamedCommand) -> KeyBinding {
+    KeyBinding("", help, command)
+  }
+
+  /// Returns why the binding can't be used right now, or nil if it can.
+  func refusal(in play: Play) -> Refusal? {
+    let command = command(play)
+    let traits = traits.union(command?.traits.intersection(.changesRun) ?? [])
+    return play.player.refusal(
+      traits: traits, simulationCommandName: command?.simulationCommandName ?? simulationCommandName)
+      ?? requirement(play)
+  }
+
+  // MARK: Modifiers
+
+  /// Sets an additional reason to refuse the binding. It's only checked if the mode allows the command.
+  func refused(_ requirement: @escaping @Sendable (Play) -> Refusal?) -> KeyBinding {
+    modified { $0.requirement = requirement }
+  }
+
+  func adding(_ traits: CommandTraits) -> KeyBinding { modified { $0.traits.formUnion(traits) } }
+
+  func withLabel(_ label: @escaping @Sendable (Play) -> String?) -> KeyBinding {
+    modified { $0.label = label }
+  }
+
+  func withHelp(_ help: @escaping @Sendable (Play) -> String?) -> KeyBinding {
+    modified { $0.tailoredHelp = help }
+  }
+
+  func withExample(_ example: @escaping @Sendable (Play) -> String?) -> KeyBinding {
+    modified { $0.tailoredExample = example }
+  }
+
+  func modified(_ change: (inout KeyBinding) -> Void) -> KeyBinding {
+    var binding = self
+    change(&binding)
+    return binding
+  }
+}
+
+extension Key {
+  /// Parses key names that are separated by spaces, such as `g home`.
+  static func list(_ names: String) -> [Key] { names.split(separator: " ").compactMap { Key(String($0)) } }
+}

@@ -1,0 +1,67 @@
+import Engine
+import Figures
+import Lessons
+import Panels
+
+/// Carries out one of the system's experiments, or opens a picker of them and of its challenges. At the end
+/// of a lesson, it offers just that lesson's challenges.
+struct ExperimentCommand: NamedCommand {
+  static let name = "experiment"
+  static let bindings = [
+    KeyBinding(
+      "E", "in free play: try an experiment or a challenge", label: "experiments", example: "experiment 1",
+      ExperimentCommand(number: nil)
+    )
+    .refused { $0.lesson == nil || offersChallenges(afterLessonIn: $0) ? nil : .needsFreePlay }
+  ]
+
+  /// The experiment's number, starting at 1; nil to let the learner pick one.
+  let number: Int?
+  var arguments: String { number.map(String.init) ?? "" }
+  var traits: CommandTraits { [.changesRun, .omittedFromPlainHelp] }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(number: reader.isAtEnd ? nil : try reader.integer("the number of an experiment", in: 1...9))
+  }
+
+  private static func offersChallenges(afterLessonIn play: Play) -> Bool {
+    play.lesson?.isFinished == true && !play.challenges.isEmpty
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    let challengeRows = play.challenges.map { standing in
+      Picker.Row(
+        title: standing.challenge.title, detail: "challenge, \(standing.note)",
+        command: OpenChallengeCommand(id: standing.challenge.id), summary: standing.challenge.summary)
+    }
+    if number == nil, Self.offersChallenges(afterLessonIn: play) {
+      if challengeRows.count == 1 { return .redirect(challengeRows[0].command) }
+      return .present(.picker(Picker(title: "Try a challenge", rows: challengeRows)))
+    }
+    guard play.lesson == nil else { return .refused(.needsFreePlay, command: Self.name) }
+    let experiments = play.world.playground.experiments
+    guard let number else {
+      let rows = experiments.enumerated().map { index, experiment in
+        Picker.Row(title: experiment.title, detail: "", command: ExperimentCommand(number: index + 1))
+      }
+      let hint = "Press a number to run one. Afterward, z undoes it."
+      let title = challengeRows.isEmpty ? "Try an experiment" : "Try an experiment or a challenge"
+      return .present(.picker(Picker(title: title, rows: rows + challengeRows, hint: hint)))
+    }
+    guard let experiment = experiments[ifPresent: number - 1] else {
+      return .invalid("There's no experiment \(number). Press E to see the list.")
+    }
+    return play.player.run(experiment)
+  }
+}
+
+/// The key that switches the background workload off and on.
+enum WorkloadKey: CommandDefinition {
+  static let bindings = [
+    KeyBinding("W", "in free play: switch the workload off or on", example: "set workload off") {
+      SubmitCommand(.workload(isOn: !$0.world.isWorkloadOn))
+    }
+    .withLabel { $0.world.isWorkloadOn ? "stop load" : "start load" }
+    .refused { $0.session.scenario.hasWorkload ? nil : .noWorkload }
+  ]
+}

@@ -1,0 +1,316 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+import TUI
+
+extension CommandTopic {
+  /// Moving through a lesson, answering its questions, and asking for hints.
+  static let lesson = CommandTopic(
+    "Lesson",
+    [
+      ConfirmCommand.self, NextCommand.self, PreviousCommand.self, AnswerCommand.self, HintCommand.self,
+      FlipCommand.self, SolutionCommand.self, LessonsCommand.self,
+    ])
+}
+
+/// Handles the Enter key by running whichever command is the obvious next step.
+struct ConfirmCommand: UserCommand {
+  static let bindings = [
+    KeyBinding(
+      "enter", "continue, skip to the next pause, or deliver a message", example: "next", ConfirmCommand()
+    )
+    .withLabel(label)
+  ]
+  var traits: CommandTraits { .continuesInquiry }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if play.inquiry.cause != nil { return .redirect(JumpToCauseCommand()) }
+    // The next page may have another run or audience, whose events have other indices.
+    play.inquiry = Inquiry()
+    if play.world.isManualScheduling, play.workspace.focus != .lesson,
+      case .message(let name) = play.selection
+    {
+      return .redirect(DeliverCommand(messages: [name], selectsNext: true))
+    }
+    if play.turnSheet() { return nil }
+    if play.player.startsRunOnEnter { return .redirect(PlayCommand()) }
+    guard play.player.isWatchingRun else { return .redirect(NextCommand()) }
+    // Plain mode always plays at full speed.
+    return .redirect(play.hasScreen ? SkipToPauseCommand() : PlayCommand())
+  }
+
+  @Sendable private static func label(in play: Play) -> String? {
+    // Until the learner picks an answer, Enter would only show a reminder.
+    guard let lesson = play.lesson, lesson.answerShortcut == nil else { return nil }
+    let panelUsesEnter = play.workspace.focus.info?.keys.contains { $0.key == .enter } == true
+    if panelUsesEnter, !play.advancesLessonOnEnter { return nil }
+    if lesson.isFinished {
+      return play.nextLesson == nil ? "lessons" : lesson.challenge == nil ? "next lesson" : "continue"
+    }
+    if lesson.challenge != nil, lesson.taskState == .open { return nil }
+    if play.player.startsRunOnEnter { return "play" }
+    return lesson.isQuestionOpen ? "submit" : "next"
+  }
+}
+
+/// Skips to the next pause of the page's run, or to its end. From the last pause, it turns the page, unless
+/// the end of the run has something to add.
+struct SkipToPauseCommand: UserCommand {
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard let end = play.lesson?.runEnd else { return nil }
+    let wasAtPause = !play.player.isPlaying && play.lesson?.pauseMessage(in: play.session) != nil
+    play.advance(by: end - play.session.now, maxEvents: LessonLimits.maxEvents)
+    guard wasAtPause, let lesson = play.lesson, lesson.taskState == .done else { return nil }
+    let hasNews = !lesson.scoredPredictions.isEmpty || lesson.pauseMessage(in: play.session) != nil
+    return hasNews ? nil : .redirect(NextCommand())
+  }
+}
+
+/// Continues the lesson: submits the picked answer, plays the page's run to its end, or turns the page.
+struct NextCommand: SimpleCommand {
+  static let name = "next"
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard let lesson = play.lesson else {
+      return .message("Free play has no next step. Press L for the lessons.")
+    }
+    if lesson.isFinished { return .request(play.nextLesson?.request ?? .openMenu) }
+    if lesson.taskState == .done, play.turnSheet() { return nil }
+    if lesson.isQuestionOpen {
+      return .redirect(SubmitAnswerCommand())
+    }
+    if let reminder = play.player.changeLesson({ $0.nextPage(in: &$1) }) {
+      return play.lesson?.taskState == .done
+        ? play.player.pause(with: .messageRepeatingPage(reminder)) : .message(reminder)
+    }
+    play.showPage()
+    guard let updatedLesson = play.lesson, updatedLesson.isFinished else { return nil }
+    if updatedLesson.challenge != nil {
+      play.workspace.focus = .lesson
+      return .message("")
+    }
+    let verdict = updatedLesson.verdict
+    var nextSheet = play
+    if nextSheet.turnSheet() { return .message("\(verdict). Press Enter for the rest of the results.") }
+    return .message(
+      "\(verdict). Press Enter for \(play.nextLesson?.title ?? "the course"), or Backspace to go back.")
+  }
+}
+
+/// Turns back to the previous page.
+struct PreviousCommand: SimpleCommand {
+  static let name = "previous"
+  static let bindings = [
+    KeyBinding("backspace", "previous step of the lesson", PreviousCommand())
+      .refused { $0.lesson == nil ? .needsLesson : nil }
+  ]
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    let isAtStart = play.lesson.map { $0.stepIndex == 0 && $0.pageIndex == 0 && !$0.isFinished } ?? false
+    play.turnPage { $0.previousPage(in: &$1) }
+    return isAtStart ? .message("This is the first page. Press L for the lessons.") : nil
+  }
+}
+
+/// Picks an option of the open question and submits it.
+struct AnswerCommand: NamedCommand {
+  static let name = "answer"
+  static let bindings = [
+    KeyBinding.prompt("answer ", "answer this page's question directly", example: "answer 2 sure 3")
+  ]
+
+  /// The option's number, counting from 1.
+  let option: Int
+  /// From 1 for a guess to 3 for certain.
+  let confidence: Int?
+  var arguments: String { confidence.map { "\(option) sure \($0)" } ?? "\(option)" }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    let option = try reader.integer("the number of an option", in: 1...9)
+    guard reader.take(word: "sure") else { return Self(option: option, confidence: nil) }
+    return Self(option: option, confidence: try reader.integer("how sure you are, 1 to 3", in: 1...3))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard let lesson = play.lesson, lesson.isQuestionOpen else {
+      return .message("There's no question to answer here.")
+    }
+    guard option <= lesson.optionCount else { return .invalid(lesson.optionCountMessage) }
+    play.player.mode.lesson?.selectOption(option)
+    play.player.mode.lesson?.setConfidence(confidence)
+    return .redirect(SubmitAnswerCommand())
+  }
+}
+
+/// Submits the selected option.
+struct SubmitAnswerCommand: UserCommand {
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.workspace.focus = .lesson
+    play.showText()
+    if let problem = play.player.changeLesson({ $0.submitAnswer(in: &$1) }) { return .message(problem) }
+    play.show(.message(play.hasScreen ? "" : "Answered."))
+    guard play.lesson?.isPrediction == true else { return nil }
+    // A prediction has no feedback yet, so go straight to the run that tests it.
+    play.turnPage { _ = $0.nextPage(in: &$1) }
+    let startsByItself = play.hasScreen && play.lesson?.isBareRun == true && play.player.startsRunOnEnter
+    return startsByItself ? .redirect(PlayCommand()) : nil
+  }
+}
+
+/// Reveals the next hint. Once the hints run out, each use puts the next line of the solution in the prompt.
+struct HintCommand: SimpleCommand {
+  static let name = "hint"
+  static let bindings = [
+    KeyBinding("H", "hint", label: "hint", HintCommand()).refused { play in
+      guard let lesson = play.lesson else { return .needsLesson }
+      return lesson.page.hints.isEmpty ? .noHint : nil
+    }
+  ]
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard let lesson = play.lesson else {
+      return .message("Only lessons have hints. Press L for the lessons.")
+    }
+    if lesson.taskState == .done, lesson.goal != nil {
+      return .message("You've already reached the goal. Press Enter to continue.")
+    }
+    if lesson.challenge != nil, !lesson.hasMoreHints {
+      play.showText()
+      return .message("That was the last hint. Press R to watch the best known solution.")
+    }
+    let problem = play.player.mode.lesson?.revealHint()
+    if let line = play.player.mode.lesson?.nextHintCommand() {
+      // Focus the panel where the line takes effect, so that the learner sees what it does.
+      play.workspace.focus = play.workspace.actionPanel(in: play.context)
+      let message = "From the solution: press Enter to run this line, then H for the next one."
+      play.show(.present(.prompt(Prompt(line, source: .solution)), message: message))
+      play.workspace.isReading = false
+    } else if let problem {
+      play.status = problem
+      play.showText()
+    } else {
+      play.show(.messageRepeatingPage(""))
+      play.send(.hintRevealed, to: .lesson)
+    }
+    return nil
+  }
+}
+
+/// Flips between the lesson's text and the large picture, on a screen that's too small for both.
+struct FlipCommand: SimpleCommand {
+  static let name = "flip"
+  static let bindings = [
+    KeyBinding("T", "small window: flip between the text and the picture", FlipCommand())
+      .withLabel { play in
+        guard !play.workspace.isZoomed else { return nil }
+        return play.workspace.isReading
+          ? (play.showsPicture ? nil : "picture") : hidesText(play) ? "text" : nil
+      }
+      .refused { $0.lesson == nil ? .needsLesson : nil }
+  ]
+  var traits: CommandTraits { .needsScreen }
+
+  private static func hidesText(_ play: Play) -> Bool {
+    var reading = play.workspace
+    reading.isReading = true
+    return reading.layout(in: play.context) != play.layout
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard play.lesson != nil else { return .message("Only lessons have text. Press L for the lessons.") }
+    let before = play.layout
+    let wasReading = play.workspace.isZoomed ? play.workspace.focus == .lesson : play.workspace.isReading
+    play.workspace.isZoomed = false
+    play.workspace.isReading = !wasReading
+    return .message(play.layout == before ? "This window shows both the text and the picture." : "")
+  }
+}
+
+/// Runs a line of the solution, and points out when it was the last one.
+struct SolutionLineCommand: UserCommand {
+  let command: any UserCommand
+  var traits: CommandTraits { command.traits }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if let request = play.perform(command).first { return .request(request) }
+    guard let lesson = play.lesson, lesson.isAtLastHintCommand, lesson.taskState == .open, !play.hasLongTask
+    else {
+      return nil
+    }
+    return .message("\(play.status) That was the last line. Press Space to play.")
+  }
+}
+
+/// Plays a challenge's best known solution.
+struct SolutionCommand: SimpleCommand {
+  static let name = "solution"
+  static let help = "watch a challenge's best known solution"
+  static let bindings = [KeyBinding.keyless(help, SolutionCommand()).refused { refusal(in: $0) }]
+  var traits: CommandTraits { .changesRun }
+
+  static func refusal(in play: Play) -> Refusal? {
+    guard let lesson = play.lesson, lesson.challenge != nil else { return .needsChallenge }
+    return lesson.offersSolution ? nil : .solutionIsHidden
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if let refusal = Self.refusal(in: play) { return .refused(refusal, command: "The solution") }
+    let isNewRun = play.lesson?.isShowingSolution(in: play.session) == false
+    if isNewRun { play.player.saveForUndo() }
+    play.player.changeLesson { $0.showSolution(in: &$1) }
+    play.player.audience = .everyone
+    play.player.isPlaying = true
+    play.awaitedRequest = nil
+    play.workspace.isReading = false
+    guard play.hasScreen else { return .message(Self.moves(in: play.session).joined(separator: "; ") + ".") }
+    return .message(about: play.session) { session in
+      Self.moves(in: session, upTo: session.now).last ?? "Playing the best known solution."
+    }
+  }
+
+  /// Describes each of the run's moves, as in `Move 2 of 3, at 1s: crash n1`.
+  private static func moves(in session: Session, upTo end: Instant? = nil) -> [String] {
+    let moves = session.branches.commands
+    return zip(1..., moves).filter { $1.position.instant <= end ?? session.end }.map { number, move in
+      let time = (move.position.instant - .zero).text
+      return "Move \(number) of \(moves.count), at \(time): \(session.commandText.print(move.content))"
+    }
+  }
+}
+
+/// Leaves the run for the challenge with this ID.
+struct OpenChallengeCommand: UserCommand {
+  let id: String
+
+  func run(in play: inout Play) -> CommandOutcome? { .request(.openLesson(id, step: nil)) }
+}
+
+/// Returns to the course menu.
+struct LessonsCommand: SimpleCommand {
+  static let name = "lessons"
+  static let bindings = [KeyBinding("L", "lessons", LessonsCommand())]
+  var traits: CommandTraits { .worksWhileComparing }
+
+  func run(in play: inout Play) -> CommandOutcome? { .request(.openMenu) }
+}
+
+extension Play {
+  /// Turns to the next sheet of a page that doesn't fit, and returns whether there was one. The recap is for
+  /// reference, so nobody has to page through it.
+  mutating func turnSheet() -> Bool {
+    hasScreen && lesson?.isInRecap == false && send(.advance, to: .lesson) != nil
+  }
+}
+
+extension LessonRun {
+  var isInRecap: Bool { step.isRecap && !isFinished }
+
+  /// The number of options in the page's question; 0 if it has none.
+  var optionCount: Int {
+    if case .question(let question, _) = page.task { question.options.count } else { 0 }
+  }
+
+  /// The response to a number that isn't one of the options.
+  var optionCountMessage: String { "There are \(optionCount) options here." }
+}

@@ -1,0 +1,197 @@
+import Checkers
+import Conditions
+import Engine
+import Panels
+import Sessions
+import TUI
+
+// Commands that are handled by a panel. `CommandTopic.views` lists the named ones.
+
+/// Derives bindings from what a panel declares.
+enum PanelBindings {
+  /// Returns the bindings for a panel's keys and for its `view` command.
+  static func all(of panel: PanelInfo) -> [KeyBinding] {
+    let keys = panel.keys.map { binding(for: $0, in: panel.id) }
+    guard let view = panel.view, let help = view.help else { return keys }
+    guard view.parseArgument != nil else {
+      return keys + [.keyless(help, ShowViewCommand(view: StagedView(panel: panel.id)))]
+    }
+    let example = ShowViewCommand(view: StagedView(panel: panel.id, argument: view.exampleArgument))
+    return keys + [.prompt("view \(view.name) ", help, example: example.text)]
+  }
+
+  private static func binding(for key: PanelKey, in panel: PanelID) -> KeyBinding {
+    let command = PanelEventCommand(event: .key(key.key), panel: panel)
+    return KeyBinding(key.key.description, key.help, example: key.example, command)
+      .modified { $0.panel = panel }
+      .withLabel { play in
+        guard let label = key.label else { return nil }
+        return key.key == .enter && play.advancesLessonOnEnter ? nil : label
+      }
+      .refused { play in
+        guard let requirement = key.requirement, command.preview(in: play) == nil else { return nil }
+        return .panelRequirement(requirement)
+      }
+  }
+}
+
+/// Sends an event, such as a key press, to a panel.
+struct PanelEventCommand: UserCommand {
+  let event: PanelEvent
+  let panel: PanelID
+
+  var traits: CommandTraits { isEnter ? [.needsScreen, .continuesInquiry] : .needsScreen }
+  private var isEnter: Bool { if case .key(.enter) = event { true } else { false } }
+
+  /// Returns the intents that the panel would respond with, or nil if it wouldn't handle the event.
+  func preview(in play: Play) -> [Intent]? { play.workspace.preview(event, to: panel, in: play.context) }
+
+  func line(in play: Play) -> String? {
+    switch preview(in: play)?.first {
+    case .run(let payload): ForwardToPanelCommand(payload: payload).line(in: play)
+    case .seek(let time): SeekCommand(target: .time(time - .zero)).text
+    default: nil
+    }
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if isEnter, play.inquiry.cause != nil { return .redirect(JumpToCauseCommand()) }
+    play.send(event, to: panel)
+    return nil
+  }
+}
+
+/// Hands a command to the panel that declares it, whichever panel has focus.
+struct ForwardToPanelCommand: UserCommand {
+  let payload: PanelCommand
+  var viewCommandName: ViewCommandName? { payload.commandName }
+
+  func line(in play: Play) -> String? {
+    payload.arguments.isEmpty
+      ? payload.commandName.rawValue : "\(payload.commandName.rawValue) \(payload.arguments)"
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard let panel = payload.panel, let intents = play.send(.command(payload), to: panel) else {
+      return .ignored
+    }
+    guard Claim.commandNames.contains(payload.commandName.name) else { return nil }
+    // An exercise command, such as `label`, only counts for `did(...)` if the panel recorded an answer.
+    let didRecordAnswer = intents.contains { if case .record = $0 { true } else { false } }
+    return didRecordAnswer ? nil : .ignored
+  }
+}
+
+/// A named command that only parses its arguments, and leaves the rest to a panel.
+protocol ForwardedCommand: NamedCommand {
+  var payload: PanelCommand { get }
+}
+
+extension ForwardedCommand {
+  var arguments: String { payload.arguments }
+  func run(in play: inout Play) -> CommandOutcome? { .redirect(ForwardToPanelCommand(payload: payload)) }
+}
+
+/// Zooms the time axis of the space-time diagram.
+struct ScaleCommand: ForwardedCommand {
+  static let name = "scale"
+  static let bindings =
+    [
+      KeyBinding(")", "space-time: zoom in", ScaleCommand(payload: .scale(.finer))),
+      KeyBinding("(", "space-time: zoom out", ScaleCommand(payload: .scale(.coarser))),
+    ].map { $0.refused { $0.context.showsSpaceTime ? nil : .needsSpaceTime } }
+    + [KeyBinding.keyless("space-time: reset the zoom", ScaleCommand(payload: .scale(.usual)))]
+
+  let payload: PanelCommand
+  var traits: CommandTraits { .needsScreen }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(payload: .scale(try reader.choice(of: PanelCommand.Scale.self)))
+  }
+}
+
+/// Submits the learner's answer about the causal order of two events. The events are either named in the
+/// command or picked in the space-time diagram.
+struct LabelCommand: ForwardedCommand {
+  static let name = "label"
+  static let bindings = [
+    KeyBinding.prompt(
+      "label ", "say how two events are ordered: n1's third and n2's fifth", example: "label n1 3 n2 5 before"
+    )
+  ]
+
+  let payload: PanelCommand
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    reader.offer(.endpoint)
+    var lookahead = reader
+    _ = lookahead.take()
+    if lookahead.isAtEnd { return Self(payload: .orderPickedEvents(try reader.choice(of: CausalOrder.self))) }
+    return Self(payload: .orderEvents(try EventLabel(&reader)))
+  }
+}
+
+/// Submits the learner's answer about the order in which client operations took effect.
+struct OrderCommand: ForwardedCommand {
+  static let name = "order"
+
+  let payload: PanelCommand
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(payload: .order(try OrderClaim(&reader)))
+  }
+}
+
+/// Draws a global snapshot (a cut across all nodes) in the space-time diagram.
+struct SnapshotCommand: ForwardedCommand {
+  static let name = "snapshot"
+
+  let payload: PanelCommand
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(payload: .snapshot(reader.isAtEnd ? nil : try GlobalSnapshot(&reader)))
+  }
+}
+
+/// Filters the list of events: `filter node n2 kind receive text vote`, or `filter off`.
+struct FilterCommand: ForwardedCommand {
+  static let name = "filter"
+
+  let payload: PanelCommand
+  var traits: CommandTraits { .needsScreen }
+
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? {
+    let words = line.split(separator: " ")
+    guard let textIndex = words.firstIndex(of: "text"), textIndex + 1 < words.count else { return nil }
+    var reader = try TokenReader(words[..<textIndex].joined(separator: " "))
+    _ = reader.take(word: name)
+    var filter = reader.isAtEnd ? EventFilter.all : try parseCriteria(&reader)
+    try reader.expectEnd(or: ["text"])
+    filter.text = words[(textIndex + 1)...].joined(separator: " ")
+    return Self(payload: .filter(filter))
+  }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(payload: .filter(try parseCriteria(&reader)))
+  }
+
+  private static func parseCriteria(_ reader: inout TokenReader) throws(Diagnostic) -> EventFilter {
+    var filter = EventFilter.all
+    var unusedKeywords = ["node", "kind", "text", "off"]
+    repeat {
+      let keyword = try reader.choice(of: unusedKeywords)
+      unusedKeywords.removeAll { $0 == keyword || $0 == "off" }
+      switch keyword {
+      case "off": return .all
+      case "node":
+        reader.offer(.endpoint)
+        filter.node = try reader.name("a node such as n2", dashes: true).text
+      case "kind":
+        filter.kind = TraceView.Kind(rawValue: try reader.choice(of: EventFilter.kinds.map(\.rawValue)))
+      default: throw reader.unexpected("the text to filter by")
+      }
+    } while !reader.isAtEnd
+    reader.offer(words: unusedKeywords)
+    return filter
+  }
+}

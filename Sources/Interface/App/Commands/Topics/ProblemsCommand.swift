@@ -1,0 +1,21 @@
+import Engine
+import Figures
+
+/// Shows what has gone wrong with the learner's program. `CommandTopic.views` lists it.
+struct ProblemsCommand: SimpleCommand {
+  static let name = "problems"
+  static let bindings = [
+    KeyBinding("!", "with your own node: what went wrong", ProblemsCommand())
+      .withLabel { $0.player.notices.isEmpty ? nil : "problems" }
+  ]
+  var traits: CommandTraits { .omittedFromPlainHelp }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard play.world.hasPrograms else {
+      return .message("This lists the problems with your own program, and these nodes are built in.")
+    }
+    let notices = play.player.notices
+    guard !notices.isEmpty else { return .message("Your program has had no problems up to this moment.") }
+    return .present(.notices(NoticeDialog(notices)))
+  }
+}

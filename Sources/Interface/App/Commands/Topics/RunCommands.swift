@@ -1,0 +1,316 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+
+extension CommandTopic {
+  /// Bookmarking, replaying, comparing, saving and exporting runs.
+  static let runs = CommandTopic(
+    "Runs",
+    [
+      BookmarkCommand.self, PickReplayCommand.self, ReplayCommand.self, CompareCommand.self,
+      SaveScenarioCommand.self, SaveRunCommand.self, ExportRunCommand.self, NoteCommand.self,
+      ChaosCommand.self,
+    ])
+}
+
+/// Saves the run so far under a name.
+struct BookmarkCommand: NamedCommand {
+  static let name = "bookmark"
+  static let bindings = [
+    KeyBinding("b", "bookmark this run under a name", example: "bookmark alone") { play in
+      OpenPromptCommand(text: "bookmark run\(play.session.bookmarks.count + 1)")
+    }
+  ]
+
+  let runName: String
+  var arguments: String { runName }
+  var traits: CommandTraits { .changesRun }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(runName: try reader.name("a name for the run", dashes: true).text)
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.player.session.bookmark(runName)
+    return .message("Bookmarked the run so far as \(runName).")
+  }
+}
+
+/// Starts the replay that the lesson's page asks for. In free play, it opens a picker of settings to change,
+/// and in a challenge, it plays the solution.
+struct PickReplayCommand: UserCommand {
+  static let bindings = [
+    KeyBinding(
+      "R", "replay your faults with one setting changed",
+      example: "replay alone as majority with set rule majority", PickReplayCommand()
+    )
+    .withLabel { $0.lesson?.challenge == nil ? nil : "solution" }
+    .withHelp { $0.lesson?.challenge == nil ? nil : SolutionCommand.help }
+    .refused { play in
+      guard let lesson = play.lesson else { return play.world.schema.parameters.isEmpty ? .noSettings : nil }
+      if lesson.challenge != nil { return SolutionCommand.refusal(in: play) }
+      if lesson.isReplayPage { return nil }
+      if lesson.hasReplayOnEarlierPage { return .replayIsEarlier }
+      return lesson.hasReplayAhead ? .replayIsLater : .noReplay
+    }
+  ]
+  var traits: CommandTraits { .changesRun }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if play.lesson?.challenge != nil { return .redirect(SolutionCommand()) }
+    if play.lesson?.isReplayPage == true { return ReplayCommand.startLessonReplay(with: &play.player) }
+    let originalName = play.session.name
+    var newName = "changed"
+    for number in 2... {
+      guard play.session.bookmark(named: newName) != nil else { break }
+      newName = "changed\(number)"
+    }
+    let rows = play.player.parameters.flatMap { parameter in
+      parameter.pickerRows(
+        command: {
+          ReplayCommand(
+            originalName: originalName, newName: newName,
+            change: .parsed($0, text: play.commandText.print($0)))
+        },
+        promptPrefix: "replay \(originalName) as \(newName) with ")
+    }
+    let hint = "Replays the same faults from the start with the new setting."
+    return .present(.picker(Picker(title: "Replay with one setting changed", rows: rows, hint: hint)))
+  }
+}
+
+/// Replays a run from the start under a new name, with one added command, usually a changed setting.
+struct ReplayCommand: NamedCommand {
+  /// The command that's added to the replayed run.
+  enum Change: Equatable {
+    /// Text from the prompt. It's parsed when the command runs, because that needs the run's node names.
+    case unparsed(String)
+    case parsed(Command, text: String)
+
+    var text: String {
+      switch self {
+      case .unparsed(let text), .parsed(_, let text): text
+      }
+    }
+
+    func command(parsedBy parser: CommandText) throws(Diagnostic) -> Command {
+      if case .parsed(let command, _) = self { command } else { try parser.parse(text) }
+    }
+  }
+
+  static let name = "replay"
+
+  let originalName: String
+  let newName: String
+  let change: Change
+  var arguments: String { "\(originalName) as \(newName) with \(change.text)" }
+  var traits: CommandTraits { .changesRun }
+
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? {
+    var reader = try TokenReader(line)
+    _ = reader.take(word: name)
+    let (originalName, newName) = try parseNames(&reader)
+    guard !reader.isAtEnd else { return nil }
+    return Self(
+      originalName: originalName, newName: newName,
+      change: .unparsed(String(line.dropFirst(reader.column - 1))))
+  }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    _ = try parseNames(&reader)
+    throw reader.unexpected("a command such as set rule majority")
+  }
+
+  /// Parses `ORIGINAL as NEW with`.
+  private static func parseNames(_ reader: inout TokenReader) throws(Diagnostic) -> (String, String) {
+    reader.offer(.run)
+    let originalName = try reader.name("the name of a run", dashes: true).text
+    try reader.expect(word: "as")
+    let newName = try reader.name("a name for the new run", dashes: true).text
+    try reader.expect(word: "with")
+    return (originalName, newName)
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    // The added command would be a move that's neither checked nor counted.
+    if play.lesson?.challenge != nil { return .refused(.needsFreePlay, command: Self.name) }
+    if let lesson = play.lesson, lesson.hasOwnRun, lesson.taskState == .open {
+      return .refused(.noMove("Reach the goal or skip it before you replay a run."), command: Self.name)
+    }
+    let command: Command
+    do {
+      command = try change.command(parsedBy: play.commandText)
+    } catch {
+      return .invalid(error.message)
+    }
+    if case .replay(let replay) = play.lesson?.page.task, replay.originalName == originalName,
+      replay.name == newName, replay.command == command
+    {
+      return Self.startLessonReplay(with: &play.player)
+    }
+    guard let run = play.player.run(named: originalName) else {
+      return .unknownRun(originalName, among: play.session.bookmarks.map(\.name))
+    }
+    if play.session.bookmark(named: originalName) == nil { play.player.session.bookmark(originalName) }
+    play.player.session.open(Session.makeReplay(of: run, named: newName, with: command))
+    play.player.session.bookmark(newName)
+    play.player.changeLesson { $0.resetObserver(in: &$1) }
+    return .message("This run is \(newName), with \(change.text). Try :compare \(originalName) \(newName).")
+  }
+
+  /// Starts playing the replay that the lesson's page asks for.
+  static func startLessonReplay(with player: inout Player) -> CommandOutcome {
+    if let problem = player.changeLesson({ $0.startReplay(in: &$1) }) { return .message(problem) }
+    player.isPlaying = true
+    guard case .replay(let replay) = player.lesson?.page.task else { return .ignored }
+    let original = player.session.bookmark(named: replay.originalName) == nil ? "our solution" : "the run"
+    let change = replay.change(printedBy: player.session.commandText).replacing("`", with: "")
+    return .message("Replaying \(original) with \(change).")
+  }
+}
+
+/// Shows two runs side by side, or ends the comparison.
+enum CompareCommand: NamedCommand {
+  case runs(String, String)
+  case off
+
+  static let name = "compare"
+  static let bindings = [
+    KeyBinding.prompt("compare ", "compare two runs side by side", example: "compare alone majority")
+  ]
+
+  var arguments: String { if case .runs(let left, let right) = self { "\(left) \(right)" } else { "off" } }
+  var traits: CommandTraits { .worksWhileComparing }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    reader.offer(.run)
+    reader.offer(words: ["off"])
+    let left = try reader.name("the name of a run, or off", dashes: true).text
+    if left == "off", reader.isAtEnd { return .off }
+    reader.offer(.run)
+    return .runs(left, try reader.name("the name of another run", dashes: true).text)
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard case .runs(let leftName, let rightName) = self else { return Self.endComparison(in: &play.player) }
+    let runNames = play.player.runNames
+    guard let left = play.player.run(named: leftName) else { return .unknownRun(leftName, among: runNames) }
+    guard let right = play.player.run(named: rightName) else {
+      return .unknownRun(rightName, among: runNames)
+    }
+    guard left.scenario.system == right.scenario.system else {
+      return .invalid(
+        "\(leftName) is a run of \(left.scenario.system.name), \(rightName) of \(right.scenario.system.name)."
+      )
+    }
+    play.player.isPlaying = false
+    // A comparison shows every node of both runs.
+    play.player.audience = .everyone
+    let title = "Comparing \(leftName) and \(rightName)"
+    let progress = play.progress
+    progress.start(title)
+    play.player.mode.comparison = RunComparison(
+      Comparison(left, right, at: play.session.now) { progress.report($0) })
+    return .message("\(title). Playback keys move both. Press Esc to exit.")
+  }
+
+  static func endComparison(in player: inout Player) -> CommandOutcome? {
+    guard player.mode.isComparing else {
+      return .message("No comparison is open. Use :compare with the names of two runs.")
+    }
+    player.mode.comparison = nil
+    return player.pause(with: .message("Back in the run \(player.session.name)."))
+  }
+}
+
+extension CommandOutcome {
+  fileprivate static func unknownRun(_ name: String, among names: [String]) -> CommandOutcome {
+    .invalid("No run \(quotedForMessage(name))\(didYouMean(name, among: names)) (b bookmarks a run).")
+  }
+}
+
+/// A command whose only argument is the path of a new file.
+protocol SaveCommand: NamedCommand {
+  var path: String { get }
+  init(path: String)
+}
+
+extension SaveCommand {
+  var arguments: String { path }
+
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? { freeText(in: line).map(Self.init) }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    throw reader.unexpected("the name of a new file")
+  }
+}
+
+/// Writes the run to a new file, as blocks to paste into a lesson.
+struct SaveScenarioCommand: SaveCommand {
+  static let name = "save-scenario"
+  static let bindings = [
+    KeyBinding.prompt(
+      "save-scenario ", "save this run as lesson blocks in a new file", example: "save-scenario my.md")
+  ]
+
+  let path: String
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard !play.world.hasPrograms else {
+      return .invalid("A lesson can't run your own program. Use :save-run to save a recording instead.")
+    }
+    return .request(
+      .writeFile(
+        path: path, text: SavedScenario.text(of: play.session), summary: "a scenario and a run for a lesson"))
+  }
+}
+
+/// Writes the run to a new file, as a recording to share.
+struct SaveRunCommand: SaveCommand {
+  static let name = "save-run"
+  static let bindings = [
+    KeyBinding.prompt(
+      "save-run ", "save this run as a recording you can share", example: "save-run my.netsplit")
+  ]
+
+  let path: String
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    // Work on a copy, so that the automatic recording carries on where it was.
+    var player = play.player
+    let lines = player.takeFullRecording()
+    return .request(
+      .writeFile(
+        path: path, text: lines.joined(separator: "\n") + "\n", summary: "watch it with netsplit replay",
+        warning: Truncation(in: lines)?.summary))
+  }
+}
+
+/// Adds the learner's note to the recording.
+struct NoteCommand: NamedCommand {
+  static let name = "note"
+  static let bindings = [
+    KeyBinding.prompt("note ", "add a note to this run's recording", example: "note n2 is stale here")
+  ]
+
+  let remark: String
+  var arguments: String { remark }
+  var traits: CommandTraits { .changesRun }
+
+  static func parse(rawLine line: String) throws(Diagnostic) -> Self? {
+    guard let remark = freeText(in: line) else { return nil }
+    // Reject text that couldn't be read back from a recording.
+    _ = try TokenReader("note " + quotedText(remark))
+    return Self(remark: remark)
+  }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    throw reader.unexpected("the text of the note")
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.player.record(.note(remark))
+    return .message("Note saved with this run.")
+  }
+}

@@ -1,0 +1,375 @@
+import Conditions
+import Engine
+import Figures
+import Lessons
+import Panels
+import Sessions
+
+extension CommandTopic {
+  /// Playing, stepping, seeking and undoing.
+  static let time = CommandTopic(
+    "Time",
+    [
+      PlayCommand.self, PauseCommand.self, StepCommand.self, SkipKeys.self, MarkerCommand.self,
+      SpeedCommand.self, SeekCommand.self, ResetCommand.self, UndoCommand.self, RedoCommand.self,
+    ])
+}
+
+/// Starts playing. If the lesson's page is waiting for a replay, this starts it. If the next page tests the
+/// learner's prediction, this turns to that page first.
+struct PlayCommand: SimpleCommand {
+  static let name = "play"
+  static let bindings = [
+    KeyBinding("space", "play / pause", example: "play") { play in
+      // Someone who follows a request with Space means to run the clock, and hasn't seen it start yet.
+      if play.player.isPlaying, play.awaitedRequest?.wasJustSent != true { return PauseCommand() }
+      // There's nothing to play in a recap, so Space scrolls it, as in a pager.
+      let scrolls = play.lesson?.isInRecap == true && play.hasScreen && play.workspace.focus == .lesson
+      if scrolls { return MoveCommand(move: .down) }
+      return PlayCommand()
+    }
+    .withLabel { $0.player.isPlaying ? "pause" : $0.lesson?.awaitsReplay == true ? "replay" : "play" }
+  ]
+  var traits: CommandTraits { .worksWhileComparing }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.awaitedRequest = nil
+    if play.lesson?.awaitsReplay == true { return ReplayCommand.startLessonReplay(with: &play.player) }
+    if play.lesson?.nextPageScoresPrediction == true {
+      play.turnPage { _ = $0.nextPage(in: &$1) }
+      return play.lesson?.awaitsReplay == true || play.player.isAtPlayEnd ? nil : play.player.play()
+    }
+    return play.player.isAtPlayEnd ? play.player.pause(with: play.player.endOfRunOutcome) : play.player.play()
+  }
+}
+
+/// Stops playing.
+struct PauseCommand: SimpleCommand {
+  static let name = "pause"
+  static let bindings = [KeyBinding.keyless("stop playing", PauseCommand())]
+  var traits: CommandTraits { .worksWhileComparing }
+
+  func run(in play: inout Play) -> CommandOutcome? { play.player.pause(with: .message("Paused.")) }
+}
+
+/// Moves to the next or previous event.
+struct StepCommand: NamedCommand {
+  static let name = "step"
+  static let bindings = [
+    KeyBinding(".", "next event", label: "step", StepCommand(isForward: true)),
+    KeyBinding(",", "previous event", label: "back", StepCommand(isForward: false)),
+  ]
+
+  let isForward: Bool
+  var arguments: String { isForward ? "" : "back" }
+  var traits: CommandTraits { .worksWhileComparing }
+  var viewCommandName: ViewCommandName? { isForward ? .step : .stepBack }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(isForward: !reader.take(word: "back"))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if let outcome = play.player.mode.comparison?.step(isForward: isForward) {
+      return play.player.pause(with: outcome)
+    }
+    return isForward ? play.player.step() : play.player.stepBack()
+  }
+}
+
+/// The keys that skip one second.
+enum SkipKeys: CommandDefinition {
+  static let bindings = [
+    KeyBinding(">", "one second forward", SeekCommand(target: .forward(.seconds(1)), stopsAtAlerts: true)),
+    KeyBinding("<", "one second back", SeekCommand(target: .back(.seconds(1)))),
+  ]
+}
+
+/// Jumps to the next or previous marker on the timeline.
+struct MarkerCommand: NamedCommand {
+  static let name = "mark"
+  static let bindings = [
+    KeyBinding("] pgdn", "next marker (fault, epoch, violation)", MarkerCommand(isNext: true)),
+    KeyBinding("[ pgup", "previous marker", label: "marker", MarkerCommand(isNext: false)),
+  ].map { $0.adding(.hiddenInNodeView) }
+
+  let isNext: Bool
+  var arguments: String { isNext ? "next" : "previous" }
+  var traits: CommandTraits { .worksWhileComparing }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(isNext: try reader.choice(of: ["next", "previous"]) == "next")
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    let noMarkerMessage = isNext ? "No later markers." : "No earlier markers."
+    if let comparison = play.player.mode.comparison {
+      guard let time = nearest(of: comparison.runs.markerTimes, from: comparison.runs.now) else {
+        return .message((isNext ? comparison.unreachableMarkerMessage : nil) ?? noMarkerMessage)
+      }
+      play.player.isPlaying = false
+      return play.player.mode.comparison?.seek(to: time)
+    }
+    guard play.player.audience == .everyone else {
+      return .message("Markers are hidden in a node's view. Press V to see everything.")
+    }
+    play.player.isPlaying = false
+    let failure = play.player.testFailure
+    // A test sends hundreds of requests, which would bury its faults and its failure.
+    let markers = play.session.markers.all.filter { marker in
+      if case .operation = marker.kind { failure == nil } else { true }
+    }
+    let times = markers.map(\.instant) + [failure?.time].compactMap(\.self)
+    guard let time = nearest(of: times.sorted(), from: play.session.now) else {
+      return .message(noMarkerMessage)
+    }
+    play.player.session.seek(to: time)
+    if time == failure?.time { return .message("This is where the test failed. Press ! to read why.") }
+    return .describeCurrentEvent
+  }
+
+  private func nearest(of times: [Instant], from now: Instant) -> Instant? {
+    isNext ? times.first { $0 > now } : times.last { $0 < now }
+  }
+}
+
+/// Sets the playback speed.
+struct SpeedCommand: NamedCommand {
+  static let name = "speed"
+  static let bindings = [
+    KeyBinding("+ =", "faster", example: "speed 1/4") { SpeedCommand(steppingUp: true, from: $0.player) },
+    KeyBinding("-", "slower", example: "speed 1/10") { SpeedCommand(steppingUp: false, from: $0.player) },
+    KeyBinding.prompt("speed ", "play at a constant speed, or auto", example: "speed auto"),
+  ]
+
+  /// Nil for the automatic speed.
+  let speed: Speed?
+  var arguments: String { speed?.text ?? Speed.automaticText }
+  var traits: CommandTraits { [.worksWhileComparing, .needsScreen] }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    Self(speed: try Speed.parse(&reader))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard !play.player.isBoundToRealTime else {
+      return .invalid("Your program is running in real time, so it can only play at x1.")
+    }
+    play.player.clock.chosenSpeed = speed
+    guard let speed else { return .message("Automatic speed: playback slows down for whatever matters.") }
+    let time = abbreviated(speed.realTimePerSecond)
+    return .message(
+      "Speed x\(speed.text): one simulated second takes \(time).", hint: ":speed auto goes back.")
+  }
+}
+
+extension SpeedCommand {
+  /// Chooses the next speed up or down. The automatic speed takes the place of those that it ranges over, so
+  /// each key undoes the other.
+  fileprivate init(steppingUp isUp: Bool, from player: Player) {
+    let world = player.session.world
+    let steadyRate = Tempo.steadyRate(of: world, length: player.plan.length)
+    let idleRate = Tempo(of: world, length: player.plan.length).idleRate
+    let isPaced = player.audience == .everyone && !player.mode.isComparing
+    let automaticRate = isPaced ? idleRate : Speed(atLeast: steadyRate).rate
+    let speeds: [Speed?] =
+      Speed.all.filter { $0.rate < automaticRate && $0.rate <= steadyRate } + [nil]
+      + Speed.all.filter { $0.rate > automaticRate }
+    func rate(of speed: Speed?) -> Double { speed?.rate ?? automaticRate }
+    let current = player.clock.chosenSpeed
+    let next =
+      isUp
+      ? speeds.firstIndex { rate(of: $0) > rate(of: current) }
+      : speeds.lastIndex { rate(of: $0) < rate(of: current) }
+    self.init(speed: next.map({ speeds[$0] }) ?? current)
+  }
+}
+
+/// Moves the playhead to a time.
+struct SeekCommand: NamedCommand {
+  enum Target: Equatable {
+    case start, end
+    /// A time since the start of the run.
+    case time(Duration)
+    case forward(Duration), back(Duration)
+  }
+
+  static let name = "seek"
+  static let bindings = [
+    KeyBinding("g home", "jump to the start", SeekCommand(target: .start)),
+    KeyBinding("G end", "jump to the latest moment", SeekCommand(target: .end)),
+    KeyBinding.prompt("seek ", "jump to a time in the run", example: "seek 4s"),
+  ]
+
+  let target: Target
+  /// Whether to stop at a lesson's pauses on the way. Someone who names a time means to get there.
+  var stopsAtAlerts = false
+  var traits: CommandTraits { .worksWhileComparing }
+
+  var arguments: String {
+    switch target {
+    case .start: "start"
+    case .end: "end"
+    case .time(let time): time.text
+    case .forward(let span): "+\(span.text)"
+    case .back(let span): "-\(span.text)"
+    }
+  }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    if reader.take(word: "start") { return Self(target: .start) }
+    if reader.take(word: "end") { return Self(target: .end) }
+    reader.offer(words: ["+1s", "-1s"])
+    guard let token = reader.peek, let sign = token.text.first, sign == "+" || sign == "-" else {
+      return Self(target: .time(try reader.time("a time such as 4s, +1s, -1s, start or end")))
+    }
+    _ = reader.take()
+    var magnitudeReader = try TokenReader(String(token.text.dropFirst()), column: token.column + 1)
+    let span = try magnitudeReader.time("a time such as 1s")
+    return Self(target: sign == "+" ? .forward(span) : .back(span))
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    if let runs = play.player.mode.comparison?.runs {
+      play.player.isPlaying = false
+      return play.player.mode.comparison?.seek(to: time(now: runs.now, end: runs.end))
+    }
+    if target == .start { play.player.isPlaying = false }
+    return play.player.seek(
+      to: time(now: play.session.now, end: play.session.end), stopsAtAlerts: stopsAtAlerts)
+  }
+
+  private func time(now: Instant, end: Instant) -> Instant {
+    switch target {
+    case .start: .zero
+    case .end: end
+    case .time(let time): .zero + time
+    case .forward(let span): now + span
+    case .back(let span): max(.zero, now - span)
+    }
+  }
+}
+
+/// Jumps to the event or time that a panel or an explanation points to, and pauses there.
+struct JumpCommand: UserCommand {
+  let destination: Explanation.Origin
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.player.isPlaying = false
+    switch destination {
+    case .event(let index):
+      let record = play.player.visibleRun.indexInWholeTrace(index)
+      play.player.session.seek(toRecord: record)
+    case .instant(let time): play.player.session.seek(to: time)
+    }
+    return .message(play.playhead.lastEvent, hint: StatusHint.returnToLatest)
+  }
+}
+
+/// Switches to the next or previous branch of the run.
+struct SwitchBranchCommand: UserCommand {
+  let isNext: Bool
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard !play.player.mode.isReplay else {
+      return play.player.pause(with: .message("A recording only shows its last branch."))
+    }
+    let didSwitch = play.player.session.switchBranch(toNext: isNext)
+    let name = play.session.branchName
+    if didSwitch {
+      let fork = play.session.branches.forkPosition.map { ", forked at \(stopwatchText($0.instant))" } ?? ""
+      return play.player.pause(with: .message("Branch \(name)\(fork). This is where it diverges."))
+    }
+    if play.session.branches.count == 1 {
+      return .message("\(name) is the only branch. Rewind and act to start another.")
+    }
+    return .message("\(name) is the \(isNext ? "last" : "first") branch.")
+  }
+}
+
+/// Restarts the step or the lesson, or erases all progress.
+enum ResetCommand: String, CaseIterable, NamedCommand {
+  case step, lesson, all
+
+  static let name = "reset"
+  static let bindings = [
+    KeyBinding("0", "restart the step, same seed", ResetCommand.step),
+    KeyBinding.keyless("restart the lesson", ResetCommand.lesson),
+    KeyBinding.keyless("erase all progress (asks to confirm)", ResetCommand.all),
+  ]
+
+  var arguments: String { rawValue }
+  var traits: CommandTraits { self == .all ? [] : .changesRun }
+
+  static func parse(_ reader: inout TokenReader) throws(Diagnostic) -> Self? {
+    try reader.choice(of: Self.self)
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    play.player.isPlaying = false
+    switch self {
+    case .all:
+      // This can't be undone, so the learner has to run it twice in a row.
+      if play.previousCommand as? Self == .all { return .request(.resetProgress) }
+      return .message("This erases all your progress. Run \":reset all\" again to confirm.")
+    case .lesson where play.lesson != nil:
+      play.turnPage { lesson, session in
+        session.start(lesson.lesson.scenario, name: session.name)
+        lesson = LessonRun(lesson.lesson, isPreview: lesson.isPreview)
+        lesson.open(step: nil, in: &session)
+      }
+      return .message("Restarted the lesson.")
+    case .step, .lesson: return play.player.restart()
+    }
+  }
+}
+
+/// Undoes the last action in the run.
+struct UndoCommand: SimpleCommand {
+  static let name = "undo"
+  // If the focused panel has something to undo, the key goes to the panel. That works even in a read-only
+  // recording, so the binding has no traits.
+  static let bindings = [
+    KeyBinding("z", "undo the last action", label: "undo", example: "undo", traits: []) { play in
+      guard isHandledByPanel(in: play) else { return UndoCommand() }
+      return PanelEventCommand(event: .undo, panel: play.workspace.focus)
+    }
+    .refused { play in
+      let hasSetback = play.lesson?.setback(in: play.session) != nil
+      return play.player.canUndo || hasSetback || isHandledByPanel(in: play) ? nil : .nothingToUndo
+    }
+  ]
+  var traits: CommandTraits { .changesRun }
+
+  private static func isHandledByPanel(in play: Play) -> Bool {
+    play.workspace.preview(.undo, to: play.workspace.focus, in: play.context) != nil
+  }
+
+  func run(in play: inout Play) -> CommandOutcome? {
+    guard let lesson = play.lesson, let setback = lesson.setback(in: play.session) else {
+      return play.player.undo()
+    }
+    play.player.isPlaying = false
+    guard let move = lesson.decisiveMove(before: setback, in: play.session) else {
+      return play.player.restart()
+    }
+    while play.session.branches.commands.contains(move) {
+      // A run that was reopened has no history to undo.
+      guard play.player.session.undo() else { return play.player.restart() }
+    }
+    var action = "\"\(play.commandText.print(move.content))\""
+    if case .set(let name, _) = move.content { action = "you changed \(name)" }
+    return .message("You're back just before \(action). Try something else.")
+  }
+}
+
+/// Redoes the last action that was undone.
+struct RedoCommand: SimpleCommand {
+  static let name = "redo"
+  static let bindings = [
+    KeyBinding("ctrl-r", "redo", RedoCommand()).refused { $0.session.branches.canRedo ? nil : .nothingToRedo }
+  ]
+  var traits: CommandTraits { .changesRun }
+
+  func run(in play: inout Play) -> CommandOutcome? { play.player.redo() }
+}

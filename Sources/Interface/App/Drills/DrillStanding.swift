@@ -1,0 +1,87 @@
+import Lessons
+import Panels
+
+/// An alert or a brief, with the learner's attempts at it.
+package struct DrillStanding: Sendable {
+  package let id: DrillID
+  package let subject: DrillSubject
+  /// Newest first.
+  let attempts: [SavedDrill]
+  let isAssigned: Bool
+
+  /// Lists every alert and brief, or only those of an assignment.
+  package static func all(
+    in catalog: DrillCatalog, history: DrillHistory, files: UserFiles, coursework: Coursework? = nil
+  ) -> [Self] {
+    let saved =
+      coursework.map { SubmissionFile($0, files: files).submission.drills }
+      ?? history.attempts.map(\.drill)
+    let standings = catalog.series.flatMap { series in
+      series.subjects.map { subject in
+        let id = DrillID(series.kind, subject.id)
+        return Self(
+          id: id, subject: subject, attempts: saved.filter { DrillID(of: $0.record) == id },
+          isAssigned: coursework != nil)
+      }
+    }
+    return standings.filter { coursework == nil || coursework?.drillSeeds[$0.id] != nil }
+  }
+
+  package var isTried: Bool { !attempts.isEmpty }
+  package var isUnfinished: Bool { isTried && attempts[0].result == nil }
+  package var isPassed: Bool { best?.isPassed == true }
+
+  /// The latest pass, or else the latest result.
+  private var best: DrillResult? {
+    let results = attempts.compactMap(\.result)
+    return results.first(where: \.isPassed) ?? results.first
+  }
+
+  /// How it has gone so far, such as `passed: restored in 70 s`, or nil if it hasn't been tried.
+  package var summary: String? {
+    let parts = [best?.text, isUnfinished ? "under way" : nil].compactMap(\.self)
+    return parts.isEmpty ? nil : parts.joined(separator: "; ")
+  }
+
+  /// The menu's sections: one for each kind of drill.
+  static func sections(of standings: [Self]) -> [Menu.Section] {
+    DrillRecord.Kind.allCases.compactMap { kind in
+      let rows = standings.filter { $0.id.kind == kind }.map(\.row)
+      return rows.isEmpty ? nil : Menu.Section(title: kind.heading, rows: rows)
+    }
+  }
+
+  private var row: Menu.Row {
+    let details: [String?] = [
+      subject.summary, isUnfinished ? "In progress. Enter picks up where you left off." : nil,
+      best.map { "Your best so far, \($0.text)." }, id.kind.introduction,
+      isAssigned ? nil : attempts.first.map { "To share your latest: `\($0.record.command)`" },
+    ]
+    var view = MenuView.Row(
+      subject.title, note: isUnfinished ? "resume" : "",
+      marker: isUnfinished ? .inProgress : isPassed ? .done : isTried ? .inProgress : .notStarted,
+      details: details.compactMap(\.self))
+    view.isPartOfCourse = false
+    return Menu.Row(
+      item: .drill(id), view: view, keywords: [subject.id, subject.summary, id.kind.keywords],
+      isOnFastTrack: id.kind == .interview)
+  }
+}
+
+extension DrillRecord.Kind {
+  fileprivate var heading: String { self == .onCall ? "On call" : "Design interviews" }
+
+  fileprivate var keywords: String {
+    self == .onCall ? "on-call on call incidents outages pager postmortem" : "system design interviews"
+  }
+
+  fileprivate var introduction: String {
+    switch self {
+    case .onCall:
+      "You get the dashboards and a runbook. Restore service, name the cause, and read the postmortem. "
+        + "The same alert can have a different cause next time."
+    case .interview:
+      "Estimate the load, design the system, and test it in the simulator. Then the requirements change."
+    }
+  }
+}

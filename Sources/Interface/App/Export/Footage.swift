@@ -1,0 +1,133 @@
+import Engine
+import Export
+import Figures
+import Lessons
+import Panels
+import Sessions
+
+/// A run that has been simulated to its end and is ready to be exported.
+package struct Footage: Sendable {
+  /// A moment at which a lesson stops its run to point something out.
+  struct Pause: Sendable {
+    let message: String
+    /// The screen at that moment, with the lesson's callout on the stage.
+    let play: Play
+
+    var instant: Instant { play.session.now }
+  }
+
+  /// How long, at the system's usual speed, free play goes on after the last step of its experiment.
+  private static let freePlayTime = Duration.seconds(15)
+  /// Notes are untrusted and can be any length, but only a few lines of one fit on the screen.
+  private static let maxNoteLength = 500
+
+  private(set) var play: Play
+  private(set) var pauses: [Pause] = []
+  /// The recording's note, which is shown below the stage.
+  private(set) var note: String?
+  /// What to mark besides the faults, settings and violations, in no particular order.
+  private(set) var extraHighlights: [Highlight] = []
+  /// The last moment whose captions and headlines are hidden, because they could answer a prediction.
+  private(set) var concealedUntil: Instant?
+
+  /// Takes a run as it's being viewed, with the same panels open and at the same speed.
+  init(_ play: Play) {
+    self.play = play
+    self.play.overlay = nil
+    // Filming moves through the run many times, and must not trigger a lesson's goals or pauses.
+    self.play.player.session.removeObserver()
+  }
+
+  /// Takes part of a lesson, with the panels that its page opens.
+  package init(_ clip: Clip) {
+    var page = Play(clip.end.session, mode: .lesson(clip.end.lesson))
+    page.showPage()
+    while page.isLoadingPanels { page.refreshPanels() }
+    self.init(page)
+    pauses = clip.pauses.map { moment in
+      var paused = page
+      paused.player = Player(moment.session, mode: .lesson(moment.lesson))
+      repeat { paused.refreshPanels() } while paused.isLoadingPanels
+      return Pause(message: moment.lesson.alert?.message ?? "", play: paused)
+    }
+    if clip.testsPrediction { concealedUntil = clip.kind == .still ? clip.end.session.now : clip.start }
+    if clip.kind == .solution { extraHighlights = Highlight.moves(of: clip) }
+  }
+
+  /// Replays one of a recording's runs.
+  package init(_ run: Run, of recording: Recording) {
+    self.init(Play(replaying: run, of: recording))
+    for case .note(let text) in recording.claims where run == recording.runs.last {
+      note = String(text.unicodeScalars.prefix(Self.maxNoteLength))
+    }
+    if let failure = play.player.testFailure, note != nil {
+      note = String(failure.text.unicodeScalars.prefix { $0 != "\n" }.prefix(Self.maxNoteLength))
+    }
+  }
+
+  /// Runs a system under its background workload, as free play does.
+  ///
+  /// - Parameters:
+  ///   - number: The experiment to carry out, counting from 1.
+  ///   - end: When to stop. By default, that's after 15 seconds' worth of watching.
+  /// - Throws: `ExportError` if there's no such experiment, or if it fails with this seed.
+  package init(
+    playground system: SystemEntry, seed: UInt64 = 1, experiment number: Int? = nil,
+    until end: Instant? = nil, progress: (any ProgressReporting)? = nil
+  ) throws(ExportError) {
+    self.init(Play(playground: system, seed: seed))
+    if let number {
+      let experiments = play.world.playground.experiments
+      guard number > 0, let experiment = experiments[ifPresent: number - 1] else {
+        throw .unknownExperiment(number, titles: experiments.map(\.title))
+      }
+      guard !play.player.run(experiment).isFailure else { throw .failedExperiment(number, seed: seed) }
+    }
+    let watchingTime = play.world.playground.simulatedTime(in: Self.freePlayTime)
+    let end = end ?? self.end + (play.session.scenario.workload.restartDelay ?? watchingTime)
+    progress?.start("Simulating")
+    while play.player.session.advance(to: end, maxEvents: Player.maxEventsPerUpdate) == .inProgress {
+      let fraction = Double(play.session.now.microseconds) / Double(max(1, end.microseconds))
+      if progress?.report(fraction) == false { throw .canceled }
+    }
+  }
+
+  /// The time at which the run ends.
+  package var end: Instant { play.session.end }
+  /// The run's name, such as `main`.
+  package var name: String { play.session.name }
+  package var title: String { play.lesson?.lesson.header.title ?? play.world.schema.description.title }
+
+  /// How a recording differs from its replay, or nil if it doesn't.
+  package var mismatch: ReplayMismatch? {
+    if case .replay(let mismatch) = play.player.mode { mismatch } else { nil }
+  }
+
+  /// Opens a view, as `:view` does.
+  package mutating func show(_ view: StagedView) {
+    play.putOnStage(view)
+    pauses = pauses.map { pause in
+      var play = pause.play
+      play.putOnStage(view)
+      return Pause(message: pause.message, play: play)
+    }
+  }
+}
+
+/// Why a run couldn't be exported.
+package enum ExportError: Error, Equatable, Sendable, CustomStringConvertible {
+  case canceled
+  case unknownExperiment(Int, titles: [String])
+  case failedExperiment(Int, seed: UInt64)
+
+  package var description: String {
+    switch self {
+    case .canceled: "the export was canceled"
+    case .unknownExperiment(let number, let titles):
+      "there's no experiment \(number); choose one of these:"
+        + titles.enumerated().map { "\n  \($0.offset + 1)  \($0.element)" }.joined()
+    case .failedExperiment(let number, let seed):
+      "experiment \(number) doesn't work with seed \(seed); try another seed"
+    }
+  }
+}

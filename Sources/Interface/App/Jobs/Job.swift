@@ -1,0 +1,63 @@
+import Dispatch
+import Figures
+import Panels
+import Platform
+import Synchronization
+
+/// Cancelable work on its own thread, so that the screen stays responsive.
+///
+/// A job works on copies, so canceling it leaves everything as it was.
+final class Job<Output: Sendable>: Sendable {
+  let progress = JobProgress()
+  private let didFinish = DispatchSemaphore(value: 0)
+  private let output = Mutex<Output?>(nil)
+
+  init(_ work: @escaping @Sendable (JobProgress) -> Output) {
+    // Canceled jobs can keep running for a while, and could exhaust a thread pool, so each job gets
+    // its own thread.
+    detachThread { [self] in
+      let result = work(progress)
+      output.withLock { $0 = result }
+      didFinish.signal()
+    }
+  }
+
+  /// Waits for the job and returns its output, or nil if that isn't ready within `timeout`.
+  func takeOutput(within timeout: Duration) -> Output? {
+    let (seconds, attoseconds) = timeout.components
+    let nanoseconds = Int(seconds) * 1_000_000_000 + Int(attoseconds / 1_000_000_000)
+    guard didFinish.wait(timeout: .now() + .nanoseconds(nanoseconds)) == .success else { return nil }
+    return output.withLock { $0.take() }
+  }
+}
+
+/// The state that a job's thread shares with the event loop. The job reports its progress here, and checks
+/// whether the learner has canceled it.
+final class JobProgress: ProgressReporting {
+  private let state = Mutex<(title: String, fraction: Double?)>(("Working", nil))
+  private let cancelFlag = Atomic(false)
+  private let programs = Mutex<Programs?>(nil)
+
+  /// What the job is doing, and the completed fraction from 0 to 1 if that's known.
+  var current: (title: String, fraction: Double?) { state.withLock { $0 } }
+  var isCanceled: Bool { cancelFlag.load(ordering: .relaxed) }
+
+  func start(_ title: String) { state.withLock { $0 = (title, 0) } }
+
+  func report(_ fraction: Double) -> Bool {
+    state.withLock { $0.fraction = fraction }
+    return !isCanceled
+  }
+
+  /// Declares that the job may have to wait for programs, so that canceling it interrupts them.
+  func willWait(for programs: Programs?) {
+    guard let programs, programs.areAvailable else { return }
+    self.programs.withLock { $0 = programs }
+    state.withLock { $0 = ("Waiting for your program", nil) }
+  }
+
+  func cancel() {
+    cancelFlag.store(true, ordering: .relaxed)
+    programs.withLock { $0.take() }?.interrupt()
+  }
+}

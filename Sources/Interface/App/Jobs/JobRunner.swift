@@ -1,0 +1,70 @@
+import Engine
+import Panels
+import TUI
+
+/// Runs one slow job at a time in the background, so that no key press freezes the screen.
+struct JobRunner {
+  /// Applies a job's result on the event loop's thread.
+  typealias Completion = (inout App) -> App.Outcome
+
+  /// A job whose output type has been erased.
+  private struct RunningJob {
+    let progress: JobProgress
+    /// Waits for the result for up to the given duration, and returns nil if it isn't ready.
+    let poll: (Duration) -> Completion?
+    var elapsed = Duration.zero
+  }
+
+  /// How long a job runs before its progress bar appears. For a quick job, the bar would only flicker.
+  private static let progressDelay = Duration.milliseconds(200)
+  private static let progressRedrawInterval = Duration.milliseconds(100)
+
+  /// How long to block on a new job before leaving it to finish in the background. It's nil if there's no
+  /// event loop, and then `App` runs jobs synchronously.
+  var maxWait: Duration?
+  /// The keys that were pressed while the program was busy, oldest first.
+  var queuedKeys: [Key] = []
+  private var job: RunningJob?
+
+  var isRunning: Bool { job != nil }
+
+  mutating func start<Output: Sendable>(
+    _ work: @escaping @Sendable (JobProgress) -> Output,
+    then completion: @escaping (inout App, Output) -> App.Outcome
+  ) {
+    let newJob = Job(work)
+    job = RunningJob(progress: newJob.progress) { timeout in
+      guard let output = newJob.takeOutput(within: timeout) else { return nil }
+      return { app in completion(&app, output) }
+    }
+  }
+
+  /// Waits for the job to finish, removes it and returns its completion. Returns nil on timeout or if there's
+  /// no job.
+  mutating func takeCompletion(within timeout: Duration) -> Completion? {
+    guard let completion = job?.poll(timeout) else { return nil }
+    job = nil
+    return completion
+  }
+
+  /// Asks the job to stop, and discards its result.
+  mutating func cancel() {
+    job?.progress.cancel()
+    job = nil
+  }
+
+  /// Adds wall-clock time to the job's running time. Returns whether its progress should be redrawn.
+  mutating func addElapsed(_ time: Duration) -> Bool {
+    guard let previous = job?.elapsed else { return false }
+    job?.elapsed += time
+    return Int((previous + time) / Self.progressRedrawInterval) > Int(previous / Self.progressRedrawInterval)
+  }
+
+  /// Returns the job's progress bar; nil if there's no job, or it has only just started.
+  func progressPane(theme: Theme) -> ProgressPane? {
+    guard let job, job.elapsed >= Self.progressDelay else { return nil }
+    let (title, fraction) = job.progress.current
+    return ProgressPane(
+      title, fraction: fraction, detail: "\(secondsText(job.elapsed)) so far. Please wait.", theme: theme)
+  }
+}

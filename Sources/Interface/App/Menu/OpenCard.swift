@@ -1,0 +1,48 @@
+import Lessons
+import Panels
+import TUI
+
+/// A reference card that's open over the menu, and how far it's scrolled.
+struct OpenCard: Sendable {
+  /// The ID of the card's lesson or lab.
+  let id: String
+  let card: ReferenceCard
+  private(set) var offset = 0
+  /// The maximum scroll offset at the current screen size.
+  private var maxOffset = Int.max
+
+  init(_ card: ReferenceCard, of id: String) {
+    self.card = card
+    self.id = id
+  }
+
+  /// Scrolls the card. Returns false if `key` isn't a scrolling key.
+  mutating func scroll(with key: Key) -> Bool {
+    switch key {
+    case .up, .character("k"): scroll(by: -1)
+    case .down, .character("j"): scroll(by: 1)
+    case .pageUp: scroll(by: -10)
+    case .pageDown, .character(" "): scroll(by: 10)
+    case .home, .character("g"): offset = 0
+    case .end, .character("G"): offset = maxOffset
+    default: return false
+    }
+    return true
+  }
+
+  /// Scrolls one of the card's lines to near the top of the screen, leaving some of what precedes it in view.
+  mutating func scroll(toLine line: Int, on size: Size, theme: Theme) {
+    let preceding = ReferenceCard(title: card.title, lines: Array(card.lines.prefix(line)))
+    let row = CardPane(preceding, offset: 0, status: "", theme: theme).rowCount(on: size)
+    offset = min(max(0, row - size.height / 5), maxOffset)
+  }
+
+  mutating func resize(to size: Size, theme: Theme) {
+    maxOffset = CardPane(card, offset: 0, status: "", theme: theme).maxOffset(on: size)
+    offset = min(offset, maxOffset)
+  }
+
+  private mutating func scroll(by count: Int) {
+    offset += max(-offset, min(count, maxOffset - offset))
+  }
+}

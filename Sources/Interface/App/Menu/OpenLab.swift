@@ -1,0 +1,82 @@
+import Labs
+import Lessons
+import Panels
+import TUI
+
+/// A lab that's open over the menu, showing its brief or its recap. It's only text: the learner runs their
+/// program from a shell.
+struct OpenLab: Sendable {
+  /// The answer to `Request.openLab`. The menu can't read or save progress itself.
+  struct Update: Sendable {
+    let lab: Lab
+    let library: LessonLibrary
+    let progress: CourseProgress
+    /// Whether the learner asked for a hint.
+    let showsHint: Bool
+    /// Why the hint couldn't be saved; nil if there was no problem.
+    let problem: String?
+  }
+
+  let progress: LabProgress
+  private(set) var showsRecap = false
+  private var brief: OpenCard
+  private var recap: OpenCard
+
+  init(_ progress: LabProgress) {
+    let lab = progress.lab
+    self.progress = progress
+    brief = OpenCard(ReferenceCard(title: lab.title, lines: LabBrief(progress).lines), of: lab.id)
+    recap = OpenCard(ReferenceCard(title: lab.title, lines: lab.recap), of: lab.id)
+  }
+
+  /// The card on the screen.
+  private(set) var card: OpenCard {
+    get { showsRecap ? recap : brief }
+    set { if showsRecap { recap = newValue } else { brief = newValue } }
+  }
+
+  /// What to do next, for the status line.
+  var instructions: String {
+    if showsRecap { return "Press r to go back to the brief." }
+    guard let stage = progress.currentStage else {
+      return "You've passed every stage. Press r for the recap."
+    }
+    guard progress.passedCount > 0 || progress.lab.continues != nil else {
+      return "To start, run this in a shell: netsplit new node \(progress.lab.id)"
+    }
+    return "You're on stage \(stage.number). To test it, run: netsplit lab \(progress.lab.id) -- COMMAND"
+  }
+
+  /// Says which hint was just revealed, for the status line.
+  var hintStatus: String {
+    guard let stage = progress.currentStage else { return instructions }
+    let isLast = progress.hintCount(in: stage) == stage.hints.count
+    return isLast
+      ? "That's the last hint for stage \(stage.number)."
+      : "Here's a hint for stage \(stage.number). Press h for another."
+  }
+
+  /// Scrolls, or switches between the brief and the recap. Other keys do nothing.
+  mutating func handle(_ key: Key) {
+    if key == .character("r") { showsRecap.toggle() } else { _ = card.scroll(with: key) }
+  }
+
+  mutating func scrollToLatestHint(on size: Size, theme: Theme) {
+    guard let line = LabBrief(progress).latestHintLine else { return }
+    brief.scroll(toLine: line, on: size, theme: theme)
+  }
+
+  mutating func resize(to size: Size, theme: Theme) {
+    brief.resize(to: size, theme: theme)
+    recap.resize(to: size, theme: theme)
+  }
+
+  func pane(status: String, theme: Theme) -> CardPane {
+    var pane = CardPane(card.card, offset: card.offset, status: status, theme: theme)
+    pane.label = showsRecap ? "Recap" : "Lab"
+    let hintKey = progress.isDone ? [] : [("h", "hint")]
+    pane.keys = [("↑↓", "scroll"), ("Space", "page")] + hintKey
+    pane.keys += [("r", showsRecap ? "brief" : "recap"), ("Esc", "back")]
+    return pane
+  }
+}

@@ -1,0 +1,29 @@
+import Figures
+import Panels
+import TUI
+
+/// Shows notices, such as what's wrong with the learner's program, until the learner has read them.
+struct NoticeDialog: Sendable {
+  static let footer: [Footer.Item] = [("up down", "scroll"), ("esc", "close")]
+
+  let notices: [Notice]
+  private var offset = 0
+
+  init(_ notices: [Notice]) { self.notices = notices }
+
+  mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
+    let area = Rect(x: 0, y: 0, width: play.size.width, height: play.layout[.status]?.maxY ?? 0)
+    switch key {
+    case .escape, .enter, .character("q"), .character("!"), .character(" "): return [.close]
+    case .up, .character("k"): offset -= 1
+    case .down, .character("j"): offset += 1
+    case .pageUp: offset -= area.height / 2
+    case .pageDown: offset += area.height / 2
+    default: break
+    }
+    offset = max(0, min(offset, pane(theme: Theme()).maxOffset(in: area)))
+    return []
+  }
+
+  func pane(theme: Theme) -> NoticePane { NoticePane(notices, offset: offset, theme: theme) }
+}

@@ -1,0 +1,130 @@
+import Engine
+import Panels
+import TUI
+
+/// Something that takes over the keyboard until it's closed.
+///
+/// An overlay can read the run, but mutates only itself. It requests any other change by returning
+/// `OverlayIntent` values.
+indirect enum Overlay: Sendable {
+  case prompt(Prompt)
+  case picker(Picker)
+  case help(Help)
+  case notices(NoticeDialog)
+  case partitionEditor(PartitionEditor)
+  /// A long task, with the wall-clock time spent on it so far.
+  case task(any LongTask, elapsed: Duration = .zero)
+
+  /// Whether the overlay is drawn on top of the panels. The partition editor uses the diagram instead.
+  var isDialog: Bool { partitionEditor == nil }
+
+  var partitionEditor: PartitionEditor? {
+    get { if case .partitionEditor(let editor) = self { editor } else { nil } }
+    set { if let newValue { self = .partitionEditor(newValue) } }
+  }
+
+  /// The text that replaces the status line, if any.
+  var statusText: String? {
+    switch self {
+    case .picker(let picker): picker.statusText
+    case .help, .notices, .task: ""
+    case .prompt, .partitionEditor: nil
+    }
+  }
+
+  func footer(in play: Play) -> [Footer.Item] {
+    switch self {
+    case .prompt(let prompt): prompt.footer
+    case .picker: Picker.footer
+    case .help(let help): help.footer
+    case .notices: NoticeDialog.footer
+    case .partitionEditor(let editor): editor.footer
+    case .task: [("esc", "stop")]
+    }
+  }
+
+  mutating func handle(_ key: Key, in play: Play) -> [OverlayIntent] {
+    switch self {
+    case .prompt(var prompt):
+      defer { self = .prompt(prompt) }
+      return prompt.handle(key, in: play)
+    case .picker(var picker):
+      defer { self = .picker(picker) }
+      return picker.handle(key)
+    case .help(var help):
+      defer { self = .help(help) }
+      return help.handle(key, in: play)
+    case .notices(var dialog):
+      defer { self = .notices(dialog) }
+      return dialog.handle(key, in: play)
+    case .partitionEditor(var editor):
+      defer { self = .partitionEditor(editor) }
+      return editor.handle(key, in: play)
+    case .task(let task, _):
+      guard key == .escape || key == .character("q") else { return [] }
+      return [.close, .show(task.outcomeIfStopped(in: play))]
+    }
+  }
+
+  mutating func handle(_ mouse: Mouse, in play: Play) -> [OverlayIntent] {
+    switch (mouse.action, self) {
+    case (.wheelUp, .picker), (.wheelUp, .help), (.wheelUp, .notices): return handle(.up, in: play)
+    case (.wheelDown, .picker), (.wheelDown, .help), (.wheelDown, .notices): return handle(.down, in: play)
+    case (.press, .picker(let picker)):
+      guard let index = picker.pane(theme: Theme()).row(at: mouse.point, in: Rect(play.size)) else {
+        return []
+      }
+      return picker.chooseRow(at: index)
+    default: return []
+    }
+  }
+
+  /// Draws a dialog over the panels.
+  ///
+  /// - Parameter statusBottom: The first row below the status line.
+  func draw(on canvas: inout Canvas, above statusBottom: Int, in play: Play, theme: Theme) {
+    let screen = Rect(canvas.size)
+    let aboveTimeline = Rect(x: 0, y: 0, width: screen.width, height: statusBottom)
+    let timeline = Rect(x: 0, y: statusBottom, width: screen.width, height: screen.height - 1 - statusBottom)
+    func dimBackground() {
+      for area in [aboveTimeline.split(bottom: 1).0, timeline] { canvas.dim(in: area, theme.palette.dimmed) }
+    }
+    switch self {
+    case .prompt(let prompt):
+      // The prompt replaces the status line, and its list grows upward.
+      let pane = prompt.pane(in: play, theme: theme)
+      let height = min(pane.height(width: screen.width), statusBottom)
+      pane.draw(on: &canvas, in: Rect(x: 0, y: statusBottom - height, width: screen.width, height: height))
+    case .picker(let picker):
+      dimBackground()
+      picker.pane(theme: theme).draw(on: &canvas, in: screen)
+    case .help(let help):
+      dimBackground()
+      help.pane(in: play, theme: theme).draw(on: &canvas, in: aboveTimeline)
+    case .notices(let dialog):
+      dimBackground()
+      dialog.pane(theme: theme).draw(on: &canvas, in: aboveTimeline)
+    case .task(let task, let elapsed):
+      dimBackground()
+      let progress = task.progress(in: play)
+      ProgressPane(
+        progress.title, fraction: progress.fraction, detail: progress.detail(after: elapsed), theme: theme
+      )
+      .draw(on: &canvas, in: screen)
+    case .partitionEditor: break
+    }
+  }
+}
+
+/// A change that an overlay asks `Play` to make.
+enum OverlayIntent {
+  case close
+  case show(CommandOutcome?)
+  /// Selects a node and leaves the status line alone.
+  case highlight(NodeID)
+  case run(any UserCommand)
+  /// Does what the binding's key would do.
+  case activate(KeyBinding)
+  case addToHistory(String)
+  case discardPastedLines
+}

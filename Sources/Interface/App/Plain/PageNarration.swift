@@ -1,0 +1,172 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+
+/// Describes a lesson's page, or what has changed on it, as paragraphs for plain mode.
+struct PageNarration: Sendable {
+  private static let afterRunInstructions = "Press Enter to continue, or rewind with seek -1s or step back."
+
+  let view: LessonView
+  private var stepIndex = 0
+  private var pageIndex = 0
+  /// A challenge's moves so far, and its par.
+  private var score: String?
+
+  /// Narrates a page that isn't part of a lesson, such as a review question.
+  init(_ view: LessonView) { self.view = view }
+
+  /// - Parameters:
+  ///   - next: The title of whatever follows the lesson, and the command that opens it.
+  ///   - challenges: The same for each of the lesson's challenges.
+  init(_ run: LessonRun, session: Session, next: String?, challenges: [String] = []) {
+    var view = LessonView(run, session: session, next: next)
+    view.challengeTitles = challenges
+    self.view = view
+    score = run.score(in: session)
+    stepIndex = run.stepIndex
+    pageIndex = run.pageIndex
+  }
+
+  func isSamePage(as other: PageNarration) -> Bool {
+    stepIndex == other.stepIndex && pageIndex == other.pageIndex
+      && view.isLessonFinished == other.view.isLessonFinished
+  }
+
+  // MARK: The whole page
+
+  /// Returns everything on the page. The step's title is left out if the previous page belongs to the same
+  /// step.
+  func paragraphs(after previous: PageNarration? = nil) -> [String] {
+    var output = view.followsSkip && previous != nil ? ["You skipped that, so its result is hidden."] : []
+    if view.isLessonFinished { return output + closingParagraphs }
+    if previous?.stepIndex != stepIndex || previous?.view.isLessonFinished == true {
+      output += ["", view.isChallenge ? view.title : "Step \(view.step) of \(view.stepCount): \(view.title)"]
+    }
+    for paragraph in view.prose { output += ["", paragraph] }
+    output += ReferenceCard(title: "", lines: view.recap).paragraphs.dropFirst()
+    if let instruction = view.instruction { output += ["", "Try: \(instruction)"] }
+    output += view.pendingPredictions.map(prediction)
+    for quiz in view.scoredPredictions { output += [""] + feedback(on: quiz) }
+    return output + [""] + task + view.hints.indices.map(hint)
+  }
+
+  /// What the learner is asked to do.
+  var task: [String] {
+    if let quiz = view.quiz { return question(quiz) }
+    if let run = view.run {
+      if view.isTaskDone { return [runOverMessage(run.name)] }
+      return [
+        "Watch the run \(run.name), which ends at \(run.durationText). Press Enter to run to the next key "
+          + "event, or type step to advance one event, or next to run to the end."
+      ]
+    }
+    if let replay = view.replay {
+      if view.isTaskDone { return ["Replayed with \(replay.change). Press Enter to continue."] }
+      if !replay.isReady { return ["There's no run to replay yet. Type previous to go back."] }
+      return ["Press Enter to replay the run with \(replay.change)."]
+    }
+    switch view.task {
+    case .experiment:
+      let commands = view.commands.isEmpty ? "anything goes" : view.commands.joined(separator: ", ")
+      return ["Your turn: \(commands).", "Press Enter to continue."]
+    case .goal: return goal()
+    case .read, .question, .run, .replay: return ["Press Enter to continue."]
+    }
+  }
+
+  private func runOverMessage(_ name: String) -> String {
+    "The run \(name) is over. \(Self.afterRunInstructions)"
+  }
+
+  private func question(_ quiz: LessonView.Quiz) -> [String] {
+    switch quiz.state {
+    case .open:
+      return ["\(quiz.isPrediction ? "Predict" : "Check"): \(quiz.prompt)"]
+        + numberedList(quiz.options.map(\.text))
+        + ["Type a number, or add how sure you are, from 1 to 3: answer 2 sure 3."]
+    case .committed: return [quiz.prompt, prediction(quiz)]
+    case .scored: return feedback(on: quiz)
+    }
+  }
+
+  private func prediction(_ quiz: LessonView.Quiz) -> String {
+    "You said: \(quiz.pickedText) Let's find out."
+  }
+
+  /// Explains the options of a question. For a prediction, it covers only the learner's pick and the correct
+  /// options.
+  private func feedback(on quiz: LessonView.Quiz) -> [String] {
+    var output = [quiz.verdict, quiz.prompt]
+    for (number, option) in zip(1..., quiz.options) {
+      let isPicked = quiz.picked == number
+      if quiz.isPrediction, !isPicked, !option.isCorrect { continue }
+      let verdict = option.isCorrect ? "right" : "wrong"
+      output.append("\(number). \(option.text) (\(verdict)\(isPicked ? ", your answer" : ""))")
+      if !option.reason.isEmpty { output.append("   \(option.reason)") }
+    }
+    return output
+  }
+
+  private func goal() -> [String] {
+    if view.isTaskDone { return [goalReachedMessage] }
+    let parts = view.goalParts.map { "- \($0.holds ? "done" : "open"): \($0.label)" }
+    let instructions =
+      "Type play to run to the next key event, step for one event, or seek +100ms to skip. "
+      + "Type status to see the current state\(view.hasMoreHints ? ", or hint for a hint" : "")."
+    return ["Goal:"] + parts + scoreLine + [instructions]
+  }
+
+  private var goalReachedMessage: String { "\(view.winSummary ?? "Goal reached"). Press Enter to continue." }
+  private var scoreLine: [String] { score.map { ["Score: \($0)."] } ?? [] }
+
+  private func hint(at index: Int) -> String { "Hint \(index + 1): \(view.hints[index])" }
+
+  private var closingParagraphs: [String] {
+    var output = ["", view.finalHeadline] + view.results.map { "- \($0)" }
+    if view.isChallenge {
+      if let next = view.nextLessonTitle { output.append("Next challenge: \(next)") }
+      return output + ["Type solution to watch the best known one, or 0 to retry. Press Enter to leave."]
+    }
+    output += view.challengeTitles.map { "Extra challenge: \($0)" }
+    if let next = view.nextLessonTitle { output.append("Next in the course: \(next)") }
+    return output + ["Press Enter to quit, or type previous to go back."]
+  }
+
+  // MARK: Changes
+
+  /// Returns what has changed since an earlier state of the same page.
+  func changes(since earlier: PageNarration) -> [String] {
+    let oldView = earlier.view
+    let justFinished = view.isTaskDone && !oldView.isTaskDone
+    var output = score == earlier.score ? [] : scoreLine
+    if let quiz = view.quiz, let oldQuiz = oldView.quiz, quiz.state != oldQuiz.state {
+      output += quiz.state == .committed ? [prediction(quiz)] : feedback(on: quiz)
+      output.append("Press Enter to continue.")
+    }
+    if case .goal = view.task {
+      for (part, oldPart) in zip(view.goalParts, oldView.goalParts) where part.holds != oldPart.holds {
+        output.append(part.holds ? "Done: \(part.label)." : "No longer met: \(part.label).")
+      }
+      if justFinished { output.append(goalReachedMessage) }
+      if let setback = view.setback, oldView.setback == nil {
+        output.append("The goal is out of reach. \(setback) Type undo to rewind to the move that mattered.")
+      }
+    }
+    if justFinished, let run = view.run {
+      output.append(runOverMessage(run.name))
+    } else if justFinished, let replay = view.replay {
+      output.append("That was the replay with \(replay.change). \(Self.afterRunInstructions)")
+    }
+    for quiz in view.scoredPredictions where !oldView.scoredPredictions.contains(quiz) {
+      output += [""] + feedback(on: quiz)
+    }
+    output += view.hints.indices.dropFirst(oldView.hints.count).map(hint)
+    if view.hints.count > oldView.hints.count, view.hasMoreHints { output.append("Type hint for another.") }
+    if view.offersHint, !oldView.offersHint { output.append("Stuck? Type hint. There's no penalty.") }
+    return output
+  }
+}
+
+/// Returns lines such as `1. first` and `2. second`, so that the learner can choose by number.
+func numberedList(_ items: [String]) -> [String] { zip(1..., items).map { "\($0). \($1)" } }

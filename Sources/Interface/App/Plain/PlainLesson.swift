@@ -1,0 +1,100 @@
+import Lessons
+import Panels
+
+/// A lesson in plain mode, where output is only ever appended.
+///
+/// It shares runs, recordings and progress with the full-screen interface. It doesn't depend on real time, so
+/// the same input always gives the same output.
+package struct PlainLesson: PlainDialogue {
+  package private(set) var app: App
+  package private(set) var isOver = false
+  private var transcript: Transcript
+  private let width: Int
+  private var resumePoint: ResumePoint?
+  private let commands: SuggestedCommands
+
+  /// - Parameters:
+  ///   - app: An app that has a lesson open.
+  ///   - options: What to add to any command that's suggested.
+  package init(_ app: App, width: Int = PlainText.comfortableWidth, options: [String] = []) {
+    self.app = app
+    commands = SuggestedCommands(coursework: app.library.coursework, options: options)
+    self.width = width
+    transcript = Transcript(course: app.library.course, commands: commands)
+  }
+
+  private var formatter: PlainText { PlainText(width: width, isASCII: app.theme.glyphs == .ascii) }
+
+  package mutating func start(notice: String? = nil) -> [String] {
+    let notices = formatter.lines(of: [notice, app.notice].compactMap { $0 })
+    let opening = update { transcript, play in
+      transcript.start(&play)
+      return []
+    }
+    return notices + opening
+  }
+
+  package mutating func respond(to line: String) -> [String] { update { $0.handle(line, in: &$1) } }
+
+  package func echo(_ line: String) -> String { formatter.sanitized(line) }
+
+  @discardableResult
+  package mutating func close() -> String? {
+    app.close()
+    return app.finishSaving()
+  }
+
+  package var farewell: [String] {
+    guard let resumePoint else { return [] }
+    var advice =
+      "Progress saved. Run this to resume at step \(resumePoint.stepNumber) of \(resumePoint.stepCount):"
+    var command = commands.lesson(resumePoint.lessonID)
+    if app.autosaver.tracker.failure != nil {
+      advice = "Progress wasn't saved. Run this to return to the lesson:"
+      if commands.coursework == nil { command += " --step \(resumePoint.stepID)" }
+    }
+    // A command that's wrapped can't be pasted.
+    return formatter.lines(of: [advice]) + ["  " + formatter.sanitized(command)]
+  }
+
+  /// Applies a change to the run, and returns the lines that it added to the transcript.
+  private mutating func update(_ change: (inout Transcript, inout Play) -> [Request]) -> [String] {
+    var transcript = transcript
+    var requests: [Request] = []
+    var resumePoint: ResumePoint?
+    let outcome = app.updatePlay { play in
+      requests = change(&transcript, &play)
+      resumePoint = play.lesson.flatMap(ResumePoint.init)
+      return requests
+    }
+    var paragraphs = transcript.takeOutput() + app.autosaver.takeSubmissionNotices()
+    self.transcript = transcript
+    self.resumePoint = resumePoint
+    if app.isInMenu || outcome == .quit { isOver = true }
+    // Only the app knows whether a file was written, and it says so in the status line.
+    if requests.contains(where: \.writesFile), let status = app.play?.status { paragraphs.append(status) }
+    if requests.contains(.resetProgress) {
+      paragraphs.append(app.menu.status)
+      self.resumePoint = nil
+    } else if requests.contains(.openMenu), app.review == nil {
+      paragraphs.append(commands.menuAdvice)
+    }
+    return formatter.lines(of: paragraphs)
+  }
+}
+
+/// Where the learner left an unfinished lesson.
+private struct ResumePoint {
+  let lessonID: String
+  let stepID: String
+  let stepNumber: Int
+  let stepCount: Int
+
+  init?(_ run: LessonRun) {
+    guard !run.isFinished, run.challenge == nil else { return nil }
+    lessonID = run.lesson.header.id
+    stepID = run.step.id
+    stepNumber = run.stepIndex + 1
+    stepCount = run.lesson.steps.count
+  }
+}

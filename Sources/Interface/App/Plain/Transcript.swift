@@ -1,0 +1,282 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+import TUI
+
+/// Runs the learner's input lines in plain mode and describes the results. It remembers what it has already
+/// printed, so that it only adds what's new.
+struct Transcript: Sendable {
+  /// The lessons in course order.
+  private let course: [(id: String, title: String)]
+  private let commands: SuggestedCommands
+  private var narrator = Narrator()
+  private var page: PageNarration?
+  private var output: [String] = []
+
+  init(course: [(id: String, title: String)], commands: SuggestedCommands = SuggestedCommands()) {
+    self.course = course
+    self.commands = commands
+  }
+
+  /// Returns the paragraphs that were added since the last call.
+  mutating func takeOutput() -> [String] {
+    defer { output = [] }
+    return output
+  }
+
+  /// Switches the run to plain mode, and introduces the lesson and its current page.
+  mutating func start(_ play: inout Play) {
+    play.hasScreen = false
+    narrator.skip(to: play.visibleWorld)
+    Self.cancelAutoplay(in: &play)
+    guard let lesson = play.lesson else { return }
+    output.append(lesson.lesson.header.title)
+    output.append(
+      "Type one command or key per line: help lists them, status shows the current state, and quit exits.")
+    if lesson.stepIndex > 0 { output.append("Resuming where you left off. Type previous to go back.") }
+    if let notice = play.resumeNotice { output.append(notice) }
+    describePage(in: play)
+  }
+
+  /// Runs a line, and describes its outcome, the events that follow, and any change to the page.
+  mutating func handle(_ rawLine: String, in play: inout Play) -> [Request] {
+    let line = Self.normalize(rawLine)
+    guard !line.hasPrefix("#") else { return [] }
+    play.clearOutcome()
+    play.workspace.focus = Self.focus(for: line, in: play)
+    let commandCount = play.session.branches.commands.count
+    let requests = run(line, in: &play)
+    if line != "space", line != PlayCommand.name { Self.cancelAutoplay(in: &play) }
+    replaceOverlayWithText(in: &play)
+    if let comparison = play.player.mode.comparison {
+      output += comparison.paragraphs
+      play.player.mode.comparison = nil
+      play.clearOutcome()
+    }
+    if Self.needsScreen(line) { play.show(.message("That only affects the full-screen interface.")) }
+
+    // A command, or the start of a replay, is reported before the events that it causes.
+    let didSubmit = play.session.branches.commands.count > commandCount
+    let startedReplay =
+      play.player.isPlaying && play.session.now == .zero
+      && (play.lesson?.isReplayPage == true || play.lesson?.isShowingSolution(in: play.session) == true)
+    // After a win or a pause, the status no longer describes the command, so the narrator has to.
+    let echoesCommand =
+      switch play.lastOutcome {
+      case .goalReached(byAnswer: false), .alert: false
+      default: didSubmit
+      }
+    if echoesCommand || startedReplay {
+      if play.lastOutcome != nil { output.append(play.status) }
+      play.clearOutcome()
+    }
+    let isStep = line == "." || line == StepCommand.name
+    output += narrator.narrate(
+      play.visibleWorld, collapsingRepeats: !isStep, omittingCommand: echoesCommand)
+    if play.player.isPlaying {
+      play.clearOutcome()
+      play.perform(PlayUntilNotableEventCommand())
+      output += narrator.narrate(
+        play.visibleWorld, collapsingRepeats: true, omittingCommand: false)
+    }
+    describePage(in: play)
+    // Plain mode covers one lesson at a time, and its last page says how to open the next.
+    return requests.map { request in
+      switch request {
+      case .openDrill, .openLesson, .review: .openMenu
+      default: request
+      }
+    }
+  }
+
+  // MARK: Input
+
+  /// Collapses whitespace and drops the prompt's colon. A single non-Latin letter becomes the letter on the
+  /// same key of a Latin keyboard, and a line of only whitespace becomes `space`.
+  private static func normalize(_ rawLine: String) -> String {
+    let line = rawLine.split { $0 == " " || $0 == "\t" || $0 == "\r" }.joined(separator: " ")
+    if line.isEmpty, !rawLine.isEmpty { return "space" }
+    var keyboard = Keyboard()
+    if line.unicodeScalars.count == 1, let letter = line.unicodeScalars.first,
+      case .character(let latinLetter) = keyboard.translate(.character(letter))
+    {
+      return String(Character(latinLetter))
+    }
+    guard line.hasPrefix(":"), line.count > 1 else { return line }
+    return String(line.dropFirst().drop { $0 == " " })
+  }
+
+  /// Returns the panel that a line is meant for, since the learner has no way to move the focus.
+  private static func focus(for line: String, in play: Play) -> PanelID {
+    if play.lesson?.isQuestionOpen == true { return .lesson }
+    return Int(line) != nil && play.workspace.actionPanel(in: play.context) == .deliveries
+      ? .deliveries : .diagram
+  }
+
+  /// Pauses the run if its page starts it automatically. In plain mode, a run waits until the learner types
+  /// `play`.
+  private static func cancelAutoplay(in play: inout Play) {
+    if play.lesson?.page.activity?.startsPlaying == true, play.awaitedRequest == nil {
+      play.player.isPlaying = false
+    }
+  }
+
+  private static func needsScreen(_ line: String) -> Bool {
+    let binding = Key(line).flatMap { CommandTable.binding(for: $0, in: nil) }
+    let traits = binding?.traits ?? (try? CommandParser.parseNamed(line))?.traits
+    return traits?.contains(.needsScreen) == true
+  }
+
+  private mutating func run(_ line: String, in play: inout Play) -> [Request] {
+    if case .picker(let picker) = play.overlay {
+      play.closeOverlay()
+      if let number = Int(line), number > 0, number <= picker.rows.count {
+        return play.run(picker.rows[number - 1].command)
+      }
+      if ["", "enter", "esc"].contains(line) { return [] }
+    }
+    if line.isEmpty { return press(.enter, in: &play) }
+    let words = line.split(separator: " ", maxSplits: 1).map(String.init)
+    if let command = line == "?" ? .help : PlainCommand(rawValue: words[0]) {
+      run(command, argument: words[ifPresent: 1], in: &play)
+      return []
+    }
+    if let key = Key(line) { return press(key, in: &play) }
+    if let message = PlainCommand.unknownCommandMessage(for: line) {
+      play.show(.invalid(message))
+      return []
+    }
+    // As in a shell, a trailing & doesn't wait. That's how requests can overlap.
+    let waits = !line.hasSuffix(" &")
+    let requests = play.run(line: waits ? line : String(line.dropLast(2)), isTyped: waits)
+    // A goal's breakdown is also a picker, but it has a wording of its own.
+    if case .goalBreakdown = play.lastOutcome { return requests }
+    if case .picker(let picker) = play.overlay { list(picker) }
+    return requests
+  }
+
+  private mutating func run(_ command: PlainCommand, argument: String?, in play: inout Play) {
+    switch (command, argument) {
+    case (.help, _): output += PlainCommand.helpText(for: play.world)
+    case (.page, _): output += page?.paragraphs() ?? []
+    case (.events, nil): output += StatusReport(play).recentEvents
+    case (.events, let name?):
+      output += StatusReport(play).recentEvents(of: String(name.prefix { $0 != " " }))
+    case (.card, _):
+      guard let run = play.lesson, run.isFinished else {
+        output.append("Finish the lesson to see its reference card.")
+        return
+      }
+      output += ReferenceCard(run.lesson, showsAnswers: run.isSolved).paragraphs
+    case (.status, nil): output += StatusReport(play).overview
+    case (.status, let name?):
+      let target = name == "message" ? SelectCommand.nextMessage : .named(name)
+      _ = play.run(target)
+      let didSelect =
+        target == .nextMessage ? play.visibleWorld.hasInFlightMessages : play.lastOutcome?.isFailure == false
+      guard didSelect else { return }
+      play.clearOutcome()
+      output += StatusReport(play).selectionDetails
+    }
+  }
+
+  /// Presses a key. If the key opens an overlay, this explains how to give the same input as a line of text.
+  private mutating func press(_ key: Key, in play: inout Play) -> [Request] {
+    let requests = play.update(key)
+    switch play.overlay {
+    case .picker(let picker): list(picker)
+    case .prompt(let prompt) where prompt.source == .solution: break
+    case .prompt, .partitionEditor:
+      play.closeOverlay()
+      let example = CommandTable.bindings.first { $0.keys.contains(key) }?.example ?? ""
+      play.show(.message("Type it as one command, such as: \(example.isEmpty ? "crash n2" : example)"))
+    case .help, .notices, .task, nil: break
+    }
+    return requests
+  }
+
+  // MARK: Output
+
+  private mutating func list(_ picker: Picker) {
+    output.append("\(picker.title). Type a number to choose, or press Enter to cancel.")
+    output += numberedList(picker.rows.map { $0.detail.isEmpty ? $0.title : "\($0.title), \($0.detail)" })
+  }
+
+  /// Replaces an overlay with text. Only a picker stays open, so that the next line can choose a row by
+  /// number.
+  private mutating func replaceOverlayWithText(in play: inout Play) {
+    switch (play.overlay, play.lastOutcome) {
+    case (_, .goalBreakdown(let breakdown)):
+      play.closeOverlay()
+      play.clearOutcome()
+      output.append("\(breakdown.title):")
+      for (index, part) in breakdown.parts.enumerated() {
+        let state = part.holds ? "holds" : "does not hold"
+        output.append("- \(state): \(part.label); \(part.summary) (\(breakdown.question(at: index).text))")
+      }
+    case (.prompt(let prompt), _):
+      play.closeOverlay()
+      let introduction = prompt.source == .solution ? "As a command" : "Type the whole command, starting with"
+      play.show(.message("\(introduction): \(prompt.text)"))
+    case (.help, _):
+      play.closeOverlay()
+      output += PlainCommand.helpText(for: play.world)
+    case (.task, _): play.finishLongTask()
+    default: break
+    }
+  }
+
+  /// Prints the page in full if it's new. Otherwise prints the last outcome and whatever has changed.
+  private mutating func describePage(in play: Play) {
+    guard let lesson = play.lesson else { return }
+    let current = PageNarration(
+      lesson, session: play.session, next: nextDescription(after: lesson, in: play),
+      challenges: play.challenges.map { describeChallenge($0.challenge.id, title: $0.challenge.title) })
+    let usesSettingsPanel = play.workspace.actionPanel(in: play.context) == .settings
+    if let page, current.isSamePage(as: page) {
+      let changes = current.changes(since: page)
+      if let text = describeOutcome(in: play, pageHasChanged: !changes.isEmpty) { output.append(text) }
+      output += changes
+      // The prose can contain computed values, so print any paragraph that a new setting has changed.
+      if usesSettingsPanel { output += current.view.prose.filter { !page.view.prose.contains($0) } }
+    } else {
+      output += current.paragraphs(after: page)
+      // A step that hides the cluster or uses the settings panel makes no sense without its panels.
+      if !lesson.isFinished, lesson.pageIndex == 0, lesson.layout.showsCluster == false || usesSettingsPanel {
+        output += play.workspace.describe(in: play.context)
+      }
+    }
+    page = current
+  }
+
+  /// Returns plain mode's wording of the last outcome, or nil if the events or the page already cover it.
+  private func describeOutcome(in play: Play, pageHasChanged: Bool) -> String? {
+    switch play.lastOutcome {
+    case nil: nil
+    case .describeCurrentEvent where narrator.endedWithLatestEvent && play.player.audience == .everyone: nil
+    case .describeCurrentEvent: "At \(timestampText(play.visibleWorld.now))s: \(play.status)"
+    default: play.statusLine.repeatsPage && pageHasChanged ? nil : play.status
+    }
+  }
+
+  /// Returns the title of what follows a lesson, and the command that opens it.
+  private func nextDescription(after lesson: LessonRun, in play: Play) -> String? {
+    if lesson.challenge != nil, case (.openLesson(let id, _), let title)? = play.nextLesson {
+      return describeChallenge(id, title: title)
+    }
+    let id = lesson.lesson.header.id
+    if id == FinalReview.lastLesson, commands.coursework == nil {
+      return "\(Review.finalTitle) (\(commands.finalReview))"
+    }
+    guard let index = course.firstIndex(where: { $0.id == id }), let next = course[ifPresent: index + 1]
+    else {
+      return nil
+    }
+    return "\(next.title) (\(commands.lesson(next.id)))"
+  }
+
+  private func describeChallenge(_ id: String, title: String) -> String {
+    "\(title) (\(commands.challenge(id)))"
+  }
+}

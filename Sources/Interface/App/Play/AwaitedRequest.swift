@@ -1,0 +1,81 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+
+/// A request that the learner sent while paused. The clock runs until it has a response or times out.
+struct AwaitedRequest: Sendable {
+  /// The request's index in the history.
+  let number: Int
+  /// For a request that ends at once, the time at which the messages that it sent will have arrived.
+  var arrival: Instant?
+  /// The wall-clock time for which the clock has been running.
+  var playedTime = Duration.zero
+
+  /// Whether the learner can't have reacted to the running clock yet.
+  var wasJustSent: Bool { playedTime < .milliseconds(500) }
+
+  /// Returns whether there's nothing left to wait for, which is also the case if the request was undone.
+  func isOver(in world: any World) -> Bool {
+    guard number < world.operationCount else { return true }
+    return arrival.map { world.now > $0 } ?? (world.operation(number).status != .pending)
+  }
+
+  /// Returns how much of a span to play so that the clock stops right after the request ends. Stopping at
+  /// the very instant would make the next request concurrent with this one.
+  func shorten(_ span: Duration, in session: Session, maxEvents: Int) -> Duration {
+    if let arrival { return min(span, max(.zero, arrival - session.now) + .microseconds(1)) }
+    var later = session
+    _ = later.advance(to: session.now + span, maxEvents: maxEvents)
+    guard number < later.world.operationCount, let index = later.world.operation(number).endTraceIndex else {
+      return span
+    }
+    return max(.zero, later.world.traceEvent(index).time - session.now) + .microseconds(1)
+  }
+
+  /// Returns a sentence about how the request ended, or nil if the trace has none.
+  func result(in world: any World) -> String? {
+    guard arrival == nil, number < world.operationCount, let index = world.operation(number).endTraceIndex,
+      index < world.traceCount
+    else { return nil }
+    return world.traceView(index).sentence
+  }
+}
+
+extension Play {
+  /// Starts the clock for a request that was just sent, unless it's running already or time can't help.
+  ///
+  /// - Parameter earlierMessages: The messages that were in flight before the request.
+  mutating func awaitRequest(number: Int, earlierMessages: [MessageName]) {
+    var request = AwaitedRequest(number: number)
+    if request.isOver(in: world) {
+      let messages = world.inFlightMessages.filter { !earlierMessages.contains($0.name) }
+      request.arrival = messages.compactMap(\.due).max()
+    }
+    guard !player.isPlaying || awaitedRequest != nil, !request.isOver(in: world), !player.isAtPlayEnd,
+      !world.isManualScheduling
+    else { return }
+    awaitedRequest = request
+    _ = player.play()
+  }
+
+  /// Stops the clock again once the request is over. If the clock is already stopped, forgets the request.
+  mutating func pauseIfRequestIsOver() {
+    guard let request = awaitedRequest, !player.isPlaying || request.isOver(in: world) else { return }
+    awaitedRequest = nil
+    guard player.isPlaying else { return }
+    player.isPlaying = false
+    if case .goalReached = lastOutcome { return }
+    if hasScreen {
+      let result = player.audience == .everyone ? request.result(in: world) : nil
+      show(.message(result ?? "Paused.", hint: "Press Space to keep playing."))
+    } else {
+      show(.stoppedInPlainMode(at: visibleWorld.now))
+    }
+  }
+}
+
+extension LessonRun {
+  /// Whether the learner has been given the commands that reach the goal, whose timing has to stay exact.
+  var isFollowingHint: Bool { taskState == .open && !hasMoreHints && !hintCommands.isEmpty }
+}

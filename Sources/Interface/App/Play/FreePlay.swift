@@ -1,0 +1,99 @@
+import Engine
+import Figures
+import Sessions
+
+extension Scenario {
+  /// Creates the scenario in which a system opens for free play, with its background workload.
+  ///
+  /// If the system's playground doesn't parse, the scenario has no workload.
+  package init(playground system: SystemEntry, seed: UInt64) {
+    let bare = Scenario(system: system, seed: seed, roster: system.schema.roster())
+    let lines = ScenarioText.print(bare) + system.makeWorld(bare.setup).playground.scenarioLines
+    self = (try? ScenarioText.read(lines, systems: Catalog([system]))) ?? bare
+  }
+}
+
+extension Play {
+  /// Opens a system for free play, already running under its background workload.
+  package init(playground system: SystemEntry, seed: UInt64) {
+    self.init(playground: Scenario(playground: system, seed: seed))
+  }
+
+  init(playground scenario: Scenario) {
+    self.init(Session(scenario))
+    player.isPlaying = true
+    if let first = world.playground.experiments.first {
+      status = "Press E for experiments, such as \"\(first.title)\"."
+    }
+    refreshPanels()
+  }
+}
+
+/// Experiments, and the restarts that keep a system busy after it has finished its work.
+extension Player {
+  /// How long a run plays before an experiment, at the system's usual speed, so that there's state to break.
+  private static let warmUpTime = Duration.seconds(5)
+
+  /// Carries out an experiment and starts playing it.
+  ///
+  /// It continues the current run if it can. An earlier experiment's damage would spoil it, though, so in
+  /// that case it gets a new run.
+  mutating func run(_ experiment: Experiment) -> CommandOutcome {
+    let startsAtZero = experiment.needsNewRun || session.scenario.workload.restartDelay != nil
+    let followsAnother = session.branches.commands.contains(where: isPartOfExperiment)
+    let needsNewRun = startsAtZero || followsAnother
+    for isNewRun in needsNewRun ? [true] : [false, true] {
+      var player = self
+      if isNewRun { player.startNewRun(seed: session.scenario.seed) }
+      let warmUp = startsAtZero ? .zero : session.world.playground.simulatedTime(in: Self.warmUpTime)
+      if player.session.now < .zero + warmUp {
+        player.session.advance(by: .zero + warmUp - player.session.now)
+      }
+      guard var run = ExperimentRun(experiment, in: &player.session) else { continue }
+      if isNewRun || run.scenario != session.scenario {
+        saveForUndo()
+        run.replacedRun = true
+      }
+      session = player.session
+      self.experiment = run
+      isPlaying = true
+      return .message(about: session, run.caption)
+    }
+    return .invalid("This experiment doesn't work with the current nodes and settings.")
+  }
+
+  /// Starts the next run if the workload asks for one and the last command has had time to play out.
+  mutating func restartIfFinished() -> CommandOutcome? {
+    guard case .free = mode, let delay = session.scenario.workload.restartDelay, session.isAtLatest,
+      session.world.isWorkloadOn
+    else { return nil }
+    let commands = session.branches.commands
+    let isFinished = session.now >= (commands.last?.position.instant ?? .zero) + delay
+    guard isFinished else { return nil }
+    // An untouched run isn't worth going back to, and would displace one that is.
+    if !commands.isEmpty { saveForUndo() }
+    startNewRun(seed: session.scenario.seed &+ 1)
+    return commands.isEmpty ? nil : .message("That run is over, so a new one started. Press z to go back.")
+  }
+
+  /// Whether playback should carry on although nothing is scheduled, because a new run is coming.
+  var awaitsRestart: Bool { session.scenario.workload.restartDelay != nil && session.world.isWorkloadOn }
+
+  func isPartOfExperiment(_ command: Timed<Command>) -> Bool {
+    experiment?.commands.contains(command) == true
+  }
+
+  /// Starts a new run that keeps the settings that the learner chose, but not those of an experiment.
+  private mutating func startNewRun(seed: UInt64) {
+    var scenario = session.scenario
+    if let experiment, experiment.scenario == scenario { scenario = experiment.originalScenario }
+    scenario.seed = seed
+    for command in session.branches.commands where !isPartOfExperiment(command) {
+      guard case .set(let name, _) = command.content,
+        session.world.schema.parameters.contains(where: { $0.name == name })
+      else { continue }
+      scenario = scenario.starting(with: command.content)
+    }
+    session.start(scenario, name: session.name)
+  }
+}

@@ -1,0 +1,93 @@
+import Engine
+import Lessons
+import Panels
+
+/// What a lesson's screen shows, in enough detail to tell whether a command affected the text or the picture.
+struct LessonSnapshot {
+  /// What there is to read. It changes when the page turns, and when the page has news.
+  struct Text: Equatable {
+    let lessonID: String
+    let stepIndex: Int
+    let pageIndex: Int
+    let isFinished: Bool
+    let taskState: LessonRun.TaskState
+    let pauseMessage: String?
+
+    func isSamePage(as other: Text) -> Bool {
+      (stepIndex, pageIndex, isFinished) == (other.stepIndex, other.pageIndex, other.isFinished)
+    }
+  }
+
+  /// What the learner can change about the picture.
+  fileprivate struct Picture: Equatable {
+    let now: Instant
+    let commandCount: Int
+    let isPlaying: Bool
+    let selection: Selection?
+    let stage: PanelID
+    let audience: Audience
+    let isEditingPartition: Bool
+    let isComparing: Bool
+  }
+
+  let text: Text
+  fileprivate let picture: Picture
+  fileprivate let focus: PanelID
+  fileprivate let verdictCount: Int
+
+  /// Fails outside a lesson.
+  init?(_ play: Play) {
+    guard let lesson = play.lesson else { return nil }
+    text = Text(
+      lessonID: lesson.lesson.header.id, stepIndex: lesson.stepIndex, pageIndex: lesson.pageIndex,
+      isFinished: lesson.isFinished, taskState: lesson.taskState,
+      pauseMessage: lesson.pauseMessage(in: play.session))
+    picture = Picture(
+      now: play.session.now, commandCount: play.session.branches.commands.count,
+      isPlaying: play.player.isPlaying, selection: play.selectionState.isDefault ? nil : play.selection,
+      stage: play.workspace.stage, audience: play.player.audience,
+      isEditingPartition: play.overlay?.partitionEditor != nil, isComparing: play.player.mode.isComparing)
+    focus = play.workspace.focus
+    verdictCount = lesson.scoredPredictions.count
+  }
+}
+
+/// Flipping between reading and watching, on a screen that's too small for both.
+extension Play {
+  /// Whether the screen shows the diagram, or a view that has taken its place.
+  var showsPicture: Bool {
+    let layout = layout
+    return layout[.diagram] != nil || layout[workspace.stage] != nil
+  }
+
+  mutating func showText() {
+    workspace.isReading = true
+    if workspace.isZoomed { workspace.focus = .lesson }
+  }
+
+  /// Switches to watching if a command acted on the picture, and to reading if it moved focus to the text.
+  mutating func flipToWhatChanged(since before: LessonSnapshot?) {
+    // A new page and a verdict have already chosen what to show.
+    guard let before, let after = LessonSnapshot(self), after.text.isSamePage(as: before.text),
+      after.verdictCount == before.verdictCount,
+      after.picture != before.picture || after.focus != before.focus
+    else { return }
+    if after.picture == before.picture, after.focus == .lesson {
+      workspace.isReading = true
+    } else if workspace.isReading {
+      // There's nothing to watch on a page of text, so it stays as long as it doesn't hide anything.
+      workspace.isReading = lesson?.isTextPage == true && showsPicture && layout[workspace.focus] != nil
+    }
+  }
+}
+
+extension LessonRun {
+  /// Whether the page has a run or a replay, and no text to read first.
+  var isBareRun: Bool { page.prose.isEmpty && !isFinished && (runEnd != nil || isReplayPage) }
+
+  /// Whether the page is mostly about its text. That includes a page for choosing settings with the clock
+  /// stopped, whose live values respond to them.
+  fileprivate var isTextPage: Bool {
+    page.task == .read || optionCount > 0 || page.activity?.freezesClock == true
+  }
+}

@@ -1,0 +1,412 @@
+import Engine
+import Figures
+import Lessons
+import Panels
+import Sessions
+import TUI
+
+/// The screen that shows a run. It ties the player to the selection, the panels and any overlay.
+///
+/// Keys, clicks and typed lines all become commands, and every command goes through `perform(_:)`.
+package struct Play: Sendable {
+  var player: Player
+  var selectionState: SelectionState
+  var workspace = Workspace()
+  var overlay: Overlay?
+  var search = Search()
+  /// The current chain of "why?" questions.
+  var inquiry = Inquiry()
+  var promptHistory = PromptHistory()
+  /// The request that the clock is running for, if the learner sent one while paused.
+  var awaitedRequest: AwaitedRequest?
+
+  var size = Size(80, 24) {
+    didSet { if size != oldValue { refreshPanels() } }
+  }
+  /// False in plain mode, where nothing is drawn and every event is narrated.
+  var hasScreen = true
+  /// Where a slow command reports its progress and learns that it was canceled.
+  var progress = JobProgress()
+
+  /// What the learner is offered after this lesson.
+  var nextLesson: (request: Request, title: String)?
+  /// The challenges that go with this lesson, or in free play, with this system.
+  var challenges: [ChallengeStanding] = []
+  /// What the user's own glossaries add to the help.
+  var ownTerms: [Glossary.Entry] = []
+  /// Set while an author is previewing the lesson's file.
+  var authoring: Authoring?
+  /// If this run was resumed in a changed lesson or system, a message that says what has changed since then.
+  var resumeNotice: String?
+
+  /// The outcome that the status line describes.
+  private(set) var lastOutcome: CommandOutcome?
+  private(set) var statusLine = StatusLine(text: "")
+  /// The last command that did more than open an overlay.
+  private(set) var previousCommand: (any UserCommand)?
+  /// The index of the lesson step that `stagePanels(of:)` last handled.
+  private var stagedStepIndex: Int?
+  /// Whether the page had a verdict on a prediction at the last refresh.
+  private var hadVerdict = false
+  /// Whether the goal was out of reach at the last refresh.
+  private var hadSetback = false
+
+  // MARK: Opening
+
+  init(_ session: Session, mode: Mode = .free) {
+    player = Player(session, mode: mode)
+    selectionState = SelectionState(in: session.world.roster)
+    if mode.isReplay {
+      status = "This is a recording. Press Space to play, or < > , . to move through it."
+    } else {
+      let requestKey = roster.clients.isEmpty ? ", i to query a node" : ", i to send a request"
+      let keys = "Press Space to play, c to crash a node, p to partition"
+      status = world.schema.requests.isEmpty ? "\(keys)." : "\(keys)\(requestKey)."
+    }
+    refreshPanels()
+  }
+
+  /// Opens a lesson at a step, or at its first step if `step` is nil.
+  init(_ lesson: LessonRun, _ session: Session, step: String?) {
+    self.init(session, mode: .lesson(lesson))
+    workspace.focus = .lesson
+    turnPage { $0.open(step: step, in: &$1) }
+  }
+
+  /// Continues a recording that `session` has already replayed. Without a lesson, it continues in free play.
+  init(resuming recording: Recording, _ session: Session, _ lesson: LessonRun?) {
+    self.init(session)
+    player.claims = recording.claims
+    if let lesson, let step = recording.lesson?.step {
+      player.mode = .lesson(lesson)
+      workspace.focus = .lesson
+      turnPage { $0.resume(step: step, from: recording, in: &$1) }
+      status = "Welcome back. Press Space to play, or Enter to continue."
+    }
+    guard let name = recording.viewedNode, let node = roster.id(named: name) else { return }
+    player.audience = .node(node)
+    selection = .node(node)
+    refreshPanels()
+  }
+
+  /// Shows a recorded run from its start, and warns if it no longer replays the way it was recorded.
+  init(replaying run: Run, of recording: Recording) {
+    var session = Session(resuming: run, bookmarks: recording.bookmarks)
+    let mismatch = ReplayMismatch(of: run, replayedAs: session.world)
+    if let cutoff = mismatch?.truncation?.time {
+      let recordedPart = run.copy(upTo: Position(max(.zero, cutoff - .microseconds(1))), named: run.name)
+      session = Session(resuming: recordedPart, bookmarks: recording.bookmarks)
+    }
+    session.seek(to: .zero)
+    self.init(session, mode: .replay(mismatch: mismatch))
+    player.claims = recording.claims
+    var note: String?
+    for case .note(let text) in recording.claims { note = "Note: \(text)" }
+    if let mismatch {
+      show(.message("\(mismatch.summary).", hint: note))
+    } else if let note {
+      status = note
+    }
+    explainTestFailure(in: recording, mismatch: mismatch)
+  }
+
+  /// Opens the explanation in a failed test's recording, and marks the failure on the timeline.
+  private mutating func explainTestFailure(in recording: Recording, mismatch: ReplayMismatch?) {
+    guard let failure = recording.testFailure else { return }
+    player.testFailure = failure
+    let keys = "Press Space to play, ] for the next marker, or ! to read why the test failed."
+    show(.present(.notices(NoticeDialog([failure])), message: mismatch.map { "\($0.summary)." } ?? keys))
+  }
+
+  /// Applies the user's preferred speed and kind of logical timestamps. A lesson's choice of timestamps takes
+  /// precedence. With reduced motion, free play opens paused.
+  mutating func applyDefaults(from settings: Settings) {
+    player.clock.chosenSpeed = settings.speed
+    if !settings.isMotionSmooth, lesson == nil { player.isPlaying = false }
+    if let kind = settings.timestampKind, lesson?.layout.timestamps == nil {
+      send(.timestampKindChanged(kind), to: .spaceTime)
+    }
+  }
+
+  /// Plays the scenario's script, so that the timeline shows its markers, and then rewinds to the start.
+  mutating func preloadScript(until end: Instant) {
+    // Without a limit, a script that causes a message storm would never finish.
+    let maxEvents = FaultPlanRun.stormThreshold(for: roster, until: end)
+    while player.session.advance(to: end, maxEvents: maxEvents) == .paused {}
+    if session.now < end, !world.isStorm { player.session.advance(by: end - session.now) }
+    let violation = RunVerdict(of: world, requiresProgress: true).violations.first
+    player.session.seek(to: .zero)
+    player.scriptEnd = end
+    let verdict = violation.map { "In this run: \($0.summary)" } ?? "No guarantee is violated"
+    status = "Press Space to play, ] for the next marker. \(verdict)."
+  }
+
+  /// Switches to an edited version of the lesson. It stays on the same page if that still exists, restarts
+  /// the page's run, and forgets all answers and goals.
+  mutating func reload(_ editedLesson: Lesson) {
+    let step = lesson?.step.id
+    let page = lesson?.pageIndex ?? 0
+    var play = Play(
+      LessonRun(editedLesson, isPreview: true), LessonRun.makeSession(for: editedLesson), step: step)
+    if let reloaded = play.lesson, reloaded.step.id == step, page > 0, page < reloaded.pages.count {
+      play.turnPage { $0.open(page: page, in: &$1) }
+    }
+    play.size = size
+    play.workspace.isZoomed = workspace.isZoomed
+    if workspace.focus != .diagram { play.workspace.focus = workspace.focus }
+    play.player.clock.chosenSpeed = player.clock.chosenSpeed
+    play.promptHistory = promptHistory
+    play.authoring = Authoring()
+    play.status = "The file changed, so the lesson was reloaded."
+    self = play
+  }
+
+  // MARK: State
+
+  var session: Session { player.session }
+  var world: any World { player.session.world }
+  /// The world as the audience knows it.
+  var visibleWorld: any WorldView { player.visibleRun.world }
+  var roster: Roster { player.session.world.roster }
+  /// Parses and prints simulation commands with this run's names.
+  var commandText: CommandText { player.session.commandText }
+  var lesson: LessonRun? { player.mode.lesson }
+
+  var selection: Selection? {
+    get { selectionState.selection }
+    set {
+      selectionState.selection = newValue
+      selectionState.isDefault = false
+    }
+  }
+
+  /// The text of the status line.
+  var status: String {
+    get { statusLine.fullText }
+    set { show(.message(newValue)) }
+  }
+
+  /// Whether simulated time is advancing, so that frames have to be drawn even without input.
+  var isAnimating: Bool { player.isPlaying && overlay == nil }
+  /// Whether a long task is in progress.
+  var hasLongTask: Bool { if case .task = overlay { true } else { false } }
+  /// Whether a panel is still catching up with a long run.
+  var isLoadingPanels: Bool { !player.mode.isComparing && workspace.isLoading(in: context) }
+  /// Whether the page would offer a hint if the learner stayed idle.
+  var mayOfferHint: Bool { overlay == nil && !player.isPlaying && lesson?.hasUnopenedHints == true }
+  /// Whether Enter advances the lesson, because the focused panel has no use for it.
+  var advancesLessonOnEnter: Bool {
+    lesson != nil && !workspace.status(of: workspace.focus, in: context).handlesEnter
+  }
+
+  /// The read-only state that panels see. Keeping it alive while the session is mutated forces a
+  /// copy-on-write.
+  var context: ViewContext {
+    var context = ViewContext(
+      run: player.visibleRun, lesson: lesson, workspace: workspace, size: size, progress: progress)
+    context.selection = selection
+    context.isSelectionDefault = selectionState.isDefault
+    context.isPlaying = player.isPlaying
+    context.isReplay = player.mode.isReplay
+    context.testFailureTime = player.audience == .everyone ? player.testFailure?.time : nil
+    context.isBeforeRun = player.isBeforeScriptedRun
+    context.isAtPlayEnd = player.isAtPlayEnd
+    context.searchText = search.text
+    context.status = overlay?.isDialog == true ? nil : visibleStatusLine
+    context.partitionSides = overlay?.partitionEditor?.sides
+    context.nextLessonTitle = nextLesson?.title
+    context.challengeTitles = challenges.map(\.challenge.title)
+    context.authoringProblems = authoring?.problems
+    return context
+  }
+
+  /// The status line, without anything that's out of date or that the lesson's page already shows.
+  var visibleStatusLine: StatusLine {
+    guard case .alert = lastOutcome, !workspace.isZoomed, !ScreenLayout.fitsOnlyOnePanel(size), let lesson,
+      lesson.pauseMessage(in: session) != nil,
+      player.isWatchingRun || lesson.setback(in: session) != nil
+        || ScreenLayout.isCompact(size) && !workspace.isReading
+    else { return statusLine.updated(for: session) }
+    return StatusLine(text: "")
+  }
+
+  var layout: ScreenLayout { workspace.layout(in: context) }
+  var playhead: PlayheadSummary { PlayheadSummary(context, isBrief: !hasScreen) }
+
+  // MARK: Commands
+
+  /// Runs a command unless the mode rules it out, shows its outcome, and updates the lesson and the panels.
+  @discardableResult
+  mutating func perform(_ command: any UserCommand) -> [Request] {
+    if let refusal = player.refusal(
+      traits: command.traits, simulationCommandName: command.simulationCommandName)
+    {
+      show(.refused(refusal, command: command.name(in: self)))
+      return []
+    }
+    let before = LessonSnapshot(self)
+    let outcome = command.run(in: &self)
+    if case .redirect(let other) = outcome { return perform(other) }
+    if outcome?.overlay == nil { previousCommand = command }
+    show(outcome)
+    if let commandName = command.viewCommandName, commandName.isTracked, outcome?.countsAsDone != false {
+      refresh(afterCommand: commandName.name)
+    } else {
+      refresh()
+    }
+    flipToWhatChanged(since: before)
+    return if case .request(let request, _) = outcome { [request] } else { [] }
+  }
+
+  /// Shows an outcome's message and opens its overlay. Every status message goes through this method.
+  mutating func show(_ outcome: CommandOutcome?) {
+    guard let outcome else { return }
+    if let line = outcome.statusLine(in: self) {
+      statusLine = line
+      lastOutcome = outcome
+    }
+    if let newOverlay = outcome.overlay { overlay = newOverlay }
+    // Enter should continue the lesson now, not pick another event, deliver a message or change a setting.
+    if case .goalReached(let byAnswer) = outcome,
+      byAnswer || [.spaceTime, .deliveries, .settings].contains(workspace.focus)
+    {
+      workspace.focus = .lesson
+    }
+  }
+
+  /// Forgets the last outcome, so that plain mode doesn't print it twice.
+  mutating func clearOutcome() {
+    lastOutcome = nil
+    statusLine = StatusLine(text: "")
+  }
+
+  /// Updates the lesson, the selection and the panels after the run has changed.
+  ///
+  /// - Parameter commandName: The command that caused the change, for `did(...)` conditions.
+  mutating func refresh(afterCommand commandName: String? = nil) {
+    show(player.updateLesson(afterCommand: commandName))
+    refreshSelectionAndPanels()
+  }
+
+  private mutating func refreshSelectionAndPanels() {
+    if let node = player.audience.node, node.index >= roster.count { player.audience = .everyone }
+    selectionState.replaceIfMissing(in: world)
+    if overlay == nil { show(player.reportNewProblems()) }
+    // A command or a seek can lose the goal, too.
+    let hasSetback = lesson?.setback(in: session) != nil
+    if hasSetback, !hadSetback { player.isPlaying = false }
+    hadSetback = hasSetback
+    pauseIfRequestIsOver()
+    let hasVerdict = lesson?.scoredPredictions.isEmpty == false
+    if hasVerdict, !hadVerdict { workspace.isReading = true }
+    hadVerdict = hasVerdict
+    refreshPanels()
+  }
+
+  mutating func refreshPanels() {
+    player.updateKnownRecords()
+    workspace.refresh(in: context)
+  }
+
+  // MARK: Time
+
+  /// Advances a playing run by the given wall-clock time.
+  mutating func tick(_ elapsed: Duration) {
+    guard isAnimating else { return }
+    awaitedRequest?.playedTime += elapsed
+    show(player.restartIfFinished())
+    guard let span = player.simulatedTime(for: elapsed) else { return }
+    advance(by: span, maxEvents: player.eventBudget)
+  }
+
+  /// Plays a span of simulated time.
+  mutating func advance(by span: Duration, maxEvents: Int = .max) {
+    let span = awaitedRequest?.shorten(span, in: session, maxEvents: maxEvents) ?? span
+    show(player.advance(by: span, maxEvents: maxEvents))
+    refreshSelectionAndPanels()
+  }
+
+  /// Reports how long it's been since the last key, so that the lesson can offer a hint.
+  mutating func record(idleTime: Duration) {
+    player.mode.lesson?.record(idleTime: idleTime)
+    if lesson?.shouldSuggestHint(in: session) == true {
+      status = "Stuck? Press H for a hint. There's no penalty."
+    }
+  }
+
+  /// Does one slice of the long task.
+  mutating func advanceLongTask() {
+    guard case .task(var task, let elapsed) = overlay else { return }
+    switch task.advance(in: &self) {
+    case .unfinished: overlay = .task(task, elapsed: elapsed)
+    case .finished(let outcome):
+      overlay = nil
+      show(outcome)
+      refresh()
+    }
+  }
+
+  /// Runs the long task to its end, with no chance to stop it.
+  mutating func finishLongTask() {
+    while hasLongTask { advanceLongTask() }
+  }
+
+  /// Adds wall-clock time to the long task's running time.
+  mutating func record(workTime: Duration) {
+    if case .task(let task, let elapsed) = overlay { overlay = .task(task, elapsed: elapsed + workTime) }
+  }
+
+  // MARK: Pages and the stage
+
+  /// Lets `navigate` move the lesson to another page, and shows that page.
+  mutating func turnPage(_ navigate: (inout LessonRun, inout Session) -> Void) {
+    player.changeLesson(navigate)
+    showPage()
+  }
+
+  /// Sets up playback, the panels and the status line for the lesson's current page.
+  mutating func showPage() {
+    guard let lesson else { return }
+    workspace.pageDidChange(in: context)
+    workspace.detail = nil
+    if overlay?.partitionEditor != nil { overlay = nil }
+    player.startPage(of: lesson)
+    awaitedRequest = nil
+    workspace.isReading = !lesson.isBareRun
+    workspace.isZoomed = lesson.isInRecap
+    stagePanels(of: lesson)
+    let actionPanel = workspace.actionPanel(in: context)
+    switch lesson.page.task {
+    case .experiment: workspace.focus = actionPanel
+    case .goal where lesson.taskState == .open || actionPanel == .settings: workspace.focus = actionPanel
+    case .run: if actionPanel == .deliveries { workspace.focus = actionPanel }
+    case .question, .replay, .read, .goal: workspace.focus = .lesson
+    }
+    let instructions = PageInstructions(
+      lesson: lesson, session: session,
+      panelInstructions: workspace.status(of: actionPanel, in: context).actionPrompt)
+    status = instructions.text
+    selectionState.returnToNode(in: roster)
+    selectionState.isDefault = true
+    refreshPanels()
+  }
+
+  /// Opens the panels that a new step asks for. If the step names none, the learner's current panels stay.
+  private mutating func stagePanels(of lesson: LessonRun) {
+    guard lesson.stepIndex != stagedStepIndex else { return }
+    let shouldReplacePanels = stagedStepIndex == nil || lesson.step.layout?.panels.isEmpty == false
+    stagedStepIndex = lesson.stepIndex
+    guard shouldReplacePanels else { return }
+    if let kind = lesson.layout.timestamps { send(.timestampKindChanged(kind), to: .spaceTime) }
+    workspace.stage = workspace.lessonStage(in: context)
+    overlay?.partitionEditor?.replacedPanel = nil
+  }
+
+  /// Opens a view, which shares the stage with the diagram.
+  mutating func putOnStage(_ view: StagedView) {
+    workspace.show(view, in: context)
+    if send(.show(argument: view.argument), to: view.panel) == nil {
+      status = "\(workspace.title(of: view.panel, in: context))."
+    }
+  }
+}

@@ -1,0 +1,215 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+import TUI
+
+/// Routes input to an overlay, a panel or a command, and applies the intents (requested changes) that come
+/// back.
+extension Play {
+  // MARK: Keys and text
+
+  mutating func update(_ key: Key) -> [Request] {
+    if let request = Request(terminalKey: key) { return [request] }
+    player.mode.lesson?.record(idleTime: .zero)
+    defer { if key.digit == nil { selectionState.numberEntry = NodeNumberEntry() } }
+    if var overlay {
+      let intents = overlay.handle(key, in: self)
+      self.overlay = overlay
+      return apply(intents)
+    }
+    guard let binding = binding(for: key) else {
+      inquiry = Inquiry()
+      status = "\(key) does nothing here. Press ? for help."
+      return []
+    }
+    return activate(binding)
+  }
+
+  private func binding(for key: Key) -> KeyBinding? {
+    // On its own, 0 restarts the step. After another digit, it's part of a node's number.
+    if key.digit == 0, selectionState.numberEntry.number(appending: 0, in: roster) != nil {
+      return DigitCommand.binding(for: 0)
+    }
+    return CommandTable.binding(for: key, in: key == .enter && advancesLessonOnEnter ? nil : workspace.focus)
+  }
+
+  private mutating func activate(_ binding: KeyBinding) -> [Request] {
+    if let refusal = binding.refusal(in: self) {
+      inquiry = Inquiry()
+      show(.unavailable(refusal, key: binding.keys.first))
+      return []
+    }
+    guard let command = binding.command(self) else { return [] }
+    return run(command)
+  }
+
+  /// Parses and runs a command line.
+  ///
+  /// - Parameter isTyped: Whether a person typed the line. If so, a request starts the clock.
+  mutating func run(line: String, isTyped: Bool = false) -> [Request] {
+    do {
+      return run(try CommandParser(self, isTyped: isTyped).parse(line))
+    } catch {
+      inquiry = Inquiry()
+      show(.invalid(error.message.capitalizedFirst))
+      return []
+    }
+  }
+
+  /// Runs a command that comes directly from the learner, as opposed to a panel or another command.
+  mutating func run(_ command: any UserCommand) -> [Request] {
+    if !command.traits.contains(.continuesInquiry) { inquiry = Inquiry() }
+    return perform(command)
+  }
+
+  /// Puts the first line of pasted text in the prompt, and queues the others to follow one by one.
+  mutating func paste(_ text: String) {
+    switch overlay {
+    case nil: show(promptHistory.paste(text, into: Prompt()))
+    case .prompt(let prompt): show(promptHistory.paste(text, into: prompt))
+    default: status = "Close this first, then paste at the prompt."
+    }
+  }
+
+  /// Opens the prompt with the next pasted line, unless an overlay is open.
+  mutating func openNextPastedLine() {
+    if overlay == nil, let prompt = promptHistory.takeNextPasted() { overlay = .prompt(prompt) }
+  }
+
+  // MARK: The mouse
+
+  /// Handles a mouse event.
+  ///
+  /// - Parameters:
+  ///   - target: The node, link or message under the pointer in the cluster diagram.
+  ///   - loss: The lost message that's drawn there.
+  mutating func update(_ mouse: Mouse, on target: Selection?, loss: Loss? = nil) -> [Request] {
+    if mouse.action == .press { inquiry = Inquiry() }
+    let layout = layout
+    if let draggedPanel = workspace.draggedPanel, layout[draggedPanel] != nil {
+      if mouse.action == .release { workspace.draggedPanel = nil }
+      if mouse.action == .drag {
+        send(.click(Click(at: mouse.point, isDrag: true)), to: draggedPanel)
+        return []
+      }
+    }
+    if mouse.action == .press, let footer = layout[.footer], footer.contains(mouse.point) {
+      guard let key = Footer(self).bar(theme: Theme()).key(at: mouse.point, in: footer) else { return [] }
+      return update(key)
+    }
+    if var overlay, overlay.isDialog {
+      let intents = overlay.handle(mouse, in: self)
+      self.overlay = overlay
+      return apply(intents)
+    }
+    guard let (panel, _) = layout.visiblePanels.first(where: { $0.1.contains(mouse.point) }) else {
+      return []
+    }
+    switch mouse.action {
+    // A comparison covers the panels.
+    case .press where !player.mode.isComparing:
+      return click(Click(at: mouse.point, target: target, loss: loss), on: panel)
+    case .wheelUp: scroll(.up, over: panel)
+    case .wheelDown: scroll(.down, over: panel)
+    case .press, .drag, .release: break
+    }
+    return []
+  }
+
+  private mutating func click(_ click: Click, on panel: PanelID) -> [Request] {
+    guard let info = panel.info else { return [] }
+    let isDraggable = info.traits.contains(.draggable)
+    let gainsFocus =
+      !isDraggable && workspace.focus != panel && workspace.tabOrder(in: context).contains(panel)
+    if isDraggable { workspace.draggedPanel = panel }
+    if gainsFocus { workspace.focus = panel }
+    let intents = send(.click(click), to: panel)
+    if intents == nil, gainsFocus { show(.focusChanged) }
+    guard case .press(let key) = intents?.first else { return [] }
+    return update(key)
+  }
+
+  /// Scrolls the panel under the pointer, or steps through time if that panel doesn't scroll.
+  private mutating func scroll(_ move: Move, over panel: PanelID) {
+    if send(.scroll(move.step), to: panel) != nil { return }
+    if panel.info?.traits.contains(.scrollable) == false {
+      perform(StepCommand(isForward: move == .down))
+      return
+    }
+    if workspace.tabOrder(in: context).contains(panel) { workspace.focus = panel }
+    perform(MoveCommand(move: move))
+  }
+
+  // MARK: Intents
+
+  /// Sends an event to a panel and applies its intents. Returns them, or nil if the event wasn't handled.
+  @discardableResult
+  mutating func send(_ event: PanelEvent, to panel: PanelID) -> [Intent]? {
+    let intents = workspace.send(event, to: panel, in: context)
+    // A page that fills the screen makes way for a panel that the learner is using.
+    if intents != nil, event.needsContent, workspace.isReading, lesson != nil, layout[panel] == nil,
+      panel != .lesson
+    {
+      workspace.isReading = false
+    }
+    for intent in intents ?? [] { apply(intent) }
+    refreshPanels()
+    return intents
+  }
+
+  mutating func apply(_ intent: Intent) {
+    switch intent {
+    case .status(let line): show(.status(line))
+    case .focus(let panel): workspace.focus = panel
+    case .closeView: putOnStage(.cluster)
+    // Only a click leads to a key press, and `click(_:on:)` handles that, since it can return requests.
+    case .press: break
+    case .prompt(let text): overlay = .prompt(Prompt(text))
+    case .run(let command): perform(ForwardToPanelCommand(payload: command))
+    case .select(let target): perform(SelectTargetCommand(target: target))
+    case .highlight(let target): selection = target
+    case .explain(let explanation): show(inquiry.answer(with: explanation))
+    case .setEventOfInterest(let index): inquiry = Inquiry(cause: .event(index), subject: index)
+    case .pause: player.isPlaying = false
+    case .step(let isForward): perform(StepCommand(isForward: isForward))
+    case .seek(let time): perform(SeekCommand(target: .time(min(time, session.end) - .zero)))
+    case .jump(let index): perform(JumpCommand(destination: .event(index)))
+    case .switchBranch(let isNext): perform(SwitchBranchCommand(isNext: isNext))
+    case .set(let parameter, let value): perform(SubmitCommand(.set(parameter: parameter, to: value)))
+    case .deliver(let messages): perform(DeliverCommand(messages: messages))
+    case .switchSide(let node): _ = apply(overlay?.partitionEditor?.switchSide(of: node) ?? [])
+    case .record(let claim): player.record(claim)
+    case .showText: showText()
+    case .pick(let option): player.mode.lesson?.selectOption(option)
+    case .rate(let confidence): player.mode.lesson?.setConfidence(confidence)
+    }
+  }
+
+  mutating func apply(_ intents: [OverlayIntent]) -> [Request] {
+    var requests: [Request] = []
+    for intent in intents {
+      switch intent {
+      case .close: closeOverlay()
+      case .show(let outcome): show(outcome)
+      case .highlight(let node): selection = .node(node)
+      case .run(let command): requests += run(command)
+      case .activate(let binding): requests += activate(binding)
+      case .addToHistory(let line): promptHistory.add(line)
+      case .discardPastedLines: promptHistory.discardPastedLines()
+      }
+    }
+    return requests
+  }
+
+  /// Closes the overlay, and brings back any panel that the partition editor had replaced.
+  mutating func closeOverlay() {
+    let hadLongTask = hasLongTask
+    if let stage = overlay?.partitionEditor?.replacedPanel {
+      workspace.stage = stage
+      workspace.focus = context.homePanel
+    }
+    overlay = nil
+    if hadLongTask { refresh() }
+  }
+}

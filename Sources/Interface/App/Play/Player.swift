@@ -1,0 +1,488 @@
+import Engine
+import Figures
+import Lessons
+import Panels
+import Sessions
+
+/// Plays and edits a run within the limits of its mode. It knows nothing about the screen.
+///
+/// Methods that return an optional outcome return nil if there's nothing to report.
+struct Player: Sendable {
+  /// The most events that one frame or one command simulates before it lets the screen catch up.
+  static let maxEventsPerUpdate = 40_000
+  /// How far ahead `step()` looks for the next event in a node's view. A node that's down may never have one.
+  private static let stepHorizon = Duration.seconds(10)
+
+  var session: Session
+  var mode: Mode
+  var isPlaying = false
+  var clock = PlaybackClock()
+  /// The end of a script that's playing outside a lesson, which playback should reach in good time.
+  var scriptEnd: Instant?
+  /// Who is looking, which limits what's shown.
+  var audience = Audience.everyone {
+    didSet { if audience != oldValue { session.record(audience) } }
+  }
+  /// Saves `visibleRun` from scanning the whole trace every time.
+  private var knownRecords = KnownRecords()
+  /// The last client request on this page, which the request picker preselects.
+  private(set) var lastRequest: Command?
+  /// The last experiment, whose commands undo and redo treat as one action.
+  var experiment: ExperimentRun?
+  /// Why the test that made this recording failed, if one did.
+  var testFailure: Notice?
+  /// The notes and answers so far, for saving a run that has no lesson to keep track of them.
+  var claims: [Claim] = []
+  /// The titles of the programs' problems that the learner has been told about.
+  var reportedProblems: Set<String> = []
+  /// The run and lesson state from before the last restart or `open(_:)`, so that undo can bring them back.
+  private var beforeRestart: (run: Run, lesson: LessonRun?)?
+
+  init(_ session: Session, mode: Mode) {
+    self.session = session
+    self.mode = mode
+  }
+
+  var lesson: LessonRun? { mode.lesson }
+  private var world: any World { session.world }
+
+  /// The run as the audience knows it. Whatever is shown to the learner should be read from here.
+  var visibleRun: VisibleRun { VisibleRun(session, for: audience, knownRecords) }
+
+  /// Keeps `visibleRun` fast after the run or the audience has changed.
+  mutating func updateKnownRecords() { knownRecords.update(from: session, for: audience) }
+
+  /// Returns why the mode rules out a command, or nil if it doesn't.
+  ///
+  /// - Parameter simulationCommandName: The simulation command to be submitted, if any, such as `crash`.
+  func refusal(traits: CommandTraits, simulationCommandName: String?) -> Refusal? {
+    if mode.isComparing, !traits.contains(.worksWhileComparing) { return .comparing }
+    if mode.isReplay, simulationCommandName != nil || traits.contains(.changesRun) {
+      return world.hasPrograms ? .needsProgram : .readOnly
+    }
+    if let node = audience.node, traits.contains(.hiddenInNodeView) {
+      return .hidden(from: world.roster.name(node))
+    }
+    return simulationCommandName.flatMap { lesson?.refusal(ofCommand: $0, in: session) }
+  }
+
+  // MARK: Playing
+
+  mutating func play() -> CommandOutcome {
+    isPlaying = true
+    let speed = constantSpeed.map { " at x\($0.text)" } ?? ""
+    return .message("Playing\(speed). Press Space to pause, or + and - to change the speed.")
+  }
+
+  /// Pauses, and passes `reason` through so that callers can return it.
+  mutating func pause(with reason: CommandOutcome?) -> CommandOutcome? {
+    isPlaying = false
+    return reason
+  }
+
+  /// What the automatic speed needs to know about the run.
+  var plan: Pacer.Plan {
+    let expectedEnd = mode.comparison?.runs.end ?? lesson?.runEnd ?? lesson?.estimatedRunEnd ?? scriptEnd
+    return Pacer.Plan(
+      length: expectedEnd.map { $0 - .zero }, end: mode.isReplay ? session.end : lesson?.playbackEnd,
+      topics: lesson?.layout.fields ?? [])
+  }
+
+  /// The speed of playback, or nil while it's paced by events.
+  var constantSpeed: Speed? {
+    if isBoundToRealTime { return .realTime }
+    // Pacing would tell a node about events elsewhere, and it can't follow two runs at once.
+    guard clock.chosenSpeed == nil, audience != .everyone || mode.isComparing else {
+      return clock.chosenSpeed
+    }
+    return Speed(atLeast: Tempo.steadyRate(of: world, length: plan.length))
+  }
+
+  /// Converts elapsed wall-clock time to the simulated time to play; nil if there's nothing to play yet.
+  mutating func simulatedTime(for elapsed: Duration) -> Duration? {
+    if let constantSpeed { return clock.simulatedTime(for: elapsed, at: constantSpeed) }
+    return clock.simulatedTime(for: elapsed, in: session, plan: plan)
+  }
+
+  /// Plays a span of simulated time, pausing early at the end of the run or at an alert (a condition that the
+  /// lesson watches for).
+  mutating func advance(by span: Duration, maxEvents: Int = .max) -> CommandOutcome? {
+    if mode.isComparing {
+      guard let reason = mode.comparison?.advance(by: span) else { return nil }
+      return pause(with: reason)
+    }
+    var span = span
+    if let end = lesson?.playbackEnd { span = min(span, max(.zero, end - session.now)) }
+    if mode.isReplay { span = min(span, session.end - session.now) }
+    // Discard any stale alert that fired during a seek.
+    _ = takeAlert()
+    if let lesson, lesson.hasHitEventLimit(in: session) {
+      return pause(with: .message(lesson.eventLimitMessage))
+    }
+    let hadSetback = lesson?.setback(in: session) != nil
+    var outcome: CommandOutcome?
+    if session.advance(to: session.now + span, maxEvents: maxEvents) == .paused {
+      outcome = pause(with: takeAlert())
+    }
+    let wasTaskOpen = lesson?.taskState == .open
+    outcome = updateLesson() ?? outcome
+    if wasTaskOpen, let lesson, lesson.taskState == .done {
+      let runOver = CommandOutcome.messageRepeatingPage(
+        "The run is over. Press Enter to continue, or < to rewind.")
+      return pause(with: lesson.runEnd == nil ? outcome : runOver)
+    }
+    // A setback can also come between events, when a deadline passes.
+    if !hadSetback, lesson?.setback(in: session) != nil { return pause(with: outcome ?? takeAlert()) }
+    guard isPlaying, let reason = reasonToStop else { return outcome }
+    return pause(with: reason)
+  }
+
+  private var reasonToStop: CommandOutcome? {
+    if isAtPlayEnd { return endOfRunOutcome }
+    if mode.isReplay { return session.now >= session.end ? endOfRecordingOutcome : nil }
+    if world.hasPrograms, world.stopReason != nil { return .stalled("The run has stopped.") }
+    if awaitsRestart { return nil }
+    guard session.isAtLatest, session.nextTime == nil, lesson?.runEnd == nil || lesson?.taskState == .done
+    else {
+      return nil
+    }
+    if lesson?.isGoalReachedByWaiting(in: session) == true { return nil }
+    if let experiment, experiment.caption(at: session) != nil {
+      return .message(about: session, hint: "W restarts the workload.", experiment.caption)
+    }
+    return world.inFlightMessages.contains(where: \.isAwaitingDelivery)
+      ? .stalled("Messages are waiting. Press m to select one, then Enter to deliver it.")
+      : .stalled("Nothing else is scheduled. Make a move, or press > to skip ahead 1 s.")
+  }
+
+  // MARK: Stepping and seeking
+
+  /// Advances to the next event or command.
+  mutating func step() -> CommandOutcome {
+    isPlaying = false
+    if isAtPlayEnd { return endOfRunOutcome }
+    if let node = audience.node { return step(toEventKnownTo: node) }
+    let traceCount = world.traceCount
+    let queueLengths = world.nodes.map(\.queueLength)
+    if let end = lesson?.playbackEnd, session.nextTime.map({ $0 > end }) ?? true {
+      session.seek(to: end)
+      if session.now < end { session.advance(by: end - session.now) }
+    } else if mode.isReplay {
+      guard session.now < session.end, session.step() else { return endOfRecordingOutcome }
+    } else if !session.step() {
+      return .stalled("Nothing else is scheduled.")
+    }
+    // An event that was only queued at a busy node leaves no trace record.
+    guard world.traceCount == traceCount,
+      let (node, _) = zip(world.nodes, queueLengths).first(where: { $0.queueLength > $1 })
+    else { return .describeCurrentEvent }
+    return .message("\(node.name) is still busy, so a message or timer is waiting in its queue.")
+  }
+
+  /// Advances to the next event that the node knows about. Stopping earlier would reveal that something
+  /// happened elsewhere.
+  private mutating func step(toEventKnownTo node: NodeID) -> CommandOutcome {
+    let horizon = session.now + Self.stepHorizon
+    let limit = min(horizon, (mode.isReplay ? session.end : lesson?.playbackEnd) ?? horizon)
+    var lookahead = session
+    for _ in 0..<Self.maxEventsPerUpdate {
+      let firstIndex = lookahead.world.traceCount
+      guard let next = lookahead.nextTime, next <= limit, lookahead.step() else { break }
+      let newEvents = (firstIndex..<lookahead.world.traceCount).map(lookahead.world.traceEvent)
+      if newEvents.contains(where: { audience.canSee($0) }) {
+        session = lookahead
+        return .describeCurrentEvent
+      }
+    }
+    return .message(
+      "\(world.roster.name(node)) has no event coming up soon. Press > to skip ahead one second.")
+  }
+
+  /// Rewinds to the previous event, or in a node's view, to that node's previous event.
+  mutating func stepBack() -> CommandOutcome {
+    isPlaying = false
+    let atStart = CommandOutcome.message("You're at the start of the run.")
+    guard audience != .everyone else { return session.stepBack() ? .describeCurrentEvent : atStart }
+    let now = session.now
+    let recentEvents = (0..<world.traceCount).suffix(50_000).lazy.map(world.traceEvent)
+    let previous = recentEvents.last { $0.time < now && audience.canSee($0) }
+    session.seek(to: previous?.time ?? .zero)
+    return now == .zero ? atStart : .describeCurrentEvent
+  }
+
+  /// Moves the playhead, simulating past the latest moment if necessary. A slow seek becomes a long task.
+  mutating func seek(to time: Instant, stopsAtAlerts: Bool) -> CommandOutcome? {
+    guard time > session.end, !mode.isReplay else {
+      session.seek(to: time)
+      return time > session.end && world.hasPrograms ? endOfRecordingOutcome : .seekFinished
+    }
+    if isAtPlayEnd { return pause(with: endOfRunOutcome) }
+    let start = session.now
+    let end = min(lesson?.playbackEnd ?? time, time)
+    guard end > start else { return .seekFinished }
+    return simulate(to: end, maxEvents: eventBudget, stopsAtAlerts: stopsAtAlerts)
+      ?? .present(.task(LongSeek(start: start, end: end, stopsAtAlerts: stopsAtAlerts)), message: "Seeking.")
+  }
+
+  /// Simulates toward a time, and returns nil if it runs out of events first. A setback always stops it.
+  mutating func simulate(to end: Instant, maxEvents: Int, stopsAtAlerts: Bool) -> CommandOutcome? {
+    let hadSetback = lesson?.setback(in: session) != nil
+    while true {
+      switch session.advance(to: end, maxEvents: maxEvents) {
+      case .inProgress: return nil
+      case .reached: return lesson?.pauseMessage(in: session).map(CommandOutcome.alert) ?? .seekFinished
+      case .paused:
+        guard let alert = takeAlert() else { return .seekFinished }
+        if stopsAtAlerts || !hadSetback && lesson?.setback(in: session) != nil { return alert }
+      }
+    }
+  }
+
+  // MARK: Editing the run
+
+  /// Applies a command to the simulation and records it.
+  mutating func submit(_ command: Command) -> CommandOutcome {
+    let scenario = session.scenario
+    if lesson?.hasOwnRun ?? true,
+      let roster = scenario.system.schema.resized(scenario.roster, by: command), roster != scenario.roster
+    {
+      return restart(with: command, nodeCount: roster.nodes.count)
+    }
+    let prefix = session.isAtLatest ? "" : "New branch (z to undo). "
+    let earlierWatch = lesson?.pendingWatch(in: session)
+    do {
+      try session.submit(command)
+    } catch {
+      let message = error.message(in: world.roster)
+      let firstWord = String(message.prefix { $0.isLetter || $0.isNumber || $0 == "_" })
+      // A node's name keeps its case, even at the start of a sentence.
+      return .invalid((world.roster.names.contains(firstWord) ? message : message.capitalizedFirst) + ".")
+    }
+    if case .call = command { lastRequest = command }
+    let description = StatusSentence.describe(command, in: world)
+    let line = StatusLine(text: prefix + description) {
+      StatusSentence.stillHolds(description, of: command, in: $0.world) ? prefix + description : nil
+    }
+    if let outcome = updateLesson(afterCommand: command.name) { return outcome }
+    // The command itself can set off a watch, with no event to follow it.
+    guard let watch = lesson?.pendingWatch(in: session), watch != earlierWatch else { return .status(line) }
+    return pause(with: takeAlert()) ?? .status(line)
+  }
+
+  /// Delivers messages in order and lets their receivers respond. One undo reverts all of them.
+  mutating func deliver(_ messages: [MessageName]) -> CommandOutcome {
+    var goalOutcome: CommandOutcome?
+    for message in messages {
+      let outcome = submit(.fault(.deliver(message)))
+      if case .invalid = outcome { return outcome }
+      if case .goalReached = outcome { goalOutcome = outcome }
+    }
+    isPlaying = false
+    let alert = session.advance(by: .zero) ? nil : takeAlert()
+    return updateLesson() ?? goalOutcome ?? alert ?? .describeCurrentEvent
+  }
+
+  var canUndo: Bool { session.branches.canUndo || beforeRestart != nil }
+
+  /// Undoes the last command. If there is none, it undoes the last restart.
+  mutating func undo() -> CommandOutcome {
+    // An experiment that needed a new run is undone by going back to the old one.
+    let endsExperiment = experiment?.isUndoneByRestoring(in: session) == true && beforeRestart != nil
+    if !endsExperiment, let undoneCommand = session.branches.commands.last, session.undo() {
+      while let last = session.branches.commands.last, isOneAction(last, undoneCommand), session.undo() {}
+      return .message("Undone. You're back at the moment before that action.")
+    }
+    guard let (run, earlierLesson) = beforeRestart else { return .message("Nothing to undo.") }
+    beforeRestart = nil
+    session.open(run)
+    if let earlierLesson { mode.lesson?.undoRestart(from: earlierLesson, in: &session) }
+    return .message("Restored the run from before the \(endsExperiment ? "experiment" : "restart").")
+  }
+
+  mutating func redo() -> CommandOutcome {
+    guard session.redo() else { return .message("Nothing to redo.") }
+    if let redoneCommand = session.branches.commands.last {
+      while let next = session.branches.nextRedoCommand, isOneAction(next, redoneCommand), session.redo() {}
+      if isPartOfExperiment(redoneCommand) { session.seek(to: redoneCommand.position.instant) }
+      // Let the receivers respond again.
+      if redoneCommand.isDelivery { session.advance(by: .zero) }
+    }
+    return .message("Redone.")
+  }
+
+  /// Returns whether two commands are part of one manual delivery, one adjustment or one experiment.
+  private func isOneAction(_ command: Timed<Command>, _ other: Timed<Command>) -> Bool {
+    command.isDelivered(with: other) || command.isAdjusted(with: other)
+      || (isPartOfExperiment(command) && isPartOfExperiment(other))
+  }
+
+  /// Restarts the lesson's current step, or in free play the whole run, with the same seed.
+  mutating func restart() -> CommandOutcome {
+    saveForUndo()
+    guard lesson != nil else {
+      session.start(session.scenario, name: session.name)
+      return .message("Restarted with the same seed. Press z to undo.")
+    }
+    mode.lesson?.restart(in: &session)
+    return .message("Restarted this step with the same seed. Press z to undo.")
+  }
+
+  /// Starts a new run for a setting that changes the number of nodes, which is fixed during a run.
+  private mutating func restart(with setting: Command, nodeCount: Int) -> CommandOutcome {
+    saveForUndo()
+    if !session.scenario.hasWorkload { isPlaying = false }
+    if lesson == nil {
+      session.start(session.scenario.starting(with: setting), name: session.name)
+    } else {
+      mode.lesson?.restart(with: setting, in: &session)
+    }
+    return updateLesson(afterCommand: setting.name)
+      ?? .message("Started a new run with \(nodeCount) nodes. Press z to undo.")
+  }
+
+  /// Replaces the run in a way that can be undone.
+  mutating func open(_ run: Run) {
+    saveForUndo()
+    session.open(run)
+  }
+
+  mutating func saveForUndo() {
+    beforeRestart = (session.run, lesson)
+    experiment?.replacedRun = false
+  }
+
+  /// The names of the bookmarked runs, followed by the current run's.
+  var runNames: [String] { session.bookmarks.map(\.name).filter { $0 != session.name } + [session.name] }
+
+  /// Returns a bookmarked run, or the current run up to the playhead.
+  func run(named name: String) -> Run? {
+    name == session.name ? session.run.copy(named: name) : session.bookmark(named: name)
+  }
+
+  // MARK: The lesson
+
+  /// Re-evaluates the lesson's task after the run has changed.
+  ///
+  /// - Parameter commandName: The command that caused the change, for `did(...)` conditions.
+  /// - Returns: `.goalReached` if the change completed the page's goal, and otherwise nil.
+  mutating func updateLesson(afterCommand commandName: String? = nil) -> CommandOutcome? {
+    guard var lesson else { return nil }
+    let wasTaskOpen = lesson.taskState == .open
+    if let commandName {
+      lesson.record(commandName: commandName, in: &session)
+    } else {
+      lesson.refresh(&session)
+    }
+    mode.lesson = lesson
+    guard wasTaskOpen, lesson.taskState == .done, lesson.goal != nil else { return nil }
+    return .goalReached(byAnswer: commandName.map(Claim.commandNames.contains) == true)
+  }
+
+  /// Returns the alert that paused the run, and clears it.
+  mutating func takeAlert() -> CommandOutcome? {
+    mode.lesson?.takeAlert(in: &session).map(CommandOutcome.alert)
+  }
+
+  /// Records a claim (a note, or the learner's answer to an exercise). An answer is also checked and passed
+  /// to the lesson.
+  mutating func record(_ claim: Claim) {
+    if let checkedClaim = claim.checked(in: world) { mode.lesson?.record(checkedClaim) }
+    claims.append(claim)
+    session.record(claim)
+  }
+
+  /// Calls `change` with the lesson and the session, and returns its result. Returns nil outside a lesson.
+  @discardableResult
+  mutating func changeLesson<Result>(_ change: (inout LessonRun, inout Session) -> Result?) -> Result? {
+    guard var lesson else { return nil }
+    defer { mode.lesson = lesson }
+    return change(&lesson, &session)
+  }
+
+  /// Sets up playback for a page that was just opened.
+  mutating func startPage(of lesson: LessonRun) {
+    beforeRestart = nil
+    lastRequest = nil
+    audience = .everyone
+    isPlaying = lesson.page.activity?.startsPlaying == true && lesson.taskState == .open && !lesson.isFinished
+  }
+
+  /// Whether the page has a scripted run that hasn't been watched to its end.
+  var isWatchingRun: Bool {
+    guard let lesson else { return false }
+    return lesson.taskState == .open && lesson.runEnd != nil
+  }
+
+  /// Whether the page has a scripted run that hasn't started.
+  var isBeforeScriptedRun: Bool { session.now == .zero && !isPlaying && !mode.isComparing && isWatchingRun }
+
+  /// Whether Enter starts the page's run or replay instead of turning the page. This keeps an accidental
+  /// extra press from skipping the run.
+  var startsRunOnEnter: Bool {
+    guard let lesson, lesson.awaitsReplay else { return isBeforeScriptedRun }
+    return lesson.runToReplay(in: session) != nil
+  }
+
+  /// Whether the page's run has reached its end and can't be played any further.
+  var isAtPlayEnd: Bool {
+    guard !mode.isComparing, let end = lesson?.playbackEnd else { return false }
+    return session.now >= end && !isWatchingRun
+  }
+
+  /// Whether Space would have no effect: the lesson has no run yet, and the next page doesn't start one.
+  var hasNothingToPlay: Bool {
+    isAtPlayEnd && lesson?.playbackEnd == .zero && lesson?.nextPageScoresPrediction == false
+  }
+
+  /// The response to an attempt to play past the end of the page's run.
+  var endOfRunOutcome: CommandOutcome {
+    guard let lesson, lesson.playbackEnd == .zero else {
+      return .message("This run ends here. Press Enter to continue, or < to rewind.")
+    }
+    let advice = lesson.isQuestionOpen ? "Make your prediction first." : "Press Enter to continue."
+    return .message("Nothing to play yet. \(advice)")
+  }
+
+  // MARK: Recording
+
+  /// Whether anything has happened that's worth recording.
+  var hasActivity: Bool {
+    session.end > .zero || !session.branches.commands.isEmpty || lesson?.stepIndex ?? 0 > 0
+  }
+
+  /// Adds a line to the recording that says how far the run has been played.
+  mutating func recordPosition() {
+    if !mode.isReplay { session.recordLatestMoment() }
+  }
+
+  /// Returns a recording of the whole run. It includes the other things that goals depend on: the learner's
+  /// claims, and whether they looked at a node's view. The session's later lines continue this recording.
+  mutating func takeFullRecording() -> [String] {
+    let lines = session.takeFullRecording(in: lesson?.stepReference)
+    for claim in lesson?.learnerState.claims.map(\.claim) ?? claims { session.record(claim) }
+    if audience != .everyone {
+      session.record(audience)
+    } else if lesson?.learnerState.commandNames.contains("node_view") == true,
+      let node = world.roster.ids.first
+    {
+      session.record(Audience.node(node))
+      session.record(Audience.everyone)
+    }
+    return lines + session.takeLines()
+  }
+}
+
+extension Timed<Command> {
+  fileprivate var isDelivery: Bool { if case .fault(.deliver) = content { true } else { false } }
+
+  /// Returns whether both commands are part of one manual delivery.
+  fileprivate func isDelivered(with other: Self) -> Bool {
+    isDelivery && other.isDelivery && position == other.position
+  }
+
+  /// Returns whether both commands change one setting at one instant, as the notches of a slider do.
+  fileprivate func isAdjusted(with other: Self) -> Bool {
+    guard case .set(let name, _) = content, case .set(let otherName, _) = other.content else { return false }
+    return name == otherName && position.instant == other.position.instant
+  }
+}

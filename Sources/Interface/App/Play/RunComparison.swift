@@ -1,0 +1,144 @@
+import Engine
+import Lessons
+import Panels
+import Sessions
+
+/// Two runs on the screen together, with one playhead for both.
+struct RunComparison: Sendable {
+  private(set) var runs: Comparison
+  /// The highlighted run: 0 for the left one, 1 for the right. A narrow screen shows only this run.
+  private var highlightedSide = 0
+
+  init(_ runs: Comparison) { self.runs = runs }
+
+  /// Both names, such as `alone | majority`.
+  var title: String { "\(runs.left.name) | \(runs.right.name)" }
+
+  mutating func highlightOtherRun() -> CommandOutcome {
+    highlightedSide = 1 - highlightedSide
+    return .message("The run \((highlightedSide == 0 ? runs.left : runs.right).name) is highlighted.")
+  }
+
+  // MARK: Moving the playhead
+
+  /// Plays both runs. Returns a reason to pause if they diverge or end.
+  mutating func advance(by span: Duration) -> CommandOutcome? {
+    let start = runs.now
+    runs.seek(to: start + span)
+    if let divergence = runs.firstDifference?.instant, start < divergence, runs.now >= divergence {
+      runs.seek(to: divergence)
+      return .message("The runs diverge here. Press Space to continue.")
+    }
+    return runs.now >= runs.end ? .message("The comparison ends here.") : nil
+  }
+
+  mutating func step(isForward: Bool) -> CommandOutcome {
+    if !isForward {
+      _ = runs.stepBack()
+    } else if !runs.step() {
+      runs.seek(to: runs.end)
+    }
+    return positionReport
+  }
+
+  mutating func seek(to time: Instant) -> CommandOutcome {
+    runs.seek(to: time)
+    return positionReport
+  }
+
+  private var positionReport: CommandOutcome {
+    let time = "Both at \(stopwatchText(runs.now))."
+    if runs.now == runs.firstDifference?.instant { return .message("\(time) The runs diverge here.") }
+    return .message(runs.now == runs.end ? "\(time) The comparison ends here." : time)
+  }
+
+  /// A message about the first marker that lies beyond the end of the shorter run; nil if there's none.
+  var unreachableMarkerMessage: String? {
+    let markers = [runs.left, runs.right].flatMap { run in
+      run.markers.all.filter { $0.instant > runs.end }.map { (time: $0.instant, run: run.name) }
+    }
+    guard let next = markers.min(by: { $0.time < $1.time }) else { return nil }
+    return "No markers before one run ends at \(timestampText(runs.end)) s. Only \(next.run) has one, "
+      + "at \(timestampText(next.time)) s."
+  }
+
+  // MARK: Describing
+
+  /// Plain mode's description of where the runs diverge and how they differ now.
+  var paragraphs: [String] {
+    let differences = runs.differences.map { difference in
+      "\(difference.label(in: runs.left.world.roster)): \(difference.left) | \(difference.right)."
+    }
+    let time = stopwatchText(runs.now)
+    let heading = differences.isEmpty ? "No differences at \(time)." : "Differences at \(time), \(title):"
+    return [divergenceSummary, heading] + differences
+  }
+
+  func pane(lesson: LessonRun?, theme: Theme) -> ComparePane {
+    func side(_ session: Session, uniqueCommands: [Timed<Command>]) -> ComparePane.Side {
+      var timeline = TimelinePane(session, lesson: lesson, theme: theme)
+      timeline.minEnd = max(runs.left.end, runs.right.end)
+      if let divergence = runs.firstDifference?.instant {
+        timeline.markers.append(.init(divergence, .divergence))
+      }
+      let subtitle = Self.summary(of: uniqueCommands, in: session)
+      return ComparePane.Side(
+        name: session.name, uniqueCommands: subtitle, world: session.world,
+        topics: lesson?.layout.fields ?? [], timeline: timeline)
+    }
+    let commands = runs.uniqueCommands
+    var pane = ComparePane(
+      sides: [
+        side(runs.left, uniqueCommands: commands.left), side(runs.right, uniqueCommands: commands.right),
+      ],
+      summary: divergenceSummary, differences: runs.differences, roster: runs.left.world.roster, theme: theme
+    )
+    pane.focusedIndex = highlightedSide
+    return pane
+  }
+
+  /// Returns a phrase such as `with set rule majority and 2 more`.
+  private static func summary(of commands: [Timed<Command>], in session: Session) -> String {
+    guard let first = commands.first else { return "" }
+    let time = first.position.instant == .zero ? "" : " at \(secondsText(first.position.instant - .zero))"
+    let others = commands.count > 1 ? " and \(commands.count - 1) more" : ""
+    return "with \(session.commandText.print(first.content))\(time)\(others)"
+  }
+
+  /// A sentence such as `Identical until 4.210 s; then only in alone: n2 takes over.`
+  private var divergenceSummary: String {
+    guard let divergence = runs.firstDifference else {
+      return "Identical as far as both have run, up to \(timestampText(runs.end)) s."
+    }
+    let time = divergence.instant
+    let opening = time == .zero ? "Different from the start" : "Identical until \(timestampText(time)) s"
+    let events =
+      divergence.left.map { (event: $0, run: runs.left.name) }
+      + divergence.right.map { (event: $0, run: runs.right.name) }
+    let headline = events.min { Self.rank(of: $0.event) < Self.rank(of: $1.event) }
+    // A difference in a node's state says more than a routine event does.
+    let isRoutine = events.allSatisfy { Self.rank(of: $0.event) >= Self.firstRoutineRank }
+    if isRoutine, let difference = divergence.nodeDifferences.first(where: { $0.node != nil }),
+      case .node(let id, let field) = difference.subject
+    {
+      let values = "\(difference.left) in \(runs.left.name), \(difference.right) in \(runs.right.name)"
+      return "\(opening); then \(runs.left.world.roster.name(id)) has \(field) \(values)."
+    }
+    guard let headline else { return opening + "." }
+    return "\(opening); then only in \(headline.run): \(headline.event.sentence)"
+  }
+
+  /// Events with this rank or higher, such as timers, happen all the time and explain little.
+  private static let firstRoutineRank = 3
+
+  /// Ranks an event by how much it tells the learner. A lower rank is more informative.
+  private static func rank(of event: TraceView) -> Int {
+    switch event.kind {
+    case .violation, .command: 0
+    case .note: 1
+    case .outcome: 2
+    case .lost, .timer, .boot: firstRoutineRank
+    default: firstRoutineRank + 1
+    }
+  }
+}

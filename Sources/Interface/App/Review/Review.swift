@@ -1,0 +1,259 @@
+import Lessons
+import Panels
+import TUI
+
+/// The screen for spaced review, a chapter's test and the final review. It asks questions from the lessons,
+/// sets any challenges, and then says how it went.
+package struct Review: Sendable {
+  /// Which review to open.
+  package enum Kind: Equatable, Sendable {
+    case due
+    /// The test of the chapter that contains the lesson with this ID.
+    case chapterTest(lesson: String)
+    case final
+  }
+
+  /// What an open review is for, with what its first and last pages need to say.
+  enum Purpose: Equatable, Sendable {
+    /// Spaced review, with the number of questions that are due but have to wait for another sitting.
+    case practice(laterCount: Int)
+    /// A test, with the chapter's title and the IDs of its lessons.
+    case chapterTest(title: String, lessons: [String])
+    /// The final review, with the number of lessons that the learner hasn't done.
+    case final(unfinishedCount: Int)
+  }
+
+  /// A question, and what answering it will save.
+  struct Item: Sendable {
+    let source: ReviewQuestion
+    let occasion: CourseProgress.Occasion
+    /// Retires the rewritten question that this one replaces.
+    var retirement: CourseProgress.Change?
+
+    var question: Question { source.question }
+    var lesson: LessonHeader { source.lesson.header }
+  }
+
+  /// A challenge, and the lesson that teaches what it takes.
+  struct ChallengeItem: Sendable {
+    let challenge: Challenge
+    let lesson: LessonHeader
+  }
+
+  enum Stage: Equatable, Sendable {
+    /// The rules and the pass mark.
+    case introduction
+    case question(Int)
+    /// The offer to start a challenge, which is played on the screen for runs.
+    case challenge(Int)
+    case results
+  }
+
+  static let finalTitle = "Final review"
+
+  let items: [Item]
+  let challenges: [ChallengeItem]
+  let purpose: Purpose
+  private(set) var stage = Stage.introduction
+  private(set) var score: ReviewScore
+  /// The selected option, numbered from 1.
+  private(set) var selectedOption: Int?
+  /// The learner's confidence from 1 to 3, or nil if they haven't rated it.
+  private(set) var confidence: Int?
+  /// Whether the current question has been answered, and its feedback is showing.
+  private(set) var isScored = false
+  /// The index of the visible sheet, on a page that doesn't fit on one.
+  private(set) var sheet = 0
+  /// The question's lesson, opened at its page, if that has a scene to show.
+  private(set) var picture: Play?
+  /// Whether the current challenge has been won without help. Rewinding afterward doesn't undo that.
+  private var hasWonChallenge = false
+  package var status = ""
+  var size = Size(80, 24) {
+    didSet { picture?.size = size }
+  }
+
+  init(_ items: [Item], challenges: [ChallengeItem], for purpose: Purpose) {
+    self.items = items
+    self.challenges = challenges
+    self.purpose = purpose
+    score = ReviewScore(questionCount: items.count, challengeCount: challenges.count)
+    if case .practice = purpose { enter(.question(0)) }
+    status = instructions
+  }
+
+  var item: Item? { if case .question(let index) = stage { items[index] } else { nil } }
+  var question: Question? { item?.question }
+  var challenge: Challenge? {
+    if case .challenge(let index) = stage { challenges[index].challenge } else { nil }
+  }
+  /// Whether this is a chapter's test, which never shows the right answers.
+  var isTest: Bool { if case .chapterTest = purpose { true } else { false } }
+  private var isTestUnderWay: Bool { isTest && stage != .introduction && stage != .results }
+  private var isQuestionOpen: Bool { question != nil && !isScored }
+
+  // MARK: Keys
+
+  /// Handles a key press and returns the requests for the app to carry out.
+  mutating func update(_ key: Key) -> [Request] {
+    if let request = Request(terminalKey: key) { return [request] }
+    status = ""
+    defer { if status.isEmpty { status = instructions } }
+    if let digit = key.digit, digit > 0 { return handleDigit(digit) }
+    switch key {
+    case .f(12): return [.toggleMouse]
+    case .character("q"), .character("L"): return [.openMenu]
+    case .escape:
+      // A stray Esc mustn't use up the day's attempt at a test.
+      guard isTestUnderWay || isQuestionOpen && (selectedOption ?? confidence) != nil else {
+        return [.openMenu]
+      }
+      guard isQuestionOpen else { break }
+      selectedOption = nil
+      confidence = nil
+    case .enter, .character(" "): return proceed()
+    case .character("s") where challenge != nil: return advance()
+    case .up, .character("k"): moveSelection(by: -1)
+    case .down, .character("j"): moveSelection(by: 1)
+    case .left, .character("h"): adjustConfidence(by: -1)
+    case .right, .character("l"): adjustConfidence(by: 1)
+    case .pageUp: scroll(by: -1)
+    case .pageDown: scroll(by: 1)
+    default: break
+    }
+    return []
+  }
+
+  /// Scrolls the page in response to the mouse wheel.
+  mutating func update(_ mouse: Mouse) {
+    switch mouse.action {
+    case .wheelUp: scroll(by: -1)
+    case .wheelDown: scroll(by: 1)
+    case .press, .drag, .release: break
+    }
+  }
+
+  private mutating func handleDigit(_ digit: Int) -> [Request] {
+    if stage == .results, let lesson = score.lessonsToRevisit[ifPresent: digit - 1] {
+      return [.openLesson(lesson.id, step: nil)]
+    }
+    guard let question, isQuestionOpen else { return [] }
+    guard digit <= question.options.count else {
+      status = "There are \(question.options.count) options here."
+      return []
+    }
+    selectedOption = digit
+    // A test goes straight on to the next question, so it waits for Enter.
+    return isTest ? [] : submit()
+  }
+
+  private mutating func adjustConfidence(by step: Int) {
+    if isQuestionOpen { confidence = LessonView.Quiz.adjustedConfidence(confidence, movedBy: step) }
+  }
+
+  /// Moves the selection by `step` options, or scrolls if no unanswered question is showing.
+  private mutating func moveSelection(by step: Int) {
+    guard isQuestionOpen,
+      let next = question?.options.indices.cycle(from: selectedOption.map { $0 - 1 }, by: step)
+    else { return scroll(by: step) }
+    selectedOption = next + 1
+  }
+
+  private mutating func scroll(by step: Int) { sheet = (sheet + step).clamped(toLast: lastSheet) }
+
+  private var lastSheet: Int {
+    LessonPane(view, theme: Theme()).sheets(in: ReviewPane.pageRect(of: self, in: Rect(size))).count - 1
+  }
+
+  // MARK: Moving on
+
+  /// Handles Enter: submits the selected option, scrolls through the page, or moves to the next one.
+  private mutating func proceed() -> [Request] {
+    if isQuestionOpen, selectedOption != nil { return submit() }
+    if sheet < lastSheet {
+      scroll(by: 1)
+      return []
+    }
+    guard !isQuestionOpen else {
+      status = "Pick an option first: press its number."
+      return []
+    }
+    return challenge.map { [.openLesson($0.id, step: nil)] } ?? advance()
+  }
+
+  /// Notes whether the learner has won the current challenge, given the run that they're playing.
+  mutating func observe(_ run: LessonRun?) {
+    if run?.win?.isUnaided == true { hasWonChallenge = true }
+  }
+
+  private mutating func submit() -> [Request] {
+    guard let item, let selectedOption else { return [] }
+    let option = item.question.options[selectedOption - 1]
+    let answer = CourseProgress.Answer(
+      lesson: item.lesson.id, question: item.question.id, fingerprint: item.question.fingerprint,
+      option: option.number, confidence: confidence, isCorrect: option.isCorrect, occasion: item.occasion)
+    score.recordAnswer(from: item.lesson, isCorrect: option.isCorrect)
+    isScored = true
+    sheet = 0
+    return [.record([.answer(answer), item.retirement].compactMap(\.self))] + (isTest ? advance() : [])
+  }
+
+  /// Moves to the next stage. Leaving a challenge scores it, so there's only one visit to each.
+  mutating func advance() -> [Request] {
+    switch stage {
+    case .introduction: enter(.question(0))
+    case .question(let index) where index + 1 < items.count: enter(.question(index + 1))
+    case .question:
+      // Don't make anyone solve a challenge for a test that they've already failed.
+      enter(challenges.isEmpty || isTest && !score.hasEnoughAnswers ? .results : .challenge(0))
+    case .challenge(let index):
+      score.recordChallenge(from: challenges[index].lesson, isWon: hasWonChallenge)
+      enter(index + 1 < challenges.count ? .challenge(index + 1) : .results)
+    case .results: return [.openMenu]
+    }
+    status = instructions
+    guard stage == .results, score.isPassing, case .chapterTest(_, let lessons) = purpose else { return [] }
+    return [.record(lessons.map(CourseProgress.Change.testOut))]
+  }
+
+  private mutating func enter(_ stage: Stage) {
+    self.stage = stage
+    selectedOption = nil
+    confidence = nil
+    isScored = false
+    hasWonChallenge = false
+    sheet = 0
+    picture = nil
+    guard let source = item?.source, source.hasScene else { return }
+    let lesson = source.lesson
+    picture = Play(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: source.step)
+    picture?.turnPage { $0.open(page: source.page, in: &$1) }
+    picture?.size = size
+  }
+
+  // MARK: Instructions
+
+  /// Whether the status line says more than which keys to press.
+  var hasNews: Bool { !status.isEmpty && status != instructions }
+
+  private var instructions: String {
+    switch stage {
+    case .introduction: "Press Enter to start, or q to go back."
+    case .question where isScored: "Press Enter to continue."
+    case .question where selectedOption != nil: "Press Enter to submit your answer."
+    case .question: isTest ? "Press a number, then Enter." : "Press an option's number."
+    case .challenge: "Press Enter to start the challenge, or s to skip it."
+    case .results where score.lessonsToRevisit.isEmpty: "Press Enter to return to the course."
+    case .results: "Press a lesson's number to open it, or Enter to return to the course."
+    }
+  }
+
+  /// The key hints shown in the footer.
+  var footerKeyHints: [(key: String, label: String)] {
+    let leave = ("q", isTestUnderWay ? "give up" : "course")
+    if challenge != nil { return [("Enter", "start"), ("s", "skip"), leave] }
+    guard let question, isQuestionOpen else { return [("Enter", "continue"), leave] }
+    let answer = selectedOption == nil ? ("1-\(question.options.count)", "answer") : ("Enter", "submit")
+    return [answer, ("←→", "how sure"), leave]
+  }
+}

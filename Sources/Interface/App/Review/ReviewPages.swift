@@ -1,0 +1,119 @@
+import Engine
+import Lessons
+import Panels
+
+/// What each stage of a review says.
+extension Review {
+  static let scheduleSummary =
+    "Questions you get right come back less often. Missed ones return tomorrow or after two lessons."
+
+  var title: String {
+    switch purpose {
+    case .practice: "Review"
+    case .chapterTest(let chapter, _): "Chapter test: \(chapter)"
+    case .final: Self.finalTitle
+    }
+  }
+
+  /// Where the learner is, such as `Question 2 of 8`. It's empty on the first and last pages.
+  var position: String {
+    switch stage {
+    case .question(let index): "Question \(index + 1) of \(items.count)"
+    case .challenge(let index): "Challenge \(index + 1) of \(challenges.count)"
+    case .introduction, .results: ""
+    }
+  }
+
+  var view: LessonView {
+    switch stage {
+    case .introduction: page("Before you start", introduction)
+    case .question(let index): page(for: items[index])
+    case .challenge(let index): page(for: challenges[index].challenge)
+    case .results: page(verdict, results)
+    }
+  }
+
+  private func page(_ heading: String, _ prose: [String]) -> LessonView {
+    var view = LessonView(lesson: title, title: heading, step: 1, of: 1)
+    view.prose = prose
+    return view
+  }
+
+  private func page(for item: Item) -> LessonView {
+    // A lesson's title often names the answer.
+    var view = page(isScored ? "From the lesson: \(item.lesson.title)" : "Question", [])
+    var quiz = LessonView.Quiz(
+      item.question.prompt,
+      item.question.options.map {
+        LessonView.Quiz.Option($0.text, reason: $0.reason, isCorrect: $0.isCorrect)
+      },
+      isPrediction: false)
+    quiz.picked = selectedOption
+    quiz.confidence = confidence
+    if isScored { quiz.state = .scored }
+    view.quiz = quiz
+    view.isTaskDone = isScored
+    return view
+  }
+
+  private func page(for challenge: Challenge) -> LessonView {
+    let rule =
+      "It counts if you win without a hint or the solution, in any number of moves. You can rewind and "
+      + "restart as often as you like, but leaving it ends your turn."
+    return page("Challenge: \(challenge.title)", [challenge.summary, rule])
+  }
+
+  private var introduction: [String] {
+    let wins =
+      challenges.isEmpty ? "" : ", and win **\(counted(challenges.count, "challenge"))** without a hint"
+    let rule = "To pass, get **\(score.passMark) of \(counted(items.count, "question"))** right\(wins)."
+    switch purpose {
+    case .practice: return []
+    case .chapterTest(_, let lessons):
+      return [
+        "Already know this chapter? Pass its test, and its \(counted(lessons.count, "lesson")) "
+          + "count as done.",
+        rule,
+        "You won't see the answers, only which lessons to revisit. You get one attempt a day, which starts "
+          + "with your first answer.",
+      ]
+    case .final(let unfinishedCount):
+      let warning = "It also covers the \(counted(unfinishedCount, "lesson")) that you haven't done yet."
+      return ["This review spans the whole course, and starts with what you got wrong before.", rule]
+        + (unfinishedCount > 0 ? [warning] : [])
+    }
+  }
+
+  private var hasPassMark: Bool { if case .practice = purpose { false } else { true } }
+  private var verdict: String {
+    !hasPassMark ? "Review complete" : score.isPassing ? "Passed" : "Not passed yet"
+  }
+
+  private var results: [String] {
+    var tally = "You got **\(score.correctCount) of \(counted(items.count, "question"))** right."
+    if hasPassMark { tally += " The pass mark is \(score.passMark)." }
+    if !score.challengeResults.isEmpty {
+      tally += " You won **\(score.wonCount) of \(counted(challenges.count, "challenge"))** without help."
+      if !score.isPassing, score.hasEnoughAnswers, hasPassMark { tally += " Passing takes every challenge." }
+    }
+    let lessons = zip(1..., score.lessonsToRevisit).map { "<kbd>\($0)</kbd> \($1.title)" }
+    return [tally, outcome]
+      + (lessons.isEmpty ? [] : [(["Worth another look:"] + lessons).joined(separator: "\n")])
+  }
+
+  /// What follows from the score.
+  private var outcome: String {
+    switch purpose {
+    case .practice(let laterCount):
+      let later = " \(counted(laterCount, "more question is", plural: "more questions are")) due."
+      return Self.scheduleSummary + (laterCount > 0 ? later : "")
+    case .chapterTest:
+      return score.isPassing
+        ? "Every lesson in this chapter now counts as done." : "You can take the test again tomorrow."
+    case .final where !score.isPassing: return "Take it again when you're ready."
+    case .final(unfinishedCount: 0):
+      return "This is the end of the course. `netsplit progress card` prints a summary."
+    case .final(let count): return "You still have \(counted(count, "lesson")) to go."
+    }
+  }
+}

@@ -1,0 +1,145 @@
+import Panels
+import TUI
+
+/// Connects an `App` to a terminal and the wall clock. When idle, it blocks until a key arrives.
+package struct EventLoop {
+  /// The cap on one frame's elapsed time, so a run doesn't jump ahead after the process was suspended.
+  private static let maxTick = Duration.milliseconds(250)
+  private static let filePollInterval = Duration.milliseconds(250)
+  private static let jobPollInterval = Duration.milliseconds(5)
+  /// How often a lesson gets the chance to offer a hint to an idle learner.
+  private static let idlePollInterval = Duration.seconds(30)
+  /// The idle time after which the loop stops waking up to offer hints.
+  private static let maxIdleTime = Duration.seconds(120)
+
+  private enum Exit {
+    case quit
+    case signal(Int32)
+  }
+
+  private let frameInterval: Duration
+  private var lastIteration = ContinuousClock.now
+  private var lastFileCheck = ContinuousClock.now
+  private var idleTime = Duration.zero
+  private var needsFrame = true
+  private var glide = Glide()
+  private var doublePresses = DoublePressFilter()
+
+  /// Runs the program until the learner quits or a signal ends it.
+  ///
+  /// - Parameter maxWait: How long a key's work may block drawing before it continues in the background.
+  /// - Returns: The signal that ended the program, or nil if the learner quit.
+  package static func run(
+    _ app: inout App, on terminal: inout some Terminal, frameInterval: Duration = .milliseconds(33),
+    maxWait: Duration = .milliseconds(50)
+  ) -> Int32? {
+    app.jobs.maxWait = maxWait
+    defer { app.jobs.maxWait = nil }
+    var loop = EventLoop(frameInterval: frameInterval)
+    while true {
+      guard let exit = loop.iterate(&app, on: &terminal) else { continue }
+      app.close()
+      return if case .signal(let signal) = exit { signal } else { nil }
+    }
+  }
+
+  private init(frameInterval: Duration) {
+    self.frameInterval = frameInterval
+  }
+
+  /// Draws a frame if one is needed, waits for a key, advances the run, and handles the keys.
+  private mutating func iterate(_ app: inout App, on terminal: inout some Terminal) -> Exit? {
+    if needsFrame {
+      terminal.setMouseReporting(app.settings.isMouseEnabled)
+      var frame = app.frame(terminal.size)
+      // A dialog may cover the nodes, and then it would move along with them.
+      let mayGlide = app.settings.isMotionSmooth && app.play?.overlay == nil && !app.isInMenu
+      glide.apply(to: &frame, drawnWith: app.frameCache.diagram, isAllowed: mayGlide)
+      needsFrame = !terminal.show(frame) || glide.isMoving
+      doublePresses.observe(app.play, at: .now)
+    }
+    let key = terminal.nextKey(within: timeout(for: app))
+    let now = ContinuousClock.now
+    let elapsed = now - lastIteration
+    lastIteration = now
+    glide.age(by: elapsed)
+
+    if key != nil {
+      idleTime = .zero
+    } else if !needsFrame, !app.isAnimating, !app.hasPendingWork, !app.jobs.isRunning {
+      idleTime += elapsed
+      app.record(idleTime: idleTime)
+      redrawEverything(&app)
+    }
+    if app.isAuthoring, !app.jobs.isRunning, now - lastFileCheck >= Self.filePollInterval {
+      lastFileCheck = now
+      if app.reloadAuthoredFile() { needsFrame = true }
+    }
+    if app.jobs.isRunning {
+      if app.jobs.addElapsed(elapsed) { redrawEverything(&app) }
+      if let outcome = app.finishJob(within: .zero), let exit = apply(outcome, to: &terminal) { return exit }
+    } else if app.isAnimating {
+      app.tick(min(elapsed, Self.maxTick))
+      needsFrame = true
+    }
+    if app.hasPendingWork {
+      // Work for at most one frame interval, so that the progress bar moves and Esc is noticed.
+      repeat { app.doPendingWork() } while app.hasPendingWork && .now - now < frameInterval
+      app.record(workTime: .now - now)
+      needsFrame = true
+    }
+    return handleKeys(startingWith: key, in: &app, on: &terminal)
+  }
+
+  /// Returns how long to wait for a key, or nil to wait indefinitely.
+  private func timeout(for app: App) -> Duration? {
+    if app.jobs.isRunning { return Self.jobPollInterval }
+    if app.hasPendingWork || !app.jobs.queuedKeys.isEmpty { return .zero }
+    if app.isAnimating { return max(.zero, frameInterval - (.now - lastIteration)) }
+    if needsFrame { return frameInterval }
+    if app.isAuthoring { return Self.filePollInterval }
+    return app.play?.mayOfferHint == true && idleTime < Self.maxIdleTime ? Self.idlePollInterval : nil
+  }
+
+  /// Handles every key that's waiting, so that a burst of keys costs only one frame.
+  private mutating func handleKeys(
+    startingWith first: Key?, in app: inout App, on terminal: inout some Terminal
+  ) -> Exit? {
+    while let key = app.dequeueKey() {
+      if let exit = apply(press(key, in: &app), to: &terminal) { return exit }
+    }
+    var next = first
+    while let key = next {
+      app.resize(to: terminal.size)
+      switch key {
+      case .terminated(let signal): return .signal(signal)
+      case .resize: redrawEverything(&app)
+      default: if let exit = apply(press(key, in: &app), to: &terminal) { return exit }
+      }
+      next = terminal.nextKey(within: .zero)
+    }
+    return nil
+  }
+
+  private mutating func press(_ key: Key, in app: inout App) -> App.Outcome {
+    // A busy app queues the key, which comes back here when it's handled.
+    app.isBusy || doublePresses.allows(key, in: app.play, at: .now) ? app.update(key) : .proceed
+  }
+
+  private mutating func apply(_ outcome: App.Outcome, to terminal: inout some Terminal) -> Exit? {
+    needsFrame = true
+    switch outcome {
+    case .proceed: break
+    case .repaint: terminal.repaint()
+    case .suspend: terminal.suspend()
+    case .copy(let text): terminal.copy(text)
+    case .quit: return .quit
+    }
+    return nil
+  }
+
+  private mutating func redrawEverything(_ app: inout App) {
+    app.invalidateFrame()
+    needsFrame = true
+  }
+}

@@ -1,0 +1,151 @@
+import Engine
+import Figures
+import Lessons
+import Sessions
+
+/// A run that's ready to go on the screen.
+struct Launch: Sendable {
+  let play: Play
+  /// Where the run is recorded; nil if it isn't.
+  var destination: Recorder.Destination?
+}
+
+/// A run of the learner's programs that's ready to go on the screen. Creating one starts the programs.
+package struct ProgramLaunch {
+  let launch: Launch
+
+  /// Starts a new run.
+  ///
+  /// - Parameter isIdle: Whether to open paused, instead of playing under the background workload.
+  package init(_ scenario: Scenario, isIdle: Bool) {
+    var play = isIdle ? Play(Session(scenario)) : Play(playground: scenario.system, seed: scenario.seed)
+    play.refresh()
+    launch = Launch(play: play, destination: .newFile(named: scenario.system.name))
+  }
+
+  /// Repeats a recorded run's commands with live programs, and pauses where the recording ends.
+  package init(repeating run: Run, recordedAt path: String, with system: SystemEntry) {
+    var scenario = run.scenario
+    scenario.system = system
+    var play = Play(Session(resuming: Run(name: run.name, scenario: scenario, branches: run.branches)))
+    play.status = "Your program has been through the same run. Press Space to go on, or g to rewind."
+    play.refresh()
+    launch = Launch(play: play, destination: .copy(of: path))
+  }
+}
+
+/// Prepares the menu, and runs from lessons, systems and recordings. It sets damaged recordings aside.
+struct Launcher {
+  /// The slow part of a launch, which can run in the background.
+  typealias Loader = @Sendable (JobProgress) -> Result<Launch, StoreError>
+
+  let files: UserFiles
+  let library: LessonLibrary
+  let drills: DrillCatalog
+  let progress: CourseProgress
+
+  var reviewSchedule: ReviewSchedule {
+    ReviewSchedule(progress: progress, library: library, today: files.today)
+  }
+
+  var menu: Menu {
+    Menu(
+      library: library, progress: progress, files: files, drills: drillStandings,
+      drillProblems: drills.problems())
+  }
+
+  /// The menu at startup, which offers to resume the last run.
+  var firstMenu: Menu {
+    var menu = menu
+    if let newest = files.listRecordings().first {
+      menu.offerResume(newest, library: library, progress: progress)
+    }
+    return menu
+  }
+
+  private var drillStandings: [DrillStanding] {
+    DrillStanding.all(in: drills, history: progress.drills, files: files, coursework: library.coursework)
+  }
+
+  /// Returns a run that knows its challenges, and what follows its lesson.
+  func placeInCourse(_ original: Play, onFastTrack: Bool) -> Play {
+    var play = original
+    play.ownTerms = library.ownTerms
+    play.challenges = ChallengeStanding.all(for: play, in: library, progress: progress)
+    // A preview doesn't lead on to another lesson.
+    guard play.authoring == nil, let id = play.lesson?.lesson.header.id else { return play }
+    play.nextLesson = library.nextOffer(after: id, progress: progress, onFastTrack: onFastTrack)
+    // The last lesson is a guided interview, so it leads on to one without a guide.
+    if id == FinalReview.lastLesson,
+      let brief = drillStandings.first(where: { $0.id.kind == .interview && !$0.isTried })
+    {
+      play.nextLesson = (.openDrill(.latest(brief.id)), brief.subject.title)
+    }
+    return play
+  }
+
+  /// Prepares a lesson at a step. The default is the step where the learner left off, or else the first.
+  func lesson(_ name: String, step: String?) throws -> Loader {
+    let lesson = try library.lesson(name)
+    let id = lesson.header.id
+    let savedStep = progress.currentStep(in: id)
+    let startStep = try step.map { try lesson.step(named: $0).id } ?? savedStep
+    var run = LessonRun(lesson)
+    // A finished lesson has no saved step, and starts over.
+    if savedStep != nil || lesson.challenge != nil { run.restore(progress) }
+    let notice = step == nil ? progress.revisionNotice(resuming: lesson) : nil
+    return { [run] jobProgress in
+      jobProgress.start("Opening \(lesson.header.title)")
+      var play = Play(run, LessonRun.makeSession(for: lesson), step: startStep)
+      if let notice { play.announce(notice) }
+      return .success(Launch(play: play, destination: .newFile(named: id)))
+    }
+  }
+
+  /// Prepares to continue a recording where it stopped. The returned loader fails if the file is malformed.
+  ///
+  /// - Throws: `StoreError` if the file can't be read.
+  func recording(at path: String) throws -> Loader {
+    let file: TextFile
+    do {
+      file = try files.text(ofRecording: path)
+    } catch { throw StoreError(message: files.setAside(recording: path, because: error)) }
+    return { [files, library, progress] jobProgress in
+      jobProgress.start("Replaying the run to where you left off")
+      return Result { () throws(StoreError) in
+        let resumption = try Resumption(of: file, library: library, progress: progress)
+        let destination: Recorder.Destination? =
+          switch resumption.continuation {
+          case .sameFile: .sameFile(file)
+          case .copy: .copy(of: file.path)
+          case .readOnly: nil
+          case .restart(let lesson): .newFile(named: lesson)
+          }
+        return Launch(play: resumption.play, destination: destination)
+      }.mapError { StoreError(message: files.setAside(recording: path, because: $0)) }
+    }
+  }
+
+  /// Prepares an incident or an interview, with any notices in its status line.
+  func drill(_ choice: DrillChoice, notice: String?) throws -> DrillScreen {
+    var screen = try DrillScreen(
+      choice, from: drills, history: progress.drills, files: files, coursework: library.coursework)
+    if let status = joinedNotices(screen.notice, notice) { screen.drill.status = status }
+    return screen
+  }
+
+  /// Prepares an author's preview of a lesson file.
+  func preview(of path: String) throws -> Launch {
+    let lesson = try LessonFile.read(path, systems: library.systems, panels: library.panels)
+    var play = Play(LessonRun(lesson, isPreview: true), LessonRun.makeSession(for: lesson), step: nil)
+    play.authoring = Authoring()
+    return Launch(play: play)
+  }
+
+  /// Prepares a system for free play, with some of its initial settings changed.
+  func playground(ofSystem name: String, seed: UInt64, settings: [Command]) throws -> Launch {
+    let standard = Scenario(playground: try library.systems.entry(named: name), seed: seed)
+    let scenario = settings.reduce(standard) { $0.starting(with: $1) }
+    return Launch(play: Play(playground: scenario), destination: .newFile(named: name))
+  }
+}

@@ -1,0 +1,55 @@
+import Lessons
+import Panels
+import TUI
+
+/// Something that a screen can't do itself, and asks `App` to do.
+package enum Request: Equatable, Sendable {
+  case quit
+  /// Go back to the course menu.
+  case openMenu
+  case repaint
+  case suspend
+  /// Open the lesson or the challenge with this ID.
+  case openLesson(String, step: String?)
+  /// Show the reference card of the lesson with this ID.
+  case openCard(String)
+  /// Show the recap of the lesson with this ID.
+  case openRecap(String)
+  /// Show the brief of the lab with this ID, after revealing one more hint if `withHint` is true.
+  case openLab(String, withHint: Bool)
+  case openSystem(String)
+  case openRecording(String)
+  case openDrill(DrillChoice)
+  /// Export the drill on the screen to new files.
+  case exportDrill
+  case resetProgress
+  case review(Review.Kind)
+  /// Save what the learner has done in a review.
+  case record([CourseProgress.Change])
+  case set(Setting)
+  case toggleMouse
+  /// Create a text file. The summary describes its contents in the status line, and the warning what's
+  /// missing from it.
+  case writeFile(path: String, text: String, summary: String, warning: String? = nil)
+  /// Export the run on the screen to a new file.
+  case export(ExportRequest)
+  /// Copy a panel's text to the terminal's clipboard.
+  case copy(PanelID)
+
+  var writesFile: Bool {
+    switch self {
+    case .writeFile, .export: true
+    default: false
+    }
+  }
+
+  /// Creates the request for Ctrl-C, Ctrl-L or Ctrl-Z, which mean the same everywhere. Fails for other keys.
+  init?(terminalKey key: Key) {
+    switch key {
+    case .control("c"): self = .quit
+    case .control("l"): self = .repaint
+    case .control("z"): self = .suspend
+    default: return nil
+    }
+  }
+}

@@ -1,0 +1,269 @@
+import Engine
+import Interviews
+import Panels
+
+/// The state of a design interview, which follows from its brief, its seed and the candidate's moves.
+///
+/// Making a move never simulates anything, so a long record is quick to check. `doPendingWork()` catches up.
+struct Interview: Sendable {
+  enum Stage: Sendable { case requirements, estimate, design, test, curveball, followUps, verdict }
+
+  enum Move: Equatable, Sendable {
+    /// Asks the question with this ID.
+    case ask(String)
+    /// Answers the next estimate, or skips it.
+    case estimate(Double?)
+    case set(choice: String, option: String)
+    case test
+    case revise
+    /// Answers the next follow-up with the option at this index.
+    case answer(Int)
+    /// Moves on, whether or not the stage is finished.
+    case next
+  }
+
+  /// The tests of one round.
+  struct Attempts: Sendable {
+    private var designs: [Design] = []
+    private var otherTrials: [Design: Trial] = [:]
+    /// The design whose test counts: the one on the whiteboard if it has been tested, and otherwise the one
+    /// that was tested last.
+    private(set) var design: Design?
+    /// Its test, or nil if that has yet to start.
+    var trial: Trial?
+
+    var count: Int { designs.count }
+    /// The number of the test that counts, starting from 1.
+    var number: Int { designs.lastIndex { $0 == design }.map { $0 + 1 } ?? 0 }
+    var awaitsReport: Bool { design != nil && trial?.report == nil }
+
+    mutating func test(_ new: Design) {
+      designs.append(new)
+      select(new)
+      trial = nil
+    }
+
+    /// Follows a change to the whiteboard.
+    mutating func select(_ current: Design) {
+      if let design { otherTrials[design] = trial }
+      design = designs.contains(current) ? current : designs.last
+      trial = design.flatMap { otherTrials.removeValue(forKey: $0) }
+    }
+  }
+
+  static let maxMoveCount = 10_000
+  private static let maxFollowUpCount = 4
+  private static let maxOptionCount = 3
+
+  let brief: Brief
+  let seed: UInt64
+  private(set) var moves: [Move] = []
+  private(set) var stage = Stage.requirements
+  /// 0 until the curveball, and then 1.
+  private(set) var roundIndex = 0
+  private(set) var asked: [String] = []
+  private(set) var guesses: [Double?] = []
+  private(set) var design = Design()
+  private(set) var attempts = [Attempts(), Attempts()]
+  private var study: FollowUpStudy?
+  private(set) var answers: [Int] = []
+
+  init(_ brief: Brief, seed: UInt64) {
+    self.brief = brief
+    self.seed = seed
+  }
+
+  var round: Round { round(at: roundIndex) }
+  var blueprint: Blueprint { Blueprint(design, for: round) }
+  var trial: Trial? { attempts[roundIndex].trial }
+  /// Nil until their experiments have run.
+  var followUps: [FollowUp]? { study?.isFinished == true ? study?.questions : nil }
+  var questionsLeft: Int { brief.questionLimit - asked.count }
+  var openEstimate: Estimate? { stage == .estimate ? brief.estimates.dropFirst(guesses.count).first : nil }
+  var openFollowUp: FollowUp? { stage == .followUps ? followUps?.dropFirst(answers.count).first : nil }
+  var hasPassedRound: Bool { trial?.report?.passes == true }
+  var isPassed: Bool { attempts.allSatisfy { $0.trial?.report?.passes == true } }
+
+  private func round(at index: Int) -> Round { index == 0 ? brief.round : brief.curveball.round }
+
+  /// The requirements that only a question that wasn't asked would have brought up.
+  var overlooked: [Requirement] { brief.questions.filter { !asked.contains($0.id) }.flatMap(\.requirements) }
+
+  /// The requirements that the candidate has been told about, or has seen in a test's report.
+  var knownRequirements: [Requirement] {
+    let hasSeenReport = attempts.contains { $0.count > 1 || $0.trial?.report != nil }
+    let hidden = hasSeenReport ? [] : overlooked
+    return round.requirements.filter { !hidden.contains($0) }
+  }
+
+  var rubric: Rubric {
+    Rubric(
+      brief: brief, asked: asked, guesses: guesses, design: attempts[0].trial?.report,
+      curveball: attempts[1].trial?.report,
+      followUps: (followUps ?? []).enumerated().map { answers.dropFirst($0).first == $1.answer })
+  }
+
+  // MARK: Moves
+
+  /// - Throws: `DrillError`, without changing anything, if the move isn't possible now.
+  mutating func make(_ move: Move) throws(DrillError) {
+    guard moves.count < Self.maxMoveCount || move == .next else {
+      throw DrillError("That's as many changes as one interview allows.")
+    }
+    switch (move, stage) {
+    case (.ask(let id), .requirements): try ask(id)
+    case (.estimate(let guess), .estimate) where openEstimate != nil: guesses.append(guess)
+    case (.set(let id, let option), .design), (.set(let id, let option), .test): try set(id, to: option)
+    case (.test, .design), (.test, .test):
+      attempts[roundIndex].test(design)
+      stage = .test
+    case (.revise, .test): stage = .design
+    case (.answer(let index), .followUps) where answers.count < followUps?.count ?? Self.maxFollowUpCount:
+      let count = openFollowUp?.options.count ?? Self.maxOptionCount
+      guard (0..<count).contains(index) else { throw DrillError("Choose an answer from 1 to \(count).") }
+      answers.append(index)
+    case (.next, _) where stage != .verdict: moveOn()
+    default: throw DrillError("You can't do that at this point in the interview.")
+    }
+    // Stepping through a choice's options is one decision.
+    if case .set(let id, _) = move, case .set(id, _)? = moves.last { moves.removeLast() }
+    moves.append(move)
+  }
+
+  private mutating func ask(_ id: String) throws(DrillError) {
+    guard brief.questions.contains(where: { $0.id == id }) else {
+      throw DrillError("Choose a question from 1 to \(brief.questions.count).")
+    }
+    guard !asked.contains(id) else { throw DrillError("You've already asked that.") }
+    guard questionsLeft > 0 else { throw DrillError("There's no time for another question.") }
+    asked.append(id)
+  }
+
+  private mutating func set(_ id: String, to option: String) throws(DrillError) {
+    let choices = round.choices
+    guard let choice = choices.first(where: { $0.id == id }) else {
+      let suggestion = didYouMean(id, among: choices.map(\.id))
+      throw DrillError(
+        "There's no choice named \(quotedForMessage(id))\(suggestion.isEmpty ? "." : suggestion)")
+    }
+    guard choice.options.contains(option) else {
+      throw DrillError("`\(id)` can be \(alternatives(choice.options)).")
+    }
+    design[choice] = option
+    attempts[roundIndex].select(design)
+    stage = .design
+  }
+
+  private mutating func moveOn() {
+    switch stage {
+    case .requirements: stage = .estimate
+    case .estimate:
+      guesses += brief.estimates.dropFirst(guesses.count).map { _ in nil }
+      stage = .design
+    case .design, .test:
+      stage = roundIndex == 0 ? .curveball : .followUps
+      roundIndex = 1
+    case .curveball: stage = .design
+    case .followUps, .verdict: stage = .verdict
+    }
+  }
+
+  // MARK: Simulation
+
+  /// Whether the interview can't go on until more has been simulated.
+  var isBehind: Bool {
+    attempts.contains(where: \.awaitsReport) || followUps == nil && [.followUps, .verdict].contains(stage)
+  }
+
+  var hasPendingWork: Bool { isBehind || attempts.contains { $0.trial?.isFinished == false } }
+
+  /// How much of what `isBehind` waits for is done, from 0 to 1.
+  var progress: Double {
+    var parts = attempts.filter { $0.design != nil }.map { $0.trial?.progress ?? 0 }
+    if [.followUps, .verdict].contains(stage) { parts.append(study?.progress ?? 0) }
+    return parts.reduce(0, +) / Double(max(1, parts.count))
+  }
+
+  /// Simulates one second of a test, of the follow-ups' experiments, or else of a cheaper design.
+  mutating func doPendingWork() {
+    if let index = attempts.firstIndex(where: \.awaitsReport), let design = attempts[index].design {
+      if attempts[index].trial == nil {
+        attempts[index].trial = Trial(design, round: round(at: index), seed: seed)
+      }
+      attempts[index].trial?.advance()
+    } else if isBehind {
+      if study == nil { study = FollowUpStudy(design, round: round, seed: seed) }
+      study?.advance()
+    } else if let index = attempts.lastIndex(where: { $0.trial?.isFinished == false }) {
+      attempts[index].trial?.advance()
+    }
+  }
+}
+
+extension Interview.Move {
+  /// The move as a line of a record.
+  var line: String {
+    switch self {
+    case .ask(let id): "ask \(id)"
+    case .estimate(let guess): "estimate \(guess.map { String($0) } ?? "skip")"
+    case .set(let choice, let option): "set \(choice) \(option)"
+    case .test: "test"
+    case .revise: "revise"
+    case .answer(let index): "answer \(index + 1)"
+    case .next: "next"
+    }
+  }
+
+  init?(line: String) {
+    let words = line.split(whereSeparator: \.isWhitespace).map(String.init)
+    switch (words.first, words.count) {
+    case ("ask", 2): self = .ask(words[1])
+    case ("estimate", 2) where words[1] == "skip": self = .estimate(nil)
+    case ("estimate", 2):
+      guard let guess = Estimate.number(words[1]) else { return nil }
+      self = .estimate(guess)
+    case ("set", 3...):
+      self = .set(choice: words.dropFirst().dropLast().joined(separator: " "), option: words[words.count - 1])
+    case ("test", 1): self = .test
+    case ("revise", 1): self = .revise
+    case ("answer", 2):
+      guard let number = UInt8(words[1]) else { return nil }
+      self = .answer(Int(number) - 1)
+    case ("next", 1): self = .next
+    default: return nil
+    }
+  }
+}
+
+extension Estimate {
+  private static let byteUnits = ["bytes": 1, "kb": 1e3, "mb": 1e6, "gb": 1e9, "tb": 1e12, "pb": 1e15]
+  private static let multipliers = ["thousand": "k", "million": "m", "billion": "b", "trillion": "t"]
+
+  /// Reads a typed answer, such as `9k`, `1.2 million`, `9,000/s` or `400 TB`, in this estimate's unit.
+  ///
+  /// - Throws: `DrillError`, which says what to type instead.
+  func guess(from text: String) throws(DrillError) -> Double {
+    func words(_ text: some StringProtocol) -> [String] {
+      text.lowercased().split { $0.isWhitespace || $0 == "/" }.map(String.init)
+    }
+    let text = text.drop(while: \.isWhitespace)
+    var digits = String(text.prefix { "0123456789.,".contains($0) })
+    var rest = words(text.dropFirst(digits.count))
+    if let word = rest.first, Self.multipliers[word] != nil || Self.multipliers.values.contains(word) {
+      digits += Self.multipliers[word] ?? word
+      rest.removeFirst()
+    }
+    var scale = 1.0
+    if let typed = rest.first.flatMap({ Self.byteUnits[$0] }),
+      let wanted = words(unit).first.flatMap({ Self.byteUnits[$0] })
+    {
+      scale = typed / wanted
+      rest.removeFirst()
+    }
+    let unitWords = words(unit) + ["s", "per", "a"]
+    guard rest.allSatisfy(unitWords.contains), let number = Self.number(digits), number * scale <= 1e18 else {
+      throw DrillError("Give me a rough number of \(unit), such as 40, 9,000 or 1.2M.")
+    }
+    return number * scale
+  }
+}

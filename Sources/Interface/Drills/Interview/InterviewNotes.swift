@@ -1,0 +1,288 @@
+import Engine
+import Interviews
+import Lessons
+import Panels
+import TUI
+
+/// A paragraph of an interview, which the screen, plain mode and the written report each present.
+enum InterviewNote {
+  case heading(String)
+  case text(String, Role = .text)
+  /// A list item, whose mark is a number or a symbol.
+  case item(String, mark: String = "·", Role = .text)
+  /// A list item that was either right or wrong.
+  case outcome(String, isGood: Bool)
+  /// A remark about the previous item.
+  case detail(String)
+
+  var line: ReferenceCard.Line {
+    switch self {
+    case .heading(let text): .heading(text)
+    case .text(let text, _), .detail(let text): .text(text)
+    case .item(let text, let mark, _): Int(mark) == nil ? .item(text) : .text("\(mark). \(text)")
+    case .outcome(let text, let isGood): .item("\(isGood ? "Good" : "Missed"): \(text)")
+    }
+  }
+}
+
+extension TextRows {
+  /// - Parameter selectedMark: The number of the item to highlight.
+  init(_ notes: [InterviewNote], selectedMark: String? = nil, width: Int, theme: Theme) {
+    self.init(width: width, theme: theme)
+    var followsParagraph = false
+    for note in notes {
+      if followsParagraph { addBlankRow() }
+      followsParagraph = false
+      switch note {
+      case .heading(let text):
+        addBlankRow()
+        add(text, style: Style(attributes: .bold))
+      case .text(let text, let role):
+        if rows.count > 1, rows[rows.count - 2].spans.isEmpty == false { addBlankRow() }
+        add(text, style: theme.style(role))
+        followsParagraph = true
+      case .item(let text, let mark, let role):
+        let isSelected = mark == selectedMark
+        let cap = [Span(" \(mark) ", theme.palette.keyCap), Span(" ")]
+        add(
+          text, prefix: Int(mark) == nil ? [Span(mark + " ", theme.style(Role.muted))] : cap,
+          style: theme.style(isSelected ? .selection : role), isSelected: isSelected)
+      case .outcome(let text, let isGood):
+        add(text, prefix: [Span(isGood ? "■ " : "× ", theme.style(isGood ? Role.good : .bad))])
+      case .detail(let text): add(text, prefix: [Span("  ")], style: theme.style(Role.muted))
+      }
+    }
+  }
+}
+
+/// Puts an interview into words, using only what the candidate may know by now.
+struct InterviewNotes {
+  let interview: Interview
+
+  private var brief: Brief { interview.brief }
+
+  /// What the interviewer is saying now.
+  var conversation: [InterviewNote] {
+    switch interview.stage {
+    case .requirements: opening + questions
+    case .estimate: estimates
+    case .design: requirements
+    case .test: results(of: interview.attempts[interview.roundIndex])
+    case .curveball: curveball + requirements
+    case .followUps: followUps(from: max(0, interview.answers.count - 1))
+    case .verdict: rubric + modelAnswer
+    }
+  }
+
+  /// What the candidate has found out.
+  var notebook: [InterviewNote] {
+    guard interview.stage != .requirements, interview.stage != .estimate else {
+      return answers + requirements
+    }
+    let status =
+      interview.trial?.report == nil ? requirements : results(of: interview.attempts[interview.roundIndex])
+    let parts = [status, bill, interview.roundIndex > 0 ? curveball : [], answers, estimates, opening]
+    return parts.flatMap { $0 }
+  }
+
+  /// The whole interview so far.
+  var summary: [InterviewNote] {
+    var notes = opening + answers
+    guard interview.stage != .requirements else { return notes }
+    notes += estimates
+    guard interview.stage != .estimate else { return notes }
+    for (index, attempts) in interview.attempts.enumerated() where index <= interview.roundIndex {
+      if index > 0 { notes += curveball }
+      guard let trial = attempts.trial, trial.report != nil else { continue }
+      notes += Self.description(of: trial.run.blueprint, title: "The design in test \(attempts.number)")
+      notes += results(of: attempts)
+    }
+    if interview.stage == .design { notes += requirements + whiteboard }
+    if interview.followUps != nil { notes += followUps(from: 0) }
+    return notes + (interview.stage == .verdict ? rubric + modelAnswer + modelDesigns : [])
+  }
+
+  // MARK: Requirements and estimates
+
+  private var opening: [InterviewNote] { [.heading("Interviewer")] + brief.opening.map { .text($0) } }
+
+  var questions: [InterviewNote] {
+    let left = interview.questionsLeft
+    guard left > 0 else { return [.text("That's all the time we have for questions.", .muted)] }
+    return [.heading("You have time for \(counted(left, "question"))")]
+      + brief.questions.enumerated().map { index, question in
+        .item(question.text, mark: "\(index + 1)", interview.asked.contains(question.id) ? .faint : .text)
+      }
+  }
+
+  /// Each question that was asked, in order, with its answer.
+  var exchanges: [[InterviewNote]] {
+    interview.asked.compactMap { id in brief.questions.first { $0.id == id } }.map { question in
+      [.heading(question.text)] + question.answer.map { .text($0) }
+    }
+  }
+
+  var answers: [InterviewNote] { exchanges.flatMap { $0 } }
+
+  var requirements: [InterviewNote] {
+    let overlooked = interview.overlooked
+    let title = interview.trial?.report == nil ? "What it has to do" : "What it has to do, and its last test"
+    var notes: [InterviewNote] = [.heading(title)]
+    func item(_ text: String, _ role: Role) -> InterviewNote {
+      guard let finding = interview.trial?.report?.findings.first(where: { $0.text == text }) else {
+        return .item(text, role)
+      }
+      return .outcome("\(text) (**\(finding.measured)**)", isGood: finding.passes)
+    }
+    for requirement in interview.knownRequirements {
+      let isNews = !brief.round.requirements.contains(requirement) || overlooked.contains(requirement)
+      notes.append(item(requirement.text, isNews ? .waiting : .text))
+    }
+    return notes + [item("at most \(dollarText(interview.round.budget)) a month", .text)]
+  }
+
+  /// Each estimate that's been answered, with its working.
+  var workings: [[InterviewNote]] {
+    zip(brief.estimates, interview.guesses).map { estimate, guess in
+      let answer = guess.map { "You said \(quantityText($0))." } ?? "You skipped it."
+      return [
+        .outcome("\(estimate.question) \(answer)", isGood: guess.map(estimate.accepts) == true),
+        .detail(estimate.working),
+      ]
+    }
+  }
+
+  var estimatePrompt: [InterviewNote] {
+    guard let estimate = interview.openEstimate else { return [] }
+    return [
+      .heading(estimate.question), .text("In \(estimate.unit). Within a factor of three is fine.", .muted),
+    ]
+  }
+
+  var estimates: [InterviewNote] {
+    [.heading("Your estimates")] + workings.flatMap { $0 } + estimatePrompt
+  }
+
+  // MARK: Designs and tests
+
+  var whiteboard: [InterviewNote] {
+    Self.description(of: interview.blueprint, title: "Your design")
+      + interview.blueprint.warnings.map { .text($0, .waiting) }
+  }
+
+  private static func description(of blueprint: Blueprint, title: String) -> [InterviewNote] {
+    let cost = "\(dollarText(blueprint.totalCost)) a month, out of \(dollarText(blueprint.round.budget))"
+    var items = Sketch(blueprint).sentences
+    items += blueprint.operations.map { "\($0.name), \($0.rate) a second: \($0.path); \($0.consistency)" }
+    items.append(cost)
+    return [.heading(title)] + items.map { InterviewNote.item($0) }
+  }
+
+  var bill: [InterviewNote] {
+    [.heading("Monthly cost")]
+      + interview.blueprint.costs.map { .item("\(dollarText($0.dollars)) \($0.name)") }
+  }
+
+  private func results(of attempts: Interview.Attempts) -> [InterviewNote] {
+    guard let trial = attempts.trial else { return [] }
+    let episodes = trial.run.episodes
+    guard let report = trial.report else {
+      let items = episodes.map { episode -> InterviewNote in
+        let isActive = episode.period.contains(trial.run.now)
+        return .item(episode.disruption.name.capitalizedFirst, mark: "▲", isActive ? .bad : .muted)
+      }
+      return [.heading("What's gone wrong so far")]
+        + (items.isEmpty ? [.text("Nothing yet.", .muted)] : items) + requirements
+    }
+    let count = report.failures.count
+    let outcome = count == 0 ? "passed" : "missed \(counted(count, "requirement"))"
+    var notes: [InterviewNote] = [.heading("Test \(attempts.number) \(outcome)")]
+    for finding in report.failures + report.findings.filter(\.passes) {
+      let isSurprise = !finding.passes && interview.overlooked.contains { $0.text == finding.text }
+      notes.append(.outcome("\(finding.text) (**\(finding.measured)**)", isGood: finding.passes))
+      let remarks = [finding.reason, isSurprise ? "You didn't ask about this." : ""].filter { !$0.isEmpty }
+      if !remarks.isEmpty { notes.append(.detail(remarks.joined(separator: " "))) }
+    }
+    notes += trial.savings.map {
+      .text("It also works without \($0.part), for \(dollarText($0.dollars)) less.")
+    }
+    guard !episodes.isEmpty else { return notes }
+    return notes + [.text("The test included \(listed(episodes.map(\.disruption.name))).", .muted)]
+  }
+
+  private var curveball: [InterviewNote] {
+    [.heading(brief.curveball.title)] + brief.curveball.text.map { .text($0) }
+  }
+
+  // MARK: The end
+
+  private func followUps(from start: Int) -> [InterviewNote] {
+    var notes: [InterviewNote] = []
+    for (followUp, answer) in zip(interview.followUps ?? [], interview.answers).dropFirst(start) {
+      let isRight = answer == followUp.answer
+      notes += [
+        .text(followUp.question, .muted),
+        .outcome(
+          "\(isRight ? "Right" : "Not quite"). \(followUp.options[followUp.answer]).", isGood: isRight),
+        .detail(followUp.explanation),
+      ]
+    }
+    guard let open = interview.openFollowUp else { return [.heading("Follow-up questions")] + notes }
+    let title = "Follow-up \(interview.answers.count + 1) of \(interview.followUps?.count ?? 0)"
+    notes += [.heading(title), .text(open.question)]
+    for (index, option) in open.options.enumerated() { notes.append(.item(option, mark: "\(index + 1)")) }
+    return notes + [.text("The answer comes from running your design.", .muted)]
+  }
+
+  private var rubric: [InterviewNote] {
+    let rubric = interview.rubric
+    let tests = interview.attempts.map { counted($0.count, "test") }
+    var notes: [InterviewNote] = [.heading("Verdict: \(rubric.verdict)")]
+    for row in rubric.rows {
+      let text = "**\(row.name):** \(row.score) of \(row.maximum) (\(row.comment))"
+      notes.append(.outcome(text, isGood: row.score == row.maximum))
+    }
+    return notes + [.text("You ran \(tests[0]) before the curveball, and \(tests[1]) after it.", .muted)]
+  }
+
+  private var modelAnswer: [InterviewNote] {
+    [.heading("A model answer")] + brief.modelAnswer.map { .text($0) }
+  }
+
+  /// The author's designs for the two rounds.
+  var models: [(title: String, blueprint: Blueprint)] {
+    let first = brief.references.prefix(1).map {
+      (title: "A model design", blueprint: Blueprint($0.design, for: brief.round))
+    }
+    let second = Blueprint(brief.curveball.solution.design, for: brief.curveball.round)
+    return first + [(title: "A model design for the curveball", blueprint: second)]
+  }
+
+  var modelDesigns: [InterviewNote] { models.flatMap { Self.description(of: $0.blueprint, title: $0.title) } }
+}
+
+extension Blueprint {
+  /// Each operation and how it's served, in words.
+  var operations: [(name: String, rate: String, path: String, consistency: String)] {
+    zip(round.endpoints, routes).map { endpoint, route in
+      let path =
+        switch route.path {
+        case .primary: "the primary"
+        case .replica: "the nearest copy"
+        case .cache: "cache, then nearest copy"
+        case .queue: "queue, then primary"
+        case .fanOut: "primary, then fan-out"
+        }
+      return (endpoint.name, quantityText(endpoint.rate.rounded()), path, consistency(of: endpoint, route))
+    }
+  }
+
+  private func consistency(of endpoint: Endpoint, _ route: Route) -> String {
+    switch endpoint.kind {
+    case .read: route.isStrict ? "read-your-writes" : route.path == .primary ? "latest write" : "eventual"
+    case .claim: route.isStrict ? "atomic" : "check, then write"
+    case .write where route.path == .queue: "applied later"
+    case .write: "acknowledged by \(isSynchronous ? copies.count / 2 + 1 : 1)"
+    }
+  }
+}

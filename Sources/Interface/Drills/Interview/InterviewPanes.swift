@@ -1,0 +1,130 @@
+import Engine
+import Interviews
+import Panels
+import TUI
+
+/// Lists every choice in a design, scrolled to the selected one.
+struct ChoiceList: Pane {
+  let choices: [DesignChoice]
+  let design: Design
+  let selection: Int
+  let theme: Theme
+
+  func draw(on canvas: inout Canvas, in rect: Rect) {
+    var text = TextRows(width: rect.width, theme: theme)
+    for (index, choice) in choices.enumerated() {
+      let isSelected = index == selection
+      let value = design[choice]
+      let isFirst = index == 0 || choices[index - 1].group != choice.group || index == offset(in: rect)
+      // An operation's name takes the room of its group's.
+      let group = choice.group == "Operations" ? "" : (isFirst ? choice.group : "").padded(to: 12)
+      let left = isSelected && value != choice.options.first ? "◄ " : "  "
+      let control = left + value + (isSelected && value != choice.options.last ? " ►" : "  ")
+      let width = max(0, rect.width - group.columns - control.columns)
+      let label = choice.label.truncated(to: width).padded(to: width)
+      let role: Role = isSelected ? .selection : ["0", "off"].contains(value) ? .muted : .text
+      text.addRow([Span(group, Style(attributes: .bold)), Span(label + control, theme.style(role))])
+    }
+    text.drawMarkingOverflow(on: &canvas, in: rect, offset: offset(in: rect), theme: theme)
+    canvas.moveCursor(to: Point(rect.x, rect.y + selection - offset(in: rect)))
+  }
+
+  private func offset(in rect: Rect) -> Int {
+    max(0, min(selection - rect.height / 2, choices.count - rect.height))
+  }
+}
+
+/// A table of the operations: how each one is served or, during a test, how it's doing.
+struct OperationsTable: Pane {
+  let blueprint: Blueprint
+  var traffic: [TestRun.Traffic]?
+  var selection: DesignChoice?
+  let theme: Theme
+
+  var height: Int { blueprint.routes.count + 2 }
+
+  func draw(on canvas: inout Canvas, in rect: Rect) {
+    canvas.drawHeading([Span("Operations", Style(attributes: .bold))], in: rect, theme: theme)
+    let area = rect.inset(top: 1)
+    let nameWidth = max(9, blueprint.round.endpoints.map(\.name.columns).max() ?? 0) + 2
+    var text = TextRows(width: area.width, theme: theme)
+    func add(_ cells: [String], _ role: Role) {
+      let widths = [nameWidth] + (traffic == nil ? [10, 26, 19] : [12, 12, 14, 10])
+      text.addRow([Span(" " + zip(cells, widths).map { $0.padded(to: $1) }.joined(), theme.style(role))])
+    }
+    if let traffic {
+      add(["operation", "served/s", "failed/s", "sent to wait", "p95"], .muted)
+      for row in traffic {
+        let counts = [row.answered, row.failed, row.turnedAway].map { quantityText(Double($0)) }
+        add(
+          [row.endpoint] + counts + [row.latency.map { abbreviated($0) } ?? "-"],
+          row.failed > 0 ? .bad : .text)
+      }
+    } else {
+      add(["operation", "peak/s", "path", "consistency"], .muted)
+      for row in blueprint.operations {
+        let isSelected = ["path \(row.name)", "consistency \(row.name)"].contains(selection?.id ?? "")
+        add([row.name, row.rate, row.path, row.consistency], isSelected ? .selection : .text)
+      }
+    }
+    text.drawMarkingOverflow(on: &canvas, in: area, theme: theme)
+  }
+}
+
+/// Charts the share of requests that succeeded in each second of a test, above the failures that struck.
+struct TrialChart: Pane {
+  let trial: Trial
+  let theme: Theme
+
+  func draw(on canvas: inout Canvas, in rect: Rect) {
+    guard rect.height >= 3, rect.width >= 20 else { return }
+    let note = " 1 simulated request stands for \(trial.run.sampleRatio)"
+    canvas.drawHeading(
+      [Span("Successful requests", Style(attributes: .bold))], note: note, in: rect, theme: theme)
+    let (plot, axis) = rect.inset(top: 1, left: 5).split(bottom: 1)
+    canvas.write("100%", at: Point(rect.x, plot.y), style: theme.style(Role.muted))
+    if plot.height > 1 {
+      canvas.write("0", at: Point(rect.x + 3, plot.maxY - 1), style: theme.style(Role.muted))
+    }
+    let bars = Glyph.sparklineBars(for: theme.glyphs)
+    for column in 0..<plot.width {
+      // A column that covers several seconds shows the worst of them.
+      let first = column * trial.secondCount / plot.width
+      let count = max(1, (column + 1) * trial.secondCount / plot.width - first)
+      guard let rate = trial.successRates.dropFirst(first).prefix(count).compactMap({ $0 }).min() else {
+        continue
+      }
+      let style = theme.style(rate >= 0.99 ? Role.good : rate >= 0.9 ? .waiting : .bad)
+      let eighths = max(1, Int(rate * Double(plot.height * 8)))
+      for row in 0..<plot.height where eighths > row * 8 {
+        canvas[Point(plot.x + column, plot.maxY - 1 - row)] = Cell(bars[min(8, eighths - row * 8) - 1], style)
+      }
+    }
+    let episodes = trial.run.episodes
+    let starts = episodes.map {
+      axis.x + Int($0.period.lowerBound.microseconds) * axis.width / (trial.secondCount * 1_000_000)
+    }
+    for (index, episode) in episodes.enumerated() {
+      let end = index + 1 < starts.count ? starts[index + 1] - 1 : axis.maxX
+      let style = theme.style(episode.period.contains(trial.run.now) ? Role.bad : .muted)
+      let label = [Span("▲" + episode.disruption.label, style)]
+      canvas.write(label, at: Point(starts[index], axis.y), width: end - starts[index])
+    }
+  }
+}
+
+extension Disruption {
+  /// A name that's short enough for a chart's axis.
+  fileprivate var label: String {
+    switch self {
+    case .webCrash: "web"
+    case .cacheCrash: "cache"
+    case .primaryCrash: "primary"
+    case .cacheFlush: "flush"
+    case .packetLoss: "loss"
+    case .partition: "partition"
+    case .regionLoss: "region"
+    case .surge(_, _, let isHotKey): isHotKey ? "hot key" : "surge"
+    }
+  }
+}

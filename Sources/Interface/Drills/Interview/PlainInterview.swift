@@ -1,0 +1,110 @@
+import Engine
+import Interviews
+import Lessons
+import Panels
+
+/// An interview as a dialogue, one line at a time.
+struct PlainInterview {
+  enum Intent {
+    case move(Interview.Move)
+    case say([ReferenceCard.Line])
+    case request(DrillRequest)
+  }
+
+  let interview: Interview
+
+  private var notes: InterviewNotes { InterviewNotes(interview: interview) }
+  private var isDesigning: Bool { interview.stage == .design || interview.stage == .test }
+
+  func interpret(_ line: String) -> Intent {
+    let words = line.split(whereSeparator: \.isWhitespace).map(String.init)
+    let command = words.joined(separator: " ")
+    switch command {
+    case "": return .say([prompt])
+    case "help", "?":
+      let rest =
+        "`notes` reviews what you know, `look` repeats this stage, "
+        + "`export` saves a report, and `menu` leaves."
+      return .say(InterviewHelp.stages.map(\.line) + [prompt, .text(rest)])
+    case "look": return .say(stage(withNotebook: false))
+    case "notes": return .say(notes.notebook.map(\.line))
+    case "design" where ![.requirements, .estimate].contains(interview.stage):
+      return .say(notes.whiteboard.map(\.line))
+    case "choices" where isDesigning: return .say(choices)
+    case "export": return .request(.export)
+    case "menu", "quit", "q": return .request(.openMenu)
+    case "skip": return .move(interview.openEstimate == nil ? .next : .estimate(nil))
+    default: break
+    }
+    let number = Int(words.count == 2 && words[0] == "ask" ? words[1] : command).map { max(0, $0) }
+    if interview.stage == .requirements, let number {
+      let questions = interview.brief.questions
+      return .move(.ask(questions.indices.contains(number - 1) ? questions[number - 1].id : ""))
+    }
+    if interview.stage == .followUps, let number { return .move(.answer(number - 1)) }
+    if let move = Interview.Move(line: command) { return .move(move) }
+    guard let estimate = interview.openEstimate else {
+      return .say([.text("I didn't understand \(quotedForMessage(command))."), prompt])
+    }
+    do {
+      return .move(.estimate(try estimate.guess(from: command)))
+    } catch {
+      return .say([.text(error.description)])
+    }
+  }
+
+  /// Describes the current stage.
+  func stage(withNotebook: Bool) -> [ReferenceCard.Line] {
+    var content = withNotebook && interview.stage == .estimate ? notes.notebook : []
+    if interview.stage == .requirements { content = notes.exchanges.flatMap { $0 } }
+    content += notes.conversation
+    if interview.stage == .design { content += notes.whiteboard }
+    if interview.stage == .verdict { content += notes.modelDesigns }
+    return content.map(\.line) + [prompt]
+  }
+
+  /// Says what came of a move that was just made.
+  func response(to move: Interview.Move) -> [ReferenceCard.Line] {
+    switch move {
+    case .ask:
+      let left = interview.questionsLeft
+      let answer = (notes.exchanges.last ?? []).map(\.line)
+      return answer + [left > 0 ? .text("You have time for \(counted(left, "more question")).") : prompt]
+    case .estimate: return ((notes.workings.last ?? []) + notes.estimatePrompt).map(\.line) + [prompt]
+    case .set(let id, let option):
+      let blueprint = interview.blueprint
+      let cost = "\(dollarText(blueprint.totalCost)) of \(dollarText(blueprint.round.budget))"
+      return [.text("`\(id)` is now \(option), and the design costs \(cost).")]
+        + blueprint.warnings.map { .text($0) }
+    case .test, .revise, .answer, .next: return stage(withNotebook: false)
+    }
+  }
+
+  private var choices: [ReferenceCard.Line] {
+    interview.round.choices.map { choice in
+      let price = choice.price.isEmpty ? "" : " Price: \(choice.price)."
+      return .item(
+        "`\(choice.id)` is \(interview.design[choice]), and can be \(alternatives(choice.options)). "
+          + choice.meaning + price)
+    }
+  }
+
+  /// What the candidate can type now.
+  private var prompt: ReferenceCard.Line {
+    switch interview.stage {
+    case .requirements where interview.questionsLeft > 0:
+      .text("Type a question's number, or `next` to move on. Whatever you don't ask about still applies.")
+    case .estimate where interview.openEstimate != nil: .text("Type a number, such as 9k or 1.2M, or `skip`.")
+    case .followUps where interview.openFollowUp != nil:
+      .text("Type an answer's number, or `next` to skip the rest.")
+    case .test where interview.hasPassedRound:
+      .text("Type `next` to continue, or `set` something and `test` again.")
+    case .design, .test:
+      .text(
+        "`choices` lists what you can change, as in `set shards 2`. `design` describes the result, `test` "
+          + "tests it, and `next` moves on for good.")
+    case .verdict: .text("The interview is over. Type `export` to save a report, or `menu` to leave.")
+    default: .text("Type `next` to continue.")
+    }
+  }
+}

@@ -1,0 +1,188 @@
+import Engine
+import Incidents
+import Lessons
+import Panels
+import TUI
+
+/// Everything that follows a shift: the learner's diagnosis, and then the postmortem.
+struct Debrief: Sendable {
+  /// Something that only the drill can do.
+  enum Request: Sendable {
+    /// Show the console as the shift left it, and then come back to the diagnosis.
+    case showEvidence
+    /// Go back to the console with this shift, for practice.
+    case branch(Shift)
+    /// Open the same alert with a different cause.
+    case newCause
+    case app(DrillRequest)
+  }
+
+  let shift: Shift
+  /// The lessons to review.
+  let lessons: [(id: String, title: String)]
+  private(set) var form: DiagnosisForm
+  private(set) var postmortem: Postmortem
+  private(set) var playhead: Playhead
+  private(set) var page = PostmortemScreen.Page.score
+  /// How many rows of the page's text are scrolled out of sight.
+  private(set) var scroll = 0
+
+  /// - Parameter library: Supplies the titles of the lessons to review.
+  init(_ shift: Shift, library: LessonLibrary?) {
+    self.shift = shift
+    lessons = shift.incident.lessons.map { id in
+      (id, library?.entries.first { $0.header?.id == id }?.header?.title ?? id)
+    }
+    form = DiagnosisForm(shift.incident.questions)
+    postmortem = Postmortem(shift)
+    playhead = Playhead(postmortem)
+  }
+
+  /// Whether the diagnosis is in. Until then, nothing gives the cause away.
+  var isDiagnosed: Bool { form.isComplete }
+  var findings: Findings { Findings(shift: shift, postmortem: postmortem, form: form) }
+
+  // MARK: Saving
+
+  private static let answerPrefix = "answer "
+
+  /// What to add to the drill's record.
+  var lines: [String] { form.answers.map { Self.answerPrefix + $0 } }
+
+  /// Repeats one of `lines`. Returns false if it isn't an answer to the next question.
+  mutating func restore(_ line: String) -> Bool {
+    line.hasPrefix(Self.answerPrefix) && form.answer(String(line.dropFirst(Self.answerPrefix.count)))
+  }
+
+  /// Passing takes restoring service, and getting most of the diagnosis right.
+  var result: DrillResult? {
+    guard isDiagnosed else { return nil }
+    let ending = shift.restoredSecond.map { "restored in \($0) s" } ?? "not restored"
+    return DrillResult(
+      isPassed: shift.restoredSecond != nil && form.score * 2 > form.questions.count,
+      summary: "\(ending); \(form.score) of \(form.questions.count) in the diagnosis",
+      score: shift.restoredSecond.map { [1, form.score, -$0] } ?? [0, form.score])
+  }
+
+  /// The written postmortem, or nil until the diagnosis is in.
+  var report: ReferenceCard? {
+    guard isDiagnosed else { return nil }
+    var findings = findings
+    findings.postmortem.finish()
+    let sections = [findings.summary, findings.timeline] + findings.all + [review]
+    return ReferenceCard(title: "Postmortem: \(shift.incident.title)", lines: sections.flatMap(\.lines))
+  }
+
+  var review: Findings.Section {
+    let notes = lessons.enumerated().map { Findings.Note($1.title, mark: "\($0 + 1)", markRole: .accent) }
+    return Findings.Section("Lessons to review", notes)
+  }
+
+  // MARK: Time
+
+  var isAnimating: Bool { playhead.isPlaying }
+
+  /// The replays start during the diagnosis, so that most are done by the time the learner is.
+  var hasPendingWork: Bool { !postmortem.isComplete || !playhead.isCaughtUp }
+
+  mutating func doPendingWork() {
+    // Following the learner's run from a snapshot is cheaper than simulating it a second time.
+    let isReplayed = postmortem.signal(of: .yours).count >= postmortem.pageOffset + playhead.second
+    if !playhead.isCaughtUp, isReplayed { playhead.catchUp(in: postmortem) } else { postmortem.advance() }
+  }
+
+  mutating func tick(_ elapsed: Duration) { playhead.tick(elapsed) }
+
+  // MARK: The screen
+
+  func draw(on canvas: inout Canvas, theme: Theme, status: String) {
+    let rect = Rect(canvas.size)
+    canvas.fill(rect)
+    if isDiagnosed {
+      PostmortemScreen(self, size: canvas.size, theme: theme).draw(on: &canvas, status: status)
+    } else {
+      form.draw(on: &canvas, heading: findings.ending, alert: shift.incident.alert.title, theme: theme)
+    }
+    theme.applyASCIIFallback(&canvas, in: rect)
+  }
+
+  mutating func update(_ key: Key, on size: Size) -> Request? {
+    if key == .escape || key == .character("q") { return .app(.openMenu) }
+    guard isDiagnosed else {
+      if key == .tab { return .showEvidence }
+      form.update(key)
+      return nil
+    }
+    if let number = key.digit, lessons.indices.contains(number - 1) {
+      return .app(.openLesson(lessons[number - 1].id))
+    }
+    switch key {
+    case .character(" "): playhead.togglePlaying()
+    case .character(","): playhead.move(by: -1)
+    case .character("."): playhead.move(by: 1)
+    case .character("<"): playhead.move(by: -10)
+    case .character(">"): playhead.move(by: 10)
+    case .character("z"): return branch(at: playhead.second)
+    case .character("n"): return .newCause
+    default: navigate(key, on: PostmortemScreen(self, size: size, theme: Theme()))
+    }
+    return nil
+  }
+
+  private mutating func navigate(_ key: Key, on screen: PostmortemScreen) {
+    switch key {
+    case .tab, .right, .enter: (page, scroll) = (screen.page(after: 1), 0)
+    case .backTab, .left: (page, scroll) = (screen.page(after: -1), 0)
+    default: scroll = screen.text.offset(after: key)
+    }
+  }
+
+  private var lastOpenSecond: Int { max(0, shift.second - 1) }
+
+  /// Branches at the nearest second in which the incident was open.
+  private mutating func branch(at second: Int) -> Request {
+    playhead.move(by: 0)
+    return .branch(postmortem.shift(at: max(0, min(second, lastOpenSecond))))
+  }
+
+  // MARK: Plain mode
+
+  private static let commands = ReferenceCard.Line.text(
+    "Type `show SECONDS` to see the true state that long after the page, `retry SECONDS` to try something "
+      + "else from there, `review NUMBER` to open a lesson, or `next` for the same alert with a new cause.")
+
+  mutating func introduce() -> [ReferenceCard.Line] {
+    guard isDiagnosed else { return (form.answers.isEmpty ? [.text(findings.ending)] : []) + form.lines }
+    postmortem.finish()
+    return [.heading("Postmortem: \(shift.incident.title)")] + (findings.all + [review]).flatMap(\.lines)
+      + [Self.commands]
+  }
+
+  /// During the diagnosis, returns `showEvidence` for a line that isn't an answer, so that the console can
+  /// respond to it.
+  mutating func respond(to line: String) -> (lines: [ReferenceCard.Line], request: Request?) {
+    let words = line.lowercased().split(separator: " ").map(String.init)
+    guard let command = words.first else { return (isDiagnosed ? [Self.commands] : form.lines, nil) }
+    guard isDiagnosed else {
+      if words.count == 1, form.respond(to: command) { return (introduce(), nil) }
+      return Int(command) == nil
+        ? ([], .showEvidence) : ([.text("There's no such option.")] + form.lines, nil)
+    }
+    switch (command, words.count == 2 ? Int(words[1]) : nil) {
+    case ("next", _): return ([], .newCause)
+    case ("postmortem", _): return (introduce(), nil)
+    case ("retry", let second?) where (0...lastOpenSecond).contains(second): return ([], branch(at: second))
+    case ("retry", _): return ([.text("`retry` takes a second from 0 to \(lastOpenSecond).")], nil)
+    case ("show", let second?) where playhead.range.contains(second):
+      let world = postmortem.shift(at: second).world
+      return (world.diagram().sentences(in: world).map { .item($0) }, nil)
+    case ("show", _):
+      let range = playhead.range
+      return ([.text("`show` takes a second from \(range.lowerBound) to \(range.upperBound).")], nil)
+    case ("review", let number?) where number > 0 && number <= lessons.count:
+      return ([], .app(.openLesson(lessons[number - 1].id)))
+    case ("review", _): return (review.lines, nil)
+    default: return ([Self.commands], nil)
+    }
+  }
+}

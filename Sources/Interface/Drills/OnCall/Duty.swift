@@ -1,0 +1,218 @@
+import Engine
+import Incidents
+import Lessons
+import Panels
+import TUI
+
+/// A learner at the console, from the page until the shift is over: their clock, their orders and their view.
+struct Duty: Sendable {
+  static let replayNotice = "This is a replay, so you can only watch."
+  private static let speeds = [1, 2, 5]
+  private static let orientation = "You've been paged. Time is stopped: look around, and press ? for help."
+
+  var status = ""
+  private(set) var shift: Shift
+  private var situation: Situation
+  private(set) var console = Console()
+  /// What the learner has done. The shift catches up with it as pending work, or gradually in a replay.
+  private(set) var attempt: Attempt
+  private var performedCount = 0
+  let isReplay: Bool
+  /// The second that the pending work leads to.
+  private var targetSecond: Int
+  private var isRunning: Bool
+  private var speedIndex = 0
+  /// The part of a second that has passed, but hasn't been simulated.
+  private var unspentTime = Duration.zero
+
+  init(_ incident: Incident, attempt: Attempt, isReplay: Bool) throws(DrillError) {
+    let shift = Shift(incident)
+    guard let situation = Situation(shift, adviceCount: attempt.adviceCount) else {
+      throw DrillError("The alert \(quotedForMessage(incident.alert.id)) has to use the system \"shop\".")
+    }
+    if let move = shift.firstUnknown(of: attempt.moves) {
+      throw DrillError("The record has an action that doesn't exist: \(quotedForMessage(move.action)).")
+    }
+    self.shift = shift
+    self.situation = situation
+    self.attempt = attempt
+    self.isReplay = isReplay
+    targetSecond = isReplay ? 0 : attempt.second
+    isRunning = isReplay
+    status = isReplay ? "" : Self.orientation
+  }
+
+  /// Goes back to an earlier moment of the same incident, and pauses there.
+  mutating func branch(to earlier: Shift) {
+    shift = earlier
+    attempt = Attempt(moves: earlier.moves, second: earlier.second, adviceCount: attempt.adviceCount)
+    performedCount = attempt.moves.count
+    targetSecond = earlier.second
+    isRunning = false
+    console = Console()
+    status = "Practice from \(earlier.second) s after the page. Only your first attempt counts."
+    refresh()
+  }
+
+  var isAnimating: Bool { isRunning && shift.phase == .open && console.chooser == nil }
+
+  var hasPendingWork: Bool {
+    shift.phase == .quiet ? !hasMissedPage : !shift.isOver && shift.second < targetSecond
+  }
+
+  /// Whether the alert should have fired long ago, which is a mistake in the incident's file.
+  private var hasMissedPage: Bool {
+    shift.phase == .quiet && shift.now > shift.incident.triggerTime + .seconds(Shift.timeLimit)
+  }
+
+  var report: ReferenceCard {
+    let plain = PlainConsole(situation: situation)
+    return ReferenceCard(
+      title: "On call: \(situation.alert.title)",
+      lines: plain.status + [.heading("Services")] + plain.services + plain.changes)
+  }
+
+  // MARK: Time
+
+  mutating func doPendingWork() {
+    if hasPendingWork { advance() }
+  }
+
+  mutating func tick(_ elapsed: Duration) {
+    guard isAnimating, !hasPendingWork else { return }
+    unspentTime += elapsed * Self.speeds[speedIndex]
+    guard unspentTime >= .seconds(1) else { return }
+    // A machine that can't keep up runs slower, instead of falling ever further behind.
+    unspentTime = min(unspentTime - .seconds(1), .seconds(1))
+    wait(seconds: 1)
+    doPendingWork()
+  }
+
+  private mutating func wait(seconds: Int) {
+    targetSecond = min(
+      max(targetSecond, shift.second) + seconds, isReplay ? attempt.second : Attempt.lastSecond)
+    guard isReplay, shift.second == attempt.second else { return }
+    isRunning = false
+    status = "The recording ends here."
+  }
+
+  private mutating func advance() {
+    shift.advance()
+    if hasMissedPage { status = "The alert never fired. Check the incident's file with `netsplit prove`." }
+    guard shift.phase != .quiet else { return }
+    while let move = attempt.moves.dropFirst(performedCount).first, move.second <= shift.second {
+      performedCount += 1
+      let previous = status
+      start(move.action)
+      // Someone who's resuming has seen this already.
+      if !isReplay { status = previous }
+    }
+    if attempt.hasGivenUp, shift.second >= attempt.second { shift.giveUp() }
+    attempt.second = max(attempt.second, shift.second)
+    let hadWarning = situation.warning != nil
+    refresh()
+    // The warning shares a line with the status, and is newer.
+    if !isReplay, !hadWarning, situation.warning != nil { status = "" }
+  }
+
+  private mutating func refresh() {
+    situation = Situation(shift, adviceCount: attempt.adviceCount) ?? situation
+  }
+
+  // MARK: Orders
+
+  /// Starts an action, and returns whether it was allowed.
+  @discardableResult
+  private mutating func start(_ id: String) -> Bool {
+    do {
+      try shift.perform(id)
+    } catch {
+      status = error.description
+      return false
+    }
+    if let action = shift.actions.last?.action {
+      status = "Started: \(action.title). It takes \(action.seconds) s."
+    }
+    return true
+  }
+
+  private mutating func obey(_ order: Console.Order) -> DrillRequest? {
+    switch order {
+    case .request(let request): return request
+    case _ where shift.isOver: status = "The incident is over."
+    case .wait(let seconds): wait(seconds: seconds)
+    case .togglePause: isRunning.toggle()
+    case .changeSpeed:
+      speedIndex = (speedIndex + 1) % Self.speeds.count
+      status = "Speed: \(Self.speeds[speedIndex])×."
+    case _ where isReplay: status = Self.replayNotice
+    case .askColleague:
+      if attempt.adviceCount < situation.alert.advice.count { attempt.adviceCount += 1 }
+      let isLast = attempt.adviceCount >= situation.alert.advice.count
+      status = isLast ? "That's all that your colleague can think of." : "Ask again for more."
+    case .perform where attempt.moves.count >= Attempt.maxMoveCount:
+      status = "That's as many actions as one incident allows."
+    case .perform(let id):
+      guard start(id) else { break }
+      attempt.moves.append(Incidents.Move(second: shift.second, action: id))
+      performedCount += 1
+    case .giveUp:
+      attempt.hasGivenUp = true
+      shift.giveUp()
+    }
+    refresh()
+    return nil
+  }
+
+  // MARK: The screen
+
+  /// Whether it has yet to reach the page, or the point where the learner left off.
+  private var isCatchingUp: Bool {
+    shift.phase == .quiet || !isReplay && hasPendingWork && shift.second < attempt.second
+  }
+
+  mutating func update(_ key: Key, on size: Size) -> DrillRequest? {
+    guard !isCatchingUp else { return key == .escape || key == .character("q") ? .openMenu : nil }
+    guard let order = console.update(key, situation, on: size) else { return nil }
+    status = ""
+    return obey(order)
+  }
+
+  func draw(on canvas: inout Canvas, theme: Theme) {
+    guard !isCatchingUp else {
+      // How long the alert takes to fire depends on the cause, so the bar only approaches the end.
+      let seconds = Double(shift.now.microseconds) / 1_000_000
+      let detail = hasMissedPage ? status : "It's \(shift.now.timeOfDay), and you have the pager."
+      return ProgressPane("On call", fraction: seconds / (seconds + 30), detail: detail, theme: theme)
+        .draw(on: &canvas, in: Rect(canvas.size))
+    }
+    var screen = ConsoleScreen(console, situation, size: canvas.size, theme: theme)
+    screen.speed = isAnimating ? Self.speeds[speedIndex] : nil
+    screen.isReplay = isReplay
+    screen.status = status
+    screen.draw(on: &canvas)
+  }
+
+  // MARK: Plain mode
+
+  mutating func introduce() -> [ReferenceCard.Line] {
+    while hasPendingWork { doPendingWork() }
+    let next =
+      shift.phase == .open ? "Time passes only when you type `wait`. Type `help` for the commands." : status
+    let plain = PlainConsole(situation: situation)
+    return [.heading("On call: \(situation.alert.title)")] + plain.status + [.text(next)]
+  }
+
+  mutating func respond(to line: String) -> (lines: [ReferenceCard.Line], request: DrillRequest?) {
+    while hasPendingWork { doPendingWork() }
+    let (answer, order) = PlainConsole(situation: situation).respond(to: line)
+    guard let order else { return (answer, nil) }
+    var lines = answer
+    status = ""
+    let request = obey(order)
+    while hasPendingWork { doPendingWork() }
+    if case .wait = order { lines += PlainConsole(situation: situation).progress }
+    if order == .askColleague { lines += situation.advice.map { .item($0) } }
+    return (lines + (status.isEmpty ? [] : [.text(status)]), request)
+  }
+}

@@ -1,0 +1,139 @@
+import Engine
+import Incidents
+import Lessons
+import Panels
+import TUI
+
+/// One incident: the console, then the diagnosis and the postmortem, and then any number of practice runs.
+struct OnCallDrill: Drill {
+  private(set) var duty: Duty
+  /// Nil until the shift is over.
+  private(set) var debrief: Debrief?
+  /// The attempt that counts, once the learner has branched from it. Practice is never recorded.
+  private var first: (attempt: Attempt, debrief: Debrief)?
+  /// The lines of a diagnosis that was made earlier, for the debrief to repeat.
+  private var answers: [String]
+  /// Whether the learner has gone back from the diagnosis to the console.
+  private var isShowingEvidence = false
+  private let subject: String
+  private let library: LessonLibrary?
+
+  init(_ incident: Incident, record: DrillRecord, isReplay: Bool, library: LessonLibrary? = nil)
+    throws(DrillError)
+  {
+    var trial = Debrief(Shift(incident), library: nil)
+    let attempt = try Attempt(lines: record.lines.filter { !trial.restore($0) })
+    duty = try Duty(incident, attempt: attempt, isReplay: isReplay)
+    self.library = library
+    // A replay stops at the console unless the diagnosis was finished, since nobody can finish it there.
+    answers = isReplay && !trial.isDiagnosed ? [] : trial.lines
+    subject = record.subject
+  }
+
+  var record: DrillRecord {
+    let lines = (first?.attempt ?? duty.attempt).lines + (countedDebrief?.lines ?? answers)
+    return DrillRecord(.onCall, subject: subject, seed: duty.shift.incident.seed, lines: lines)
+  }
+
+  var status: String {
+    get { duty.status }
+    set { duty.status = newValue }
+  }
+
+  var result: DrillResult? { countedDebrief?.result }
+  var report: ReferenceCard { countedDebrief?.report ?? duty.report }
+  var isEditingText: Bool { false }
+
+  private var countedDebrief: Debrief? { first?.debrief ?? debrief }
+
+  // MARK: Time
+
+  var isAnimating: Bool { debrief?.isAnimating ?? duty.isAnimating }
+  var hasPendingWork: Bool { debrief?.hasPendingWork ?? duty.hasPendingWork }
+
+  mutating func doPendingWork() {
+    if debrief == nil { duty.doPendingWork() } else { debrief?.doPendingWork() }
+    startDebriefIfOver()
+  }
+
+  mutating func tick(_ elapsed: Duration) {
+    if debrief == nil { duty.tick(elapsed) } else { debrief?.tick(elapsed) }
+    startDebriefIfOver()
+  }
+
+  /// Returns whether the debrief has just started.
+  @discardableResult
+  private mutating func startDebriefIfOver() -> Bool {
+    guard debrief == nil, duty.shift.isOver, !(duty.isReplay && answers.isEmpty) else { return false }
+    var started = Debrief(duty.shift, library: library)
+    for line in answers { _ = started.restore(line) }
+    debrief = started
+    status = first?.debrief.result.map { "That was practice. Your result stands: \($0.summary)." } ?? ""
+    return true
+  }
+
+  private mutating func grant(_ request: Debrief.Request) -> DrillRequest? {
+    switch request {
+    case .app(let request): return request
+    case .showEvidence: isShowingEvidence = true
+    case .newCause:
+      let incident = duty.shift.incident
+      return .open(
+        DrillRecord(.onCall, subject: incident.alert.id, seed: incident.alert.seed(after: incident.seed)))
+    case .branch where duty.isReplay: status = Duty.replayNotice
+    case .branch(let shift):
+      guard let finished = debrief.take() else { break }
+      first = first ?? (duty.attempt, finished)
+      answers = finished.lines
+      duty.branch(to: shift)
+    }
+    return nil
+  }
+
+  // MARK: The screen
+
+  mutating func update(_ key: Key, on size: Size) -> DrillRequest? {
+    if isShowingEvidence, key == .enter || key == .escape && duty.console.expanded == nil {
+      isShowingEvidence = false
+      status = ""
+      return nil
+    }
+    guard debrief == nil || isShowingEvidence else {
+      status = ""
+      guard let request = debrief?.update(key, on: size) else { return nil }
+      return grant(request)
+    }
+    let request = duty.update(key, on: size)
+    startDebriefIfOver()
+    return request
+  }
+
+  func draw(on canvas: inout Canvas, theme: Theme) {
+    guard let debrief, !isShowingEvidence else { return duty.draw(on: &canvas, theme: theme) }
+    debrief.draw(on: &canvas, theme: theme, status: status)
+  }
+
+  // MARK: Plain mode
+
+  mutating func introduce() -> [ReferenceCard.Line] {
+    let opening = duty.introduce()
+    startDebriefIfOver()
+    return debrief?.introduce() ?? opening
+  }
+
+  mutating func respond(to line: String) -> (lines: [ReferenceCard.Line], request: DrillRequest?) {
+    while hasPendingWork, debrief == nil { doPendingWork() }
+    guard let reply = debrief?.respond(to: line) else {
+      let (lines, request) = duty.respond(to: line)
+      guard startDebriefIfOver() else { return (lines, request) }
+      let note = status.isEmpty ? [] : [ReferenceCard.Line.text(status)]
+      return (lines + note + introduce(), request)
+    }
+    guard let wish = reply.request else { return (reply.lines, nil) }
+    if case .showEvidence = wish { return duty.respond(to: line) }
+    let request = grant(wish)
+    guard case .branch = wish else { return (reply.lines, request) }
+    let note = ReferenceCard.Line.text(status)
+    return ([note] + (debrief == nil ? duty.introduce() : []), request)
+  }
+}

@@ -1,0 +1,35 @@
+import Incidents
+import Lessons
+import Panels
+
+/// The alerts that a learner can be paged for.
+package struct OnCallSeries: DrillSeries {
+  package let kind = DrillRecord.Kind.onCall
+  private let library: LessonLibrary
+  private let incidents: IncidentLibrary
+
+  package init(library: LessonLibrary) {
+    self.library = library
+    incidents = IncidentLibrary(library: library)
+  }
+
+  package var problems: [String] { incidents.problems }
+
+  package var subjects: [DrillSubject] {
+    incidents.alerts.map { DrillSubject(id: $0.id, title: $0.title, summary: $0.page) }
+  }
+
+  package func resume(_ record: DrillRecord) throws(DrillError) -> any Drill {
+    try OnCallDrill(incident(in: record), record: record, isReplay: false, library: library)
+  }
+
+  package func replay(_ record: DrillRecord) throws(DrillError) -> any Drill {
+    try OnCallDrill(incident(in: record), record: record, isReplay: true, library: library)
+  }
+
+  private func incident(in record: DrillRecord) throws(DrillError) -> Incident {
+    do {
+      return try incidents.incident(subject: record.subject, seed: record.seed)
+    } catch { throw DrillError(error.description) }
+  }
+}

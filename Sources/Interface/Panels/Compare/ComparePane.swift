@@ -1,0 +1,206 @@
+import Engine
+import Figures
+import Sessions
+import TUI
+
+/// Compares two runs at the same instant. It shows both cluster diagrams, a list of their differences, and
+/// both timelines.
+package struct ComparePane: Pane {
+  /// Everything needed to draw one of the two runs.
+  package struct Side {
+    var name: String
+
+    /// The commands that only this run has, such as `with set rule majority`.
+    var uniqueCommands: String
+
+    var diagram: Diagram
+    var scene: Scene
+    var timeline: TimelinePane
+
+    package init(
+      name: String, uniqueCommands: String, world: any World, topics: [String], timeline: TimelinePane
+    ) {
+      self.name = name
+      self.uniqueCommands = uniqueCommands
+      diagram = world.diagram(topics: topics)
+      scene = Scene(world)
+      self.timeline = timeline
+    }
+  }
+
+  let sides: [Side]
+
+  /// A sentence that describes where the runs diverge.
+  let summary: String
+
+  let differences: [Difference]
+  let roster: Roster
+
+  /// The index of the focused run, which is the one shown if only one fits.
+  package var focusedIndex = 0
+
+  let theme: Theme
+
+  package init(sides: [Side], summary: String, differences: [Difference], roster: Roster, theme: Theme) {
+    self.sides = sides
+    self.summary = summary
+    self.differences = differences
+    self.roster = roster
+    self.theme = theme
+  }
+
+  package func draw(on canvas: inout Canvas, in rect: Rect) {
+    guard !rect.isEmpty, sides.count == 2 else { return }
+    canvas.withClip(to: rect) { canvas in
+      let lines = rect.width > 2 ? TextFlow(summary, width: rect.width - 2).lines.map(\.text) : []
+      let sections = Sections(
+        rect, summaryLines: rect.height < 18 ? 1 : min(2, lines.count))
+      for (row, line) in lines.prefix(sections.summary.height).enumerated() {
+        let isLast = row == sections.summary.height - 1
+        let text = isLast ? lines[row...].joined(separator: " ") : line
+        canvas.write(
+          [Span(text, theme.style(.accent))], at: Point(rect.x + 1, rect.y + row), width: rect.width - 2)
+      }
+      for (index, area) in sections.diagramRects(focusedIndex: focusedIndex) {
+        drawDiagram(index, on: &canvas, in: area)
+      }
+      drawDifferences(on: &canvas, in: sections.differences)
+      let nameWidth = min(sides.map(\.name.columns).max() ?? 0, rect.width / 4)
+      for (index, area) in sections.timelineRects(focusedIndex: focusedIndex) {
+        var timeline = sides[index].timeline
+        timeline.heading = (sides[index].name, nameWidth)
+        timeline.isFocused = index == focusedIndex
+        timeline.draw(on: &canvas, in: area)
+      }
+      theme.applyASCIIFallback(&canvas, in: rect)
+    }
+  }
+
+  /// The sections of the pane, from top to bottom.
+  struct Sections {
+    let summary: Rect
+    let diagrams: Rect
+    let differences: Rect
+    let timelines: Rect
+
+    /// Whether only one run fits at a time.
+    let showsOneRun: Bool
+
+    init(_ rect: Rect, summaryLines: Int) {
+      showsOneRun = rect.width < 80
+      let (top, rest) = rect.split(top: min(max(1, summaryLines), rect.height))
+      let timelineRows = showsOneRun ? 1 : 2
+      let (upper, bottom) = rest.split(bottom: rest.height >= timelineRows + 8 ? timelineRows : 0)
+      summary = top
+      timelines = bottom
+      let listRows = upper.height < 12 ? 0 : min(14, max(5, upper.height * 3 / 10))
+      let (diagrams, list) = upper.split(bottom: listRows)
+      self.diagrams = diagrams
+      differences = list
+    }
+
+    /// Returns each visible run's index and the area for its diagram. The diagrams go side by side, unless
+    /// the area looks taller than it is wide. (A terminal cell is about twice as tall as it is wide.)
+    func diagramRects(focusedIndex: Int) -> [(Int, Rect)] {
+      if showsOneRun { return [(focusedIndex, diagrams)] }
+      let isTall = diagrams.height * 2 > diagrams.width
+      let (first, second) =
+        isTall ? diagrams.split(top: diagrams.height / 2) : diagrams.split(left: diagrams.width / 2)
+      return [(0, first), (1, second)]
+    }
+
+    /// Returns each visible run's index and the area for its timeline.
+    func timelineRects(focusedIndex: Int) -> [(Int, Rect)] {
+      if timelines.isEmpty { return [] }
+      if showsOneRun { return [(focusedIndex, timelines)] }
+      let (first, second) = timelines.split(top: timelines.height / 2)
+      return [(0, first), (1, second)]
+    }
+  }
+
+  // MARK: - Cluster diagrams
+
+  private func drawDiagram(_ index: Int, on canvas: inout Canvas, in rect: Rect) {
+    let side = sides[index]
+    let title = side.uniqueCommands.isEmpty ? side.name : "\(side.name) \(side.uniqueCommands)"
+    let inside = theme.frame(title, isFocused: index == focusedIndex).draw(
+      on: &canvas, in: rect, glyphs: theme.glyphs)
+    let backdrop = StagePane(side.diagram, scene: side.scene, theme: theme).backdrop(in: inside)
+    backdrop.draw(side.scene.inFlightMessages, on: &canvas)
+    for id in Set(differences.compactMap(\.node)) {
+      guard let place = backdrop.board.map.places[id]?.first else { continue }
+      // Mark the top right corner of the node's box, or the end of its chip.
+      canvas[Point(inside.x + place.maxX - 1, inside.y + place.y)] =
+        Cell("≠", theme.style(.waiting).adding([.bold, .reverse]))
+    }
+  }
+
+  // MARK: - The differences
+
+  private func drawDifferences(on canvas: inout Canvas, in rect: Rect) {
+    guard rect.height >= 3 else { return }
+    let names = sides.map(\.name).joined(separator: " | ")
+    let count = differences.isEmpty ? "" : "\(differences.count)"
+    let inside = theme.frame("Differences: \(names)", right: count).draw(
+      on: &canvas, in: rect, glyphs: theme.glyphs)
+    let bounds = Rect(x: inside.x + 1, y: inside.y, width: inside.width - 2, height: inside.height)
+    guard bounds.width > 0 else { return }
+    canvas.withClip(to: bounds) { canvas in
+      if differences.isEmpty {
+        canvas.write(
+          [Span("None: both runs are identical at this point.", theme.style(.muted))],
+          at: Point(bounds.x, bounds.y), width: bounds.width)
+        return
+      }
+      drawDifferenceRows(on: &canvas, in: bounds)
+    }
+  }
+
+  /// Lists the differences in columns. If they don't all fit, the last slot shows how many were left out.
+  private func drawDifferenceRows(on canvas: inout Canvas, in bounds: Rect) {
+    // Use as few columns as possible, to avoid truncating values, and balance their heights.
+    let neededColumns = (differences.count + bounds.height - 1) / max(1, bounds.height)
+    let columnCount = max(1, min(neededColumns, bounds.width / 38))
+    let width = bounds.width / columnCount
+    let capacity = columnCount * bounds.height
+    let rowCount = min(bounds.height, (differences.count + columnCount - 1) / columnCount)
+    let isTruncated = differences.count > capacity
+    for (index, difference) in differences.prefix(isTruncated ? capacity - 1 : capacity).enumerated() {
+      let position = Point(bounds.x + index / rowCount * width, bounds.y + index % rowCount)
+      canvas.write(spans(difference, width: width - 2), at: position, width: width - 2)
+    }
+    if isTruncated {
+      let position = Point(bounds.x + (columnCount - 1) * width, bounds.maxY - 1)
+      canvas.write(
+        [Span("and \(differences.count - capacity + 1) more", theme.style(.muted))], at: position,
+        width: width - 2
+      )
+    }
+  }
+
+  private func spans(_ difference: Difference, width: Int) -> [Span] {
+    let label = difference.label(in: roster)
+    let isCount = if case .count = difference.subject { true } else { false }
+    let valuesWidth = max(8, width - label.columns - 7)
+    let leftWidth = min(difference.left.columns, max(valuesWidth / 2, valuesWidth - difference.right.columns))
+    let values = [
+      difference.left.truncated(to: leftWidth), difference.right.truncated(to: valuesWidth - leftWidth),
+    ]
+    let style = isCount ? theme.style(.bad).adding(.bold) : theme.style(.waiting)
+    return [
+      Span("≠ ", theme.style(.waiting)), Span("\(label)  "), Span(values[0], style),
+      Span(" | ", theme.style(.muted)), Span(values[1], style),
+    ]
+  }
+}
+
+extension Difference {
+  /// Names what differs, such as `n2 epoch`.
+  package func label(in roster: Roster) -> String {
+    switch subject {
+    case .count(let name): name
+    case .node(let id, let field): "\(roster.name(id)) \(field)"
+    case .operation(let client, let words): "\(roster.name(client)) \(words)"
+    }
+  }
+}

@@ -1,0 +1,135 @@
+import Engine
+import Figures
+import Lessons
+import Sessions
+import TUI
+
+extension PanelID { package static let diagram = PanelID("diagram") }
+
+/// The system's diagram. `view cluster nodes` swaps it for the node diagram, which lists every node's fields.
+struct DiagramPanel: Panel {
+  static let info = PanelInfo(
+    id: .diagram, title: "The cluster", aliases: ["messages"], traits: [.showsInNodeView, .primary],
+    view: ViewInfo(
+      name: "cluster", parseArgument: parseArgument,
+      cycle: { $0.run.declaredDiagram(topics: []) == nil ? [""] : ["", nodesArgument] }))
+
+  private static let nodesArgument = "nodes"
+
+  private var showsNodes = false
+
+  /// The captions that the page's run started with, or nil unless a prediction is waiting for that run. They
+  /// describe what's going to happen, so they stay hidden until the prediction is scored.
+  private var openingCaptions: [Caption]?
+
+  /// The headlines' past, or nil if it isn't shown.
+  private(set) var history: HeadlineHistory?
+
+  /// The narrowest screen that has room for sparklines.
+  private static let minWidthForHistory = 100
+
+  static func availability(in context: ViewContext) -> Availability { .all }
+
+  private static func parseArgument(_ reader: inout TokenReader) throws(Diagnostic) -> String {
+    reader.offer(words: [nodesArgument])
+    return reader.isAtEnd ? "" : try reader.choice(of: [nodesArgument])
+  }
+
+  private func diagram(in context: ViewContext) -> Diagram {
+    if showsNodes { return context.run.nodeDiagram(fields: []) }
+    return declaredDiagram(in: context) ?? context.run.nodeDiagram(fields: context.topics)
+  }
+
+  /// Returns the system's own diagram, without the captions that would give a prediction or a goal away.
+  private func declaredDiagram(in context: ViewContext) -> Diagram? {
+    let diagram = context.run.declaredDiagram(topics: context.topics)
+    let isGoalOpen = context.lesson.map { $0.goal != nil && $0.taskState == .open } ?? false
+    guard context.isPredictionOpen || openingCaptions != nil || isGoalOpen else { return diagram }
+    return diagram?.removingCaptions { caption, node in
+      // A muted caption explains how the system works, and often how it fails.
+      let isExplanation = node == nil && caption.state == .muted
+      return context.isPredictionOpen || openingCaptions?.contains(caption) == true
+        || isGoalOpen && isExplanation
+    }
+  }
+
+  func isLoading(in context: ViewContext) -> Bool { history?.isBehind(context.now) == true }
+
+  mutating func refresh(in context: ViewContext) {
+    // A node's view gets no history, because its time axis would be the true time, which a node can't know.
+    if let session = context.run.session, context.size.width >= Self.minWidthForHistory {
+      if history == nil { history = HeadlineHistory() }
+      history?.update(
+        from: session, until: TimelinePanel.end(of: session, in: context), topics: context.topics)
+    } else {
+      history = nil
+    }
+    if context.lesson?.unscoredPredictions.isEmpty != false {
+      openingCaptions = nil
+    } else if openingCaptions == nil || context.now == .zero {
+      openingCaptions = context.run.declaredDiagram(topics: context.topics)?.captions
+    }
+  }
+
+  private func pane(in context: ViewContext, scene: Scene, theme: Theme) -> StagePane {
+    var pane = StagePane(diagram(in: context), scene: scene, theme: theme, options: context.stageOptions)
+    pane.history = history
+    return pane
+  }
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    let backdrop = pane(in: context, scene: frame.scene, theme: frame.theme).backdrop(in: rect)
+    backdrop.draw(frame.scene.inFlightMessages, on: &canvas)
+    frame.cache.stage = backdrop
+  }
+
+  func map(in rect: Rect, _ context: ViewContext) -> StageMap? {
+    pane(in: context, scene: context.scene, theme: Theme()).backdrop(in: rect).board.map
+  }
+
+  func describe(in context: ViewContext) -> [String] {
+    // Plain mode already lists every node's fields.
+    guard var diagram = declaredDiagram(in: context) else { return [] }
+    if context.isPredictionOpen { diagram.headlines = [] }
+    return diagram.sentences(in: context.world)
+  }
+
+  func status(in context: ViewContext) -> PanelStatus {
+    showsNodes ? PanelStatus(title: "Each node's state", viewArgument: Self.nodesArgument) : PanelStatus()
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .show(let argument): showsNodes = argument == Self.nodesArgument
+    case .close: showsNodes = false
+    case .pageChanged:
+      showsNodes = false
+      openingCaptions = nil
+    case .click(let click): return handle(click, in: context)
+    default: break
+    }
+    return nil
+  }
+
+  private func handle(_ click: Click, in context: ViewContext) -> [Intent] {
+    if context.partitionSides != nil { return click.target?.node.map { [.switchSide($0)] } ?? [] }
+    if let loss = click.loss, let intents = inspect(loss, in: context.world) { return intents }
+    return click.target.map { [.select($0)] } ?? []
+  }
+
+  /// Describes a lost message. Returns nil if it was lost too long ago to find in the trace.
+  private func inspect(_ loss: Loss, in world: any WorldView) -> [Intent]? {
+    let losses = world.losses(since: loss.time, inLast: 2_000)
+    guard let index = losses.first(where: { world.traceEvent($0).message == loss.message }) else {
+      return nil
+    }
+    let record = world.traceView(index)
+    return [
+      .pause, .highlight(.link(Direction(of: loss.message))),
+      .setEventOfInterest(event: index),
+      .showMessage(
+        "\(timestampText(record.time)) s, \(record.sentence) Press y for the cause.",
+        hint: StatusHint.jumpToCause),
+    ]
+  }
+}

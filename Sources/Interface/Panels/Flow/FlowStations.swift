@@ -1,0 +1,133 @@
+import Engine
+import Figures
+import TUI
+
+/// Draws the stations of a band, with their queues.
+struct FlowStations {
+  /// Where wires meet a station.
+  struct Port {
+    let column: Int
+
+    /// The station itself.
+    let frame: Rect
+
+    /// The first column of the station's queue, or of the station if nothing is queued.
+    let left: Int
+
+    /// Whether nothing in the same tier is above the station, and whether nothing is below it.
+    let isTop: Bool
+    let isBottom: Bool
+
+    var row: Int { FlowBand.portRow(of: frame) }
+    var centerX: Int { frame.middle.x }
+  }
+
+  let band: FlowBand
+
+  /// Draws every station, and returns where each one's wires attach.
+  func draw(on board: inout Board) -> [NodeID: Port] {
+    var ports: [NodeID: Port] = [:]
+    for (index, column) in band.columns.enumerated() {
+      if column.form == .crowd { FlowCrowd(tier: column.tier).draw(on: &board, in: column.frames[0]) }
+      for (station, slot) in zip(column.tier.stations, column.frames) {
+        var frame = slot
+        var left = slot.x
+        board.draw(partOf: station.node) { board in
+          frame = draw(station, as: column.form, on: &board, in: slot)
+          left = frame.x
+          guard let queue = station.queue, column.queueWidth > 0, !board.scene.isDown(station.node) else {
+            return
+          }
+          left = draw(queue, on: &board, before: frame, width: column.queueWidth)
+          // The queue's label is in the top row, and can be wider than a short queue.
+          let width = max(
+            frame.x - left, queue.label.wording(fitting: column.queueWidth - 1).map { $0.columns + 1 } ?? 0)
+          let area = Rect(x: frame.x - width, y: frame.y, width: width, height: frame.height)
+          board.offer(.part, labeled: ["queue"], of: station.node, at: area)
+        }
+        ports[station.node] = Port(
+          column: index, frame: frame, left: left, isTop: slot.y == column.top,
+          isBottom: slot.maxY == column.bottom)
+      }
+    }
+    return ports
+  }
+
+  /// Adds the text that only goes where the wires have left room: the tiers' titles and the chips' states.
+  func drawLabels(on board: inout Board) {
+    for column in band.columns where column.form != .crowd {
+      if let title = column.tier.title {
+        let frame = column.frames[0]
+        let y = frame.y - 1
+        let spots = [Spot(frame.middle.x, y, .center), Spot(frame.x, y), Spot(frame.maxX - 1, y, .right)]
+        // A short title that's centered is better than a long one that takes the next tier's place.
+        for spot in spots where board.label(title.with(.muted), at: [spot], over: .background) != nil {
+          break
+        }
+      }
+      guard column.form == .chips else { continue }
+      for (station, frame) in zip(column.tier.stations, column.frames) {
+        guard let summary = CardView(station.card, on: board).summary else { continue }
+        let spot = Spot(frame.middle.x, frame.maxY, .center, width: frame.width + 2)
+        board.label(summary, at: [spot], over: .background)
+      }
+    }
+  }
+
+  /// Draws one station, and returns the area that it covers.
+  private func draw(_ station: Flow.Station, as form: FlowBand.Form, on board: inout Board, in slot: Rect)
+    -> Rect
+  {
+    let view = CardView(station.card, title: band.showsTitles ? station.title : nil, on: board)
+    switch form {
+    case .crowd: return slot
+    case .cards:
+      view.draw(on: &board, in: slot)
+      return slot
+    case .chips: return view.drawChip(on: &board, at: slot.origin)
+    case .rows:
+      let chip = view.drawChip(on: &board, at: slot.origin)
+      if let summary = view.summary {
+        board.label(summary, at: [Spot(chip.maxX + 1, slot.y, width: slot.maxX - chip.maxX - 2)])
+      }
+      board.reserve(slot)
+      return slot
+    }
+  }
+
+  /// Draws a queue as a stack that grows away from its station, and returns the stack's first column.
+  private func draw(_ queue: Flow.Queue, on board: inout Board, before frame: Rect, width: Int) -> Int {
+    var area = Rect(x: frame.x - width, y: frame.y + 1, width: width, height: frame.height - 1)
+    var label = queue.label.wording(fitting: width - 1) ?? ""
+    if frame.height >= 6, width >= 14 {
+      drawRails(on: &board, in: Rect(x: area.x, y: frame.y, width: width - 1, height: frame.height))
+      area = area.inset(bottom: 1)
+      label = label.isEmpty || label.columns + 2 > width ? label : " \(label)"
+    }
+    if frame.height == 1 {
+      // The count and the stack share the only row.
+      label = queue.length > 0 && queue.label.shortText.columns < width ? queue.label.shortText : ""
+      area = Rect(x: area.x, y: frame.y, width: width - label.columns - 1, height: 1)
+    }
+    let pitch = frame.height > 1 && width >= 14 && queue.scale <= area.width * area.height ? 2 : 1
+    var left = frame.x
+    for item in QueueStack(queue: queue, area: area, pitch: pitch, portRow: FlowBand.portRow(of: frame)).items
+    {
+      let point = Point(frame.x - item.distance, item.row)
+      board.write([item.span(in: board.theme)], at: point)
+      board.reserve(Rect(x: point.x, y: point.y, width: min(pitch, item.distance), height: 1))
+      left = min(left, point.x)
+    }
+    guard !label.isEmpty else { return left }
+    let labelEnd = frame.height == 1 ? left - 1 : frame.x - 2
+    let labelArea = board.write(label, queue.label.state, at: Point(labelEnd, frame.y), .right)
+    return frame.height == 1 ? labelArea.x : left
+  }
+
+  /// Outlines a queue along the top and bottom of `rect`, so that it can be seen even when it's empty.
+  private func drawRails(on board: inout Board, in rect: Rect) {
+    for y in [rect.y, rect.maxY - 1] { board.wire(through: [Point(rect.x, y), Point(rect.maxX - 1, y)]) }
+    board.write("tail ", .muted, at: Point(rect.x, rect.maxY - 1))
+    board.write(" head", .muted, at: Point(rect.maxX - 1, rect.maxY - 1), .right)
+  }
+}

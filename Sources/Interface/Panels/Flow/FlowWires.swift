@@ -1,0 +1,132 @@
+import Engine
+import Figures
+import TUI
+
+/// Draws a flow's links, with their arrowheads, breakers, labels and traffic.
+struct FlowWires {
+  /// The states of links from the least healthy to the most. Any other state counts as healthier still.
+  private static let drawingOrder: [State] = [.muted, .bad, .waiting, .good, .normal]
+
+  private var routes: [FlowRoute] = []
+  private var inflows: [(cells: [Point], inflow: Flow.Inflow)] = []
+
+  /// Adds the links whose ends are both in a band.
+  mutating func add(_ links: [Flow.Link], in band: FlowBand, ports: [NodeID: FlowStations.Port]) {
+    let router = FlowRouter(links: links, band: band, ports: ports)
+    routes += router.routes
+    inflows += router.inflows
+  }
+
+  /// Adds a link whose route the caller has worked out.
+  mutating func add(_ link: Flow.Link, through corners: [Point], into target: Rect) {
+    routes.append(FlowRoute(link: link, cells: Wire.cells(through: corners), target: target))
+  }
+
+  /// Draws everything that's been added. The stations have to be on the board already.
+  func draw(on board: inout Board) {
+    board.map.hasDirectedWires = true
+    for route in routes { board.route(from: route.link.from, to: route.link.to, along: route.cells) }
+    drawArrows(on: &board)
+    drawWalls(on: &board)
+    for route in routes { drawLabels(of: route, on: &board) }
+    for (cells, inflow) in inflows {
+      board.arrow(through: cells, style: board.theme.style(.wire))
+      board.label(inflow.label, at: [Spot(cells[0].x, cells[0].y - 1)], over: .background)
+      addStream(along: cells, rate: inflow.rate, offset: cells[0].y, on: &board)
+    }
+    for (index, route) in routes.enumerated() where carriesTraffic(route.link, in: board.scene) {
+      let color: State = if case .identity = route.link.state { route.link.state } else { .normal }
+      addStream(along: route.cells, rate: route.link.rate, offset: 7 * index, color: color, on: &board)
+    }
+  }
+
+  /// Draws the healthiest links last, so that they decide the look of any cells that links share.
+  private func drawArrows(on board: inout Board) {
+    func rank(_ route: FlowRoute) -> Int {
+      Self.drawingOrder.firstIndex(of: route.link.state) ?? Self.drawingOrder.count
+    }
+    for route in routes.sorted(by: { rank($0) < rank($1) }) {
+      let state = route.link.state
+      let style =
+        [.bad, .waiting, .good, .strong].contains(state) ? board.theme.style(state) : board.theme.style(.wire)
+      board.arrow(
+        through: route.cells, into: route.target, style: style, isDashed: state == .muted || state == .bad)
+    }
+  }
+
+  // MARK: Faults
+
+  /// Returns whether a link's wire is cut altogether. Responses use it too, unless they have their own.
+  private func isSevered(_ link: Flow.Link, in scene: Scene) -> Bool {
+    let direction = Direction(link.from, link.to)
+    let hasReturnWire = routes.contains { $0.link.from == link.to && $0.link.to == link.from }
+    return scene.links[direction]?.isSevered == true
+      && (hasReturnWire || scene.links[direction.reversed]?.isSevered == true)
+  }
+
+  /// Puts a short wall across each severed link, at a cell that no working link passes through.
+  private func drawWalls(on board: inout Board) {
+    let scene = board.scene
+    guard !scene.links.isEmpty else { return }
+    let working = Set(routes.filter { !isSevered($0.link, in: scene) }.flatMap(\.cells))
+    for route in routes where isSevered(route.link, in: scene) {
+      guard !route.cells.contains(where: board.map.wallCells.contains) else { continue }
+      let shaft = route.cells.dropLast()
+      let own = shaft.filter { !working.contains($0) && board.occupancy[$0].arms != .vertical }
+      let preferred = own.filter(route.labelCells.contains)
+      // The second cell leaves a bit of wire in front of the wall.
+      guard let cell = preferred.dropFirst().first ?? own.dropFirst().first ?? shaft.last,
+        !working.contains(cell)
+      else { continue }
+      if scene.links[Direction(route.link.from, route.link.to)]?.isPartitioned == true {
+        let extensions = [-1, 1].flatMap { step in
+          [Point(cell.x, cell.y + step), Point(cell.x, cell.y + 2 * step)].prefix(while: board.isEmpty)
+        }
+        board.wall(through: [cell] + extensions)
+      } else {
+        board.wall(through: [cell])
+        let spots = [Spot(cell.x, cell.y - 1, .right), Spot(cell.x, cell.y + 1, .right)]
+        board.label(Caption("cut", state: .bad), at: spots, over: .background)
+      }
+    }
+  }
+
+  // MARK: Labels and traffic
+
+  private func drawLabels(of route: FlowRoute, on board: inout Board) {
+    guard route.labelCells.count >= 3 else { return }
+    let center = route.labelCells[(route.labelCells.count - 1) / 2]
+    let width = route.labelCells.count - 1
+    var spots = [center.y - 1, center.y + 1].map { Spot(center.x, $0, .center, width: width) }
+    if let breaker = route.link.breaker {
+      let state: State = breaker == .closed ? .muted : breaker == .open ? .bad : .waiting
+      board.label(Caption(breaker == .closed ? "○━○" : "○╱○", state: state), at: [Spot(center, .center)])
+      let name = breaker.rawValue
+      let caption = Caption("circuit breaker \(name)", or: "breaker \(name)", name, state: state)
+      board.label(caption, at: [spots.removeFirst()], over: .background)
+    }
+    guard let label = route.link.label else { return }
+    if route.isLabelInline, route.link.breaker == nil,
+      board.label(label.padded, at: [Spot(center, .center, width: width - 4)]) != nil
+    {
+      return
+    }
+    // Links that share a stretch get one label between them.
+    let firstLabeled = routes.first { $0.labelCells == route.labelCells && $0.link.label != nil }
+    if firstLabeled?.link == route.link { board.label(label, at: spots, over: .background) }
+  }
+
+  private func carriesTraffic(_ link: Flow.Link, in scene: Scene) -> Bool {
+    scene.node(link.from)?.condition ?? .up == .up && link.breaker != .open
+      && scene.links[Direction(link.from, link.to)]?.isBlocked != true
+  }
+
+  /// Shows a rate as dots that move along a wire: the more requests, the closer together.
+  private func addStream(
+    along cells: [Point], rate: Int, offset: Int, color: State = .normal, on board: inout Board
+  ) {
+    guard rate > 0 else { return }
+    let spacing = max(2, Int(48 / Double(rate).squareRoot()))
+    board.map.streams.append(DotStream(cells: cells, spacing: spacing, offset: offset, color: color))
+  }
+}

@@ -1,0 +1,322 @@
+import Conditions
+import Engine
+import Lessons
+import Sessions
+import TUI
+
+/// The current page of a lesson, reduced to what's displayed. Its strings may contain Markdown for bold text
+/// and code spans.
+package struct LessonView: Equatable, Sendable {
+  /// A multiple-choice question and the learner's progress in answering it.
+  package struct Quiz: Equatable, Sendable {
+    package struct Option: Equatable, Sendable {
+      package var text: String
+      /// Why the option is right or wrong.
+      package var reason: String
+      package var isCorrect: Bool
+
+      package init(_ text: String, reason: String, isCorrect: Bool = false) {
+        self.text = text
+        self.reason = reason
+        self.isCorrect = isCorrect
+      }
+    }
+
+    package enum State: Hashable, Sendable {
+      case open
+      /// The learner has submitted a prediction, and a run will score it.
+      case committed
+      /// The correct answer can be revealed.
+      case scored
+    }
+
+    package var prompt: String
+    package var options: [Option]
+    package var isPrediction: Bool
+    /// The picked option, counting from 1.
+    package var picked: Int?
+    /// The learner's confidence, from 1 to 3, or nil if they haven't rated it.
+    package var confidence: Int?
+    package var state = State.open
+
+    init(_ question: Question, isPrediction: Bool) {
+      let options = question.options.map { Option($0.text, reason: $0.reason, isCorrect: $0.isCorrect) }
+      self.init(question.prompt, options, isPrediction: isPrediction)
+    }
+
+    package init(_ prompt: String, _ options: [Option], isPrediction: Bool) {
+      self.prompt = prompt
+      self.options = options
+      self.isPrediction = isPrediction
+    }
+
+    /// The text of the picked option, or an empty string if there is none.
+    package var pickedText: String { pickedOption?.text ?? "" }
+
+    /// Returns the confidence after an arrow key: 1 to 3, or nil when moving left from 1.
+    package static func adjustedConfidence(_ confidence: Int?, movedBy step: Int) -> Int? {
+      let level = min(3, (confidence ?? 0) + step)
+      return level >= 1 ? level : nil
+    }
+
+    /// The headline of the feedback.
+    package var verdict: String { isCorrect ? "Correct." : "Not quite." }
+
+    package var isCorrect: Bool { pickedOption?.isCorrect == true }
+
+    private var pickedOption: Option? { picked.flatMap { options[ifPresent: $0 - 1] } }
+  }
+
+  /// One of the conditions that make up a goal.
+  package struct GoalPart: Equatable, Sendable {
+    package var label: String
+    package var holds: Bool
+
+    package init(_ label: String, _ holds: Bool) {
+      self.label = label
+      self.holds = holds
+    }
+  }
+
+  /// A scripted run that the learner watches.
+  package struct Run: Equatable, Sendable {
+    package var name: String
+    /// The fraction of the run that has been played, from 0 to 1.
+    package var progress: Double
+    /// The run's length, formatted in seconds.
+    package var durationText: String
+    /// The message that explains an automatic pause.
+    package var pauseMessage: String?
+  }
+
+  /// A bookmarked run to replay with one change.
+  package struct Replay: Equatable, Sendable {
+    /// What's different, such as `handoff turned on`.
+    package var change: String
+    /// Whether there's a run to replay.
+    package var isReady: Bool
+  }
+
+  /// The lesson's title.
+  package var lesson: String
+  /// The current step's title.
+  package var title: String
+  /// The current step, counting from 1.
+  package var step: Int
+  package var stepCount: Int
+  package var prose: [String] = []
+  /// A paragraph that tells the learner what to try on this page.
+  package var instruction: String?
+  /// The lines of the lesson's closing recap, which the recap page shows instead of `prose`.
+  package var recap: [ReferenceCard.Line] = []
+  package var task: Page.Task = .read
+  /// The task's question, if it has one.
+  package var quiz: Quiz?
+  /// The parts of the task's goal.
+  package var goalParts: [GoalPart] = []
+  /// Why the goal can no longer be reached in this run, or nil if it can.
+  package var setback: String?
+  /// The message of the pause at which the run has stopped, whatever the page's task is.
+  package var pauseMessage: String?
+  package var run: Run?
+  package var replay: Replay?
+  /// Whether simulated time is advancing.
+  package var isPlaying = false
+  /// The commands that the learner is invited to try. If it's empty, any command is allowed.
+  package var commands: [String] = []
+  /// Whether the learner has completed this page's task.
+  package var isTaskDone = false
+  /// Whether the task was completed while the page was open, so the learner has seen the prose and only the
+  /// outcome is new.
+  package var hasSeenProse = false
+  /// The predictions that are waiting to be scored.
+  package var pendingPredictions: [Quiz] = []
+  /// The predictions that this page's run has scored.
+  package var scoredPredictions: [Quiz] = []
+  /// The hints that have been revealed so far.
+  package var hints: [String] = []
+  package var hasMoreHints = false
+  /// Whether to suggest a hint without being asked.
+  package var offersHint = false
+  /// Whether the goal has its own run, which the learner can restart.
+  package var canRestart = false
+  /// Whether the whole lesson is over, so that the page shows the results.
+  package var isLessonFinished = false
+  /// Whether the learner has finished the lesson without reaching its goals.
+  package var isFailed = false
+  /// How the finished lesson ended, in a few words.
+  private var lessonVerdict = "Lesson done"
+  /// Whether the learner skipped the previous task, so the text about its outcome has been left out.
+  package var followsSkip = false
+  /// The results of the finished lesson: its answers and goals.
+  package var results: [String] = []
+  /// The title of the next lesson, or after a challenge, of the next challenge.
+  package var nextLessonTitle: String?
+  /// The titles of the challenges that the lesson offers at its end.
+  package var challengeTitles: [String] = []
+  /// Whether the page is a challenge rather than part of a lesson.
+  package var isChallenge = false
+  /// How the challenge was won, such as `You won in 4 moves, 1 over par`.
+  package var winSummary: String?
+
+  package init(lesson: String, title: String, step: Int, of stepCount: Int) {
+    self.lesson = lesson
+    self.title = title
+    self.step = step
+    self.stepCount = stepCount
+  }
+}
+
+extension LessonView {
+  /// - Parameter next: The title of the next lesson in the course.
+  package init(_ run: LessonRun, session: Session, next: String? = nil) {
+    self.init(
+      lesson: run.lesson.header.title, title: run.step.title, step: run.stepIndex + 1,
+      of: run.lesson.steps.count)
+    nextLessonTitle = next
+    isTaskDone = run.taskState == .done
+    hasSeenProse =
+      isTaskDone && !run.wasDoneOnOpen && run.page.task != .read && run.page.activity?.freezesClock != true
+    canRestart = run.hasOwnRun && !run.isFinished
+    isLessonFinished = run.isFinished
+    isFailed = run.isFinished && !run.isSolved
+    if isFailed { lessonVerdict = run.verdict }
+    followsSkip = run.followsSkip
+    pauseMessage = run.pauseMessage(in: session)
+    hints = run.revealedHints
+    hasMoreHints = run.hasMoreHints
+    offersHint = run.shouldSuggestHint(in: session)
+    addProse(of: run, session)
+    scoredPredictions =
+      isTaskDone ? run.scoredPredictions.compactMap { Self.quiz($0, isPrediction: true, in: run) } : []
+    if run.taskState == .open, !run.isQuestionOpen {
+      pendingPredictions = run.unscoredPredictions.compactMap { Self.quiz($0, isPrediction: true, in: run) }
+    }
+    addTask(of: run, session)
+    if isLessonFinished { results = Self.tally(of: run) }
+    if run.challenge != nil { addChallenge(of: run, session) }
+  }
+
+  /// Whether a scripted run has started but not ended, even if it's paused.
+  var isRunUnderWay: Bool {
+    guard let run, !isTaskDone else { return false }
+    return run.progress < 1 && (isPlaying || run.progress > 0)
+  }
+
+  /// The headline of the last page.
+  package var finalHeadline: String {
+    winSummary ?? "\(lessonVerdict): \(lesson)"
+  }
+
+  /// What Enter leads to from the last page.
+  package var finalKeyLabel: String {
+    nextLessonTitle == nil ? "lessons" : isChallenge ? "continue" : "next lesson"
+  }
+
+  /// What the last page offers besides moving on.
+  package var finalOffers: [String] {
+    if isChallenge {
+      return ["Press <kbd>R</kbd> to watch the best known solution, or <kbd>0</kbd> to try again."]
+    }
+    guard !challengeTitles.isEmpty else { return [] }
+    let titles = listed(challengeTitles.map { "**\($0)**" })
+    return [
+      "Press <kbd>E</kbd> for the extra \(inflected("challenge", for: challengeTitles.count)): \(titles)"
+    ]
+  }
+
+  private mutating func addChallenge(of run: LessonRun, _ session: Session) {
+    isChallenge = true
+    winSummary = run.winSummary
+    if isLessonFinished { results = run.closingProse.map { Self.text(of: $0, run, session) } }
+    guard run.isShowingSolution(in: session) else { return }
+    let moves = ScriptText.print(
+      Script(commands: session.branches.commands), commandText: session.commandText)
+    prose = ["This is the best known solution: \(moves.map { "`\($0)`" }.joined(separator: ", "))."]
+    instruction = "Press <kbd>0</kbd> to try it yourself."
+    hints = []
+    hasMoreHints = false
+  }
+
+  private static func text(of paragraph: Paragraph, _ run: LessonRun, _ session: Session) -> String {
+    paragraph.markup { condition in
+      guard let value = run.value(of: condition, in: session) else { return "(nothing yet)" }
+      // Keep the value from being parsed as markup.
+      let escaped = String(abbreviated(value).map { "*`\n".contains($0) ? "'" : $0 })
+      return "**\(escaped)**"
+    }
+  }
+
+  private mutating func addProse(of run: LessonRun, _ session: Session) {
+    let paragraphs = run.prose(in: session)
+    if run.step.isRecap {
+      recap = ReferenceCard.lines(of: paragraphs) { Self.text(of: $0, run, session) }
+    } else {
+      prose = paragraphs.filter { $0.role != .instruction }.map { Self.text(of: $0, run, session) }
+      instruction = paragraphs.last { $0.role == .instruction }.map { Self.text(of: $0, run, session) }
+    }
+    if paragraphs.isEmpty, !run.page.prose.isEmpty, run.page.task == .read {
+      prose = ["This page is about a run you haven't played. Go back to play it."]
+    }
+  }
+
+  private mutating func addTask(of run: LessonRun, _ session: Session) {
+    task = run.page.task
+    if run.taskState == .open, let end = run.runEnd {
+      let fraction = Double(session.now.microseconds) / Double(max(1, end.microseconds))
+      self.run = Run(
+        name: session.name, progress: min(1, max(0, fraction)), durationText: secondsText(end - .zero),
+        pauseMessage: run.pauseMessage(in: session))
+      return
+    }
+    switch task {
+    case .question(let question, let isPrediction):
+      quiz = Self.quiz(question.id, isPrediction: isPrediction, in: run)
+    case .run(let scripted):
+      let end = run.runEnd ?? session.end
+      self.run = Run(
+        name: scripted.name, progress: 1, durationText: secondsText(end - .zero),
+        pauseMessage: run.alert?.message)
+    case .experiment: commands = (run.page.activity?.allowedCommands ?? []).map(CommandNames.promptSpelling)
+    case .goal:
+      goalParts = run.goalStatus(in: session).map { GoalPart($0.label, $0.holds) }
+      setback = run.setback(in: session)?.reason
+    case .replay(let contrast):
+      replay = Replay(
+        change: contrast.change(printedBy: session.commandText), isReady: run.runToReplay(in: session) != nil)
+    case .read: break
+    }
+  }
+
+  private static func quiz(_ id: String, isPrediction: Bool, in run: LessonRun) -> Quiz? {
+    guard let question = run.question(id) else { return nil }
+    var quiz = Quiz(question, isPrediction: isPrediction)
+    if let answer = run.answer(to: id) {
+      quiz.picked = question.displayNumber(of: answer)
+      quiz.confidence = answer.confidence
+      quiz.state = run.hasVerdict(on: id) ? .scored : .committed
+    } else {
+      quiz.picked = run.selectedOption
+      quiz.confidence = run.confidence
+    }
+    return quiz
+  }
+
+  /// Summarizes the learner's answers and goals.
+  private static func tally(of run: LessonRun) -> [String] {
+    var lines: [String] = []
+    let scoredAnswers = run.answers.filter { run.hasVerdict(on: $0.question) }
+    if !scoredAnswers.isEmpty {
+      lines.append("\(scoredAnswers.count(where: \.isCorrect)) of \(scoredAnswers.count) answers right")
+    }
+    let confidentMistakes = scoredAnswers.count { !$0.isCorrect && $0.confidence == 3 }
+    if confidentMistakes > 0 {
+      lines.append("\(confidentMistakes) you were sure of but got wrong: worth another look")
+    }
+    let untested = run.answers.count - scoredAnswers.count
+    if untested > 0 { lines.append("\(counted(untested, "prediction")) not tested") }
+    let (reached, total) = run.goalCount
+    if total > 0 { lines.append("\(reached) of \(counted(total, "goal")) reached") }
+    return lines
+  }
+}

@@ -1,0 +1,246 @@
+import Engine
+import Figures
+import TUI
+
+extension PlacementGrid: DrawableFigure {
+  var minimumSize: Size { Size(columns.count + 10, rows.count + 5) }
+
+  func draw(on board: inout Board, in rect: Rect) {
+    PlacementGridView(self, in: rect, roster: board.scene.roster).draw(on: &board)
+  }
+}
+
+/// Draws a placement grid. Data reaches the servers from the left, and their heartbeats leave on the right.
+private struct PlacementGridView {
+  private let grid: PlacementGrid
+
+  /// The whole figure, centered in the available space.
+  private let area: Rect
+
+  /// Whether there's room for the racks' names, the servers' notes and the captions at the top.
+  private let isWide: Bool
+
+  /// The left edge of the first column, and the width of a column, including its gap.
+  private let gridX: Int
+  private let columnWidth: Int
+
+  /// The rows for the nodes above the grid: 1 for chips, or more for boxes.
+  private let topHeight: Int
+  private let rowHeight: Int
+
+  /// The blank rows between racks, and above and below the grid.
+  private let rackGap: Int
+  private let gap: Int
+
+  private let hasLegend: Bool
+  private let hasRemark: Bool
+
+  private static let cutOff = Caption("╳ cut off", or: "╳", state: .bad)
+
+  init(_ grid: PlacementGrid, in rect: Rect, roster: Roster) {
+    self.grid = grid
+    isWide = rect.width >= 70
+    let nameWidth = grid.rows.map { roster.name($0.card.node).columns + 2 }.max() ?? 0
+    let left = (isWide ? 10 : 2) + nameWidth + 1
+    let right = isWide ? 11 : 3
+    columnWidth = max(1, min(6, (rect.width - left - right) / max(1, grid.columns.count)))
+    var height = grid.rows.count + 4
+    // Spend the spare rows on the optional parts, most important first.
+    func addIfRoom(_ rows: Int) -> Bool {
+      guard height + rows <= rect.height else { return false }
+      height += rows
+      return true
+    }
+    hasLegend = addIfRoom(1)
+    hasRemark = addIfRoom(1)
+    rackGap = addIfRoom(grid.racks.count - 1) ? 1 : 0
+    let hasBoxes = isWide && addIfRoom(2)
+    gap = addIfRoom(2) ? 1 : 0
+    topHeight = !hasBoxes ? 1 : addIfRoom(1) ? 4 : 3
+    let isTall = columnWidth >= 3 && addIfRoom(grid.rows.count)
+    rowHeight = !isTall ? 1 : columnWidth == 6 && addIfRoom(grid.rows.count) ? 3 : 2
+    let width = min(rect.width, max(78, left + columnWidth * grid.columns.count + right))
+    area = Rect(
+      x: rect.x + (rect.width - width) / 2, y: rect.y + max(0, rect.height - height) / 2, width: width,
+      height: height)
+    gridX = area.x + left
+  }
+
+  /// The width of a copy, which leaves a gap before the next column if it can.
+  private var copyWidth: Int { max(1, columnWidth - 1) }
+  private var dataBusX: Int { area.x + (isWide ? 7 : 0) }
+  private var chipX: Int { dataBusX + (isWide ? 3 : 2) }
+
+  /// The row in which the wires for data and heartbeats run sideways to the nodes at the top.
+  private var busY: Int { area.y + topHeight }
+
+  private func x(ofColumn column: Int) -> Int { gridX + column * columnWidth }
+
+  func draw(on board: inout Board) {
+    let headerY = busY + 1 + gap
+    var y = headerY + 1
+    var rowYs: [NodeID: Int] = [:]
+    for (index, rack) in grid.racks.enumerated() {
+      if index > 0 { y += rackGap }
+      if isWide { board.write(rack.title, .muted, at: Point(area.x, y + rowHeight / 2)) }
+      for row in rack.rows {
+        rowYs[row.card.node] = y + rowHeight / 2
+        board.draw(partOf: row.card.node) { drawCopies(of: row, top: y, on: &$0) }
+        y += rowHeight
+      }
+    }
+    drawNumbers(grid.columns, titled: grid.itemName, y: headerY, on: &board)
+    if !grid.copyCounts.isEmpty { drawNumbers(grid.copyCounts, titled: "copies", y: y, on: &board) }
+    drawNetwork(rowYs: rowYs, on: &board)
+    drawTransfer(rowYs: rowYs, on: &board)
+    if hasRemark { _ = board.writeRemark(grid.remark, atBottomOf: area) }
+    guard hasLegend else { return }
+    CopyLegend(
+      copies: grid.rows.flatMap(\.copies).compactMap(\.self), intactSymbol: "■", intactName: "replica"
+    )
+    .draw(on: &board, in: Rect(x: area.x, y: y + 1 + gap, width: area.width, height: 1))
+  }
+
+  // MARK: The grid
+
+  /// Writes a caption in each column. Where they'd be crowded, only some columns get theirs.
+  private func drawNumbers(_ captions: [Caption], titled title: String, y: Int, on board: inout Board) {
+    board.write(title, .muted, at: Point(max(dataBusX + 1, gridX - 1 - title.columns), y))
+    let widest = captions.map(\.shortText.columns).max() ?? 0
+    let step = widest <= copyWidth ? 1 : (widest + columnWidth) / columnWidth
+    for column in stride(from: step - 1, to: captions.count, by: step) {
+      let caption = captions[column]
+      let slack = copyWidth - caption.shortText.columns
+      let point = Point(x(ofColumn: column) + max(0, slack) / 2, y)
+      let number = board.write(caption.shortText, caption.state, at: point)
+      board.offer(.part, labeled: grid.columns[column].wordings, of: nil, at: number)
+    }
+  }
+
+  private func drawCopies(of row: PlacementGrid.Row, top: Int, on board: inout Board) {
+    let theme = board.theme
+    for (column, copy) in row.copies.enumerated() {
+      guard let copy else { continue }
+      let rect = Rect(x: x(ofColumn: column), y: top, width: copyWidth, height: rowHeight)
+      board.offer(.part, labeled: grid.columns[column].wordings, of: row.card.node, at: rect)
+      let style = theme.style(copy.state)
+      if rowHeight == 1 || [.destroyed, .arriving, .corrupt].contains(copy) {
+        let symbol = String(copy.symbol(intact: "■", theme))
+        board.write([Span(symbol, style)], at: Point(rect.x + (copyWidth - 1) / 2, rect.middle.y))
+        continue
+      }
+      for y in rect.y..<rect.maxY {
+        // The top row is short, which separates the copy from the one above it.
+        let symbol = copy.symbol(intact: y == rect.y ? "▄" : "█", theme)
+        board.write([Span(String(repeating: symbol, count: rect.width), style)], at: Point(rect.x, y))
+      }
+    }
+  }
+
+  /// Draws an arrow in the transfer's column, whose head is on the free cell that the copy has reached.
+  private func drawTransfer(rowYs: [NodeID: Int], on board: inout Board) {
+    guard let transfer = grid.transfer, let from = rowYs[transfer.source],
+      let to = rowYs[transfer.destination]
+    else { return }
+    let x = x(ofColumn: transfer.column) + (copyWidth - 1) / 2
+    let cells = Wire.cells(through: [Point(x, from), Point(x, to)]).filter(board.isFree)
+    let reached = min(cells.count - 1, Int(transfer.progress * Double(cells.count)))
+    let style = board.theme.style(State.good)
+    for cell in cells { board.put("│", style, at: cell, as: .line) }
+    if reached >= 0 { board.arrowhead(at: cells[reached], pointing: to < from ? .up : .down, style: style) }
+  }
+
+  // MARK: The nodes and the network
+
+  private func drawNetwork(rowYs: [NodeID: Int], on board: inout Board) {
+    board.map.hasDirectedWires = true
+    let (gateway, master) = drawTopRow(on: &board)
+    let dataStart = [Point(gateway.x + 2, busY - 1), Point(gateway.x + 2, busY), Point(dataBusX, busY)]
+    let heartbeatEnd = [Point(area.maxX - 1, busY), Point(master.x + 2, busY)]
+    let noteX = x(ofColumn: grid.columns.count) + 1
+    var servers: [(node: NodeID, y: Int)] = []
+    for row in grid.rows {
+      let node = row.card.node
+      guard let y = rowYs[node] else { continue }
+      let view = CardView(row.card, on: board)
+      view.drawChip(on: &board, at: Point(chipX, y))
+      let data = board.wire(through: dataStart + [Point(dataBusX, y), Point(chipX - 1, y)])
+      board.route(from: grid.gateway.node, to: node, along: Array(data.dropFirst()), isDrawn: false)
+      let heartbeats = board.wire(through: [Point(noteX, y)] + heartbeatEnd)
+      board.route(from: node, to: grid.master.node, along: heartbeats, isDrawn: false)
+      drawArrowhead(at: Point(chipX - 1, y), pointing: .right, on: &board)
+      for other in servers {
+        let cells = Wire.cells(through: [
+          Point(dataBusX + 1, other.y), Point(dataBusX, y), Point(chipX - 1, y),
+        ])
+        board.route(from: other.node, to: node, along: cells, isDrawn: false)
+      }
+      servers.append((node, y))
+      let partition = board.scene.isCutOff(node) ? Self.cutOff : nil
+      let note = board.options.hides(node) ? nil : row.note ?? view.fault
+      if let note = partition ?? note {
+        board.draw(partOf: node) { $0.label(note, at: [Spot(noteX, y, width: area.maxX - 1 - noteX)]) }
+      }
+    }
+    board.branchOffBorder(at: dataStart[0])
+    drawArrowhead(at: heartbeatEnd[1], pointing: .up, on: &board)
+    label(Caption("chunk data", or: "data"), from: dataBusX, to: gateway.x + 2, y: busY, on: &board)
+    label("heartbeats", from: master.x + 2, to: area.maxX - 1, y: busY, on: &board)
+  }
+
+  /// Draws the clients, the gateway and the master from left to right, and returns the areas of the last two.
+  private func drawTopRow(on board: inout Board) -> (gateway: Rect, master: Rect) {
+    let masterWidth = isWide ? min(30, area.width * 3 / 10) : CardView(grid.master, on: board).chipWidth
+    let clientsWidth = area.width * 3 / 10 + (isWide ? -2 : 2)
+    let slotWidth = clientsWidth / max(1, grid.clients.count)
+    let gateway = draw(grid.gateway, x: area.x + clientsWidth + 1, width: isWide ? 18 : 0, on: &board)
+    let master = draw(grid.master, x: area.maxX - masterWidth, width: masterWidth, on: &board)
+    let clients = grid.clients.enumerated().map {
+      draw($1, x: area.x + $0 * slotWidth, width: slotWidth - 3, on: &board)
+    }
+    let y = area.y + min(1, topHeight - 1)
+    let links =
+      zip(grid.clients, clients).map { (Direction($0.node, grid.gateway.node), $1.maxX, gateway.x - 1) }
+      + [(Direction(grid.gateway.node, grid.master.node), gateway.maxX, master.x - 1)]
+    for (link, start, end) in links where start <= end {
+      let cells = board.wire(through: [Point(start, y), Point(end, y)])
+      board.route(from: link.from, to: link.to, along: cells, isDrawn: false)
+      drawArrowhead(at: Point(end, y), pointing: .right, on: &board)
+    }
+    label(
+      Caption("where is the chunk?", or: "lookups"), from: gateway.maxX, to: master.x - 1, y: y, on: &board)
+    for (card, place) in zip(grid.clients + [grid.gateway, grid.master], clients + [gateway, master])
+    where board.scene.isCutOff(card.node) {
+      board.label(Self.cutOff, at: Spot.around(place), over: .background)
+    }
+    return (gateway, master)
+  }
+
+  /// Draws a node in the top row as a box, or else as a chip with a caption, and returns its area.
+  private func draw(_ card: Card, x: Int, width: Int, on board: inout Board) -> Rect {
+    let view = CardView(card, on: board)
+    if topHeight > 1, width >= view.width(rows: topHeight - 2, isCompact: true) {
+      let box = Rect(x: x, y: area.y, width: width, height: topHeight)
+      view.draw(on: &board, in: box)
+      return box
+    }
+    let chip = view.drawChip(on: &board, at: Point(x, area.y + min(1, topHeight - 1)))
+    guard let summary = view.summary, let text = summary.wording(fitting: width - chip.width - 1),
+      !text.isEmpty
+    else { return chip }
+    let caption = board.write(" \(text)", summary.state, at: Point(chip.maxX, chip.y))
+    return Rect(x: x, y: chip.y, width: chip.width + caption.width + 1, height: 1)
+  }
+
+  /// Writes a caption in the middle of a horizontal wire, if it fits.
+  private func label(_ caption: Caption, from start: Int, to end: Int, y: Int, on board: inout Board) {
+    board.label(
+      caption.padded.with(.muted), at: [Spot((start + end + 1) / 2, y, .center, width: end - start - 2)])
+  }
+
+  /// Draws an arrowhead that the many messages on a shared wire keep off.
+  private func drawArrowhead(at cell: Point, pointing heading: Heading, on board: inout Board) {
+    board.arrowhead(at: cell, pointing: heading, style: board.theme.style(Role.muted))
+    board.reserve(cell)
+  }
+}

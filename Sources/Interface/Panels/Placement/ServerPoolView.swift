@@ -1,0 +1,251 @@
+import Engine
+import Figures
+import TUI
+
+extension ServerPool: DrawableFigure {
+  var minimumSize: Size { Size(38, 11) }
+
+  func draw(on board: inout Board, in rect: Rect) {
+    guard rect.width >= 30, rect.height >= 7, !servers.isEmpty else { return }
+    let width = min(rect.width, 180)
+    let height = min(rect.height, 42)
+    let area = Rect(
+      x: rect.x + (rect.width - width) / 2, y: rect.y + (rect.height - height) / 2, width: width,
+      height: height)
+    ServerPoolView(self, in: board.writeRemark(remark, atBottomOf: area)).draw(on: &board)
+  }
+}
+
+/// Draws the servers inside a frame, with the clients above it, the storage below it, and the master and the
+/// lock service to its right. If there's room, a strip along the top shows the data as a whole.
+private struct ServerPoolView {
+  private let pool: ServerPool
+  private let strip: Rect
+  private let clientRow: Rect
+  private let frame: Rect
+  private let storage: Rect
+  private let master: Rect
+  private let lockService: Rect
+
+  init(_ pool: ServerPool, in rect: Rect) {
+    self.pool = pool
+    let hasShards = !pool.shards.isEmpty && rect.width >= 70
+    let stripHeight = !hasShards ? 0 : rect.height >= 25 ? 3 : rect.height >= 16 ? 1 : 0
+    let (strip, area) = rect.split(top: stripHeight)
+    self.strip = strip
+    let isRoomy = area.height >= 28
+    let gap = isRoomy ? 2 : area.height >= 13 ? 1 : 0
+    let clientHeight = area.height >= 22 ? 4 : area.height >= 16 ? 3 : 1
+    // The logs get whatever the servers can do without.
+    let logHeight = hasShards ? area.height - clientHeight - 2 * gap - (isRoomy ? 10 : 8) : 0
+    let storageHeight = max(area.height >= 16 && hasShards ? 4 : area.height >= 11 ? 3 : 1, logHeight)
+    let freeRows = area.height - clientHeight - storageHeight - 2 * gap
+    let lineCount = max(isRoomy ? 6 : area.height >= 17 ? 4 : 3, pool.servers.map(\.lines.count).max() ?? 0)
+    let frameHeight = min(lineCount + 4, freeRows)
+    let hasSideBoxes = area.width >= 70 && area.height >= 11
+    let sideWidth = hasSideBoxes ? max(20, area.width / 4) : 8
+    let width = area.width - sideWidth - (hasSideBoxes ? 1 : 2)
+    let top = area.y + (freeRows - frameHeight + 1) / 2
+    clientRow = Rect(x: area.x + 1, y: top, width: width - 2, height: clientHeight)
+    frame = Rect(x: area.x, y: clientRow.maxY + gap, width: width, height: frameHeight)
+    storage = Rect(x: area.x, y: frame.maxY + gap, width: width, height: storageHeight)
+    let x = area.maxX - sideWidth
+    if hasSideBoxes {
+      master = Rect(x: x, y: max(area.y, frame.y - 3), width: sideWidth, height: min(4, area.height - 8))
+      lockService = Rect(x: x, y: min(area.maxY - 5, frame.maxY - 1), width: sideWidth, height: 5)
+    } else {
+      master = Rect(x: x, y: frame.y, width: sideWidth, height: 1)
+      lockService = Rect(x: x, y: frame.maxY - 1, width: sideWidth, height: 1)
+    }
+  }
+
+  func draw(on board: inout Board) {
+    let inside = frame.inset(by: 1)
+    let boxes = pool.servers.indices.map { slot($0, of: pool.servers.count, in: inside) }
+    board.box(frame, board.theme.style(.faint))
+    for (server, box) in zip(pool.servers, boxes) {
+      draw(server, in: box, on: &board)
+      drawLostWork(of: server, in: box, on: &board)
+    }
+    drawStrip(on: &board)
+    drawStorage(on: &board)
+    draw(pool.master, in: master, on: &board)
+    draw(pool.lockService, in: lockService, on: &board)
+    let entries = linkClients(to: boxes, on: &board)
+    linkPeers(at: entries, on: &board)
+    linkStorage(to: boxes, on: &board)
+    linkServices(on: &board)
+    board.map.hasDirectedWires = true
+    board.label(Caption(pool.title, state: .muted).padded, at: [Spot(frame.maxX - 3, frame.y, .right)])
+  }
+
+  private func slot(_ index: Int, of count: Int, in row: Rect) -> Rect {
+    let width = (row.width + 1) / count
+    return Rect(x: row.x + index * width, y: row.y, width: width - 1, height: row.height)
+  }
+
+  /// Draws a box if there's room, and otherwise a chip with whatever fits below or beside it.
+  private func draw(_ card: Card, title: String? = nil, in rect: Rect, on board: inout Board) {
+    var card = card
+    if rect.width < 20 { card.lines = card.lines.map { Card.Line($0.caption) } }
+    let rows = max(0, rect.height - 2)
+    if rows >= 2, card.lines.count > rows {
+      let rest = Card.Line("+\(card.lines.count - rows + 1) more", state: .muted)
+      card.lines = card.lines.prefix(rows - 1) + [rest]
+    }
+    if board.scene.isCutOff(card.node) { card.tag = Caption("╳ cut off", or: "╳", state: .bad) }
+    let view = CardView(card, title: title, on: board)
+    // A box leaves out a tag that doesn't fit.
+    let minWidth = CardView(Card(card.node, card.lines), on: board).width(rows: rows, isCompact: true)
+    if rows > 0, rect.width >= max(14, minWidth) {
+      view.draw(on: &board, in: rect)
+    } else if rect.height > 1 {
+      view.drawChip(on: &board, at: Point(rect.middle.x, rect.y), .center)
+      view.drawCaptions(on: &board, in: rect.split(top: 1).1)
+    } else {
+      let chip = view.drawChip(on: &board, at: Point(rect.x, rect.y))
+      if let summary = view.summary { board.label(summary, at: [Spot(chip.maxX + 1, rect.y)], within: rect) }
+    }
+  }
+
+  /// Draws the shards side by side, each filled with the color of its status.
+  private func drawStrip(on board: inout Board) {
+    guard !strip.isEmpty else { return }
+    let row = Rect(x: strip.x, y: strip.y + strip.height / 2, width: strip.width, height: 1)
+    if strip.height > 1 { board.label(Caption(pool.dataTitle, state: .muted), at: [Spot(strip.x, strip.y)]) }
+    for (index, shard) in pool.shards.enumerated() {
+      let cell = slot(index, of: pool.shards.count, in: row)
+      let text = " " + (shard.status.wording(fitting: cell.width - 2) ?? "")
+      board.write([Span(text.padded(to: cell.width), board.theme.fill(shard.status.state))], at: cell.origin)
+    }
+  }
+
+  /// Draws the storage, with a column for each shard's log if there's room.
+  private func drawStorage(on board: inout Board) {
+    guard storage.height >= 4, !board.scene.isDown(pool.storage.node) else {
+      draw(pool.storage, in: storage, on: &board)
+      return
+    }
+    var card = pool.storage
+    card.lines = []
+    draw(card, in: storage, on: &board)
+    for (index, shard) in pool.shards.enumerated() {
+      let column = slot(index, of: pool.shards.count, in: storage.inset(top: 1, left: 2, bottom: 1, right: 1))
+      let rows = [shard.logTitle] + shard.log.suffix(column.height - 1)
+      for (row, caption) in rows.enumerated() {
+        guard let text = caption.wording(fitting: column.width) else { continue }
+        board.overwrite(text, board.theme.style(caption.state), at: Point(column.x, column.y + row))
+      }
+    }
+  }
+
+  /// Lists what a crashed server was responsible for, below the line that says that it has crashed.
+  private func drawLostWork(of server: Card, in box: Rect, on board: inout Board) {
+    guard board.scene.isDown(server.node), board.map.places[server.node]?.last == box else { return }
+    let firstRow = box.y + 1 + CardView(server, on: board).lines.count
+    for (y, line) in zip(stride(from: firstRow, to: box.maxY - 1, by: 1), server.lines) {
+      guard let text = line.caption.wording(fitting: box.width - 4) else { continue }
+      board.overwrite(text, board.theme.style(line.caption.state), at: Point(box.x + 2, y))
+    }
+  }
+
+  // MARK: Links
+
+  /// Draws the clients with their arrows, and returns the column at which requests enter each server.
+  private func linkClients(to boxes: [Rect], on board: inout Board) -> [Int] {
+    var entries = boxes.map(\.middle.x)
+    let roster = board.scene.roster
+    func nearestServerIndex(of client: Card) -> Int {
+      pool.servers.firstIndex { $0.node == roster.nearestNode(to: client.node) } ?? boxes.count
+    }
+    let clients = pool.clients.sorted {
+      (nearestServerIndex(of: $0), $0.node) < (nearestServerIndex(of: $1), $1.node)
+    }
+    for (position, client) in clients.enumerated() {
+      var box = slot(position, of: max(2, clients.count), in: clientRow)
+      if box.height > 1 { box = box.split(right: box.width / 8).0 }
+      draw(client, title: box.width >= 24 ? "client \(roster.name(client.node))" : nil, in: box, on: &board)
+      let start = Point(box.x + min(4, box.width / 2), box.maxY)
+      for (index, server) in pool.servers.enumerated() {
+        let x = max(boxes[index].x + 1, min(boxes[index].maxX - 2, start.x))
+        let cells = Wire.cells(through: [start, Point(x, frame.y)])
+        let isNearest = index == nearestServerIndex(of: client)
+        if isNearest {
+          entries[index] = x
+          openFrame(at: Point(x, frame.y), on: &board)
+          drawArrow(through: cells, into: boxes[index], on: &board)
+        }
+        board.route(from: client.node, to: server.node, along: cells, isDrawn: isNearest)
+      }
+    }
+    return entries
+  }
+
+  /// Sends the messages between servers along the top of the frame.
+  private func linkPeers(at entries: [Int], on board: inout Board) {
+    for (index, server) in pool.servers.enumerated() {
+      for (peer, x) in zip(pool.servers, entries).prefix(index) {
+        let cells = Wire.cells(through: [Point(entries[index], frame.y), Point(x, frame.y)])
+        board.route(from: server.node, to: peer.node, along: cells, isDrawn: false)
+      }
+    }
+  }
+
+  private func linkStorage(to boxes: [Rect], on board: inout Board) {
+    for (index, server) in pool.servers.enumerated() {
+      let start = Point(boxes[index].middle.x, frame.maxY - 1)
+      let cells = Wire.cells(through: [start, Point(start.x, storage.y - 1)])
+      let isDrawn = !board.scene.isDown(server.node)
+      if isDrawn {
+        openFrame(at: start, on: &board)
+        drawArrow(through: cells, into: storage, on: &board)
+      }
+      board.route(from: server.node, to: pool.storage.node, along: cells, isDrawn: isDrawn)
+    }
+  }
+
+  /// Connects the master and the lock service to the frame, which stands for all the servers.
+  private func linkServices(on board: inout Board) {
+    var assignments = [Point(master.x - 1, master.y), Point(frame.maxX, master.y)]
+    var renewals = [Point(frame.maxX, lockService.y), Point(lockService.x - 1, lockService.y)]
+    let hasBoxes = master.height > 1
+    if hasBoxes {
+      let x = master.maxX - 5
+      let upper = master.maxY + (lockService.y - master.maxY >= 4 ? 1 : 0)
+      let lower = lockService.y - 2
+      assignments = [Point(x, master.maxY), Point(x, upper), Point(frame.maxX, upper)]
+      renewals = [Point(frame.maxX, lower), Point(x, lower + 1)]
+      for (text, y) in [("assigns", upper - 1), ("renew locks", lower + 1)] {
+        board.label(Caption(text, state: .muted), at: [Spot(master.x + 2, y)], over: .background)
+      }
+    }
+    let reports = [Point(master.maxX - 2, lockService.y - 1), Point(master.maxX - 2, master.maxY)]
+    let reportShaft = drawArrow(through: reports, into: master, on: &board)
+    let assignmentShaft = drawArrow(through: assignments, into: frame, on: &board)
+    let renewalShaft = drawArrow(through: renewals, into: lockService, on: &board)
+    board.route(from: pool.lockService.node, to: pool.master.node, along: reportShaft)
+    // On these shared arrows, a message lost at one crashed server would seem to be lost for all of them.
+    for server in pool.servers where !board.scene.isDown(server.node) {
+      board.route(from: pool.master.node, to: server.node, along: assignmentShaft, isDrawn: false)
+      board.route(from: server.node, to: pool.lockService.node, along: renewalShaft, isDrawn: false)
+    }
+    guard hasBoxes, lockService.y - master.maxY >= 6 else { return }
+    let label = Caption("lock status", state: .muted)
+    board.label(
+      label, at: [Spot(master.maxX - 4, (master.maxY + lockService.y) / 2, .right)], over: .background)
+  }
+
+  /// Leaves a gap in the frame for an arrow to pass through.
+  private func openFrame(at cell: Point, on board: inout Board) {
+    for x in cell.x - 1...cell.x + 1 where board.content(at: Point(x, cell.y)) == .border {
+      board.erase(Rect(cell: Point(x, cell.y)))
+    }
+  }
+
+  /// Draws an arrow, and returns its cells without the head.
+  @discardableResult
+  private func drawArrow(through corners: [Point], into target: Rect, on board: inout Board) -> [Point] {
+    let cells = board.arrow(through: corners, into: target, style: board.theme.style(Role.muted))
+    return Array(cells.prefix(max(1, cells.count - 1)))
+  }
+}

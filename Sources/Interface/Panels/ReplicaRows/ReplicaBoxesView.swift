@@ -1,0 +1,197 @@
+import Engine
+import Figures
+import TUI
+
+/// Draws replicas side by side, with the links between them, their quorums and their clients.
+struct ReplicaBoxesView {
+  private typealias Box = ReplicaBoxesLayout.Box
+
+  let layout: ReplicaBoxesLayout
+
+  private var replicas: [Box] { layout.replicas }
+  private var area: Rect { layout.area }
+
+  func draw(on board: inout Board) {
+    board.map.hasDirectedWires = true
+    for box in replicas { CardView(box.card, on: board).draw(on: &board, in: box.area) }
+    for box in layout.clients { draw(client: box, on: &board) }
+    connectReplicas(on: &board)
+    for party in layout.figure.clients { connect(party, on: &board) }
+    drawQuorums(on: &board)
+    if layout.hasTitle {
+      // A narrow stage needs the rest of the row for a partition's label.
+      let width = layout.hasClientCards ? area.width - 1 : area.width / 3
+      board.label(layout.table.title.with(.strong), at: [Spot(area.x + 1, area.y, width: width)])
+    }
+    drawPartition(on: &board)
+    drawLinkLabel(on: &board)
+    drawVersionTree(on: &board)
+    if let remark = layout.table.remark, let y = layout.remarkY {
+      board.label(remark, at: [Spot(area.middle.x, y, .center, width: area.width)])
+    }
+  }
+
+  private func drawVersionTree(on board: inout Board) {
+    guard let rect = layout.versionTreeArea, !layout.table.versionTree.isEmpty else { return }
+    let heading = Caption("Version history", or: "History", state: .muted)
+    let rows = ([heading] + layout.table.versionTree).suffix(rect.height)
+    board.draw(lit: true) { board in
+      for (index, row) in rows.enumerated() {
+        board.label(row, at: [Spot(rect.x, rect.y + index, width: rect.width)])
+      }
+    }
+  }
+
+  // MARK: Clients
+
+  private func draw(client box: Box, on board: inout Board) {
+    var card = box.card
+    let rect = box.area
+    guard layout.hasClientCards else {
+      let view = CardView(card, on: board)
+      view.drawChip(on: &board, at: Point(box.centerX, rect.y), .center)
+      let verdict = card.tag.flatMap { $0.state.isTroubled ? $0 : nil }
+      for (row, caption) in [view.summary, verdict].compactMap({ $0 }).prefix(rect.height - 1).enumerated() {
+        board.label(caption, at: [Spot(box.centerX, rect.y + 1 + row, .center, width: rect.width + 2)])
+      }
+      return
+    }
+    card.removeLines(widerThan: rect.width - 4)
+    CardView(card, on: board).draw(on: &board, in: rect)
+  }
+
+  private func connect(_ party: ReplicaRows.Party, on board: inout Board) {
+    guard let client = layout.clients.first(where: { $0.node == party.card.node }) else { return }
+    let target = layout.targetIndex(of: party, in: board.scene.roster)
+    for (index, replica) in replicas.enumerated() {
+      let start = Point(client.centerX, client.area.y - 1)
+      let corners = [start, Point(replica.centerX, replica.area.maxY)]
+      board.route(
+        from: client.node, to: replica.node, along: Wire.cells(through: corners), isDrawn: index == target)
+      guard index == target else { continue }
+      // A client that hasn't sent anything gets no arrowhead.
+      guard party.target != nil else {
+        let cells = board.wire(through: corners, style: board.theme.style(Role.faint))
+        // A wire of one cell has no direction of its own.
+        if cells.count == 1 { board.put("│", board.theme.style(Role.faint), at: start, as: .line) }
+        continue
+      }
+      board.arrow(through: corners, into: replica.area, style: board.theme.style(Role.muted))
+      // The only cell of a short link has to stay free for its messages and faults.
+      if start.y > replica.area.maxY { board.reserve(corners[1]) }
+    }
+  }
+
+  // MARK: Links between replicas
+
+  private func connectReplicas(on board: inout Board) {
+    var arrows: [(cells: [Point], target: Rect, style: Style)] = []
+    for (leftIndex, left) in replicas.enumerated() {
+      for (rightIndex, right) in replicas.enumerated().dropFirst(leftIndex + 1) {
+        let isAdjacent = rightIndex == leftIndex + 1
+        let corners = isAdjacent ? straight(from: left, to: right) : arch(from: left, to: right)
+        let remark = layout.table.linkRemarks.first { Set([$0.from, $0.to]) == [left.node, right.node] }
+        let isDown = board.scene.isDown(left.node) || board.scene.isDown(right.node)
+        let style =
+          isDown ? board.theme.style(Role.faint) : board.theme.style(remark?.caption.state ?? .muted)
+        let cells = board.wire(through: corners, style: style)
+        board.route(from: left.node, to: right.node, along: cells)
+        if remark?.from != left.node { arrows.append((cells.reversed(), left.area, style)) }
+        if remark?.from != right.node { arrows.append((cells, right.area, style)) }
+        guard let remark else { continue }
+        let middle = cells[cells.count / 2]
+        board.label(remark.caption, at: [Spot(middle.x, middle.y + 1, .center, width: cells.count - 2)])
+      }
+    }
+    // Where arches share an end, the first one's arrowhead shows. None is reserved until they're all drawn.
+    let tips = arrows.reversed().compactMap {
+      board.arrowhead(on: $0.cells, into: $0.target, style: $0.style)
+    }
+    for tip in tips { board.reserve(tip) }
+  }
+
+  private func straight(from left: Box, to right: Box) -> [Point] {
+    let y = left.area.y + (left.area.height - 1) / 2
+    return [Point(left.area.maxX, y), Point(right.area.x - 1, y)]
+  }
+
+  private func arch(from left: Box, to right: Box) -> [Point] {
+    let y = left.area.y - 1
+    return [Point(left.area.x + 1, y), Point(left.area.x + 1, layout.archY), Point(right.area.maxX - 2, y)]
+  }
+
+  /// Names the links. The label isn't reserved, so that messages pass through it.
+  private func drawLinkLabel(on board: inout Board) {
+    let label = " replication "
+    let spot = Rect(x: replicas[0].area.x + 4, y: layout.archY, width: label.columns, height: 1)
+    guard replicas.count > 2, board.isFree(spot) else { return }
+    board.overwrite(label, board.theme.style(Role.muted), at: spot.origin)
+  }
+
+  // MARK: Quorums
+
+  /// Outlines each quorum. Where the two overlap, one is named on its top edge and one on its bottom edge.
+  private func drawQuorums(on board: inout Board) {
+    let quorums = layout.table.quorums
+    let members = quorums.flatMap(\.members)
+    let overlaps = Set(members).count < members.count
+    var outlines: [(corners: [Point], style: Style)] = []
+    for (index, quorum) in quorums.enumerated() {
+      for run in replicas.split(whereSeparator: { !quorum.members.contains($0.node) }) {
+        let first = run[run.startIndex].area
+        let left = first.x - 1
+        let right = run[run.endIndex - 1].area.maxX
+        let style = board.theme.style(quorum.title.state)
+        let (edgeY, farY) = overlaps && index > 0 ? (first.maxY, first.y - 1) : (first.y - 1, first.maxY)
+        let corners = [Point(left, first.y), Point(left, edgeY), Point(right, first.y)]
+        board.outline(through: corners, style: style)
+        outlines.append(([corners[0], Point(left, farY), corners[2]], style))
+        let edge = Rect(x: left + 1, y: edgeY, width: right - left - 1, height: 1)
+        let spots = (edge.x..<edge.maxX).sorted { abs($0 - edge.middle.x) < abs($1 - edge.middle.x) }
+          .map { Spot($0, edgeY, .center) }
+        let title = title(of: quorum, around: run.map(\.node), in: board.scene.roster)
+        board.label(title.padded, at: [Spot(centeredOn: edge, y: edgeY)] + spots, within: edge)
+      }
+    }
+    // The edges without a name come last, so that they pass behind the other quorum's.
+    for outline in outlines { board.outline(through: outline.corners, style: outline.style) }
+  }
+
+  /// Returns the name for an outline around `nodes`, which says who else is in the quorum.
+  private func title(of quorum: ReplicaTable.Quorum, around nodes: [NodeID], in roster: Roster) -> Caption {
+    let others = quorum.members.filter { !nodes.contains($0) }.map(roster.name).joined(separator: ", ")
+    guard !others.isEmpty else { return quorum.title }
+    let size = quorum.title.shortText
+    return Caption(
+      "\(quorum.title.text), with \(others)", or: "\(size), with \(others)", "+\(others)",
+      state: quorum.title.state)
+  }
+
+  // MARK: Partitions
+
+  private func drawPartition(on board: inout Board) {
+    // The wall stops short of the clients if it would put one on the wrong side.
+    let dividedClients = layout.clientsFollowPartition(in: board.scene) ? layout.clients : []
+    for (left, right) in zip(replicas, replicas.dropFirst())
+    where board.scene.sideIndex(of: left.node) != board.scene.sideIndex(of: right.node) {
+      let x = (left.area.maxX + right.area.x) / 2
+      let bottom = dividedClients.first?.area.maxY ?? left.area.maxY
+      let cells = (layout.archY..<bottom).map { Point(x, $0) }
+      board.wall(through: cells)
+      let above = layout.hasTitle ? [Point(x, layout.archY - 1)] : []
+      board.nameWall(at: above + cells.filter { $0.y >= left.area.maxY })
+    }
+    // No wall runs between a client and the replica above it, so that link gets its own.
+    for party in layout.figure.clients {
+      let target = layout.targetIndex(of: party, in: board.scene.roster)
+      guard let replica = replicas.indices.first(where: { $0 == target }).map({ replicas[$0] }),
+        board.scene.sideIndex(of: party.card.node) != board.scene.sideIndex(of: replica.node),
+        let route = board.map.route(Direction(party.card.node, replica.node)), !route.isEmpty,
+        !route.contains(where: board.map.wallCells.contains)
+      else { continue }
+      let cell = route[route.count / 2]
+      board.wall(through: [cell])
+      _ = board.label(Caption("partition", state: .bad), near: cell)
+    }
+  }
+}

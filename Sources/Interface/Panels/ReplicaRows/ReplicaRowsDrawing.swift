@@ -1,0 +1,74 @@
+import Engine
+import Figures
+import TUI
+
+extension ReplicaRows: DrawableFigure {
+  var minimumSize: Size {
+    // One row is for a partition's line, so that the stage isn't rearranged when it appears.
+    let height = tables.reduce(0) { $0 + $1.rows.count + 3 }
+    guard !parties.isEmpty else { return Size(26, height) }
+    // Values are only clear as tiles, which take three rows each.
+    let valueRowCount = tables.reduce(0) { $0 + ($1.isLog ? 0 : $1.rows.count) }
+    return Size(72, height + max(2, 2 * valueRowCount + 1))
+  }
+
+  var maximumHeight: Int? { parties.isEmpty ? minimumSize.height + 1 : nil }
+
+  func draw(on board: inout Board, in rect: Rect) {
+    if prefersBoxes, let layout = ReplicaBoxesLayout(self, in: rect, scene: board.scene) {
+      ReplicaBoxesView(layout: layout).draw(on: &board)
+      return
+    }
+    let layout = ReplicaRowsLayout(self, in: rect, scene: board.scene)
+    let wiring = ReplicaWiring(layout: layout)
+    wiring.draw(on: &board)
+    for party in layout.left + layout.right + layout.below {
+      board.draw(partOf: party.node) { draw(party, target: layout.targetRow(of: party.party)?.node, on: &$0) }
+    }
+    for (index, table) in layout.tables.enumerated() {
+      ReplicaTableView(layout: table, isFirst: index == 0, hasPeers: tables.count > 1).draw(on: &board)
+    }
+    wiring.drawPartition(on: &board)
+    for table in layout.tables {
+      ReplicaLinks(layout: table).drawLabel(on: &board)
+      ReplicaTableView(layout: table).drawFooter(on: &board, within: layout.area)
+    }
+    if let last = layout.tables.last, !layout.emptyTables.isEmpty, board.options.audience == .everyone {
+      let names = layout.emptyTables.map(\.title.text).joined(separator: ", ")
+      let y = min(last.area.maxY + 1, layout.area.maxY - 1)
+      if y >= last.area.maxY {
+        let note = Caption("\(names) is empty", state: .muted)
+        board.label(note, at: [Spot(last.cellsX, y, width: last.area.maxX - last.cellsX)])
+      }
+    }
+    if let remark, let area = layout.remarkArea {
+      board.label(remark, at: [Spot(area.middle, .center, width: area.width)])
+    }
+  }
+
+  private func draw(_ placed: ReplicaRowsLayout.PlacedParty, target: NodeID?, on board: inout Board) {
+    var card = placed.party.cardWithVerdict
+    let area = placed.area
+    guard area.height == 1 else {
+      // A line that doesn't fit is left out, because it can contain a value of any length.
+      card.removeLines(widerThan: area.width - 4)
+      // A tag that doesn't fit in the border becomes a line. If only one line shows, bad news takes it.
+      let tagWidth = area.width - CardView(card, on: board).chipWidth - 5
+      if let tag = card.tag, tag.wording(fitting: tagWidth) == nil,
+        tag.wording(fitting: area.width - 4) != nil
+      {
+        let hasSecondLine = area.height > 3 && !card.lines.isEmpty
+        card.lines.insert(Card.Line(tag), at: hasSecondLine ? 1 : tag.state == .bad ? 0 : card.lines.count)
+      }
+      CardView(card, on: board).draw(on: &board, in: area)
+      return
+    }
+    var x = CardView(card, on: board).drawChip(on: &board, at: area.origin).maxX + 1
+    let isClient = board.scene.roster.isClient(card.node)
+    let destination =
+      isClient ? target.map { Caption("at \(board.scene.roster.name($0))", state: .muted) } : nil
+    for caption in [card.lines.first?.caption, card.tag, destination].compactMap({ $0 }) {
+      x = (board.label(caption, at: [Spot(x, area.y, width: area.maxX - x)])?.maxX ?? x) + 1
+    }
+  }
+}

@@ -1,0 +1,139 @@
+import Engine
+import Figures
+import TUI
+
+/// Where the parts of one table of replicas go.
+///
+/// From left to right, a row has the replica's name and role, its cells, the quorums it belongs to and a
+/// remark.
+struct ReplicaTableLayout {
+  /// A row and the area it covers.
+  struct PlacedRow {
+    let row: ReplicaTable.Row
+    let area: Rect
+
+    var node: NodeID { row.card.node }
+
+    /// The screen row of the cells' text and the wires.
+    var y: Int { area.y + (area.height > 1 ? 1 : 0) }
+  }
+
+  let table: ReplicaTable
+  let density: RowDensity
+  let area: Rect
+
+  /// The rows that fit, grouped by their side of the partition.
+  private(set) var rows: [PlacedRow] = []
+
+  /// The screen rows of the lines between the sides of a partition.
+  private(set) var dividers: [Int] = []
+
+  /// The width of a card, or of a chip and a role.
+  let labelWidth: Int
+
+  /// The width of the wire between the labels and the cells, or 0 if there is none.
+  let busWidth: Int
+
+  /// The width of the wire that joins replicas which aren't neighbors, or 0 if there is none.
+  let bypassWidth: Int
+  let chipWidth: Int
+  let columns: TableColumns
+  let quorumWidth: Int
+
+  /// - Parameter peers: All of the figure's tables, which share a cell width.
+  init(_ table: ReplicaTable, among peers: [ReplicaTable], density: RowDensity, in area: Rect, scene: Scene) {
+    self.table = table
+    self.density = density
+    self.area = area
+    chipWidth = (table.rows.map { scene.roster.name($0.card.node).columns }.max() ?? 0) + 2
+    let canHaveBus = table.isLog && table.links != .hidden && area.width >= 42
+    let needsBus = table.rows.count > 2 || density.rowGap == 0
+    busWidth = canHaveBus && needsBus ? (area.width >= 50 ? 3 : 2) : 0
+    labelWidth =
+      density.isBoxed
+      ? max(chipWidth + 2, Self.cardWidth(in: table, tableWidth: area.width))
+      : chipWidth + Self.roleWidth(in: table, tableWidth: area.width, canHaveBus: canHaveBus)
+    let hasBypass = busWidth == 0 && table.links == .allPairs && density.rowGap > 0 && table.rows.count > 2
+    bypassWidth = hasBypass ? 2 : 0
+    let width = area.width - labelWidth - busWidth - bypassWidth - 1
+    quorumWidth = width >= 64 ? 17 : width >= 48 ? 12 : width >= 32 ? 10 : width >= 18 ? 5 : 0
+    let quorumsWidth = quorumWidth == 0 ? 0 : table.quorums.count * (quorumWidth + 1)
+    let remarkWidth = !table.isLog && width - quorumsWidth >= 48 ? 14 : 0
+    columns = TableColumns(
+      table, among: peers, x: area.x + area.width - width, width: width - quorumsWidth - remarkWidth,
+      showsNotes: density.rowHeight > 3)
+    placeRows(in: scene)
+  }
+
+  private static func cardWidth(in table: ReplicaTable, tableWidth: Int) -> Int {
+    if tableWidth >= 80 { return 19 }
+    if tableWidth >= (table.isLog ? 66 : 60) { return 15 }
+    return table.isLog && table.rows.count == 2 ? 11 : 12
+  }
+
+  /// Returns the width for the role and the tag that follow a chip.
+  private static func roleWidth(in table: ReplicaTable, tableWidth: Int, canHaveBus: Bool) -> Int {
+    if canHaveBus { return tableWidth >= 60 ? 11 : 10 }
+    let hasTags = !table.isLog && tableWidth >= 56 && table.rows.contains { $0.card.tag != nil }
+    return (tableWidth >= 60 ? 10 : tableWidth >= 36 ? 9 : 0) + (hasTags ? 4 : 0)
+  }
+
+  private mutating func placeRows(in scene: Scene) {
+    var y = area.y + density.headerHeight
+    // Rows of values keep their order as far as a partition allows, whichever side it names first.
+    let sides =
+      table.isLog
+      ? Array(0...scene.sides.count) : table.rows.map { scene.sideIndex(of: $0.card.node) }.uniqued()
+    for side in sides {
+      let members = table.rows.filter { scene.sideIndex(of: $0.card.node) == side }
+      for (index, row) in members.enumerated() {
+        let gap = rows.isEmpty ? 0 : index == 0 ? density.dividerGap : density.rowGap
+        guard y + gap + density.rowHeight <= area.maxY else { return }
+        if index == 0, gap > 0 { dividers.append(y + gap / 2) }
+        let rect = Rect(x: area.x, y: y + gap, width: area.width, height: density.rowHeight)
+        rows.append(PlacedRow(row: row, area: rect))
+        y = rect.maxY
+      }
+    }
+  }
+
+  func row(of node: NodeID) -> PlacedRow? { rows.first { $0.node == node } }
+
+  var cellsX: Int { area.x + labelWidth + busWidth + bypassWidth + 1 }
+  var footerY: Int { rows.last?.area.maxY ?? area.y }
+  var quorums: [ReplicaTable.Quorum] { quorumWidth > 0 ? table.quorums : [] }
+
+  func quorumX(_ index: Int) -> Int { (columns.visible.last?.maxX ?? cellsX) + 1 + index * (quorumWidth + 1) }
+
+  /// The column after the last cell or quorum, and the gap that follows it.
+  var contentMaxX: Int { quorumX(quorums.count) }
+
+  /// Whether arrows join the replicas. A column of arrows can't show one leader with several followers.
+  var hasArrows: Bool {
+    density.rowGap > 0 && (table.links == .allPairs || table.links != .hidden && table.rows.count == 2)
+  }
+
+  /// The column of the arrows between the replicas.
+  var linkX: Int { busWidth > 0 ? cellsX - 2 : area.x + (density.isBoxed ? labelWidth : chipWidth) / 2 }
+
+  /// Returns the column after a row's content. In a log, that's where its next entry goes.
+  func endX(of row: PlacedRow) -> Int {
+    guard table.isLog else { return contentMaxX }
+    let next = columns.visible.first { columns.cell(of: row.row, in: $0) == nil }
+    return next?.x ?? max(contentMaxX, (columns.boundaryX ?? 0) + 2)
+  }
+
+  /// Returns where the commit line crosses a row. It steps back where a log has diverged from the others.
+  func boundaryX(in row: PlacedRow) -> Int? {
+    let unsettled = columns.visible.first { columns.cell(of: row.row, in: $0)?.isSettled == false }
+    return columns.boundaryX.map { x in unsettled.map { $0.x < x ? $0.x - 2 : x } ?? x }
+  }
+
+  /// Where the cursor points. It's at the first column if its position has scrolled out of view.
+  var cursorPoint: Point? {
+    guard let cursor = table.cursor, density.hasFooter, let last = columns.visible.last else { return nil }
+    let index = cursor.position - (table.firstPosition ?? 0)
+    let column = columns.visible.first { $0.index >= index } ?? last
+    return Point(column.x + (column.width - 1) / 2, footerY)
+  }
+}

@@ -1,0 +1,274 @@
+import Engine
+import Figures
+import TUI
+
+/// Messages that share one arrow: a broadcast, the replies to one, or repeats of a lost message.
+struct SequenceArrow {
+  /// There's at least one, and they all have the same label.
+  var messages: [SequenceEvents.Message]
+  var isBent: Bool
+
+  var first: SequenceEvents.Message { messages[0] }
+  var hasSeveralSenders: Bool { messages.contains { $0.name.from != first.name.from } }
+
+  /// How many times the message was sent on each link.
+  var repeatCount: Int {
+    messages.count { $0.name.from == first.name.from && $0.name.to == first.name.to }
+  }
+}
+
+/// One row of a sequence diagram.
+struct SequenceRow {
+  /// Text that has been given its place in the row.
+  struct Label {
+    /// The node that the text is about.
+    let node: NodeID
+    let text: String
+    let state: State
+    var x: Int
+
+    /// The caption that the text is a wording of, or nil for a chip.
+    var caption: Caption?
+
+    var isChip: Bool { caption == nil }
+    var extent: ClosedRange<Int> { x...x + text.columns }
+  }
+
+  /// The position of the latest step that the row was made for.
+  var position: Int
+
+  let time: Instant?
+  var arrows: [SequenceArrow] = []
+  var departures: [SequenceEvents.Message] = []
+  var labels: [Label] = []
+
+  /// The words on a line across all lifelines, or nil in any other row.
+  var divider: Caption?
+
+  var messages: [SequenceEvents.Message] { arrows.flatMap(\.messages) }
+  var hasMessages: Bool { !arrows.isEmpty || !departures.isEmpty }
+
+  func hasLabel(at node: NodeID) -> Bool { labels.contains { $0.node == node } }
+  func hasRoom(for label: Label) -> Bool { !labels.contains { $0.extent.overlaps(label.extent) } }
+
+  /// Returns whether anything but a lost message happens at a node in this row.
+  func involves(_ node: NodeID) -> Bool {
+    divider != nil || hasLabel(at: node) || departures.contains { $0.name.from == node }
+      || messages.contains { !$0.fate.isLost && ($0.name.from == node || $0.name.to == node) }
+  }
+}
+
+/// Arranges the steps of a sequence diagram in rows.
+struct SequenceRows {
+  private(set) var rows: [SequenceRow] = []
+  private let columns: SequenceColumns
+
+  /// Whether different messages may share an arrow or a row.
+  private let isCompact: Bool
+
+  /// How many rows back to look for an arrow to share.
+  private static let maxLookback = 6
+
+  init(_ steps: [SequenceStep], columns: SequenceColumns, isCompact: Bool) {
+    self.columns = columns
+    self.isCompact = isCompact
+    // The marks that were caused by the delivery of a message.
+    var reactions: [SequenceEvents.Mark] = []
+    var receives: Set<Int> = []
+    for step in steps {
+      switch step.content {
+      case .arrow(let message, let isBent) where isVisible(message):
+        add(SequenceArrow(messages: [message], isBent: isBent), step)
+        if message.fate == .delivered, let index = message.ended?.index { receives.insert(index) }
+      case .departure(let message) where isVisible(message): addDeparture(message, step)
+      case .mark(let mark) where receives.contains(step.position): reactions.append(mark)
+      case .mark(let mark): add(label(mark.caption, beside: mark.node), step)
+      case .fault(let node, let caption): add(chip(caption, on: node), step)
+      case .network(let isHealed):
+        let caption =
+          isHealed
+          ? Caption("network healed", or: "healed", state: .good)
+          : Caption("network partitioned", or: "partition", state: .bad)
+        rows.append(SequenceRow(position: step.position, time: step.time, divider: caption))
+      case .divider(let caption):
+        rows.append(SequenceRow(position: step.position, time: step.time, divider: caption))
+      case .arrow, .departure: break
+      }
+    }
+    // An arrow can still grow while steps are added, so its surroundings are only known now.
+    for mark in reactions { attach(mark) }
+  }
+
+  /// Returns the row that shows the event at a trace index, or else the first row after it.
+  func row(at index: Int) -> Int {
+    rows.firstIndex { $0.messages.contains { $0.fate == .delivered && $0.ended?.index == index } }
+      ?? rows.firstIndex { $0.position >= index || $0.messages.contains { $0.sent.index == index } }
+      ?? rows.count
+  }
+
+  private func isVisible(_ message: SequenceEvents.Message) -> Bool {
+    message.name.from != message.name.to && columns.x(of: message.name.from) != nil
+      && columns.x(of: message.name.to) != nil
+  }
+
+  // MARK: Arrows
+
+  private mutating func add(_ arrow: SequenceArrow, _ step: SequenceStep) {
+    let message = arrow.first
+    if !arrow.isBent, let (row, index) = arrowToShare(with: message) {
+      rows[row].arrows[index].messages.append(message)
+      return
+    }
+    if let last = rows.last, isCompact, !arrow.isBent,
+      continues(last, with: message) || fitsBesideHeldMessage(message, in: last)
+    {
+      rows[rows.count - 1].arrows.append(arrow)
+    } else {
+      rows.append(SequenceRow(position: step.position, time: step.time, arrows: [arrow]))
+    }
+  }
+
+  /// Finds an earlier arrow that a message can join without jumping over an event at either of its ends.
+  private func arrowToShare(with message: SequenceEvents.Message) -> (row: Int, index: Int)? {
+    let sender = message.name.from
+    for rowIndex in rows.indices.suffix(Self.maxLookback).reversed() {
+      let row = rows[rowIndex]
+      if let index = row.arrows.firstIndex(where: { canShare($0, with: message) }) {
+        return (rowIndex, index)
+      }
+      // A lost message may jump over its sender's receives, and any other over what happened after its send.
+      let canPassSender =
+        message.fate.isLost
+        ? row.messages.contains { $0.name.to == sender } : isCompact && message.sent.index < row.position
+      if row.involves(sender) && !canPassSender || row.involves(message.name.to) { break }
+    }
+    return nil
+  }
+
+  private func canShare(_ arrow: SequenceArrow, with message: SequenceEvents.Message) -> Bool {
+    let first = arrow.first
+    guard !arrow.isBent, first.label == message.label, first.name.copy == message.name.copy,
+      columns.direction(of: first) == columns.direction(of: message)
+    else { return false }
+    let hasSameFate = arrow.messages.allSatisfy { $0.fate == message.fate }
+    let isSimultaneous = first.sent.time == message.sent.time
+    if arrow.messages.contains(where: { $0.name.from == message.name.from && $0.name.to == message.name.to })
+    {
+      return hasSameFate && (message.fate.isLost || isSimultaneous)
+    }
+    guard isCompact, arrow.repeatCount == 1 else { return false }
+    let isFanOut = arrow.messages.allSatisfy { $0.name.from == message.name.from }
+    let isFanIn = arrow.messages.allSatisfy { $0.name.to == message.name.to }
+    return isFanOut && isSimultaneous || isFanIn && hasSameFate
+  }
+
+  /// Returns whether a message was sent onward, in the same direction, as soon as a row's arrow arrived.
+  private func continues(_ row: SequenceRow, with message: SequenceEvents.Message) -> Bool {
+    guard let arrow = row.arrows.last, arrow.messages.count == 1, row.departures.isEmpty else { return false }
+    return arrow.first.fate == .delivered && arrow.first.name.to == message.name.from
+      && arrow.first.ended?.time == message.sent.time
+      && columns.direction(of: arrow.first) == columns.direction(of: message)
+  }
+
+  /// Returns whether a row has nothing but a held message, between other lifelines than those of `message`.
+  private func fitsBesideHeldMessage(_ message: SequenceEvents.Message, in row: SequenceRow) -> Bool {
+    guard columns.timeX == nil, row.messages.count == 1, let held = row.messages.first, held.fate == .held
+    else { return false }
+    func extent(of name: MessageName) -> ClosedRange<Int> {
+      let ends = [name.from, name.to].map { columns.x(of: $0) ?? 0 }
+      return min(ends[0], ends[1])...max(ends[0], ends[1])
+    }
+    return !extent(of: held.name).overlaps(extent(of: message.name))
+  }
+
+  private mutating func addDeparture(_ message: SequenceEvents.Message, _ step: SequenceStep) {
+    // A duplicate branches off from its original.
+    let original = rows.lastIndex { row in
+      (row.departures + row.messages).contains { $0.sent.index == message.sent.index }
+    }
+    if let original {
+      rows[original].departures.append(message)
+    } else {
+      rows.append(SequenceRow(position: step.position, time: step.time, departures: [message]))
+    }
+  }
+
+  // MARK: Labels
+
+  /// Moves each minor mark into the row of the message that its node sent next, at the same instant.
+  mutating func mergeMarksWithSends() {
+    for index in rows.indices.dropLast().reversed() {
+      let row = rows[index]
+      let next = rows[index + 1]
+      guard !row.hasMessages, row.labels.count == 1, let caption = row.labels[0].caption,
+        caption.state == .muted,
+        let message = (next.departures + next.messages).first, message.sent.time == row.time,
+        next.time == row.time, message.name.from == row.labels[0].node,
+        let label = label(caption, beside: message.name.from, direction: -columns.direction(of: message)),
+        next.hasRoom(for: label)
+      else { continue }
+      rows[index + 1].labels.append(label)
+      rows.remove(at: index)
+    }
+  }
+
+  private mutating func add(_ label: SequenceRow.Label?, _ step: SequenceStep) {
+    guard let label else { return }
+    if let last = rows.last, last.time == step.time, canAdd(label, to: last) {
+      rows[rows.count - 1].labels.append(label)
+      rows[rows.count - 1].position = step.position
+    } else {
+      rows.append(SequenceRow(position: step.position, time: step.time, labels: [label]))
+    }
+  }
+
+  /// Puts a mark next to the head of the arrow that caused it, or else in the row below.
+  private mutating func attach(_ mark: SequenceEvents.Mark) {
+    let index = row(at: mark.moment.index)
+    guard let x = columns.x(of: mark.node), let row = rows[ifPresent: index],
+      let cause = row.messages.first(where: { $0.ended?.index == mark.moment.index })
+    else { return }
+    let isPassedThrough = row.messages.contains { message in
+      let farthest = columns.x(of: message.name.to) ?? x
+      return (farthest - x) * columns.direction(of: cause) > 0
+    }
+    if !isPassedThrough, !row.hasLabel(at: mark.node),
+      let label = label(mark.caption, beside: mark.node, direction: columns.direction(of: cause))
+    {
+      rows[index].labels.append(label)
+      return
+    }
+    guard mark.caption.state != .muted, let label = label(mark.caption, beside: mark.node) else { return }
+    if let next = rows[ifPresent: index + 1], next.position == row.position, canAdd(label, to: next) {
+      rows[index + 1].labels.append(label)
+    } else {
+      rows.insert(SequenceRow(position: row.position, time: row.time, labels: [label]), at: index + 1)
+    }
+  }
+
+  private func canAdd(_ label: SequenceRow.Label, to row: SequenceRow) -> Bool {
+    !row.hasMessages && !row.involves(label.node) && row.hasRoom(for: label)
+  }
+
+  private func chip(_ caption: Caption, on node: NodeID) -> SequenceRow.Label? {
+    let text = " \(caption.text) "
+    guard let x = columns.x(of: node), text.columns <= columns.area.width else { return nil }
+    let left = min(max(columns.area.x, x - text.columns / 2), columns.area.maxX - text.columns)
+    return SequenceRow.Label(node: node, text: text, state: caption.state, x: left)
+  }
+
+  /// Returns the longest wording that fits between a lifeline and the next one, on either side unless
+  /// `direction` names one.
+  private func label(_ caption: Caption, beside node: NodeID, direction: Int? = nil) -> SequenceRow.Label? {
+    guard let x = columns.x(of: node) else { return nil }
+    for text in caption.wordings {
+      for direction in direction.map({ [$0] }) ?? columns.labelDirections(at: x) {
+        let room = abs(columns.next(after: x, direction: direction) - x) - 4
+        guard text.columns <= room else { continue }
+        let left = direction > 0 ? x + 3 : x - 2 - text.columns
+        return SequenceRow.Label(node: node, text: text, state: caption.state, x: left, caption: caption)
+      }
+    }
+    return nil
+  }
+}

@@ -1,0 +1,142 @@
+import Engine
+import Figures
+
+/// One thing that happens in a sequence diagram.
+struct SequenceStep {
+  enum Content {
+    /// The start of a bent arrow, which turns downward because its message arrives in a later row.
+    case departure(SequenceEvents.Message)
+    case arrow(SequenceEvents.Message, isBent: Bool)
+    case mark(SequenceEvents.Mark)
+    /// A node crashes, freezes or resumes.
+    case fault(NodeID, Caption)
+    case network(isHealed: Bool)
+    case divider(Caption)
+  }
+
+  /// The trace index at which the step is shown, or `Int.max` for the present.
+  let position: Int
+
+  /// Nil for the present.
+  let time: Instant?
+
+  let content: Content
+
+  init(_ content: Content, at moment: SequenceEvents.Moment?) {
+    self.content = content
+    position = moment?.index ?? .max
+    time = moment?.time
+  }
+}
+
+extension SequenceFigure {
+  /// Where a message's arrow goes. It's horizontal, so it has to stand for both the send and the receive.
+  private enum Placement {
+    case atSend, atArrival
+    /// At the arrival, with a bend that leads back up to the send.
+    case bent
+  }
+
+  /// Everything that the diagram shows, from top to bottom.
+  var steps: [SequenceStep] {
+    var steps = eventSteps
+    let barriers = barriers(among: steps)
+    // The position of the last arrow that was delivered to each node.
+    var lastArrivals: [NodeID: Int] = [:]
+    for message in events.messages.sorted(by: { $0.endIndex < $1.endIndex }) {
+      let receiver = message.name.to
+      let obstacles = barriers[receiver, default: []] + (message.fate.isLost ? barriers[nil] ?? [] : [])
+      let isOvertaken = !message.fate.isLost && lastArrivals[receiver, default: .min] >= message.sent.index
+      let placement = placement(of: message, isOvertaken: isOvertaken, obstacles: obstacles)
+      if placement == .bent { steps.append(SequenceStep(.departure(message), at: message.sent)) }
+      let arrow = SequenceStep(
+        .arrow(message, isBent: placement == .bent), at: placement == .atSend ? message.sent : message.ended)
+      steps.append(arrow)
+      if message.fate == .delivered { lastArrivals[receiver] = arrow.position }
+    }
+    return steps.sorted { $0.sortKey < $1.sortKey }
+  }
+
+  /// An arrow goes where its message was sent, unless that would put it above something that happened at the
+  /// receiver first.
+  private func placement(of message: SequenceEvents.Message, isOvertaken: Bool, obstacles: [Int]) -> Placement
+  {
+    switch message.fate {
+    case .unknown: return .atSend
+    // Until it's released, a held message is easiest to follow where it was sent.
+    case .held where detail == .reordering: return .atSend
+    // A lost message's arrow never bends, so moving it would carry the send's timestamp past later ones.
+    case .lost where detail == .lamportTimestamps: return .atSend
+    default: break
+    }
+    let isStalled = message.fate == .held || message.fate == .queued && detail == .arrivalOrder
+    // A routine message isn't worth an extra row to show what it crossed.
+    let isRoutine = message.label.state == .muted && !detail.isExact && !message.fate.isLost
+    let crossesObstacle =
+      !isRoutine && obstacles.contains { $0 > message.sent.index && $0 < message.endIndex }
+    guard isOvertaken || isStalled || crossesObstacle else { return .atSend }
+    let canBend = detail != .arrivalOrder && !message.fate.isLost && message.sent.index < message.endIndex
+    return canBend ? .bent : .atArrival
+  }
+
+  /// Returns the positions that an arrow mustn't jump over, by node. Those for the network are under nil.
+  private func barriers(among steps: [SequenceStep]) -> [NodeID?: [Int]] {
+    let receives = events.receiveIndices
+    var barriers: [NodeID?: [Int]] = [:]
+    for step in steps {
+      switch step.content {
+      // A mark that a message caused isn't a barrier, because it moves with the arrow.
+      case .mark(let mark) where !receives.contains(step.position):
+        barriers[mark.node, default: []].append(step.position)
+      case .fault(let node, _): barriers[node, default: []].append(step.position)
+      case .network: barriers[nil, default: []].append(step.position)
+      default: break
+      }
+    }
+    for message in events.messages where detail.isExact {
+      barriers[message.name.from, default: []].append(message.sent.index)
+    }
+    return barriers
+  }
+
+  /// The steps that aren't messages.
+  private var eventSteps: [SequenceStep] {
+    var steps = events.marks.map { SequenceStep(.mark($0), at: $0.moment) }
+    steps += events.networkChanges.map { SequenceStep(.network(isHealed: $0.isHealed), at: $0.moment) }
+    steps += events.dividers.map { SequenceStep(.divider($0.caption), at: $0.moment) }
+    return steps + events.outages.flatMap(outageSteps)
+  }
+
+  /// Returns the steps for the start of an outage and, if the node has resumed, for its end.
+  private func outageSteps(_ outage: FaultPeriod) -> [SequenceStep] {
+    guard let node = outage.node else { return [] }
+    let role = lifelines.first { $0.card.node == node }?.role
+    let crash = Caption(role.map { "× \($0) crashed" } ?? "× crashed", state: .bad)
+    let start = SequenceStep(
+      .fault(node, outage.kind == .down ? crash : Caption("frozen", state: .waiting)),
+      at: .init(index: outage.cause.index, time: outage.start))
+    let endsInCrash = events.outages.contains {
+      $0.node == node && $0.cause.index == outage.endIndex && $0.start == outage.end
+    }
+    guard let time = outage.end, let index = outage.endIndex, !endsInCrash else { return [start] }
+    let caption = Caption(outage.kind == .down ? "restarted" : "resumed", state: .strong)
+    return [start, SequenceStep(.fault(node, caption), at: .init(index: index, time: time))]
+  }
+}
+
+extension SequenceEvents {
+  /// The trace indices at which messages were delivered.
+  var receiveIndices: Set<Int> { Set(messages.filter { $0.fate == .delivered }.map(\.endIndex)) }
+}
+
+extension SequenceStep {
+  /// Orders steps by position. A duplicate departs after its original, and a mark follows its cause.
+  fileprivate var sortKey: (Int, Int) {
+    switch content {
+    case .fault, .network, .divider: (position, 0)
+    case .arrow: (position, 1)
+    case .departure: (position, 2)
+    case .mark: (position, 3)
+    }
+  }
+}

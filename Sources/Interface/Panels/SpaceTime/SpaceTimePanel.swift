@@ -1,0 +1,322 @@
+import Engine
+import Lessons
+import Sessions
+import TUI
+
+extension PanelID { package static let spaceTime = PanelID("space-time") }
+
+/// The run as a space-time diagram, where the learner selects an event to see its causes and effects, picks
+/// two events to say how they're ordered, or draws a snapshot.
+struct SpaceTimePanel: Panel {
+  static let info = PanelInfo(
+    id: .spaceTime, title: "Space-time", traits: [.showsInNodeView, .primary],
+    view: ViewInfo(
+      name: "space-time", parseArgument: { $0.take(word: "turned") ? "turned" : "" },
+      cycle: { _ in ["", "turned"] }),
+    keys: [
+      PanelKey(
+        key: .enter, help: "pick two events, then 1 before, 2 after, 3 concurrent", label: "pick",
+        example: "label before"),
+      PanelKey(
+        key: .character("S"), help: "draw or move the snapshot line to just after the selected event",
+        example: "snapshot n1 3 n2 5 n3 4"),
+    ],
+    commands: [.scale, .label, .snapshot])
+
+  /// The maximum number of events that one search of the trace examines.
+  private static let scanLimit = 50_000
+
+  /// Whether the axes are swapped from the default for the panel's shape.
+  private var isTurned = false
+  /// How many steps the time scale is zoomed out. Negative values zoom in.
+  private var zoomOutSteps = 0
+  /// The last event that was selected. It may have been rewound since; see `selectedEvent(in:)`.
+  var selected: TraceEvent?
+  /// Where the playhead was when an event was last selected. The diagram stays scrolled to that event until
+  /// the playhead moves.
+  private var playheadAtSelection: Playhead?
+  private(set) var causalityExercise = CausalityExercise()
+  private var snapshotExercise = SnapshotExercise()
+  private(set) var timestampKind = TimestampKind.lamport
+  private var timestampLog = VectorTimestampLog()
+  private var cones: CausalCones?
+  /// The session's generation when `cones` was computed. It changes with a switch to a different run.
+  private var conesGeneration = 0
+
+  private struct Playhead: Equatable, Sendable {
+    var now: Instant
+    var traceCount: Int
+
+    init(_ world: any WorldView) {
+      now = world.now
+      traceCount = world.traceCount
+    }
+  }
+
+  let preferredSize: PreferredSize? = PreferredSize(size: Size(100, 28), minimumWidth: 70)
+
+  static func availability(in context: ViewContext) -> Availability { context.showsSpaceTime ? .all : [] }
+
+  mutating func refresh(in context: ViewContext) {
+    if context.stage != Self.id { isTurned = false }
+    guard context.showsSpaceTime else { return }
+    let world = context.world
+    let generation = context.generation
+    if timestampKind == .vector { timestampLog.update(from: world, generation: generation) }
+    let selected = selectedEvent(in: context)
+    if cones?.event != selected || conesGeneration != generation { cones = selected.map(CausalCones.init) }
+    conesGeneration = generation
+    cones?.extend(in: world)
+  }
+
+  /// Returns the selected event, unless it's been undone or rewound.
+  func selectedEvent(in context: ViewContext) -> TraceEvent? {
+    selected.flatMap(context.world.eventIfStillInTrace)
+  }
+
+  // MARK: Drawing
+
+  func draw(on canvas: inout Canvas, in rect: Rect, _ context: ViewContext, _ frame: PanelFrame) {
+    pane(in: context, frame.theme, isFocused: isFocused(in: context)).draw(on: &canvas, in: rect)
+  }
+
+  func pane(in context: ViewContext, _ theme: Theme, isFocused: Bool = false) -> SpaceTimePane {
+    let world = context.world
+    let question = causalityExercise.question(in: context)
+    // A selection's causal cones would answer the lesson's question.
+    let selected = question == nil ? selectedEvent(in: context) : nil
+    var pane = SpaceTimePane(
+      world: world, theme: theme, selected: selected?.index,
+      picks: (question ?? causalityExercise.picks).compactMap(world.eventIfStillInTrace).map(\.index),
+      awaitsAnswer: awaitsAnswer(in: context),
+      node: context.selectedNode, isFocused: isFocused)
+    pane.timestampKind = timestampKind
+    pane.timestampLog = timestampLog
+    if conesGeneration == context.generation { pane.cachedCones = cones }
+    pane.lessonEvents = (context.lesson?.layout.events ?? []).map(world.event)
+    pane.snapshot = snapshotExercise.validSnapshot(in: world)
+    pane.isSnapshotMode = SnapshotExercise.isPageAboutSnapshots(in: context)
+    pane.scaleOptions.isTurned = isTurned
+    pane.isQuiz = CausalityExercise.isQuiz(in: context)
+    let pairedEvents = (context.lesson?.layout.pairs ?? []).joined().map(world.event)
+    pane.scaleOptions.earliest = (pane.lessonEvents + pairedEvents).compactMap { $0?.time }.min()
+    pane.scaleOptions.zoomOutSteps = zoomOutSteps
+    if playheadAtSelection == Playhead(world) { pane.scaleOptions.anchor = selected?.time }
+    return pane
+  }
+
+  private func scale(in context: ViewContext) -> TimeScale {
+    pane(in: context, Theme()).scale(in: (context.rect ?? Rect(context.size)).inset(by: 1))
+  }
+
+  // MARK: Input
+
+  private func awaitsAnswer(in context: ViewContext) -> Bool {
+    CausalityExercise.isQuiz(in: context)
+      ? causalityExercise.question(in: context) != nil : causalityExercise.awaitsAnswer
+  }
+
+  func status(in context: ViewContext) -> PanelStatus {
+    var status = PanelStatus(handlesEnter: true, viewArgument: isTurned ? "turned" : "")
+    let answerKeys = [("1", "before"), ("2", "after"), ("3", "concurrent")]
+    if SnapshotExercise.isActive(in: context) {
+      let keys = [("left right up down", "event"), ("enter", "line after it"), ("esc", "clear")]
+      status.footer = keys + context.hintFooterItems + [("?", "help")]
+    } else if CausalityExercise.isQuiz(in: context) {
+      let isAsking = awaitsAnswer(in: context)
+      status.handlesEnter = !isAsking
+      let keys = isAsking ? answerKeys : [("right", "next pair"), ("0", "restart")]
+      status.footer = keys + context.hintFooterItems + [("?", "help")]
+    } else if causalityExercise.awaitsAnswer {
+      status.footer = answerKeys + [("esc", "clear"), ("?", "help")]
+    }
+    return status
+  }
+
+  mutating func handle(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    if CausalityExercise.isQuiz(in: context), let intents = handleInQuiz(event, in: context) {
+      return intents
+    }
+    switch event {
+    case .show(let argument):
+      isTurned = argument == "turned"
+      if isTurned { return [.showMessage("Space-time, with time running the other way.")] }
+      return [.showMessage("Space-time: select an event with the arrows to see its causal past and future.")]
+    case .move(let direction): return move(direction, in: context)
+    case .click(let click):
+      let target = context.rect.flatMap { pane(in: context, Theme()).event(at: click.point, in: $0) }
+      return target.map { select($0, in: context) } ?? []
+    case .key(.character("S")): return [.run(.snapshot(nil))]
+    case .key(.enter):
+      if SnapshotExercise.isActive(in: context) { return [.run(.snapshot(nil))] }
+      guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
+      return [causalityExercise.pick(event, in: context.world)]
+    case .digit(let number) where causalityExercise.awaitsAnswer:
+      return CausalOrder.allCases.first { $0.shortcutDigit == number }.map { [.run(.orderPickedEvents($0))] }
+    case .command(let command): return perform(command, in: context)
+    case .why: return selectedEvent(in: context).map { [.explain(Explainer(context).explain($0))] }
+    case .close: return [close(in: context)]
+    case .timestampKindChanged(let kind):
+      timestampKind = kind
+      return []
+    case .pageChanged:
+      causalityExercise = CausalityExercise()
+      snapshotExercise = SnapshotExercise()
+      return []
+    default: return nil
+    }
+  }
+
+  /// While the lesson picks the events, the keys that would select one bring up its next question instead.
+  private mutating func handleInQuiz(_ event: PanelEvent, in context: ViewContext) -> [Intent]? {
+    switch event {
+    case .digit(let number) where awaitsAnswer(in: context):
+      return CausalOrder.allCases.first { $0.shortcutDigit == number }.map { [.run(.orderPickedEvents($0))] }
+    case .move, .click, .digit, .key(.enter), .close:
+      selected = nil
+      return [causalityExercise.askNext(in: context)]
+    default: return nil
+    }
+  }
+
+  private mutating func perform(_ command: PanelCommand, in context: ViewContext) -> [Intent]? {
+    switch command {
+    case .scale(let change): return [zoom(change, in: context)]
+    case .orderPickedEvents(let order):
+      if CausalityExercise.isQuiz(in: context) {
+        causalityExercise.pickQuestion(in: context)
+        selected = causalityExercise.picks.first
+      }
+      return causalityExercise.answer(order, stamps: timestampKind, in: context)
+    case .orderEvents(let label):
+      if let problem = causalityExercise.pick(label, in: context) { return [.showMessage(problem)] }
+      selected = causalityExercise.picks.last
+      playheadAtSelection = Playhead(context.world)
+      return [.pause] + causalityExercise.answer(label.order, stamps: timestampKind, in: context)
+    case .snapshot where context.audience != .everyone:
+      return [.showMessage("A snapshot needs all nodes. Press V to see them.")]
+    case .snapshot(let requested?): return snapshotExercise.draw(requested, in: context)
+    case .snapshot(nil):
+      guard let event = selectedEvent(in: context) else { return selectLatest(in: context) }
+      return snapshotExercise.move(to: event, in: context)
+    default: return nil
+    }
+  }
+
+  /// Clears one thing at a time: the picked events, the snapshot line, the selection, and then the view
+  /// itself.
+  private mutating func close(in context: ViewContext) -> Intent {
+    if !causalityExercise.picks.isEmpty {
+      causalityExercise = CausalityExercise()
+      return .showMessage("Picks cleared. Press Enter to pick the selected event.")
+    }
+    if snapshotExercise.validSnapshot(in: context.world) != nil {
+      snapshotExercise = SnapshotExercise()
+      return .showMessage("Snapshot line cleared.")
+    }
+    if selected != nil {
+      selected = nil
+      return .showMessage("No event is selected.")
+    }
+    return .closeView
+  }
+
+  private mutating func zoom(_ change: PanelCommand.Scale, in context: ViewContext) -> Intent {
+    switch change {
+    case .finer: zoomOutSteps = max(-12, zoomOutSteps - 1)
+    case .coarser: zoomOutSteps = min(12, zoomOutSteps + 1)
+    case .usual: zoomOutSteps = 0
+    }
+    let scale = scale(in: context)
+    return .showMessage(
+      "Space-time: \(abbreviated(.microseconds(scale.microsecondsPerCell))) per \(scale.cellName).")
+  }
+
+  // MARK: Selecting an event
+
+  private mutating func move(_ move: Move, in context: ViewContext) -> [Intent] {
+    guard let current = selectedEvent(in: context) else { return selectLatest(in: context) }
+    let isAlongLane = scale(in: context).isVertical == move.isVertical
+    guard isAlongLane else {
+      guard let event = nearest(to: current, move.step, in: context) else {
+        return [.showMessage("There are no more events in that direction.")]
+      }
+      return select(event, in: context)
+    }
+    if let event = next(from: current.index, move.step, in: context, where: { $0.node == current.node }) {
+      return select(event, in: context)
+    }
+    let name = current.node.map(context.roster.name) ?? ""
+    return [
+      .showMessage(
+        move.step > 0 ? "Nothing more has happened on \(name) yet." : "This is the first event on \(name).")
+    ]
+  }
+
+  /// Selects the selected node's latest event, or the latest event overall if that node has no events.
+  private mutating func selectLatest(in context: ViewContext) -> [Intent] {
+    let node = context.selectedNode
+    let end = context.world.traceCount
+    let latest = next(from: end, -1, in: context) { node == nil || $0.node == node }
+    if let event = latest ?? next(from: end, -1, in: context, where: { _ in true }) {
+      return select(event, in: context)
+    }
+    guard let viewer = context.audience.node else {
+      return [.showMessage("Nothing has happened yet. Press Space to play, or . for the first event.")]
+    }
+    return [
+      .showMessage("\(context.roster.name(viewer)) hasn't seen any events. Press V to leave its view.")
+    ]
+  }
+
+  /// Returns the nearest clock-ticking event that matches, within `scanLimit` events after `index`
+  /// (before it if `step` is -1).
+  private func next(
+    from index: Int, _ step: Int, in context: ViewContext, where matches: (TraceEvent) -> Bool
+  ) -> TraceEvent? {
+    let world = context.world
+    let end = step > 0 ? min(world.traceCount, index + Self.scanLimit) : max(-1, index - Self.scanLimit)
+    return stride(from: index + step, to: end, by: step).lazy.map(world.traceEvent)
+      .first { $0.ticksLogicalClock && matches($0) }
+  }
+
+  /// Returns the event that's closest in time on the next node in the given direction.
+  private func nearest(to event: TraceEvent, _ step: Int, in context: ViewContext) -> TraceEvent? {
+    guard let node = event.node else { return nil }
+    for index in stride(from: node.index + step, to: step > 0 ? context.roster.count : -1, by: step) {
+      let id = NodeID(index)
+      let before = next(from: event.index, -1, in: context) { $0.node == id }
+      let after = next(from: event.index, 1, in: context) { $0.node == id }
+      guard let before else {
+        if let after { return after }
+        continue
+      }
+      guard let after, after.time - event.time < event.time - before.time else { return before }
+      return after
+    }
+    return nil
+  }
+
+  mutating func select(_ event: TraceEvent, in context: ViewContext) -> [Intent] {
+    selected = event
+    playheadAtSelection = Playhead(context.world)
+    let stamp = pane(in: context, Theme()).labeledTimestamp(event)
+    // Numbering an event scans the trace up to it, which is too slow late in a long run.
+    let name = event.index < Self.scanLimit ? context.world.name(of: event) : nil
+    let details = (name.map { ": event \($0.text)" } ?? "") + (stamp.map { ", \($0)" } ?? "")
+    let sentence = context.world.traceView(event.index).sentence
+    let clause = sentence.hasSuffix(".") ? String(sentence.dropLast()) : sentence
+    var intents: [Intent] = [
+      .pause, .showMessage("\(clause) at \(timestampText(event.time))\(details)."),
+    ]
+    if let node = event.node { intents.append(.highlight(.node(node))) }
+    return intents
+  }
+}
+
+extension TraceSource {
+  /// Returns the event if it's still in the trace, or nil if it has been undone or rewound.
+  func eventIfStillInTrace(_ event: TraceEvent) -> TraceEvent? {
+    event.index < traceCount && traceEvent(event.index) == event ? event : nil
+  }
+}

@@ -1,0 +1,461 @@
+import Engine
+import Figures
+import TUI
+
+/// The surface that figures draw on.
+///
+/// A board records what's in each cell in `occupancy`, and where the nodes and links are in `map`. That gives
+/// every figure labels that avoid each other, moving messages, fault markers, selection and callouts without
+/// any code of its own. Draw lines first and text last, because text hides lines.
+struct Board {
+  /// Where text goes relative to the point it's written at.
+  enum Alignment { case left, center, right }
+
+  private(set) var canvas: Canvas
+  private(set) var occupancy: Occupancy
+  var map = StageMap()
+
+  var scene: Scene
+  let theme: Theme
+  let options: StageOptions
+
+  /// Whether what's being drawn keeps its color at a lesson's pause.
+  private var isDrawingLit = false
+
+  init(_ size: Size, scene: Scene, theme: Theme, options: StageOptions) {
+    canvas = Canvas(size)
+    occupancy = Occupancy(size)
+    self.scene = scene
+    self.theme = theme
+    self.options = options
+  }
+
+  var bounds: Rect { Rect(canvas.size) }
+
+  mutating func moveCursor(to cell: Point) { canvas.cursor = cell }
+
+  /// Clears the canvas's `dirtyRows`, so that they show only what's drawn from now on.
+  mutating func resetDirtyRows() { canvas.dirtyRows = .none }
+
+  // MARK: Space
+
+  /// Keeps labels, lines and messages out of an area.
+  mutating func reserve(_ area: Rect) {
+    for y in area.y..<area.maxY {
+      for x in area.x..<area.maxX { reserve(Point(x, y)) }
+    }
+  }
+
+  mutating func reserve(_ cell: Point) { occupancy[cell].isReserved = true }
+
+  /// Returns whether a cell is on the board and isn't reserved. It may hold a line or a shape.
+  func isFree(_ cell: Point) -> Bool { !occupancy[cell].isReserved }
+
+  func isFree(_ area: Rect) -> Bool { area.isEmpty || occupancy.hasRoom(for: area, over: .anything) }
+
+  /// Returns whether a cell is free and has nothing in it.
+  func isEmpty(_ cell: Point) -> Bool { isFree(cell) && content(at: cell) == .empty }
+
+  /// Returns whether a cell holds an arrowhead or a cut, which lines and messages leave visible.
+  func isMarker(_ cell: Point) -> Bool { content(at: cell) == .arrowhead || content(at: cell) == .cut }
+
+  func content(at cell: Point) -> Occupancy.Content { occupancy[cell].content }
+
+  // MARK: The spotlight
+
+  /// Draws something that keeps its color at a lesson's pause if `isLit` is true.
+  mutating func draw(lit isLit: Bool, _ body: (inout Board) -> Void) {
+    let wasLit = isDrawingLit
+    isDrawingLit = wasLit || isLit
+    body(&self)
+    isDrawingLit = wasLit
+  }
+
+  /// Lets cells that are already drawn keep their color at a lesson's pause.
+  mutating func light(_ cells: [Point]) {
+    for cell in cells { occupancy[cell].isLit = true }
+  }
+
+  /// Lights up an area, and makes it stand out even if it's healthy and therefore muted.
+  mutating func emphasize(_ area: Rect) {
+    light(area.cells)
+    for cell in area.cells {
+      canvas[cell].style = theme.palette.emphasized(canvas[cell].style, canFill: area.height == 1)
+    }
+  }
+
+  mutating func grayOutUnlitCells() {
+    for cell in bounds.cells where !occupancy[cell].isLit && canvas[cell] != .blank {
+      canvas[cell].style = theme.palette.grayed(canvas[cell].style)
+    }
+  }
+
+  // MARK: Shapes
+
+  /// Draws one character, unless its cell is reserved.
+  mutating func put(
+    _ scalar: Unicode.Scalar, _ style: Style, at cell: Point, as content: Occupancy.Content = .shape
+  ) {
+    guard isFree(cell) else { return }
+    canvas[cell] = Cell(scalar, style)
+    occupancy[cell] = Occupancy.Occupant(content: content, isLit: isDrawingLit)
+  }
+
+  /// Draws one character in every free cell of an area.
+  mutating func fill(
+    _ area: Rect, with scalar: Unicode.Scalar, _ style: Style, as content: Occupancy.Content = .shape
+  ) {
+    for y in area.y..<area.maxY {
+      for x in area.x..<area.maxX { put(scalar, style, at: Point(x, y), as: content) }
+    }
+  }
+
+  /// Draws characters whether or not their cells are reserved, such as inside a card, and doesn't reserve
+  /// them. Returns the column after the last one.
+  @discardableResult
+  mutating func overwrite(
+    _ text: String, _ style: Style, at point: Point, as content: Occupancy.Content = .text
+  ) -> Int {
+    let end = canvas.write(text, at: point, style: style)
+    record(content, in: Rect(x: point.x, y: point.y, width: end - point.x, height: 1))
+    return end
+  }
+
+  mutating func erase(_ area: Rect) {
+    canvas.fill(area)
+    record(.empty, in: area)
+  }
+
+  /// Draws an empty box over whatever is there.
+  mutating func box(_ rect: Rect, _ style: Style, kind: BorderKind = .rounded) {
+    guard rect.width >= 2, rect.height >= 2 else { return }
+    let inside = Frame(kind: kind, style: style).draw(on: &canvas, in: rect, glyphs: theme.glyphs)
+    record(.border, in: rect)
+    record(.empty, in: inside)
+  }
+
+  /// Draws the junction at which a line leaves a box's bottom border, unless the border has text there.
+  mutating func branchOffBorder(at cell: Point) {
+    guard content(at: cell) == .border else { return }
+    canvas[cell].scalar = "┬"
+    occupancy[cell].content = .line
+  }
+
+  /// Adds a braille pattern to the dots in a cell, or draws a single dot if the terminal has no braille. Dots
+  /// pass behind everything but other dots and the background.
+  mutating func plot(_ dots: UInt8, _ style: Style, at cell: Point, as content: Occupancy.Content) {
+    let existing = occupancy[cell]
+    guard isEmpty(cell) || isFree(cell) && (existing.dots != 0 || existing.content == .background) else {
+      return
+    }
+    let dots = existing.dots | dots
+    put(theme.glyphs == .braille ? DotCanvas.scalar(for: dots) : "·", style, at: cell, as: content)
+    occupancy[cell].dots = dots
+  }
+
+  private mutating func record(_ content: Occupancy.Content, in area: Rect) {
+    for y in area.y..<area.maxY {
+      for x in area.x..<area.maxX {
+        let cell = Point(x, y)
+        occupancy[cell] = Occupancy.Occupant(content: content, isReserved: !isFree(cell), isLit: isDrawingLit)
+      }
+    }
+  }
+
+  // MARK: Required text
+
+  /// Writes one row of text, and returns the area that it covers. Records a defect if the text doesn't fit
+  /// or covers other text.
+  @discardableResult
+  mutating func write(_ spans: [Span], at point: Point, _ alignment: Alignment = .left) -> Rect {
+    let area = Spot(point, alignment).area(width: spans.columns)
+    guard !area.isEmpty else { return area }
+    if !bounds.encloses(area) {
+      map.defects.append(.truncated(spans.text))
+    } else if !isFree(area) {
+      map.defects.append(.overlap(spans.text))
+    }
+    var x = area.x
+    for span in spans { x = overwrite(span.text, span.style, at: Point(x, area.y)) }
+    reserve(area)
+    return area
+  }
+
+  @discardableResult
+  mutating func write(_ text: String, _ state: State, at point: Point, _ alignment: Alignment = .left) -> Rect
+  {
+    write([Span(text, theme.style(state))], at: point, alignment)
+  }
+
+  /// Writes the longest wording of a caption that fits in `width` columns. Records a defect if none does.
+  @discardableResult
+  mutating func write(_ caption: Caption, at point: Point, width: Int, _ alignment: Alignment = .left) -> Rect
+  {
+    write(fitting(caption, in: width), caption.state, at: point, alignment)
+  }
+
+  /// Returns the longest wording that fits. If none does, records a defect and returns a truncated one.
+  mutating func fitting(_ caption: Caption, in width: Int) -> String {
+    if let text = caption.wording(fitting: width) { return text }
+    map.defects.append(.truncated(caption.shortText))
+    return caption.shortText.truncated(to: max(0, width))
+  }
+
+  // MARK: Optional labels
+
+  /// Writes the longest wording of a caption that there's room for, in the first spot that has room for it.
+  /// Returns the area that it covers, or nil if it's left out.
+  ///
+  /// - Parameters:
+  ///   - margin: The columns on each side that have to be as clear as the label's own.
+  ///   - region: The area to stay inside, if not the whole board.
+  ///   - style: The style, if not that of the caption's state.
+  @discardableResult
+  mutating func label(
+    _ caption: Caption, at spots: [Spot], over cover: Occupancy.Cover = .anything, margin: Int = 0,
+    within region: Rect? = nil, style: Style? = nil
+  ) -> Rect? {
+    for text in caption.wordings where !text.isEmpty {
+      let width = text.columns
+      for spot in spots where width <= spot.maxWidth {
+        let area = spot.area(width: width)
+        guard (region ?? bounds).encloses(area), occupancy.hasRoom(for: area, over: cover, margin: margin)
+        else {
+          continue
+        }
+        overwrite(text, style ?? theme.style(caption.state), at: area.origin)
+        reserve(area)
+        return area
+      }
+    }
+    return nil
+  }
+
+  /// Labels a mark in one cell, beside it if possible and otherwise above or below.
+  @discardableResult
+  mutating func label(_ caption: Caption, near cell: Point, prefersLeft: Bool = false) -> Rect? {
+    // A sloping line takes up a few more cells of the mark's row, so the label may have to skip them.
+    func spots(step: Int, _ alignment: Alignment) -> [Spot] {
+      (1...4).map { Point(cell.x + step * $0, cell.y) }.prefix(while: isFree)
+        .map { Spot($0.x + step, $0.y, alignment) }
+    }
+    let left = spots(step: -1, .right)
+    let right = spots(step: 1, .left)
+    let aboveAndBelow = [cell.y - 1, cell.y + 1].flatMap { y in
+      [Spot(cell.x, y), Spot(cell.x, y, .right), Spot(cell.x, y, .center)]
+        + Spot.beside(Rect(cell: cell), y: y)
+    }
+    let spots = (prefersLeft ? left + right : right + left) + aboveAndBelow
+    for wording in caption.alternatives {
+      if let area = label(wording, at: spots, over: .nothing, margin: 1) { return area }
+      if let area = label(wording, at: spots, over: .background) { return area }
+    }
+    return nil
+  }
+
+  /// Labels the middle of a card's bottom border.
+  @discardableResult
+  mutating func label(_ caption: Caption, onBorderOf card: Rect, style: Style? = nil) -> Rect? {
+    let spot = Spot(centeredOn: card, y: card.maxY - 1)
+    return label(caption.padded, at: [spot], over: .border, margin: 1, style: style)
+  }
+
+  /// Centers a figure's remark in the last row of `rect`, and returns the rows above it.
+  mutating func writeRemark(_ remark: Caption?, atBottomOf rect: Rect) -> Rect {
+    let (rest, row) = rect.split(bottom: 1)
+    if let remark { label(remark, at: [Spot(row.middle, .center)], within: row) }
+    return rest
+  }
+
+  // MARK: Lines and arrows
+
+  /// Draws horizontal and vertical segments through the given corners, joining any wires that they meet.
+  /// Returns the cells in order.
+  ///
+  /// - Parameter style: The style, if not that of an idle wire.
+  @discardableResult
+  mutating func wire(through corners: [Point], style: Style? = nil, isDashed: Bool = false) -> [Point] {
+    let cells = Wire.cells(through: corners)
+    for (index, cell) in cells.enumerated() where isFree(cell) && !isMarker(cell) {
+      let arms = occupancy[cell].arms.union(Wire.arms(at: index, of: cells)).extendingLooseEnd
+      put(
+        arms.scalar(for: theme.glyphs, isDashed: isDashed), style ?? theme.style(.wire), at: cell, as: .line)
+      occupancy[cell].arms = arms
+      occupancy[cell].isDashed = isDashed
+    }
+    return cells
+  }
+
+  /// Draws a line like a wire's that passes behind everything else, to group things instead of linking them.
+  mutating func outline(through corners: [Point], style: Style, isDashed: Bool = false) {
+    let cells = Wire.cells(through: corners)
+    for (index, cell) in cells.enumerated() where isEmpty(cell) {
+      let scalar = Wire.arms(at: index, of: cells).scalar(for: theme.glyphs, isDashed: isDashed)
+      put(scalar, style, at: cell, as: .line)
+    }
+  }
+
+  /// Draws a wire that ends in an arrowhead, and returns its cells.
+  @discardableResult
+  mutating func arrow(
+    through corners: [Point], into target: Rect? = nil, style: Style, isDashed: Bool = false
+  ) -> [Point] {
+    let cells = wire(through: corners, style: style, isDashed: isDashed)
+    arrowhead(on: cells, into: target, style: style)
+    return cells
+  }
+
+  /// Draws an arrowhead on the last free cell of a line, and returns that cell.
+  ///
+  /// - Parameters:
+  ///   - fraction: How far along the line the arrowhead may go, from 0 to 1.
+  ///   - target: What the arrowhead points at if it touches it, or if the line is a single cell.
+  @discardableResult
+  mutating func arrowhead(
+    on cells: [Point], upTo fraction: Double = 1, into target: Rect? = nil, style: Style
+  ) -> Point? {
+    guard let index = cells.prefix(Int(Double(cells.count) * fraction)).lastIndex(where: isFree) else {
+      return nil
+    }
+    let tip = cells[index]
+    // A sloping line moves in uneven steps, so it takes a few of them to tell where it's going.
+    let (before, after) = occupancy[tip].arms.isEmpty ? (2, 2) : (1, 0)
+    var heading = Heading(from: cells[max(0, index - before)], to: cells[min(cells.count - 1, index + after)])
+    if let nearest = target?.cell(nearest: tip),
+      index == 0 || abs(nearest.x - tip.x) + abs(nearest.y - tip.y) == 1
+    {
+      heading = Heading(from: tip, to: nearest)
+    }
+    guard let heading else { return nil }
+    arrowhead(at: tip, pointing: heading, style: style)
+    return tip
+  }
+
+  mutating func arrowhead(at cell: Point, pointing heading: Heading, style: Style) {
+    let arms = occupancy[cell].arms
+    put(theme.glyph(heading.glyph), style, at: cell, as: .arrowhead)
+    occupancy[cell].arms = arms
+  }
+
+  /// Recolors the free cells of a route, and dots the empty ones.
+  mutating func highlight(_ cells: some Sequence<Point>, style: Style) {
+    for cell in cells where isFree(cell) {
+      if isEmpty(cell) { put("·", style, at: cell, as: .line) } else { canvas[cell].style = style }
+      occupancy[cell].isLit = isDrawingLit
+    }
+  }
+
+  /// Draws faint dots in the empty cells of a route, or of the start of one.
+  ///
+  /// - Parameter line: The straight line that the route follows, if it does.
+  mutating func fillGaps(in route: ArraySlice<Point>, of line: DottedLine?) {
+    for index in route.indices where isEmpty(route[index]) {
+      if let line {
+        line.draw(index..<index + 1, on: &self)
+      } else {
+        put("·", theme.style(.wire), at: route[index], as: .background)
+      }
+    }
+  }
+
+  // MARK: Links
+
+  /// Sends a link's messages along `cells`, in both directions.
+  ///
+  /// - Parameter isDrawn: Whether the figure shows the link while it's idle.
+  mutating func route(from: NodeID, to: NodeID, along cells: [Point], isDrawn: Bool = true) {
+    map.setRoute(Direction(from, to), cells: cells, isDrawn: isDrawn)
+  }
+
+  /// Returns whether enough of a route is drawn for the eye to follow it.
+  func shows(_ route: [Point]) -> Bool {
+    let cells = route.prefix { !map.wallCells.contains($0) }.filter(isFree)
+    return 4 * cells.count(where: isEmpty) < cells.count
+  }
+
+  /// Returns whether a link has a fault or holds the selection, in either direction.
+  func isFaultyOrSelected(_ link: Direction) -> Bool {
+    [link, link.reversed].contains { link in
+      if case .message(let name) = options.selection, Direction(of: name) == link { return true }
+      return scene.links[link]?.hasOwnFault == true || options.selection == .link(link)
+        || options.spotlight.link == link
+    }
+  }
+
+  // MARK: Walls
+
+  /// Draws the red wall of a partition, or cuts a link if there's only one cell. Blocked messages stop at it.
+  ///
+  /// A whole row of crosses would overpower the figure, so a horizontal wall is a dashed line, with a cross
+  /// only where it cuts through something.
+  mutating func wall(through cells: [Point]) {
+    let isHorizontal = cells.count > 1 && cells.allSatisfy { $0.y == cells[0].y }
+    let style = theme.style(Role.bad)
+    for cell in cells where isFree(cell) {
+      if isHorizontal, isEmpty(cell) {
+        put("╌", style, at: cell, as: .wall)
+      } else {
+        put(theme.glyph(.partition), style, at: cell, as: cells.count > 1 && isEmpty(cell) ? .wall : .cut)
+        reserve(cell)
+      }
+    }
+    map.wallCells.formUnion(cells)
+  }
+
+  /// Writes what a wall is across it, centered on the first of `cells` that has room.
+  mutating func nameWall(at cells: [Point], margin: Int = 0, within region: Rect? = nil) {
+    let name = Caption("network partition", or: "partition", state: .bad)
+    label(name.padded, at: cells.map { Spot($0, .center) }, over: .wall, margin: margin, within: region)
+  }
+}
+
+/// What the learner and the lesson have asked the stage to show.
+package struct StageOptions: Equatable, Sendable {
+  package var selection: Selection?
+
+  /// Whether the learner didn't make the selection. If so, it's only marked, so that it outshines nothing.
+  var isSelectionDefault = false
+
+  /// False to leave the headlines' rows blank.
+  var showsHeadlines = true
+
+  package var audience = Audience.everyone
+
+  /// The side that each node or client is on while a partition is being edited.
+  package var partitionSides: [NodeID: Int]?
+
+  package var spotlight = Spotlight()
+
+  /// Whether time is standing still, which leaves time to read the messages' labels.
+  package var isPaused = true
+
+  package init() {}
+
+  /// Returns whether the learner or a callout has picked a message, which then has to be drawn.
+  func singlesOut(_ message: MessageName) -> Bool {
+    selection == .message(message) || spotlight.message == message
+  }
+
+  /// Returns whether a node's state is hidden because the stage shows another node's view.
+  func hides(_ node: NodeID) -> Bool { !audience.canSee(node) }
+}
+
+extension Caption {
+  /// Returns the longest wording that fits in `width` columns, or nil if none does.
+  func wording(fitting width: Int) -> String? { wordings.first { $0.columns <= width } }
+}
+
+extension Rect {
+  /// Every cell, row by row.
+  var cells: [Point] { (y..<maxY).flatMap { y in (x..<maxX).map { Point($0, y) } } }
+}
+
+extension [Span] {
+  var columns: Int { reduce(0) { $0 + $1.text.columns } }
+  var text: String { map(\.text).joined() }
+}
+
+extension Collection<Int> {
+  /// Returns the length of items with these lengths in a row or a column, with a gap between each two.
+  func total(gap: Int) -> Int { reduce(0, +) + gap * (count - 1) }
+}

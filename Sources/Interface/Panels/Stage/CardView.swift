@@ -1,0 +1,294 @@
+import Engine
+import Figures
+import TUI
+
+/// Draws a node as a box, or as a one-row chip with just its name.
+///
+/// Every diagram type draws its nodes this way, so that a crash, the selection or a node's view looks the
+/// same everywhere.
+struct CardView {
+  private let card: Card
+  private let node: NodeView?
+  private let name: String
+  private let scene: Scene
+  private let theme: Theme
+  private let options: StageOptions
+
+  /// The width of a bar gauge, and the width that it can shrink to.
+  private static let barWidths = (full: 8, minimum: 4)
+
+  /// - Parameter title: What to call the node, if not by its name.
+  init(_ card: Card, title: String? = nil, on board: borrowing Board) {
+    self.card = card
+    node = board.scene.node(card.node)
+    name = title ?? board.scene.roster.name(card.node)
+    scene = board.scene
+    theme = board.theme
+    options = board.options
+  }
+
+  // MARK: Sizes
+
+  /// The width of a chip, which has one column on each side of the name.
+  var chipWidth: Int { name.columns + 2 }
+
+  /// Returns the width of a box that shows the first `rows` lines, in their shortest form if `isCompact`.
+  func width(rows: Int, isCompact: Bool = false) -> Int {
+    func columns(_ caption: Caption) -> Int { (isCompact ? caption.shortText : caption.text).columns }
+    let lineWidths = lines.prefix(rows).map { line in
+      let gaugeWidth = line.gauge.map { Self.width(of: $0, isCompact: isCompact) } ?? 0
+      let textWidth = columns(line.caption)
+      return textWidth + gaugeWidth + (textWidth > 0 && gaugeWidth > 0 ? 1 : 0)
+    }
+    let topWidth = chipWidth + 2 + (card.tag.map { columns($0) + 3 } ?? 0)
+    return max(topWidth, (lineWidths.max() ?? 0) + 4)
+  }
+
+  private static func width(of gauge: Gauge, isCompact: Bool) -> Int {
+    let barWidth = isCompact ? barWidths.minimum : barWidths.full
+    return switch gauge {
+    case .bar: barWidth
+    case .slots(_, let total, _): min(total, isCompact ? barWidth : 2 * barWidth)
+    case .marks(let marks, _): min(marks.count, isCompact ? barWidth : 3 * barWidth)
+    }
+  }
+
+  // MARK: Drawing
+
+  /// Draws the name alone, and returns its area.
+  @discardableResult
+  func drawChip(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
+    let area = board.write([Span(title, highlight ?? theme.fill(state))], at: point, alignment)
+    register(area, on: &board)
+    return area
+  }
+
+  /// Draws as many lines as fit in `rect`, centered and without gauges, to go beneath a chip.
+  func drawCaptions(on board: inout Board, in rect: Rect) {
+    for (row, line) in lines.filter({ $0.gauge == nil }).prefix(rect.height).enumerated() {
+      board.label(line.caption, at: [Spot(rect.middle.x, rect.y + row, .center, width: rect.width)])
+    }
+  }
+
+  /// Draws the name without a chip's margins, and returns its area. The selection's marker goes to its left.
+  @discardableResult
+  func drawName(on board: inout Board, at point: Point, _ alignment: Board.Alignment = .left) -> Rect {
+    let area = board.write([Span(name, highlight ?? theme.fill(state))], at: point, alignment)
+    if let marker { board.overwrite(marker, theme.style(state), at: Point(area.x - 1, area.y), as: .shape) }
+    register(area, on: &board)
+    return area
+  }
+
+  /// Draws the node as a single character, which may cover another node's.
+  func drawDot(on board: inout Board, at point: Point) {
+    let symbol = marker ?? (isTroubled ? "!" : "■")
+    let state = state == .normal ? summary?.state ?? .muted : state
+    board.overwrite(symbol, highlight ?? theme.style(state), at: point, as: .shape)
+    register(Rect(cell: point), on: &board)
+  }
+
+  /// Draws the box with as many lines as fit in `rect`, which needs at least two rows.
+  func draw(on board: inout Board, in rect: Rect) {
+    if !board.bounds.encloses(rect) || rect.width < chipWidth + 2 {
+      board.map.defects.append(.truncated(name))
+    } else if !board.isFree(rect) {
+      board.map.defects.append(.overlap(name))
+    }
+    board.box(rect, borderStyle, kind: node?.condition == .up ? .rounded : .dashed)
+    board.overwrite(title, highlight ?? theme.style(state).adding(.bold), at: Point(rect.x + 1, rect.y))
+    if let tag = card.tag, let text = tag.wording(fitting: rect.width - chipWidth - 5) {
+      let point = Point(rect.maxX - text.columns - 4, rect.y)
+      board.overwrite(" \(text) ", theme.style(tag.state).adding(.bold), at: point)
+      offer(tag, at: Rect(Size(text.columns + 2, 1), at: point), on: &board)
+    }
+    if let text = (partitionNote ?? footnote)?.wording(fitting: rect.width - 4) {
+      board.overwrite(" \(text) ", theme.style(Role.waiting), at: Point(rect.x + 1, rect.maxY - 1))
+    }
+    for (row, line) in lines.prefix(max(0, rect.height - 2)).enumerated() {
+      draw(line, on: &board, at: Point(rect.x + 2, rect.y + 1 + row), width: rect.width - 4)
+      offer(
+        line.caption, at: Rect(x: rect.x + 1, y: rect.y + 1 + row, width: rect.width - 2, height: 1),
+        on: &board)
+    }
+    board.reserve(rect)
+    register(rect, on: &board)
+  }
+
+  private func draw(_ line: Card.Line, on board: inout Board, at point: Point, width: Int) {
+    let gaugeWidth = line.gauge.map { Self.width(of: $0, isCompact: true) + 1 } ?? 0
+    let caption = line.caption
+    let text =
+      caption.shortText.isEmpty && caption.wording(fitting: width - gaugeWidth) == nil
+      ? "" : board.fitting(caption, in: width - gaugeWidth)
+    var x = board.overwrite(text, theme.style(caption.state), at: point)
+    guard let gauge = line.gauge else { return }
+    if !text.isEmpty { x += 1 }
+    let gaugeColumns = min(Self.width(of: gauge, isCompact: false), point.x + width - x)
+    for span in theme.spans(of: gauge, width: gaugeColumns) {
+      x = board.overwrite(span.text, span.style, at: Point(x, point.y))
+    }
+  }
+
+  /// Lets a callout point at a line by its words. A number would be mistaken for a log index.
+  private func offer(_ line: Caption, at area: Rect, on board: inout Board) {
+    board.offer(
+      .cardLine, labeled: line.itemLabels.filter { $0.first?.isLetter == true }, of: card.node, at: area)
+  }
+
+  private func register(_ area: Rect, on board: inout Board) {
+    board.map.place(card.node, at: area)
+    board.offer(card.node, at: area)
+    if options.spotlight.isOn, isNamedByPause || isChosen { board.light(area.cells) }
+    if isSelected { board.moveCursor(to: Point(area.x + 1, area.y)) }
+  }
+
+  // MARK: Content
+
+  /// The most important thing to say about the node, for a figure that has no room for its box.
+  var summary: Caption? {
+    options.hides(card.node) ? lines.first?.caption : footnote ?? lines.first?.caption
+  }
+
+  /// Whether the node is selected or in trouble.
+  var standsOut: Bool { isSelected || isTroubled }
+
+  /// What's wrong with the node, if anything, for a figure that draws it as a chip.
+  var fault: Caption? {
+    node?.condition == .down ? Caption("crashed", or: "down", state: .bad) : footnote
+  }
+
+  /// Everything that the box would say, including its footnote, for a figure that writes it next to the chip.
+  var rows: [Card.Line] {
+    guard node?.condition != .down, let footnote else { return lines }
+    return [Card.Line(footnote)] + lines
+  }
+
+  private var isSelected: Bool { options.selection == .node(card.node) }
+  private var isTroubled: Bool { state.isTroubled }
+  private var isNamedByPause: Bool { options.spotlight.nodes.contains(card.node) }
+
+  /// Whether the learner has selected the node, as opposed to its being selected by default.
+  private var isChosen: Bool { isSelected && !options.isSelectionDefault }
+
+  /// Whether a pause is about the node as a whole.
+  private var isLit: Bool { isNamedByPause && !options.spotlight.isOnDetail }
+
+  private var faultMarker: String? { node?.condition == .down ? "×" : node?.condition == .frozen ? "*" : nil }
+
+  /// The character in front of the name, which shows the selection or else a fault.
+  private var marker: String? { isSelected ? "►" : faultMarker }
+
+  /// Whether the partition that's being edited has the node on its far side.
+  private var isAcross: Bool { (options.partitionSides?[card.node] ?? 0) > 0 }
+
+  /// While a partition is being edited: that the node is across, or else a key too long for its title.
+  private var partitionNote: Caption? {
+    guard options.partitionSides != nil else { return nil }
+    let key = card.node.index + 1
+    return isAcross ? Caption("across", or: "→") : key > 9 ? Caption("key \(key)", or: "\(key)") : nil
+  }
+
+  /// The name with a column on each side. The one after it shows a fault that the selection has displaced.
+  /// While a partition is being edited, both columns go in front, for the node's key and its side.
+  private var title: String {
+    if options.partitionSides != nil {
+      let key = card.node.index < 9 ? "\(card.node.index + 1)" : " "
+      return "\(key)\(isAcross ? "→" : " ")\(name)"
+    }
+    let suffix = isSelected ? faultMarker : nil
+    return "\(marker ?? " ")\(name)\(suffix ?? " ")"
+  }
+
+  private var state: State {
+    if options.hides(card.node) { return .muted }
+    return switch node?.condition {
+    case .down: .bad
+    case .frozen: .waiting
+    case .up, nil: card.state
+    }
+  }
+
+  /// The style of the name if the node is selected or in the spotlight. Neither hides a fault's color.
+  private var highlight: Style? {
+    if isAcross { return theme.style(Role.waiting).adding(.reverse).adding(.bold) }
+    if isChosen, !isTroubled { return theme.style(.selection) }
+    guard isChosen || isLit else { return nil }
+    // A white name would look like a state of its own, so the spotlight only strengthens a color.
+    if [.normal, .muted, .strong].contains(state) { return nil }
+    return theme.style(state).adding(.reverse).adding(.bold)
+  }
+
+  private var borderStyle: Style {
+    if isTroubled { return theme.style(state) }
+    if isChosen { return theme.style(.focusedFrame) }
+    return state == .normal && !isLit ? theme.style(.frame) : theme.style(state)
+  }
+
+  /// The lines to show, which depend on the node's condition and on whose view this is.
+  var lines: [Card.Line] {
+    if options.hides(card.node) { return lastHeardLines }
+    guard let node, node.condition == .down else { return card.lines }
+    // A crashed node has lost its memory, so its last state would be misleading.
+    let damage = node.diskDamageText.map { Card.Line($0, or: "", state: .bad) }
+    return [Card.Line("crashed", or: "down", state: .bad)] + (damage.map { [$0] } ?? [])
+  }
+
+  /// All that a node knows about another: when it last heard from it, and what it heard.
+  private var lastHeardLines: [Card.Line] {
+    guard let message = scene.lastHeard[card.node] else {
+      return [Card.Line("no news", or: "?", state: .muted)]
+    }
+    let age = abbreviated(scene.now - message.time)
+    return [
+      Card.Line(Caption("heard \(age) ago", or: "\(age) ago", age, "", state: .muted)),
+      Card.Line(message.text, or: "", state: .muted),
+    ]
+  }
+
+  /// A fault that leaves the node's state intact, for the bottom border.
+  private var footnote: Caption? {
+    guard let node else { return nil }
+    if node.condition == .frozen { return Caption("frozen", state: .waiting) }
+    return node.slowdown > 1 ? Caption("slowed", or: "slow", state: .waiting) : nil
+  }
+}
+
+extension Card {
+  /// Removes the lines that have no wording narrow enough.
+  mutating func removeLines(widerThan width: Int) {
+    lines.removeAll { $0.caption.wording(fitting: width) == nil }
+  }
+}
+
+extension State {
+  /// Whether the state is a warning or a failure.
+  var isTroubled: Bool { self == .waiting || self == .bad }
+}
+
+extension Theme {
+  /// Returns a gauge as exactly `width` cells. Slots that don't all fit are drawn to scale.
+  func spans(of gauge: Gauge, width: Int) -> [Span] {
+    let width = max(0, width)
+    switch gauge {
+    case .bar(let fraction, let state): return bar(fraction, state, width: width)
+    case .slots(let used, let total, let state):
+      return bar(Double(used) / Double(max(1, total)), state, width: width)
+    case .marks(let marks, _):
+      // Each cell shows the last of the marks that it stands for.
+      return marks.isEmpty ? [] : (0..<width).map { span(of: marks[(($0 + 1) * marks.count - 1) / width]) }
+    }
+  }
+
+  func span(of mark: Mark) -> Span {
+    Span(String(mark.symbol), mark == .free ? style(.faint) : style(mark.state))
+  }
+
+  private func bar(_ fraction: Double, _ state: State, width: Int) -> [Span] {
+    // Round up so that a small amount still shows, but not because of a floating-point error.
+    let filled = min(width, max(0, Int((fraction * Double(width) - 1e-9).rounded(.up))))
+    return [
+      Span(String(repeating: "■", count: filled), style(state == .normal ? .muted : state)),
+      Span(String(repeating: "□", count: width - filled), style(.faint)),
+    ]
+  }
+}

@@ -1,0 +1,31 @@
+import Engine
+import Figures
+import TUI
+
+/// Evenly spaced dots that move along a wire, to show a rate instead of individual messages.
+struct DotStream: Sendable {
+  /// How fast the dots move, in cells per second of simulated time.
+  private static let speed: Int64 = 12
+
+  let cells: [Point]
+
+  /// The number of cells from one dot to the next.
+  let spacing: Int
+
+  /// A head start in cells, which keeps the dots of neighboring wires from lining up.
+  let offset: Int
+
+  let color: State
+
+  func draw(at now: Instant, on board: inout Board) {
+    let distance = board.theme.motion.hasTail ? max(0, now.microseconds) * Self.speed / 1_000_000 : 0
+    for index in stride(from: (Int(distance) + max(0, offset)) % spacing, to: cells.count, by: spacing) {
+      let wire = board.occupancy[cells[index]]
+      // A dot would hide a junction, and a dashed wire carries nothing.
+      guard wire.content == .line, wire.arms == .horizontal || wire.arms == .vertical, !wire.isDashed else {
+        continue
+      }
+      board.put("•", board.theme.style(color), at: cells[index])
+    }
+  }
+}

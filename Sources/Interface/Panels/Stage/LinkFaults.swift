@@ -1,0 +1,147 @@
+import Engine
+import Figures
+import Sessions
+import TUI
+
+/// Marks the links that are cut, clogged or degraded, and the partitioned ones that no wall crosses.
+///
+/// A mark on a wire that several links share would blame the wrong one. So unless a link has a stretch of its
+/// own, its label names both of its ends.
+enum LinkFaults {
+  /// The most faults that get labels.
+  private static let maxLabels = 6
+
+  /// What's wrong with one link, or with one direction of it.
+  private struct Fault {
+    let direction: Direction
+    let link: LinkView
+    let text: String
+    let isTwoWay: Bool
+
+    var state: State { link.isSevered || !link.cutKinds.isEmpty ? .bad : .waiting }
+
+    /// Whether the stage has to mention the fault even if the link isn't in the picture.
+    var stopsMessages: Bool { link.isCut || !link.cutKinds.isEmpty || link.cloggedUntil != nil }
+
+    func name(in roster: Roster) -> String { direction.name(in: roster, isTwoWay: isTwoWay) }
+  }
+
+  static func draw(on board: inout Board) {
+    guard !board.scene.links.isEmpty else { return }
+    let faults = faults(on: board)
+    var marks: [(fault: Fault, cell: Point)] = []
+    var unmarked: [Fault] = []
+    // Marking every pair of a large cluster would bury it, so keep to the links that it shows anyway.
+    let isCrowded = faults.count > 2 * maxLabels
+    for fault in faults {
+      if let cell = ownCell(of: fault, on: board), !isCrowded || board.map.isDrawn(fault.direction) {
+        mark(fault, at: cell, on: &board)
+        marks.append((fault, cell))
+      } else if fault.stopsMessages {
+        unmarked.append(fault)
+      }
+    }
+    // With too many marks to label them all, one label explains the rest.
+    for (fault, cell) in marks.prefix(marks.count > maxLabels ? 1 : maxLabels) {
+      label(fault, at: cell, on: &board)
+    }
+    mention(unmarked, on: &board)
+  }
+
+  /// Returns the faults that no wall shows already, starting with those of the links that are drawn.
+  private static func faults(on board: borrowing Board) -> [Fault] {
+    let links = board.scene.links
+    let now = board.scene.now
+    let showsPartition = !board.map.wallCells.isEmpty || board.map.showsTopology
+    let faulty = links.filter { $0.value.hasOwnFault || !showsPartition }.keys
+      .sorted { ($0.from, $0.to) < ($1.from, $1.to) }
+    var seen: Set<Direction> = []
+    var faults: [Fault] = []
+    for direction in board.map.drawnLinks.flatMap({ [$0, $0.reversed] }) + faulty {
+      guard let link = links[direction], seen.insert(direction).inserted,
+        board.map.route(direction)?.contains(where: board.map.wallCells.contains) != true
+      else { continue }
+      let text = text(of: link, now: now)
+      let isTwoWay = links[direction.reversed].map { Self.text(of: $0, now: now) } == text
+      if isTwoWay { seen.insert(direction.reversed) }
+      faults.append(Fault(direction: direction, link: link, text: text, isTwoWay: isTwoWay))
+    }
+    return faults
+  }
+
+  /// Returns a cell for a fault's mark, which its link shares only with links that have the same fault.
+  private static func ownCell(of fault: Fault, on board: borrowing Board) -> Point? {
+    let scene = board.scene
+    let cells = (board.map.route(fault.direction) ?? []).filter { cell in
+      board.isFree(cell)
+        && board.map.links(sharing: cell, with: fault.direction).allSatisfy { other in
+          [other, other.reversed].contains {
+            scene.links[$0].map { text(of: $0, now: scene.now) } == fault.text
+          }
+        }
+    }
+    // A one-way fault is marked closer to the sender.
+    return cells.isEmpty ? nil : cells[cells.count / (fault.isTwoWay ? 2 : 3)]
+  }
+
+  private static func mark(_ fault: Fault, at cell: Point, on board: inout Board) {
+    if let line = board.map.line(fault.direction), fault.link.hasOwnFault {
+      board.fillGaps(in: line.cells[...], of: line)
+    }
+    let symbol = symbol(of: fault.link, board.theme)
+    board.put(symbol, board.theme.style(fault.state), at: cell, as: fault.link.isSevered ? .cut : .shape)
+  }
+
+  private static func label(_ fault: Fault, at cell: Point, on board: inout Board) {
+    let named = "\(fault.name(in: board.scene.roster)) \(fault.text)"
+    let isShared = board.map.route(fault.direction)?.contains {
+      !board.map.links(sharing: $0, with: fault.direction).isEmpty
+    }
+    let full = fault.isTwoWay && isShared == false ? fault.text : named
+    // A link that's drawn can be followed to its ends, so they needn't be named if there's no room.
+    let isTraceable = board.map.isDrawn(fault.direction) || board.map.line(fault.direction) != nil
+    let brief = fault.link.cloggedUntil == nil ? "" : "clog"
+    let caption =
+      isTraceable
+      ? Caption(full, or: fault.text, brief, state: fault.state) : Caption(named, state: fault.state)
+    if board.label(caption, near: cell) == nil, fault.stopsMessages { mention([fault], on: &board) }
+  }
+
+  /// Names the faults that have no place of their own, next to one of their ends if there's room.
+  private static func mention(_ faults: [Fault], on board: inout Board) {
+    guard let first = faults.first else { return }
+    let symbol = symbol(of: first.link, board.theme)
+    let list = faults.map { "\($0.name(in: board.scene.roster)) \($0.text)" }.joined(separator: ", ")
+    let count = faults.count > 1 ? "\(symbol) \(faults.count) links blocked" : list
+    let caption = Caption(faults.count > 3 ? count : "\(symbol) \(list)", or: count, state: first.state)
+    for place in [first.direction.from, first.direction.to].flatMap({ board.map.places[$0] ?? [] })
+    where board.label(caption, at: Spot.around(place), over: .background) != nil { return }
+    let inside = board.bounds.inset(left: 1, right: 1)
+    let bottomUp = (inside.y..<inside.maxY).reversed().flatMap { y in
+      (inside.x..<inside.maxX).map { Spot($0, y) }
+    }
+    board.label(caption, at: bottomUp, over: .nothing, margin: 1, within: inside)
+  }
+
+  private static func symbol(of link: LinkView, _ theme: Theme) -> Unicode.Scalar {
+    if link.isSevered { return theme.glyph(.partition) }
+    if link.cloggedUntil != nil { return theme.glyph(.clog) }
+    if !link.cutKinds.isEmpty { return theme.glyph(.partialCut) }
+    return link.lossPPM > 0 ? "%" : "~"
+  }
+
+  /// Describes a link's faults, such as `cut`, `no vote`, `clogged 2.1s` or `200ms 1% lost`.
+  private static func text(of link: LinkView, now: Instant) -> String {
+    if link.isCut { return "cut" }
+    if link.isPartitioned { return "partition" }
+    var parts: [String] = []
+    if let end = link.cloggedUntil { parts.append("clogged \(secondsText(end - now))") }
+    if !link.cutKinds.isEmpty { parts.append("no \(link.cutKinds.joined(separator: ", "))") }
+    guard link.isChanged else { return parts.joined(separator: " ") }
+    parts.append(link.delay.abbreviated)
+    if link.lossPPM > 0 { parts.append("\(percentText(ppm: link.lossPPM)) lost") }
+    if link.duplicatePPM > 0 { parts.append("\(percentText(ppm: link.duplicatePPM)) twice") }
+    if link.reorderPPM > 0 { parts.append("\(percentText(ppm: link.reorderPPM)) late") }
+    return parts.joined(separator: " ")
+  }
+}

@@ -1,0 +1,126 @@
+import Engine
+import Figures
+import TUI
+
+/// Draws a system's diagram: the headlines, the figures, the lesson's callout and the moving messages.
+package struct StagePane: Pane {
+  let diagram: Diagram
+  let scene: Scene
+  let theme: Theme
+  let options: StageOptions
+
+  /// The headlines' past, or nil to draw them without it.
+  var history: HeadlineHistory?
+
+  /// - Parameter scene: The same moment as `diagram`, for the same audience.
+  package init(_ diagram: Diagram, scene: Scene, theme: Theme, options: StageOptions = StageOptions()) {
+    self.diagram = diagram
+    self.scene = scene
+    self.theme = theme
+    self.options = options
+  }
+
+  package func draw(on canvas: inout Canvas, in rect: Rect) {
+    backdrop(in: rect).draw(scene.inFlightMessages, on: &canvas)
+  }
+
+  /// Draws everything that doesn't move, so that several frames can share it.
+  func backdrop(in rect: Rect) -> Backdrop {
+    var board = Board(Size(rect.width, rect.height), scene: scene, theme: theme, options: options)
+    let inside = board.bounds.inset(left: 1, right: 1)
+    let headlines = HeadlineBar(headlines: diagram.headlines, history: history)
+    let (top, rest) = inside.split(top: headlines.height(in: inside, glyphs: theme.glyphs))
+    headlines.draw(on: &board, in: top)
+    // Labels may use the blank row below the headlines.
+    board.reserve(top.inset(bottom: top.height > 1 ? 1 : 0))
+    if rect.height > 1, !rest.isEmpty {
+      for (figure, area) in arrangeFigures(in: rest) { figure.draw(on: &board, in: area) }
+      LinkMarks.draw(on: &board)
+    }
+    if options.spotlight.isOn, rect.height > 1 {
+      // Nothing moves at a pause, and the callout may point at a message.
+      Traffic(messages: scene.inFlightMessages, captions: diagram.messages).draw(at: scene.now, on: &board)
+      options.spotlight.finish(&board)
+    }
+    // Holding on to the messages or the history would force a copy of the trace when it grows.
+    board.scene.inFlightMessages = []
+    board.scene.history = []
+    board.resetDirtyRows()
+    return Backdrop(board: board, captions: diagram.messages, origin: rect.origin)
+  }
+
+  /// The figures to draw. A lesson's pause replaces their captions, and its callout the remarks on its node.
+  private var figures: [any Figure] {
+    guard options.spotlight.isOn else { return diagram.figures }
+    return diagram.removingCaptions { _, node in node == nil || node == options.spotlight.calloutNode }
+      .figures
+  }
+
+  /// Puts the second figure below the main one if both fit, or else beside it, or else leaves it out.
+  private func arrangeFigures(in rect: Rect) -> [(any DrawableFigure, Rect)] {
+    let figures = figures.compactMap { $0 as? any DrawableFigure }
+    guard figures.count > 1 else { return figures.map { ($0, rect) } }
+    let main = figures[0].minimumSize
+    let second = figures[1].minimumSize
+    let spareRows = rect.height - main.height - second.height - 1
+    if spareRows >= 0, second.width <= rect.width {
+      let rows = min(second.height + spareRows / 2, figures[1].maximumHeight ?? .max)
+      let (upper, lower) = rect.split(bottom: rows)
+      return [(figures[0], upper.inset(bottom: 1)), (figures[1], lower)]
+    }
+    let spareColumns = rect.width - main.width - second.width - 2
+    guard spareColumns >= 0, second.height <= rect.height else { return [(figures[0], rect)] }
+    let (left, right) = rect.split(right: second.width + spareColumns / 3)
+    return [(figures[0], left.inset(right: 2)), (figures[1], right)]
+  }
+}
+
+/// The part of a frame that doesn't move.
+struct Backdrop {
+  let board: Board
+  let captions: MessageCaptions
+
+  /// Where the board's top left corner is on the screen.
+  let origin: Point
+
+  /// Draws the backdrop with messages on top of it, and returns the screen rows that the messages touch.
+  ///
+  /// - Parameters:
+  ///   - now: The time, if it has moved on since the backdrop was drawn.
+  ///   - staleRows: The rows of `canvas` that don't already show the bare backdrop.
+  @discardableResult
+  func draw(
+    _ messages: [MessageView], at now: Instant? = nil, on canvas: inout Canvas,
+    restoring staleRows: RowSet = .all
+  ) -> RowSet {
+    var board = board
+    // At a lesson's pause, the backdrop already has the messages.
+    if !board.options.spotlight.isOn {
+      Traffic(messages: messages, captions: captions).draw(at: now ?? board.scene.now, on: &board)
+    }
+    var trafficRows = RowSet.none
+    for y in 0..<board.bounds.height where board.canvas.dirtyRows.contains(y) {
+      trafficRows.insert(origin.y + y)
+    }
+    var rows = staleRows
+    rows.formUnion(trafficRows)
+    var picture = board.canvas
+    board.theme.applyASCIIFallback(&picture, in: board.bounds)
+    canvas.put(picture, at: origin, rows: rows)
+    if let cursor = board.canvas.cursor { canvas.cursor = Point(origin.x + cursor.x, origin.y + cursor.y) }
+    return trafficRows
+  }
+
+  /// Returns the lost message whose mark is at or next to a point on the screen.
+  func loss(at point: Point) -> Loss? {
+    board.map.losses.last { $0.cell.y + origin.y == point.y && abs($0.cell.x + origin.x - point.x) <= 1 }?
+      .loss
+  }
+
+  /// Returns what a click at a point on the screen selects.
+  func target(at point: Point, among messages: [MessageView]) -> Selection? {
+    let point = Point(point.x - origin.x, point.y - origin.y)
+    guard board.bounds.contains(point), board.options.audience == .everyone else { return nil }
+    return board.map.target(at: point, among: messages)
+  }
+}

@@ -1,0 +1,50 @@
+import Engine
+import Figures
+
+extension Shop {
+  /// How the shard key spreads the orders over the shards, and how many of them a query has to ask.
+  enum ShardKeyDiagram: Picture {
+    static func diagram(of run: Simulation<Shop>, topics: [String]) -> Diagram? {
+      let shardCount = run.topology.shards.count
+      guard topics.contains("stored_orders"), shardCount > 1 else { return nil }
+      let witness = run.ledger.shards
+      let total = witness.recentOrders.count
+      // A third more than a fair share, and enough orders that it isn't chance.
+      func isHot(_ count: Int) -> Bool { total >= 50 && count * shardCount * 100 > total * 135 }
+
+      let tiers = Tiers(run)
+      var flow = tiers.flow([[.users], [.web], [.database]]) { station in
+        guard let shard = run.topology.shard(of: station.node) else { return }
+        let count = witness.recentOrderCount(on: shard)
+        let state: State = isHot(count) ? .bad : .normal
+        let share = Gauge.bar(Double(count) / Double(max(1, total)), state)
+        let load: Gauge? = tiers.sample(station.node)?.busyPercent.map {
+          Gauge.bar(Double($0) / 100, $0 >= 80 ? .waiting : .normal)
+        }
+        station.card = Card(
+          station.node, [Card.Line("orders", gauge: share).asHindsight, Card.Line("load  ", gauge: load)])
+        let database = run.latest(Database.self, at: station.node)
+        let isDown = run.condition(of: station.node) == .down
+        station.queue = Flow.Queue(length: isDown ? 0 : database?.station.queueLength ?? 0)
+      }
+
+      if let users = run.topology.nodes(.users).first {
+        let key = run.system.sharding.orderKey.rawValue
+        flow.remarks = [Remark(Caption("Orders are sharded by \(key)", state: .muted), about: users)]
+      }
+
+      let hottestCount = witness.hottest?.count ?? 0
+      let share = Headline(
+        Percentage(hottestCount, of: total), "of new orders on one shard",
+        state: isHot(hottestCount) ? .bad : .normal)
+      let fanOut = Headline(
+        count: witness.fanOut ?? 0, "shard", "per order history",
+        state: witness.fanOut == 1 ? .normal : .waiting)
+      let headlines = [
+        total == 0 ? share.unsampled(since: nil) : share,
+        witness.fanOut == nil ? fanOut.unsampled(since: nil) : fanOut,
+      ]
+      return Diagram(headlines: headlines, flow, messages: .routine)
+    }
+  }
+}

@@ -1,0 +1,94 @@
+import Engine
+import Figures
+
+extension BankBroadcast: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    let disks = run.replicas.compactMap { $0.process?.disk ?? $0.disk }
+    let liveDisks = run.replicas.compactMap(\.process?.disk)
+    let window = ReplicaTable.window(
+      ofLogLength: disks.map { $0.log.count + $0.heldBack.count }.max() ?? 0,
+      committed: liveDisks.map(\.log.count).min() ?? 0)
+    var table = ReplicaTable(
+      run.system.guarantee.title, columns: .log(unit: "update", first: window.lowerBound + 1),
+      rows: run.replicas.map { row(of: $0, window: window, in: run) })
+    let isReordered = disks.contains { first in disks.contains { isReordering(first, of: $0) } }
+    if run.system.guarantee == .total, run.condition(of: sequencer) == .down {
+      let name = run.roster.name(sequencer)
+      table.remark = Caption(
+        "\(name) is down, so nobody numbers new updates", or: "No sequencer", state: .bad)
+    } else if isReordered {
+      table.remark = Caption("The same updates in a different order", or: "Different orders", state: .bad)
+    }
+    // Nobody expects a crashed replica to keep up.
+    let balances = Set(liveDisks.map(\.balance)).sorted()
+    let heldCount = disks.map(\.heldBack.count).reduce(0, +)
+    let headlines = [
+      Headline(
+        count: balances.count, "balance", "on live replicas",
+        detail: balances.map(dollars).joined(separator: " or "),
+        state: balances.count == 1 ? .normal : isReordered ? .bad : .waiting),
+      Headline(count: heldCount, "update", "held back", state: heldCount > 0 ? .waiting : .normal),
+    ]
+    return Diagram(
+      headlines: headlines, ReplicaRows([table], clients: run.clientCards.map { ReplicaRows.Party($0) }),
+      messages: MessageCaptions(areShownWhilePlaying: true, caption: caption))
+  }
+
+  /// Returns whether two replicas have delivered the same updates, and still have different balances.
+  private static func isReordering(_ first: Branch.Disk, of second: Branch.Disk) -> Bool {
+    first.balance != second.balance && Set(first.log.map(\.id)) == Set(second.log.map(\.id))
+  }
+
+  @Sendable private static func caption(for view: MessageView) -> Caption? {
+    switch message(in: view) {
+    case .update(let update), .order(let update): update.caption
+    case .ack: Caption("ack", state: .muted)
+    case nil: nil
+    }
+  }
+
+  private static func row(
+    of replica: Replica<Branch>, window: Range<Int>, in run: Simulation<Self>
+  ) -> ReplicaTable.Row {
+    guard let disk = replica.process?.disk ?? replica.disk else {
+      return ReplicaTable.Row(Card(replica.id, ["no data"]), cells: [])
+    }
+    let isSequencer = run.system.guarantee == .total && replica.id == sequencer
+    let lines = [
+      Card.Line(dollars(disk.balance), state: .strong),
+      Card.Line(isSequencer ? "sequencer" : "replica", or: "", state: .muted),
+    ]
+    let cells = window.prefix { $0 < disk.log.count + disk.heldBack.count }.map { index in
+      let isDelivered = index < disk.log.count
+      let update = isDelivered ? disk.log[index] : disk.heldBack[index - disk.log.count]
+      return ReplicaTable.Cell(
+        isDelivered ? update.caption : update.caption.with(.waiting),
+        note: "via \(run.roster.name(update.origin))", isSettled: isDelivered)
+    }
+    let remark = Caption("\(disk.heldBack.count) held back", or: "held", state: .waiting)
+    return ReplicaTable.Row(
+      Card(replica.id, lines), cells: cells, remark: disk.heldBack.isEmpty ? nil : remark,
+      knownBoundary: ReplicaTable.Boundary(before: disk.log.count + 1, Caption("delivered", state: .good)))
+  }
+
+  /// Returns an amount such as `$1,111`.
+  private static func dollars(_ amount: Int) -> String { "$" + groupedText(amount) }
+}
+
+extension BankBroadcast.Update {
+  fileprivate var caption: Caption {
+    request == .deposit ? Caption("+$100", state: .identity(0)) : Caption("+1%", state: .identity(4))
+  }
+}
+
+extension BankBroadcast.Guarantee {
+  fileprivate var title: Caption {
+    switch self {
+    case .bestEffort: Caption("Best-effort broadcast", or: "Best effort")
+    case .reliable: Caption("Reliable broadcast", or: "Reliable")
+    case .fifo: Caption("FIFO broadcast", or: "FIFO")
+    case .causal: Caption("Causal broadcast", or: "Causal")
+    case .total: Caption("Total order broadcast", or: "Total order")
+    }
+  }
+}

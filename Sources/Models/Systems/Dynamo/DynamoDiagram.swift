@@ -1,0 +1,208 @@
+import Engine
+import Figures
+
+extension Dynamo: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    guard let cart = FollowedCart(run) else { return Diagram() }
+    return Diagram(headlines: cart.headlines, cart.figure, messages: MessageCaptions(caption: caption))
+  }
+
+  @Sendable private static func caption(for view: MessageView) -> Caption? {
+    switch message(in: view) {
+    case .get, .put: Caption(view.name.kind)
+    case .stored: "ack"
+    case .getReply: "versions"
+    case nil: nil
+    }
+  }
+}
+
+/// The one cart that the diagram follows, on every node.
+private struct FollowedCart {
+  /// How far back to look for each client's last request.
+  private static let recentOperationCount = 30
+
+  /// Where the key is drawn. The nodes follow it in preference order, without their other virtual nodes.
+  private static let keyPosition = 0.75
+
+  private let run: Simulation<Dynamo>
+  private let key: String
+  private let preferenceList: [NodeID]
+
+  /// The versions that nothing on any node has superseded.
+  private let siblings: [Dynamo.Version]
+
+  private let disks: [Dynamo.Server.Disk?]
+
+  init?(_ run: Simulation<Dynamo>) {
+    guard let server = run.latestProcess(at: NodeID(0)) else { return nil }
+    self.run = run
+    disks = run.replicas.map(\.disk)
+    let keys = disks.flatMap { $0?.carts.map(\.key) ?? [] }
+    let key = keys.contains("cart") ? "cart" : keys.min() ?? "cart"
+    self.key = key
+    preferenceList = server.ring.nodes(after: key)
+    siblings = disks.flatMap { $0?.versions(of: key) ?? [] }.withoutSuperseded
+  }
+
+  private var hints: [(holder: NodeID, home: NodeID)] {
+    disks.enumerated().flatMap { index, disk in
+      (disk?.handoffs ?? []).filter { $0.isHint && $0.key == key }.map { (NodeID(index), $0.home) }
+    }
+  }
+
+  /// Whether a version looks superseded by one whose writer never saw it, but only an older write with
+  /// its dot.
+  private var hasReusedDots: Bool {
+    disks.flatMap { $0?.versions(of: key) ?? [] }.contains { version in
+      !siblings.contains { $0.lineage.contains(version.callNumber) }
+    }
+  }
+
+  var headlines: [Headline] {
+    let hintCount = hints.count
+    let versions = Headline(
+      count: siblings.count, "version", "of the cart",
+      detail: siblings.count > 1 ? "conflicting siblings" : "",
+      state: siblings.count > 1 ? .waiting : .normal)
+    return [
+      hasReusedDots ? versions.unknown("a wiped node reused its dots") : versions,
+      Headline(
+        count: hintCount, "hinted handoff", "pending",
+        state: hintCount > 0 ? .waiting : .normal),
+    ]
+  }
+
+  var figure: RingFigure {
+    let system = run.system
+    let clients = run.roster.ids.filter(run.roster.isClient)
+    let spacing = 1 / Double(preferenceList.count)
+    let tokens = preferenceList.enumerated().map {
+      RingFigure.Token(
+        $1, at: (Self.keyPosition + (Double($0) + 0.5) * spacing).truncatingRemainder(dividingBy: 1))
+    }
+    var figure = RingFigure(
+      .hashed(tokens: [], labeled: tokens),
+      members: preferenceList.enumerated().map(replica)
+        + clients.map { RingFigure.Member(card(ofClient: $0)) },
+      inscription: [Caption("Hash ring", state: .strong), "the next \(system.n) nodes store the key"])
+    let quorums = "N=\(system.n) R=\(system.r) W=\(system.w)"
+    figure.tableTitle = Caption(
+      "Preference list for \"\(key)\", \(quorums)", or: "Preference list, \(quorums)", quorums)
+    figure.namedKey = (key, Self.keyPosition)
+    figure.replicaArc = Self.keyPosition...Self.keyPosition + (Double(system.n) - 0.5) * spacing
+    figure.writes = writes
+    figure.versionTree = versionTree
+    figure.handoffs = hints.map {
+      LinkRemark(Caption("hint for \(run.roster.name($1))", or: "hint", state: .waiting), from: $0, to: $1)
+    }
+    figure.remark = missingQuorum ?? siblingsOrHandoff
+    return figure
+  }
+
+  /// Where the coordinator of the latest pending write has to send the cart.
+  private var writes: [LinkRemark] {
+    let pending = run.latestOperations.last { $0.status == .pending && $0.effect != .read && $0.key == key }
+    guard let coordinator = pending?.node, run.condition(of: coordinator) == .up else { return [] }
+    let standIns = hints.map(\.holder).filter { run.canSend(from: coordinator, to: $0) }
+    return preferenceList.enumerated()
+      .filter { $1 != coordinator && ($0 < run.system.n || standIns.contains($1)) }
+      .map { LinkRemark("write", from: coordinator, to: $1) }
+  }
+
+  private var versionTree: [Caption] {
+    let recent = disks.flatMap { $0?.coordinatedWrites.suffix(8) ?? [] }.filter { $0.key == key }
+    return VersionTree(siblings.sorted { $0.callNumber < $1.callNumber }, after: recent).rows { version in
+      let items = Self.text(of: version.items)
+      let stamped = "\(items) \(vector(of: version))"
+      let writer = run.roster.name(run.operation(version.callNumber).client)
+      return Caption(
+        "\(stamped) by \(writer)", or: stamped, items, state: siblings.count > 1 ? .waiting : .strong)
+    }
+  }
+
+  private static func text(of items: [String]) -> String {
+    items.isEmpty ? "empty cart" : items.joined(separator: "+")
+  }
+
+  private func replica(rank: Int, node: NodeID) -> RingFigure.Member {
+    let isHome = rank < run.system.n
+    let versions = disks[node.index]?.versions(of: key) ?? []
+    var lines: [Card.Line] = []
+    if !versions.isEmpty {
+      let items = versions.map { Self.text(of: $0.items) }.joined(separator: " | ")
+      let full = versions.map { "\(Self.text(of: $0.items)) \(vector(of: $0))" }.joined(separator: " | ")
+      let isSplit = versions.count > 1
+      let count = versions[0].items.count
+      let brief = isSplit ? "\(versions.count) siblings" : counted(count, "item")
+      let shortest = items.count <= brief.count ? items : brief
+      lines.append(Card.Line(Caption(full, or: items, shortest, state: isSplit ? .waiting : .normal)))
+      if !versions.contains(where: siblings.contains) {
+        lines.append(Card.Line("stale", state: .muted).asHindsight)
+      }
+    } else if isHome {
+      lines.append(Card.Line("no copy", or: "none", state: .muted))
+    }
+    let homes = hints.filter { $0.holder == node }.map { run.roster.name($0.home) }.joined(separator: ",")
+    if !homes.isEmpty {
+      lines.insert(
+        Card.Line("hint for \(homes)", or: "hint: \(homes)", state: .waiting), at: min(1, lines.count))
+    }
+    let role =
+      isHome
+      ? Caption("home node \(rank + 1) on the preference list", or: "home", state: .strong)
+      : run.system.usesHandoff
+        ? Caption("a fallback node", or: "fallback", state: .muted)
+        : Caption("not a home node", or: "not home", state: .muted)
+    return RingFigure.Member(Card(node, lines, state: isHome ? .identity(0) : .normal), role: role)
+  }
+
+  /// Returns a version vector such as `{A:1, D:1}`. A write after a gap is set apart, as in `{A:0+2}`.
+  private func vector(of version: Dynamo.Version) -> String {
+    let counters = zip(run.roster.nodes, version.clock.causalHistory.entries).filter { $1 != "0" }
+    return "{\(counters.map { "\($0):\($1)" }.joined(separator: ", "))}"
+  }
+
+  /// Returns a card with the client's last request and its outcome.
+  private func card(ofClient client: NodeID) -> Card {
+    guard let operation = run.lastOperations(Self.recentOperationCount).last(where: { $0.client == client })
+    else {
+      return Card(client, tag: Caption("client", state: .muted))
+    }
+    let request = operation.words.map(\.text).filter { $0 != key }.joined(separator: " ")
+    var outcome = operation.status.text
+    if case .list(let items)? = operation.output {
+      outcome = Self.text(of: items.map(\.unquotedText))
+    }
+    let state: State = operation.isAcknowledged ? .good : operation.status == .pending ? .waiting : .bad
+    return Card(
+      client, tag: Caption("client", state: .muted),
+      [Card.Line("\(request) → \(outcome)", or: operation.status.text, state: state)])
+  }
+
+  private var missingQuorum: Caption? {
+    for replica in run.replicas {
+      guard let quorum = replica.process?.oldestQuorum, quorum.responses < quorum.needed,
+        quorum.call.number < run.operationCount,
+        run.now - run.operation(quorum.call.number).invoked > run.system.timeout * 4
+      else { continue }
+      let name = run.roster.name(replica.id)
+      let tally = "\(quorum.responses) of the \(quorum.needed) responses"
+      return Caption(
+        "No quorum: \(name) has only \(tally) it needs", or: "\(name) has no quorum", state: .bad)
+    }
+    return nil
+  }
+
+  private var siblingsOrHandoff: Caption? {
+    if siblings.count > 1 {
+      let brief = "\(siblings.count) concurrent versions"
+      let cause = siblings.contains(where: \.omitsContext) ? "Writes without a context" : "Concurrent writes"
+      return Caption("\(cause) left siblings, which a read merges", or: brief, state: .waiting)
+    }
+    return hints.first.map {
+      let brief = "\(run.roster.name($0)) stands in for \(run.roster.name($1))"
+      return Caption("Sloppy quorum: \(brief) until it can hand off the cart", or: brief, state: .waiting)
+    }
+  }
+}

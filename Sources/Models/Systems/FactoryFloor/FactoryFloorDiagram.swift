@@ -1,0 +1,169 @@
+import Engine
+import Figures
+
+extension FactoryFloor: Illustrated {
+  static func diagram(of run: Simulation<FactoryFloor>, topics: [String]) -> Diagram {
+    let picture = Picture(run: run)
+    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+  }
+
+  /// Describes one moment of a run.
+  private struct Picture {
+    let run: Simulation<FactoryFloor>
+
+    private func devices(_ role: Device.Role) -> [Device] {
+      run.replicas.compactMap { run.latestProcess(at: $0.id) }.filter { $0.role == role }
+    }
+
+    private var gateway: Device? { devices(.gateway).first }
+    private var chronicle: Chronicle { run.witness(Chronicle.self) }
+    private var isOnFire: Bool { run.system.fireStart.map { $0 <= run.now } ?? false }
+    private var isSirenOn: Bool { gateway?.disk.sirenSince != nil && isGatewayUp }
+    private var isGatewayUp: Bool { gateway.map { run.condition(of: $0.id) != .down } ?? false }
+
+    /// Whether the sensor's frames reach the gateway, which fails to parse them.
+    private func isUnreadable(_ sensor: Device) -> Bool {
+      guard let gateway, run.canSend(from: sensor.id, to: gateway.id) else { return false }
+      return sensor.lastFrame.map { run.system.decode($0) == nil } ?? false
+    }
+
+    /// Whether a sensor's new readings can get all the way to the cloud.
+    private func reaches(_ cloud: Device, from sensor: Device) -> Bool {
+      guard let gateway, !isUnreadable(sensor) else { return false }
+      return run.canSend(from: sensor.id, to: gateway.id) && run.canSend(from: gateway.id, to: cloud.id)
+    }
+
+    var headlines: [Headline] {
+      let label = "of fire without a siren"
+      guard isOnFire else { return [losses, Headline("", label).unknown("there's no fire")] }
+      let delay = run.alarmDelay
+      let fire = Headline(
+        delay, label, detail: chronicle.firstSiren == nil ? "and counting" : "then it sounded",
+        state: isSirenOn && delay < .seconds(1) ? .normal : .bad)
+      return [losses, fire]
+    }
+
+    /// Counts the readings that aren't in the cloud, in the gateway's buffer or on their way.
+    private var losses: Headline {
+      let label = "sensor readings lost"
+      guard let underway = run.undeliveredMessages else {
+        return Headline("", label).unknown("many are queued")
+      }
+      // Sensors send only frames. A frame has no ID, so the gateway takes a copy for a new reading, which
+      // would hide a lost one.
+      let hasDuplicates = run.recentFaults.contains { record in
+        switch record.fault {
+        case .duplicate(let message): run.latestProcess(at: message.from)?.role == .sensor
+        case .link(_, let change): change.duplicatePPM ?? 0 > 0
+        default: false
+        }
+      }
+      if hasDuplicates { return Headline("", label).unknown("frames were duplicated") }
+      let uploadCount = underway.count { if case .upload = $0 { true } else { false } }
+      let frameCount = underway.count { if case .frame = $0 { true } else { false } }
+      let cloud = run.replicas.last?.disk ?? Device.Disk()
+      let gateway = run.gatewayDisk ?? Device.Disk()
+      // Each upload adds one reading, so the buffer and the uploads both hold the newest ones.
+      let forwarding = max(gateway.kept.count { $0.number > cloud.newest }, uploadCount)
+      let safe = cloud.newest - cloud.missing + forwarding + frameCount
+      let count = chronicle.readingCount - safe
+      guard count > 0 else { return Headline("0", label) }
+      let cause =
+        gateway.rejected >= count ? "couldn't be parsed" : gateway.dropped >= count ? "buffer overflow" : ""
+      return Headline("\(count)", label, detail: cause, state: .bad)
+    }
+
+    var flow: Flow {
+      let sensors = devices(.sensor)
+      let tiers = [
+        Flow.Tier(sensors.map(sensorStation), title: Caption("oven sensors", or: "sensors"), textWidth: 20),
+        Flow.Tier(devices(.gateway).map(gatewayStation), textWidth: 16),
+        Flow.Tier(devices(.cloud).map(cloudStation), textWidth: 17),
+      ]
+      guard let gateway else { return Flow(tiers: tiers, links: []) }
+      let links =
+        sensors.map { Flow.Link($0.id, gateway.id, state: isUnreadable($0) ? .bad : .normal) }
+        + devices(.cloud).map { Flow.Link(gateway.id, $0.id) }
+      return Flow(tiers: tiers, links: links, remarks: remark.map { [Remark($0, about: gateway.id)] } ?? [])
+    }
+
+    private func sensorStation(_ sensor: Device) -> Flow.Station {
+      let version = "v\(sensor.disk.version)"
+      let tag =
+        sensor.isBurning
+        ? Caption("\(version) ON FIRE", or: "FIRE", state: .bad)
+        : Caption("format \(version)", or: version, state: .identity(sensor.disk.version))
+      let frame = sensor.lastFrame.map { frame in
+        let meaning = Int(frame, radix: 16).map { " (\($0) °C)" } ?? ""
+        return Card.Line(Caption("sends \(frame)\(meaning)", or: "sends \(frame)", frame, version))
+      }
+      let line = sensor.isInstalling ? Card.Line("upgrading", or: "busy", state: .waiting) : frame ?? ""
+      return Flow.Station(Card(sensor.id, tag: tag, [line], state: sensor.isBurning ? .bad : .normal))
+    }
+
+    /// Says where the alarm rule runs, while a fire depends on it.
+    private func ruleLine(isHere: Bool) -> Card.Line {
+      guard isHere, isOnFire, !devices(.sensor).contains(where: isUnreadable) else { return "" }
+      return Card.Line("runs alarm rule", or: "", state: .muted)
+    }
+
+    private func gatewayStation(_ gateway: Device) -> Flow.Station {
+      let settings = run.system
+      let formats =
+        settings.readableFormats == .both ? "v1 and v2" : "only \(settings.readableFormats.rawValue)"
+      let count = gateway.disk.kept.count
+      let rejected = gateway.disk.rejected
+      let buffer = Gauge.slots(
+        used: count, of: settings.bufferCapacity, count >= settings.bufferCapacity ? .bad : .waiting)
+      let lines = [
+        isSirenOn
+          ? Card.Line("SIREN ON", or: "SIREN", state: .bad)
+          : Card.Line("fire siren off", or: "off", state: isOnFire ? .waiting : .muted),
+        Card.Line("parses \(formats)", or: settings.readableFormats.rawValue),
+        rejected > 0 ? Card.Line("\(rejected) rejected", or: "", state: .bad) : "",
+        // A few readings are always waiting for their acknowledgment.
+        count > 2 ? Card.Line("buffer", or: "", state: .muted, gauge: buffer) : "",
+        ruleLine(isHere: settings.alarmRule == .edge),
+      ]
+      return Flow.Station(Card(gateway.id, lines), title: "edge gateway")
+    }
+
+    private func cloudStation(_ cloud: Device) -> Flow.Station {
+      let missing = cloud.disk.missing
+      let footer =
+        missing > 0
+        ? Card.Line("\(missing) missing", or: "", state: .bad)
+        : ruleLine(isHere: run.system.alarmRule == .cloud)
+      func card(marksStale: Bool) -> Card {
+        let ovens = zip(devices(.sensor), cloud.temperatures).prefix(6).map { sensor, degrees in
+          ovenLine(run.roster.name(sensor.id), degrees, isStale: marksStale && !reaches(cloud, from: sensor))
+        }
+        return Card(cloud.id, ovens + [footer])
+      }
+      return Flow.Station(card(marksStale: true), ownCard: card(marksStale: false))
+    }
+
+    private func ovenLine(_ name: String, _ degrees: Int?, isStale: Bool) -> Card.Line {
+      guard let degrees else { return Card.Line("\(name): no data", or: "?", state: isStale ? .bad : .muted) }
+      let text = "\(name): \(degrees) °C"
+      return isStale
+        ? Card.Line("\(text), stale", or: "stale", state: .bad) : Card.Line(text, or: "\(degrees)")
+    }
+
+    private var remark: Caption? {
+      if isSirenOn, !isOnFire, !chronicle.hasMeasuredFire {
+        return Caption("False alarm: °F was read as °C", or: "False alarm", state: .bad)
+      }
+      let unreadable = devices(.sensor).filter(isUnreadable).map { run.roster.name($0.id) }
+      if !unreadable.isEmpty {
+        let names = unreadable.joined(separator: ", ")
+        return Caption(
+          "Schema mismatch: can't parse \(names)", or: "Can't parse \(names)", "Can't parse", state: .bad)
+      }
+      guard isGatewayUp, gateway?.hasHotReading == true, !isSirenOn, run.system.alarmRule == .cloud else {
+        return nil
+      }
+      return Caption("The siren is waiting for the cloud", or: "Waiting for the cloud", state: .waiting)
+    }
+  }
+}

@@ -1,0 +1,137 @@
+import Engine
+import Figures
+
+extension HeartbeatFailover: Illustrated {
+  /// A page that asks only for `log` gets it on each card's first line, which even a short stage shows.
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    let servers = run.replicas.compactMap(\.process)
+    // The last primary is the one that will win: it has the highest epoch, and then the lowest ID.
+    let primaries = servers.filter { $0.role == .primary }
+      .sorted { ($0.disk.epoch, $1.id) < ($1.disk.epoch, $0.id) }
+    let lostWrites = run.lostWrites
+    let isCompact = topics == ["log"]
+    let members = run.replicas.map { replica in
+      Cluster.Member(replica.process.map { card(for: $0, isCompact: isCompact, in: run) } ?? Card(replica.id))
+    }
+    let links = servers.compactMap { server in server.primary.map { Cluster.Link($0, server.id) } }
+    var remarks = primaries.dropLast().map {
+      Remark(
+        Caption("Thinks it's still primary", or: "Stale primary", "Stale", state: .waiting), about: $0.id)
+    }
+    // The remark goes next to the client's card, which shows its latest request.
+    if let write = lostWrites.last,
+      run.latestOperations.last(where: { $0.client == write.client && $0.effect == .write }) == write
+    {
+      remarks.append(
+        Remark(Caption("Its write is gone", or: "write lost", state: .bad), about: write.client))
+    }
+    return Diagram(
+      headlines: [leadership(of: primaries, in: run), writes(in: run, primaries, lost: lostWrites)],
+      Cluster(members, lineCount: isCompact ? 2 : 3, links: links, remarks: remarks, in: run),
+      messages: MessageCaptions(caption: caption))
+  }
+
+  @Sendable private static func caption(for view: MessageView) -> Caption? {
+    switch message(in: view) {
+    case .heartbeat, .ack: Caption(view.name.kind, state: .muted)
+    case .requestVote: Caption("vote request", state: .waiting)
+    case .vote: Caption("vote", state: .good)
+    case .syncLog: Caption("whole log", or: "log", state: .strong)
+    case .replicate: Caption("replicate", state: .strong)
+    case nil: nil
+    }
+  }
+
+  private static func leadership(of primaries: [Server], in run: Simulation<Self>) -> Headline {
+    guard let primary = primaries.last else {
+      return Headline("0", "primaries", detail: "waiting for a failover", state: .bad)
+    }
+    guard primaries.count > 1 else {
+      return Headline(
+        "1", "primary", detail: "\(run.roster.name(primary.id)), in epoch \(primary.disk.epoch)")
+    }
+    guard run.system.rule == .majority else {
+      let frozen = primaries.first { run.condition(of: $0.id) == .frozen }
+      return Headline(
+        "\(primaries.count)", "primaries",
+        detail: "split brain: "
+          + (frozen.map { "\(run.roster.name($0.id)) is frozen" } ?? "each accepts writes"), state: .bad)
+    }
+    let count = primaries.count { hasMajority($0, in: run) }
+    let detail = count > 1 ? "\(count) have a majority" : "\(count == 1 ? "only one" : "none") has a majority"
+    return Headline(
+      "\(primaries.count)", "primaries", detail: detail, state: count == 1 ? .waiting : .bad)
+  }
+
+  /// Returns whether a primary can talk to a majority of nodes that haven't moved on to a later epoch.
+  private static func hasMajority(_ primary: Server, in run: Simulation<Self>) -> Bool {
+    let supporters = run.replicas.compactMap(\.process).count {
+      run.canTalk(primary.id, $0.id) && $0.disk.epoch <= primary.disk.epoch
+    }
+    return 2 * supporters > primary.nodes.count
+  }
+
+  private static func writes(in run: Simulation<Self>, _ primaries: [Server], lost: [Operation]) -> Headline {
+    func headline(_ detail: String, _ state: State) -> Headline {
+      Headline(count: lost.count, "acknowledged write", "lost", detail: detail, state: state)
+    }
+    if let write = lost.last { return headline("\(write.key ?? "")=\(write.input ?? .none)", .bad) }
+    let atRisk = writesAtRisk(on: primaries, in: run)
+    if atRisk > 0 { return headline("\(atRisk) at risk: the logs have diverged", .waiting) }
+    let newest = run.replicas.compactMap(\.disk).max {
+      ($0.logEpoch, $0.log.count) < ($1.logEpoch, $1.log.count)
+    }
+    return headline("\(counted(newest?.log.count ?? 0, "write")) stored", .normal)
+  }
+
+  /// Counts the acknowledged writes that the other primaries will discard once they hear from the last one.
+  private static func writesAtRisk(on primaries: [Server], in run: Simulation<Self>) -> Int {
+    guard let winner = primaries.last, primaries.count > 1 else { return 0 }
+    let numbers = Set(primaries.dropLast().flatMap { $0.disk.log.compactMap(\.callNumber) })
+    return numbers.subtracting(winner.disk.log.compactMap(\.callNumber)).count {
+      run.operation($0).isAcknowledged
+    }
+  }
+
+  private static func card(for server: Server, isCompact: Bool, in run: Simulation<Self>) -> Card {
+    let epoch = server.disk.epoch
+    let tag = Caption("epoch \(epoch)", or: "E\(epoch)", state: .identity(epoch))
+    let role: Caption =
+      switch server.role {
+      case .primary: Caption("PRIMARY", state: .strong)
+      case .candidate: Caption("CANDIDATE", state: .waiting)
+      case .backup: Caption("Backup")
+      }
+    let log = server.disk.log
+    var lines = isCompact ? [Card.Line(role: role, log: log)] : [Card.Line(role), Card.Line(log: log)]
+    if server.role == .primary {
+      let activity = run.condition(of: server.id) == .up ? "sends heartbeats" : ""
+      lines.append(Card.Line(activity, or: "", state: .muted))
+    } else if let timeout = Card.Line("failover timeout", timer: .promote, of: server.id, in: run) {
+      lines.append(timeout)
+    }
+    return Card(server.id, tag: tag, lines, state: role.state)
+  }
+}
+
+extension Card.Line {
+  /// Creates a line that shows a node's role and then its log.
+  fileprivate init(role: Caption, log: [Entry]) {
+    let values = log.count > 2 ? counted(log.count, "write") : log.map(\.value).joined(separator: ", ")
+    let full = "\(role.text) [\(log.isEmpty ? "empty" : values)]"
+    self.init(Caption(full, or: full.replacing(", ", with: ","), role.text, state: role.state))
+  }
+
+  /// Creates a line that shows the end of a log.
+  fileprivate init(log: [Entry]) {
+    guard let last = log.last else {
+      self.init("log: empty", state: .muted)
+      return
+    }
+    let values = log.suffix(2).map(\.value).joined(separator: ", ")
+    let earlier = log.count > 2 ? "\(log.count - 2) older, " : ""
+    let full = log.count == 1 ? last.text : earlier + values
+    self.init(
+      Caption("log: \(full)", or: "log: \(earlier)\(values)", "last: \(last.value)", "\(log.count) writes"))
+  }
+}

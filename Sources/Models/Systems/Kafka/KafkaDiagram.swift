@@ -1,0 +1,156 @@
+import Engine
+import Figures
+
+extension Kafka: Illustrated {
+  /// A page that asks for `reads` gets the consumer lag as a headline, instead of the in-sync replicas.
+  static func diagram(of run: Simulation<Kafka>, topics: [String]) -> Diagram {
+    let replicas = run.replicas
+    let recent = RecentRequests(run)
+    let lost = lostWrites(in: run)
+    let partitions = (0..<partitionCount).map { PartitionSummary($0, in: run, lost: lost) }
+    var figure = ReplicaRows(partitions.map(\.table), clients: recent.clients(lost: lost))
+    for index in figure.clients.indices {
+      let acks = Card.Line("acks=\(run.system.acks.settingText)", state: .muted)
+      figure.clients[index].card.lines = figure.clients[index].card.lines.prefix(1) + [acks]
+    }
+    figure.readers = consumers.map { consumerParty(replicas[$0.index], in: run) }
+    figure.sink = ReplicaRows.Party(bankCard(replicas[bank].ledger, partitions: partitions))
+    figure.controller = ReplicaRows.Party(controllerCard(replicas.cluster, in: run.roster))
+    let troubles = partitions.compactMap(\.trouble)
+    figure.remark =
+      troubles.first { $0.state == .bad } ?? troubles.first
+      ?? Caption(
+        "Followers copy the leader's log, and consumers read up to the high watermark", state: .muted)
+    let health =
+      topics.contains("reads") ? consumerLag(in: partitions) : replication(of: partitions, in: run)
+    let headlines = [errors(in: partitions, lostCount: lost.count), health]
+    return Diagram(headlines: headlines, figure, messages: MessageCaptions(caption: caption))
+  }
+
+  private static func lostWrites(in run: Simulation<Kafka>) -> [Operation] {
+    let lost = run.lostWrites
+    // With acks=0, the acknowledgment can overtake a record that's still being forwarded to the leader.
+    guard run.system.acks == .zero, !lost.isEmpty else { return lost }
+    let forwardedCount = run.inFlightMessages.count {
+      if case .forward = message(in: $0) { true } else { false }
+    }
+    return lost.count <= forwardedCount ? [] : lost
+  }
+
+  @Sendable private static func caption(for view: MessageView) -> Caption? {
+    switch message(in: view) {
+    case .fetch, .metadata, .posted, .committed: Caption(view.name.kind, state: .muted)
+    case .records(let records, _, _, _, _) where records.isEmpty: Caption("watermark", state: .muted)
+    case .records, .post, .truncate: Caption(view.name.kind)
+    case .commit: Caption("commit offset", or: "commit")
+    default: nil
+    }
+  }
+
+  /// Counts the payments that didn't reach the bank exactly once, and never will.
+  private static func errors(in partitions: [PartitionSummary], lostCount: Int) -> Headline {
+    let counts = [
+      (lostCount, "lost by the brokers"), (partitions.flatMap(\.duplicated).count, "posted again"),
+      (partitions.flatMap(\.skipped).count, "skipped"),
+    ].filter { $0.0 > 0 }
+    return Headline(
+      count: counts.map(\.0).reduce(0, +), "payment", "lost or repeated",
+      detail: counts.map { "\($0) \($1)" }.joined(separator: ", "), state: counts.isEmpty ? .normal : .bad)
+  }
+
+  private static func consumerLag(in partitions: [PartitionSummary]) -> Headline {
+    let lag = partitions.map(\.lag).reduce(0, +)
+    return Headline(count: lag, "record", "of consumer lag", state: lag > 1 ? .waiting : .normal)
+  }
+
+  /// Counts the in-sync replicas of the partition that has the fewest.
+  private static func replication(of partitions: [PartitionSummary], in run: Simulation<Kafka>) -> Headline {
+    let minInSync = run.system.minInSync
+    let counts = partitions.map(\.inSyncCount)
+    let inSync = counts.min() ?? 0
+    var headline = Headline(
+      "\(inSync)", unit: "of \(brokers.count)", "replicas in sync",
+      detail: "min.insync.replicas is \(minInSync)",
+      state: inSync < minInSync ? .bad : inSync < brokers.count ? .waiting : .normal)
+    let offlineCount = partitions.count { $0.activeLeader == nil }
+    if offlineCount > 0 {
+      headline.detail = "\(counted(offlineCount, "partition")) offline"
+      headline.state = .bad
+    } else if partitions.contains(where: { $0.uncommittedCount > 1 }) {
+      headline.detail = "\(partitions.map(\.uncommittedCount).reduce(0, +)) records not readable yet"
+      if headline.state == .normal { headline.state = .waiting }
+    } else if counts.max() != inSync {
+      headline.detail = "in partition \(counts.firstIndex(of: inSync) ?? 0)"
+    } else if case let lag = consumerLag(in: partitions), lag.state != .normal, inSync == brokers.count {
+      headline.detail = "\(lag.quantity) \(lag.label)"
+    }
+    return headline
+  }
+
+  private static func consumerParty(_ replica: Replica<Server>, in run: Simulation<Kafka>)
+    -> ReplicaRows.Party
+  {
+    let consumer = replica.process?.consumer
+    let assigned = consumer?.assignedPartitions ?? []
+    let numbers = assigned.map { "\($0)" }.joined(separator: ", ")
+    let assignment = Card.Line(
+      assigned.isEmpty
+        ? Caption("unassigned", state: .muted)
+        : Caption("reads partition \(numbers)", or: "partition \(numbers)", "reads \(numbers)", state: .muted)
+    )
+    let activity: Card.Line? = consumer?.cursors.compactMap { $0 }.first { $0.step != .fetch }.map { cursor in
+      cursor.step == .post
+        ? Card.Line("posting \(cursor.record?.amount ?? "")", or: "posting")
+        : Card.Line("committing offset \(cursor.offset + 1)", or: "committing")
+    }
+    let leaders = assigned.compactMap { run.replicas.state(of: $0).leader }
+    let isCutOff = leaders.contains { run.link(from: $0, to: replica.id).isBlocked }
+    let isFetching = !assigned.isEmpty && run.condition(of: replica.id) == .up
+    return ReplicaRows.Party(
+      Card(replica.id, activity.map { [$0, assignment] } ?? [assignment, isFetching ? "fetching" : "idle"]),
+      verdict: isCutOff ? Caption("can't fetch", or: "cut off", state: .bad) : nil)
+  }
+
+  private static func bankCard(_ ledger: [LedgerEntry], partitions: [PartitionSummary]) -> Card {
+    guard !ledger.isEmpty else {
+      return Card(bank, [Card.Line("nothing posted", or: "no payments", state: .muted)])
+    }
+    let count = "\(ledger.count) posted"
+    let amounts = ledger.suffix(3).map(\.record.amount).joined(separator: " ")
+    let last = ledger[ledger.count - 1].record.amount
+    let lines =
+      ledger.count > 3
+      ? [Card.Line(count), Card.Line("the last was \(last)", or: "last \(last)", state: .muted)]
+      : [Card.Line(Caption("posted \(amounts)", or: ledger.count > 1 ? amounts : count, count))]
+    guard let partition = partitions.last(where: { !$0.duplicated.isEmpty }),
+      let record = partition.duplicated.last
+    else { return Card(bank, lines) }
+    let frequency = partition.frequency(of: record)
+    let warning = Caption(
+      "\(record.amount) posted \(frequency)", or: "\(record.amount) \(frequency)", "duplicate", state: .bad)
+    return Card(bank, [Card.Line(warning), lines[0]], state: .bad)
+  }
+
+  private static func controllerCard(_ cluster: ClusterMetadata, in roster: Roster) -> Card {
+    let leaders = cluster.partitions.enumerated().map { number, partition in
+      let name = partition.leader.map(roster.name) ?? "none"
+      return Card.Line(
+        Caption(
+          "\(name) leads partition \(number)", or: "\(name) leads P\(number)", "P\(number): \(name)",
+          state: partition.leader == nil ? .bad : .muted))
+    }
+    return Card(
+      controller, [Card.Line(Caption("elects the leaders", or: "elects leaders", "leaders:"))] + leaders)
+  }
+}
+
+extension Kafka.Acks {
+  /// The value as a producer's configuration spells it.
+  fileprivate var settingText: String {
+    switch self {
+    case .zero: "0"
+    case .one: "1"
+    case .all: "all"
+    }
+  }
+}

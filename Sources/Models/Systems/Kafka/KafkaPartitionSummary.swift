@@ -1,0 +1,209 @@
+import Engine
+import Figures
+
+extension Kafka {
+  /// The recent records of one partition and what became of them, for the diagram.
+  struct PartitionSummary {
+    let state: PartitionState
+
+    /// The recent acknowledged writes that consumers will never see.
+    private let lostWrites: [Operation]
+
+    private let run: Simulation<Kafka>
+    private let number: Int
+    private let replicas: [Replica<Server>]
+    private var roster: Roster { run.roster }
+    private let window: Range<Int>
+
+    /// The log that consumers will see.
+    private let records: [Record]
+    private let watermark: Int
+    private let committedOffset: Int
+
+    /// How many times the bank has posted each record, by call number.
+    private let postings: [Int: Int]
+
+    /// The offsets for which `postings` is complete, and the bank has reached.
+    private let postedOffsets: Range<Int>
+
+    init(_ number: Int, in run: Simulation<Kafka>, lost: [Operation]) {
+      let replicas = run.replicas
+      let records = replicas.records(of: number)
+      self.number = number
+      self.replicas = replicas
+      self.records = records
+      self.run = run
+      state = replicas.state(of: number)
+
+      watermark = max(
+        min(replicas.watermark(of: number), records.count),
+        run.witness(CommitWitness.self).watermark(of: number, in: records))
+      let length = brokers.map { replicas[$0].logs[number].records.count }.max() ?? 0
+      window = ReplicaTable.window(ofLogLength: length, committed: watermark)
+      committedOffset = replicas.committedOffset(in: number, mode: run.system.commit)
+      let entries = replicas[bank].ledger.filter { $0.partition == number }
+      postings = Dictionary(entries.map { ($0.record.call, 1) }, uniquingKeysWith: +)
+      let start = replicas[bank].isWiped ? entries.first?.index ?? 0 : 0
+      postedOffsets = (start..<max(start, entries.last?.index ?? 0)).clamped(to: records.indices)
+      lostWrites = lost.suffix(RecentRequests.capacity).filter {
+        $0.key.map(Kafka.partition) == number && $0.number >= run.operationCount - RecentRequests.capacity
+      }
+    }
+
+    /// The leader, if there is one and it's running.
+    var activeLeader: NodeID? { state.leader.flatMap { run.condition(of: $0) == .up ? $0 : nil } }
+
+    /// The number of ISR members that can keep up. The ISR itself takes a timeout to shrink.
+    var inSyncCount: Int { state.inSync.count { run.canTalk($0, activeLeader ?? $0) } }
+
+    /// Says how often a duplicated record has been posted.
+    func frequency(of record: Record) -> String {
+      postings[record.call] == 2 ? "twice" : "\(postings[record.call, default: 0]) times"
+    }
+
+    /// The number of committed records that the consumer group hasn't gotten past.
+    var lag: Int { max(0, watermark - committedOffset) }
+
+    var duplicated: [Record] { records.filter { postings[$0.call, default: 0] > 1 } }
+    var skipped: [Record] { records[postedOffsets].filter { postings[$0.call] == nil } }
+
+    /// The number of records that the leader has, but consumers can't read yet.
+    var uncommittedCount: Int { records.count - watermark }
+
+    /// The followers that the high watermark is waiting for.
+    private var laggards: [NodeID] {
+      state.inSync.filter { replicas[$0].logs[number].records.count < records.count }
+    }
+
+    /// A sentence about the worst thing that has happened to the partition, or nil if it's healthy.
+    var trouble: Caption? {
+      if !lostWrites.isEmpty {
+        let values = lostWrites.suffix(3).compactMap { $0.input?.unquotedText }
+        let amounts = values.map(Record.amount).joined(separator: ", ")
+        let brief = "Acknowledged, then lost: \(amounts)"
+        guard state.epoch > 1, activeLeader != nil, run.system.acks != .zero else {
+          return Caption(brief, state: .bad)
+        }
+        return Caption(
+          "The producer got an ack for \(amounts), but the new leader has no copy", or: brief, state: .bad)
+      }
+      let visible = records.suffix(window.count)
+      if let record = duplicated.last, visible.contains(record) {
+        return Caption(
+          "\(record.amount) was posted \(frequency(of: record)): the bank didn't recognize the duplicate",
+          state: .bad)
+      }
+      if let record = skipped.last, visible.contains(record) {
+        return Caption("\(record.amount) was never posted: the committed offset moved past it", state: .bad)
+      }
+      guard let leader = state.leader else {
+        return Caption("Partition \(number) is offline: no in-sync replica can lead it", state: .bad)
+      }
+      if activeLeader == nil {
+        return Caption(
+          "Partition \(number) is down until the controller replaces its leader, \(roster.name(leader))",
+          state: .bad)
+      }
+      if uncommittedCount > 1, !laggards.isEmpty {
+        let names = listed(laggards.map(roster.name))
+        return Caption(
+          "Partition \(number)'s high watermark is waiting for \(names), still in its ISR",
+          state: .waiting)
+      }
+      guard lag > 2 else { return nil }
+      return Caption("The consumer of partition \(number) is \(lag) records behind", state: .waiting)
+    }
+
+    var table: ReplicaTable {
+      let order = brokers.filter { $0 == state.leader } + brokers.filter { $0 != state.leader }
+      var table = ReplicaTable(
+        "Partition \(number)", columns: .log(unit: "offset", first: window.lowerBound), rows: order.map(row))
+      let members = state.inSync.map(roster.name).joined(separator: ", ")
+      table.subtitle =
+        state.leader == nil
+        ? Caption("offline: no leader", or: "offline", state: .bad)
+        : Caption(
+          "ISR: \(members)", or: "ISR \(members.filter { $0 != "," })",
+          state: state.inSync.count < brokers.count ? .waiting : .muted)
+      table.links = .leader(state.leader)
+      table.boundary = Self.boundary(at: watermark)
+      if uncommittedCount > 0 {
+        table.boundary?.tailLabel = Caption("not readable yet", or: "not readable", state: .waiting)
+      }
+      let cluster = replicas.cluster
+      table.cursor = ReplicaTable.Cursor(
+        reader: consumers.first { cluster.partitions(of: $0).contains(number) }, position: committedOffset,
+        Caption(
+          "committed offset \(committedOffset)", or: "committed: \(committedOffset)",
+          "offset \(committedOffset)"),
+        lag: lag > 0 ? Caption("lag \(lag)", state: lag > 1 ? .waiting : .normal) : nil)
+      return table
+    }
+
+    private static func boundary(at watermark: Int) -> ReplicaTable.Boundary {
+      ReplicaTable.Boundary(
+        before: watermark, Caption("high watermark \(watermark)", or: "high watermark", state: .good))
+    }
+
+    private func row(of broker: NodeID) -> ReplicaTable.Row {
+      let log = replicas[broker].logs[number]
+      // A broker that the controller has replaced may not know it yet.
+      let leads = replicas[broker.index].process?.ledPartitions.contains(number) ?? false
+      let card =
+        leads
+        ? Card(broker, [Card.Line("leader", state: .strong)], state: .strong) : Card(broker, ["follower"])
+      let cells = window.filter(log.records.indices.contains).map {
+        cell(for: log.records[$0], at: $0, onLeader: broker == state.leader)
+      }
+      var row = ReplicaTable.Row(
+        card, cells: cells, remark: remark(about: broker, log: log),
+        knownBoundary: Self.boundary(at: log.watermark))
+      row.leader = broker == state.leader ? nil : state.leader
+      return row
+    }
+
+    private func cell(for record: Record, at offset: Int, onLeader: Bool) -> ReplicaTable.Cell {
+      let survives = offset < records.count && records[offset] == record
+      let isCommitted = survives && offset < watermark
+      let times = postings[record.call, default: 0]
+      let isMisposted = times > 1 || times == 0 && postedOffsets.contains(offset)
+      let state: State = !survives || isMisposted ? .bad : isCommitted ? .good : .waiting
+      let outcome =
+        times > 2 ? "×\(times)" : times == 2 ? "twice" : times == 1 ? "posted" : isMisposted ? "skipped" : ""
+      let note = !survives ? "lost" : onLeader ? outcome : ""
+      return ReplicaTable.Cell(
+        Caption("\(record.key) \(record.amount)", or: record.amount, record.amount, "", state: state),
+        note: note,
+        isSettled: isCommitted)
+    }
+
+    private func remark(about broker: NodeID, log: Log) -> Caption? {
+      if state.epoch > 1, lostWrites.contains(where: { $0.number == log.records.last?.call }) {
+        return Caption("◄ lost in the failover", or: "◄ lost", state: .bad)
+      }
+      guard state.inSync.contains(broker) || state.leader == nil && state.eligible.contains(broker) else {
+        return Caption("out of the ISR", or: "not in ISR", "left ISR", state: .bad)
+      }
+      guard broker == state.leader else {
+        let count = records.count - log.records.count
+        return count > 1 ? Caption("\(count) behind", state: .waiting) : nil
+      }
+      guard uncommittedCount > 0 else { return nil }
+      guard state.inSync.count >= run.system.minInSync else {
+        return Caption("◄ the ISR is too small", or: "◄ small ISR", state: .bad)
+      }
+      // The leader learns what a follower has from its next fetch.
+      let names = laggards.map(roster.name).joined(separator: ", ")
+      return laggards.isEmpty
+        ? Caption("◄ waits for the next fetch", or: "◄ awaits a fetch", state: .waiting)
+        : Caption("◄ waits for \(names)", state: .waiting)
+    }
+  }
+}
+
+extension Kafka.Record {
+  /// The value as a sum of money if it's a number, so that it can't be mistaken for an offset.
+  var amount: String { Self.amount(value) }
+
+  fileprivate static func amount(_ value: String) -> String { Int(value) == nil ? value : "$\(value)" }
+}

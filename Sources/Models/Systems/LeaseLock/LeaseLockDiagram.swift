@@ -1,0 +1,167 @@
+import Engine
+import Figures
+
+extension LeaseLock: Illustrated {
+  static func diagram(of run: Simulation<LeaseLock>, topics: [String]) -> Diagram {
+    let participants = run.roster.ids.compactMap(run.latestProcess)
+    guard participants.count >= 3 else {
+      let window = TimeRuler.window(endingAt: run.now, length: run.system.lease...run.system.lease)
+      return Diagram(TimeRuler(of: run, in: .seconds, window: window, lanes: []))
+    }
+    let picture = LeasePicture(run: run, participants: participants)
+    return Diagram(headlines: picture.headlines, picture.ruler, messages: .exceptInstant)
+  }
+}
+
+/// The leases that the lock service grants, the workers' own beliefs, and the writes that reach storage.
+private struct LeasePicture {
+  let run: Simulation<LeaseLock>
+
+  /// Indexed by node. There are at least three.
+  let participants: [LeaseLock.Participant]
+
+  private var lockID: NodeID { NodeID(1) }
+  private var storageID: NodeID { NodeID(participants.count - 1) }
+  private var lock: LeaseLock.Participant { participants[lockID.index] }
+  private var storage: LeaseLock.Participant { participants[storageID.index] }
+  private var workers: [NodeID] { participants.indices.dropLast().map(NodeID.init).filter { $0 != lockID } }
+
+  var headlines: [Headline] {
+    let holders = workers.count { participants[$0.index].holdsLock && run.condition(of: $0) != .down }
+    let lost = run.lostWrites.count
+    let belief = inflected("worker thinks it has", plural: "workers think they have", for: holders)
+    return [
+      Headline("\(holders)", "\(belief) the lock", state: holders > 1 ? .bad : .normal),
+      Headline(
+        count: lost, "lost update", detail: "fencing: \(run.system.fencing)",
+        state: lost > 0 ? .bad : .normal),
+    ]
+  }
+
+  var ruler: TimeRuler {
+    let lease = run.system.lease
+    let window = TimeRuler.window(endingAt: run.now + lease * 11 / 10, length: lease * 2...lease * 9 / 2)
+    // With a worker on each side of the lock service, its grants don't cross a lane.
+    var lanes = workers.map(lane(ofWorker:)) + [storageLane]
+    lanes.insert(lockLane, at: 1)
+    var ruler = TimeRuler(of: run, in: .seconds, window: window, lanes: lanes)
+    var grants: [Transit] = []
+    var writes: [Transit] = []
+    for transit in run.transits(since: window.lowerBound, inLast: 250) {
+      switch run.content(of: transit)?.message {
+      case .grant: grants.append(transit)
+      case .write: writes.append(transit)
+      default: break
+      }
+    }
+    let clock = MonotonicClock(of: storageID, in: run)
+    ruler.arrows = grants.suffix(2).map { TimeRuler.Arrow($0) }
+    ruler.arrows += writes.suffix(2).map { transit in
+      let write = storage.disk.writes.suffix(3).last {
+        (clock.trueTime(of: $0.time) - (transit.end ?? .zero)).magnitude < .milliseconds(1)
+      }
+      guard let write else { return TimeRuler.Arrow(transit) }
+      let state: State = write.lostLines.isEmpty ? .muted : .bad
+      let label = Caption("stale write, token \(write.token)", or: "stale write", state: state)
+      return TimeRuler.Arrow(transit, write.token < write.highestToken ? label : nil, state: state)
+    }
+    ruler.hasInstantMessages = true
+    return ruler
+  }
+
+  private var lockLane: TimeRuler.Lane {
+    let holder = lock.disk.holder.map(run.roster.name)
+    let card = Card(
+      lockID,
+      [
+        holder.map { Card.Line("leased to \($0)", or: "held: \($0)") } ?? Card.Line("free", state: .muted),
+        Card.Line(lock.disk.token == 0 ? "" : "last token \(lock.disk.token)", state: .muted),
+      ])
+    var lane = TimeRuler.Lane(card, title: "\(run.roster.name(lockID)) service")
+    let clock = MonotonicClock(of: lockID, in: run)
+    for tenure in lock.tenures {
+      let name = run.roster.name(tenure.worker)
+      let label = Caption("\(name)'s lease", or: name)
+      // A running timer keeps its deadline if the clock's rate changes.
+      let due = run.timer(.lease, of: lockID)?.due
+      let end = tenure.end.map(clock.trueTime) ?? due ?? clock.trueTime(of: tenure.expiry)
+      lane.periods.append(
+        TimeRuler.Period(
+          from: clock.trueTime(of: tenure.start), to: end, label, state: .identity(tenure.worker.index)))
+      if let tenureEnd = tenure.end, tenureEnd >= tenure.expiry {
+        lane.marks.append(
+          TimeRuler.Mark(
+            .failure, at: end, Caption("lease expired", or: "expired", state: .waiting), state: .waiting))
+      }
+    }
+    return lane
+  }
+
+  private func lane(ofWorker id: NodeID) -> TimeRuler.Lane {
+    let worker = participants[id.index]
+    let node = run.node(id)
+    let step: Card.Line =
+      switch worker.step {
+      case .idle: Card.Line("idle", state: .muted)
+      case .acquiring: Card.Line("wants the lock", or: "wants lock", state: .waiting)
+      case .reading: Card.Line("reading the file", or: "reading", state: .strong)
+      case .editing: Card.Line("editing the file", or: "editing", state: .strong)
+      case .saving, .writing: Card.Line("saving the file", or: "saving", state: .strong)
+      }
+    let lines = worker.localCopy.isEmpty ? [step, ""] : [step, contents(worker.localCopy, as: "copy")]
+    var lane = TimeRuler.Lane(Card(id, tag: worker.holdsLock ? Caption("token \(worker.token)") : nil, lines))
+    let clock = MonotonicClock(of: id, in: run)
+    lane.periods = worker.tenures.map { tenure in
+      let end = tenure.end.map(clock.trueTime) ?? (node.condition == .down ? node.since : run.now)
+      return TimeRuler.Period(
+        from: clock.trueTime(of: tenure.start), to: end, Caption("token \(tenure.token)"),
+        state: .identity(id.index))
+    }
+    guard worker.holdsLock, node.condition != .down else { return lane }
+    if lock.disk.holder != id {
+      lane.remark = Caption(
+        "thinks it still has the lock", or: "unaware it's lost", "lock lost", state: .bad)
+    } else if worker.step == .saving {
+      lane.remark = Caption("checked its lease, about to write", or: "about to write")
+    }
+    return lane
+  }
+
+  private var storageLane: TimeRuler.Lane {
+    let token = storage.disk.token
+    let isFencing = token > 0 && run.system.fencing != .off
+    let fence = Card.Line(
+      isFencing ? "highest token \(token)" : "", or: isFencing ? "saw token \(token)" : "", state: .muted)
+    let file = run.replicas[storageID.index].disk?.lines ?? []
+    var lane = TimeRuler.Lane(Card(storageID, [contents(file, as: "file"), fence]))
+    let clock = MonotonicClock(of: storageID, in: run)
+    let reads = run.lastOperations(4).filter { $0.effect == .read && $0.isAcknowledged }
+    lane.marks = reads.map { TimeRuler.Mark(.reply, at: $0.invoked, "read") }
+    lane.marks += storage.disk.writes.suffix(32).map { write in
+      let label = label(of: write)
+      return TimeRuler.Mark(
+        write.isApplied ? .write : .failure, at: clock.trueTime(of: write.time), label, state: label.state)
+    }
+    return lane
+  }
+
+  private func label(of write: LeaseLock.Participant.Write) -> Caption {
+    let token = "token \(write.token)"
+    if !write.isApplied {
+      return Caption("rejected: \(token) < \(write.highestToken)", or: "rejected", state: .waiting)
+    }
+    guard let lost = write.lostLines.last else {
+      let text = write.addedLine.map { "writes \"\($0)\"" } ?? "write, \(token)"
+      return Caption(text, or: "write", state: .good)
+    }
+    return Caption("erases \"\(lost)\"", or: "lost update", state: .bad)
+  }
+
+  private func contents(_ lines: [LeaseLock.Line], as name: String) -> Card.Line {
+    guard !lines.isEmpty else { return Card.Line("\(name): empty", state: .muted) }
+    let count = counted(lines.count, "line")
+    guard lines.count <= 4 else { return Card.Line("\(name): \(count)", or: count) }
+    let text = lines.map(\.text).joined(separator: ", ")
+    return Card.Line(Caption("\(name): \"\(text)\"", or: "\"\(text)\"", count))
+  }
+}

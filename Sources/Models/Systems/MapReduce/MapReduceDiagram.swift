@@ -1,0 +1,188 @@
+import Engine
+import Figures
+
+extension MapReduce: Illustrated {
+  /// The tasks come first, unless the topic is `words`.
+  static func diagram(of run: Simulation<MapReduce>, topics: [String]) -> Diagram {
+    let picture = JobPicture(run)
+    let ruler = picture.ruler
+    let flow = WordFlow(of: run, cards: ruler.lanes.map(\.card))
+    let captions = MessageCaptions(caption: caption)
+    return topics.first == "words"
+      ? Diagram(headlines: picture.headlines, flow, messages: captions)
+      : Diagram(headlines: picture.headlines, ruler, flow, messages: captions)
+  }
+
+  @Sendable private static func caption(for view: MessageView) -> Caption? {
+    switch message(in: view) {
+    case .report: .unlabeled
+    case .run: Caption("next task", or: "task")
+    case .fetch, .counts: Caption("shuffle")
+    case .rename, .renamed, .append, .appended: Caption(view.name.kind)
+    case nil: nil
+    }
+  }
+}
+
+/// Every task attempt, in its worker's lane.
+private struct JobPicture {
+  private typealias TaskID = MapReduce.TaskID
+
+  private let run: Simulation<MapReduce>
+  private let machines: [MapReduce.Machine]
+  private let attempts: [(worker: NodeID, attempt: MapReduce.Attempt)]
+  private let index: MapReduce.Index
+
+  /// The tasks whose output is available.
+  private let completed: Set<TaskID>
+
+  init(_ run: Simulation<MapReduce>) {
+    self.run = run
+    machines = run.roster.ids.compactMap(run.latestProcess)
+    attempts = run.taskAttempts
+    index = run.index ?? MapReduce.Index()
+    completed = Set(attempts.map(\.attempt).filter { $0.isFinished && !$0.isLost }.map(\.task))
+  }
+
+  /// The true time at which the index became complete.
+  private var completionTime: Instant? {
+    guard let end = index.completionTime, let store = machines.last else { return nil }
+    return MonotonicClock(of: store.id, in: run).trueTime(of: end)
+  }
+
+  var headlines: [Headline] {
+    let expected = MapReduce.Index.expectedTotal
+    let isWrong = index.totalCount > expected || (index.completionTime != nil && !index.isCorrect)
+    let counted = Headline(
+      "\(index.totalCount)", unit: "of \(expected)", "words counted", detail: isWrong ? "wrong counts" : "",
+      state: isWrong ? .bad : index.isCorrect ? .good : .normal, knownTo: machines.last?.id)
+    let maps = TaskID.maps.count(where: completed.contains)
+    let progress =
+      completionTime != nil
+      ? "the job is finished"
+      : maps < TaskID.maps.count
+        ? "\(maps) of \(TaskID.maps.count) map tasks done"
+        : "\(completed.count - maps) of \(TaskID.reduces.count) reduce tasks done"
+    return [Headline((completionTime ?? run.now) - .zero, "elapsed", detail: progress), counted]
+  }
+
+  var ruler: TimeRuler {
+    let taskTime = run.system.taskTime
+    let isRunning = index.completionTime == nil || attempts.contains { !$0.attempt.isOver }
+    // Grow in steps, so that the bars don't shift on every frame.
+    let step = (taskTime * 2).inMicroseconds
+    let lastActivity = isRunning ? run.now : attempts.map(\.attempt.end).max() ?? run.now
+    let elapsed = Duration.microseconds((lastActivity.microseconds / step + 1) * step)
+    let job = TimeRuler.window(endingAt: .zero + elapsed * 3 / 2, length: taskTime * 4...taskTime * 40)
+    // The window shows the whole job and the present, with a break between them once they're far apart.
+    let present = max(job.lowerBound, run.now - job.length)...max(job.upperBound, run.now + job.length / 8)
+    let isLongOver = run.now > job.upperBound + job.length / 4
+    var ruler = TimeRuler(
+      of: run, in: .seconds, window: isLongOver ? present : job.lowerBound...present.upperBound,
+      keeping: isLongOver ? job : nil, lanes: machines.dropLast(2).map(lane(ofWorker:)) + serviceLanes)
+    if attempts.contains(where: \.attempt.isLost) {
+      ruler.legend = [.period(.crossed, "lost", .bad)]
+    }
+    return ruler
+  }
+
+  private static let mapState = State.identity(0)
+  private static let reduceState = State.identity(3)
+
+  private func lane(ofWorker worker: MapReduce.Machine) -> TimeRuler.Lane {
+    let own = attempts.filter { $0.worker == worker.id }.map(\.attempt)
+    let current = own.last.flatMap { $0.isOver ? nil : $0 }
+    let status = current.map { attempt in
+      let activity = attempt.task.isMap ? "mapping" : worker.stage == .fetching ? "shuffling" : "reducing"
+      return Card.Line("\(activity) \(attempt.task)")
+    }
+    var lane = TimeRuler.Lane(Card(worker.id, [status ?? Card.Line("idle", state: .muted)]))
+    let clock = MonotonicClock(of: worker.id, in: run)
+    lane.periods = own.map { period(of: $0, by: clock) }
+    if let current {
+      lane.remark =
+        remark(on: current, since: clock.trueTime(of: current.start), by: worker)
+        ?? status.map { Caption($0.caption.text, or: current.task.description) }
+    } else if run.condition(of: worker.id) == .down {
+      let lost = own.count { $0.isFinished && $0.isLost }
+      if lost > 0 { lane.remark = Caption("its map output is lost", or: "output lost", state: .bad) }
+    } else if own.isEmpty {
+      let factor = run.node(worker.id).slowdown
+      lane.remark = factor > 1 ? nil : Caption("waiting for its first task", or: "idle", state: .muted)
+    } else if index.completionTime == nil {
+      lane.remark = Caption("idle", state: .muted)
+    }
+    return lane
+  }
+
+  private func isStraggling(since start: Instant) -> Bool { run.now - start > run.system.taskTime * 3 / 2 }
+
+  private func period(of attempt: MapReduce.Attempt, by clock: MonotonicClock) -> TimeRuler.Period {
+    let start = clock.trueTime(of: attempt.start)
+    let end = attempt.isOver ? clock.trueTime(of: attempt.end) : run.now
+    let name = attempt.task.description
+    let label = Caption(
+      "\(attempt.isBackup ? "backup of" : attempt.task.isMap ? "map" : "reduce") \(name)", or: name)
+    if attempt.isLost {
+      return TimeRuler.Period(from: start, to: end, Caption(name), texture: .crossed, state: .bad)
+    }
+    let isSlow = end - start > run.system.taskTime * 3 / 2
+    let usualState = !attempt.task.isMap ? Self.reduceState : attempt.isOver ? Self.mapState : .normal
+    return TimeRuler.Period(
+      from: start, to: end, isSlow ? label : Caption(name), texture: attempt.isBackup ? .hatched : .solid,
+      state: isSlow || attempt.isBackup ? .waiting : usualState)
+  }
+
+  private func remark(on attempt: MapReduce.Attempt, since start: Instant, by worker: MapReduce.Machine)
+    -> Caption?
+  {
+    let task = attempt.task
+    if completed.contains(task), worker.stage == .writing, run.system.output == .append {
+      return Caption("appends its totals a second time", or: "appends \(task) again", state: .bad)
+    }
+    if completed.contains(task), isStraggling(since: start) {
+      return Caption("straggler, no longer needed", or: "straggler, overtaken", "overtaken", state: .muted)
+    }
+    if attempt.isBackup { return Caption("backup task for \(task)", or: "backup of \(task)", "backup") }
+    if worker.stage == .fetching, !task.isMap {
+      return Caption("fetching map output", or: "shuffle", state: .waiting)
+    }
+    if worker.stage == .writing, let store = machines.last, !run.canTalk(worker.id, store.id) {
+      return Caption("can't store its output", or: "can't write", state: .bad)
+    }
+    if isStraggling(since: start) {
+      let factor = run.node(worker.id).slowdown
+      return Caption(
+        factor > 1 ? "straggler, \(factor)× slower" : "straggler", or: "straggler", state: .waiting)
+    }
+    let isRerun = attempts.contains { $0.attempt.task == task && $0.attempt.isOver }
+    return isRerun ? Caption("rerunning \(task)", or: "rerun") : nil
+  }
+
+  /// The lanes of the master and the file system.
+  private var serviceLanes: [TimeRuler.Lane] {
+    guard machines.count >= 2, let store = machines.last else { return [] }
+    let master = machines[machines.count - 2]
+    // The master notices a dead worker only when another one reports, so these may not all be alive.
+    let count = run.replicas[master.id.index].process?.master.liveWorkerCount ?? 0
+    let status: Card.Line =
+      attempts.isEmpty ? "assigns tasks" : Card.Line("tracks \(count) workers", or: "\(count) workers")
+    var masterLane = TimeRuler.Lane(Card(master.id, [status]), isMinor: true)
+    let reduced = master.disk.completedReduceTasks.count
+    let isMapping = master.master.completedMapCount < TaskID.maps.count
+    if reduced < TaskID.reduces.count, run.condition(of: master.id) == .up {
+      masterLane.remark = Caption(
+        "assigns \(isMapping ? "map" : "reduce") tasks", or: "assigns tasks", state: .muted)
+    }
+    let output = Card.Line("output: \(index.totalCount) words", or: "\(index.totalCount) words")
+    var storeLane = TimeRuler.Lane(Card(store.id, [output]), isMinor: true)
+    if let completionTime {
+      let state: State = index.isCorrect ? .good : .bad
+      let label = Caption(index.isCorrect ? "job done" : "wrong counts", state: state)
+      storeLane.marks = [TimeRuler.Mark(.write, at: completionTime, label, state: state)]
+    } else if run.condition(of: store.id) == .up {
+      storeLane.remark = Caption("stores the job's output", or: "stores output", state: .muted)
+    }
+    return [masterLane, storeLane]
+  }
+}

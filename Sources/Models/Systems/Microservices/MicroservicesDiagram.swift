@@ -1,0 +1,163 @@
+import Engine
+import Figures
+
+extension Microservices: Illustrated {
+  static func diagram(of run: Simulation<Microservices>, topics: [String]) -> Diagram {
+    let picture = Picture(run: run, traffic: RecentTraffic(run))
+    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+  }
+
+  /// Describes one moment of a run.
+  private struct Picture {
+    let run: Simulation<Microservices>
+    let traffic: RecentTraffic
+
+    private static let visitsPerSecond = Int(1_000_000 / visitInterval.inMicroseconds)
+
+    private var isMonolith: Bool { run.system.design == .monolith }
+
+    private func nodes(of service: Service) -> [NodeID] {
+      run.replicas.map(\.id).filter { run.latestProcess(at: $0)?.service == service }
+    }
+
+    private var pages: LatestPages { run.witness(LatestPages.self) }
+    private var visitorRate: Int { run.isWorkloadOn ? Self.visitsPerSecond : 0 }
+    private func isRunning(_ node: NodeID) -> Bool { run.condition(of: node) == .up }
+
+    private func recentPage(of web: NodeID) -> FinishedPage? {
+      isRunning(web) ? pages.recentPage(of: web, at: run.now) : nil
+    }
+
+    /// Returns whether a web server has visitors, but isn't answering them at all.
+    private func isSilent(_ web: NodeID) -> Bool {
+      isRunning(web) ? pages.isStuck(web, at: run.now) : run.isWorkloadOn
+    }
+
+    /// Returns what a web server's visitors are getting, or nil if it has had none lately.
+    private func outcome(at web: NodeID) -> Outcome? {
+      isSilent(web) ? .failed : recentPage(of: web)?.outcome
+    }
+
+    var headlines: [Headline] {
+      let outcomes = nodes(of: .web).compactMap(outcome)
+      let served = Percentage(outcomes.count { $0 != .failed }, of: outcomes.count)
+      let isDegraded = outcomes.contains(.degraded)
+      let servers = (isMonolith ? [.web] : Service.allCases).flatMap(nodes)
+      let upCount = servers.count { run.condition(of: $0) != .down }
+      let availability = Headline(
+        served, "availability", detail: isDegraded ? "degraded" : "",
+        state: served.whole < 100 ? .bad : isDegraded ? .waiting : .normal)
+      return [
+        outcomes.isEmpty ? availability.unknown("no recent pages") : availability,
+        Headline("\(upCount)", unit: "of \(servers.count)", "servers up"),
+      ]
+    }
+
+    var flow: Flow {
+      let web = nodes(of: .web)
+      let recsTitle =
+        run.system.fallback
+        ? Caption("recommendations (optional)", or: "recs (optional)", "recs")
+        : Caption("recommendations (required)", or: "recs (required)", "recs")
+      let tiers = [
+        Flow.Tier(
+          nodes(of: .db).map(backend),
+          title: isMonolith ? nil : Caption("database (required)", or: "database"), textWidth: 10),
+        Flow.Tier(
+          web.map(webServer), title: isMonolith ? "monolith" : "web servers", textWidth: 14, labelWidth: 6),
+        Flow.Tier(
+          nodes(of: .recs).map(backend), title: isMonolith ? nil : recsTitle, textWidth: 10, labelWidth: 6),
+      ]
+      return Flow(tiers: tiers, links: isMonolith ? [] : web.flatMap(links), remarks: remarks)
+    }
+
+    private func backend(_ node: NodeID) -> Flow.Station {
+      guard !isMonolith, let service = run.latestProcess(at: node)?.service else {
+        return Flow.Station(
+          Card(node, [Card.Line("not in use", or: "unused", state: .muted), ""], state: .muted))
+      }
+      let rate = isRunning(node) ? traffic.rate(into: node) : 0
+      let role = nodes(of: service).first == node ? "primary" : run.system.retry ? "spare" : "unused spare"
+      let load = rate == 0 ? Card.Line("idle", state: .muted) : Card.Line("\(rate) req/s", or: "\(rate)/s")
+      return Flow.Station(
+        Card(node, [load, Card.Line(role, or: role == "primary" ? role : "spare", state: .muted)]))
+    }
+
+    private func webServer(_ node: NodeID) -> Flow.Station {
+      let outcome = outcome(at: node)
+      let status = isSilent(node) ? Caption("no pages", or: "none", state: .bad) : outcome?.caption
+      var lines = [
+        Card.Line(status ?? Caption("ready", state: .muted)),
+        Card.Line("\(visitorRate) visitors/s", or: "", state: .muted),
+      ]
+      if isMonolith {
+        lines.append(Card.Line(Caption("web + db + recs", or: "all in one", "", state: .muted)))
+      }
+      return Flow.Station(Card(node, lines, state: outcome == .failed ? .bad : .normal))
+    }
+
+    private func links(from web: NodeID) -> [Flow.Link] {
+      guard let server = run.latestProcess(at: web) else { return [] }
+      return [server.dbInstances, server.recsInstances].flatMap { instances in
+        // Without failover, nothing ever calls the spares.
+        instances.indices.prefix(run.system.retry ? instances.count : 1).map { index in
+          let instance = instances[index]
+          let rate = isRunning(web) ? traffic.rate(from: web, to: instance) : 0
+          guard rate > 0 || index == 0 && isRunning(web) else {
+            return Flow.Link(web, instance, state: .muted)
+          }
+          guard rate > 0, server.unresponsive.contains(instance) else {
+            return Flow.Link(web, instance, rate: rate)
+          }
+          return Flow.Link(web, instance, label: Caption("timeout", state: .bad), state: .bad)
+        }
+      }
+    }
+
+    /// Explains what the worst-off web server's visitors are getting, and why.
+    private var remarks: [Remark] {
+      let servers = nodes(of: .web)
+      if isMonolith {
+        guard !servers.contains(where: isRunning), let web = servers.last else { return [] }
+        return [Remark(Caption("Every feature is down with the monolith", state: .bad), about: web)]
+      }
+      let troubled = servers.filter { !culprits(at: $0).isEmpty }
+      let failing = troubled.filter { outcome(at: $0) == .failed }
+      guard let web = failing.last ?? troubled.last else { return [] }
+      let silent = culprits(at: web).map(run.roster.name).joined(separator: ", ")
+      let isShared = failing == servers && servers.allSatisfy { culprits(at: $0) == culprits(at: web) }
+      let victims = isShared ? "all" : "\(run.roster.name(web))'s"
+      let caption =
+        switch outcome(at: web) {
+        case .failed: Caption("\(silent) timed out, so \(victims) pages fail", or: "Pages fail", state: .bad)
+        case .degraded:
+          Caption("Fallback: popular movies replace recommendations", or: "Fallback", state: .waiting)
+        case .full, nil:
+          Caption("Failover: \(silent) timed out, so a spare answers", or: "Failover", state: .waiting)
+        }
+      return [Remark(caption, about: web)]
+    }
+
+    /// Returns the instances whose timeouts explain a web server's latest page.
+    private func culprits(at web: NodeID) -> [NodeID] {
+      guard let page = recentPage(of: web), let server = run.latestProcess(at: web) else { return [] }
+      guard page.outcome == .full else {
+        let instances = page.missingService == .db ? server.dbInstances : server.recsInstances
+        return Array(instances.prefix(run.system.retry ? instances.count : 1))
+      }
+      return [server.dbInstances, server.recsInstances].flatMap { instances in
+        instances.prefix(instances.firstIndex(where: page.sources.contains) ?? 0)
+      }
+    }
+  }
+}
+
+extension Microservices.Outcome {
+  fileprivate var caption: Caption {
+    switch self {
+    case .full: Caption("full pages", or: "ok", state: .good)
+    case .degraded: Caption("degraded pages", or: "partial", state: .waiting)
+    case .failed: Caption("error pages", or: "errors", state: .bad)
+    }
+  }
+}

@@ -1,0 +1,312 @@
+import Engine
+import Figures
+
+extension Raft: Illustrated {
+  /// A page that asks only for `store` gets a picture of the reads, and so does free play with leases.
+  static func diagram(of run: Simulation<Raft>, topics: [String]) -> Diagram {
+    let isAboutReads = topics == ["store"] || (topics.isEmpty && run.system.config.readMode == .lease)
+    guard isAboutReads else { return replicationDiagram(of: run, topics: topics) }
+    let reads = RaftReadsOverview(run)
+    return Diagram(
+      headlines: reads.headlines, reads.cluster,
+      messages: MessageCaptions(areShownWhilePlaying: true, caption: caption))
+  }
+}
+
+extension RaftReconfig: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    replicationDiagram(of: run, topics: topics)
+  }
+}
+
+extension RaftSystem {
+  /// A page that asks only for `log` gets the logs as its main figure.
+  fileprivate static func replicationDiagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    let lostWrites = run.lostWrites
+    let overview = RaftOverview(run, lostWrites: lostWrites)
+    let logs = RaftLogRows(run)
+    let headlines = [overview.leadership, overview.writes]
+    let captions =
+      overview.isSendingSlow
+      ? MessageCaptions(caption: captionUnderLoad)
+      : MessageCaptions(areShownWhilePlaying: true, caption: caption)
+    guard topics == ["log"] else {
+      return Diagram(headlines: headlines, overview.cluster, logs.inset, messages: captions)
+    }
+    let figure = logs.mainFigure(with: RecentRequests(run), lost: lostWrites)
+    return Diagram(headlines: headlines, figure, messages: captions)
+  }
+
+  /// When the subject is throughput, no single write is worth slowing down for.
+  @Sendable private static func captionUnderLoad(for view: MessageView) -> Caption? {
+    let caption = caption(for: view) ?? Caption(view.name.kind)
+    return [.normal, .strong].contains(caption.state) ? caption.with(.muted) : caption
+  }
+
+  @Sendable fileprivate static func caption(for view: MessageView) -> Caption? {
+    switch message(in: view) {
+    case .requestVote: Caption("RequestVote", state: .waiting)
+    case .preVote: Caption("PreVote", state: .waiting)
+    case .voteReply(_, let isGranted), .preVoteReply(_, let isGranted):
+      isGranted
+        ? Caption("vote granted", or: "granted", state: .good)
+        : Caption("vote denied", or: "denied", state: .bad)
+    case .appendEntries(let batch) where batch.snapshot != nil:
+      Caption("InstallSnapshot", or: "snapshot", state: .good)
+    case .appendEntries(let batch) where batch.entries.isEmpty: Caption("heartbeat", state: .muted)
+    case .appendEntries: Caption("AppendEntries", or: "append", state: .strong)
+    case .appendReply(_, let isOK, _, _):
+      isOK ? Caption("ack", state: .muted) : Caption("rejected", state: .bad)
+    case .forward: "forwarded"
+    case nil: nil
+    }
+  }
+}
+
+extension Simulation where S: RaftSystem {
+  /// Returns whether a leader has been replaced. Its successor may have crashed since, and left only entries.
+  func isStale(_ leader: RaftServer<S.Process>) -> Bool {
+    replicas.contains { replica in
+      guard let disk = replica.disk else { return false }
+      let ledTerm = replica.process?.raft.role == .leader ? disk.currentTerm : disk.log.lastPosition.term
+      return ledTerm > leader.disk.currentTerm
+    }
+  }
+}
+
+/// Who leads a Raft cluster, and how its writes are doing.
+struct RaftOverview<S: RaftSystem> {
+  private typealias Server = RaftServer<S.Process>
+
+  private let run: Simulation<S>
+  private let commits: RaftCommits<S.Request>
+  private let lostWrites: [Operation]
+
+  /// The servers that aren't down.
+  private let servers: [Server]
+
+  /// The servers that think they're the leader, from the oldest term to the newest.
+  private let leaders: [Server]
+
+  init(_ run: Simulation<S>, lostWrites: [Operation]) {
+    self.run = run
+    self.lostWrites = lostWrites
+    commits = run.commits
+    servers = run.replicas.compactMap(\.process?.raft)
+    leaders = servers.filter { $0.role == .leader }.sorted { $0.disk.currentTerm < $1.disk.currentTerm }
+  }
+
+  private func name(_ id: NodeID) -> String { run.roster.name(id) }
+
+  private func isRunning(_ server: Server) -> Bool { run.condition(of: server.id) == .up }
+
+  private func reachesQuorum(_ leader: Server) -> Bool {
+    leader.membership.hasQuorum { run.canTalk(leader.id, $0) }
+  }
+
+  private func backlog(of leader: Server) -> Int {
+    leader.disk.log.count - commits.count(in: leader.disk.log)
+  }
+
+  /// Whether sending takes time, which makes the leader's fan-out the thing to watch.
+  var isSendingSlow: Bool { run.system.config.sendTime > .zero }
+
+  // MARK: Headlines
+
+  var leadership: Headline {
+    let (detail, state) = election
+    return Headline(count: leaders.count, "leader", detail: detail, state: state)
+  }
+
+  /// Who leads, or what's in the way.
+  private var election: (detail: String, state: State) {
+    if leaders.count > 1 {
+      let terms = leaders.map { "\(name($0.id)) in term \($0.disk.currentTerm)" }
+      let isUnsafe = Set(leaders.map(\.disk.currentTerm)).count < leaders.count
+      return (terms.joined(separator: ", "), isUnsafe ? .bad : .waiting)
+    }
+    let candidate = servers.filter { $0.role == .candidate }
+      .max { ($0.disk.currentTerm, $0.votes.count) < ($1.disk.currentTerm, $1.votes.count) }
+    if let candidate, candidate.disk.currentTerm > leaders.last?.disk.currentTerm ?? 0 {
+      let (count, size) = candidate.membership.tally(where: candidate.votes.contains)
+      return ("\(count) of \(size) votes for \(name(candidate.id))", .waiting)
+    }
+    guard let leader = leaders.last else { return vacancy }
+    guard isRunning(leader) else { return ("\(name(leader.id)) is frozen", .bad) }
+    guard reachesQuorum(leader) else {
+      let (count, size) = leader.membership.tally { run.canTalk(leader.id, $0) }
+      return ("\(name(leader.id)) reaches only \(count) of \(size)", .bad)
+    }
+    return ("\(name(leader.id)) leads term \(leader.disk.currentTerm)", .normal)
+  }
+
+  /// Whether a cluster without a leader can elect one.
+  private var vacancy: (detail: String, state: State) {
+    let running = servers.filter(isRunning)
+    if running.contains(where: { $0.membership.hasQuorum { run.condition(of: $0) == .up } }) {
+      return ("a timeout starts an election", .waiting)
+    }
+    if S.Request.changesMembership { return ("too few voters are running", .bad) }
+    // A frozen server is up, but it isn't running.
+    let condition = running.count < servers.count ? "running" : "up"
+    return ("\(running.count) of \(run.roster.nodes.count) servers \(condition): no majority", .bad)
+  }
+
+  var writes: Headline {
+    var headline = isSendingSlow ? throughput : commitCount
+    if !lostWrites.isEmpty {
+      headline.detail = "\(counted(lostWrites.count, "acknowledged write")) lost"
+      headline.state = .bad
+    } else if !run.violations.isEmpty {
+      headline.detail = "\(counted(run.violations.count, "safety guarantee")) broken"
+      headline.state = .bad
+    }
+    return headline
+  }
+
+  private var throughput: Headline {
+    let rate = commits.recentWrites.count(at: run.now.microseconds)
+    guard let backlog = leaders.last.map(backlog) else {
+      return Headline("\(rate)", "commits/s", state: .waiting)
+    }
+    return Headline(
+      "\(rate)", "commits/s", detail: "backlog: \(backlog)", state: backlog > 10 ? .bad : .normal)
+  }
+
+  /// Counts the committed entries that some log still has, so that it agrees with the logs after a loss.
+  private var commitCount: Headline {
+    let count = run.replicas.compactMap(\.disk?.log).map(commits.count(in:)).max() ?? 0
+    guard let leader = leaders.first(where: { backlog(of: $0) > 0 }) else {
+      return Headline(count: count, "entry", "committed")
+    }
+    let prefix = leader.disk.log.prefix(through: leader.disk.log.count)
+    let voters = leader.membership.allVoters
+    let copies = run.replicas.count { voters.contains($0.id) && $0.disk?.log.starts(with: prefix) == true }
+    // A successor that has the same entries will commit them.
+    let isStuck = leaders.last?.disk.log.starts(with: prefix) == false
+    let place = isStuck ? "stuck on \(name(leader.id))" : "pending, on \(copies) of \(voters.count)"
+    return Headline(
+      count: count, "entry", "committed", detail: "\(backlog(of: leader)) \(place)", state: .waiting)
+  }
+
+  // MARK: The cluster
+
+  var cluster: Cluster {
+    let members = run.replicas.map { replica in
+      Cluster.Member(replica.process.map { card(for: $0.raft) } ?? Card(replica.id))
+    }
+    // A new leader's voters don't know yet that it has won.
+    let links = servers.compactMap { server -> Cluster.Link? in
+      let termLeader = leaders.first { $0.disk.currentTerm == server.disk.currentTerm }?.id
+      guard let leader = server.leader ?? termLeader, leader != server.id else { return nil }
+      return Cluster.Link(leader, server.id)
+    }
+    let remarks = leaders.compactMap { leader -> Remark? in
+      if run.isStale(leader) {
+        let caption = Caption("Stale: still thinks it leads", or: "Stale leader", state: .waiting)
+        return Remark(caption, about: leader.id)
+      }
+      guard isRunning(leader), !reachesQuorum(leader) else { return nil }
+      let caption = Caption("No majority, can't commit", or: "No majority", state: .waiting)
+      return Remark(caption, about: leader.id)
+    }
+    let lineCount = isSendingSlow || S.Request.changesMembership ? 3 : 2
+    var cluster = Cluster(members, lineCount: lineCount, links: links, remarks: remarks, in: run)
+    if isSendingSlow { cluster.root = leaders.last?.id ?? NodeID(0) }
+    return cluster
+  }
+
+  private func card(for server: Server) -> Card {
+    var card = roleCard(for: server)
+    guard S.Request.changesMembership else { return card }
+    let membership = server.membership
+    if server.role == .follower, !server.mayCampaign {
+      card.lines = [Card.Line(membership.nonvoterRole(of: server.id))]
+      guard membership.isMember(server.id) else {
+        // A new server is the last to know that it has been added.
+        let isJoining = leaders.last?.membership.isMember(server.id) == true
+        let status = isJoining ? [Card.Line("joining", state: .waiting).asHindsight] : []
+        return Card(server.id, status + card.lines, state: .muted)
+      }
+    }
+    card.lines.insert(Card.Line(membership.caption), at: 1)
+    return card
+  }
+
+  private func roleCard(for server: Server) -> Card {
+    let term = server.disk.currentTerm
+    let tag = Caption("term \(term)", or: "T\(term)", state: .identity(term))
+    let timeout = [Card.Line("election timeout", timer: .election, of: server.id, in: run)].compactMap(\.self)
+    switch server.role {
+    case .leader:
+      let lines = [Card.Line("LEADER", state: .strong)] + details(of: server)
+      return Card(server.id, tag: tag, lines, state: .strong)
+    case .candidate, .precandidate:
+      let role = server.role == .candidate ? "CANDIDATE" : "PRE-VOTE"
+      let tallies = server.membership.voterSets.map {
+        "\($0.count(where: server.votes.contains))/\($0.count / 2 + 1)"
+      }
+      let votes = tallies.joined(separator: " & ")
+      let caption = Caption("\(role) \(votes) votes", or: "\(role) \(votes)", role, state: .waiting)
+      return Card(server.id, tag: tag, [Card.Line(caption)] + timeout, state: .waiting)
+    case .follower:
+      var role = Caption("Follower")
+      if let vote = server.disk.votedFor, server.leader == nil {
+        role = Caption("Follower, voted for \(name(vote))", or: "Follower, voted", "Follower")
+      }
+      return Card(server.id, tag: tag, [Card.Line(role)] + timeout)
+    }
+  }
+
+  /// Says who replied to a leader's latest heartbeats. A card shows only what its server knows, and a leader
+  /// can't know whom it would reach now.
+  private func details(of leader: Server) -> [Card.Line] {
+    let peers = leader.responsivePeers
+    guard leader.membership.hasQuorum(where: { $0 == leader.id || peers.contains($0) }) else {
+      let names = peers.isEmpty ? "nobody" : "only " + peers.map(name).joined(separator: ", ")
+      let count = peers.isEmpty ? "none" : "only \(peers.count)"
+      return [Card.Line(Caption("\(names) replied", or: "\(count) replied", "few acks", state: .waiting))]
+    }
+    if case let silence = timeSinceMajorityReplied(to: leader), silence >= .seconds(1) {
+      let age = "\(abbreviated(silence)) ago"
+      return [Card.Line(Caption("a majority replied \(age)", or: "acks \(age)", "old acks", state: .muted))]
+    }
+    // Until it commits an entry of its own, a leader doesn't know how much of its log is committed.
+    if isSendingSlow, leader.hasCommittedInOwnTerm { return load(on: leader) }
+    return [Card.Line(Caption("a majority replied", or: "quorum replied", "got acks", state: .muted))]
+  }
+
+  /// Returns how long it has been since a majority last replied, by the leader's own clock.
+  private func timeSinceMajorityReplied(to leader: Server) -> Duration {
+    let now = run.monotonicTime(at: leader.id)
+    let microseconds = leader.membership.quorumValue {
+      Int(($0 == leader.id ? now : leader.lastReplyTimes[$0, default: .zero]).microseconds)
+    }
+    return .microseconds(now.microseconds - Int64(microseconds))
+  }
+
+  /// Says how much sending a leader has to do.
+  private func load(on leader: Server) -> [Card.Line] {
+    let backlog = backlog(of: leader)
+    let state: State = backlog > 10 ? .bad : .normal
+    let copies = leader.peers.count
+    let unit = run.system.config.maxBatchSize > 1 ? "batch" : "write"
+    return [
+      Card.Line("backlog \(backlog)", or: "", state: state, gauge: .bar(Double(backlog) / 40, state)),
+      Card.Line(Caption("sends each \(unit) \(copies) times", or: "\(copies) sends per \(unit)", "")),
+    ]
+  }
+}
+
+extension RaftMembership {
+  /// The voters, in words that fit on a card.
+  var caption: Caption {
+    let digits = voterSets.map { $0.map { "\($0.index + 1)" }.joined() }.joined(separator: "&")
+    return Caption("voters \(votersText)", or: votersText, digits, state: isJoint ? .waiting : .normal)
+  }
+
+  /// What to call a server that doesn't vote.
+  func nonvoterRole(of id: NodeID) -> Caption {
+    isMember(id) ? Caption("learner", state: .waiting) : Caption("not a member", or: "spare", state: .muted)
+  }
+}

@@ -1,0 +1,139 @@
+import Engine
+import Figures
+
+extension ReplicatedKV: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    let replicas = run.replicas
+    let leader = NodeID(0)
+    let leaderLog = run.latestProcess(at: leader)?.disk.log ?? []
+    let members = replicas.map { replica in
+      Cluster.Member(replica.process.map(card) ?? Card(replica.id))
+    }
+    var remarks = replicas.compactMap(\.process).compactMap { server in
+      staleness(of: server.disk.log, comparedTo: leaderLog).map { Remark($0, about: server.id) }
+    }
+    let isLeaderComplete = !leaderLog.isEmpty && run.lostWrites.isEmpty
+    let copies = copies(differing: isLeaderComplete ? remarks.count : nil, in: run)
+    if replicas[0].process == nil {
+      remarks.append(.init(Caption("Leader down: no writes", or: "No writes", state: .bad), about: leader))
+    } else if !isLeaderComplete {
+      remarks.append(.init(Caption("The leader has lost data", or: "lost data", state: .bad), about: leader))
+    }
+    let links = replicas.dropFirst().map { replica in
+      let isWorking = run.canSend(from: leader, to: replica.id)
+      let label = isWorking ? Caption("replication", state: .muted) : Caption("can't replicate", state: .bad)
+      return Cluster.Link(leader, replica.id, state: label.state, label: label)
+    }
+    var cluster = Cluster(members, lineCount: 2, links: links, remarks: remarks, in: run)
+    cluster.root = leader
+    markUnansweredRequests(in: &cluster, run: run)
+    let captions = MessageCaptions(areShownWhilePlaying: true, caption: caption)
+    return Diagram(headlines: [copies, latency(in: run)], cluster, messages: captions)
+  }
+
+  @Sendable private static func caption(for view: MessageView) -> Caption? {
+    switch message(in: view) {
+    case .replicate: Caption("replicate", state: .strong)
+    case .ack: Caption("ack", state: .good)
+    case .forward: "forwarded"
+    case .catchUp: "catch up"
+    case nil: nil
+    }
+  }
+
+  /// Counts the replicas that are up or, if they all are, those that are up to date.
+  ///
+  /// - Parameter differingCount: How many differ from the leader, or nil if the leader has lost data, in
+  ///   which case matching it proves nothing.
+  private static func copies(differing differingCount: Int?, in run: Simulation<Self>) -> Headline {
+    let count = run.roster.nodes.count
+    let upCount = run.replicas.count { $0.process != nil }
+    if upCount == count, let differingCount {
+      return Headline(
+        "\(upCount)", unit: "of \(count)", "replicas up", detail: "\(count - differingCount) up to date",
+        state: differingCount > 0 ? .waiting : .normal)
+    }
+    let isAvailable = differingCount != nil && run.roster.ids.contains { canRead($0, in: run) }
+    let detail = upCount == 0 ? "a total outage" : isAvailable ? "the data is still available" : ""
+    return Headline("\(upCount)", unit: "of \(count)", "replicas up", detail: detail, state: .bad)
+  }
+
+  /// Returns whether a client's read would be answered, by a replica that has data.
+  private static func canRead(_ id: NodeID, in run: Simulation<Self>) -> Bool {
+    guard let client = run.roster.client(id), let nearest = run.roster.id(named: client.nearestNode) else {
+      return false
+    }
+    for attempt in 0..<client.maxAttempts {
+      let target = NodeID((nearest.index + attempt) % run.roster.nodes.count)
+      let server = run.system.reads == .leader ? NodeID(0) : target
+      let hops = [(id, target), (target, server), (server, id)]
+      if hops.allSatisfy(run.canSend) { return run.latestProcess(at: server)?.disk.log.isEmpty == false }
+    }
+    return false
+  }
+
+  /// Marks each client's link to a crashed replica that it's waiting for or has just given up on.
+  private static func markUnansweredRequests(in cluster: inout Cluster, run: Simulation<Self>) {
+    for client in cluster.clients.map(\.card.node) {
+      guard let operation = run.latestOperations.last(where: { $0.client == client }),
+        let nearest = run.roster.client(client).flatMap({ run.roster.id(named: $0.nearestNode) }),
+        run.replicas[nearest.index].process == nil,
+        operation.node == nearest ? !operation.isAcknowledged : operation.attempts > 1
+      else { continue }
+      let label =
+        operation.node == nearest
+        ? Caption("nearest replica: no reply", or: "no reply", state: .bad)
+        : Caption("1st try timed out", or: "timed out", state: .bad)
+      cluster.links.removeAll { $0.from == client && $0.to == nearest }
+      cluster.links.append(Cluster.Link(client, nearest, state: .bad, label: label))
+    }
+  }
+
+  private static func card(for server: Server) -> Card {
+    let role =
+      server.isLeader
+      ? Card.Line("LEADER replica", or: "LEADER", state: .strong)
+      : Card.Line("Follower replica", or: "Follower")
+    let value = server.disk.log.last.map { Caption($0.text, or: $0.value, "1 value") }
+    return Card(
+      server.id, [role, Card.Line(value ?? Caption("no data", state: .bad))],
+      state: server.isLeader ? .strong : .normal)
+  }
+
+  /// Says how a replica's log differs from the leader's, or returns nil if it doesn't.
+  private static func staleness(of log: [Entry], comparedTo leaderLog: [Entry]) -> Caption? {
+    let missing = leaderLog.count - log.count
+    // Comparing only the end of the log keeps a frame's cost constant.
+    guard missing >= 0, log.indices.suffix(100).allSatisfy({ log[$0] == leaderLog[$0] }) else {
+      return Caption("Differs from the leader", or: "differs", state: .bad)
+    }
+    guard missing > 0 else { return nil }
+    return Caption(
+      "Stale: \(counted(missing, "write")) behind", or: "stale", state: .waiting)
+  }
+
+  /// Returns how long the oldest pending request has been waiting, or else how long the latest one took.
+  private static func latency(in run: Simulation<Self>) -> Headline {
+    let label = "response time"
+    let operations = run.latestOperations
+    guard let operation = operations.first(where: { $0.status == .pending }) ?? operations.last else {
+      return Headline("", label).unsampled(since: nil)
+    }
+    let isRetry = operation.attempts > 1
+    let isPending = operation.status == .pending
+    let isFailing = operations.last { $0.status != .pending }?.status == .timeout
+    let outcome =
+      switch operation.status {
+      case .pending: "still waiting"
+      case .timeout: "the \(operation.kind) timed out"
+      default: "last \(operation.kind)"
+      }
+    let end = isPending ? run.now : operation.returned
+    var headline = Headline(
+      (end ?? run.now) - operation.invoked, label,
+      detail: outcome + (isRetry ? ", retried on \(run.roster.name(operation.node))" : ""),
+      state: isFailing ? .bad : isRetry || isPending ? .waiting : .normal)
+    headline.knownTo = operation.client
+    return end == nil ? headline.unknown("the client crashed") : headline.sampled(at: end, now: run.now)
+  }
+}

@@ -1,0 +1,111 @@
+import Engine
+import Figures
+
+/// The latest client requests of a run, for a diagram's client cards, and the headlines about bad outcomes.
+struct RecentRequests {
+  /// Oldest first.
+  let operations: [Operation]
+  let roster: Roster
+
+  /// The stale reads among these requests.
+  let staleReads: [Operation]
+
+  /// Counts the stale reads of the whole run.
+  let staleReadsHeadline: Headline
+
+  static let capacity = 64
+
+  init(_ run: Simulation<some System>) {
+    let first = max(0, run.operationCount - Self.capacity)
+    operations = run.lastOperations(Self.capacity)
+    roster = run.roster
+    let numbers = run.staleReadNumbers
+    let latest = numbers.suffix(Self.capacity).map(run.operation)
+    staleReads = latest.filter { $0.number >= first }
+    staleReadsHeadline = Headline(
+      count: numbers.count, "stale read",
+      detail: latest.isEmpty ? "" : "returned " + Self.lastValues(of: latest, \.output),
+      state: latest.isEmpty ? .normal : .bad)
+  }
+
+  /// Returns a headline that counts `lost`, which should come from `Simulation.lostWrites`.
+  func lostWritesHeadline(_ lost: [Operation]) -> Headline {
+    Headline(
+      count: lost.count, "acknowledged write", "lost",
+      detail: Self.lastValues(of: lost, \.input), state: lost.isEmpty ? .normal : .bad)
+  }
+
+  private static func lastValues(of requests: [Operation], _ value: (Operation) -> Value?) -> String {
+    let values = requests.suffix(4).map { value($0)?.unquotedText ?? "nothing" }
+    return values.joined(separator: ", ") + (requests.count > values.count ? " and more" : "")
+  }
+
+  /// How much time a ruler should cover: less if the requests come so fast that their labels would collide.
+  var timeSpan: Duration {
+    guard operations.count >= 6, let last = operations.last else { return .seconds(10) }
+    return last.invoked - operations[operations.count - 6].invoked <= .seconds(2) ? .seconds(2) : .seconds(10)
+  }
+
+  /// The latest completed read, if it was stale.
+  var latestReadIfStale: Operation? {
+    let read = operations.last { $0.effect == .read && $0.isAcknowledged }
+    return read == staleReads.last ? read : nil
+  }
+
+  /// Says who got which value from a read.
+  func outcomeText(of read: Operation) -> String {
+    "\(roster.name(read.client)) read \(read.output?.unquotedText ?? "nothing")"
+  }
+
+  /// Returns each client with its latest request and how that turned out.
+  ///
+  /// - Parameters:
+  ///   - stale: The reads to mark as stale.
+  ///   - lost: The acknowledged writes to mark as lost.
+  func clients(stale: [Operation] = [], lost: [Operation] = []) -> [ReplicaRows.Party] {
+    roster.ids.filter(roster.isClient).map { client in
+      guard let operation = operations.last(where: { $0.client == client }) else {
+        return ReplicaRows.Party(Card(client, [Card.Line("client, idle", or: "idle", state: .muted)]))
+      }
+      let isLost = lost.contains { $0.number == operation.number }
+      let word = stale.contains(operation) ? "STALE" : isLost ? "LOST" : nil
+      return ReplicaRows.Party(
+        card(for: operation), target: operation.node, verdict: word.map { Caption($0, state: .bad) })
+    }
+  }
+
+  private func card(for operation: Operation) -> Card {
+    // A context that the client attaches comes after the first three words.
+    let words = operation.words.prefix(3).map(\.text)
+    let request = words.joined(separator: " ")
+    var summary = Caption(
+      request, or: words.count > 2 ? "\(words[0]) \(words[2])" : request, operation.kind)
+    if operation.effect == .read, operation.isAcknowledged {
+      let result = operation.output?.unquotedText ?? "nothing"
+      summary = Caption("\(request) → \(result)", or: "read → \(result)", "→ \(result)", operation.kind)
+    }
+    let tag: Caption =
+      switch operation.status {
+      // A read that returned may still have returned the wrong thing.
+      case .ok: Caption("ok", state: operation.effect == .read ? .muted : .good)
+      case .pending: Caption("waiting", state: .waiting)
+      case .timeout: Caption("timed out", or: "timeout", state: .bad)
+      case .refused, .unknown, .other: Caption(operation.status.text, state: .bad)
+      }
+    let latency = operation.returned.map { abbreviated($0 - operation.invoked) }
+    let timing = latency.map { [Card.Line("took \($0)", or: $0, state: .muted)] } ?? []
+    return Card(operation.client, tag: tag, [Card.Line(summary)] + timing)
+  }
+}
+
+extension Value {
+  /// The value without quotes or brackets, for a diagram.
+  var unquotedText: String {
+    switch self {
+    case .text(let text): text
+    case .none, .list([]): "nothing"
+    case .list(let values): values.map(\.unquotedText).joined(separator: ", ")
+    default: "\(self)"
+    }
+  }
+}

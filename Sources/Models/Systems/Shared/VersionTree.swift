@@ -1,0 +1,38 @@
+import Figures
+
+/// A key's current versions and their latest common ancestors. An overwrite is a line, and a conflict a fork.
+struct VersionTree<Version: Versioned> {
+  /// Oldest first.
+  private let leaves: [Version]
+  private let roots: [Version]
+
+  /// - Parameters:
+  ///   - leaves: Versions that are all concurrent, oldest first.
+  ///   - earlier: The recent versions among which to look for their ancestors.
+  init(_ leaves: [Version], after earlier: [Version]) {
+    self.leaves = leaves
+    roots =
+      earlier.filter { version in
+        leaves.allSatisfy { $0 != version && $0.clock.context.contains(version.clock.dot) }
+      }.withoutSuperseded
+  }
+
+  /// Returns up to three rows of text that draw the tree.
+  ///
+  /// - Parameter label: Describes a version. Its shortest wording should leave out the vector.
+  func rows(label: (Version) -> Caption) -> [Caption] {
+    guard let newest = leaves.last else { return [] }
+    if leaves.count == 1, roots.isEmpty { return [label(newest)] }
+    let root: Caption =
+      switch roots.count {
+      case 0: Caption("earlier")
+      case 1: label(roots[0])
+      default:
+        Caption(roots.map { label($0).shortText }.joined(separator: " and "), or: "\(roots.count) siblings")
+      }
+    let others =
+      leaves.count > 2
+      ? [Caption("\(leaves.count - 1) others", state: .waiting)] : leaves.dropLast().map(label)
+    return [root.with(.muted)] + others.map { $0.map { "├► \($0)" } } + [label(newest).map { "╰► \($0)" }]
+  }
+}

@@ -1,0 +1,195 @@
+import Engine
+import Figures
+
+extension SharedPool: Illustrated {
+  static func diagram(of run: Simulation<SharedPool>, topics: [String]) -> Diagram {
+    let picture = Picture(run: run)
+    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+  }
+
+  /// Describes one moment of a run.
+  private struct Picture {
+    let run: Simulation<SharedPool>
+
+    private var poolID: NodeID { NodeID(run.roster.nodes.count - 1) }
+    private var tenantIDs: [NodeID] { (0..<poolID.index).map(NodeID.init) }
+    private var pool: Pool? { run.replicas[poolID.index].process?.pool }
+
+    /// The queue length above which there's a backlog to explain.
+    private static let backlogLength = 50
+
+    /// A larger pool is drawn to scale.
+    private static let maxChartRows = 9
+
+    /// The only tenant that sends bursts.
+    private static let studio = NodeID(2)
+
+    private func rate(of tenant: NodeID) -> Int {
+      run.isWorkloadOn && run.condition(of: tenant) == .up ? run.latestProcess(at: tenant)?.rate ?? 0 : 0
+    }
+    private func isBursting(_ tenant: NodeID) -> Bool { tenant == Self.studio && rate(of: tenant) > 0 }
+
+    /// Returns a tenant's p99 latency, or nil unless the tenant is running and has recent samples.
+    private func p99(of id: NodeID) -> Duration? {
+      guard run.condition(of: id) == .up, let tenant = run.tenant(id.index), let time = tenant.lastSampleTime,
+        run.now - MonotonicClock(of: id, in: run).trueTime(of: time) <= Headline.maxSampleAge
+      else { return nil }
+      return tenant.users.p99Latency.map { .microseconds($0) }
+    }
+
+    /// Says that a node is down or frozen, or returns nil if it's running.
+    private func outage(of id: NodeID) -> String? {
+      run.condition(of: id) == .up ? nil : "\(run.roster.name(id)) is \(run.condition(of: id).rawValue)"
+    }
+
+    private func state(ofLatency p99: Duration) -> State {
+      p99 >= .seconds(1) ? .bad : p99 >= .milliseconds(250) ? .waiting : .normal
+    }
+
+    /// A tenant's initial in its own color, which marks its jobs in the queue and on the servers.
+    private func mark(of tenant: NodeID) -> Mark {
+      Mark(.identity(tenant.index * 2 + 1), symbol: run.roster.name(tenant).first ?? "?")
+    }
+
+    var headlines: [Headline] {
+      // After the pool shrinks, the removed servers still finish their jobs.
+      let busyCount = min(pool?.busyCount ?? 0, run.system.serverCount)
+      let busy = Headline(
+        "\(busyCount)", unit: "of \(run.system.serverCount)", "servers busy",
+        detail: "time of day \(hour(at: run.now.microseconds)):00", knownTo: poolID)
+      return tenantIDs.prefix(1).map(latencyHeadline) + [outage(of: poolID).map(busy.unknown) ?? busy]
+    }
+
+    private func latencyHeadline(of tenant: NodeID) -> Headline {
+      let label = "p99 latency for \(run.roster.name(tenant))"
+      if let p99 = p99(of: tenant) { return Headline(p99, label, state: state(ofLatency: p99)) }
+      let isResponding = run.canTalk(tenant, poolID)
+      return Headline(.zero, label)
+        .unknown(outage(of: tenant) ?? (isResponding ? "no recent samples" : "no responses"))
+    }
+
+    var flow: Flow {
+      let tiers = [
+        Flow.Tier(tenantIDs.map(station), title: "tenants", textWidth: 16),
+        Flow.Tier(
+          [poolStation], title: Caption("\(run.system.serverCount) shared servers", or: "servers"),
+          textWidth: PoolUsage.periodCount),
+      ]
+      let traffic = RecentTraffic(run)
+      let links = tenantIDs.map { tenant in
+        let rate = rate(of: tenant) > 0 ? traffic.rate(from: tenant, to: poolID) : 0
+        return Flow.Link(tenant, poolID, rate: rate, state: mark(of: tenant).state)
+      }
+      return Flow(tiers: tiers, links: links, remarks: remark.map { [Remark($0, about: poolID)] } ?? [])
+    }
+
+    private func station(of tenant: NodeID) -> Flow.Station {
+      let rate = rate(of: tenant)
+      let tag = Caption(String(mark(of: tenant).symbol), state: mark(of: tenant).state)
+      guard run.condition(of: tenant) != .down else { return Flow.Station(Card(tenant, tag: tag, ["", ""])) }
+      let unfinished = run.tenant(tenant.index)?.dispatcher.outstandingCount ?? 0
+      let load =
+        if isBursting(tenant) {
+          Card.Line("burst: \(rate) req/s", or: "\(rate)/s", state: .waiting)
+        } else if rate > 0 {
+          Card.Line("\(rate) req/s", or: "\(rate)/s")
+        } else if unfinished > 0 {
+          Card.Line("\(unfinished) jobs left", or: "\(unfinished)", state: .waiting)
+        } else {
+          Card.Line("no jobs", or: "quiet", state: .muted)
+        }
+      guard let p99 = p99(of: tenant) else { return Flow.Station(Card(tenant, tag: tag, [load, ""])) }
+      // Nobody is waiting for a batch job, so a slow one isn't a failure.
+      let state = tenant == Self.studio && p99 >= .seconds(1) ? State.waiting : state(ofLatency: p99)
+      let latency = Card.Line(
+        "p99 \(abbreviated(p99))", or: abbreviated(p99), state: state, gauge: .bar(p99 / .seconds(2), state))
+      return Flow.Station(Card(tenant, tag: tag, [latency, load], state: state))
+    }
+
+    /// Shows who has had the servers as a stacked chart, with a row per server and the present on the right.
+    private var poolStation: Flow.Station {
+      let serverCount = run.system.serverCount
+      let rowCount = min(serverCount, Self.maxChartRows)
+      let served = pool?.servedTenants ?? []
+      let present = tenantIDs.map { tenant in served.count { $0 == tenant } }
+      let past = pool?.usage.history(of: tenantIDs, at: run.monotonicTime(at: poolID).microseconds) ?? []
+      var columns = Array(past.dropFirst())
+      columns.append(present.map { Double($0) })
+      let shares = zip(tenantIDs, present).map { "\(run.roster.name($0)) has \(counted($1, "server"))" }
+      let lines = (0..<rowCount).reversed().map { row -> Card.Line in
+        let level = (Double(row) + 0.5) * Double(serverCount) / Double(rowCount)
+        let marks = columns.map { column in
+          column.map { mark(at: level, in: $0) } ?? Mark(.muted, symbol: "·")
+        }
+        return Card.Line("", gauge: .marks(marks, text: row == 0 ? shares.joined(separator: ", ") : ""))
+      }
+      let tag = Caption("last 12 hours", or: "12 h", state: .muted)
+      return Flow.Station(Card(poolID, tag: tag, lines), queue: queue)
+    }
+
+    /// Returns the mark of the tenant that's at some height in a stack of the servers that each one uses.
+    private func mark(at level: Double, in serverCounts: [Double]) -> Mark {
+      var top = 0.0
+      for (tenant, count) in zip(tenantIDs, serverCounts) {
+        top += count
+        if top > level { return mark(of: tenant) }
+      }
+      return .free
+    }
+
+    private var queue: Flow.Queue {
+      let length = pool?.queuedCount ?? 0
+      let name =
+        switch run.system.policy {
+        case .fifo: "one FIFO queue"
+        case .fair: "fair queues"
+        case .quota: "quota queues"
+        }
+      let label = Caption(
+        "\(name): \(length) waiting", or: "\(name): \(length)", "\(length) queued", "\(length)",
+        state: length > Self.backlogLength ? .waiting : .muted)
+      guard run.system.policy == .fifo else {
+        let lanes = tenantIDs.map { (mark(of: $0), pool?.queueLength(of: $0) ?? 0) }
+        return Flow.Queue(runs: lanes, label: label, scale: 60, hasLanes: true)
+      }
+      let marks = tenantIDs.map(mark)
+      return Flow.Queue(
+        runs: (pool?.queuedTenants ?? []).map { (marks[$0.index], 1) }, label: label, scale: 60)
+    }
+
+    private var remark: Caption? {
+      guard let pool, run.condition(of: poolID) == .up else { return nil }
+      let senders = tenantIDs.filter { run.canSend(from: $0, to: poolID) }
+      let capacity = run.system.capacity
+      let limit = "the pool can only serve \(capacity)"
+      guard pool.queuedCount > Self.backlogLength else {
+        guard let tenant = senders.first(where: isBursting), rate(of: tenant) > capacity else { return nil }
+        return Caption(
+          "A burst begins: \(rate(of: tenant)) req/s, but \(limit)", or: "A burst begins", state: .waiting)
+      }
+      if let diagnosis = diagnosis(of: pool) { return diagnosis }
+      let demand = senders.map(rate).reduce(0, +)
+      return demand > capacity
+        ? Caption("Overloaded: \(demand) req/s, but \(limit)", or: "Overloaded", state: .bad)
+        : Caption("The pool is working through a backlog", or: "Backlog", state: .waiting)
+    }
+
+    /// Says what the policy does about the tenant with the longest queue, if that explains the backlog.
+    private func diagnosis(of pool: Pool) -> Caption? {
+      guard let tenant = tenantIDs.max(by: { pool.queueLength(of: $0) < pool.queueLength(of: $1) }) else {
+        return nil
+      }
+      let name = run.roster.name(tenant)
+      switch run.system.policy {
+      // When another tenant has the most requests waiting, it's a victim.
+      case .fifo where tenant == Self.studio:
+        return Caption("Noisy neighbor: everyone waits behind \(name)", or: "Noisy neighbor", state: .bad)
+      case .fair where pool.queuedCount - pool.queueLength(of: tenant) <= 20:
+        return Caption("The backlog mostly delays \(name) itself", or: "Isolated", state: .good)
+      case .quota where pool.servedTenants.count(where: { $0 == tenant }) >= run.system.quota:
+        return Caption("\(name) is held to its quota", or: "At its quota", state: .waiting)
+      default: return nil
+      }
+    }
+  }
+}

@@ -1,0 +1,248 @@
+import Engine
+import Figures
+
+/// Mutual exclusion with a token: at most one station holds it, and only the holder may use the shared
+/// resource.
+///
+/// The stations form a ring and pass the token around it. A station resends the token until its successor
+/// acknowledges it, so a lost message can't stall the ring. Every pass increments the token's number, which
+/// lets a station recognize duplicates. With `check off`, stations accept duplicates too, and one token
+/// becomes two (the classic bug).
+struct TokenRing: System {
+  var holdTime = Duration.milliseconds(200)
+  var ignoresDuplicates = true
+
+  init() {}
+
+  static let description = SystemDescription(
+    name: "token-ring", version: 2, title: "Token ring",
+    summary: "Three stations pass a token around. Only the holder may use the shared resource.",
+    sources: ["Le Lann, Distributed Systems: Towards a Formal Approach, IFIP Congress 1977"],
+    omissions: "bypassing a station that stays down, and regenerating a token lost with a disk",
+    nodes: ["n1", "n2", "n3"],
+    clients: [Client(name: "user", near: "n1", timeout: .seconds(2))], examples: ["use"])
+
+  static let parameters: [Parameter<Self>] = [
+    .time(
+      "hold", \.holdTime, .milliseconds(10)...(.seconds(1)), "how long a station holds or resends the token"),
+    .flag("check", \.ignoresDuplicates, "whether a station ignores a token whose number it has already seen"),
+  ]
+
+  /// The faults that `chaos` and `prove` inject. A weaker system lists fewer: `[FaultKind.crash, .loss]`.
+  static let survives = FaultKind.defaultKinds
+
+  static let invariants = [
+    Invariant<Station>("at most one station holds the token") { stations in
+      stations.count { $0.disk.state == .holds } <= 1
+    }
+  ]
+
+  static let progressProperties = [
+    ProgressProperty<Station>("the token arrives somewhere", atLeastEvery: .seconds(5)) { stations in
+      stations.map(\.disk.number).max() ?? 0
+    }
+  ]
+
+  static let witness: (any Witness<Station>)? = Handoffs()
+
+  func boot(_ id: NodeID, nodes: [NodeID], _ power: PowerOn<Station.Disk>) -> Station {
+    let next = nodes[(id.index + 1) % nodes.count]
+    return switch power {
+    case .first where id == nodes[0]:
+      Station(next: next, settings: self, disk: .init(state: .holds, number: 1))
+    case .first, .wiped: Station(next: next, settings: self, disk: .init(state: .waits, number: 0))
+    case .restart(let disk): Station(next: next, settings: self, disk: disk)
+    }
+  }
+
+  func reconfigure(_ node: inout Station) { node.settings = self }
+
+  /// A client's request to use the shared resource.
+  enum Request: ClientRequest {
+    case use
+    static var usages: [Usage] { [Usage("use", [], "waits for the token and returns its number")] }
+
+    init?(words: [Word]) {
+      guard words.map(\.text) == ["use"] else { return nil }
+      self = .use
+    }
+
+    var effect: Operation.Effect { .none }
+    var key: String? { nil }
+    var input: Value? { nil }
+  }
+
+  /// One node of the ring.
+  struct Station: Node, Keyed {
+    enum Message: Hashable, NamedKinds {
+      /// Passes on the token with this number.
+      case token(Int)
+      /// Acknowledges the token with this number.
+      case taken(Int)
+    }
+
+    enum Timer: String, CaseIterable, NamedKinds { case pass }
+
+    /// Whether a station is waiting for the token, holding it, or passing it on to its successor.
+    enum State: String, Sendable { case waits, holds, passes }
+
+    /// The state that must survive a crash, or else the token could be lost or accepted twice.
+    struct Disk: Hashable, Sendable {
+      var state: State
+      /// The number of the last token that this station accepted.
+      var number: Int
+    }
+
+    let next: NodeID
+    fileprivate(set) var settings: TokenRing
+    private(set) var disk: Disk
+    /// The client requests that are waiting for the token.
+    private var waitingCalls: [CallID] = []
+
+    init(next: NodeID, settings: TokenRing, disk: Disk) {
+      self.next = next
+      self.settings = settings
+      self.disk = disk
+    }
+
+    static let fields: [NodeField<Station>] = [
+      NodeField("state", .symbol(["waits", "holds", "passes"]), "what it's doing with the token") {
+        .text($0.disk.state.rawValue)
+      },
+      NodeField("number", .int, "the number of the last token it accepted") { .int($0.disk.number) },
+    ]
+
+    var stateKey: [AnyHashable] { [disk, waitingCalls] }
+
+    var badge: Badge { disk.state == .holds ? Badge("TOKEN", tone: .strong) : Badge() }
+
+    mutating func start(_ io: inout Effects<Self>) {
+      if disk.state != .waits { io.setTimer(.pass, after: settings.holdTime) }
+    }
+
+    mutating func wake(_ timer: Timer, _ io: inout Effects<Self>) {
+      disk.state = .passes
+      io.send(.token(disk.number + 1), to: next)
+      io.setTimer(.pass, after: settings.holdTime)
+    }
+
+    mutating func receive(_ message: Message, from sender: NodeID, _ io: inout Effects<Self>) {
+      switch message {
+      case .token(let number):
+        if number > disk.number || !settings.ignoresDuplicates { acceptToken(number, &io) }
+        io.send(.taken(number), to: sender)
+      case .taken(let number):
+        guard disk.state == .passes, number == disk.number + 1 else { return }
+        disk.state = .waits
+        io.cancel(.pass)
+      }
+    }
+
+    mutating func serve(_ request: Request, call: CallID, _ io: inout Effects<Self>) {
+      if disk.state == .holds {
+        io.reply(.int(disk.number), to: call)
+      } else {
+        waitingCalls.append(call)
+      }
+    }
+
+    private mutating func acceptToken(_ number: Int, _ io: inout Effects<Self>) {
+      disk = Disk(state: .holds, number: number)
+      for call in waitingCalls { io.reply(.int(number), to: call) }
+      waitingCalls = []
+      io.setTimer(.pass, after: settings.holdTime)
+    }
+  }
+}
+
+/// Lets `netsplit search` try every schedule. The stations' `stateKey` has to list everything that changes.
+extension TokenRing: Searchable {
+  static let searchDefaults = SearchDefaults(requests: [], nodeCounts: 2...7, steps: 30, timers: 6)
+}
+
+/// What the stage shows. A diagram only describes the state, and the views lay it out.
+extension TokenRing: Illustrated {
+  /// Counts the handoffs from outside the stations, so that the total survives the loss of a disk.
+  struct Handoffs: Witness {
+    private(set) var count = 0
+    private var heldNumbers: [NodeID: Int] = [:]
+
+    mutating func observe(_ step: Step<Station>) {
+      let held = step.process.disk.state == .holds ? step.process.disk.number : nil
+      if case .message = step.trigger, held != nil, held != heldNumbers[step.node] { count += 1 }
+      heldNumbers[step.node] = held
+    }
+  }
+
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    let stations = run.replicas
+    let cards = run.roster.ids.map { id in
+      stations.first { $0.id == id }?.disk.map { card(of: id, disk: $0) }
+        ?? Card(id, tag: run.roster.isClient(id) ? Caption("client", state: .muted) : nil)
+    }
+    var ring = RingFigure(
+      .cycle(stations.map(\.id)), members: cards.map { RingFigure.Member($0) },
+      inscription: [Caption("Token ring", state: .strong), "only the holder may use the resource"])
+    var carriers = stations.filter { hasToken($0, among: stations) }
+    // Without the check, resending an old token brings it back to life.
+    if carriers.isEmpty, !run.system.ignoresDuplicates {
+      carriers = stations.filter { $0.disk?.state == .passes }
+    }
+    let tokenCount = carriers.isEmpty && isTokenInFlight(in: run) ? 1 : carriers.count
+    ring.remark =
+      switch tokenCount {
+      case 0: Caption("The token is lost", state: .bad)
+      case 1: carriers.first.flatMap { obstacle(at: $0, in: run) }
+      default: Caption("The token was duplicated", state: .bad)
+      }
+    let passCount = run.witness(Handoffs.self).count
+    let tokens = Headline(
+      count: tokenCount, "token", "in the ring",
+      detail: tokenCount == 1 && ring.remark != nil ? "stuck" : "", state: ring.remark == nil ? .normal : .bad
+    )
+    let passes = Headline(count: passCount, "handoff", "so far")
+    let captions = MessageCaptions(areShownWhilePlaying: true, caption: caption)
+    return Diagram(headlines: [tokens, passes], ring, messages: captions)
+  }
+
+  @Sendable private static func caption(for view: MessageView) -> Caption? {
+    switch message(in: view) {
+    case .token: Caption("token", state: .good)
+    case .taken: Caption("ack", state: .muted)
+    case nil: Caption(view.isRequest ? "request" : "reply", state: .muted)
+    }
+  }
+
+  /// Returns whether a station holds the token, or is passing it to a successor that hasn't accepted it yet.
+  private static func hasToken(_ station: Replica<Station>, among stations: [Replica<Station>]) -> Bool {
+    guard let disk = station.process?.disk ?? station.disk, disk.state != .waits else { return false }
+    let successor = stations[(station.id.index + 1) % stations.count]
+    return disk.state == .holds || (successor.disk?.number ?? 0) <= disk.number
+  }
+
+  /// Returns whether a new token is on its way to a station, even if its sender has lost its disk since.
+  private static func isTokenInFlight(in run: Simulation<Self>) -> Bool {
+    run.inFlightMessages.contains { view in
+      guard case .token(let number) = message(in: view) else { return false }
+      return number > run.replicas[view.name.to.index].disk?.number ?? 0
+    }
+  }
+
+  private static func card(of id: NodeID, disk: Station.Disk) -> Card {
+    switch disk.state {
+    case .holds:
+      Card(id, [Card.Line("◆ holds token \(disk.number)", or: "◆ token", state: .good)], state: .good)
+    case .passes: Card(id, [Card.Line("◆ passing token", or: "◆ passing", state: .waiting)], state: .waiting)
+    case .waits: Card(id, [Card.Line("waiting its turn", state: .muted)])
+    }
+  }
+
+  /// Says what's keeping the token from moving on, if anything.
+  private static func obstacle(at station: Replica<Station>, in run: Simulation<Self>) -> Caption? {
+    let next = NodeID((station.id.index + 1) % run.roster.nodes.count)
+    let stuck = "The token is stuck at \(run.roster.name(station.id))"
+    if run.condition(of: station.id) != .up { return Caption(stuck, state: .bad) }
+    guard station.disk?.state == .passes, !run.canSend(from: station.id, to: next) else { return nil }
+    return Caption("\(stuck), which can't reach \(run.roster.name(next))", or: stuck, state: .bad)
+  }
+}

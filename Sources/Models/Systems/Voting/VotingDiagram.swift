@@ -1,0 +1,54 @@
+import Engine
+import Figures
+
+extension Voting: Illustrated {
+  static func diagram(of run: Simulation<Self>, topics: [String]) -> Diagram {
+    let tally = run.witness(Tally.self)
+    let members = run.replicas.map { replica in
+      Cluster.Member(replica.process.map { card(for: $0, id: replica.id, in: run) } ?? Card(replica.id))
+    }
+    let remarks: [Remark] = run.replicas.compactMap { replica in
+      guard let votes = tally.votes[replica.id], votes.count > 1 else { return nil }
+      let caption = Caption("Voted for \(listed(votes.map(run.roster.name)))", or: "Voted twice", state: .bad)
+      return Remark(caption, about: replica.id)
+    }
+    let headlines = [
+      Headline(
+        count: tally.winners.count, "winner", "so far",
+        detail: tally.winners.isEmpty ? "" : listed(tally.winners.map(run.roster.name)),
+        state: tally.winners.count > 1 ? .bad : tally.winners.isEmpty ? .normal : .good),
+      Headline(count: remarks.count, "node", "voted twice", state: remarks.isEmpty ? .normal : .bad),
+    ]
+    return Diagram(
+      headlines: headlines, Cluster(members, lineCount: 3, remarks: remarks, in: run),
+      messages: MessageCaptions(areShownWhilePlaying: true, caption: caption))
+  }
+
+  @Sendable private static func caption(for view: MessageView) -> Caption? {
+    switch message(in: view) {
+    case .ask: Caption("ask", state: .waiting)
+    case .yes: Caption("yes", state: .good)
+    case .no: Caption("no")
+    case nil: nil
+    }
+  }
+
+  private static func card(for voter: Voter, id: NodeID, in run: Simulation<Self>) -> Card {
+    let state: State = voter.role == .winner ? .strong : voter.role == .candidate ? .waiting : .normal
+    let role = voter.role == .winner ? "WINNER" : voter.role.rawValue.capitalizedFirst
+    var lines = [Card.Line(role, state: state)]
+    if voter.role != .voter {
+      lines[0].gauge = .slots(used: voter.voteCount, of: voter.others.count + 1, state)
+    }
+    if let name = voter.vote.map(run.roster.name) {
+      let place = voter.disk.vote == nil ? "in memory" : "on disk"
+      lines.append(Card.Line("vote: \(name), \(place)", or: "vote: \(name)"))
+    } else {
+      lines.append(Card.Line(voter.abstains ? "abstains" : "no vote", state: .muted))
+    }
+    let timer =
+      Card.Line("timeout", timer: .timeout, of: id, in: run)
+      ?? run.timer(.flush, of: id).map { _ in Card.Line("not saved yet", or: "unsaved", state: .waiting) }
+    return Card(id, lines + [timer].compactMap { $0 }, state: state)
+  }
+}

@@ -1,0 +1,195 @@
+import Engine
+import Figures
+
+extension WebTiers: Illustrated {
+  static func diagram(of run: Simulation<WebTiers>, topics: [String]) -> Diagram {
+    let picture = Picture(run: run, showsPrices: topics.contains("price"))
+    return Diagram(headlines: picture.headlines, picture.flow, messages: .routine)
+  }
+
+  /// Describes one moment of a run.
+  private struct Picture {
+    let run: Simulation<WebTiers>
+    let showsPrices: Bool
+
+    private var settings: WebTiers { run.system }
+    private var users: Users? { running(NodeID(0))?.users }
+
+    /// The requests per second that the users are sending.
+    private var offeredLoad: Int { users != nil && run.isWorkloadOn ? settings.rate : 0 }
+
+    private func nodes(_ tier: Tier) -> [NodeID] { settings.nodes(of: tier, in: run.replicas.map(\.id)) }
+
+    /// Returns a node's state, unless it's down or frozen and its measurements have stopped.
+    private func running(_ node: NodeID) -> Machine? {
+      run.condition(of: node) == .up ? run.latestProcess(at: node) : nil
+    }
+
+    private func isDead(_ tier: Tier) -> Bool {
+      !nodes(tier).isEmpty && nodes(tier).allSatisfy { running($0) == nil }
+    }
+
+    /// The true time at which the users last got a page.
+    private var lastPageTime: Instant? {
+      users?.lastPageTime.map {
+        MonotonicClock(of: NodeID(0), in: run).trueTime(of: Instant(microseconds: $0))
+      }
+    }
+
+    /// Whether the users have gone without a page for too long to blame it on a low request rate.
+    private var havePagesStopped: Bool {
+      guard let users, offeredLoad > 0, users.arrivalsSinceLastPage >= 10 else { return false }
+      return run.now - (lastPageTime ?? run.node(NodeID(0)).since) >= .seconds(1)
+    }
+
+    var headlines: [Headline] {
+      let requiredTiers: [Tier] = [.users, .balancers, .web] + (settings.hasCache ? [] : [.databases])
+      // The percentiles and the average cover the last five seconds, so they would hide an outage.
+      let noLatency = Headline("", "p99 latency")
+      guard let users, !requiredTiers.contains(where: isDead), !havePagesStopped else {
+        let knownTo = havePagesStopped ? NodeID(0) : nil
+        return [
+          noLatency.unknown("no responses"),
+          Headline("0", unit: "req/s", "throughput", detail: "total outage", state: .bad, knownTo: knownTo),
+        ]
+      }
+      guard let p99 = users.p99Latency, let median = users.medianLatency else {
+        return [
+          noLatency.unsampled(since: nil),
+          Headline("", unit: "req/s", "throughput").unknown("\(offeredLoad) offered"),
+        ]
+      }
+      let latency = Headline(
+        .microseconds(p99), "p99 latency", detail: "p50 is \(abbreviated(Duration.microseconds(median)))",
+        state: p99 >= 1_000_000 ? .bad : p99 >= 500_000 ? .waiting : .normal)
+      let throughput = Headline(
+        "\(users.averagePagesPerSecond)", unit: "req/s", "throughput", detail: "of \(offeredLoad) offered",
+        state: users.averagePagesPerSecond * 100 < offeredLoad * 85 ? .waiting : .normal, knownTo: NodeID(0))
+      // After a freeze, the users' five-second window still holds samples from before it. While they're
+      // slowed, their seconds run long.
+      let node = run.node(NodeID(0))
+      let isSettling = node.since > .zero && run.now - node.since < .seconds(6) || node.slowdown > 1
+      return [latency, throughput].map {
+        isSettling ? $0.unknown("still measuring") : $0.sampled(at: lastPageTime, now: run.now)
+      }
+    }
+
+    var flow: Flow {
+      let web = nodes(.web)
+      let balancers = nodes(.balancers)
+      let databases = nodes(.databases)
+      let policy = Card.Line(settings.policy.caption)
+      let load = Card.Line("\(offeredLoad) req/s", or: "\(offeredLoad)/s")
+      // Without a load balancer, the policy is only worth mentioning once someone has changed it.
+      let showsPolicy = balancers.isEmpty && settings.policy != WebTiers().policy
+      let senders = nodes(.users).map { Flow.Station(Card($0, showsPolicy ? [load, policy] : [load])) }
+      let balancerStations = balancers.map { node in
+        let title = "\(run.roster.name(node)) (balancer)"
+        return Flow.Station(Card(node, [policy], state: .strong), title: title)
+      }
+      let tiers = [
+        Flow.Tier(senders, textWidth: showsPolicy ? 11 : 9),
+        Flow.Tier(balancerStations, textWidth: 11),
+        Flow.Tier(web.map(server), title: showsPrices ? bill(for: web) : title(of: web, "web server")),
+        Flow.Tier(databases.map(server), title: title(of: databases, "database")),
+      ]
+      let links = (nodes(.users) + balancers + web).flatMap(links)
+      return Flow(tiers: tiers, links: links, remarks: remarks)
+    }
+
+    private func title(of nodes: [NodeID], _ noun: String) -> Caption {
+      nodes.count == 1 ? Caption(noun) : Caption(counted(nodes.count, noun), or: "\(nodes.count)")
+    }
+
+    private func bill(for servers: [NodeID]) -> Caption {
+      let price = counted(settings.webServerPrice, "coin")
+      return Caption(
+        "\(counted(servers.count, "server")) at \(price)", or: "\(servers.count) × \(price)",
+        "\(servers.count)")
+    }
+
+    private func queueLength(at node: NodeID) -> Int {
+      (run.replicas[node.index].process?.station.queueLength ?? 0) + run.arrivalTimes(queuedAt: node).count
+    }
+
+    private func server(_ node: NodeID) -> Flow.Station {
+      guard let machine = run.latestProcess(at: node) else { return Flow.Station(Card(node)) }
+      let length = queueLength(at: node)
+      let isFull = settings.queueCap > 0 && length * 10 >= settings.queueCap * 9
+      let state: State = isFull ? .bad : machine.isSaturated ? .waiting : .normal
+      let station = running(node)?.station ?? Station()
+      let percent = station.utilization ?? station.busyWorkerCount * 100 / machine.workerCount
+      var lines = [Card.Line("\(percent)% busy", or: "\(percent)%", state: state)]
+      if machine.workerCount > 1 {
+        let workers = Gauge.slots(used: station.busyWorkerCount, of: machine.workerCount, state)
+        lines.append(Card.Line("workers", or: "", state: .muted, gauge: workers))
+      }
+      let hasCache = settings.hasCache && machine.tier == .web && settings.databaseCount > 0
+      let cache = hasCache ? Caption("\(cacheHitPercent)% cached", or: "cache", state: .muted) : nil
+      let tag = machine.isSlow ? Caption("\(slowdownFactor)× slower", or: "slow", state: .waiting) : cache
+      return Flow.Station(
+        Card(node, tag: tag, lines, state: state), queue: Flow.Queue(length: length, state: state))
+    }
+
+    private func links(from node: NodeID) -> [Flow.Link] {
+      guard let dispatcher = run.latestProcess(at: node)?.dispatcher else { return [] }
+      return dispatcher.servers.map { server in
+        let isHealthy = dispatcher.healthyServers.contains(server)
+        let rate = isHealthy && running(node) != nil ? dispatcher.rate(to: server) : 0
+        return Flow.Link(node, server, rate: rate, state: isHealthy ? .normal : .muted)
+      }
+    }
+
+    private var remarks: [Remark] {
+      let servers = nodes(.web) + nodes(.databases)
+      let down = (nodes(.balancers) + servers).filter { run.condition(of: $0) == .down }
+      return (down.first.map { [outageRemark(at: $0)] } ?? []) + overloadRemarks(among: servers)
+    }
+
+    private func dispatchers(to node: NodeID) -> [Dispatcher] {
+      run.replicas.compactMap { running($0.id)?.dispatcher }.filter { $0.servers.contains(node) }
+    }
+
+    private func outageRemark(at node: NodeID) -> Remark {
+      let name = run.roster.name(node)
+      let brief = "\(name) is down"
+      let dispatchers = dispatchers(to: node)
+      let caption =
+        if run.latestProcess(at: node)?.tier.map(isDead) == true {
+          Caption("\(brief), and nothing can take over", or: brief, state: .bad)
+        } else if dispatchers.contains(where: { $0.healthyServers.contains(node) }) {
+          Caption("\(brief), but still in rotation", or: brief, state: .bad)
+        } else {
+          Caption(dispatchers.isEmpty ? brief : "\(name) failed its health check", or: brief, state: .waiting)
+        }
+      return Remark(caption, about: node)
+    }
+
+    /// Points at the server with the longest queue, if it's falling behind.
+    private func overloadRemarks(among servers: [NodeID]) -> [Remark] {
+      let saturated = servers.filter { running($0)?.isSaturated == true }
+      guard let node = saturated.max(by: { queueLength(at: $0) < queueLength(at: $1) }),
+        let machine = run.latestProcess(at: node)
+      else { return [] }
+      let name = run.roster.name(node)
+      let arrivals = dispatchers(to: node).reduce(0) { $0 + $1.rate(to: node) }
+      let subject = saturated.count > 1 ? "\(saturated.count) servers are saturated: \(name)" : name
+      let text =
+        arrivals > machine.capacity
+        ? "\(subject) gets \(arrivals) req/s but can only serve \(machine.capacity)"
+        : "\(subject) is working off a backlog"
+      return [Remark(Caption(text, or: "\(name) is the bottleneck", state: .waiting), about: node)]
+    }
+  }
+}
+
+extension WebTiers.Policy {
+  fileprivate var caption: Caption {
+    switch self {
+    case .roundRobin: Caption("round robin", or: "in turn")
+    case .random: "random"
+    case .twoChoices: Caption("picks less busy of 2", or: "best of two", "2 picks")
+    case .leastConnections: Caption("least connections", or: "least conn.", "least")
+    }
+  }
+}

@@ -1,0 +1,89 @@
+import Checkers
+import Engine
+
+/// Checks `txn-list-append` and `txn-rw-register` for the anomalies that a consistency model forbids.
+struct TransactionChecker {
+  private let exchanges: [Exchange]
+  private let kind: Transactions.Kind
+  private let history: History
+
+  init(_ exchanges: [Exchange], kind: Transactions.Kind, _ processes: [String]) {
+    func steps(in body: JSON) -> Value {
+      let steps = body["txn"]?.array?.compactMap(TransactionStep.init) ?? []
+      return .list(steps.map { .list([.text($0.function.rawValue), .int($0.key), Value($0.value)]) })
+    }
+    self.exchanges = exchanges
+    self.kind = kind
+    let calls = exchanges.map { $0.call("txn", input: steps(in: $0.request), output: steps(in: $0.reply)) }
+    history = History(calls, processes: processes)
+  }
+
+  func check(against models: [ConsistencyModel], _ verdict: inout WorkloadVerdict) {
+    verdict.count("committed", exchanges.count(where: \.isAcknowledged))
+    verdict.count("aborted", exchanges.count(where: \.isRefused))
+    for model in models.isEmpty ? WorkloadOptions().consistencyModels : models {
+      do {
+        let report = try Transactions.check(history, as: kind, isolation: model)
+        if let reason = report.unknownReason { verdict.giveUp(because: reason) }
+        for finding in report.findings where !finding.isAllowed { add(finding, model, to: &verdict) }
+      } catch {
+        verdict.giveUp(because: "The transactions can't be checked: \(error.description).")
+      }
+    }
+  }
+
+  private func add(_ finding: Finding, _ model: ConsistencyModel, to verdict: inout WorkloadVerdict) {
+    guard !verdict.failures.contains(where: { $0.kind == finding.name }) else { return }
+    let evidence = finding.calls.map { exchanges[$0] }
+    let meaning = Anomaly(rawValue: finding.name).map { ": \($0.meaning)" } ?? ""
+    let headline = "The history has an anomaly that \(model.rawValue) forbids, \(finding.name)\(meaning)."
+    // The finding calls the transactions T1, T2 and so on, in this order.
+    let stories = zip(1..., evidence).map { "T\($0): \($1.story)" }
+    let causes = zip(1..., evidence).compactMap { number, exchange in
+      exchange.staleRead.map { "T\(number): " + $0.explanation(readerName: exchange.node) }
+    }
+    let reasons: [String] = [finding.explanation] + advice(for: finding) + causes.prefix(1)
+    verdict.failures.append(
+      WorkloadVerdict.Failure(
+        kind: finding.name,
+        explanation: ([headline] + stories + reasons).joined(separator: "\n"),
+        time: evidence.map(\.endTime).max() ?? .zero, operations: evidence.map(\.operation.number)))
+  }
+
+  /// Recognizes a missing key that was read as 0, which is what a Go map returns for one.
+  private func advice(for finding: Finding) -> [String] {
+    let steps = finding.calls.flatMap { exchanges[$0].reply["txn"]?.array ?? [] }.compactMap(
+      TransactionStep.init)
+    guard finding.name == Anomaly.garbageRead.rawValue,
+      steps.contains(where: { $0.function == .read && finding.key == .int($0.key) && $0.value == 0 })
+    else { return [] }
+    return ["A key that doesn't exist yet must be read as null, and not as 0."]
+  }
+}
+
+extension Anomaly {
+  /// What the anomaly's name means, as a clause.
+  fileprivate var meaning: String {
+    switch self {
+    case .garbageRead: "a transaction read a value that nobody wrote"
+    case .duplicateElements: "one append took effect twice"
+    case .g0: "transactions overwrote each other in different orders on different keys"
+    case .incompatibleOrder: "two reads disagree about the contents of a list"
+    case .dirtyUpdate: "a committed write builds on an aborted one"
+    case .g1a: "a transaction read a write that was aborted"
+    case .g1b: "a transaction saw another one halfway through"
+    case .futureRead: "a transaction read its own write before making it"
+    case .cyclicVersions: "a key's values can't be put in any order"
+    case .g1c: "transactions saw each other's writes, in a circle"
+    case .internal: "a transaction contradicts its own earlier steps"
+    case .lostUpdate: "two transactions updated the same version of a key"
+    case .gSingle: "a transaction missed a write that it otherwise depends on"
+    case .gNonadjacent: "transactions saw the same writes happen in different orders"
+    case .g2Item: "transactions each missed the other's write, as in write skew"
+    case .g0Process, .g1cProcess, .gSingleProcess, .gNonadjacentProcess, .g2ItemProcess:
+      "the results contradict the order in which one client ran its transactions"
+    case .g0Realtime, .g1cRealtime, .gSingleRealtime, .gNonadjacentRealtime, .g2ItemRealtime:
+      "a transaction appears to run before one that had already finished"
+    }
+  }
+}

@@ -1,0 +1,86 @@
+/// A transaction anomaly, named as in Elle. The cases are ordered from most to least severe.
+///
+/// The `-process` and `-realtime` variants are cycles that also rely on process order or real-time order.
+///
+/// Sources: Adya, Weak Consistency: A Generalized Theory and Optimistic Implementations for Distributed
+/// Transactions, PhD thesis, MIT 1999, chapters 3 and 4; Kingsbury & Alvaro, Elle: Inferring Isolation
+/// Anomalies from Experimental Observations, VLDB 2020, sections 4 and 6.
+package enum Anomaly: String, CaseIterable, Sendable {
+  /// A read returned a value that was never written.
+  case garbageRead = "garbage-read"
+  /// A list contains the same element twice.
+  case duplicateElements = "duplicate-elements"
+  /// A cycle of write-write (ww) dependencies.
+  case g0 = "G0"
+  /// Two reads of a list disagree, because neither is a prefix of the other.
+  case incompatibleOrder = "incompatible-order"
+  /// A committed write builds on an aborted one.
+  case dirtyUpdate = "dirty-update"
+  /// Aborted read: a transaction read a value written by one that aborted.
+  case g1a = "G1a"
+  /// Intermediate read: a transaction read a value that wasn't its writer's final write to that key.
+  case g1b = "G1b"
+  /// A transaction read its own write before making it.
+  case futureRead = "future-read"
+  /// A register's values overwrote each other in a cycle, so they have no valid version order.
+  case cyclicVersions = "cyclic-versions"
+  /// Circular information flow: a cycle of ww and write-read (wr) dependencies.
+  case g1c = "G1c"
+  /// A read contradicts the order of operations within a single transaction.
+  case `internal` = "internal"
+  /// Two transactions read the same version of a key, and both then wrote to it.
+  case lostUpdate = "lost-update"
+  /// A cycle with exactly one read-write (rw) anti-dependency.
+  case gSingle = "G-single"
+  /// A cycle with several anti-dependencies, none of them adjacent.
+  case gNonadjacent = "G-nonadjacent"
+  /// A cycle with two adjacent anti-dependencies, as in write skew.
+  case g2Item = "G2-item"
+  case g0Process = "G0-process"
+  case g1cProcess = "G1c-process"
+  case gSingleProcess = "G-single-process"
+  case gNonadjacentProcess = "G-nonadjacent-process"
+  case g2ItemProcess = "G2-item-process"
+  case g0Realtime = "G0-realtime"
+  case g1cRealtime = "G1c-realtime"
+  case gSingleRealtime = "G-single-realtime"
+  case gNonadjacentRealtime = "G-nonadjacent-realtime"
+  case g2ItemRealtime = "G2-item-realtime"
+}
+
+/// A transaction isolation level. The cases run roughly from weakest to strongest, but the order is only
+/// partial: snapshot isolation allows write skew, for example, while repeatable read forbids it.
+package enum IsolationLevel: String, CaseIterable, Sendable {
+  case readUncommitted = "read-uncommitted"
+  case readCommitted = "read-committed"
+  case consistentView = "consistent-view"
+  case repeatableRead = "repeatable-read"
+  case snapshotIsolation = "snapshot-isolation"
+  case serializable
+  case strongSessionSerializable = "strong-session-serializable"
+  case strictSerializable = "strict-serializable"
+}
+
+extension IsolationLevel {
+  /// Whether this level forbids the anomaly.
+  package func forbids(_ anomaly: Anomaly) -> Bool {
+    switch anomaly {
+    case .garbageRead, .duplicateElements, .g0: true
+    // This cycle is inferred from reads. If dirty reads are allowed, a valid version order may still exist.
+    case .cyclicVersions: self != .readUncommitted
+    case .incompatibleOrder, .dirtyUpdate, .g1a, .g1b, .futureRead, .g1c: self != .readUncommitted
+    case .internal: self == .snapshotIsolation || isSerializable
+    case .lostUpdate, .gSingle: self != .readUncommitted && self != .readCommitted
+    case .gNonadjacent: self == .repeatableRead || self == .snapshotIsolation || isSerializable
+    case .g2Item: self == .repeatableRead || isSerializable
+    case .g0Process, .g1cProcess, .gSingleProcess, .gNonadjacentProcess, .g2ItemProcess:
+      self == .strongSessionSerializable || self == .strictSerializable
+    case .g0Realtime, .g1cRealtime, .gSingleRealtime, .gNonadjacentRealtime, .g2ItemRealtime:
+      self == .strictSerializable
+    }
+  }
+
+  private var isSerializable: Bool {
+    self == .serializable || self == .strongSessionSerializable || self == .strictSerializable
+  }
+}

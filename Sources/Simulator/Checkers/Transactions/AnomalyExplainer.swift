@@ -1,0 +1,108 @@
+import Engine
+
+/// Formats values and reads for use in explanations.
+extension TransactionHistory {
+  func describeElement(_ element: Int) -> String { elements[element].value.description }
+
+  /// Formats a key. A bare number would look like a value, so it becomes `key 0`.
+  func describeKey(_ key: Int) -> String {
+    if case .int(let number) = keys[key] { "key \(number)" } else { keys[key].description }
+  }
+
+  /// Formats a list, showing only the last six elements of a longer one.
+  func describeList(_ elements: [Int]) -> String {
+    let maxCount = 6
+    let names = elements.suffix(maxCount).map(describeElement)
+    return "[" + (elements.count > maxCount ? ["..."] + names : names).joined(separator: " ") + "]"
+  }
+
+  func describeRegister(_ elements: [Int]) -> String { elements.first.map(describeElement) ?? "nil" }
+
+  /// Formats a read's key and result, such as `x as [1 2]`.
+  func describeRead(_ step: Step) -> String {
+    let result = kind == .register ? describeRegister(step.elements) : describeList(step.elements)
+    return "\(describeKey(step.key)) as \(result)"
+  }
+}
+
+/// Turns anomalies into readable findings, which call the transactions T1, T2 and so on.
+struct AnomalyExplainer {
+  let history: TransactionHistory
+  /// The inferred order of appends, or nil for a history of registers.
+  let lists: ListVersions?
+
+  /// Builds the finding for an anomaly, converting transaction indices to indices into `History.calls`.
+  func finding(for instance: FoundAnomaly, isAllowed: Bool) -> Finding {
+    func name(_ transaction: Int) -> String {
+      instance.transactions.lastIndex(of: transaction).map { "T\($0 + 1)" } ?? ""
+    }
+    let cycle = instance.cycle.map { hop in
+      let reason = reason(hop, name(hop.from), name(hop.to))
+      return Dependency(
+        from: history.transactions[hop.from].call, to: history.transactions[hop.to].call,
+        dependencyKind(of: hop.kind),
+        reason
+      )
+    }
+    let conclusion =
+      cycle.count == 2 ? "so each must come before the other." : "so none of them can come first."
+    let explanation =
+      instance.explanation.isEmpty
+      ? (cycle.map(\.reason) + [conclusion]).joined(separator: "; ") : instance.explanation
+    var finding = Finding(
+      instance.anomaly.rawValue, key: instance.key.map { history.keys[$0] },
+      calls: instance.transactions.map { history.transactions[$0].call }, explanation, cycle: cycle)
+    finding.isAllowed = isAllowed
+    return finding
+  }
+
+  private func dependencyKind(of kind: DependencyGraph.Kind) -> Dependency.Kind {
+    if kind.contains(.ww) { return .ww }
+    if kind.contains(.wr) { return .wr }
+    if kind.contains(.rw) { return .rw }
+    return kind.contains(.process) ? .process : .realtime
+  }
+
+  /// Explains a dependency. `from` and `to` are the names of its transactions, such as T1 and T2.
+  private func reason(_ hop: CycleSearch.Hop, _ from: String, _ to: String) -> String {
+    let process = history.base.processes[history.call(of: hop.from).process]
+    if hop.kind == .process { return "\(process) issued \(from) before \(to)" }
+    if hop.kind == .realtime { return "\(from) had ended before \(to) began" }
+    let key = history.describeKey(hop.label.key)
+    guard let lists else { return registerReason(hop, from, to, key) }
+    return listReason(hop, from, to, key, lists)
+  }
+
+  private func listReason(
+    _ hop: CycleSearch.Hop, _ from: String, _ to: String, _ key: String, _ lists: ListVersions
+  ) -> String {
+    let label = hop.label
+    let earlierValue = label.element < 0 ? "" : history.describeElement(label.element)
+    func read(by transaction: Int) -> [Int] { history.transactions[transaction].steps[label.step].elements }
+    if hop.kind == .wr {
+      return "\(to) read \(key) as \(history.describeList(read(by: hop.to))), with \(from)'s \(earlierValue)"
+    }
+    let readElements = hop.kind == .rw ? read(by: hop.from) : []
+    let appendedElement = lists.firstAppend(
+      by: hop.to, to: label.key, after: hop.kind == .ww ? label.element : nil, read: readElements)
+    let laterValue = appendedElement.map(history.describeElement) ?? ""
+    if hop.kind == .ww { return "\(to) appended \(laterValue) to \(key) after \(from)'s \(earlierValue)" }
+    if readElements.isEmpty { return "\(from) read \(key) as [], before \(to) appended \(laterValue)" }
+    return
+      "\(from) read \(key) as \(history.describeList(readElements)), before \(to)'s append of \(laterValue)"
+  }
+
+  private func registerReason(_ hop: CycleSearch.Hop, _ from: String, _ to: String, _ key: String) -> String {
+    let earlierValue = hop.label.element < 0 ? "nil" : history.describeElement(hop.label.element)
+    if hop.kind == .wr { return "\(to) read \(key) as \(earlierValue), which \(from) wrote" }
+    let laterValue = history.lastWrite(of: hop.to, to: hop.label.key).map(history.describeElement) ?? ""
+    if hop.kind.contains(.inferredFromTime) {
+      let earlierAccess =
+        hop.kind.contains(.rw)
+        ? "\(from) read \(key) as \(earlierValue)" : "\(from) wrote \(earlierValue) to \(key)"
+      return "\(earlierAccess), which was observed before \(to)'s \(laterValue) was invoked or observed"
+    }
+    if hop.label.element < 0 { return "\(from) read \(key) as nil, before \(to) wrote \(laterValue)" }
+    return "\(from) read \(key) as \(earlierValue), which \(to) overwrote with \(laterValue)"
+  }
+}

@@ -1,0 +1,167 @@
+/// Finds the anomalies that can be detected from reads alone, without knowing the order of each key's writes.
+/// See `Anomaly` for the definitions.
+struct ReadChecker {
+  private let history: TransactionHistory
+  private(set) var anomalies = FoundAnomalies()
+
+  init(_ history: TransactionHistory) {
+    self.history = history
+    for transaction in history.acknowledgedTransactions {
+      findInternalAnomalies(in: transaction)
+      for step in history.transactions[transaction].steps where !step.isWrite {
+        findInvalidReads(step, by: transaction)
+      }
+    }
+    findLostUpdates()
+  }
+
+  /// Finds garbage reads, aborted reads (G1a) and intermediate reads (G1b).
+  private mutating func findInvalidReads(_ step: TransactionHistory.Step, by reader: Int) {
+    let isList = history.kind == .listAppend
+    for element in step.elements {
+      guard let writer = history.elements[element].writer else {
+        if history.hasUnknownWrites { continue }
+        let elementText = history.describeElement(element)
+        let explanation = "T1 read \(history.describeRead(step)), but no transaction wrote \(elementText)."
+        anomalies.add(
+          FoundAnomaly(anomaly: .garbageRead, key: step.key, transactions: [reader], explanation: explanation)
+        )
+        continue
+      }
+      guard history.isAborted(element) else { continue }
+      let elementText = history.describeElement(element)
+      anomalies.add(
+        FoundAnomaly(
+          anomaly: .g1a, key: step.key, transactions: [reader, writer],
+          explanation: "T1 read \(history.describeRead(step)), "
+            + (isList
+              ? "with T2's append of \(elementText), though T2 failed." : "which T2 wrote, though T2 failed.")
+        ))
+    }
+    guard let lastElement = step.elements.last, let writer = history.elements[lastElement].writer,
+      writer != reader,
+      let successor = history.elements[lastElement].nextWrite, !step.elements.contains(successor)
+    else { return }
+    let elementText = history.describeElement(lastElement)
+    let successorText = history.describeElement(successor)
+    anomalies.add(
+      FoundAnomaly(
+        anomaly: .g1b, key: step.key, transactions: [reader, writer],
+        explanation: "T1 read \(history.describeRead(step)), an intermediate state of T2, which "
+          + (isList
+            ? "appended \(elementText) and then \(successorText)."
+            : "wrote \(elementText) and then \(successorText).")))
+  }
+
+  /// Finds reads that contradict the transaction's own earlier operations, or that see its later writes.
+  private mutating func findInternalAnomalies(in transaction: Int) {
+    // For each key, the suffix that the next read must have, and whether that's the entire expected value.
+    var expectations: [Int: (suffix: [Int], isExact: Bool)] = [:]
+    var writtenElements: Set<Int> = []
+    for step in history.transactions[transaction].steps {
+      if step.isWrite {
+        writtenElements.insert(step.elements[0])
+        let previous = expectations[step.key] ?? ([], false)
+        expectations[step.key] =
+          history.kind == .register
+          ? (step.elements, true) : (previous.suffix + step.elements, previous.isExact)
+        continue
+      }
+      if let futureElement = step.elements.first(where: {
+        history.elements[$0].writer == transaction && !writtenElements.contains($0)
+      }) {
+        anomalies.add(
+          FoundAnomaly(
+            anomaly: .futureRead, key: step.key, transactions: [transaction],
+            explanation: "T1 read \(history.describeRead(step)) before it wrote "
+              + "\(history.describeElement(futureElement)) itself.")
+        )
+      }
+      if let (suffix, isExact) = expectations[step.key],
+        isExact ? step.elements != suffix : !step.elements.suffix(suffix.count).elementsEqual(suffix)
+      {
+        let expectedText =
+          history.kind == .register ? history.describeRegister(suffix) : history.describeList(suffix)
+        anomalies.add(
+          FoundAnomaly(
+            anomaly: .internal, key: step.key, transactions: [transaction],
+            explanation:
+              "T1 read \(history.describeRead(step)), but given its own earlier operations, it should "
+              + (isExact ? "be \(expectedText)." : "end in \(expectedText)."),
+            impliedAnomaly: isFuzzyRead(suffix, step.elements, by: transaction) ? .gSingle : nil))
+      }
+      expectations[step.key] = (step.elements, true)
+    }
+  }
+
+  /// Whether this is a fuzzy read: the reader saw two values of a register, written by two other
+  /// transactions. Whichever of the writes came second, one read saw it and the other missed it. That makes a
+  /// cycle with a single anti-dependency (G-single).
+  private func isFuzzyRead(_ firstRead: [Int], _ secondRead: [Int], by reader: Int) -> Bool {
+    guard history.kind == .register, let firstWriter = firstRead.first.flatMap(history.committedWriter),
+      let secondWriter = secondRead.first.flatMap(history.committedWriter)
+    else { return false }
+    return firstWriter != secondWriter && firstWriter != reader && secondWriter != reader
+  }
+
+  /// Finds two transactions that read the same version of a key and then both wrote to the key.
+  private mutating func findLostUpdates() {
+    var versions = Interner<Version>()
+    // For each version, the first transaction that read it and then wrote to its key, and that read's step.
+    var firstUpdaters: [(transaction: Int, step: Int)] = []
+    for transaction in history.acknowledgedTransactions {
+      var firstReadByKey: [Int: Int] = [:]
+      var writtenKeys: Set<Int> = []
+      let steps = history.transactions[transaction].steps
+      for (index, step) in steps.enumerated() {
+        guard step.isWrite else {
+          if !writtenKeys.contains(step.key), firstReadByKey[step.key] == nil {
+            firstReadByKey[step.key] = index
+          }
+          continue
+        }
+        guard writtenKeys.insert(step.key).inserted, let read = firstReadByKey[step.key] else { continue }
+        let version = Version(key: step.key, elements: steps[read].elements)
+        guard isInstalled(version, for: transaction) else { continue }
+        let versionIndex = versions.intern(version)
+        if versionIndex == firstUpdaters.count {
+          firstUpdaters.append((transaction, read))
+        } else {
+          addLostUpdate(of: version, firstUpdaters[versionIndex], (transaction, read))
+        }
+      }
+    }
+  }
+
+  /// Whether the version is installed, in Adya's terms: it's either the initial version or the final write of
+  /// a committed transaction other than `reader`.
+  private func isInstalled(_ version: Version, for reader: Int) -> Bool {
+    guard let last = version.elements.last else { return true }
+    guard let writer = history.committedWriter(of: last), writer != reader else { return false }
+    return history.elements[last].nextWrite == nil
+  }
+
+  private mutating func addLostUpdate(
+    of version: Version, _ first: (transaction: Int, step: Int), _ second: (transaction: Int, step: Int)
+  ) {
+    let key = version.key
+    func hop(_ from: (transaction: Int, step: Int), _ to: Int) -> CycleSearch.Hop {
+      let label = DependencyGraph.Label(key: key, element: version.elements.last ?? -1, step: from.step)
+      return .init(from: from.transaction, to: to, kind: .rw, label: label)
+    }
+    let readText = history.describeRead(history.transactions[first.transaction].steps[first.step])
+    anomalies.add(
+      FoundAnomaly(
+        anomaly: .lostUpdate, key: key, transactions: [first.transaction, second.transaction],
+        explanation:
+          "T1 and T2 both read \(readText) and then wrote to \(history.describeKey(key)), so neither saw the "
+          + "other's write.",
+        cycle: [hop(first, second.transaction), hop(second, first.transaction)]))
+  }
+
+  /// A key's value as seen by a read.
+  private struct Version: Hashable {
+    var key: Int
+    var elements: [Int]
+  }
+}

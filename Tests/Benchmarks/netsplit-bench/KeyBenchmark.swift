@@ -1,0 +1,105 @@
+import App
+import ArgumentParser
+import Engine
+import Lessons
+import Panels
+import Platform
+import Systems
+import TUI
+
+/// Times every key in every panel, and the commands that scan the whole run.
+struct KeyBenchmark: ParsableCommand {
+  static let configuration = CommandConfiguration(
+    commandName: "keys", abstract: "List the slowest key presses at the end of a run.")
+
+  @Option(name: .customLong("seconds"), help: "The length of the run, in simulated seconds.") var length = 10
+
+  /// The cost of one key press or command line.
+  private struct Timing {
+    /// The key or the command line, such as `enter` or `:seek end`.
+    let input: String
+    /// The panel that had focus, or nil for a command line.
+    let panel: PanelID?
+    /// The CPU time to handle the key, which the app spends in the background.
+    let handlingTime: Duration
+    /// The CPU time to draw the next frame.
+    let frameTime: Duration
+
+    var name: String { panel.map { "\($0.rawValue) \(input)" } ?? input }
+  }
+
+  private static let size = Size(120, 36)
+  /// The keys that quit, suspend or repaint, which need a real terminal.
+  private static let skippedKeys: [Key] = [.control("c"), .control("z"), .control("l")]
+
+  private static let commandLines = [
+    "find no such text", "why", "bookmark a", "replay a as b with set rule majority", "compare a b",
+    "seek start",
+    "seek end", "seek 30m", "filter text vote",
+  ]
+
+  func run() throws {
+    try Self.printSlowestKeys(afterSeconds: length)
+  }
+
+  /// Simulates a run of this many seconds, then prints the slowest key presses and frames at its end.
+  static func printSlowestKeys(afterSeconds length: Int) throws {
+    var app = App(
+      files: UserFiles(environment: [:]),
+      library: LessonLibrary(.current(folder: nil), systems: .netsplit, panels: PanelInfo.lessonNames),
+      theme: Theme())
+    app.resize(to: Self.size)
+    try app.open(system: "heartbeat-failover")
+    Self.enterCommand("seek \(length)s", into: &app)
+    while app.hasPendingWork { app.doPendingWork() }
+    var timings: [Timing] = []
+    for panel in PanelID.allCases where !PanelID.bars.contains(panel) {
+      var focusedApp = app
+      Self.enterCommand("view \(panel.rawValue)", into: &focusedApp)
+      Self.enterCommand("focus \(panel.rawValue)", into: &focusedApp)
+      for binding in CommandTable.bindings where binding.panel == nil || binding.panel == panel {
+        guard let key = binding.keys.first, !Self.skippedKeys.contains(key) else { continue }
+        timings.append(Self.measure("\(key)", in: panel, focusedApp) { _ = $0.update(key) })
+      }
+    }
+    var commandApp = app
+    for line in Self.commandLines {
+      timings.append(Self.measure(":\(line)", commandApp) { Self.enterCommand(line, into: &$0) })
+      Self.enterCommand(line, into: &commandApp)
+    }
+    func milliseconds(_ time: Duration) -> String { formatDecimals(1, of: seconds(time) * 1_000) }
+    print("keys=\(timings.count) slowest, in ms of background CPU time:")
+    for timing in Self.slowest(timings, by: \.handlingTime).prefix(12) {
+      print("  \(milliseconds(timing.handlingTime))  \(timing.name)")
+    }
+    print("slowest frames, in ms:")
+    for timing in Self.slowest(timings, by: \.frameTime).prefix(4) {
+      print("  \(milliseconds(timing.frameTime))  \(timing.name)")
+    }
+  }
+
+  /// Sorts slowest first, keeping only the slowest timing for each input.
+  private static func slowest(_ timings: [Timing], by time: KeyPath<Timing, Duration>) -> [Timing] {
+    var seenInputs: Set<String> = []
+    return timings.sorted { $0[keyPath: time] > $1[keyPath: time] }.filter {
+      seenInputs.insert($0.input).inserted
+    }
+  }
+
+  /// Enters a command at the `:` prompt.
+  private static func enterCommand(_ line: String, into app: inout App) {
+    for key in [.character(":")] + line.unicodeScalars.map(Key.character) + [.enter] { _ = app.update(key) }
+  }
+
+  private static func measure(
+    _ input: String, in panel: PanelID? = nil, _ app: App, _ action: (inout App) -> Void
+  ) -> Timing {
+    var app = app
+    let start = CurrentProcess.cpuTime
+    action(&app)
+    let workEnd = CurrentProcess.cpuTime
+    _ = app.frame(size)
+    return Timing(
+      input: input, panel: panel, handlingTime: workEnd - start, frameTime: CurrentProcess.cpuTime - workEnd)
+  }
+}

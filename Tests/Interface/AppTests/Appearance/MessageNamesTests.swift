@@ -1,0 +1,71 @@
+import Conditions
+import Engine
+import Lessons
+import Sampling
+import Sessions
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// A message's sequence number on its link is never confused with the values in its payload.
+@Suite struct MessageNamesTests {
+  /// Steps a run until a message's sequence number differs from the timestamp in its payload.
+  private static func scene() throws -> (play: Play, message: MessageView) {
+    var play = try Play.free("gossip-trio", Size(100, 30))
+    for _ in 0..<200 {
+      _ = play.run(line: "step")
+      if let message = play.world.inFlightMessages.first,
+        message.payload.description != "chat time=\(message.name.number)"
+      {
+        return (play, message)
+      }
+    }
+    throw NoSuchMessage()
+  }
+
+  private struct NoSuchMessage: Error {}
+  private static func text(_ play: Play) -> String { play.renderScreen().rows.joined(separator: "\n") }
+
+  @Test func `the sequence number follows a hash sign and is shown separately from the payload`() throws {
+    var (play, message) = try Self.scene()
+    let name = play.commandText.print(message.name)
+    let shortName = "chat#\(message.name.number)"
+    #expect(name.hasSuffix(" " + shortName))
+    _ = play.run(line: "select message")
+    #expect(
+      play.status.hasPrefix("\(name) (\(message.payload.description.dropFirst(5))) arrives in "),
+      "\(play.status)")
+    let timestamp = message.payload.description.trimmingPrefix("chat time=")
+    #expect(Self.text(play).contains("L=\(timestamp)"), "the diagram")
+    var inspecting = play
+    _ = inspecting.run(line: "focus inspector")
+    inspecting.status = ""
+    #expect(Self.text(inspecting).contains(shortName), "the inspector")
+    #expect(Prompt("hold ").completions(in: play).contains(name))
+    _ = play.run(line: "view space-time")
+    #expect(Self.text(play).contains(shortName))
+    _ = play.run(line: "hold \(name)")
+    #expect(play.world.inFlightMessages.first?.isHeld == true)
+    #expect(play.status.hasPrefix("\(name) is on hold."), "\(play.status)")
+    _ = play.run(line: "release \(name.replacing("#", with: " "))")
+    #expect(play.world.inFlightMessages.first?.isHeld == false, "\(play.status)")
+    #expect(
+      play.session.branches.commands.map { play.commandText.print($0.content) } == [
+        "hold \(name)", "release \(name)",
+      ])
+  }
+
+  @Test func `a condition matches a message name with or without the hash sign`() throws {
+    let (play, message) = try Self.scene()
+    let name = play.commandText.print(message.name)
+    let scope = ConditionScope(play.world.schema, roster: play.roster)
+    for form in [name, name.replacing("#", with: " ")] {
+      let text = "any(events where message == \"\(form)\")"
+      let expression = try ConditionText.parse(text, at: SourceLocation(1, 1))
+      #expect(Evaluator(try ConditionCheck.check(expression, in: scope)).holds(in: play.world), "\(form)")
+    }
+  }
+}

@@ -1,0 +1,137 @@
+import Engine
+import Foundation
+import Sampling
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// Draws every view across the range of terminal sizes, including absurdly small ones.
+@Suite struct ViewSweepTests {
+  /// Sizes from 0x0 up to the largest that is still too small to use. Only a sweep tests them all.
+  static let tinySizes: [Size] = {
+    var sizes = (0...12).flatMap { width in (0...5).map { Size(width, $0) } }
+    if !isSweep { sizes.removeAll { $0.width > 3 && !($0.width + $0.height).isMultiple(of: 3) } }
+    for width in stride(from: 13, through: 39, by: isSweep ? 1 : 13) {
+      for height in stride(from: 6, through: 11, by: isSweep ? 1 : 2) { sizes.append(Size(width, height)) }
+    }
+    return sizes
+  }()
+
+  /// The minimum usable size, sizes just below the common ones, and a very large size.
+  static let boundarySizes = [
+    Size(40, 12), Size(79, 23), Size(99, 29), Size(139, 39), Size(199, 59), Size(300, 100),
+  ]
+
+  private static let marker = Cell("q", Style(foreground: 3))
+
+  /// Returns a named drawing closure for each panel, the overlay and the comparison, or one for the menu.
+  private static func parts(_ content: ViewExamples.Content) -> [(String, (inout Canvas, Rect) -> Void)] {
+    let theme = Theme(.dark, glyphs: .ascii)
+    switch content {
+    case .menu(let menu):
+      return [("menu", { MenuPane(menu, theme: theme).draw(on: &$0, in: $1) })]
+    case .play(let play):
+      let screen = PlayScreen(play, theme: theme)
+      var parts: [(String, (inout Canvas, Rect) -> Void)] = PanelID.allCases.map { panel in
+        (panel.rawValue, { screen.draw(panel, on: &$0, in: $1) })
+      }
+      if let overlay = play.overlay, overlay.isDialog {
+        parts.append(
+          (
+            "overlay",
+            { canvas, rect in
+              // Overlays cover the whole screen, so draw on a separate canvas the size of the rectangle.
+              var screen = Canvas(Size(rect.width, rect.height))
+              overlay.draw(on: &screen, above: rect.height, in: play, theme: theme)
+              canvas.put(screen, at: Point(rect.x, rect.y))
+            }
+          ))
+      }
+      if let comparison = play.player.mode.comparison {
+        parts.append(
+          ("compare", { comparison.pane(lesson: play.lesson, theme: theme).draw(on: &$0, in: $1) }))
+      }
+      return parts
+    }
+  }
+
+  @Test(.long, arguments: ViewExamples.names) func `no view crashes or draws out of bounds`(_ name: String)
+    throws
+  {
+    let content = try ViewExamples.content(name, Size(100, 30))
+    for (part, draw) in Self.parts(content) {
+      for size in Self.tinySizes {
+        var canvas = Canvas(Size(size.width + 4, size.height + 4))
+        canvas.fill(Rect(canvas.size), with: Self.marker)
+        let rect = Rect(x: 2, y: 2, width: size.width, height: size.height)
+        draw(&canvas, rect)
+        #expect(canvas.isUntouched(outside: rect, background: Self.marker), "\(part) of \(name) at \(size)")
+        #expect(
+          canvas.cells.allSatisfy { $0.scalar.isASCII }, "\(part) of \(name) at \(size.width)x\(size.height)")
+        if let cursor = canvas.cursor {
+          #expect(rect.contains(cursor) || part == "overlay", "\(part) of \(name) at \(size)")
+        }
+      }
+    }
+  }
+
+  @Test(.long, arguments: ViewExamples.names)
+  func `every view draws a usable screen at every size`(_ name: String) throws {
+    for size in Self.tinySizes + Self.boundarySizes {
+      let content = try Self.cache.value(name)
+      let unicodeCanvas = content.canvas(size)
+      let asciiCanvas = content.canvas(size, Theme(.dark, glyphs: .ascii))
+      #expect(asciiCanvas.cells.allSatisfy { $0.scalar.isASCII }, "\(name) at \(size.width)x\(size.height)")
+      // A glyph without an ASCII fallback would show up as a question mark.
+      func questionMarkCount(_ canvas: Canvas) -> Int { canvas.cells.count { $0.scalar == "?" } }
+      #expect(
+        questionMarkCount(unicodeCanvas) == questionMarkCount(asciiCanvas),
+        "\(name) at \(size.width)x\(size.height)")
+      guard size.width >= 40, size.height >= 12 else { continue }
+      #expect(!asciiCanvas.rows.joined().contains("too small"))
+      #expect(asciiCanvas.rows.count { !$0.allSatisfy { $0 == " " } } > 3, "\(name) at \(size) is empty")
+    }
+  }
+
+  private static let cache = ViewExampleCache()
+
+  @Test(.long) func `wcwidth agrees that every glyph on the screen is one column wide`() throws {
+    let symbol = try #require(dlsym(nil, "wcwidth"))
+    let columns = unsafeBitCast(symbol, to: (@convention(c) (Int32) -> Int32).self)
+    let locale = try #require(
+      newlocale(LC_CTYPE_MASK, "C.UTF-8", nil) ?? newlocale(LC_CTYPE_MASK, "en_US.UTF-8", nil))
+    let previousLocale = uselocale(locale)
+    defer {
+      uselocale(previousLocale)
+      freelocale(locale)
+    }
+    var scalars: Set<Unicode.Scalar> = []
+    for name in ViewExamples.names {
+      let content = try Self.cache.value(name)
+      for size in [Size(100, 30), Size(200, 60)] {
+        scalars.formUnion(content.canvas(size).cells.map(\.scalar))
+      }
+    }
+    #expect(scalars.count > 100)
+    for scalar in scalars {
+      #expect(columns(Int32(scalar.value)) == 1, "U+\(String(scalar.value, radix: 16))")
+    }
+  }
+}
+
+/// A thread-safe cache, so that each view is built once and then drawn at every size.
+final class ViewExampleCache: @unchecked Sendable {
+  private let lock = NSLock()
+  private var contents: [String: ViewExamples.Content] = [:]
+
+  func value(_ name: String) throws -> ViewExamples.Content {
+    try lock.withLock {
+      if let content = contents[name] { return content }
+      let content = try ViewExamples.content(name, Size(100, 30))
+      contents[name] = content
+      return content
+    }
+  }
+}

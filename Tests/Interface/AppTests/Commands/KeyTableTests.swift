@@ -1,0 +1,280 @@
+import Conditions
+import Engine
+import Foundation
+import Lessons
+import Sampling
+import Sessions
+import Systems
+import TUI
+import TestSupport
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// The command table is consistent, and agrees with the README, the help and the lessons.
+@Suite struct KeyTableTests {
+  @Test func `no two rows share a key for the same panel`() {
+    let panels: [PanelID?] = [nil] + PanelID.allCases
+    for panel in panels {
+      let keys = CommandTable.bindings.filter { $0.panel == panel }.flatMap(\.keys)
+      #expect(keys.count == Set(keys).count, "\(panel.map(\.rawValue) ?? "everywhere")")
+    }
+    for row in CommandTable.bindings {
+      for key in row.keys {
+        let found = CommandTable.binding(for: key, in: row.panel ?? .diagram)
+        #expect(found?.keys == row.keys && found?.panel == row.panel && found?.help == row.help, "\(key)")
+      }
+    }
+  }
+
+  @Test func `every row has a title and a key or command, and its key names round-trip`() {
+    for row in CommandTable.bindings {
+      #expect(!row.help.isEmpty && !(row.keys.isEmpty && row.example.isEmpty), "\(row.keys)")
+      for key in row.keys { #expect(Key(key.description) == key) }
+    }
+  }
+
+  @Test func `every command has a row with help`() {
+    let documentedNames = Set(
+      CommandTable.bindings.compactMap { $0.example.split(separator: " ").first.map(String.init) })
+    for name in CommandText.commandNames + CommandTable.names {
+      #expect(documentedNames.contains(name), ":\(name) has no row in the table")
+    }
+    let words = CommandTable.bindings.map { $0.example.split(separator: " ").map(String.init) }
+    let settings = Set(words.filter { $0.first == "set" }.map { $0[1] })
+    for name in Setting.names { #expect(settings.contains(name), ":set \(name) has no row in the table") }
+  }
+
+  @Test func `every key in the menu's help does something`() throws {
+    let unknownKeyStatus = "Use the arrow keys to choose, Enter to open, and q to quit."
+    for name in Menu.keyTable.flatMap({ $0.keys.split(separator: " ") }) {
+      var menu = Menu(sections: [], status: "")
+      let requests = menu.update(try #require(Key(String(name)), "\(name)"))
+      #expect(menu.status != unknownKeyStatus || !requests.isEmpty, "\(name)")
+    }
+  }
+
+  @Test func `the help explains every command symbol on the timeline`() throws {
+    let documentedSymbols = TimelinePane.markerHelp.map(\.symbol).joined(separator: " ").split(separator: " ")
+    let examples = CommandTable.bindings.compactMap { try? Self.exampleParser.parse($0.example) }
+    let commands = examples + [.set(parameter: "scheduling", to: .text("manual"))]
+    for name in CommandText.commandNames where name != "op" {
+      let command = try #require(commands.first { $0.name == name }, "\(name) has no example")
+      let symbol = TimelinePanel.markerKind(of: .command(command)).symbol
+      #expect(
+        documentedSymbols.contains(Substring(String(Character(symbol)))), "\(name) is drawn as \(symbol)")
+    }
+  }
+
+  /// A parser whose roster has the nodes that the table's examples mention.
+  private static let exampleParser = CommandText(
+    roster: Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "user", near: "n1")]))
+
+  @Test(arguments: CommandTable.bindings.map(\.example).filter { !$0.isEmpty })
+  func `every row's example command parses`(_ line: String) throws {
+    if let command = try CommandParser.parseNamed(line) {
+      #expect(try command.roundTrips())
+    } else {
+      let command = try Self.exampleParser.parse(line)
+      #expect(try Self.exampleParser.parse(Self.exampleParser.print(command)) == command)
+    }
+  }
+
+  @Test(arguments: [
+    "play", "pause", "speed 1/1000", "speed 60", "speed auto", "step", "step back", "seek start", "seek end",
+    "seek 4s",
+    "seek 1500ms", "seek +1s", "seek -20ms", "mark next", "mark previous", "undo", "redo", "reset step",
+    "reset lesson", "reset all", "select n1", "select n1>n2", "select message", "focus lesson", "zoom",
+    "node-view n3", "node-view off", "bookmark my-run", "next", "previous", "answer 2 sure 3", "hint",
+    "replay alone as majority with set rule majority", "lessons", "help", "quit", "set glyphs ascii",
+    "set theme mono", "view cluster", "view space-time", "view space-time turned", "view history",
+    "set stamps vector", "label before", "scale finer", "scale coarser", "scale usual",
+    "label concurrent", "label n1 3 n2 5 before", "answer 2",
+  ])
+  func `view commands round-trip through their text`(_ line: String) throws {
+    let command = try #require(try CommandParser.parseNamed(line))
+    #expect(command.text == line)
+    #expect(try command.roundTrips())
+  }
+
+  @Test(arguments: [
+    "speed 3", "seek", "seek sideways", "mark", "answer", "answer 0 sure 1", "answer 2 sure 4",
+    "replay a as b with", "reset", "set glyphs round", "set theme pink", "play now", "bookmark", "view",
+    "view round", "set stamps round", "view cluster turned", "label", "label beside",
+    "label n1 3 n2 5 beside", "label n1 before", "label n1 0 n2 5 before",
+  ])
+  func `an invalid view command is rejected with a column`(_ line: String) throws {
+    let problem = #expect(throws: Diagnostic.self) { try CommandParser.parseNamed(line) }
+    #expect((1...line.count + 2).contains(problem?.column ?? 0))
+  }
+
+  @Test func `every key in the README is in the table`() throws {
+    let text = try String(contentsOf: projectRoot.appending(path: "README.md"), encoding: .utf8)
+    let rows = text.split(separator: "\n").drop { !$0.hasPrefix("| keys ") }.dropFirst(2)
+      .prefix { $0.hasPrefix("|") }
+    let keyNames = rows.flatMap { row -> [String] in
+      let cell = row.split(separator: "|")[0]
+      return cell.matches(of: #/`([^`]+)`/#).map { String($0.output.1) }
+    }
+    #expect(keyNames.count >= 10)
+    for name in keyNames {
+      let key = try #require(Key(name), "README names the key \(name)")
+      #expect(CommandTable.binding(for: key, in: .diagram) != nil, "README names the key \(name)")
+    }
+  }
+
+  /// Lessons and habits depend on these keys, so rebinding one has to be a deliberate change.
+  @Test func `the main keys keep their meanings`() throws {
+    let examples = [
+      "space": "play", ".": "step", ",": "step back", "+": "speed 1/4", "-": "speed 1/10", "g": "seek start",
+      "G": "seek end", "0": "reset step", "z": "undo", "ctrl-r": "redo", "tab": "focus lesson",
+      "m": "select message", "K": "select n1>n2", "c": "crash n2", "C": "crash n2 wipe", "f": "freeze n2",
+      "w": "slow n2 10", "J": "clock n2 +400ms drift 50ppm", "p": "partition n1 n2 | n3", "P": "heal",
+      "x": "cut n1>n2", "s": "link n1-n2 200ms", "d": "drop n1>n2 replicate#1",
+      "u": "duplicate n1>n2 replicate#1", "o": "hold n1>n2 replicate#1", "i": "op user write x 2",
+      "a": "set rule majority", "t": "view space-time", "v": "view cluster", "e": "focus events",
+      "/": "find vote", "y": "why", "V": "node-view n3", "b": "bookmark alone",
+      "R": "replay alone as majority with set rule majority", "enter": "next", "backspace": "previous",
+      "H": "hint", "L": "lessons", "?": "help", "ctrl-c": "quit",
+    ]
+    func binding(_ name: String) throws -> KeyBinding {
+      try #require(Key(name).flatMap { CommandTable.binding(for: $0, in: .diagram) }, "\(name)")
+    }
+    for (name, example) in examples { #expect(try binding(name).example == example, "\(name)") }
+    let play = try Play.free("ping-stream")
+    for (name, move) in ["h": Move.left, "j": .down, "k": .up, "l": .right] {
+      #expect(try (binding(name).command(play) as? MoveCommand)?.move == move, "\(name)")
+    }
+    #expect(try (binding(":").command(play) as? OpenPromptCommand)?.text == "")
+    #expect(try (binding("esc").command(play) as? CloseCommand)?.fallsBackToMenu == false)
+    #expect(try (binding("q").command(play) as? CloseCommand)?.fallsBackToMenu == true)
+  }
+
+  @Test func `every command that a lesson can name is defined`() {
+    for command in ViewCommandName.allCases {
+      let name = String(command.rawValue.prefix { $0 != " " })
+      #expect(CommandTable.namedCommands[name] != nil, "\(command)")
+    }
+  }
+
+  @Test func `every key that a lesson mentions is in the table`() throws {
+    let lessons = try #require(
+      FileManager.default.enumerator(
+        at: projectRoot.appending(path: "lessons"), includingPropertiesForKeys: nil))
+    let mention = #/(?:[Pp]ress `?|<kbd>)([!-_a-~]|[Ee]nter|[Tt]ab|[Ee]sc|[Ss]pace)(?!\w)/#
+    var keyNames: [String] = []
+    for case let file as URL in lessons where file.pathExtension == "md" {
+      let text = try String(contentsOf: file, encoding: .utf8)
+      keyNames += text.matches(of: mention).map { String($0.output.1) }
+    }
+    #expect(keyNames.count >= 10)
+    for name in keyNames {
+      let key = try #require(Key(name), "the key \(name)")
+      let panels = PanelID.allCases.filter { CommandTable.binding(for: key, in: $0) != nil }
+      #expect(!panels.isEmpty, "\(name) isn't bound in any panel")
+    }
+  }
+}
+
+/// Presses every key on every page of the sample lessons.
+@Suite struct KeysOnPagesTests {
+  static let size = Size(140, 40)
+  static let otherKeys: [Key] = [.home, .end, .delete, .f(5), .f(12), .control("x"), .character("E")]
+
+  static var keys: [Key] {
+    CommandTable.bindings.flatMap(\.keys)
+      + (1...9).map { Key.character(Unicode.Scalar(UInt8(ascii: "0") + $0)) }
+      + otherKeys
+  }
+
+  /// Returns the state at each page of a lesson, as reached by answering its questions and pressing Enter.
+  private static func pages(_ sample: SampleLesson) throws -> [Play] {
+    let lesson = try Lesson.sample(sample)
+    var play = Play(lesson)
+    var pages = [play]
+    for step in lesson.steps.dropFirst() {
+      play = Play(lesson, step: step.id)
+      pages.append(play)
+      var position = (play.lesson?.stepIndex, play.lesson?.pageIndex)
+      for _ in 0..<12 {
+        if play.lesson?.isQuestionOpen == true {
+          for key in ["1", "2"] { _ = play.update(.character(Unicode.Scalar(key)!)) }
+        }
+        _ = play.update(.enter)
+        guard play.lesson?.step.id == step.id else { break }
+        let newPosition = (play.lesson?.stepIndex, play.lesson?.pageIndex)
+        if newPosition != position { pages.append(play) }
+        position = newPosition
+      }
+    }
+    return pages
+  }
+
+  @Test(.long, arguments: SampleLesson.allCases)
+  func `every key has an effect or explains why not, and none crashes`(_ sample: SampleLesson) throws {
+    let pages = try Self.pages(sample)
+    #expect(pages.count >= 7)
+    for page in pages {
+      let originalScreen = Self.screenWithoutStatus(page)
+      for key in Self.keys {
+        var play = page
+        play.status = ""
+        play.size = Self.size
+        let requests = play.update(key)
+        let hasEffect =
+          !play.status.isEmpty || !requests.isEmpty || Self.screenWithoutStatus(play) != originalScreen
+        #expect(hasEffect, "\(key) on \(page.lesson?.step.id ?? "") \(page.lesson?.pageIndex ?? 0)")
+        for next in [Key.enter, .character("1"), .escape, .character("z")] { _ = play.update(next) }
+      }
+    }
+  }
+
+  /// Draws the screen with an empty status line.
+  private static func screenWithoutStatus(_ play: Play) -> Canvas {
+    var play = play
+    play.status = ""
+    var canvas = Canvas(size)
+    PlayScreen(play, theme: Theme()).draw(on: &canvas)
+    return canvas
+  }
+
+  @Test(.long, arguments: SampleLesson.allCases)
+  func `the footer shows no key that would be refused`(_ sample: SampleLesson) throws {
+    for page in try Self.pages(sample) {
+      for (key, label) in Play(page.session, mode: .replay(mismatch: nil)).footer where !key.hasPrefix("1-") {
+        let binding = try #require(Key(key).flatMap { CommandTable.binding(for: $0, in: .diagram) })
+        let recording = Play(page.session, mode: .replay(mismatch: nil))
+        #expect(binding.refusal(in: recording) == nil, "\(key) \(label) in a recording")
+      }
+      // One cap can stand for several keys, like "up down".
+      let keys = page.footer.flatMap { item in item.key.split(separator: " ").map { (String($0), item.label) }
+      }
+      for (key, label) in keys where !key.hasPrefix("1-") {
+        let binding = try #require(
+          Key(key).flatMap { CommandTable.binding(for: $0, in: page.workspace.focus) }, "\(key) \(label)")
+        #expect(binding.refusal(in: page) == nil, "\(key) \(label)")
+        var play = page
+        play.status = ""
+        _ = play.update(Key(key)!)
+        #expect(play.lastRefusal == nil, "\(key) \(label)")
+      }
+    }
+  }
+
+  @Test func `no key can modify a recording`() throws {
+    var session = Session(
+      Scenario(
+        system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 1,
+        roster: Roster(nodes: ["n1", "n2"])))
+    session.advance(by: .milliseconds(150))
+    try session.submit(try session.commandText.parse("crash n1"))
+    _ = session.takeLines()
+    for key in Self.keys {
+      var play = Play(session, mode: .replay(mismatch: nil))
+      for key in [key, .enter, .character("1"), .enter] { _ = play.update(key) }
+      #expect(play.session.branches.commands == session.branches.commands, "\(key)")
+      #expect(play.session.name == session.name && play.session.bookmarks.isEmpty, "\(key)")
+    }
+  }
+}

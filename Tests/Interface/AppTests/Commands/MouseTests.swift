@@ -1,0 +1,195 @@
+import Engine
+import Sessions
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// Clicking, dragging and scrolling, which mirror what the keys do.
+@Suite struct AppMouseTests {
+  private static let size = Size(100, 30)
+
+  private let home = AppFlowTests.Home()
+
+  private func app() throws -> App {
+    var app = home.app()
+    app.resize(to: Self.size)
+    try app.openIdle(system: "heartbeat-failover")
+    app.resize(to: Self.size)
+    _ = app.frame(Self.size)
+    return app
+  }
+
+  private func play(_ app: App) throws -> Play {
+    guard let play = app.play else { throw NotPlaying() }
+    return play
+  }
+
+  private struct NotPlaying: Error {}
+
+  /// Returns the position of `text` in the lowest screen row that contains it.
+  private func position(of text: String, in app: inout App) throws -> Point {
+    let rows = app.frame(Self.size).rows
+    let y = try #require(rows.lastIndex { $0.contains(text) }, "\(text)")
+    let start = try #require(rows[y].range(of: text)).lowerBound
+    return Point(rows[y].unicodeScalars.distance(from: rows[y].startIndex, to: start), y)
+  }
+
+  private func sendMouse(_ app: inout App, _ action: Mouse.Action, _ point: Point) {
+    _ = app.update(.mouse(Mouse(action, point)))
+    _ = app.frame(Self.size)
+  }
+
+  @Test func `clicking a node selects it`() throws {
+    var app = try app()
+    for (name, text) in [("n3", " n3 ─"), ("n2", " n2 ─"), ("west", "west"), ("n1", " n1 ─")] {
+      sendMouse(&app, .press, try position(of: text, in: &app))
+      let play = try play(app)
+      #expect(play.selection == .node(try #require(play.roster.id(named: name))))
+    }
+  }
+
+  @Test func `clicking a lost message says why it was lost, and y traces the cause`() throws {
+    var app = try app()
+    _ = try runCommand(&app, "crash n3")
+    _ = try runCommand(&app, "seek +1s")
+    let before = try play(app)
+    let mark = try #require(before.renderWithStageMap().map?.losses.last?.cell)
+    let stage = try #require(before.layout[.diagram])
+    _ = app.frame(Self.size)
+    sendMouse(&app, .press, Point(stage.x + mark.x, stage.y + mark.y))
+    let status = try play(app).status
+    #expect(status.contains("is lost: n3 is down. Press y for the cause."), "\(status)")
+    _ = app.update(.character("y"))
+    let explanation = try play(app).status
+    #expect(explanation.contains("by the command crash n3"), "\(explanation)")
+  }
+
+  /// Types a command at the prompt and returns the resulting state.
+  private func runCommand(_ app: inout App, _ line: String) throws -> Play {
+    for key in [Key.character(":")] + line.unicodeScalars.map({ Key.character($0) }) + [.enter] {
+      _ = app.update(key)
+    }
+    return try play(app)
+  }
+
+  @Test func `selecting a link describes it and its faults`() throws {
+    var app = try app()
+    _ = app.update(.character("K"))
+    let healthyStatus = try play(app).status
+    #expect(healthyStatus.contains(" takes 20 ms. x cuts"), "\(healthyStatus)")
+    let afterCut = try runCommand(&app, "cut n1>n2")
+    let cutStatus = try runCommand(&app, "select n1>n2").status
+    #expect(cutStatus.contains(" takes 20 ms, is cut. x restores it"), "\(cutStatus) \(afterCut.status)")
+  }
+
+  @Test func `clicking a message selects it and pauses`() throws {
+    var app = try app()
+    _ = app.update(.character(" "))
+    for _ in 0..<200 where !app.frame(Self.size).rows.joined().contains("•") { app.tick(.milliseconds(10)) }
+    sendMouse(&app, .press, try position(of: "•", in: &app))
+    let play = try play(app)
+    guard case .message(let name) = play.selection else {
+      Issue.record("\(String(describing: play.selection))")
+      return
+    }
+    #expect(name.kind == "heartbeat" && !play.player.isPlaying)
+    #expect(play.status.contains("d drops"), "\(play.status)")
+  }
+
+  @Test func `clicking a footer label presses its key`() throws {
+    var app = try app()
+    sendMouse(&app, .press, try position(of: "c  crash", in: &app))
+    #expect(try play(app).world.node(NodeID(0)).condition == .down)
+    sendMouse(&app, .press, try position(of: "c  restart", in: &app))
+    #expect(try play(app).world.node(NodeID(0)).condition == .up)
+  }
+
+  @Test func `dragging on the timeline moves the playhead, but never past the latest moment`() throws {
+    var app = try app()
+    _ = app.updatePlay { $0.run(line: "seek 4s") }
+    _ = app.frame(Self.size)
+    let timeline = try #require(try play(app).layout[.timeline])
+    sendMouse(&app, .press, Point(timeline.x + timeline.width / 2, timeline.y))
+    let middle = try play(app).session.now
+    #expect(middle > Instant.zero + .seconds(1) && middle < Instant.zero + .seconds(3))
+    sendMouse(&app, .drag, Point(timeline.x + timeline.width / 4, timeline.y - 9))
+    #expect(try play(app).session.now < middle)
+    sendMouse(&app, .drag, Point(Self.size.width + 50, 0))
+    #expect(try play(app).session.now == Instant.zero + .seconds(4))
+    sendMouse(&app, .release, Point(0, 0))
+    sendMouse(&app, .drag, Point(timeline.x, timeline.y))
+    #expect(try play(app).session.now == Instant.zero + .seconds(4), "the button was released")
+    #expect(try play(app).session.end == Instant.zero + .seconds(4))
+  }
+
+  @Test func `the wheel steps through events over the cluster, and moves the selection in a list`() throws {
+    var app = try app()
+    let diagram = Point(20, 8)
+    sendMouse(&app, .wheelDown, diagram)
+    sendMouse(&app, .wheelDown, diagram)
+    let count = try play(app).world.eventCount
+    sendMouse(&app, .wheelUp, diagram)
+    #expect(try play(app).world.eventCount == count - 1)
+    _ = app.update(.character("i"))
+    sendMouse(&app, .wheelDown, diagram)
+    guard case .picker(let picker) = try play(app).overlay else {
+      Issue.record("the picker didn't open")
+      return
+    }
+    #expect(picker.selectedIndex == 1)
+    sendMouse(&app, .press, try position(of: picker.rows[0].title, in: &app))
+    #expect(try play(app).world.operationCount == 1)
+  }
+
+  @Test func `a click selects an event in the list or the space-time diagram, or a row of the inspector`()
+    throws
+  {
+    var app = try app()
+    _ = app.updatePlay { $0.run(line: "seek 3s") }
+    _ = app.updatePlay { $0.run(line: "view space-time") }
+    for _ in 0..<3 { _ = app.update(.left) }
+    sendMouse(&app, .press, try position(of: "■", in: &app))
+    let event = try #require(try play(app)[SpaceTimePanel.self].selected)
+    #expect(try play(app).workspace.focus == .spaceTime && event.time > .zero)
+    _ = app.update(.character("e"))
+    let row = try position(of: "round=14", in: &app)
+    sendMouse(&app, .press, row)
+    sendMouse(&app, .press, try position(of: "round=13", in: &app))
+    #expect(try play(app).status.contains("round=13"))
+    _ = app.update(.escape)
+    _ = app.updatePlay { $0.run(line: "view cluster") }
+    // The inspector opens when it gets focus, and stays open when the diagram takes the focus back.
+    _ = app.updatePlay { $0.run(line: "focus inspector") }
+    let stage = try #require(try play(app).layout[.diagram])
+    sendMouse(&app, .press, Point(stage.x, stage.y))
+    #expect(try play(app).workspace.focus == .diagram)
+    sendMouse(&app, .press, try position(of: "votes  ", in: &app))
+    #expect(try play(app).workspace.focus == .inspector)
+    _ = app.update(.character("y"))
+    #expect(try play(app).status.contains("votes"))
+  }
+
+  @Test func `F12 turns the mouse off, and the mouse setting turns it back on`() throws {
+    var app = try app()
+    _ = app.update(.f(12))
+    #expect(!app.settings.isMouseEnabled)
+    sendMouse(&app, .press, try position(of: "c  crash", in: &app))
+    #expect(try play(app).world.node(NodeID(0)).condition == .up, "clicks are now ignored")
+    _ = app.updatePlay { $0.run(line: "set mouse on") }
+    #expect(app.settings.isMouseEnabled)
+  }
+
+  @Test func `Y copies what the panel shows`() throws {
+    var app = try app()
+    guard case .copy(let text) = app.update(.character("Y")) else {
+      Issue.record("nothing was copied")
+      return
+    }
+    #expect(text.contains("n1") && text.contains("PRIM") && !text.contains("Cluster"))
+    #expect(text.split(separator: "\n", omittingEmptySubsequences: false).allSatisfy { !$0.hasSuffix(" ") })
+    #expect(try play(app).status.hasPrefix("Copied"))
+  }
+}

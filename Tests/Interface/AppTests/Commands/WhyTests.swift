@@ -1,0 +1,300 @@
+import Engine
+import Sessions
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// The explanations that `y` gives and where Enter then jumps, plus filtering and searching events.
+@Suite struct WhyTests {
+  /// Plays a primary-backup run up to `end`, submitting each command at its time. Times are in milliseconds.
+  static func failover(_ commands: [(Int64, String)], until end: Int64) throws -> Play {
+    var session = Session(
+      Scenario(
+        system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 3,
+        roster: Roster(nodes: ["n1", "n2", "n3"], clients: [Client(name: "west", near: "n1")])))
+    for (time, line) in commands {
+      session.advance(by: .milliseconds(time) - (session.now - .zero))
+      try session.submit(try session.commandText.parse(line))
+    }
+    session.advance(by: .milliseconds(end) - (session.now - .zero))
+    var play = Play(session)
+    play.size = Size(140, 40)
+    return play
+  }
+
+  /// Moves the inspector's cursor to the first line about a subject.
+  static func inspect(at subject: InspectorRow.Subject, of node: Int, _ play: inout Play) throws {
+    play.selection = .node(NodeID(node))
+    play.workspace.focus = .inspector
+    for line in 0..<60 {
+      play[InspectorPanel.self].cursor = line
+      if play[InspectorPanel.self].pane(in: play.context, play.context.scene).subject == subject { return }
+    }
+    Issue.record("the inspector has no line for \(subject)")
+  }
+
+  @Test func `y names the event that raised the epoch, and Enter jumps there`() throws {
+    var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
+    try Self.inspect(at: .field("epoch"), of: 1, &play)
+    let count = play.world.traceCount
+    _ = play.update(.character("y"))
+    #expect(play.status.hasPrefix("n2's epoch became 2 at 1."), "\(play.status)")
+    #expect(play.status.hasSuffix("when the timer promote fired. Enter jumps there."), "\(play.status)")
+    #expect(play.world.traceCount == count, "y doesn't move the playhead")
+    _ = play.update(.enter)
+    #expect(play.world.traceCount < count)
+    let epoch = play.world.node(NodeID(1)).inspection?["epoch"]
+    #expect(epoch == .int(2))
+    _ = play.update(.character(","))
+    #expect(play.world.node(NodeID(1)).inspection?["epoch"] == .int(1))
+    _ = play.update(.character("G"))
+    #expect(play.world.traceCount == count)
+  }
+
+  @Test func `notes and outcomes are traced to events in the run`() throws {
+    let play = try Self.failover([(500, "op west write x 1"), (1_000, "crash n1")], until: 4_000)
+    let events = (0..<play.world.traceCount).map(play.world.traceEvent)
+    for kind in [TraceView.Kind.note, .outcome] {
+      let event = try #require(events.last { $0.kind == kind }, "\(kind)")
+      let explanation = Explainer(play.context).explain(event)
+      #expect(explanation.text.contains("That happened when") && explanation.origin != nil, "\(explanation)")
+    }
+    let command = try #require(events.last { $0.kind == .command })
+    #expect(Explainer(play.context).explain(command).text.hasSuffix("it came from outside."))
+  }
+
+  @Test func `a node knows who sent a message, but not when or why`() throws {
+    var play = try Self.failover([], until: 1_000)
+    play.player.audience = .node(NodeID(1))
+    let events = (0..<play.visibleWorld.traceCount).map(play.visibleWorld.traceEvent)
+    let arrival = try #require(events.last { $0.kind == .receive })
+    let explanation = Explainer(play.context).explain(arrival)
+    #expect(explanation.text.hasSuffix("sent it, but n2 can't know when or why."), "\(explanation)")
+    #expect(explanation.origin == nil)
+  }
+
+  @Test func `alternating y and Enter follows the chain of causes backward`() throws {
+    var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
+    _ = play.update(.character("2"))
+    var explanations: [String] = []
+    for _ in 0..<4 {
+      _ = play.update(.character("y"))
+      explanations.append(play.status)
+      _ = play.update(.enter)
+    }
+    #expect(explanations[0].hasPrefix("n2 last changed at 1."), "\(explanations)")
+    #expect(explanations[0].contains("when the timer promote fired: role (now primary)"), "\(explanations)")
+    #expect(
+      explanations[1].contains("It was set at") && explanations[1].contains("when heartbeat"),
+      "\(explanations)")
+    #expect(explanations[2].contains("n1 sent it at"), "\(explanations)")
+    #expect(explanations[3].contains("when the timer heartbeat fired"), "\(explanations)")
+  }
+
+  @Test func `any key other than Enter dismisses the explanation`() throws {
+    for key in [Key.escape, .character("1"), .down] {
+      var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
+      _ = play.update(.character("y"))
+      _ = play.update(key)
+      _ = play.update(.enter)
+      #expect(play.session.now == Instant.zero + .milliseconds(4_000), "\(key)")
+    }
+  }
+
+  @Test func `filtering by node and kind lists the messages that the node received`() throws {
+    var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
+    _ = play.run(line: "filter node n2 kind receive")
+    let events = play[EventsPanel.self].scan.matches.map(play.world.traceEvent)
+    #expect(!events.isEmpty && events.allSatisfy { $0.node == NodeID(1) && $0.kind == .receive })
+  }
+
+  @Test func `Enter no longer jumps once the playhead has moved`() throws {
+    var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
+    _ = play.update(.character("y"))
+    _ = play.update(.character("."))
+    let now = play.session.now
+    _ = play.update(.enter)
+    #expect(play.session.now == now)
+  }
+
+  @Test func `node conditions, links and clocks are explained by the command that changed them`() throws {
+    var play = try Self.failover(
+      [(500, "freeze n3"), (800, "cut n1>n2"), (900, "clock n2 +400ms")], until: 1_500)
+    try Self.inspect(at: .condition, of: 2, &play)
+    _ = play.update(.character("y"))
+    #expect(play.status == "n3 became frozen at 0.500 s, by the command freeze n3. Enter jumps there.")
+    try Self.inspect(at: .clock, of: 1, &play)
+    _ = play.update(.character("y"))
+    #expect(play.status.contains("n2's clock was set at 0.900 s"), "\(play.status)")
+    play.workspace.focus = .diagram
+    play.selection = .link(Direction(NodeID(0), NodeID(1)))
+    _ = play.update(.character("y"))
+    #expect(play.status.hasPrefix("n1>n2 last changed at 0.800 s, by the command cut n1>n2"))
+    play.selection = .link(Direction(NodeID(2), NodeID(1)))
+    _ = play.update(.character("y"))
+    #expect(play.status == "n3>n2 hasn't changed since the start of the run.")
+  }
+
+  @Test func `a message is explained by its send, and a held message by the hold`() throws {
+    var play = try Self.failover([], until: 1_005)
+    let message = try #require(play.world.inFlightMessages.first)
+    play.selection = .message(message.name)
+    _ = play.update(.character("y"))
+    #expect(play.status.contains("was sent at \(timestampText(message.sentAt)) s, when"), "\(play.status)")
+    _ = play.run(line: "hold \(play.commandText.print(message.name))")
+    _ = play.update(.character("y"))
+    #expect(play.status.contains("has been held since 1.005 s"), "\(play.status)")
+  }
+
+  @Test func `a node's beliefs are checked against the actual state`() throws {
+    let play = try Self.failover([(1_000, "crash n1")], until: 1_300)
+    let beliefs = BeliefCheck.all(of: NodeID(1), in: Scene(play.world), play.world.schema.nodeFields)
+    #expect(beliefs.map(\.summary).contains("believes n1 is primary; actually, n1 is down"), "\(beliefs)")
+    let stream = Session(
+      Scenario(
+        system: try Catalog.netsplit.entry(named: "ping-stream"), seed: 1,
+        roster: Roster(nodes: ["n1", "n2"])))
+    #expect(BeliefCheck.all(of: NodeID(0), in: Scene(stream.world), stream.world.schema.nodeFields).isEmpty)
+  }
+
+  @Test func `a filter lists and counts the matching events`() throws {
+    var play = try Self.failover([(1_000, "crash n1")], until: 6_000)
+    _ = play.run(line: "filter node n2 kind receive text vote")
+    let world = play.world
+    let expected = (0..<world.traceCount).filter { index in
+      let line = world.traceView(index)
+      return line.kind == .receive && (line.node == NodeID(1) || line.peer == NodeID(1))
+        && EventScan.searchableText(line, world.roster).contains("vote")
+    }
+    // A text filter scans only enough to fill the screen, until the user scrolls further.
+    let matches = play[EventsPanel.self].scan.matches
+    #expect(
+      matches.count >= min(expected.count, play.size.height) && matches == expected.suffix(matches.count))
+    _ = play.run(line: "filter kind timer")
+    let timers = (0..<world.traceCount).filter { world.traceKind($0) == .timer }
+    #expect(play[EventsPanel.self].scan.matches == timers && !timers.isEmpty)
+    play.workspace.focus = .events
+    play.workspace.isZoomed = true
+    let text = Golden.text(NodeViewTests.screen(play, Size(100, 30)))
+    #expect(text.contains("\(timers.count) of \(world.traceCount)") && text.contains("filter kind timer"))
+    // Seeking back shortens the list, and returning to the latest moment restores it.
+    _ = play.run(line: "seek 2s")
+    _ = play.run(line: "seek end")
+    play.refreshPanels()
+    #expect(play[EventsPanel.self].scan.matches == timers)
+    _ = play.update(.home)
+    #expect(play[EventsPanel.self].eventUnderCursor(in: play.context) == timers.first)
+    _ = play.update(.enter)
+    #expect(play.world.traceCount - 1 <= timers[0] + 8 && play.world.traceCount > timers[0])
+    _ = play.run(line: "filter off")
+    #expect(play[EventsPanel.self].filter == .all)
+  }
+
+  @Test func `an incremental scan finds the same events as a full scan`() throws {
+    let play = try Self.failover([(1_000, "crash n1"), (3_000, "restart n1")], until: 20_000)
+    let query = EventScan.Query(filter: EventFilter(node: "n1"), generation: 1)
+    var fullScan = EventScan()
+    var incrementalScan = EventScan()
+    fullScan.update(play.world, query, limit: .max / 4)
+    while !incrementalScan.isComplete || incrementalScan.currentQuery == nil {
+      incrementalScan.update(play.world, query, limit: 37)
+    }
+    #expect(incrementalScan.matches == fullScan.matches && fullScan.matches.count > 100)
+  }
+
+  @Test func `find searches backward through the events and highlights matches in reverse video`() throws {
+    var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
+    play.workspace.focus = .events
+    play.workspace.isZoomed = true
+    _ = play.run(line: "find promote")
+    let first = try #require(play[EventsPanel.self].eventUnderCursor(in: play.context))
+    #expect(play.world.traceView(first).text.contains("promote"))
+    let canvas = NodeViewTests.screen(play, Size(100, 30))
+    #expect(canvas.cells.count { $0.style.attributes.contains(.reverse) } >= 7)
+    _ = play.update(.character("n"))
+    let second = play[EventsPanel.self].eventUnderCursor(in: play.context)
+    #expect(second != first || play.status.contains("No earlier"))
+    _ = play.update(.character("N"))
+    #expect(play[EventsPanel.self].eventUnderCursor(in: play.context) == first)
+  }
+
+  @Test(arguments: [
+    "why", "why g1", "why g1 2", "save-scenario my lesson.md", "find vote granted", "find next",
+    "find previous", "filter off", "filter node n2",
+    "filter kind receive", "filter node n2 kind receive text vote for 3", "filter text x=1 | y",
+  ]) func `view commands round-trip through parsing and printing`(_ line: String) throws {
+    let command = try #require(try CommandParser.parseNamed(line))
+    #expect(command.text == line)
+    #expect(try command.roundTrips())
+  }
+
+  @Test(arguments: [
+    "find", "filter", "filter node", "filter kind", "filter kind vote", "filter text", "why g1 x",
+  ])
+  func `an invalid view command is rejected with the error's column`(_ line: String) throws {
+    let problem = #expect(throws: Diagnostic.self) { try CommandParser.parseNamed(line) }
+    #expect((1...line.count + 2).contains(problem?.column ?? 0))
+  }
+
+  @Test func `the inspector and the event list match their golden files`() throws {
+    func inspector(_ size: Size) throws -> Play {
+      var play = try Self.failover(
+        [(1_000, "crash n1"), (1_200, "clock n2 +40ms drift 50ppm")], until: 1_400)
+      play.size = size
+      play.workspace.isZoomed = true
+      try Self.inspect(at: .field("epoch"), of: 1, &play)
+      play.workspace.isZoomed = true
+      _ = play.update(.character("y"))
+      return play
+    }
+    try Golden.checkScene(named: "inspector") { try inspector($0).renderScreen($1) }
+    try Golden.checkScene(named: "events") { size, theme in
+      var play = try inspector(size)
+      play.workspace.focus = .events
+      _ = play.run(line: "filter node n2")
+      for _ in 0..<3 { _ = play.update(.up) }
+      return play.renderScreen(theme)
+    }
+  }
+
+  @Test func `the explanation for an unchanged field works with a plural name`() throws {
+    var play = try Self.failover([], until: 300)
+    try Self.inspect(at: .field("votes"), of: 0, &play)
+    _ = play.update(.character("y"))
+    #expect(play.status == "Nothing has changed n1's votes since the start.")
+  }
+
+  @Test func `on the timeline, y explains the most recent marker`() throws {
+    var play = try Self.failover([(1_000, "crash n1")], until: 4_000)
+    play.workspace.focus = .timeline
+    _ = play.update(.character("y"))
+    #expect(play.status.hasPrefix("Epoch 2 began at 1."), "\(play.status)")
+    #expect(play.status.contains(", when the timer promote fired. Enter jumps there."), "\(play.status)")
+    _ = play.update(.enter)
+    #expect(play.world.epoch == 2)
+    _ = play.update(.character(","))
+    #expect(play.world.epoch == 1)
+    _ = play.update(.character("y"))
+    #expect(
+      play.status == "The marker at 1.000 s is the command crash n1, issued from outside. Enter jumps there.")
+    _ = play.update(.character("g"))
+    _ = play.update(.character("y"))
+    #expect(play.status == "No markers so far. Press ] to jump to the next one.")
+  }
+
+  @Test func `a lost message is explained by the command that caused the loss`() throws {
+    var play = try Self.failover([(1_000, "partition n1 west | n2 n3")], until: 1_500)
+    let world = play.world
+    let lossIndex = try #require((0..<world.traceCount).last { world.traceKind($0) == .lost })
+    play.workspace.focus = .events
+    play[EventsPanel.self].cursor = lossIndex
+    _ = play.update(.character("y"))
+    #expect(play.status.contains("is lost: partition between n2 and n1"), "\(play.status)")
+    #expect(
+      play.status.contains("That's been the case since 1.000 s, by the command partition n1 west | n2 n3."),
+      "\(play.status)")
+  }
+}

@@ -1,0 +1,53 @@
+import Engine
+import Lessons
+import Sampling
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// Takes every lesson as a diligent learner and as a hasty one, and inspects each screen.
+///
+/// To check something about the whole course, add an inspection here instead of walking it again.
+@Suite struct CourseWalkTests {
+  @Test(.long, arguments: try TextScenes.lessonPaths, [true, false])
+  func `every page of a lesson passes inspection`(_ path: String, isDiligent: Bool) throws {
+    let lesson = try TextScenes.lesson(path)
+    guard systemsToCheck.contains(lesson.scenario.system.name) else { return }
+    let walk = LessonWalk(lesson, isDiligent: isDiligent)
+    let endsWithRecap = walk.isFinished && walk.stops.last?.play.lesson?.step.isRecap == true
+    #expect(endsWithRecap, "netsplit learn \(lesson.header.id)")
+    let recap = Play(LessonRun(lesson), LessonRun.makeSession(for: lesson), step: "recap")
+    #expect(recap.lesson?.step.isRecap == true, "netsplit learn \(lesson.header.id) --step recap")
+    for stop in walk.stops {
+      expectCleanScreens(stop.play, stop.reproduction)
+      let page = try #require(PageInspection(stop))
+      page.expectFixedLayouts()
+      page.expectPauseBesidePicture()
+      page.expectRestartKey()
+      guard stop.moment == .opening, isDiligent || isSweep else { continue }
+      page.expectOneSheet()
+      page.expectGoalWhileActing()
+      page.expectAllOptions()
+      page.expectWholeRecap()
+      if isDiligent { page.expectHintsToReachGoal() }
+    }
+    try expectTrueDiagrams(in: walk)
+  }
+
+  private func expectTrueDiagrams(in walk: LessonWalk) throws {
+    var audit = DiagramAudit(try #require(walk.stops.first?.play.world as? any AuditedWorld).facts)
+    audit.check(walk)
+    audit.findings.report()
+  }
+}
+
+extension DiagramAudit {
+  mutating func check(_ walk: LessonWalk) {
+    for stop in walk.stops {
+      startRun()
+      check(stop.play.world, topicLists: [stop.play.context.topics], stop.reproduction)
+    }
+  }
+}

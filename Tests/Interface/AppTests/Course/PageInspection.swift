@@ -1,0 +1,154 @@
+import Engine
+import Lessons
+import Sampling
+import Sessions
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// The checks of a lesson's page. Each one passes if it doesn't apply to the page.
+struct PageInspection {
+  private let stop: LessonWalk.Stop
+  private let lesson: LessonRun
+  private var play: Play { stop.play }
+
+  init?(_ stop: LessonWalk.Stop) {
+    guard let lesson = stop.play.lesson else { return nil }
+    self.stop = stop
+    self.lesson = lesson
+  }
+
+  /// The picture has one size for reading and one for watching at 80x24, and just one in a larger window.
+  /// Only a panel can take part of that.
+  func expectFixedLayouts() {
+    guard !lesson.isInRecap else { return }
+    let sizes = [
+      (Size(80, 24), Size(80, play.workspace.isReading ? 13 : 19)), (Size(120, 35), Size(80, 30)),
+      (Size(200, 60), Size(150, 55)),
+    ]
+    for (size, pictureSize) in sizes {
+      var play = play
+      play.size = size
+      let layout = play.layout
+      let panels = Set(layout.panels.keys).subtracting(PanelID.bars + [.lesson, .timeline])
+      if panels.isEmpty {
+        #expect(size.width == 80 && layout.headlines != nil && play.workspace.isReading, report(on: play))
+      } else if panels == [.diagram] {
+        #expect(layout[.diagram].map { Size($0.width, $0.height) } == pictureSize, report(on: play))
+      }
+    }
+  }
+
+  /// A pause can be read in full, next to the picture that it's about.
+  func expectPauseBesidePicture() {
+    guard case .pause = stop.moment, lesson.taskState == .open,
+      let message = lesson.pauseMessage(in: play.session)
+    else { return }
+    #expect(play.showsPicture && play.showsInLesson(message), report(on: play))
+  }
+
+  /// A page opens with all of its text on the screen, and with its scene if it has one.
+  func expectOneSheet() {
+    guard !lesson.isInRecap else { return }
+    #expect(lesson.page.scene == nil || play.showsPicture, report(on: play))
+    #expect(play.lessonSheets.count == 1 && (play.workspace.isReading || lesson.isBareRun), report(on: play))
+  }
+
+  /// Once the learner acts, the screen has the picture, the next part of the goal, and a key for the text.
+  func expectGoalWhileActing() {
+    guard let part = lesson.goalStatus(in: play.session).first(where: { !$0.holds }) else { return }
+    var play = play
+    _ = play.run(line: "select \(play.roster.nodes[0])")
+    guard play.lesson?.goalStatus(in: play.session).first(where: { !$0.holds })?.label == part.label else {
+      return
+    }
+    #expect(play.showsPicture && play.showsInLesson(part.label), report(on: play))
+    #expect(play.workspace.isReading || play.showsKey("T", "text"), report(on: play))
+  }
+
+  /// An exercise says how to restart its run.
+  func expectRestartKey() {
+    guard lesson.hasOwnRun, lesson.taskState == .open, play.workspace.isReading else { return }
+    let showsRestartKey = play.showsKey("0", "restart")
+    #expect(showsRestartKey, report(on: play))
+  }
+
+  /// A question's options are all on the last sheet, and answering doesn't move the picture.
+  func expectAllOptions() {
+    guard lesson.isQuestionOpen else { return }
+    for size in [Size(80, 24), Size(100, 30), Size(100, 24), Size(140, 40)] {
+      var play = play
+      play.size = size
+      let numbers = play.lessonSheets.last?.compactMap { $0.spans.first }.filter {
+        $0.style == Theme().palette.keyCap && $0.text.contains(where: \.isNumber)
+      }
+      #expect(numbers?.count == lesson.optionCount, report(on: play))
+      guard !lesson.isPrediction else { continue }
+      let diagram = play.layout[.diagram]
+      play.answerCorrectly()
+      #expect(play.lessonSheets.count == 1 && play.layout[.diagram] == diagram, report(on: play))
+    }
+  }
+
+  /// Space shows the whole recap, and Enter finishes the lesson from any part of it.
+  func expectWholeRecap() {
+    guard lesson.step.isRecap else { return }
+    var play = play
+    let sheets = play.lessonSheets
+    for (index, sheet) in sheets.enumerated() {
+      let screen = play.renderScreen().rows
+      let rows = sheet.map { $0.spans.map(\.text).joined() }
+      let hiddenRows = rows.filter { row in !row.isEmpty && !screen.contains { $0.contains(row) } }
+      #expect(hiddenRows == [], report(on: play))
+      #expect(screen.last?.contains("Space  more") == (index < sheets.count - 1), report(on: play))
+      var finished = play
+      _ = finished.update(.enter)
+      #expect(finished.lesson?.isFinished == true, report(on: finished))
+      _ = play.update(.character(" "))
+    }
+  }
+
+  /// A goal's last hint spells out the solution, so typing it must reach the goal, even after a failed
+  /// attempt.
+  func expectHintsToReachGoal() {
+    guard case .goal = lesson.page.task, lesson.taskState == .open else { return }
+    guard let solution = stop.solution else {
+      #expect(stop.solution != nil, report(on: play))
+      return
+    }
+    expectGoalReached(by: solution, "right away")
+    for attempt in FailedAttempt.allCases where lesson.hasOwnRun {
+      let play = attempt.made(in: play)
+      guard play.lesson?.taskState == .open else { continue }
+      expectGoalReached(by: HintedSolution(from: play), "after \(attempt)")
+    }
+  }
+
+  private func expectGoalReached(by solution: HintedSolution, _ when: String) {
+    let steps = "\(stop.reproduction), following the hints \(when)"
+    #expect(solution.rejectedCommands == [], "\(steps)")
+    #expect(solution.play.lesson?.taskState == .done, solution.play.report(steps))
+  }
+
+  private func report(on play: Play) -> Comment { play.report(stop.reproduction) }
+}
+
+/// What a learner may have done before asking for hints.
+private enum FailedAttempt: CaseIterable {
+  case waiting, crashing
+
+  func made(in page: Play) -> Play {
+    var play = page
+    if self == .crashing { _ = play.run(line: "crash \(play.roster.nodes[0])") }
+    // Cap the events, because a busy system goes off course long before the time is up.
+    let maxEvents = isSweep ? .max : play.world.eventCount + 2_000
+    for _ in 0..<(self == .waiting ? 2 : HintedSolution.timeoutSeconds)
+    where play.world.eventCount < maxEvents {
+      _ = play.run(line: "seek +1s")
+      play.finishLongTask()
+    }
+    return play
+  }
+}

@@ -1,0 +1,101 @@
+import Engine
+import Sessions
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// Clusters with too many nodes to draw a card for each.
+@Suite struct LargeClusterTests {
+  private func play(_ members: Int, _ size: Size, _ lines: String...) throws -> Play {
+    var play = try Play.free("swim", size)
+    _ = play.run(line: "set members \(members)")
+    for line in lines { _ = play.run(line: line) }
+    return play
+  }
+
+  private func diagramText(_ play: Play, _ theme: Theme = Theme()) throws -> String {
+    let rect = try #require(play.layout[.diagram])
+    return play.renderScreen(theme).rows[rect.y..<rect.maxY].joined(separator: "\n")
+  }
+
+  @Test func `consecutive digits form a number, so every node can be selected`() throws {
+    var play = try play(64, Size(80, 24))
+    for number in 1...64 {
+      _ = play.update(.escape)
+      for digit in String(number).unicodeScalars { _ = play.update(.character(digit)) }
+      #expect(play.selection == .node(NodeID(number - 1)), "\(number)")
+    }
+    _ = play.update(.character("7"))
+    #expect(play.selection == .node(NodeID(6)), "there is no node 647")
+    _ = play.update(.right)
+    _ = play.update(.character("1"))
+    #expect(play.selection == .node(NodeID(0)), "another key ends the number")
+  }
+
+  @Test func `in a small cluster, each digit selects a node`() throws {
+    var play = try Play.free("heartbeat-failover")
+    for digit in ["1", "2"] as [Unicode.Scalar] { _ = play.update(.character(digit)) }
+    #expect(play.selection == .node(NodeID(1)))
+  }
+
+  @Test func `the right arrow reaches every node, and up and down change rows`() throws {
+    var play = try play(64, Size(80, 24))
+    var visitedNodes: Set<NodeID> = []
+    for _ in 0..<64 {
+      _ = play.update(.right)
+      if let node = play.selection?.node { visitedNodes.insert(node) }
+    }
+    #expect(visitedNodes.count == 64)
+    let places = try #require(play.renderWithStageMap().map).places
+    _ = play.run(line: "select n1")
+    _ = play.update(.down)
+    let nodeBelow = try #require(play.selection?.node)
+    #expect(try #require(places[nodeBelow]?.first).y > (try #require(places[NodeID(0)]?.first)).y)
+    _ = play.update(.up)
+    #expect(play.selection == .node(NodeID(0)))
+  }
+
+  @Test func `the partition editor accepts multi-digit node numbers`() throws {
+    var play = try play(24, Size(80, 24))
+    for key in ["p", "2", ",", "1", "2", ",", "3"] as [Unicode.Scalar] { _ = play.update(.character(key)) }
+    _ = play.update(.enter)
+    #expect(play.world.partitionSides.map(\.count) == [3, 21], "\(play.status)")
+    #expect(play.world.partitionSides.first == [1, 2, 11].map(NodeID.init))
+  }
+
+  @Test func `every node state has its own symbol, explained in the legend`() throws {
+    let play = try play(
+      24, Size(80, 24), "seek 1s", "crash n5", "freeze n9", "seek 3500ms", "select n7")
+    for glyphs in [GlyphLevel.braille, .ascii] {
+      let text = try diagramText(play, Theme(.mono, glyphs: glyphs))
+      #expect(text.contains(glyphs == .ascii ? "xn5" : "×n5") && text.contains("*n9"), "\(text)")
+      #expect(text.contains("suspects"), "\(text)")
+    }
+  }
+
+  @Test func `in a node's view, the symbols show what it believes about its peers`() throws {
+    let play = try play(24, Size(80, 24), "seek 1s", "crash n5", "seek 12s", "node-view n7")
+    let text = try diagramText(play)
+    #expect(text.contains("dead") && !text.contains("×"), "\(text)")
+  }
+
+  @Test func `a partition of a large cluster is visible on a small screen`() throws {
+    let half = (1...12).map { "n\($0)" }.joined(separator: " ")
+    for line in ["partition \(half) | rest", "partition n1 n3 n5 n7 n20 | rest"] {
+      let text = try diagramText(try play(24, Size(80, 24), "seek 1s", line, "seek 1200ms"))
+      #expect(text.contains("╳"), "\(text)")
+    }
+  }
+
+  @Test func `changing the node count starts a new run, and z restores the previous one`() throws {
+    var play = try play(64, Size(80, 24), "seek 2s", "select n60")
+    _ = play.run(line: "set members 12")
+    #expect(play.world.roster.nodes.count == 12 && play.session.now == .zero)
+    #expect(play.selection == .node(NodeID(0)), "n60 no longer exists")
+    _ = play.update(.character("z"))
+    #expect(play.world.roster.nodes.count == 64 && play.session.now == Instant.zero + .seconds(2))
+  }
+}

@@ -1,0 +1,130 @@
+import Engine
+import Sampling
+import Sessions
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// The app stays responsive no matter how much work a key starts.
+@Suite(.timeLimit(.minutes(5))) struct BackgroundJobTests {
+  /// A terminal that unblocks the watched simulation once all of its keys have been read.
+  private struct UnblockingTerminal: Terminal {
+    var terminal: MemoryTerminal
+    let watch: WorldProbe
+    var keysLeft: Int
+
+    var size: Size { terminal.size }
+    var capabilities: Capabilities { terminal.capabilities }
+    mutating func nextKey(within limit: Duration?) -> Key? {
+      if keysLeft == 0 { watch.unblock() }
+      keysLeft -= 1
+      return terminal.nextKey(within: limit)
+    }
+    mutating func show(_ canvas: Canvas) -> Bool { terminal.show(canvas) }
+    mutating func repaint() { terminal.repaint() }
+    mutating func setMouseReporting(_ isOn: Bool) -> Bool { terminal.setMouseReporting(isOn) }
+    mutating func copy(_ text: String) -> Bool { terminal.copy(text) }
+    mutating func suspend() { terminal.suspend() }
+  }
+
+  private let home = AppFlowTests.Home()
+  private let watch = WorldProbe()
+
+  private func app() throws -> App {
+    var app = home.app()
+    let system = WatchedWorld.entry(try Catalog.netsplit.entry(named: "heartbeat-failover"), watch)
+    let description = system.schema.description
+    app.open(
+      Scenario(
+        system: system, seed: 1, roster: Roster(nodes: description.nodes, clients: description.clients)),
+      named: "x")
+    _ = app.update(.character("."))
+    return app
+  }
+
+  @Test(arguments: [".", ">"]) func `Esc cancels the work that a key started and leaves the run unchanged`(
+    _ key: String
+  ) throws {
+    var app = try app()
+    let originalDigest = app.play?.world.digest
+    watch.block()
+    defer { watch.unblock() }
+    var terminal = MemoryTerminal(
+      Size(80, 24), input: [Key(key), nil, .character("2"), nil, .escape, nil, .character("?")])
+    _ = EventLoop.run(&app, on: &terminal, maxWait: .zero)
+    #expect(app.play?.world.digest == originalDigest)
+    guard case .help? = app.play?.overlay else {
+      Issue.record("the key after Esc was ignored: \(app.play?.status ?? "")")
+      return
+    }
+    #expect(app.jobs.queuedKeys.isEmpty)
+  }
+
+  @Test func `a signal or Ctrl-C exits the program during a background job`() throws {
+    for (key, signal) in [(Key.terminated(15), 15), (.control("c"), nil)] as [(Key, Int32?)] {
+      var app = try app()
+      watch.block()
+      var terminal = MemoryTerminal(Size(80, 24), input: [.character("."), nil, key])
+      #expect(EventLoop.run(&app, on: &terminal, maxWait: .zero) == signal)
+      watch.unblock()
+    }
+  }
+
+  @Test func `keys pressed during a background job are handled afterward, in order`() throws {
+    var referenceApp = try app()
+    var app = try app()
+    let keys: [Key] = [.character("."), .character("c"), .character("."), .character("2"), .character("f")]
+    for key in keys { _ = referenceApp.update(key) }
+    watch.block()
+    var terminal = UnblockingTerminal(
+      terminal: MemoryTerminal(Size(80, 24), input: keys), watch: watch, keysLeft: keys.count + 2)
+    _ = EventLoop.run(&app, on: &terminal, maxWait: .zero)
+    #expect(app.play?.world.digest == referenceApp.play?.world.digest)
+    #expect(app.play?.status == referenceApp.play?.status)
+  }
+
+  @Test(.long) func `a long seek queues the keys pressed while it runs`() throws {
+    var app = try app()
+    for key in [.character(":")] + "seek 1h".unicodeScalars.map(Key.character) + [.enter] {
+      _ = app.update(key)
+    }
+    #expect(app.hasPendingWork)
+    _ = app.update(.character("c"))
+    #expect(app.jobs.queuedKeys == [.character("c")] && app.dequeueKey() == nil)
+    while app.hasPendingWork { app.doPendingWork() }
+    #expect(app.dequeueKey() == .character("c"))
+  }
+
+  /// Runs the simulation until `time`, then counts the records that one frame reads, by panel name.
+  private func reads(after time: Instant) throws -> [String: Int] {
+    var app = try app()
+    _ = app.updatePlay { play in
+      play.player.session.advance(by: time - play.session.now)
+      play.refreshPanels()
+      return []
+    }
+    var reads: [String: Int] = [:]
+    for panel in PanelID.allCases where !PanelID.bars.contains(panel) {
+      _ = app.updatePlay { $0.run(line: "view \(panel.rawValue)") }
+      _ = app.updatePlay { $0.run(line: "focus \(panel.rawValue)") }
+      while app.hasPendingWork { app.doPendingWork() }
+      let readsBefore = watch.readCount
+      _ = app.frame(Size(120, 36))
+      reads[panel.rawValue] = watch.readCount - readsBefore
+    }
+    return reads
+  }
+
+  @Test(.long) func `the data read per frame doesn't grow with the length of the run`() throws {
+    let shortRunReads = try reads(after: Instant.zero + .seconds(60))
+    let longRunReads = try reads(after: Instant.zero + .seconds(600))
+    for (panel, count) in longRunReads {
+      #expect(
+        count <= 2 * max(500, shortRunReads[panel] ?? 0),
+        "\(panel): \(shortRunReads[panel] ?? 0), then \(count)")
+    }
+  }
+}

@@ -1,0 +1,51 @@
+import Engine
+import Lessons
+import Sessions
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// The footer and the prompt show what input they're waiting for.
+@Suite struct AnswerKeysTests {
+  private static func footer(_ play: Play) -> [String] {
+    play.footer.map { "\($0.key) \($0.label)" }
+  }
+
+  @Test func `the footer offers to submit once the arrows have picked an option`() throws {
+    var play = try Play.reaching("predict", of: .sample(.greeting)) { $0.isQuestionOpen }
+    let optionCount = try #require(play.lesson?.optionCount)
+    func offersSubmit() -> Bool { play.showsKey("Enter", "submit") }
+    #expect(Self.footer(play).contains("1-\(optionCount) answer") && !offersSubmit())
+    _ = play.update(.enter)
+    #expect(play.status == "Pick an option first: press its number.")
+    // The same holds when another panel has the focus, where digits select nodes.
+    play.workspace.focus = .diagram
+    #expect(!offersSubmit())
+    play.workspace.focus = .lesson
+    _ = play.update(.down)
+    #expect(play.lesson?.isQuestionOpen == true && play.lesson?.confidence == nil)
+    #expect(offersSubmit())
+    _ = play.update(.enter)
+    #expect(play.lesson?.isQuestionOpen == false && play.showsKey("Space", "play"))
+  }
+
+  @Test func `J opens the prompt with the node's name filled in, and Tab completes the arguments`() throws {
+    var play = try Play.free("heartbeat-failover")
+    _ = play.update(.character("2"))
+    _ = play.update(.character("J"))
+    func prompt() throws -> Prompt {
+      guard case .prompt(let prompt) = play.overlay else { throw NoPrompt() }
+      return prompt
+    }
+    #expect(try prompt().text == "clock n2 ")
+    #expect(try prompt().completions(in: play) == ["+400ms", "-400ms", "drift"])
+    for key in [Key.character("d"), .tab] { _ = play.update(key) }
+    #expect(try prompt().completions(in: play) == ["50ppm", "-50ppm"])
+    for key in "50ppm".unicodeScalars.map(Key.character) + [.enter] { _ = play.update(key) }
+    #expect(play.overlay == nil && play.world.nodes[1].driftPPM == 50, "\(play.status)")
+  }
+
+  private struct NoPrompt: Error {}
+}

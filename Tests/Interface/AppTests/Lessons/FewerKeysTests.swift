@@ -1,0 +1,139 @@
+import Engine
+import Lessons
+import TUI
+import TestSupport
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// What it takes to get through a page, and what keeps a learner from going too fast.
+@Suite struct FewerKeysTests {
+  @Test func `a number answers a quiz, and one Enter moves on`() throws {
+    var play = try Play.reaching("check", of: .sample(.greeting))
+    let options = try #require(play.lesson?.question("q-pause")).options
+    let index = try #require(options.firstIndex(where: { $0.isCorrect }))
+    _ = play.update(try #require(Key("\(index + 1)")))
+    #expect(play.showsInLesson(options[index].reason))
+    #expect(!options.contains { !$0.isCorrect && play.showsInLesson($0.reason) })
+    _ = play.update(.enter)
+    #expect(play.lesson?.isInRecap == true)
+  }
+
+  @Test func `a number turns to a question that isn't on the screen yet`() throws {
+    var play = try Play.reaching("predict", of: .sample(.failover))
+    play.size = Size(44, 16)
+    try #require(play.lessonSheets.count > 1)
+    _ = play.update(.character("1"))
+    #expect(play.lesson?.isQuestionOpen == true && play[LessonPanel.self].sheet == 1)
+  }
+
+  @Test(arguments: [true, false])
+  func `the run after a prediction starts by itself unless there's text to read`(_ hasText: Bool) throws {
+    let text = try SampleLesson.numbers.text()
+    let lesson = try Lesson.parse(hasText ? text : text.replacing("Watch what n2 receives.", with: ""))
+    var play = Play(lesson, step: "predict")
+    _ = play.update(.character("1"))
+    #expect(play.player.isWatchingRun && play.player.isPlaying != hasText)
+  }
+
+  @Test(arguments: [true, false])
+  func `Enter at a run's last pause turns the page unless there's a verdict`(_ hasVerdict: Bool) throws {
+    var play = Play(try .sample(.numbers), step: hasVerdict ? "predict" : "see")
+    if hasVerdict { play.answerCorrectly() }
+    for _ in 0..<3 where play.lesson?.pauseMessage(in: play.session) == nil { _ = play.update(.enter) }
+    _ = play.update(.enter)
+    #expect(play.lesson?.step.id == (hasVerdict ? "see" : "act"))
+  }
+
+  @Test func `a doubled key is dropped only while the text is new`() throws {
+    var play = Play(try .sample(.numbers))
+    var filter = DoublePressFilter()
+    var now = ContinuousClock.now
+    func press(_ key: Key, after milliseconds: Int) -> Bool {
+      now += .milliseconds(milliseconds)
+      guard filter.allows(key, in: play, at: now) else { return false }
+      _ = play.update(key)
+      filter.observe(play, at: now)
+      return true
+    }
+    let allowed = [
+      press(.enter, after: 0), press(.enter, after: 100), press(.enter, after: 200),
+      press(.character("1"), after: 10), press(.character("1"), after: 100), press(.enter, after: 100),
+      press(.character("1"), after: 300), press(.character("1"), after: 10),
+    ]
+    #expect(allowed == [true, false, false, true, false, false, true, true])
+  }
+
+  // MARK: Requests
+
+  private static func exercise() throws -> Play { try Play.reaching("act", of: .sample(.greeting)) }
+
+  private static func type(_ text: String, _ play: inout Play) {
+    for key in text.unicodeScalars { _ = play.update(key == "\n" ? .enter : .character(key)) }
+  }
+
+  private static func wait(_ play: inout Play) {
+    for _ in 0..<2_000 where play.player.isPlaying { play.tick(.milliseconds(50)) }
+  }
+
+  @Test(arguments: ["i1", ":op user read greeting\n"], [true, false])
+  func `a request runs the clock until it has a response`(_ keys: String, inLesson: Bool) throws {
+    var play = inLesson ? try Self.exercise() : try Play.free("replicated-kv")
+    Self.type(keys.replacing("user", with: play.roster.exampleSender), &play)
+    #expect(play.player.isPlaying, "\(play.status)")
+    Self.wait(&play)
+    let returned = try #require(play.world.history.last?.returned)
+    #expect(!play.player.isPlaying && play.session.now - returned < .milliseconds(100))
+  }
+
+  @Test func `a request that gets no response runs the clock until it times out`() throws {
+    var play = try Self.exercise()
+    for node in play.roster.nodes { _ = play.run(line: "crash \(node)") }
+    Self.type("i1", &play)
+    Self.wait(&play)
+    #expect(!play.player.isPlaying && play.world.history.last?.status == .timeout)
+  }
+
+  @Test func `Space right after a request plays past its response, and later it pauses`() throws {
+    var play = try Play.reaching("break", of: .sample(.failover))
+    Self.type(":op west write cart book\n", &play)
+    var later = play
+    Self.type(" ", &play)
+    play.advance(by: .seconds(2))
+    #expect(play.player.isPlaying && play.world.history.map(\.status) == [.ok])
+
+    later.player.clock.chosenSpeed = Speed("1/1000")
+    later.tick(.milliseconds(600))
+    try #require(later.player.isPlaying)
+    Self.type(" ", &later)
+    #expect(!later.player.isPlaying && later.world.history.map(\.status) == [.pending])
+  }
+
+  @Test func `a request that ends at once runs the clock until its message arrives`() throws {
+    var play = try Play.free("gossip-trio")
+    Self.type(":op p tell q\n", &play)
+    let message = try #require(play.world.inFlightMessages.last)
+    #expect(play.player.isPlaying)
+    Self.wait(&play)
+    #expect(!play.player.isPlaying && play.session.now == message.due.map { $0 + .microseconds(1) })
+  }
+
+  @Test func `a request leaves the clock alone while the learner follows a hint's commands`() throws {
+    var play = try Self.exercise()
+    Self.type("HHH\nH\n", &play)
+    #expect(play.world.operationCount == 1 && !play.player.isPlaying)
+    Self.type(":op user read greeting\n", &play)
+    #expect(play.world.operationCount == 2 && !play.player.isPlaying)
+  }
+
+  @Test func `in plain mode, a request runs to its response unless it ends with an ampersand`() throws {
+    let learner = try PlainLessonTests.learner(AppFlowTests.Home(), .greeting, step: "act")
+    learner.type("op user read greeting")
+    learner.type("op user read greeting &")
+    let history = try #require(learner.play).world.history
+    #expect(history.map(\.status) == [.ok, .pending])
+    let response = try #require(history[0].returned)
+    #expect(history[1].invoked == response + .microseconds(1), "the requests aren't concurrent")
+  }
+}

@@ -1,0 +1,310 @@
+import Engine
+import Foundation
+import Lessons
+import Sampling
+import Sessions
+import Systems
+import TUI
+import TestSupport
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// Lessons in plain mode, which reads and prints lines instead of drawing a screen.
+@Suite struct PlainLessonTests {
+  typealias Home = AppFlowTests.Home
+
+  /// The ID of every lesson in the course.
+  static let lessonIDs: [String] = Home().app().library.course.map(\.id)
+
+  static func learner(_ home: Home, _ sample: SampleLesson, step: String? = nil) throws -> PlainLearner {
+    var app = home.sampleApp()
+    try app.open(lesson: sample.id, step: step)
+    return PlainLearner(app, width: 72)
+  }
+
+  private static func learner(ofCourseLesson id: String, _ home: Home = Home()) throws -> PlainLearner {
+    var app = home.app()
+    try app.open(lesson: id)
+    return PlainLearner(app, width: 72)
+  }
+
+  @Test func `a command that wins at once is echoed, and then the goal is announced once`() throws {
+    let home = Home()
+    var app = home.app()
+    try app.open(lesson: "broadcast", step: "halfway")
+    let learner = PlainLearner(app, width: 72)
+    for line in ["drop n2>n3 update#1", "seek +500ms"] { _ = learner.type(line) }
+    let output = learner.type("crash n2")
+    #expect(output.first?.contains("n2") == true, "\(output)")
+    #expect(output.count { $0.contains("Goal reached") } == 1, "\(output)")
+  }
+
+  @Test func `the course has lessons`() { #expect(Self.lessonIDs.count >= 3) }
+
+  /// Every lesson runs at the narrowest width, where lines are most likely to overflow.
+  @Test(
+    .long,
+    arguments: lessonIDs.map { ($0, 20) }
+      + lessonIDs.prefix(isSweep ? .max : 3).flatMap { [($0, 40), ($0, 72)] })
+  func `a lesson can be finished, and prints only plain ASCII lines that fit the width`(
+    _ id: String, _ width: Int
+  ) throws {
+    let home = Home()
+    var app = home.app()
+    app.setTerminalTheme(Theme(.mono, glyphs: .ascii))
+    try app.open(lesson: id)
+    let learner = PlainLearner(app, width: width)
+    #expect(learner.completeLesson(), "\(learner.transcript.joined(separator: "\n"))")
+    for line in learner.transcript where !line.hasPrefix("> ") {
+      let isPrintable = line.utf8.allSatisfy { $0 >= 32 && $0 < 127 }
+      if !isPrintable || line.utf8.count > width || line.hasSuffix(" ") { Issue.record("\"\(line)\"") }
+    }
+    let run = try #require(learner.run)
+    #expect(run.answers.allSatisfy(\.isCorrect) && !run.answers.isEmpty)
+    let goals = run.lesson.steps.flatMap(Page.pages).compactMap { page -> String? in
+      if case .goal(let goal) = page.task { goal.id } else { nil }
+    }
+    #expect(Set(goals).isSubset(of: run.reachedGoals), "\(goals) \(run.reachedGoals)")
+    let outcomes = run.lesson.steps.flatMap(Page.pages).flatMap(\.prose).filter { paragraph in
+      paragraph.requiredTask != nil || paragraph.spans.contains { if case .live = $0 { true } else { false } }
+    }
+    #expect(
+      outcomes.filter { !learner.paragraphs.contains($0) }.map(\.spans.first) == [],
+      "these outcomes were never shown")
+    let ending = learner.transcript.reversed().prefix { !$0.hasPrefix("> ") }.reversed()
+    // At narrow widths, the title can wrap anywhere.
+    let doneMessage = "Lesson done: \(run.lesson.header.title.prefix(20))"
+    #expect(ending.joined().replacing(" ", with: "").contains(doneMessage.replacing(" ", with: "")))
+    #expect(home.files.progressFile.read().progress.state(of: id) == .done)
+    #expect(learner.lesson.farewell.isEmpty)
+    learner.type("")
+    #expect(learner.lesson.isOver)
+  }
+
+  /// Samples every tenth lesson except in a sweep, since the digest tests already cover every system.
+  @Test(.long, arguments: lessonIDs.enumerated().filter { isSweep || $0.offset % 10 == 0 }.map(\.element))
+  func `the same input produces the same transcript`(_ id: String) throws {
+    let learner = try Self.learner(ofCourseLesson: id)
+    let secondLearner = try Self.learner(ofCourseLesson: id)
+    #expect(learner.completeLesson())
+    for line in learner.typedLines { secondLearner.type(line) }
+    #expect(secondLearner.transcript == learner.transcript)
+  }
+
+  @Test func `events are numbered, and label accepts those numbers`() throws {
+    let learner = try Self.learner(Home(), .greeting, step: "act")
+    for line in ["op user write greeting moin", "seek 200ms"] { learner.type(line) }
+    let eventLines = learner.type("events n1")
+    #expect(eventLines.first == "n1 1, at 0.000s: n1 starts." && eventLines.count > 3, "\(eventLines)")
+    #expect(learner.type("events n9") == ["No node or client named \"n9\"; did you mean \"n1\"?"])
+    let response = learner.type("label n1 1 n1 2 before").joined(separator: " ")
+    #expect(response == "Right: A is before B: both happened on n1, one after the other.")
+    #expect(learner.type("label n2 1 n1 2 after").joined(separator: " ").hasPrefix("No: A "))
+    let claims = learner.run?.learnerState.claims
+    learner.type("label before")
+    #expect(learner.run?.learnerState.claims.count == claims?.count, "no events have been picked")
+    #expect(learner.run?.learnerState.claims.first?.isCorrect == true)
+  }
+
+  @Test func `a lesson matches its golden transcript`() throws {
+    var app = Home().sampleCourseApp()
+    try app.open(lesson: "what-is-a-distributed-system")
+    let learner = PlainLearner(app, width: 72)
+    #expect(learner.completeLesson())
+    try Golden.check(
+      learner.transcript.joined(separator: "\n") + "\n", "plain-hello-nodes-72.txt")
+  }
+
+  @Test func `a lesson resumes at the same step, with its answers`() throws {
+    let home = Home()
+    let learner = try Self.learner(home, .greeting)
+    for _ in 0..<20 where learner.run?.step.id != "see" { #expect(learner.completePage()) }
+    let run = try #require(learner.run)
+    #expect(run.step.id == "see")
+    let position = "\(run.stepIndex + 1) of \(run.lesson.steps.count)"
+    #expect(learner.lesson.farewell.joined(separator: " ").contains("to resume at step \(position)"))
+    learner.lesson.close()
+    let returningLearner = try Self.learner(home, .greeting)
+    #expect(returningLearner.run?.step.id == "see" && returningLearner.run?.answer(to: "p1")?.confidence == 3)
+    #expect(returningLearner.transcript.contains("Step \(position): \(run.step.title)"))
+    #expect(returningLearner.transcript.contains("Resuming where you left off. Type previous to go back."))
+  }
+
+  @Test func `a page that autoplays on the screen waits for the play command`() throws {
+    let learner = try Self.learner(Home(), .greeting)
+    #expect(learner.run?.page.activity?.startsPlaying == true)
+    for line in ["help", "2", "reset step", "status"] {
+      learner.type(line)
+      #expect(learner.play?.session.now == Instant.zero, "\(line)")
+    }
+    learner.type("play")
+    let now = try #require(learner.play).session.now
+    #expect(now > Instant.zero && now <= Instant(microseconds: 5_000_000))
+  }
+
+  @Test func `a wrong prediction is explained once the run has played`() throws {
+    let learner = try Self.learner(Home(), .greeting, step: "predict")
+    #expect(learner.type("9") == ["There are 4 options here."])
+    #expect(learner.type("answer 7 sure 1") == ["There are 4 options here."])
+    let options = try #require(learner.run?.question("p1")).options
+    let wrongOption = try #require(options.first { !$0.isCorrect && !$0.reason.isEmpty })
+    let number = (options.firstIndex(of: wrongOption) ?? 0) + 1
+    #expect(
+      learner.type("answer \(number) sure 3").joined(separator: " ").contains("You said: \(wrongOption.text)")
+    )
+    for watch in try #require(learner.run).step.watches {
+      #expect(learner.type("").joined(separator: " ").contains(watch.pause.message))
+    }
+    let text = learner.type("").joined(separator: " ")
+    #expect(text.contains("Not quite.") && learner.run?.answer(to: "p1")?.confidence == 3)
+    #expect(text.contains("\(number). \(wrongOption.text) (wrong, your answer)"), "\(text)")
+    let correctOption = try #require(options.first { $0.isCorrect })
+    #expect(text.contains("\(correctOption.text) (right)"), "\(text)")
+    let reason = PlainText().lines(of: [wrongOption.reason]).joined().replacing(" ", with: "")
+    #expect(text.replacing(" ", with: "").contains(reason), "\(text)")
+  }
+
+  @Test func `errors use the same wording as the full-screen prompt`() throws {
+    let learner = try Self.learner(Home(), .greeting, step: "act")
+    for line in [
+      "crash n9", "seek", "op user", "partition n1", "node-view n9", "answer 1", "crash n1 n2", "cut n1",
+    ] {
+      var play = try #require(learner.play)
+      _ = play.run(line: line)
+      let expected = PlainText().lines(of: [play.status])
+      #expect(learner.type(line) == expected, "\(line)")
+    }
+    #expect(
+      learner.type("crsh n1") == ["\"crsh\" isn't a command; did you mean \"crash\"? Type help for a list."])
+    #expect(learner.type("\u{1B}[31mred").joined().contains("?[31mred"))
+    #expect(learner.type("# a remark").isEmpty)
+    #expect(learner.type("  :crash   n1 ").contains { $0.hasPrefix("n1 is down") })
+  }
+
+  @Test func `full-screen shortcuts work as input, and pickers become numbered lists`() throws {
+    let learner = try Self.learner(Home(), .greeting, step: "act")
+    #expect(learner.type("3").first?.hasPrefix("n3: role follower") == true)
+    #expect(learner.type("V").contains { $0.hasPrefix("Showing only what n3 knows.") })
+    #expect(learner.type("V").contains { $0.hasPrefix("Showing everything again") })
+    let choice = learner.type("i")
+    #expect(choice.contains("1. user read greeting, near n2"))
+    #expect(learner.type("1").first == "user requests: read greeting.")
+    learner.type("i")
+    #expect(learner.type("3") == ["Type the whole command, starting with: op user"])
+    #expect(learner.type("b") == ["Type it as one command, such as: bookmark alone"])
+    #expect(learner.type("undo") == ["Undone. You're back at the moment before that action."])
+    #expect(
+      learner.type(" ").contains("Nothing else is scheduled. Make a move, or press > to skip ahead 1 s."))
+  }
+
+  @Test func `play stops at notable events and summarizes repeated ones`() throws {
+    let learner = try Self.learner(Home(), .failover, step: "break")
+    let quietOutput = learner.type("play")
+    #expect(quietOutput.contains("... 46 heartbeats, 46 acks"))
+    #expect(quietOutput.last == "Nothing else of note up to 00:05.000.")
+    learner.type("seek 4s")
+    learner.type("partition n1 west | rest")
+    let takeoverOutput = learner.type("play")
+    let label = try #require(learner.run?.goal?.parts.first?.label)
+    #expect(takeoverOutput.last == "Done: \(label).")
+    #expect(takeoverOutput.contains("At 4.420s n2 takes over as primary in epoch 2."))
+    let stepOutput = learner.type("step")
+    #expect(stepOutput.count { $0.hasPrefix("At ") } >= 1 && !stepOutput.contains { $0.hasPrefix("...") })
+  }
+
+  @Test func `status covers nodes, messages, partitions, clients and the goal, and respects the viewpoint`()
+    throws
+  {
+    let learner = try Self.learner(Home(), .failover, step: "break")
+    for line in ["seek 4s", "partition n1 west | rest", "op west write cart book &"] { learner.type(line) }
+    let text = learner.type("status").joined(separator: " ")
+    for phrase in [
+      "At 00:04.000 of the run alone", "n1: role primary, epoch 1", "west: a client near n1.",
+      "The network is partitioned: n1 west | n2 n3 east.", "Settings: ",
+      "- west>n1 write#1 arrives in", "west sent at 4.000s: write cart book; no answer yet.",
+      "Goal, 0 of 3:",
+    ] {
+      #expect(text.contains(phrase), "\(phrase) in \(text)")
+    }
+    learner.type("node-view n3")
+    let viewpointStatus = learner.type("status").joined(separator: " ")
+    #expect(
+      viewpointStatus.contains("Showing only what n3 knows.") && !viewpointStatus.contains("n1: role")
+        && !viewpointStatus.contains("In flight"))
+    #expect(learner.type("status n1").contains { $0.contains("only knows what has reached it") })
+    learner.type("node-view off")
+    let nodeStatus = learner.type("status n1")
+    #expect(nodeStatus.first == "n1, PRIM" || nodeStatus.first?.hasPrefix("n1, ") == true)
+    #expect(nodeStatus.contains { $0.hasPrefix("heartbeat: in ") })
+    #expect(learner.type("status n9") == ["No node or client named \"n9\"; did you mean \"n1\"?"])
+  }
+
+  @Test func `status lists the links that have changed`() throws {
+    let roster = Roster(nodes: ["n1", "n2", "n3"])
+    var play = Play(
+      Session(
+        Scenario(system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1, roster: roster)))
+    for line in ["cut n2>n3", "link n1-n3 200ms", "clog n3>n2 for 3s"] { _ = play.run(line: line) }
+    let links = StatusReport(play).overview.filter { $0.hasPrefix("n") && $0.prefix(3).hasSuffix(">") }
+    #expect(links.map { String($0.prefix(5)) } == ["n1>n3", "n2>n3", "n3>n1", "n3>n2"], "\(links)")
+    #expect(links[0].contains("latency: 200 ms") && links[1].contains("state: cut"), "\(links)")
+    #expect(links[3].contains("clogged for 3"), "\(links)")
+  }
+
+  @Test func `help lists the available commands, and page and events repeat earlier output`() throws {
+    let learner = try Self.learner(Home(), .greeting, step: "act")
+    let help = learner.type("help").joined(separator: " ")
+    for phrase in [
+      "crash n2", "seek +1s", "bookmark alone", "hint", "replay alone", "reset step", "op user write",
+    ] {
+      #expect(help.contains(phrase), "\(phrase)")
+    }
+    #expect(learner.type("?").joined(separator: " ") == help)
+    learner.type("op user read greeting")
+    learner.type("play")
+    #expect(learner.type("events").contains("At 0.000s command: op user read greeting."))
+    #expect(learner.type("tab") == ["That only affects the full-screen interface."])
+    let label = try #require(learner.run?.goal?.parts.first?.label)
+    #expect(learner.type("page").contains("- open: \(label)"))
+  }
+
+  @Test func `restarting a step, resetting progress and quitting all work`() throws {
+    let home = Home()
+    let learner = try Self.learner(home, .greeting, step: "act")
+    learner.type("crash n1")
+    #expect(learner.type("reset step").first?.hasPrefix("Restarted this step") == true)
+    let label = try #require(learner.run?.goal?.parts.first?.label)
+    #expect(learner.type("z") == ["Restored the run from before the restart.", "Done: \(label)."])
+    #expect(learner.type("reset all").first?.contains("to confirm") == true)
+    let farewell = learner.type("reset all").joined(separator: " ")
+    #expect(farewell.hasPrefix("Progress has been reset. Your recordings are kept. A backup is saved as"))
+    #expect(learner.lesson.isOver && home.files.progressFile.read().progress.isEmpty)
+    for line in ["quit", "lessons"] {
+      let newLearner = try Self.learner(home, .greeting)
+      newLearner.type(line)
+      #expect(newLearner.lesson.isOver && newLearner.lesson.farewell.joined().contains("Progress saved"))
+    }
+  }
+
+  @Test(.long, arguments: 1...3) func `hundreds of random lines never crash or overflow the width`(
+    _ seed: UInt64
+  ) throws {
+    var random = Splitmix(seed)
+    let ids = Self.lessonIDs
+    let learner = try Self.learner(ofCourseLesson: ids[random.next(ids.count)])
+    let inputs =
+      CommandTable.bindings.map(\.example) + CommandTable.bindings.flatMap(\.keys).map(\.description)
+      + PlainCommand.names + [
+        "", " ", "1", "2", "3", "4", "status n1", "status message", "play", "é\u{301}", "#",
+      ]
+    let exitCommands = ["quit", "lessons", "reset all", "q", "L", "ctrl-c"]
+    for _ in 0..<300 {
+      let line = inputs[random.next(inputs.count)]
+      if exitCommands.contains(line) || learner.isFinished { continue }
+      let response = learner.type(line)
+      #expect(response.allSatisfy { $0.columns <= 72 })
+    }
+  }
+}

@@ -1,0 +1,138 @@
+import Engine
+import Lessons
+import TUI
+import TestSupport
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// How a lesson shares a small window between its text and its picture.
+@Suite struct ReadingAndWatchingTests {
+  private static func press(_ keys: String, _ play: inout Play) {
+    for key in keys.unicodeScalars { _ = play.update(.character(key)) }
+  }
+
+  @Test func `a run opens with its introduction, plays in a large picture, and ends with its verdict`() throws
+  {
+    var play = try Play.reaching("see", of: .sample(.greeting))
+    let introduction = try #require(play.lesson?.page.prose.first).markup()
+    #expect(play.showsInLesson(introduction) && play.layout[.diagram]?.height == 13, play.report("opening"))
+    Self.press(" ", &play)
+    for watch in try #require(play.lesson).step.watches {
+      _ = play.update(.enter)
+      #expect(play.showsInLesson(watch.pause.message), play.report(watch.label))
+      #expect(play.layout[.diagram]?.height == 19 && play.layout[.timeline] != nil)
+    }
+    Self.press("T", &play)
+    #expect(play.showsInLesson(introduction))
+    Self.press("T", &play)
+    _ = play.update(.enter)
+    let reason = try #require(play.lesson?.question("p1")?.options.first(where: { $0.isCorrect })).reason
+    #expect(play.showsInLesson(reason) && play.showsPicture, play.report("verdict"))
+    _ = play.update(.enter)
+    #expect(play.lesson?.isQuestionOpen == true)
+  }
+
+  @Test func `a long page takes the screen, and T flips to the picture and back`() throws {
+    var play = try Play.reaching("predict", of: .sample(.failover))
+    play.size = Size(70, 22)
+    let option = try #require(play.lesson?.question("p1")?.options.last).text
+    #expect(!play.showsPicture && play.showsInLesson(option) && play.showsKey("T", "picture"))
+    Self.press("T", &play)
+    #expect(play.showsPicture && !play.showsInLesson(option) && play.showsKey("T", "text"))
+    Self.press("T", &play)
+    #expect(play.showsInLesson(option))
+  }
+
+  @Test func `the goal stays in view through moves, refusals and hints`() throws {
+    var play = try Play.reaching("break", of: .sample(.failover))
+    let labels = try #require(play.lesson?.goal).parts.map(\.label)
+    let hints = try #require(play.lesson?.page.hints.first).texts
+    #expect(labels.allSatisfy { play.showsInLesson($0) }, play.report("opening"))
+    _ = play.run(line: "partition n1 west | rest")
+    let picture = play.layout[.diagram]
+    #expect(picture?.height == 19 && play.showsInLesson(labels[0]))
+    #expect(play.showsKey("i", "request") && play.showsKey("P", "heal"), play.report("acting"))
+    _ = play.run(line: "seek +1s")
+    #expect(play.showsInLesson(labels[1]) && play.layout[.timeline] != nil, play.report("one part done"))
+    Self.press("c", &play)
+    #expect(play.lastRefusal != nil && play.renderScreen().rows.contains { $0.contains(play.status) })
+    for hint in hints.prefix(2) {
+      Self.press("H", &play)
+      #expect(play.showsInLesson(hint) && play.showsInLesson(labels[1]), play.report("hint"))
+      #expect(play.layout[.diagram] == picture)
+    }
+  }
+
+  @Test func `a hint that's too long for the notes brings back the text`() throws {
+    let hint = String(repeating: "Think again. ", count: 15)
+    var play = Play(
+      try .parse(SampleLesson.numbers.text().replacing("1. Which message", with: "1. \(hint)Which message")),
+      step: "act")
+    Self.press(".H", &play)
+    #expect(play.showsInLesson(hint), play.report("hint"))
+  }
+
+  @Test func `a setback is shown with the goal, and replaces it if there's no room for both`() throws {
+    var view = try TextScenes.page("parts")
+    view.setback = String(repeating: "Too late. ", count: 10)
+    let pane = LessonPane(view, theme: Theme())
+    func text(height: Int) -> String {
+      pane.sheets(in: Rect(Size(80, height))).joined().flatMap(\.spans).map(\.text).joined(separator: " ")
+    }
+    #expect(pane.noteRows(within: Size(80, 3)) == 3 && pane.keys(in: nil).first?.key == "z")
+    #expect(text(height: 3).contains("Goal") && text(height: 2).ranges(of: "late").count == 10)
+  }
+
+  @Test(arguments: [Size(80, 24), Size(120, 35)])
+  func `a lost goal says why once, and offers to rewind`(_ size: Size) throws {
+    let text = try SampleLesson.failover.text().replacing(
+      "impossible under: set rule majority", with: "lost: now > 1s -> \"Too late.\"")
+    var play = Play(try .parse(text), step: "break")
+    play.size = size
+    _ = play.run(line: "seek 2s")
+    #expect(play.renderScreen().rows.count { $0.contains("Too late.") } == 1, play.report("lost"))
+    #expect(play.showsKey("z", "rewind") && play.showsPicture, play.report("lost"))
+  }
+
+  @Test func `a short page with a scene shows both`() throws {
+    let scene = "```scene\nuntil 500ms\n```\n"
+    func lesson(words: Int) throws -> Lesson {
+      let prose = "Look" + String(repeating: " longer", count: words) + ".\n" + scene
+      return try .parse(SampleLesson.numbers.text().replacing("We'll delay message 2.\n", with: prose))
+    }
+    #expect(try Play(lesson(words: 30), step: "predict").showsPicture)
+    #expect(try PageBudget(lesson(words: 30)).warnings == [])
+    #expect(try !Play(lesson(words: 50), step: "predict").showsPicture)
+    #expect(try PageBudget(lesson(words: 50)).warnings.count == 1)
+  }
+
+  @Test(arguments: [Size(120, 35), Size(90, 40)])
+  func `a large window doesn't flip`(_ size: Size) throws {
+    var play = try Play.reaching("see", of: .sample(.greeting))
+    play.size = size
+    let picture = try #require(play.layout[.diagram])
+    for keys in [" ", "T", "T"] {
+      Self.press(keys, &play)
+      #expect(play.layout[.diagram] == picture && !play.footer.contains { $0.key == "T" })
+    }
+  }
+
+  @Test func `an author is told which page or feedback is too long`() throws {
+    let text = try SampleLesson.numbers.text()
+    func lines(afterPadding phrase: String, words: Int) throws -> [Int] {
+      let padded = text.replacing(phrase, with: phrase + String(repeating: " longer", count: words))
+      return PageBudget(try .parse(padded)).warnings.map(\.line)
+    }
+    let lesson = try Lesson.parse(text)
+    #expect(PageBudget(lesson).warnings == [])
+    #expect(try lines(afterPadding: "delay message 2.", words: 120) == [lesson.step("predict")?.line])
+    let reason = "puts them back in order."
+    let option = try #require(
+      Play(lesson).lesson?.question("p1")?.options.first { $0.reason.hasSuffix(reason) })
+    let longReasons = text.replacing("as they arrive.", with: String(repeating: "longer ", count: 30))
+      .replacing(reason, with: String(repeating: "longer ", count: 30))
+    #expect(PageBudget(try .parse(longReasons)).warnings.map(\.line).contains(option.line))
+  }
+}

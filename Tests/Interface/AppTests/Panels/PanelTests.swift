@@ -1,0 +1,238 @@
+import Engine
+import Sampling
+import Sessions
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// The history and events panels, and the overlays that cover them.
+@Suite struct PanelTests {
+  /// Returns a run with a stale read, followed 100 ms later by a harmless write from the same client.
+  private static func staleReadRun(_ size: Size) throws -> Play {
+    var play = try Play.free("heartbeat-failover", seed: 4, size)
+    for line in [
+      "seek 1s", "op west write cart 1", "seek 2s", "partition n1 west | n2 n3 east", "seek 4300ms",
+      "op west write cart book", "seek 4600ms", "op east read cart", "seek 4700ms", "op east write cart lamp",
+      "seek 4800ms", "op west read cart", "seek 4900ms", "focus history",
+    ] { _ = play.run(line: line) }
+    return play
+  }
+
+  private static func history(_ play: Play) throws -> (canvas: Canvas, rect: Rect, rows: [String]) {
+    let canvas = play.renderScreen()
+    let rect = try #require(play.layout[.history])
+    let rows = canvas.rows[rect.y..<rect.maxY].map { row in
+      String(String.UnicodeScalarView(row.unicodeScalars.dropFirst(rect.x).prefix(rect.width)))
+    }
+    return (canvas, rect, rows)
+  }
+
+  @Test(arguments: [Size(80, 24), Size(100, 30), Size(140, 40), Size(200, 60)])
+  func `a linearizability violation is listed first, and its bar and the verdict are red`(_ size: Size) throws
+  {
+    let (canvas, rect, rows) = try Self.history(Self.staleReadRun(size))
+    let operationRows = rows.filter { $0.contains("→") || $0.contains("ok ") }
+    #expect(operationRows.first?.contains("!! east  read cart=1") == true, "\(rows)")
+    let errorStyle = Theme().style(.bad)
+    let title = canvas.rows[rect.y].unicodeScalars.map { $0 }
+    let verdictColumn = try #require((rect.x..<rect.maxX).last { title[$0] == "z" })
+    #expect(canvas[Point(verdictColumn, rect.y)].style.foreground == errorStyle.foreground)
+    let cells = (rect.y..<rect.maxY).flatMap { y in
+      (rect.x..<rect.maxX).map { canvas[Point($0, y)] }
+    }
+    #expect(cells.contains { $0.scalar == "├" && $0.style.foreground == errorStyle.foreground })
+    #expect(rows.contains { $0.contains("not linearizable") })
+  }
+
+  @Test func `arrow keys step through the operations, starting at the violation`() throws {
+    var play = try Self.staleReadRun(Size(100, 30))
+    let selection = play.selection
+    _ = play.update(.down)
+    #expect(play.status.hasPrefix("Read cart -> [1] by east started after write cart book"), "\(play.status)")
+    var visitedOperations: [String] = []
+    for _ in 0..<4 {
+      _ = play.update(.down)
+      visitedOperations.append(
+        play[HistoryPanel.self].operationUnderCursor(in: play.context)?.requestSummary ?? "")
+      let rows = try Self.history(play).rows
+      #expect(
+        rows.contains { $0.contains("►") && $0.contains((visitedOperations.last ?? "?").prefix(9)) },
+        "\(rows)")
+    }
+    #expect(visitedOperations == ["write cart 1", "write cart book", "write cart lamp", "read cart=1 book"])
+    _ = play.update(.down)
+    #expect(play.status.hasPrefix("Last: "))
+    #expect(play.selection == selection, "the cluster's selection is unchanged")
+  }
+
+  @Test func `y explains how an operation ended, and Enter jumps there`() throws {
+    var play = try Self.staleReadRun(Size(100, 30))
+    for key in [Key.down, .down, .character("y")] { _ = play.update(key) }
+    #expect(play.status.hasPrefix("west: write cart 1, sent at 1.000 s, ok from n1 at 1.002 s."))
+    #expect(play.status.contains("arrived from n1"), "\(play.status)")
+    _ = play.update(.enter)
+    #expect(play.world.now == Instant(microseconds: 1_002_000), "\(play.world.now)")
+    play = try Self.staleReadRun(Size(100, 30))
+    for key in [Key.down, .enter] { _ = play.update(key) }
+    let read = try #require(play.world.history.last)
+    #expect(read.requestSummary == "read cart=1" && read.returned == play.world.now)
+  }
+
+  @Test func `a client's overlapping operations get separate rows`() {
+    let roster = Roster(
+      nodes: ["n1"], clients: [Client(name: "c", near: "n1"), Client(name: "d", near: "n1")])
+    func operation(_ number: Int, _ client: Int, _ from: Int64, _ to: Int64?) -> Operation {
+      Scenes.operation(number, client: client, node: 0, ["write", "x", "\(number)"], from: from, to: to, .ok)
+    }
+    let operations = [operation(0, 1, 0, 4000), operation(1, 2, 500, 900), operation(2, 1, 1000, 3000)]
+    var canvas = Canvas(Size(60, 12))
+    HistoryPane(operations, roster: roster, now: Scenes.at(6000), theme: Theme()).draw(
+      on: &canvas, in: Rect(canvas.size))
+    let bars = canvas.rows.dropFirst().prefix(3)
+    #expect(bars.allSatisfy { $0.contains("├") } && !canvas.rows[4].contains("├"), "\(canvas.rows)")
+    #expect(canvas.rows[1].contains("write x 0") && canvas.rows[2].contains("write x 2"))
+  }
+
+  // MARK: Overlays
+
+  @Test func `help shows the command that Enter runs, or labels it as an example`() throws {
+    var play = try Play.free("heartbeat-failover")
+    for key in [Key.character("1"), .character("?")] { _ = play.update(key) }
+    for scalar in "wipe".unicodeScalars { _ = play.update(.character(scalar)) }
+    let text = Golden.text(play.renderScreen())
+    #expect(text.contains("Press Enter to run it, or type :crash n1 wipe"), "\(text)")
+    _ = play.update(.enter)
+    #expect(play.world.node(NodeID(0)).condition == .down)
+    if case .help = play.overlay {
+      Issue.record("help is still open")
+      return
+    }
+    let truetime = try Play.free("truetime")
+    let rows = Help(.palette).rows(in: truetime)
+    let requestRow = try #require(rows.first { $0.command.hasPrefix("op ") })
+    #expect(requestRow.isExample && requestRow.commandLabel.hasPrefix("e.g. :op "))
+    let sender = requestRow.command.split(separator: " ")[1]
+    #expect(truetime.roster.names.contains(String(sender)), "\(requestRow.command)")
+  }
+
+  @Test func `every command that help can run parses`() throws {
+    for system in ["heartbeat-failover", "queue-server", "truetime", "ping-stream"] {
+      var play = try Play.free(system)
+      _ = play.run(line: "seek 1s")
+      for row in Help(.palette).rows(in: play) where !row.command.isEmpty && !row.isExample {
+        if try CommandParser.parseNamed(row.command) == nil {
+          #expect(throws: Never.self, "\(row.command)") { try play.commandText.parse(row.command) }
+        }
+      }
+    }
+  }
+
+  @Test func `the key list has one heading per category, and none while filtered`() throws {
+    var play = try Play.free("heartbeat-failover", Size(100, 60))
+    _ = play.update(.character("?"))
+    let headings = Help(.keys).rows(in: play).compactMap(\.heading)
+    #expect(headings.count == Set(headings).count && headings.contains("Breaking things"), "\(headings)")
+    #expect(Golden.text(play.renderScreen()).contains("Selecting and moving"))
+    var help = Help(.keys)
+    help.filter = "crash"
+    #expect(help.rows(in: play).allSatisfy { $0.heading == nil })
+  }
+
+  @Test(arguments: ["?", "i", "E", "ctrl-p"])
+  func `a dialog dims the background and takes over the footer`(_ key: String) throws {
+    var play = try Play.free("heartbeat-failover", Size(140, 40))
+    _ = play.run(line: "seek 1s")
+    _ = play.update(try #require(Key(key)))
+    let canvas = play.renderScreen()
+    let theme = Theme()
+    let timeline = try #require(play.layout[.timeline])
+    for x in timeline.x..<timeline.maxX {
+      #expect(canvas[Point(x, timeline.y)].style == theme.palette.dimmed)
+    }
+    let footer = try #require(canvas.rows.last)
+    #expect(footer.contains("Esc") && !footer.contains("crash"), "\(footer)")
+  }
+
+  @Test func `a prompt error appears in a box and leaves the rest of the timeline intact`() throws {
+    var play = try Play.free("heartbeat-failover", Size(100, 30))
+    let before = play.renderScreen()
+    let timeline = try #require(play.layout[.timeline])
+    _ = play.update(.character(":"))
+    for scalar in "crash n9".unicodeScalars { _ = play.update(.character(scalar)) }
+    _ = play.update(.enter)
+    let canvas = play.renderScreen()
+    let status = try #require(play.layout[.status])
+    #expect(canvas.rows[status.y].hasPrefix(" :crash n9"))
+    let pointerIndex = try #require(canvas.rows[status.y - 1].unicodeScalars.firstIndex(of: "▼"))
+    let column = canvas.rows[status.y - 1].unicodeScalars.distance(
+      from: canvas.rows[status.y - 1].unicodeScalars.startIndex, to: pointerIndex)
+    #expect(canvas[Point(column, status.y)].scalar == "n", "the box points at the unknown name")
+    for y in timeline.y..<timeline.maxY {
+      let corner = Point(timeline.maxX - 1, y)
+      #expect(canvas[corner] == before[corner], "cells outside the box are unchanged")
+    }
+  }
+
+  // MARK: Events, runs, chaos
+
+  @Test(arguments: [Size(80, 34), Size(100, 30), Size(200, 60)])
+  func `a message's sender and receiver are both visible, however long their names`(_ size: Size) throws {
+    let names = ["amsterdam_replica", "frankfurt_primary", "singapore_archive"]
+    var play = Play(
+      Session(
+        Scenario(
+          system: try Catalog.netsplit.entry(named: "heartbeat-failover"), seed: 1,
+          roster: Roster(nodes: names))))
+    play.size = size
+    for line in ["seek 1s", "focus events"] { _ = play.run(line: line) }
+    let rect = try #require(play.layout[.events])
+    let rows = play.renderScreen().rows[rect.y..<rect.maxY]
+    let arrows = rows.filter { $0.contains("→") }
+    #expect(!arrows.isEmpty)
+    for row in arrows {
+      let ends = row.split(separator: "→")
+      #expect(ends.count == 2 && names.contains { ends[1].hasPrefix($0.prefix(4)) }, "\(row)")
+      #expect(names.contains { ends[0].contains($0.prefix(4)) }, "\(row)")
+    }
+  }
+
+  @Test func `chaos results are grouped by guarantee, smallest plan first, and show how many plans ran`()
+    throws
+  {
+    var play = try Play.free("replicated-kv")
+    for line in ["set ack at_once", "chaos 40"] { _ = play.run(line: line) }
+    for _ in 0..<12 { play.advanceLongTask() }
+    _ = play.update(.escape)
+    guard case .picker(let picker) = play.overlay else {
+      Issue.record("\(play.status)")
+      return
+    }
+    #expect(picker.title.contains("stopped at 12 of 40"), "\(picker.title)")
+    var groups: [String] = []
+    var sizes: [Int] = []
+    for row in picker.rows {
+      let guarantee = row.detail.split(separator: " (").first.map(String.init) ?? ""
+      let size = try #require(row.title.split(separator: " ").dropFirst(2).first.flatMap { Int($0) })
+      if groups.last != guarantee {
+        groups.append(guarantee)
+        sizes = []
+      }
+      #expect(size >= sizes.last ?? 0, "\(picker.rows.map(\.title))")
+      sizes.append(size)
+    }
+    #expect(groups.count == Set(groups).count)
+    #expect(Golden.text(play.renderScreen()).contains("Smallest plans are first"))
+  }
+
+  @Test func `jumping to a marker that only one run has names the run and the time`() throws {
+    var play = try Play.free("heartbeat-failover", Size(100, 30))
+    for line in [
+      "seek 2s", "bookmark short", "seek 5s", "crash n1", "seek 6s", "bookmark long", "compare short long",
+      "seek end", "mark next",
+    ] { _ = play.run(line: line) }
+    #expect(play.status.hasSuffix("Only long has one, at 5.000 s."), "\(play.status)")
+  }
+}

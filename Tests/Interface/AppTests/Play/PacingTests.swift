@@ -1,0 +1,124 @@
+import Engine
+import Figures
+import Lessons
+import Sampling
+import Sessions
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// At the default speed, there's time to follow what matters and no waiting for it.
+@Suite struct PacingTests {
+  private static let frame = Duration.milliseconds(33)
+
+  private func open(_ name: String) throws -> Play {
+    Play(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+  }
+
+  /// Plays some frames, and returns the simulated time that each one covered.
+  private func spans(of play: inout Play, frames: Int) -> Set<Duration> {
+    Set(
+      (0..<frames).map { _ in
+        let start = play.session.now
+        play.tick(Self.frame)
+        return play.session.now - start
+      })
+  }
+
+  @Test(.long, arguments: systemsToCheck)
+  func `every first experiment can be followed, and holds still`(_ system: String) throws {
+    let viewing = try Viewing(system)
+    #expect(viewing.tooBrief == [], "netsplit play \(system), E 1")
+    #expect(viewing.meanings.count == 1, "\(viewing.meanings)")
+    for size in [Size(80, 19), Size(120, 31)] { #expect(viewing.restlessNodes(on: size) == [], "\(size)") }
+    #expect((Duration.seconds(1)...Duration.seconds(45)).contains(viewing.length))
+  }
+
+  @Test(arguments: ["raft", "rpc", "two-phase-commit"])
+  func `a constant speed doesn't pass for pacing`(_ system: String) throws {
+    #expect(try Viewing(system, isConstant: true).tooBrief != [])
+  }
+
+  @Test func `a Raft election comes soon, and takes its time`() throws {
+    let viewing = try Viewing("raft")
+    func isElection(_ frame: Viewing.Frame) -> Bool {
+      frame.messages.contains { ["requestVote", "voteReply"].contains($0.kind) }
+    }
+    #expect(try #require(viewing.time(until: isElection)) <= .milliseconds(2_500))
+    #expect(try #require(viewing.time(while: isElection)) >= .milliseconds(1_300))
+  }
+
+  @Test func `an occasional request is easy to follow every time`() throws {
+    var play = try open("rpc")
+    var frameCounts: [Int: Int] = [:]
+    for _ in 0..<360 {
+      play.tick(Self.frame)
+      for message in play.world.inFlightMessages where message.isRequest {
+        frameCounts[message.name.number, default: 0] += 1
+      }
+    }
+    #expect((1...5).allSatisfy { frameCounts[$0, default: 0] >= 12 }, "\(frameCounts)")
+  }
+
+  @Test func `routine heartbeats go by faster than a node's view shows them`() throws {
+    var play = try Play.free("raft")
+    play.advance(by: .seconds(1))
+    play.player.isPlaying = true
+    _ = spans(of: &play, frames: 150)
+    #expect(play.session.now - .zero > .seconds(1) + play.world.playground.simulatedTime(in: .seconds(15)))
+  }
+
+  @Test func `a rewound election is shown slowly again`() throws {
+    var play = try Play.free("raft")
+    let counts = (0..<2).map { _ in
+      play.player.session.seek(to: .zero)
+      play.player.isPlaying = true
+      return (0..<120).count { _ in
+        play.tick(Self.frame)
+        return play.world.inFlightMessages.contains { $0.name.kind == "requestVote" }
+      }
+    }
+    #expect(counts[0] >= 20 && counts[0] == counts[1])
+  }
+
+  @Test func `a chosen speed is constant until it's set back to auto`() throws {
+    var play = try open("rpc")
+    _ = play.run(line: "speed 1")
+    #expect(spans(of: &play, frames: 90) == [Self.frame])
+    _ = play.run(line: "speed auto")
+    #expect(spans(of: &play, frames: 90).count > 1)
+  }
+
+  @Test(arguments: ["raft", "queue-server"], ["+-", "-+"])
+  func `faster and slower undo each other`(_ system: String, _ keys: String) throws {
+    var play = try open(system)
+    let speeds = keys.unicodeScalars.map { key in
+      _ = play.update(.character(key))
+      return play.player.constantSpeed
+    }
+    #expect(speeds[0] != nil && speeds[1] == nil)
+  }
+
+  @Test func `a chosen speed outlasts the lesson's page`() throws {
+    var play = try Play.reaching("predict", of: .sample(.retry)) { $0.isQuestionOpen }
+    _ = play.run(line: "speed 2")
+    play.turnPage { $0.open(step: "naive", in: &$1) }
+    #expect(play.player.constantSpeed == Speed("2"))
+  }
+
+  @Test func `the speed of a node's view says nothing about the others`() throws {
+    var spansByRun: [Set<Duration>] = []
+    for crashes in [[], ["n1", "n2", "n3", "n4"]] {
+      var play = try open("raft")
+      for line in ["isolate n5"] + crashes.map({ "crash \($0)" }) + ["node-view n5"] {
+        _ = play.run(line: line)
+      }
+      play.player.isPlaying = true
+      spansByRun.append(spans(of: &play, frames: 200))
+    }
+    #expect(spansByRun[0].count == 1 && spansByRun[0] == spansByRun[1])
+  }
+}

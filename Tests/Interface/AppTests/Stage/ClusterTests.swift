@@ -1,0 +1,117 @@
+import Engine
+import Figures
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// The cluster diagram, drawn from real runs.
+@Suite struct ClusterTests {
+  private static let sizes = [Size(80, 13), Size(80, 20), Size(100, 35), Size(200, 55)]
+
+  private func world(_ system: String, _ lines: String...) throws -> any World {
+    var play = try Play.free(system)
+    for line in lines { _ = play.run(line: line) }
+    return play.world
+  }
+
+  private func backdrop(_ world: any World, _ size: Size) -> Backdrop {
+    StagePane(world.diagram(), scene: Scene(world), theme: Theme()).backdrop(in: Rect(size))
+  }
+
+  @Test(arguments: [
+    ("raft", "servers 3"), ("raft", "servers 5"), ("raft", "servers 9"), ("raft", "servers 15"),
+    ("swim", "members 6"), ("swim", "members 24"), ("swim", "members 64"), ("generals", "generals 4"),
+  ])
+  func `every member has a place, with and without partitions`(_ system: String, _ setting: String) throws {
+    let names = try world(system, "set \(setting)").roster.nodes
+    for fault in ["heal", "isolate \(names[0])", "partition \(names[0]) | \(names[1]) | rest"] {
+      let world = try world(system, "set \(setting)", "seek 500ms", fault, "seek 1500ms")
+      for size in Self.sizes {
+        let map = backdrop(world, size).board.map
+        #expect(map.defects == [], "\(fault) at \(size)")
+        #expect(map.places.count == world.roster.count, "\(fault) at \(size)")
+      }
+    }
+  }
+
+  @Test(arguments: ["n1 n2 | n3 n4 n5", "n1 n3 | n2 n5 | n4"])
+  func `a wall separates two members exactly when they're partitioned`(_ sides: String) throws {
+    let world = try world("raft", "partition \(sides)")
+    for size in Self.sizes {
+      let map = backdrop(world, size).board.map
+      // A large stage also shows the logs below the cluster, and they have walls of their own.
+      let bottom = try #require(map.anchors.values.map(\.maxY).max())
+      let walls = Set(map.wallCells.filter { $0.y < bottom }.map(\.x))
+      let strips = map.anchors.mapValues { rect in walls.count { $0 < rect.x } }
+      for from in world.roster.ids {
+        for to in world.roster.ids where from != to {
+          #expect((strips[from] != strips[to]) == world.link(from: from, to: to).isPartitioned, "\(size)")
+        }
+      }
+    }
+  }
+
+  @Test func `members hold still through elections and crashes`() throws {
+    let before = try world("raft")
+    let after = try world("raft", "seek 1s", "op west write cart book", "crash n2", "freeze n3", "seek 2s")
+    for size in Self.sizes {
+      let centers = [before, after].map { backdrop($0, size).board.map.anchors.mapValues(\.y) }
+      #expect(centers[0] == centers[1], "\(size)")
+    }
+  }
+
+  @Test func `a member's view keeps its own beliefs and nobody else's`() throws {
+    let world = try world("swim", "crash n5", "seek 12s")
+    let cluster = try #require(world.diagram().seen(by: NodeID(0)).figures.first as? Cluster)
+    #expect(cluster.remarks.map(\.node) == [NodeID(4)] && cluster.links.isEmpty)
+    #expect(cluster.nodes.dropFirst().allSatisfy { $0.card.lines.isEmpty && $0.mark.isEmpty })
+  }
+
+  @Test func `no ping is shown as failed once its target is running again`() throws {
+    func failedPings(_ world: any World) throws -> Int {
+      try #require(world.diagram().figures.first as? Cluster).links.count { $0.state == .bad }
+    }
+    #expect(try failedPings(world("swim", "freeze n5", "seek 3s")) == 1)
+    #expect(try failedPings(world("swim", "freeze n5", "seek 3s", "thaw n5")) == 0)
+  }
+
+  @Test func `a lost message can be clicked`() throws {
+    let stage = backdrop(try world("heartbeat-failover", "crash n3", "seek 300ms"), Size(80, 20))
+    let mark = try #require(stage.board.map.losses.first)
+    #expect(stage.loss(at: mark.cell)?.message.to == NodeID(2))
+  }
+
+  @Test func `redrawing only the messages gives the same frame as drawing everything`() throws {
+    var world = try world("token-bank", "seek 1s")
+    let size = Size(80, 20)
+    let stage = backdrop(world, size)
+    let cache = DiagramCache()
+    cache.stage = stage
+    var canvas = Canvas(size)
+    for _ in 0..<10 {
+      world.run(until: world.now + .milliseconds(40))
+      var expected = Canvas(size)
+      stage.draw(world.inFlightMessages, on: &expected)
+      #expect(cache.redraw(world, on: &canvas) && canvas == expected)
+    }
+  }
+
+  @Test func `the node diagram is one key away, and shows the nodes' fields`() throws {
+    var play = try Play.free("replicated-kv", Size(140, 40))
+    #expect(!Golden.text(play.renderScreen()).contains("acked 1"))
+    _ = play.update(.character("v"))
+    #expect(Golden.text(play.renderScreen()).contains("acked 1"))
+  }
+
+  @Test func `no size is too small to draw`() throws {
+    let world = try world("raft", "seek 1s", "partition n1 | n2 | rest", "seek 1300ms")
+    for width in [0, 1, 2, 5, 9, 14, 22, 39] {
+      for height in [0, 1, 2, 3, 5, 9] {
+        var canvas = Canvas(Size(width, height))
+        backdrop(world, canvas.size).draw(world.inFlightMessages, on: &canvas)
+      }
+    }
+  }
+}

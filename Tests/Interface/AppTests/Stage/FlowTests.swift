@@ -1,0 +1,128 @@
+import Engine
+import Figures
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+struct FlowTests {
+  private static let systems = [
+    "queue-server", "web-tiers", "microservices", "api-gateway", "scatter-gather",
+  ]
+
+  private func play(_ system: String, _ lines: [String], _ size: Size = Size(80, 24)) throws -> Play {
+    var play = try Play.free(system, size)
+    for line in lines { _ = play.run(line: line) }
+    return play
+  }
+
+  private func flow(of play: Play) throws -> Flow {
+    try #require(play.player.session.world.declaredDiagram()?.figures.first as? Flow)
+  }
+
+  @Test(arguments: systems)
+  func `every station has a place, and any size can be drawn`(_ system: String) throws {
+    let play = try play(system, ["seek 2s"])
+    let world = play.player.session.world
+    let diagram = try #require(world.declaredDiagram())
+    let nodes = try flow(of: play).tiers.flatMap(\.stations).map(\.node)
+    let pane = StagePane(diagram, scene: Scene(world), theme: Theme())
+    for size in [Size(39, 14), Size(44, 14), Size(80, 11), Size(80, 13), Size(85, 30), Size(200, 55)] {
+      let map = pane.backdrop(in: Rect(size)).board.map
+      #expect(map.defects == [], "\(size)")
+      #expect(nodes.allSatisfy { map.places[$0] != nil }, "\(size)")
+    }
+    for width in [0, 3, 9, 24] {
+      for height in 0..<9 { _ = pane.backdrop(in: Rect(Size(width, height))) }
+    }
+  }
+
+  @Test(arguments: systems)
+  func `a node's view shows nothing about the other stations`(_ system: String) throws {
+    let viewpoint = NodeID(0)
+    let flow = try flow(of: play(system, ["seek 2s"])).seen(by: viewpoint)
+    for station in flow.tiers.flatMap(\.stations) where station.node != viewpoint {
+      #expect(station.card == Card(station.node) && station.queue == nil)
+    }
+    #expect(flow.remarks.isEmpty)
+    #expect(flow.links.allSatisfy { $0.knownTo == viewpoint || $0 == Flow.Link($0.from, $0.to) })
+  }
+
+  @Test func `requests for a frozen server count as queued, and then as timed out`() throws {
+    let play = try play("queue-server", ["seek 1s", "freeze server for 3s", "seek 3s"])
+    let queue = try #require(try flow(of: play).tiers[1].stations[0].queue)
+    #expect(play.player.session.world.global("queue") == .int(queue.length))
+    #expect(queue.runs[0].mark == .failed && (1..<queue.length).contains(queue.runs[0].count))
+  }
+
+  @Test func `a shared FIFO queue is in arrival order, and fair queues are separate`() throws {
+    func queue(_ policy: String) throws -> Flow.Queue {
+      let play = try play("shared-pool", ["set policy \(policy)", "seek 6s"])
+      return try #require(try flow(of: play).tiers[1].stations[0].queue)
+    }
+    // The burst ended a second ago, so only the other tenants' jobs are at the tail.
+    let symbols = try queue("fifo").runs.map(\.mark.symbol)
+    #expect(symbols.prefix(20).contains("v") && !symbols.suffix(20).contains("v"))
+    #expect(try queue("fair").hasLanes)
+  }
+
+  @Test func `the pool's chart shows the servers that a quota leaves idle`() throws {
+    let play = try play("shared-pool", ["set policy quota", "seek 8s"])
+    let rows = try flow(of: play).tiers[1].stations[0].card.lines.map { line -> [Mark] in
+      if case .marks(let marks, _)? = line.gauge { marks } else { [] }
+    }
+    let lastPeriod = rows.map { $0[$0.count - 2] }
+    #expect(lastPeriod.count { $0.symbol == "v" } == 3 && lastPeriod.contains(.free))
+  }
+
+  @Test func `a dead dependency breaks the calls to it, and the calls that need it`() throws {
+    let play = try play("streaming-service", ["set fallback remote", "seek 1s", "crash profile", "seek 3s"])
+    let broken = try flow(of: play).links.filter { $0.state == .bad }.map { [$0.from.index, $0.to.index] }
+    #expect(broken == [[0, 2], [2, 4], [0, 4]])
+  }
+
+  @Test func `each fraudulent payment counts once`() throws {
+    let play = try play(
+      "secure-channel",
+      [
+        "set workload off", "set protection plain", "op ana pay 100", "seek 1s", "op eve send", "seek 2s",
+        "op eve flip 128", "op eve send", "seek 3s",
+      ])
+    #expect(play.player.session.world.declaredDiagram()?.headlines.first?.value == "2")
+  }
+
+  @Test(arguments: ["on", "off"]) func `the bracket spans what the MAC covers`(_ setting: String) throws {
+    let packet = try #require(try flow(of: play("secure-channel", ["set mac_seq \(setting)"])).packet)
+    #expect(packet.fields.map(\.isBracketed) == [setting == "on", true, false])
+  }
+
+  @Test func `only the slow service's breaker opens`() throws {
+    let play = try play("api-gateway", ["set recs_latency 10s", "seek 4s"])
+    #expect(try flow(of: play).links.map(\.breaker) == [.open, .closed])
+  }
+
+  @Test func `a cut link fails for one web server, which switches to the spare`() throws {
+    let play = try play("microservices", ["cut web2-db1", "seek 2s"])
+    let toDatabases = try flow(of: play).links.filter { $0.to.index < 2 }
+    #expect(toDatabases.map(\.state) == [.normal, .muted, .bad, .normal])
+  }
+
+  @Test func `no traffic flows along a link that loses everything`() throws {
+    func streamCount(after lines: [String]) throws -> Int {
+      try #require(try play("microservices", ["seek 2s"] + lines).renderWithStageMap().map).streams.count
+    }
+    #expect(try streamCount(after: ["link web2-db1 1ms loss 100%"]) == streamCount(after: []) - 1)
+  }
+
+  @Test func `a crashed shard holds up a search until the deadline`() throws {
+    var play = try play(
+      "scatter-gather", ["set replicas 1", "crash n3", "op user search slow", "seek 400ms"])
+    func unansweredStates() throws -> [State] {
+      try flow(of: play).links.filter { $0.from == NodeID(2) }.map(\.state)
+    }
+    #expect(try unansweredStates() == [.waiting])
+    _ = play.run(line: "seek 600ms")
+    #expect(try unansweredStates() == [.bad])
+  }
+}

@@ -1,0 +1,69 @@
+import Engine
+import Figures
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+@Suite struct PlacementTests {
+  private func world(_ system: String, _ commands: [String]) throws -> any World {
+    var play = try Play.free(system)
+    for command in commands { _ = play.run(line: command) }
+    return play.world
+  }
+
+  private func figure<F: Figure>(_ type: F.Type, of world: any World) throws -> F {
+    try #require(world.diagram().figures.first as? F)
+  }
+
+  @Test(arguments: ["gfs", "bigtable", "durability"])
+  func `every node has a place, without defects`(_ system: String) throws {
+    let world = try world(system, ["seek +1s"])
+    let pane = StagePane(world.diagram(), scene: Scene(world), theme: Theme())
+    for size in [Size(80, 13), Size(80, 16), Size(80, 20), Size(85, 30), Size(200, 55)] {
+      let map = pane.backdrop(in: Rect(size)).board.map
+      #expect(map.defects == [], "\(size)")
+      #expect(world.roster.ids.allSatisfy { map.places[$0] != nil }, "\(size)")
+    }
+    for width in [0, 1, 7, 20, 39] {
+      for height in [0, 1, 2, 5, 9] { _ = pane.backdrop(in: Rect(Size(width, height))) }
+    }
+  }
+
+  @Test func `a copy that's still on its disk is never marked as lost`() throws {
+    var play = Play(playground: try Catalog.netsplit.entry(named: "gfs"), seed: 1)
+    for line in ["seek 2s", "crash s1 wipe", "freeze s3", "cut s5-master", "seek 4990ms"] {
+      _ = play.run(line: line)
+    }
+    let conditions = try figure(PlacementGrid.self, of: play.world).rows[4].copies
+    #expect(conditions.contains(.outdated) && !conditions.contains(.destroyed))
+  }
+
+  @Test func `a crashed server's chunks are at risk, which the other servers can't see`() throws {
+    let grid = try figure(PlacementGrid.self, of: world("gfs", ["crash s1", "seek +100ms"]))
+    func count(_ condition: StoredCopy, in grid: PlacementGrid) -> Int {
+      grid.rows.flatMap(\.copies).count { $0 == condition }
+    }
+    #expect(count(.unreachable, in: grid) == 12 && count(.atRisk, in: grid) == 24)
+    let view = grid.seen(by: grid.rows[1].card.node)
+    #expect(count(.intact, in: view) == 12 && count(.atRisk, in: view) == 0 && view.copyCounts.isEmpty)
+  }
+
+  @Test func `every chunk is under-replicated when every server is down`() throws {
+    let world = try world("gfs", (1...6).map { "crash s\($0)" } + ["seek +100ms"])
+    #expect(world.diagram().headlines.first?.value == "24")
+  }
+
+  @Test(arguments: ["on", "off"]) func `only a stale read is marked as wrong`(_ check: String) throws {
+    let commands = [
+      "set check \(check)", "op west write ana 20", "seek +1s", "freeze t1", "seek +4s",
+      "op east write ana 90", "seek +2s", "thaw t1", "seek +1s", "op west read ana", "seek +500ms",
+    ]
+    let pool = try figure(ServerPool.self, of: world("bigtable", commands))
+    let expected: State = check == "off" ? .bad : .normal
+    #expect(pool.clients[0].state == expected && pool.servers[0].state == expected)
+    #expect(pool.seen(by: NodeID(0)).servers[0].lines.allSatisfy { $0.caption.state == .normal })
+  }
+}

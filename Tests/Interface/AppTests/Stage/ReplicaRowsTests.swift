@@ -1,0 +1,245 @@
+import Engine
+import Figures
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// The diagram that draws one row for each replica.
+@Suite struct ReplicaRowsTests {
+  private static let systems = ["kafka", "primary-backup", "quorum-kv", "register-3", "vector-kv", "crdt"]
+
+  private static func play(_ system: String, seed: UInt64 = 21, _ lines: [String]) throws -> Play {
+    var play = try Play.free(system, seed: seed)
+    for line in lines { _ = play.run(line: line) }
+    return play
+  }
+
+  private static func figure(of play: Play, topics: [String] = []) throws -> ReplicaRows {
+    try #require(play.world.declaredDiagram(topics: topics)?.figures.compactMap { $0 as? ReplicaRows }.first)
+  }
+
+  private static func backdrop(of play: Play, _ size: Size, topics: [String] = []) throws -> Backdrop {
+    let diagram = try #require(play.world.declaredDiagram(topics: topics))
+    return StagePane(diagram, scene: Scene(play.world), theme: Theme()).backdrop(in: Rect(size))
+  }
+
+  /// The write from west reaches only n1 and n2, and the write from east reaches the other three servers.
+  private static func partitionedRaft() throws -> Play {
+    try play(
+      "raft",
+      [
+        "seek 1s", "partition n1 n2 west | n3 n4 n5 east", "seek 1100ms", "op west write cart book",
+        "seek 1600ms", "op east write cart lamp", "seek 2s",
+      ])
+  }
+
+  @Test(arguments: systems)
+  func `every node has a place and nothing collides, even with faults`(_ system: String) throws {
+    var play = try Play.free(system)
+    let roster = play.world.roster
+    let names = roster.nodes
+    let requests = play.world.schema.description.examples.map { "op \(roster.clients[0].name) \($0)" }
+    let others = roster.names.dropFirst().joined(separator: " ")
+    let phases = [
+      [], requests, ["partition \(names[0]) | \(others)"] + requests, names.map { "crash \($0)" },
+    ]
+    for lines in phases {
+      for line in lines + ["seek +2s"] { _ = play.run(line: line) }
+      for size in [Size(39, 14), Size(80, 11), Size(80, 13), Size(80, 20), Size(85, 30), Size(200, 55)] {
+        let map = try Self.backdrop(of: play, size).board.map
+        #expect(map.defects.isEmpty, "\(size) after \(lines)")
+        #expect(Set(map.places.keys) == Set(roster.ids), "\(size) after \(lines)")
+      }
+      for width in [0, 3, 9, 20, 60, 75] {
+        for height in [0, 1, 2, 5, 8] { _ = try Self.backdrop(of: play, Size(width, height)) }
+      }
+    }
+  }
+
+  @Test func `entries on the minority side are unsettled, and have their term's color`() throws {
+    let table = try Self.figure(of: Self.partitionedRaft()).tables[0]
+    #expect(table.boundary?.position == 4)
+    #expect(table.rows.map { $0[1]?.isSettled } == [false, false, true, true, true])
+    #expect(table.rows.map { $0[1]?.caption.state } == [1, 1, 2, 2, 2].map { State.identity($0) })
+    #expect(table.rows.map { $0.remark?.state == .bad } == [true, true, false, false, false])
+  }
+
+  @Test func `committed entries stay settled when every server crashes`() throws {
+    var play = try Self.partitionedRaft()
+    let before = try Self.figure(of: play).tables[0]
+    for node in play.roster.nodes { _ = play.run(line: "crash \(node)") }
+    let after = try Self.figure(of: play).tables[0]
+    #expect(after.boundary == before.boundary && after.rows.map(\.cells) == before.rows.map(\.cells))
+  }
+
+  @Test(arguments: [Size(80, 13), Size(60, 12), Size(44, 14)])
+  func `a partition is drawn between the rows, and terms stay visible`(_ size: Size) throws {
+    let play = try Self.partitionedRaft()
+    let board = try Self.backdrop(of: play, size, topics: ["log"]).board
+    let rows = try (0..<5).map { try #require(board.map.places[NodeID($0)]?.first).y }
+    #expect(board.canvas.rows[rows[1] + 1].contains("╌") && rows[2] == rows[1] + 2)
+    #expect(rows.map { board.canvas.rows[$0].contains("T2") } == [false, false, true, true, true])
+  }
+
+  @Test(arguments: [Size(80, 13), Size(120, 24)])
+  func `a client that's cut off from its replica is drawn across the wall from it`(_ size: Size) throws {
+    let play = try Self.play("raft", ["seek 1s", "partition n1 n2 east | n3 n4 n5 west"])
+    let map = try Self.backdrop(of: play, size, topics: ["log"]).board.map
+    let wall = try #require(map.wallCells.first).y
+    let above = play.world.roster.ids.filter { id in map.places[id]?.first.map { $0.y < wall } == true }
+    #expect(above.map(play.world.roster.name).sorted() == ["east", "n1", "n2"])
+  }
+
+  @Test func `the commit line stays to the left of entries that conflict with the committed ones`() throws {
+    let board = try Self.backdrop(of: Self.partitionedRaft(), Size(80, 16), topics: ["log"]).board
+    let columns = try [0, 4].map { index in
+      let y = try #require(board.map.places[NodeID(index)]?.first).y
+      return try #require((0..<80).first { board.canvas[Point($0, y)].scalar == "┃" })
+    }
+    #expect(columns[0] < columns[1])
+  }
+
+  @Test func `a node's view shows only its own log and its own commit index`() throws {
+    let figure = try Self.figure(of: Self.partitionedRaft())
+    let table = figure.seen(by: NodeID(0)).tables[0]
+    #expect(table.rows[0].cells == figure.tables[0].rows[0].cells)
+    #expect(table.rows.dropFirst().allSatisfy { $0.cells.isEmpty })
+    #expect(table.boundary?.position == 2 && table.rows.allSatisfy { $0.remark == nil })
+  }
+
+  @Test func `a long log shows its end`() throws {
+    let writes = (1...40).flatMap { ["op user add v\($0)", "seek +100ms"] }
+    let text = try Self.backdrop(of: Self.play("primary-backup", writes), Size(80, 20)).board.canvas.rows
+      .joined()
+    #expect(text.contains("v40") && !text.contains("v20"))
+  }
+
+  @Test func `a read whose quorum misses the write's is marked as stale, but not in its client's view`()
+    throws
+  {
+    let play = try Self.play(
+      "quorum-kv",
+      [
+        "set r 1", "partition n1 n2 far west east | n3 mid", "op west write price 90", "seek +200ms",
+        "op mid read price", "seek +200ms",
+      ])
+    let figure = try Self.figure(of: play)
+    #expect(figure.tables[0].quorums.map(\.members) == [[NodeID(0), NodeID(1)], [NodeID(2)]])
+    #expect(figure.clients.map { $0.verdict != nil } == [false, true, false])
+    #expect(figure.seen(by: figure.clients[1].card.node).clients.allSatisfy { $0.verdict == nil })
+  }
+
+  @Test func `a quorum's name says how many replicas it has`() throws {
+    let write = ["crash n2", "op west write price 90", "seek +200ms"]
+    // One write is a replica short, and the other completed before W went up.
+    for lines in [["set w 3"] + write, write + ["set w 3"]] {
+      let quorum = try Self.figure(of: Self.play("quorum-kv", lines)).tables[0].quorums[0]
+      #expect(quorum.members.count == 2 && quorum.title.text.contains("2"), "after \(lines)")
+    }
+  }
+
+  @Test func `overlapping quorums have whole outlines`() throws {
+    let play = try Self.play(
+      "quorum-kv", ["cut n1-n3", "op west write price 90", "seek +200ms", "op mid read price", "seek +200ms"])
+    let board = try Self.backdrop(of: play, Size(120, 24)).board
+    let first = try #require(board.map.places[NodeID(0)]?.first)
+    let last = try #require(board.map.places[NodeID(2)]?.first)
+    #expect((first.y..<first.maxY).allSatisfy { board.canvas[Point(first.x - 1, $0)].scalar == "│" })
+    #expect(board.canvas[Point(last.maxX, last.y)].scalar == "│")
+  }
+
+  @Test func `rival entries that are committed at one index count once`() throws {
+    var play = try Self.partitionedRaft()
+    for line in ["set check off", "heal", "seek +1s"] { _ = play.run(line: line) }
+    let headline = try #require(play.world.declaredDiagram(topics: [])?.headlines.last)
+    let length = try Self.figure(of: play).tables[0].length
+    #expect(!play.world.violations.isEmpty && headline.value == "\(length)")
+  }
+
+  @Test func `a page on which the learner judges doesn't say which copy is stale`() throws {
+    let play = try Self.play(
+      "register-3", ["set mode local", "partition n1 n2 west mid | n3 east", "op west write x 1", "seek +1s"])
+    #expect(try Self.figure(of: play).tables[0].rows[2].remark != nil)
+    #expect(try Self.figure(of: play, topics: ["values"]).tables[0].rows.allSatisfy { $0.remark == nil })
+  }
+
+  @Test func `a remark about one of several keys always names the key or its value`() throws {
+    let play = try Self.play(
+      "register-3",
+      [
+        "set mode local", "op west write phone safe", "seek +1s", "partition n3 east | n1 n2 west mid",
+        "op east write cart book", "seek +1s",
+      ])
+    let remark = try #require(Self.figure(of: play).tables[0].rows[0].remark)
+    #expect(remark.wordings.allSatisfy { $0.contains("cart") || $0.contains("book") })
+    let places = try Self.backdrop(of: play, Size(80, 13)).board.map.places
+    let rows = (0..<3).compactMap { places[NodeID($0)]?.first?.y }
+    #expect(rows == rows.sorted(), "the partition needn't reorder the replicas")
+  }
+
+  @Test func `a replica isn't said to lack a value that it holds in another version`() throws {
+    let play = try Self.play(
+      "vector-kv",
+      [
+        "op ben write plan cake", "seek +1s", "partition A ann | B C ben", "op ben write plan cake",
+        "seek +1s",
+      ])
+    let remark = try #require(Self.figure(of: play).tables[0].rows[0].remark)
+    #expect(!remark.wordings.contains { $0.hasSuffix("lacks cake") || $0.hasSuffix("have cake") })
+  }
+
+  @Test func `concurrent writes fork from the version that both had seen`() throws {
+    let play = try Self.play(
+      "vector-kv",
+      [
+        "op ann write plan tea", "seek +1s", "partition A ann | B C ben", "op ann merge plan soup",
+        "op ben merge plan cake", "seek +1s",
+      ])
+    let tree = try Self.figure(of: play).tables[0].versionTree.map(\.text)
+    #expect(tree == ["tea [1 0 0]", "├► soup [2 0 0]", "╰► cake [1 1 0]"])
+    let screen = try Self.backdrop(of: play, Size(80, 13)).board.canvas.rows.joined()
+    #expect(tree.allSatisfy { screen.contains($0) })
+  }
+
+  @Test func `a counter's bar has a gap for each like that the replica hasn't merged`() throws {
+    let play = try Self.play(
+      "crdt",
+      [
+        "op ann like", "seek +2s", "partition n1 ann | n2 n3 ben eve", "op ann like", "op ann like",
+        "seek +2s",
+      ])
+    let screen = try Self.backdrop(of: play, Size(80, 13)).board.canvas.rows.joined()
+    #expect(screen.contains("■■■") && screen.contains("■□□"))
+  }
+
+  @Test func `a frozen consumer's cursor stays behind the high watermark`() throws {
+    let play = try Self.play(
+      "kafka",
+      [
+        "set timeout 20s", "freeze consumer1", "op producer send ana 20", "op producer send ana 30",
+        "seek 2s",
+      ])
+    let table = try Self.figure(of: play).tables[0]
+    #expect(table.boundary?.position == 2 && table.cursor?.position == 0 && table.cursor?.lag != nil)
+  }
+
+  @Test(arguments: [
+    ("truetime", "app", "west", "north east", "commit y"),
+    ("forum", "carol", "us", "eu asia alice bob", "write a 1"),
+  ])
+  func `a client that asks across a partition stays on its own side`(
+    _ system: String, _ client: String, _ neighbor: String, _ others: String, _ request: String
+  ) throws {
+    let lines = ["partition \(neighbor) \(client) | \(others)", "op \(client) \(request)", "seek 3s"]
+    let play = try Self.play(system, lines)
+    let area = Rect(Size(120, 30))
+    let layout = try #require(
+      ReplicaBoxesLayout(try Self.figure(of: play), in: area, scene: Scene(play.world)))
+    let box = try #require(layout.clients.first { play.roster.name($0.node) == client })
+    #expect(
+      layout.replicas.filter { $0.area.x == box.area.x }.map { play.roster.name($0.node) } == [neighbor])
+  }
+}

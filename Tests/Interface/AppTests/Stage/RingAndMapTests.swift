@@ -1,0 +1,139 @@
+import Engine
+import Figures
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+@Suite struct RingAndMapTests {
+  private static let systems = ["hash-placement", "dynamo", "token-ring", "cdn", "social-graph"]
+
+  /// Returns a system's world after some commands, each of which is followed by `pause`.
+  private func world(_ system: String, _ commands: [String], pause: Duration = .seconds(1)) throws
+    -> any World
+  {
+    var play = try Play.free(system)
+    for command in commands {
+      _ = play.run(line: command)
+      _ = play.run(line: "seek +\(pause.inMicroseconds / 1_000)ms")
+    }
+    return play.world
+  }
+
+  private func figure<F: Figure>(_ type: F.Type, of world: any World) throws -> F {
+    try #require(world.diagram().figures.first as? F)
+  }
+
+  private func stageMap(of world: any World, _ size: Size) -> StageMap {
+    let pane = StagePane(world.diagram(), scene: Scene(world), theme: Theme())
+    return pane.backdrop(in: Rect(size)).board.map
+  }
+
+  @Test(arguments: systems) func `every node has a place, without defects`(_ system: String) throws {
+    let world = try world(system, ["heal"])
+    for size in [Size(39, 14), Size(80, 11), Size(80, 20), Size(85, 30), Size(200, 55)] {
+      let map = stageMap(of: world, size)
+      #expect(map.defects == [], "\(size)")
+      #expect(world.roster.ids.allSatisfy { map.places[$0] != nil }, "\(size)")
+    }
+    for width in [0, 1, 3, 7, 20] {
+      for height in [0, 1, 2, 5] { _ = stageMap(of: world, Size(width, height)) }
+    }
+  }
+
+  @Test func `modulo placement isn't drawn as a ring`() throws {
+    let world = try world("hash-placement", ["set placement mod", "op admin join E"])
+    let nodes = (0..<5).map(NodeID.init)
+    #expect(try figure(RingFigure.self, of: world).placement == .modulo(nodes, previous: nodes.dropLast()))
+    for size in [Size(39, 14), Size(80, 11), Size(200, 55)] {
+      #expect(stageMap(of: world, size).defects == [])
+    }
+  }
+
+  @Test func `the keys that move are those on the new server's arcs`() throws {
+    let world = try world("hash-placement", ["set virtual_nodes 200", "op admin join E"], pause: .seconds(5))
+    let ring = try figure(RingFigure.self, of: world)
+    guard case .hashed(let tokens, _) = ring.placement else { throw CancellationError() }
+    #expect(tokens.count == 1_000)
+    for key in ring.keys {
+      let owner = (tokens.first { $0.position >= key.position } ?? tokens[0]).node
+      #expect((key.status == .moved) == (owner == NodeID(4)))
+    }
+  }
+
+  @Test func `a partitioned server sees the ring that it knows`() throws {
+    let world = try world("hash-placement", ["isolate B", "op admin join E"])
+    let ring = try figure(RingFigure.self, of: world)
+    let view = ring.seen(by: NodeID(1))
+    #expect(ring.placement.nodes.count == 5 && view.placement.nodes.count == 4)
+    #expect(view.keys.isEmpty && view.members.filter { $0.share != nil }.map(\.card.node) == [NodeID(1)])
+  }
+
+  @Test func `an isolated server's view doesn't show that another one has joined`() throws {
+    let views = try ["op admin join E", "op admin find 1"].map {
+      try figure(RingFigure.self, of: world("hash-placement", ["isolate B", $0])).seen(by: NodeID(1))
+    }
+    #expect(views[0].placement == views[1].placement && views[0].inscription == views[1].inscription)
+    #expect(views[0].members.map(\.card) == views[1].members.map(\.card))
+    #expect(views[0].members.map(\.share) == views[1].members.map(\.share))
+    #expect(views[0].handoffs == [] && views[1].namedKey == nil)
+  }
+
+  @Test func `keys must move as soon as any server knows of the change`() throws {
+    let commands = ["set placement mod", "seek 10s", "isolate B", "op admin join E"]
+    let ring = try figure(RingFigure.self, of: world("hash-placement", commands))
+    #expect(ring.members[1].share?.leaving ?? 0 > 0)
+    #expect(ring.seen(by: NodeID(1)).members[1].share?.leaving == 0)
+  }
+
+  @Test func `a hint is a handoff from the fallback node to the home node`() throws {
+    let world = try world("dynamo", ["partition A B mia | C D E tom", "op mia add cart book"])
+    let handoffs = try figure(RingFigure.self, of: world).handoffs
+    #expect(handoffs.map { Direction($0.from, $0.to) } == [Direction(NodeID(1), NodeID(2))])
+    #expect(!stageMap(of: world, Size(80, 20)).wallCells.isEmpty)
+  }
+
+  @Test func `siblings keep their version vectors on a small stage`() throws {
+    let world = try world(
+      "dynamo",
+      [
+        "op mia add cart pen", "partition A B mia | C D E tom", "op mia remove cart pen",
+        "op tom add cart hat",
+        "heal", "heal",
+      ])
+    let pane = StagePane(world.diagram(), scene: Scene(world), theme: Theme())
+    let screen = pane.backdrop(in: Rect(Size(80, 13))).board.canvas.rows.joined()
+    #expect(screen.contains("{A:2}") && screen.contains("{A:1, D:1}"))
+  }
+
+  @Test func `the land is where the continents are`() {
+    func isLand(_ latitude: Double, _ longitude: Double) -> Bool {
+      Land.stretches(at: latitude).contains { $0.contains(longitude) }
+    }
+    #expect(isLand(40, -100) && isLand(-10, -55) && isLand(50, 10) && isLand(10, 20) && isLand(-25, 135))
+    #expect(!isLand(30, -40) && !isLand(0, -150) && !isLand(-20, 80))
+  }
+
+  @Test func `an edge's shelf shows which episodes are cached, and which one is stale`() throws {
+    let world = try world("cdn", ["set purge off", "seek 6s", "op origin publish"])
+    let map = try figure(MapFigure.self, of: world)
+    let marks = map.sites[1].shelves[0].marks
+    #expect(marks.first == .failed && marks.dropFirst().allSatisfy { $0 == Mark(.muted) })
+    let view = map.seen(by: NodeID(1))
+    #expect(!view.sites[1].shelves[0].marks.contains(.failed) && view.sites[2].shelves.isEmpty)
+  }
+
+  @Test(arguments: [("read", "off", 20), ("write", "on", 399), ("hybrid", "on", 8)])
+  func `the shards' marks add up to the fan-out`(_ fanout: String, _ celebrity: String, _ total: Int) throws {
+    let world = try world("social-graph", ["set fanout \(fanout)", "set celebrity \(celebrity)"])
+    #expect(try figure(MapFigure.self, of: world).sites.flatMap(\.shelves).flatMap(\.marks).count == total)
+  }
+
+  @Test func `sharding by town shrinks the fan-out on the map`() throws {
+    let counts = try ["hash", "town"].map {
+      try figure(MapFigure.self, of: world("social-graph", ["set placement \($0)"])).links.count
+    }
+    #expect(counts[0] >= 5 && counts[1] <= 2)
+  }
+}

@@ -1,0 +1,218 @@
+import Engine
+import Figures
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+@Suite struct SequenceTests {
+  private static let blockedTransfer = ["op ana transfer 100", "seek 30ms", "crash paris", "seek 2s"]
+
+  /// A run of each system that has a sequence diagram, with faults.
+  private static let runs: [String: [String]] = [
+    "rpc": [
+      "op user pay o1 100", "drop server>user reply#1", "seek 1020ms", "duplicate user>server pay#2",
+      "seek 1060ms",
+    ],
+    "ping-stream": ["set transport tcp", "link n1-n2 100ms jitter 90ms loss 20% dup 20%", "seek 1s"],
+    "two-generals": ["set k 6", "set copies 3", "link g1-g2 1s loss 30%", "seek 9s"],
+    "gossip-trio": ["op p lock", "op r lock", "seek 2s", "partition p r | q", "op q lock", "seek 9s"],
+    "two-phase-commit": blockedTransfer,
+    "synod": ["op p1 propose mia", "seek 70ms", "op p2 propose tom", "freeze a2", "seek 260ms"],
+    "seat-booking": ["op ana book 12A", "op ben book 12A", "seek 50ms", "isolate boston", "seek 1s"],
+  ]
+
+  private static func play(_ system: String, _ lines: [String]) throws -> Play {
+    var play = try Play.free(system)
+    for line in lines { _ = play.run(line: line) }
+    return play
+  }
+
+  private static func figure(of play: Play) throws -> SequenceFigure {
+    try #require(play.world.declaredDiagram()?.figures.first as? SequenceFigure)
+  }
+
+  private static func map(of play: Play, _ size: Size, audience: Audience = .everyone) throws -> StageMap {
+    var options = StageOptions()
+    options.audience = audience
+    let run = VisibleRun(play.session, for: audience)
+    let scene = Scene(run.world)
+    let diagram = try #require(run.declaredDiagram(topics: []))
+    return StagePane(diagram, scene: scene, theme: Theme(), options: options).backdrop(in: Rect(size)).board
+      .map
+  }
+
+  @Test func `only the vote that completes a majority is labeled with the decision`() throws {
+    let play = try Self.play(
+      "synod",
+      ["op p1 propose mia", "cut p1-a2", "seek 130ms", "freeze a1", "seek 400ms", "thaw a1", "seek 1s"])
+    let figure = try #require(play.world.declaredDiagram()?.figures.first as? SequenceFigure)
+    let decisive = try #require(figure.keyEvents).messages.filter { $0.hindsight?.state == .good }
+    #expect(decisive.map { play.roster.name($0.name.from) } == ["a1"])
+  }
+
+  @Test func `a crashed node's lifeline stays broken however many commands follow`() throws {
+    let changes = (1...120).map { "link n1-n2 \($0)ms" }
+    let play = try Self.play("ping-stream", ["seek 200ms", "crash n2"] + changes + ["seek 400ms"])
+    let outages = try Self.figure(of: play).events.outages
+    #expect(outages.map(\.node) == [NodeID(1)] && outages.first?.end == nil)
+  }
+
+  @Test func `a timed freeze has no end until it's over`() throws {
+    let lines = ["seek 200ms", "freeze n2 for 100ms"]
+    let during = try Self.play("ping-stream", lines + ["seek 250ms"]).world.outages()
+    let after = try Self.play("ping-stream", lines + ["seek 450ms"]).world.outages()
+    #expect(during.map(\.end) == [nil] && during.map(\.endIndex) == [nil])
+    #expect(after.map(\.end) == [Instant(microseconds: 300_000)] && after.first?.endIndex != nil)
+  }
+
+  @Test func `an overtaken message leaves before the one that overtook it, and arrives after it`() throws {
+    let play = try Self.play(
+      "ping-stream",
+      ["seek 210ms", "hold n1>n2 number#2", "seek 350ms", "release n1>n2 number#2", "seek 390ms"])
+    let steps = try Self.figure(of: play).steps.compactMap { step -> Int? in
+      switch step.content {
+      case .departure(let message): -message.name.number
+      case .arrow(let message, _): message.name.number
+      default: nil
+      }
+    }
+    #expect(steps == [1, -2, 3, 2], "a negative number is a departure")
+  }
+
+  @Test func `a lock's span lasts from the vote until the decision arrives`() throws {
+    var play = try Self.play("two-phase-commit", Self.blockedTransfer)
+    let spans = try Self.figure(of: play).events.spans
+    #expect(spans.map(\.node) == [NodeID(1), NodeID(2)])
+    #expect(spans.allSatisfy { $0.end == nil })
+    for line in ["restart paris", "seek 3s"] { _ = play.run(line: line) }
+    #expect(try Self.figure(of: play).events.spans.map { $0.end != nil } == [true, true])
+  }
+
+  @Test func `a lock's span outlasts a crash, but not a wipe`() throws {
+    let faults = ["crash lyon wipe", "crash milan", "restart lyon", "restart milan", "seek 3s"]
+    let spans = try Self.figure(of: Self.play("two-phase-commit", Self.blockedTransfer + faults)).events.spans
+    #expect(spans.filter { $0.end == nil }.map(\.node) == [NodeID(2)])
+  }
+
+  @Test(arguments: [("off", [State.strong, .bad]), ("atomic", [.strong, .good])])
+  func `a retry is marked as a second charge unless it's deduplicated`(mode: String, states: [State]) throws {
+    let play = try Self.play(
+      "rpc", ["set dedupe \(mode)", "op user pay o1 100", "drop server>user reply#1", "seek 2s"])
+    let marks = try Self.figure(of: play).events.marks.filter { $0.node == NodeID(0) }
+    #expect(marks.map(\.caption.state) == states)
+  }
+
+  @Test(arguments: [(400, true), (900, false)])
+  func `a key is shown as stored only until it expires`(milliseconds: Int, isStored: Bool) throws {
+    let play = try Self.play("rpc", ["set key_ttl 500ms", "op user pay o1 100", "seek \(milliseconds)ms"])
+    let status = try #require(try Self.figure(of: play).lifelines.last?.status)
+    #expect(status.text.contains("stored") == isStored)
+  }
+
+  @Test func `a status check's answer says what was paid`() throws {
+    let play = try Self.play(
+      "rpc", ["op user check o1", "seek 1s", "op user pay o1 70", "seek 2s", "op user check o1", "seek 3s"])
+    let labels = try Self.figure(of: play).events.messages.map(\.label.text)
+    #expect(labels[1].contains("nothing") && labels[5].contains("$70"), "\(labels)")
+  }
+
+  @Test func `a client sees the same events whether its request or the response was lost`() throws {
+    let views = try ["drop user>server pay#1", "drop server>user reply#1"].map { fault in
+      let play = try Self.play("rpc", [fault, "op user pay o1 100", "seek 900ms"])
+      let diagram = try #require(play.world.declaredDiagram())
+      return (diagram.sentences(in: play.world), diagram.seen(by: NodeID(1)).sentences(in: play.world))
+    }
+    #expect(views[0].0 != views[1].0)
+    #expect(views[0].1 == views[1].1)
+  }
+
+  @Test func `a general can't see that it attacked alone`() throws {
+    let play = try Self.play("two-generals", ["drop g2>g1 ack#1", "seek 60s"])
+    let figure = try Self.figure(of: play)
+    #expect(figure.events.marks.contains { $0.node == NodeID(1) && $0.caption.state == .bad })
+    #expect(!figure.seen(by: NodeID(1)).events.marks.contains { $0.caption.state == .bad })
+  }
+
+  @Test func `each message in flight moves along its own arrow`() throws {
+    let play = try Self.play("synod", ["op p1 propose mia", "seek 25ms"])
+    let map = try Self.map(of: play, Size(80, 13))
+    let cells = play.world.inFlightMessages.compactMap { map.cell(of: $0, motion: .smooth) }
+    #expect(Set(cells).count == 3)
+  }
+
+  @Test(
+    arguments: ["two-phase-commit", "rpc", "ping-stream", "seat-booking"], [Size(80, 17), Size(120, 27)])
+  func `the past scrolls, and is never repacked`(_ system: String, _ size: Size) throws {
+    var play = Play(playground: try Catalog.netsplit.entry(named: system), seed: 1)
+    var earlier: [MessageName: Int] = [:]
+    var comparisonCount = 0
+    for _ in 0..<60 {
+      play.player.session.advance(by: .milliseconds(30))
+      let board = Board(size, scene: Scene(play.world), theme: Theme(), options: StageOptions())
+      let layout = SequenceLayout(try Self.figure(of: play), on: board, in: Rect(size), footerHeight: 1)
+      var rows: [MessageName: Int] = [:]
+      // The newest rows are still taking shape.
+      for index in layout.visibleRows.dropLast(2) {
+        for message in layout.rows[index].messages { rows[message.name] = layout.y(ofRow: index) }
+      }
+      let shifts = rows.compactMap { name, y in earlier[name].map { y - $0 } }
+      #expect(Set(shifts).count <= 1 && shifts.allSatisfy { $0 <= 0 }, "at \(play.session.now)")
+      comparisonCount += shifts.count
+      earlier = rows
+    }
+    #expect(comparisonCount > 20)
+  }
+
+  @Test func `the diagram has few events in a long run`() throws {
+    let play = try Self.play("gossip-trio", ["set every 50ms", "seek 10s"])
+    #expect(try Self.figure(of: play).events.messages.count < 120)
+  }
+
+  @Test(arguments: runs.keys.sorted())
+  func `every node has a place, and nothing overlaps`(system: String) throws {
+    let play = try Self.play(system, Self.runs[system] ?? [])
+    for size in [Size(39, 14), Size(80, 11), Size(80, 13), Size(85, 30), Size(200, 55)] {
+      for audience in [Audience.everyone, .node(NodeID(1))] {
+        let map = try Self.map(of: play, size, audience: audience)
+        #expect(map.defects == [], "\(size)")
+        #expect(map.places.count == play.roster.count || size.width < 80, "\(size)")
+      }
+    }
+    for width in stride(from: 0, to: 40, by: 3) {
+      for height in 0..<10 { _ = try Self.map(of: play, Size(width, height)) }
+    }
+  }
+
+  @Test func `timestamps are the nodes' own after a disk is wiped`() throws {
+    let lines = [
+      "set senders 0", "op p tell q", "seek 1s", "crash q wipe", "restart q", "seek 2s", "op q tell r",
+    ]
+    let play = try Self.play("gossip-trio", lines + ["seek 3s"])
+    let message = try #require(try Self.figure(of: play).events.messages.last)
+    let clocks = [1, 2].map { play.world.node(NodeID($0)).inspection?["counter"]?.int }
+    #expect([message.sent.lamport, message.ended?.lamport] == clocks)
+  }
+
+  @Test(arguments: 0..<20)
+  func `timestamps never decrease down a lifeline`(_ delay: Int) throws {
+    let lines = ["link all uniform 100ms 400ms", "seek \(2_000 + delay * 50)ms", "isolate r", "seek 4s"]
+    var clocks: [NodeID: Int] = [:]
+    func advance(_ node: NodeID, to moment: SequenceEvents.Moment?) {
+      guard let timestamp = moment?.lamport else { return }
+      #expect(timestamp >= clocks[node, default: 0], "netsplit play gossip-trio --idle, then \(lines)")
+      clocks[node] = timestamp
+    }
+    for step in try Self.figure(of: Self.play("gossip-trio", lines)).steps {
+      switch step.content {
+      case .departure(let message): advance(message.name.from, to: message.sent)
+      case .arrow(let message, let isBent):
+        if !isBent { advance(message.name.from, to: message.sent) }
+        if message.fate == .delivered { advance(message.name.to, to: message.ended) }
+      default: break
+      }
+    }
+  }
+}

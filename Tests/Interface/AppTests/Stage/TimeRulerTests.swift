@@ -1,0 +1,124 @@
+import Engine
+import Figures
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// The time ruler, and the word flow that goes with it in a batch job.
+@Suite struct TimeRulerTests {
+  private static let systems = [
+    "cristian-ntp", "truetime", "lww-register", "lease-lock", "heartbeat-fd", "mapreduce",
+  ]
+
+  private static func play(_ system: String, _ lines: [String], seed: UInt64 = 1) throws -> Play {
+    var play = try Play.free(system, seed: seed)
+    for line in lines { _ = play.run(line: line) }
+    return play
+  }
+
+  private static func figure<F: Figure>(_ type: F.Type, of play: Play) throws -> F {
+    try #require(play.world.declaredDiagram()?.figures.compactMap { $0 as? F }.first)
+  }
+
+  private static func lane(_ name: String, of play: Play) throws -> TimeRuler.Lane {
+    let node = play.roster.id(named: name)
+    return try #require(try figure(TimeRuler.self, of: play).lanes.first { $0.node == node })
+  }
+
+  private static func time(_ milliseconds: Int) -> Instant { .zero + .milliseconds(milliseconds) }
+
+  @Test(arguments: systems)
+  func `every node has a place, and no size is too small to draw`(_ system: String) throws {
+    var play = try Self.play(system, ["seek 3s"])
+    for line in ["isolate \(play.roster.nodes[1])", "crash \(play.roster.nodes[0])", "seek 5s"] {
+      _ = play.run(line: line)
+    }
+    let diagram = try #require(play.world.declaredDiagram(topics: system == "truetime" ? ["clock"] : []))
+    let pane = StagePane(diagram, scene: Scene(play.world), theme: Theme())
+    for size in [Size(39, 14), Size(80, 11), Size(80, 14), Size(80, 20), Size(85, 30), Size(200, 55)] {
+      let map = pane.backdrop(in: Rect(size)).board.map
+      #expect(map.defects == [], "\(size)")
+      #expect(map.places.keys.sorted() == play.roster.ids, "\(size)")
+    }
+    for width in [0, 1, 9, 20, 27] {
+      for height in 0..<7 { _ = pane.backdrop(in: Rect(Size(width, height))) }
+    }
+  }
+
+  @Test func `a node's view is measured by its own clock, and has no other clocks`() throws {
+    let play = try Self.play("lww-register", ["clock A +1200ms", "op ben write title final", "seek 10ms"])
+    let viewpoint = try #require(play.roster.id(named: "A"))
+    let ruler = try Self.figure(TimeRuler.self, of: play).seen(by: viewpoint)
+    #expect(ruler.now == Self.time(1_210))
+    #expect(ruler.lanes.filter { $0.clock != nil }.map(\.node) == [viewpoint])
+    #expect(ruler.lanes.allSatisfy { $0.clockError == .zero && $0.marks.isEmpty && $0.remark == nil })
+  }
+
+  @Test func `a write that loses to an earlier one is marked at its timestamp`() throws {
+    let play = try Self.play(
+      "lww-register",
+      ["clock A +1200ms", "op ann write title draft", "seek 20ms", "op ben write title final", "seek 1s"])
+    let mark = try #require(try Self.lane("B", of: play).marks.last)
+    #expect(mark.symbol == .failure && mark.time < Self.time(30))
+    #expect(play.world.declaredDiagram()?.headlines.first?.value == "1")
+  }
+
+  @Test func `a frozen worker's belief outlasts the lease that the lock service granted`() throws {
+    let play = try Self.play(
+      "lease-lock", ["op worker1 add nuts", "seek 130ms", "freeze worker1", "seek 5s"])
+    let lease = try #require(try Self.lane("lock", of: play).periods.last)
+    let worker = try Self.lane("worker1", of: play)
+    #expect(lease.end - lease.start == .seconds(3))
+    #expect(worker.periods.last?.end == Self.time(5_000))
+    #expect(worker.outages.map(\.start) == [Self.time(130)])
+    #expect(worker.remark?.state == .bad)
+  }
+
+  @Test func `a lease lasts until its timer fires, even if the clock speeds up meanwhile`() throws {
+    let play = try Self.play(
+      "lease-lock",
+      ["op worker1 add nuts", "seek 130ms", "crash worker1", "clock lock drift 500000ppm", "seek 2800ms"])
+    let lease = try #require(try Self.lane("lock", of: play).periods.last)
+    #expect(lease.end - lease.start == .seconds(3))
+  }
+
+  @Test func `the monitor sees heartbeats and timeouts, but not the crash`() throws {
+    let play = try Self.play("heartbeat-fd", ["seek 2s", "crash n1", "seek 4s"])
+    let lane = try Self.figure(TimeRuler.self, of: play).seen(by: NodeID(0)).lanes[1]
+    #expect(!lane.marks.isEmpty && !lane.periods.isEmpty)
+    #expect(lane.outages.isEmpty && lane.remark == nil)
+  }
+
+  @Test func `the last exchange stays on the axis long after it happened`() throws {
+    let ruler = try Self.figure(TimeRuler.self, of: Self.play("cristian-ntp", ["seek 10s"]))
+    #expect(ruler.windows.count == 2)
+    #expect(ruler.arrows.map { ruler.windows[0].contains($0.transit.start) } == [true, true])
+  }
+
+  @Test func `each task is a period whose texture shows its state`() throws {
+    let play = try Self.play("mapreduce", ["slow w3 10", "seek 9s", "crash w5", "seek 15s"], seed: 33)
+    let periods = try Self.figure(TimeRuler.self, of: play).lanes.flatMap(\.periods)
+    #expect(try Self.lane("w1", of: play).periods.prefix(2).map(\.label?.shortText) == ["m1", "m7"])
+    #expect(try Self.lane("w3", of: play).periods.map(\.end) == [Self.time(15_000)])
+    #expect(try Self.lane("w5", of: play).periods.allSatisfy { $0.texture == .crossed })
+    #expect(periods.contains { $0.texture == .hatched && $0.label?.shortText == "m3" })
+  }
+
+  @Test func `no map task has a result before the job starts`() throws {
+    let flow = try Self.figure(WordFlow.self, of: Self.play("mapreduce", ["seek 0s"]))
+    let sources = flow.groups.flatMap(\.sources)
+    #expect(!sources.isEmpty && sources.allSatisfy { $0.value == nil })
+  }
+
+  @Test func `every reduce task has a sampled word, whose values add up to its total`() throws {
+    let flow = try Self.figure(WordFlow.self, of: Self.play("mapreduce", ["seek 15s"]))
+    #expect(flow.groups.count == 6)
+    for group in flow.groups {
+      #expect(group.result.state == .good)
+      #expect(group.result.text.contains("\(group.values.reduce(0, +))"))
+    }
+  }
+}

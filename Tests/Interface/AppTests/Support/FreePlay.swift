@@ -1,0 +1,63 @@
+import Engine
+import Sessions
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+extension Play {
+  /// Starts free play of a system with its default nodes and clients.
+  static func free(_ system: String, seed: UInt64 = 1, _ size: Size = Size(80, 24)) throws -> Play {
+    free(try Catalog.netsplit.entry(named: system), seed: seed, size)
+  }
+
+  static func free(_ system: SystemEntry, seed: UInt64 = 1, _ size: Size = Size(80, 24)) -> Play {
+    let description = system.schema.description
+    let scenario = Scenario(
+      system: system, seed: seed, roster: Roster(nodes: description.nodes, clients: description.clients))
+    var play = Play(Session(scenario))
+    play.size = size
+    return play
+  }
+
+  /// Draws the whole screen.
+  func renderScreen(_ theme: Theme = Theme()) -> Canvas {
+    var canvas = Canvas(size)
+    PlayScreen(self, theme: theme).draw(on: &canvas)
+    return canvas
+  }
+
+  /// Returns whether the screen shows a key cap with the given label.
+  func showsKey(_ key: String, _ label: String) -> Bool {
+    renderScreen().rows.contains { $0.contains(" \(key)  \(label)") }
+  }
+
+  /// Returns whether the lesson's part of the screen shows a text, however it's wrapped or styled.
+  func showsInLesson(_ text: String) -> Bool {
+    func letters(_ text: String) -> String { text.filter { $0.isLetter || $0.isNumber } }
+    let rows = layout[.lesson].map { renderScreen().cropped(to: $0).rows } ?? []
+    return letters(rows.joined()).contains(letters(text.replacing(#/</?kbd>/#, with: "")))
+  }
+
+  var footer: [Footer.Item] { Footer(self).items }
+
+  /// Returns the command line that a picker's row runs, or the text that it puts in the prompt.
+  func line(of row: Picker.Row) -> String {
+    (row.command as? OpenPromptCommand)?.text ?? row.command.line(in: self) ?? ""
+  }
+}
+
+extension NamedCommand {
+  /// Returns whether parsing the command's text gives the same command.
+  func roundTrips() throws -> Bool { try CommandParser.parseNamed(text) as? Self == self }
+}
+
+extension App {
+  /// Opens a system paused and without its workload, like `netsplit play --idle`.
+  mutating func openIdle(system name: String, seed: UInt64 = 1) throws {
+    let system = try library.systems.entry(named: name)
+    open(Scenario(system: system, seed: seed, roster: system.schema.roster()), named: name)
+  }
+}

@@ -1,0 +1,113 @@
+import Conditions
+import Engine
+import Lessons
+import Sessions
+
+@testable import App
+@testable import Panels
+
+/// A simulated learner who takes lessons in plain mode and knows every answer and solution.
+final class PlainLearner {
+  var lesson: PlainLesson
+  /// The lines typed so far.
+  private(set) var typedLines: [String] = []
+  /// Everything printed so far, including the echoed input.
+  private(set) var transcript: [String] = []
+  /// The paragraphs of every page visited so far.
+  private(set) var paragraphs: [Paragraph] = []
+
+  init(_ app: App, width: Int = PlainText.comfortableWidth) {
+    lesson = PlainLesson(app, width: width)
+    transcript = lesson.start()
+  }
+
+  var run: LessonRun? { lesson.app.play?.lesson }
+  var play: Play? { lesson.app.play }
+  var isFinished: Bool { run?.isFinished == true }
+
+  /// Types a line and returns the response.
+  @discardableResult
+  func type(_ line: String) -> [String] {
+    let response = lesson.respond(to: line)
+    typedLines.append(line)
+    transcript += ["> " + lesson.echo(line)] + response
+    return response
+  }
+
+  /// The input that completes the current page correctly.
+  private var solutionLines: [String] {
+    guard let run else { return [] }
+    switch run.page.task {
+    case .read, .experiment: return ["next", "next"]
+    case .run: return ["play", "next", "next"]
+    case .question(let question, _):
+      return ["answer \(1 + (question.options.firstIndex(where: \.isCorrect) ?? 0)) sure 3", ""]
+    case .replay(let contrast):
+      let command = play?.commandText.print(contrast.command) ?? ""
+      return ["replay \(contrast.originalName) as \(contrast.name) with \(command)", "next", "next"]
+    case .goal(let goal):
+      let solutions = run.lesson.solutions(of: goal.id)
+      guard run.taskState == .open, !solutions.isEmpty
+      else {
+        return ["", ""]
+      }
+      // A goal about several runs has a solution for each of them.
+      return Array(solutions.map(input).joined(separator: ["reset step"])) + [""]
+    }
+  }
+
+  /// Returns the input that plays a solution: a seek before each command, and a final seek to its end.
+  private func input(_ solution: Solution) -> [String] {
+    guard let play else { return [] }
+    let commands = solution.script.commands.map { command in
+      // The solution decides when time passes, so a request mustn't wait for its response.
+      let suffix = if case .call = command.content { " &" } else { "" }
+      return (command.position.instant, play.commandText.print(command.content) + suffix)
+    }
+    // Solutions record view commands by name only, so supply a node for `node-view`.
+    let node = play.world.roster.nodes.last ?? ""
+    let views = solution.viewCommands.map { view in
+      (
+        view.position.instant,
+        view.content == "node_view" ? "node-view \(node)" : CommandNames.promptSpelling(view.content)
+      )
+    }
+    let claims = solution.claims.map { ($0.position.instant, $0.content.text) }
+    let bookmarks = solution.bookmarks.map { ($0.position.instant, "bookmark \($0.content)") }
+    let actions: [(time: Instant, line: String)] = commands + views + claims + bookmarks
+    let orderedActions = actions.enumerated().sorted {
+      ($0.element.time, $0.offset) < ($1.element.time, $1.offset)
+    }
+    var lines = orderedActions.flatMap { ["seek \(($0.element.time - .zero).text)", $0.element.line] }
+    if let end = solution.script.until { lines.append("seek \((end.instant - .zero).text)") }
+    return lines
+  }
+
+  /// Completes the current page. Returns false if that didn't advance the lesson.
+  func completePage() -> Bool {
+    let startPosition = run.map { [$0.stepIndex, $0.pageIndex] }
+    if let run, let play { paragraphs += run.prose(in: play.session) }
+    for line in solutionLines {
+      type(line)
+      // The lesson can pause a seek partway, so repeat it until it arrives.
+      for _ in 0..<10 where line.hasPrefix("seek ") && !hasReached(line) { type(line) }
+      if isFinished || run.map({ [$0.stepIndex, $0.pageIndex] }) != startPosition { return true }
+    }
+    return false
+  }
+
+  private func hasReached(_ line: String) -> Bool {
+    guard let play, var reader = try? TokenReader(String(line.dropFirst("seek ".count))),
+      let time = try? reader.time()
+    else { return true }
+    return play.session.now >= .zero + time
+  }
+
+  /// Completes every remaining page. Returns whether the lesson finished.
+  func completeLesson() -> Bool {
+    for _ in 0..<200 where !isFinished {
+      guard completePage() else { return false }
+    }
+    return isFinished
+  }
+}

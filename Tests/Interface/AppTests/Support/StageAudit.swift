@@ -1,0 +1,50 @@
+import Lessons
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+extension Play {
+  /// Draws the screen, and returns it with the map of its stage. The map is nil if the stage isn't showing
+  /// the system's diagram.
+  func renderWithStageMap(_ theme: Theme = Theme()) -> (screen: Canvas, map: StageMap?) {
+    var canvas = Canvas(size)
+    let cache = DiagramCache()
+    PlayScreen(self, theme: theme, cache: cache).draw(on: &canvas)
+    return (canvas, cache.stage?.board.map)
+  }
+
+  /// Describes a failure: how to reproduce it, the terminal's size, and the screen.
+  func report(_ reproduction: String) -> Comment {
+    "\(reproduction), at \(size.width)x\(size.height)\n\(Golden.text(renderScreen()))"
+  }
+}
+
+/// Checks at three sizes that the stage has no defects or truncated text, and that no panel is empty.
+func expectCleanScreens(_ play: Play, _ reproduction: String) {
+  for size in [Size(80, 24), Size(120, 35), Size(200, 60)] {
+    var play = play
+    play.size = size
+    // A sparkline takes the same room however much of it there is, so don't replay the run to finish it.
+    while play.workspace.panels.contains(where: { !($0 is DiagramPanel) && $0.isLoading(in: play.context) }) {
+      play.refreshPanels()
+    }
+    let (screen, map) = play.renderWithStageMap()
+    #expect(map?.defects ?? [] == [], play.report(reproduction))
+    if map != nil, let callout = play.context.stageOptions.spotlight.callout {
+      #expect(screen.rows.contains { $0.contains(callout.text) }, play.report(reproduction))
+    }
+    for (panel, rect) in play.layout.visiblePanels where !PanelID.bars.contains(panel) && rect.height > 2 {
+      // The first row may be just a heading.
+      let cells = screen.cropped(to: rect.split(top: 1).1).cells
+      let hasContent = cells.contains { cell in
+        cell.scalar != " " && (Character(cell.scalar).isLetter || Character(cell.scalar).isNumber)
+      }
+      #expect(hasContent, play.report("\(panel.rawValue) is empty: \(reproduction)"))
+      guard panel == .diagram else { continue }
+      let isTruncated = cells.contains { $0.scalar == "…" }
+      #expect(!isTruncated, play.report(reproduction))
+    }
+  }
+}

@@ -1,0 +1,170 @@
+import Foundation
+import Lessons
+import Sessions
+import TUI
+
+@testable import App
+@testable import Panels
+
+/// Fixtures for the text panes: pages of a lesson, a menu with every kind of row, overlays and bars.
+enum TextScenes {
+  /// The path of every lesson, relative to `lessons` and without `.lesson.md`. New lessons are picked up
+  /// automatically.
+  static var lessonPaths: [String] {
+    get throws {
+      let files = try FileManager.default.subpathsOfDirectory(
+        atPath: projectRoot.appending(path: "lessons").path())
+      return files.filter { $0.hasSuffix(".lesson.md") }.map { $0.replacing(".lesson.md", with: "") }.sorted()
+    }
+  }
+
+  static func lesson(_ path: String) throws -> Lesson {
+    let text = try String(
+      contentsOf: projectRoot.appending(path: "lessons/\(path).lesson.md"), encoding: .utf8)
+    return try Lesson.parse(text)
+  }
+
+  /// Returns named snapshots of a sample lesson, taken as a learner works through it.
+  static func pages() throws -> [(name: String, view: LessonView)] {
+    let lesson = try Lesson.sample(.failover)
+    var session = LessonRun.makeSession(for: lesson)
+    var run = LessonRun(lesson)
+    var pages: [(String, LessonView)] = []
+    func capture(_ name: String) { pages.append((name, LessonView(run, session: session))) }
+    run.open(step: "hook", in: &session)
+    capture("read")
+    _ = run.nextPage(in: &session)
+    capture("predict")
+    run.selectOption(2)
+    capture("picked")
+    run.setConfidence(3)
+    capture("sure")
+    _ = run.submitAnswer(in: &session)
+    capture("committed")
+    _ = run.nextPage(in: &session)
+    capture("run")
+    run.finishRun(in: &session)
+    capture("scored")
+    _ = run.nextPage(in: &session)
+    capture("quiz")
+    run.selectOption(2)
+    run.setConfidence(2)
+    _ = run.submitAnswer(in: &session)
+    capture("right")
+    _ = run.nextPage(in: &session)
+    _ = run.revealHint()
+    _ = run.revealHint()
+    capture("goal")
+    for command in ["partition n1 west | n2 n3 east", "op west write cart \"book\""] {
+      if let parsed = try? session.commandText.parse(command) { try session.submit(parsed) }
+      session.advance(by: .seconds(1))
+    }
+    run.refresh(&session)
+    capture("parts")
+    run.open(step: "rule", in: &session)
+    _ = run.nextPage(in: &session)
+    _ = run.nextPage(in: &session)
+    capture("contrast")
+    run.open(step: "check", in: &session)
+    while !run.isFinished { _ = run.nextPage(in: &session) }
+    capture("finished")
+    return pages
+  }
+
+  static func page(_ name: String) throws -> LessonView {
+    try pages().first { $0.name == name }?.view ?? LessonView(lesson: "", title: "", step: 0, of: 0)
+  }
+
+  static func menu(selected: Int = 2) -> MenuView {
+    MenuView(
+      [
+        .init("", [.init("Resume split-brain, step 4?", note: "Enter / n")]),
+        .init(
+          "1  Messages",
+          [
+            .init(
+              "Three machines that pretend to be one", note: "8 min", marker: .done,
+              details: [
+                "One name, three machines, no shared memory: what does a client notice when one dies?",
+                "**What it breaks:**", "- \"Nodes know what I see.\"",
+              ]),
+            .init(
+              "Make the inbox read 1 3 2 2 5", note: "8 min", marker: .notStarted,
+              details: [
+                "Late, lost, doubled, out of order: you are the network, and see what a receiver can know.",
+                "**Good to have done:** Three machines that pretend to be one.", "**What it breaks:**",
+                "- \"TCP, or trying again, gives exactly once.\"",
+              ]),
+          ]),
+        .init("5  Agreement", [.init("Two captains", note: "step 4 of 8", marker: .inProgress)]),
+        .init(
+          "Free play",
+          [
+            .init("heartbeat-failover", note: "3 nodes"), .init("ping-stream", note: "2 nodes"),
+            .init("replicated-kv", note: "3 nodes"),
+          ]),
+        .init(
+          "Recordings",
+          [
+            .init("alone, Two captains", note: "yesterday, 12 s"),
+            .init("half a file", note: "3 weeks ago", marker: .broken),
+          ]),
+      ], selectedIndex: selected, progressSummary: "1 of 3 lessons done",
+      status: "3 lessons, 3 systems, 2 recordings.")
+  }
+
+  static var firstLaunchMenu: MenuView {
+    var menu = menu(selected: 0)
+    menu.sections.removeFirst()
+    menu.sections.removeLast()
+    menu.welcome = "Take apart CAP, Raft and more"
+    menu.progressSummary = ""
+    return menu
+  }
+
+  static func help(_ theme: Theme, selected: Int = 1, filter: String = "") -> HelpPane {
+    HelpPane(
+      [
+        .init("space", "play / pause"),
+        .init("x", "cut or restore one direction of the selected link", refusal: "select a link first: K"),
+        .init("c", "crash or restart the node"), .init("? f1", "this help; Enter runs the selected row"),
+      ] + (1...20).map { .init("\($0)", "row \($0)") }, filter: filter, selectedIndex: selected, theme: theme)
+  }
+
+  static func prompt(_ theme: Theme) -> PromptPane {
+    PromptPane(
+      "partition n", cursor: 11,
+      completions: ["n1", "n2", "n3", "west", "east", "rest", "|"].map { .init($0, "a node or a client") },
+      selectedIndex: 1, theme: theme)
+  }
+
+  static func promptWithError(_ theme: Theme) -> PromptPane {
+    PromptPane(
+      "crash n9", cursor: 8, problem: .init(at: 6, "there is no node n9; did you mean \"n1\"?"), theme: theme)
+  }
+
+  static func choice(_ theme: Theme) -> PickerPane {
+    PickerPane(
+      "Send a client request",
+      [
+        .init("west write cart \"book\"", "again"), .init("west read cart", "near n1"),
+        .init("east write cart \"lamp\"", "near n2"), .init("east ...", "type your own"),
+      ], selectedIndex: 1, theme: theme)
+  }
+
+  static func bars(_ theme: Theme) -> [any Pane] {
+    var title = TitleBar(title: "Two captains", isPlaying: false, now: Scenes.at(4182), theme: theme)
+    title.step = (2, 6)
+    title.details = ["seed 21"]
+    return [
+      title,
+      StatusBar(text: "n3 says yes; the answer is still on the way.", theme: theme),
+      FooterBar(
+        items: [
+          ("space", "play"), (".", "step"), ("[", "mark"), ("1-9", "node"), ("c", "crash"), ("p", "cut"),
+          ("m", "message"), ("d", "drop"), ("z", "undo"), ("tab", "panel"), (":", "command"), ("?", "help"),
+          ("q", "quit"),
+        ], pinnedCount: 2, theme: theme),
+    ]
+  }
+}

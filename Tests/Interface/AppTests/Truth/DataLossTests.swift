@@ -1,0 +1,56 @@
+import Engine
+import Figures
+import Systems
+import Testing
+
+@testable import App
+
+/// Checks that a crash or a wipe can't make replicas look better than they are.
+@Suite struct DataLossTests {
+  private let post = ["op alice write q one", "wait 2s"]
+
+  private func stage(of system: String, after lines: [String]) throws -> String {
+    let opening = Play(playground: try Catalog.netsplit.entry(named: system), seed: 1)
+    let script = Disturbance(lines: ["set workload off"] + lines + ["wait 1s"])
+    let world = try #require(try script.moments(from: opening).last).play.world
+    return try #require(world.declaredDiagram()).sentences(in: world).joined(separator: "\n")
+  }
+
+  @Test(arguments: [
+    ["crash us wipe", "crash eu wipe", "crash asia wipe"],
+    ["op alice write q two", "wait 100ms", "crash us wipe"],
+  ])
+  func `no replica is up to date once the newest write is lost`(_ faults: [String]) throws {
+    let text = try stage(of: "forum", after: post + faults)
+    #expect(text.contains("0 of 3 replicas up to date (1 acknowledged write lost)"))
+  }
+
+  @Test(arguments: [(["west", "north"], "0 anomalies"), (["west", "north", "east"], "1 lost commit")])
+  func `a Spanner transfer is lost with its last copy`(_ regions: [String], _ verdict: String) throws {
+    let wipes = regions.map { "crash \($0) wipe" }
+    #expect(try stage(of: "truetime", after: ["op app transfer x y", "wait 1s"] + wipes).contains(verdict))
+  }
+
+  @Test(arguments: [["app"], ["app", "west", "north", "east"]])
+  func `a transfer that reuses a number doesn't hide a loss`(_ nodes: [String]) throws {
+    let transfer = ["op app transfer x y", "wait 5s"]
+    let wipes = nodes.flatMap { ["crash \($0) wipe", "restart \($0)"] }
+    #expect(try stage(of: "truetime", after: transfer + wipes + transfer).contains("1 lost commit"))
+  }
+
+  @Test func `a missing write is named by its value if its ID was reused`() throws {
+    let text = try stage(of: "forum", after: post + ["crash us wipe", "restart us", "op alice write q two"])
+    #expect(text.contains("doesn't have two") && !text.contains("doesn't have us:1"))
+  }
+
+  @Test func `a replica that's behind on several keys says how many`() throws {
+    let text = try stage(of: "forum", after: ["cut us-eu", "op bob write a 1", "op bob write b 2"])
+    #expect(text.contains("behind on 2 keys"))
+  }
+
+  @Test func `a crash doesn't hide that updates were delivered in different orders`() throws {
+    let updates = ["set broadcast best_effort", "op n2 deposit", "op n3 interest", "wait 2s"]
+    let text = try stage(of: "bank-broadcast", after: updates + ["crash n2", "crash n3"])
+    #expect(text.contains("different order"))
+  }
+}

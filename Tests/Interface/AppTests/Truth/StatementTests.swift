@@ -1,0 +1,38 @@
+import Engine
+import Figures
+import Lessons
+import Sampling
+import Systems
+import TUI
+import Testing
+
+@testable import App
+@testable import Panels
+
+/// Breaks every system in every simple way, and checks what its diagram says against what really happened.
+@Suite struct StatementTests {
+  @Test(.long, arguments: systemsToCheck)
+  func `headlines and captions are true under every disturbance`(_ name: String) throws {
+    let opening = Play(playground: try Catalog.netsplit.entry(named: name), seed: 1)
+    let system = try #require(opening.world as? any AuditedWorld, "Add \(name) to Tests/AppTests/Truth/Facts")
+    var audit = DiagramAudit(system.facts)
+    let lessons = try Self.lessons.get().filter { $0.scenario.system.name == name }
+    var topicLists: [[String]] = [[]]
+    for topics in lessons.flatMap(\.steps).compactMap(\.layout?.fields) where !topicLists.contains(topics) {
+      topicLists.append(topics)
+    }
+    for disturbance in Disturbance.standard(for: opening) + system.scripts.map(Disturbance.init) {
+      for moment in try disturbance.moments(from: opening) {
+        if moment.startsRun { audit.startRun() }
+        // A learner can leave the script in a lesson too, so check the diagrams that only lessons ask for.
+        audit.check(moment.play.world, topicLists: topicLists, moment.reproduction)
+      }
+    }
+    audit.findings.report()
+    // `CourseWalkTests` audits the lessons, so they're only needed here if they say something more.
+    for lesson in lessons where !audit.unusedPatterns.isEmpty { audit.check(LessonWalk(lesson)) }
+    #expect(audit.unusedPatterns == [], "\(name) never says these. Add a script that triggers them.")
+  }
+
+  private static let lessons = Result { try TextScenes.lessonPaths.map(TextScenes.lesson) }
+}

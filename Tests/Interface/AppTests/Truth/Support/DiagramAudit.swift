@@ -1,0 +1,142 @@
+import Engine
+import Figures
+
+/// Compares what a system's diagram says with what really happened.
+struct DiagramAudit {
+  /// A fact's words as they appear in a sentence.
+  private struct Claim: Hashable {
+    let factIndex: Int
+    let match: WordPattern.Match
+  }
+
+  private(set) var findings = Findings()
+
+  private let facts: [Fact]
+  /// The indices of the facts, by each of their keywords. Trying every fact on every sentence is too slow.
+  private var factsByKeyword: [String: [Int]] = [:]
+  private let ownPatterns: [String]
+  private var usedPatterns: Set<String> = []
+  /// The claims of the sentences seen so far, which depend on the nodes' names.
+  private var knownClaims: (roster: Roster?, bySentence: [String: [Claim]]) = (nil, [:])
+
+  /// The latest value of each total in the current run.
+  private var totals: [String: Double] = [:]
+
+  /// What the headlines have measured so far in the current run, for each choice of topics and settings.
+  private var meanings: [String: [String]] = [:]
+
+  /// How long every node has to be down before all measurements count as stale.
+  private static let outageLength = Duration.seconds(10)
+
+  init(_ ownFacts: [Fact]) {
+    facts = ownFacts + Fact.universal
+    ownPatterns = ownFacts.map(\.wording.pattern)
+    for (index, fact) in facts.enumerated() {
+      for keyword in fact.wording.keywords { factsByKeyword[keyword, default: []].append(index) }
+    }
+  }
+
+  /// The patterns of the system's facts that never matched a diagram, and so checked nothing.
+  var unusedPatterns: [String] { ownPatterns.filter { !usedPatterns.contains($0) } }
+
+  mutating func startRun() {
+    totals = [:]
+    meanings = [:]
+  }
+
+  /// Checks one moment's diagram for each list of topics. `steps` says how to get there, for the report.
+  mutating func check(_ world: any World, topicLists: [[String]], _ steps: String) {
+    let evidence = Evidence(world: world)
+    // The diagrams say mostly the same things, and checking a claim can take a pass over the whole trace.
+    var checkedSentences: Set<String> = []
+    var checkedClaims: Set<Claim> = []
+    for topics in topicLists {
+      guard let diagram = world.declaredDiagram(topics: topics) else { continue }
+      let reproduction = topics.isEmpty ? steps : "\(steps) (fields: \(topics.joined(separator: " ")))"
+      for headline in diagram.headlines where !headline.isUnknown {
+        guard let problem = problem(with: headline, evidence) else { continue }
+        findings.add(problem, example: "\"\(headline.quantity) \(headline.label)\" after \(reproduction)")
+      }
+      let meaning = diagram.headlines.map { $0.meaning(in: world.roster) }
+      if let earlier = meanings.updateValue(meaning, forKey: "\(topics) \(world.parameters.map(\.value))"),
+        earlier != meaning
+      {
+        findings.add("The headlines changed from \(earlier) to \(meaning)", example: "after \(reproduction)")
+      }
+      for link in idleLinks(drawnWithTrafficIn: diagram, evidence) {
+        findings.add("Traffic flows on an idle link", example: "\(link) after \(reproduction)")
+      }
+      for sentence in diagram.sentences(in: world) where checkedSentences.insert(sentence).inserted {
+        for claim in claims(in: sentence, roster: world.roster) where checkedClaims.insert(claim).inserted {
+          let fact = facts[claim.factIndex]
+          usedPatterns.insert(fact.wording.pattern)
+          if fact.holds(claim.match, evidence) { continue }
+          findings.add("False: \(fact.wording.pattern)", example: "\"\(sentence)\" after \(reproduction)")
+        }
+      }
+    }
+  }
+
+  private mutating func claims(in sentence: String, roster: Roster) -> [Claim] {
+    if roster != knownClaims.roster { knownClaims = (roster, [:]) }
+    if let claims = knownClaims.bySentence[sentence] { return claims }
+    let words = WordPattern.words(in: sentence)
+    let claims = candidates(for: words).flatMap { index in
+      facts[index].wording.matches(in: words, roster: roster).map { Claim(factIndex: index, match: $0) }
+    }
+    knownClaims.bySentence[sentence] = claims
+    return claims
+  }
+
+  /// Returns the indices of the facts that could match some of the words, in order.
+  private func candidates(for words: [String]) -> [Int] {
+    let keywords = [WordPattern.anyKeyword] + words.map { $0.lowercased() }
+    return Set(keywords.flatMap { factsByKeyword[$0] ?? [] }).sorted()
+  }
+
+  /// Applies the rules that hold for every headline, whatever its fact says.
+  private mutating func problem(with headline: Headline, _ evidence: Evidence) -> String? {
+    let words = WordPattern.words(in: "\(headline.quantity) \(headline.label)")
+    let fact = candidates(for: words).map { facts[$0] }.first {
+      $0.wording.match(words[...], roster: evidence.world.roster) != nil
+    }
+    guard let fact else { return "No fact checks this headline: \(headline.label)" }
+    let number = Double(headline.value.filter { $0 != "," }) ?? 0
+    switch fact.kind {
+    case .total:
+      let previous = totals.updateValue(number, forKey: fact.wording.pattern) ?? 0
+      return number < previous ? "A total went down: \(fact.wording.pattern)" : nil
+    case .live:
+      let isMeasurement = ["%", "ms", "s", "min", "h"].contains(headline.unit) || words.contains("s")
+      let looksHealthy = isMeasurement && number > 0 && headline.state != .bad
+      return looksHealthy && isTotalOutage(evidence) ? "Healthy in an outage: \(fact.wording.pattern)" : nil
+    case .lasting: return nil
+    }
+  }
+
+  /// Returns the names of the links that have a stream of dots, although nothing was sent on them lately.
+  private func idleLinks(drawnWithTrafficIn diagram: Diagram, _ evidence: Evidence) -> [String] {
+    let links = diagram.figures.flatMap { ($0 as? Flow)?.links ?? [] }.filter { $0.rate > 0 }
+    guard !links.isEmpty else { return [] }
+    let used = Set(evidence.events(.send, inLast: .seconds(3)).map { [$0.node, $0.peer] })
+    let roster = evidence.world.roster
+    return links.filter { !used.contains([$0.from, $0.to]) }.map {
+      "\(roster.name($0.from))>\(roster.name($0.to))"
+    }
+  }
+
+  private func isTotalOutage(_ evidence: Evidence) -> Bool {
+    evidence.running.isEmpty
+      && evidence.nodes.allSatisfy { evidence.now - evidence.world.node($0).since >= Self.outageLength }
+  }
+}
+
+extension Headline {
+  /// What's measured: the label without its numbers and names, and the same in the singular and the plural.
+  func meaning(in roster: Roster) -> String {
+    let ignored = roster.names + ["it", "its", "has", "they", "their", "have"]
+    return label.split(separator: " ").map(String.init)
+      .filter { !ignored.contains($0) && !$0.contains(where: \.isNumber) }
+      .map { String($0.reversed().drop(while: "iesy".contains).reversed()) }.joined(separator: " ")
+  }
+}

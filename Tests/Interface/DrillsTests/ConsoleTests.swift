@@ -1,0 +1,213 @@
+import Engine
+import Incidents
+import Lessons
+import OnlineShop
+import Panels
+import Sampling
+import TUI
+import Testing
+
+@testable import Drills
+
+@Suite struct ConsoleTests {
+  private static let library = LessonLibrary(
+    LessonSearchPaths(environment: [:], workingFolder: "/", hasBuiltIn: true), systems: Catalog([.shop]),
+    panels: [])
+  private static let incidents = IncidentLibrary(library: library)
+  private static let alertIDs = incidents.alerts.map(\.id)
+  private static let seed: UInt64 = 1
+
+  private func incident(_ id: String) throws -> Incident {
+    try Self.incidents.incident(id: id, seed: Self.seed)
+  }
+
+  private func open(_ incident: Incident, _ lines: [String] = [], isReplay: Bool = false) throws
+    -> OnCallDrill
+  {
+    let record = DrillRecord(.onCall, subject: incident.alert.id, seed: incident.seed, lines: lines)
+    var drill = try OnCallDrill(incident, record: record, isReplay: isReplay)
+    catchUp(&drill)
+    return drill
+  }
+
+  /// Leaves out the postmortem's replays, which are slow.
+  private func catchUp(_ drill: inout OnCallDrill) {
+    while drill.hasPendingWork, drill.debrief == nil { drill.doPendingWork() }
+  }
+
+  private func press(_ keys: String, _ drill: inout OnCallDrill) throws {
+    for name in keys.split(separator: " ") {
+      _ = drill.update(try #require(Key(String(name))), on: Size(80, 24))
+      catchUp(&drill)
+    }
+  }
+
+  private func screen(_ drill: OnCallDrill, _ size: Size = Size(120, 35)) -> String {
+    var canvas = Canvas(size)
+    drill.draw(on: &canvas, theme: Theme())
+    return canvas.rows.joined(separator: "\n")
+  }
+
+  /// Returns everything that the learner can read, on the screen, in plain mode and in files.
+  private func evidence(in start: OnCallDrill) throws -> String {
+    var drill = start
+    var texts = ["\(drill.report)", "\(drill.record)", "\(drill.introduce())"]
+    for key in "t c a ? H H H H escape".split(separator: " ") {
+      try press(String(key), &drill)
+      texts.append(screen(drill))
+    }
+    for service in try #require(Dashboard(drill.duty.shift.world)).services {
+      for command in ["logs \(service.name) 500", "chart \(service.name)", "actions \(service.name)"] {
+        texts.append("\(drill.respond(to: command).lines)")
+      }
+    }
+    return texts.joined(separator: "\n")
+  }
+
+  @Test(arguments: alertIDs) func `every action is on the screen, with a key of its own`(alertID: String)
+    throws
+  {
+    var drill = try open(Self.incidents.incident(subject: alertID, seed: Self.seed))
+    let situation = try #require(Situation(drill.duty.shift, adviceCount: 0))
+    for service in situation.dashboard.services {
+      let groups = situation.actionGroups(for: service.name)
+      #expect(groups.count <= 10)
+      for size in [Size(60, 20), Size(80, 24), Size(120, 35), Size(160, 40)] {
+        let text = screen(drill, size)
+        #expect(zip(1..., groups).allSatisfy { text.contains("\($0 % 10)  \($1.name)") }, "\(text)")
+      }
+      try press("down", &drill)
+    }
+  }
+
+  @Test(.long, arguments: alertIDs)
+  func `every cause of an alert gets the same console, which never names it`(alertID: String) throws {
+    var outlines: Set<[String]> = []
+    for id in try #require(Self.incidents.alert(alertID)).causes {
+      let incident = try incident(id)
+      var drill = try open(incident)
+      let situation = try #require(Situation(drill.duty.shift, adviceCount: 0))
+      let services = situation.dashboard.services.map(\.name)
+      // The customers that can be blocked come from the telemetry, so they differ.
+      let labels = services.flatMap(situation.actionGroups).flatMap { group in
+        [group.name] + group.actions.filter { !$0.id.hasPrefix("block ") }.map { "\($0.title) \($0.seconds)" }
+      }
+      outlines.insert(services + labels + situation.dashboard.overview.map(\.signal.rawValue))
+      try press("enter", &drill)
+      var text = try evidence(in: drill)
+      try press("G 2", &drill)
+      text += screen(drill) + "\(drill.report) \(drill.record) \(drill.introduce())"
+      // The other settings' names, such as `rate`, are ordinary words.
+      let settings = drill.duty.shift.world.parameters.map(\.name).filter { $0.contains("_") }
+      let leaks = ([incident.id, incident.title] + settings).filter { text.contains($0) }
+      #expect(leaks.isEmpty, "netsplit on-call lessons/on-call/\(id).incident.md --seed \(Self.seed)")
+    }
+    #expect(outlines.count == 1)
+  }
+
+  @Test(arguments: alertIDs)
+  func `the dashboard agrees with the metrics that the learner is judged on`(alertID: String) throws {
+    let incident = try Self.incidents.incident(subject: alertID, seed: Self.seed)
+    let world = try open(incident, ["reached 7"]).duty.shift.world
+    let dashboard = try #require(Dashboard(world))
+    #expect(world.global("failed") == .int(dashboard.failedCount))
+    let metrics: [Dashboard.Signal: String] = [
+      .success: "success", .ordersOnTime: "orders_on_time", .complaints: "complaints",
+    ]
+    for graph in dashboard.overview {
+      guard let metric = metrics[graph.signal], let shown = graph.latest else { continue }
+      switch world.global(metric) {
+      case .percent(let ppm)?: #expect(ppm / 10_000 == shown, "\(metric)")
+      case let value: #expect(value == .int(shown), "\(metric)")
+      }
+    }
+    #expect(!dashboard.looksHealthy)
+  }
+
+  @Test func `a node that's down shows no data, until it's back`() throws {
+    var drill = try open(incident("retry-storm"), ["at 0 restart web2", "reached 4"])
+    func row() -> Substring? { screen(drill).split(separator: "\n").first { $0.hasPrefix("  web2") } }
+    let server = try #require(Dashboard(drill.duty.shift.world)?.services.first { $0.name == "web2" })
+    #expect(!server.isReporting && server.graphs.allSatisfy { $0.latest == nil })
+    #expect(row()?.contains("no data") == true)
+    try press("enter", &drill)
+    #expect(row()?.contains("no data") == false)
+  }
+
+  @Test func `a record resumes and replays exactly, however it was made`() throws {
+    let incident = try incident("cold-cache")
+    var drill = try open(incident)
+    try press("2 1 enter down 1 space", &drill)
+    for _ in 0..<25 { drill.tick(.milliseconds(100)) }
+    _ = drill.respond(to: "restart cache1")
+    _ = drill.respond(to: "wait 3")
+    #expect(drill.duty.shift.moves.map(\.second) == [0, 5, 7])
+    var resumed = try open(incident, drill.record.lines)
+    var replay = try open(incident, drill.record.lines, isReplay: true)
+    try press("1 G 2", &replay)
+    for _ in 0..<20 { replay.tick(.seconds(1)) }
+    #expect(resumed.record == drill.record && replay.record == drill.record && !replay.isAnimating)
+    #expect(resumed.report == drill.report && replay.report == drill.report)
+    #expect(resumed.respond(to: "traces").lines == drill.respond(to: "traces").lines)
+  }
+
+  @Test func `a record that blocks a top talker resumes`() throws {
+    let incident = try incident("noisy-neighbor")
+    var drill = try open(incident)
+    let action = try #require(drill.duty.shift.actions(for: "lb1").last { $0.id.hasPrefix("block ") })
+    _ = drill.respond(to: action.id)
+    #expect(try open(incident, drill.record.lines).duty.shift.moves.map(\.action) == [action.id])
+  }
+
+  @Test(.long) func `only the first attempt counts`() throws {
+    let incident = try incident("retry-storm")
+    var drill = try open(incident)
+    let truth = incident.truth
+    for line in ["wait 2", "give up", "services", truth.origin, truth.trigger] { _ = drill.respond(to: line) }
+    #expect(drill.result == nil)
+    _ = drill.respond(to: truth.sustainer)
+    let (record, result) = (drill.record, drill.result)
+    #expect(result?.isPassed == false)
+    _ = drill.respond(to: "retry 0")
+    for move in incident.best.moves {
+      _ = drill.respond(to: "wait \(move.second - drill.duty.shift.second)")
+      _ = drill.respond(to: move.action)
+    }
+    _ = drill.respond(to: "wait 240")
+    #expect(drill.debrief?.result?.isPassed == true)
+    #expect(drill.record == record && drill.result == result)
+    #expect(try open(incident, record.lines).result == result)
+  }
+
+  @Test func `the console says what damage is left once the cause is fixed`() throws {
+    var drill = try open(incident("double-charges"), ["at 0 idempotency keys on", "reached 45"])
+    guard case .int(let count)? = drill.duty.shift.world.global("overcharges"), count > 0 else {
+      Issue.record("netsplit on-call lessons/on-call/double-charges.incident.md --seed \(Self.seed)")
+      return
+    }
+    #expect(screen(drill, Size(80, 24)).contains("\(count) unrefunded"))
+    for line in ["refund duplicates", "wait 20"] { _ = drill.respond(to: line) }
+    #expect(!screen(drill).contains("unrefunded"))
+  }
+
+  @Test func `any key works at any size`() throws {
+    var drill = try open(incident("cold-cache"))
+    for key in "l l end pgup m m t t s end 2 escape escape ? G 2 tab l enter 1 enter".split(separator: " ") {
+      try press(String(key), &drill)
+      for size in [Size(0, 0), Size(3, 2), Size(30, 9), Size(80, 24), Size(110, 48)] {
+        _ = screen(drill, size)
+      }
+    }
+    #expect(drill.debrief?.lines.count == 1)
+  }
+
+  @Test(arguments: [
+    ["at 3 heal"], ["at 3 set rate 0"], ["at 3"], ["at -1 restart web1"], ["reached 99999999999999999999"],
+    ["at 5 restart web1", "at 4 restart web2"], ["reached 100000"], ["gave up", "reached 200"], [""],
+    ["restored"], ["gave up", "answer banana"], Array(repeating: "at 1 restart web1", count: 1_000),
+  ])
+  func `a record that makes no sense is refused`(lines: [String]) {
+    let record = DrillRecord(.onCall, subject: "timeouts", seed: Self.seed, lines: lines)
+    #expect(throws: DrillError.self) { try OnCallSeries(library: Self.library).resume(record) }
+  }
+}

@@ -1,0 +1,251 @@
+import Engine
+import Interviews
+import Lessons
+import Panels
+import TUI
+import Testing
+
+@testable import Drills
+
+@Suite struct InterviewTests {
+  private static let passingLines = [
+    "1", "next", "0.1 GB", "next", "set web us-east 3", "test", "next", "next", "test", "next", "1", "next",
+  ]
+  private static let sizes = [Size(80, 24), Size(120, 35), Size(200, 60)]
+
+  private let brief: Brief
+
+  init() throws { brief = try Brief(parsing: Self.text) }
+
+  private func open(_ lines: [String] = [], isReplay: Bool = false) throws -> InterviewDrill {
+    let record = DrillRecord(.interview, subject: "notes", seed: 1, lines: lines)
+    var drill = try InterviewDrill(brief, record: record, isReplay: isReplay)
+    while drill.hasPendingWork { drill.doPendingWork() }
+    return drill
+  }
+
+  private func screen(_ drill: InterviewDrill, _ size: Size) -> String {
+    var canvas = Canvas(size)
+    drill.draw(on: &canvas, theme: Theme())
+    return canvas.rows.joined(separator: "\n")
+  }
+
+  private func press(_ keys: String, _ drill: inout InterviewDrill) {
+    for key in keys.split(separator: " ").compactMap({ Key(String($0)) }) {
+      _ = drill.update(key, on: Size(80, 24))
+      while drill.hasPendingWork { drill.doPendingWork() }
+      for size in Self.sizes + [Size(0, 0), Size(20, 5)] { _ = screen(drill, size) }
+    }
+  }
+
+  @Test func `a good design passes in plain mode, and its record resumes and replays exactly`() throws {
+    var drill = try open()
+    for line in Self.passingLines { _ = drill.respond(to: line) }
+    #expect(drill.result?.isPassed == true, "\(drill.report.paragraphs)")
+    let resumed = try open(drill.record.lines)
+    #expect(
+      resumed.record == drill.record && resumed.report == drill.report && resumed.result == drill.result)
+    var replay = try open(drill.record.lines, isReplay: true)
+    press("right n", &replay)
+    #expect(replay.interview.moves.isEmpty)
+    for _ in 0..<1_000 where replay.isAnimating {
+      replay.tick(.seconds(5))
+      while replay.hasPendingWork { replay.doPendingWork() }
+    }
+    #expect(replay.report == drill.report)
+  }
+
+  @Test func `a good design passes by keys`() throws {
+    var drill = try open()
+    press("enter enter 9 0 enter enter right right enter enter enter enter enter enter enter 1 n", &drill)
+    press("tab tab tab tab down", &drill)
+    #expect(drill.result?.isPassed == true, "\(drill.record.lines)")
+    #expect(drill.record.lines.count { $0.hasPrefix("set") } == 1)
+  }
+
+  @Test(arguments: [(["3"], true), (["2", "3"], true), (["3", "4"], false), (["3", "1"], false)])
+  func `going back to a design brings back its test`(_ counts: [String], isPassed: Bool) throws {
+    var drill = try open(["next", "next", "set web us-east 3", "test"])
+    for line in ["set web us-east 1", "test"] { _ = drill.respond(to: line) }
+    #expect(!drill.interview.hasPassedRound)
+    for count in counts { _ = drill.respond(to: "set web us-east \(count)") }
+    #expect(drill.interview.hasPassedRound == isPassed)
+    for line in ["next", "next", "set web us-east 3", "test", "next", "next"] { _ = drill.respond(to: line) }
+    #expect(drill.result?.isPassed == isPassed)
+    #expect(try open(drill.record.lines).report == drill.report)
+  }
+
+  @Test func `of two passes, the one with the better answers scores higher`() throws {
+    let rounds = ["next", "next", "set web us-east 3", "test", "next", "next", "test", "next", "next"]
+    let silent = try #require(open(rounds).result)
+    let curious = try #require(open(["ask uptime"] + rounds).result)
+    #expect(silent.score.lexicographicallyPrecedes(curious.score))
+  }
+
+  @Test func `neither pressing Enter nor giving up passes`() throws {
+    var drill = try open(["next", "next"])
+    press("enter enter enter enter enter enter", &drill)
+    #expect(drill.interview.roundIndex == 0 && drill.interview.attempts[0].count == 2)
+    press("n n n n n n", &drill)
+    #expect(drill.result?.isPassed == false)
+  }
+
+  @Test func `a requirement that wasn't asked about is hidden until a test's report`() throws {
+    var drill = try open()
+    func isMentioned() -> Bool {
+      var texts = drill.report.paragraphs
+      for _ in 0..<2 {
+        texts += Self.sizes.map { screen(drill, $0) }
+        _ = drill.update(.tab, on: Size(80, 24))
+      }
+      for line in ["look", "notes", "choices", "design", "help"] {
+        var copy = drill
+        if drill.interview.stage != .test { texts.append("\(copy.respond(to: line).lines)") }
+      }
+      return texts.contains { $0.contains("98.5") }
+    }
+    for keys in ["2", "n", "right", "enter", "enter"] {
+      press(keys, &drill)
+      #expect(!isMentioned(), "after \(drill.record.lines)")
+    }
+    press("enter", &drill)
+    #expect(isMentioned())
+  }
+
+  @Test(arguments: [
+    ["test"], ["ask nothing"], ["ask uptime", "ask color"], ["next", "estimate nan"],
+    ["next", "estimate -1"],
+    ["next", "next", "set shards 999"], ["next", "next", "set color blue"], [""], ["answer 0"],
+    ["next", "next", "next", "next", "next", "answer 9"], Array(repeating: "next", count: 7),
+  ])
+  func `a record that makes no sense is refused`(_ lines: [String]) {
+    #expect(throws: DrillError.self) { try open(lines) }
+  }
+
+  @Test func `an estimate can be typed in many ways`() throws {
+    let estimate = brief.estimates[0]
+    let forms: [(String, Double)] = [
+      ("9k", 9e3), ("1.5M", 1.5e6), ("9,000", 9e3), ("400 TB", 4e8), ("2 million", 2e6), (" 7mb", 7),
+    ]
+    for (text, value) in forms { #expect(try estimate.guess(from: text) == value, "\(text)") }
+    for text in ["", "banana", "-3", "1.2.3", "nan", "9 bananas", "1e999"] {
+      #expect(throws: DrillError.self, "\(text)") { try estimate.guess(from: text) }
+    }
+  }
+
+  @Test func `the whiteboard shows every component of any design in full`() throws {
+    var random = Random(seed: 1, stream: "designs")
+    for _ in 0..<40 {
+      let lines = brief.round.choices.map { choice -> String in
+        let index = random.below(3) == 0 ? 0 : Int(random.below(Int64(choice.options.count)))
+        return "set \(choice.id) \(choice.options[index])"
+      }
+      let drill = try open(["next", "next"] + lines)
+      let blueprint = drill.interview.blueprint
+      var labels = blueprint.webServers.values.filter { $0 > 0 }.map { "web ×\($0)" }
+      labels += blueprint.caches.values.filter { $0 > 0 }.map { "cache ×\($0)" }
+      labels += Sketch(blueprint).sites.flatMap { $0.database?.lines ?? [] }
+      if let limit = blueprint.rateLimit, blueprint.webServerCount > 0 { labels.append("limit \(limit)/s") }
+      if blueprint.workerCount > 0 { labels.append("queue ") }
+      #expect(Sketch(blueprint).sites.count { $0.database != nil } == Set(blueprint.copies).count)
+      for size in Self.sizes {
+        let text = screen(drill, size)
+        #expect(labels.allSatisfy { text.contains($0) }, "\(lines)\n\(text)")
+      }
+    }
+  }
+
+  @Test func `the list of choices shows which way there are more`() throws {
+    func arrows(selection: Int, height: Int) throws -> String {
+      var canvas = Canvas(Size(40, height))
+      ChoiceList(
+        choices: brief.round.choices, design: try open().interview.design, selection: selection,
+        theme: Theme()
+      )
+      .draw(on: &canvas, in: Rect(Size(38, height)))
+      return canvas.rows.joined().filter("▲▼".contains)
+    }
+    let count = brief.round.choices.count
+    #expect(try [0, count / 2, count - 1].map { try arrows(selection: $0, height: 5) } == ["▼", "▲▼", "▲"])
+    #expect(try arrows(selection: 0, height: count) == "")
+  }
+
+  @Test(arguments: [
+    Array(repeating: "scale save 100x", count: 12), (1...12).map { "operation op\($0) read notes 30M/s" },
+  ])
+  func `a load that adds up to too much is refused at the line that overdoes it`(lines: [String]) {
+    let text = Self.text.replacing("failure web-crash", with: lines.joined(separator: "\n"))
+    #expect { try Brief(parsing: text) } throws: { ($0 as? Diagnostic)?.line == 20 }
+  }
+
+  @Test(.long) func `a brief with every number at its limit can be played to the end`() throws {
+    let text = Self.text.replacing("30/s by author", with: "50M/s fan 10000").replacing("10/s", with: "50M/s")
+      .replacing("fan 5", with: "fan 10000").replacing("x notes.bytes bytes", with: "")
+      .replacing("1M bytes 100 active 1000", with: "10T bytes 10M active 1B")
+    let record = DrillRecord(.interview, subject: "notes", seed: 1)
+    var drill = try InterviewDrill(Brief(parsing: text), record: record, isReplay: false)
+    for line in Self.passingLines + Array(repeating: "next", count: 8) {
+      _ = drill.respond(to: line)
+      for size in Self.sizes { _ = screen(drill, size) }
+    }
+    #expect(drill.result?.isPassed == false)
+  }
+
+  private static let text = """
+    ---
+    id: notes
+    title: A notebook
+    questions: 1
+    ---
+
+    ## opening · The brief
+    Design a service that stores notes.
+
+    ```load
+    region us-east 60%
+    region europe 30%
+    region asia 10%
+    table notes rows 1M bytes 100 active 1000 key author key day 50%
+    operation read read notes 30/s by author
+    operation save write notes 10/s by author fan 5 then read
+    failure web-crash
+    budget 2500
+    ```
+
+    ## ask-uptime · How reliable does it have to be?
+    Nearly always up.
+
+    ```require
+    availability read 98.5%
+    ```
+
+    ## ask-color · What color is the logo?
+    Blue.
+
+    ## estimate-storage · How much storage?
+    ```estimate
+    notes.rows notes
+    x notes.bytes bytes
+    / 1M
+    = MB
+    ```
+
+    ## design-spare · A spare server
+    ```design
+    web us-east: 3
+    ```
+
+    ## curveball · Faster in Europe
+    People in Europe are complaining.
+
+    ```require
+    latency read 400ms
+    ```
+    ```design
+    web us-east: 3
+    ```
+
+    ## answer · A model answer
+    Run a spare web server.
+    """
+}

@@ -1,0 +1,140 @@
+import Foundation
+import Lessons
+import Panels
+import Systems
+import TUI
+import Testing
+
+@testable import App
+
+/// A drill that records each digit, and is over after three. It passes if they're all the same.
+private struct Digits: Drill {
+  var record: DrillRecord
+  var status = ""
+  let isAnimating = false
+  let hasPendingWork = false
+  let isEditingText = false
+
+  var result: DrillResult? {
+    record.lines.count < 3 ? nil : DrillResult(isPassed: Set(record.lines).count == 1, summary: "3 digits")
+  }
+  var report: ReferenceCard { ReferenceCard(title: "Digits", lines: record.lines.map { .item($0) }) }
+
+  mutating func update(_ key: Key, on size: Size) -> DrillRequest? {
+    if let digit = key.digit, result == nil { record.lines.append("\(digit)") }
+    if key == .character("r") { return .open(DrillRecord(.onCall, subject: "digits", seed: record.seed)) }
+    return nil
+  }
+
+  func tick(_ elapsed: Duration) {}
+  func doPendingWork() {}
+  func draw(on canvas: inout Canvas, theme: Theme) {}
+  func introduce() -> [ReferenceCard.Line] { [] }
+  func respond(to line: String) -> (lines: [ReferenceCard.Line], request: DrillRequest?) { ([], nil) }
+}
+
+private struct DigitsSeries: DrillSeries {
+  let kind = DrillRecord.Kind.onCall
+  let problems: [String] = []
+  let subjects = [DrillSubject(id: "digits", title: "Digits", summary: "Type three.")]
+
+  func resume(_ record: DrillRecord) -> any Drill { Digits(record: record) }
+  func replay(_ record: DrillRecord) -> any Drill { Digits(record: record) }
+}
+
+/// A learner's empty home folder.
+final class DrillHome {
+  let folder = FileManager.default.temporaryDirectory.appending(path: UUID().uuidString).path
+  var environment: [String: String] { ["HOME": folder, "PWD": folder] }
+  var files: UserFiles { UserFiles(environment: environment) }
+
+  deinit { try? FileManager.default.removeItem(atPath: folder) }
+
+  func library(_ coursework: Coursework? = nil) -> LessonLibrary {
+    LessonLibrary(
+      LessonSearchPaths(environment: environment, workingFolder: folder, hasBuiltIn: true),
+      systems: .netsplit,
+      panels: PanelInfo.lessonNames, coursework: coursework)
+  }
+
+  func app(_ catalog: DrillCatalog, coursework: Coursework? = nil) -> App {
+    App(
+      files: UserFiles(environment: environment, coursework: coursework), library: library(coursework),
+      theme: Theme(), drills: catalog)
+  }
+}
+
+/// Saving, resuming, exporting and assigning, which are the same for every kind of drill.
+@Suite struct ShellTests {
+  private let home = DrillHome()
+  private let catalog = DrillCatalog([DigitsSeries()])
+  private let id = DrillID(.onCall, "digits")
+
+  @discardableResult
+  private func type(_ keys: String, coursework: Coursework? = nil) throws -> App {
+    var app = home.app(catalog, coursework: coursework)
+    try app.open(.latest(id))
+    for scalar in keys.unicodeScalars { _ = app.update(.character(scalar)) }
+    return app
+  }
+
+  @Test func `an unfinished drill resumes, and a finished one starts afresh`() throws {
+    try type("11")
+    #expect(try type("1").drill?.result?.isPassed == true)
+    #expect(try type("").drill?.record.lines == [])
+    #expect(home.app(catalog).menu.rows.first { $0.item == .drill(id) }?.view.marker == .done)
+    _ = home.files.progressFile.reset()
+    #expect(home.app(catalog).menu.rows.first { $0.item == .drill(id) }?.view.marker == .notStarted)
+  }
+
+  @Test func `a file that's damaged during a drill is kept, and so is the drill`() throws {
+    var app = try type("1")
+    let path = home.files.progressPath
+    try "damaged\n".write(toFile: path, atomically: true, encoding: .utf8)
+    _ = app.update(.character("2"))
+    #expect(try String(contentsOfFile: path + ".kept", encoding: .utf8) == "damaged\n")
+    #expect(try home.files.progressFile.peek().drills.attempts.map(\.drill.record.lines) == [["1", "2"]])
+    #expect(app.drill?.status.contains(path + ".kept") == true)
+  }
+
+  @Test func `two apps that continue the same attempt both keep their work`() throws {
+    var app = try type("1")
+    try type("11")
+    _ = app.update(.character("2"))
+    let attempts = try home.files.progressFile.peek().drills.attempts
+    #expect(attempts.map(\.drill.record.lines) == [["1", "2"], ["1", "1", "1"]])
+  }
+
+  @Test func `X writes a page and a report`() throws {
+    let record = try #require(try type("12X").drill?.record)
+    let stem = "\(home.folder)/\(record.fileStem)"
+    #expect(FileManager.default.fileExists(atPath: stem + ".html"))
+    #expect(try String(contentsOfFile: stem + ".md", encoding: .utf8) == "# Digits\n\n- 1\n- 2\n")
+  }
+
+  @Test func `only a student's own first attempt counts`() throws {
+    let assignment = try Assignment(
+      parsing: [Assignment.header, "name week", "on-call digits"], library: home.library(), knownLabs: [],
+      drillJudge: catalog)
+    let coursework = Coursework(
+      assignment, student: "ada", seeds: [], handInPath: home.folder + "/ada.submission", command: "")
+    try type("12", coursework: coursework)
+    try type("3r111", coursework: coursework)
+    let honest = try Submission(reading: coursework.handInPath)
+    let own = GradedSubmission(honest, path: "ada", for: assignment)
+    #expect(own.drillResults == ["not passed: 3 digits"] && own.rejections.isEmpty)
+
+    let edited = try Submission(parsing: honest.text.replacing(#/"[23]"/#, with: "\"1\""))
+    #expect(GradedSubmission(edited, path: "ada", for: assignment).rejections.map(\.kind) == [.edited])
+
+    var copied = honest
+    copied.student = "bob"
+    let copy = GradedSubmission(copied, path: "bob", for: assignment)
+    #expect(copy.rejections.map(\.kind) == [.otherID])
+    #expect(Gradebook([own, copy], for: assignment).matches == [["bob"], ["ada"]])
+
+    var forged = Submission(assignment: "week", student: "ada")
+    forged.record(SavedDrill(honest.drills[0].record, result: DrillResult(isPassed: true, summary: "all")))
+    #expect(GradedSubmission(forged, path: "ada", for: assignment).drillResults == own.drillResults)
+  }
+}

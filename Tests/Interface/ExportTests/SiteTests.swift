@@ -1,0 +1,173 @@
+import App
+import Engine
+import Export
+import Lessons
+import Panels
+import Systems
+import TUI
+import Testing
+
+@Suite struct SiteTests {
+  private static let camera = SiteCamera(maxFrameCount: 4)
+  private static let source = """
+    ---
+    id: lost-number
+    title: Message loss ATTACK
+    subtitle: ATTACK
+    summary: ATTACK
+    chapter: 1
+    minutes: 3
+    ---
+
+    ## predict · Five numbers ATTACK
+    n1 sends five numbers. ATTACK `ATTACK` **ATTACK**
+
+    ```scenario
+    system ping-stream
+    seed 1
+    nodes n1 n2
+    ```
+    ```predict p1
+    Which numbers arrive? ATTACK
+    - [x] All but one. ATTACK
+          why: Nobody resends it. ATTACK
+    - [ ] All five of them. ATTACK
+          why: Nobody notices.
+    ```
+    ```run lossy
+    at 210ms drop n1>n2 number#2
+    until 1s
+    ```
+    ```watch
+    gap: n2.received contains 3 -> pause "There is a gap. </script><img src=x>"
+    ```
+    After the **message loss**, n2 has {n2.received}.
+
+    ## break · Your turn
+    ```do
+    try: <kbd>d</kbd> drops a message. ATTACK
+    reset: mine
+    ```
+    ```goal g1
+    Lose the last number: now >= 1s and not n2.received contains 5
+    ```
+    ```hint
+    1. ATTACK
+    ```
+    Now n2 has {n2.received}.
+
+    ## verdict · No gap
+    It looks complete.
+
+    ```scene
+    at 510ms drop n1>n2 number#5
+    until 700ms
+    point at n2 "Suspects nothing"
+    ```
+
+    ## recap · Recap
+    ### In a minute ATTACK
+    - ATTACK
+
+    ```text
+    ATTACK
+    ```
+    ```solution g1
+    at 510ms drop n1>n2 number#5
+    until 1s
+    ```
+    """
+
+  private func sampleLesson(attack: String = "x") throws -> Lesson {
+    let text = Self.source.replacing("ATTACK", with: attack)
+    let (lesson, problems) = LessonText.parse(text, systems: .netsplit, panels: PanelInfo.lessonNames)
+    return try #require(lesson, "\(problems)")
+  }
+
+  private func files(of lesson: Lesson) -> [CourseSite.File] {
+    let site = CourseSite(lessons: [lesson.header])
+    return site.files(with: [site.page(of: Article(lesson), film: Self.camera.film(of:))])
+  }
+
+  private func films(_ kind: Clip.Kind) throws -> [Film] {
+    Article(try sampleLesson()).clips.filter { $0.kind == kind }.map(Self.camera.film(of:))
+  }
+
+  private func page(of lesson: Lesson) throws -> String { try #require(files(of: lesson).last).text }
+
+  @Test func `live values come from the run, or from the solution after a goal`() throws {
+    let values = pieces(of: try page(of: sampleLesson()), after: "class=\"value\">", upTo: "<")
+    #expect(values == ["1 3 4 5", "1 2 3 4"])
+  }
+
+  @Test func `a prediction's answer appears only after its run, and is folded away`() throws {
+    let html = try page(of: sampleLesson())
+    let player = try #require(html.firstRange(of: "<figure class=\"run\">"))
+    let before = html[..<player.lowerBound]
+    #expect(before.contains("All but one."))
+    #expect(!before.contains("Nobody resends") && !before.contains("right"))
+    let result = try #require(pieces(of: html, after: "<details class=\"result\"", upTo: ">").first)
+    #expect(!result.contains(" open") && html.contains("Nobody resends"))
+  }
+
+  @Test func `options are in the same order as in the terminal`() throws {
+    let lesson = try Studio.library.lesson("what-is-a-distributed-system")
+    func order(in lesson: Lesson) -> [String] {
+      lesson.steps.flatMap(Page.pages).flatMap { page -> [String] in
+        guard case .question(let question, _) = page.task else { return [] }
+        return question.options.map { "\($0.number)" }
+      }
+    }
+    let html = try page(of: lesson)
+    #expect(pieces(of: html, after: " value=\"", upTo: "\"") == order(in: LessonRun(lesson).lesson))
+    #expect(order(in: LessonRun(lesson).lesson) != order(in: lesson))
+  }
+
+  @Test func `keys appear only on the card that opens the terminal`() throws {
+    let html = try page(of: sampleLesson())
+    let start = try #require(html.firstRange(of: "<aside class=\"exercise\">"))
+    let end = try #require(html[start.upperBound...].firstRange(of: "</aside>"))
+    let card = html[start.upperBound..<end.lowerBound]
+    #expect(card.contains("netsplit learn lost-number --step break") && card.contains("<kbd>d</kbd>"))
+    #expect(html.ranges(of: "<kbd>").count == 1)
+  }
+
+  @Test func `a hostile lesson adds no elements or attributes`() throws {
+    let hostile = try files(of: sampleLesson(attack: "x</script><img src=x>\" onclick='y'<!--"))
+    for (file, harmless) in zip(hostile, try files(of: sampleLesson())) where file.path.hasSuffix(".html") {
+      #expect(!file.text.contains("<img") && !file.text.contains("\" onclick"), "\(file.path)")
+      #expect(file.text.count { $0 == "<" } == harmless.text.count { $0 == "<" }, "\(file.path)")
+    }
+  }
+
+  @Test func `a film has a marker where the lesson pauses`() throws {
+    let pauses = try films(.run).flatMap(\.markers).filter { $0.kind == .pause }
+    #expect(pauses.count == 1 && pauses[0].label.hasPrefix("There is a gap."))
+  }
+
+  @Test func `a scene is drawn at its moment, with its callout`() throws {
+    let scene = try #require(try films(.still).last)
+    #expect(scene.frames.map(\.instant.microseconds) == [700_000])
+    #expect(
+      String(String.UnicodeScalarView(scene.lastScreen.cells.map(\.scalar))).contains("Suspects nothing"))
+  }
+
+  @Test func `a solution is filmed up to its goal, and is folded away`() throws {
+    #expect(try films(.solution).map { $0.markers.map(\.kind) } == [[.fault, .goal]])
+    let html = try page(of: sampleLesson())
+    let solution = try #require(html.firstRange(of: "<details class=\"solution\">"))
+    #expect(!html[..<solution.lowerBound].contains("number#5") && html.contains("number#5"))
+  }
+
+  @Test func `the project's address is escaped, and only appears if there is one`() {
+    let address = "https://example.com/?a=\"b\""
+    for (url, expected) in [(address, true), (nil, false)] as [(String?, Bool)] {
+      let text = CourseSite(lessons: [], projectURL: url).files(with: []).map(\.text).joined()
+      #expect(text.contains("href=\"\(address.escapedForMarkup)\"") == expected)
+    }
+  }
+
+  @Test func `the same lesson gives the same bytes`() throws {
+    #expect(try files(of: sampleLesson()) == files(of: sampleLesson()))
+  }
+}

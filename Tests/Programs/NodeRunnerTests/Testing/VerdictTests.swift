@@ -1,0 +1,128 @@
+import Engine
+import Figures
+import Maelstrom
+import Testing
+
+@testable import NodeRunner
+
+/// Runs small programs that are wrong in ways that are easy to miss, or to blame on something else.
+@Suite(.serialized) struct VerdictTests {
+  private func judge(_ script: String, _ workload: Workload, nodes: Int = 1, rate: Double = 10) throws
+    -> TestFailure?
+  {
+    var plan = TestPlan(cluster: ClusterOptions(workload: workload, nodeCount: nodes))
+    plan.nemeses = []
+    plan.rate = rate
+    plan.timeLimit = .seconds(2)
+    return try #require(ProgramTest(plan, ScriptedCluster.program(script)).run(Trial(seed: 0, of: plan)))
+      .failure
+  }
+
+  /// Returns an echo node that does something else first, from its third request on.
+  private func echo(then statement: String) -> String {
+    """
+    def handle(m, body):
+        if body["msg_id"] >= 3:
+            \(statement)
+        reply(m, echo=body["echo"])
+    serve(handle)
+    """
+  }
+
+  @Test(
+    arguments: [
+      ("time.sleep(1e9)", "stopped-answering"), ("if me == 'n1': return", "stopped-answering"),
+      ("return reply(m, type='error', code=11)", "stopped-serving"),
+      ("if body['msg_id'] == 3: time.sleep(12)", nil),
+      ("if me == 'n1': return reply(m, type='error', code=11)", nil),
+    ] as [(String, String?)])
+  func `an outage fails a test only if it never ends`(statement: String, kind: String?) throws {
+    let failure = try judge(echo(then: statement), .echo, nodes: 2)
+    #expect(failure?.kind.name == kind, "\(failure?.explanation ?? "it passed")")
+  }
+
+  @Test func `a node that still reads, but no longer writes, fails`() throws {
+    let script = """
+      seen = []
+      def handle(m, body):
+          if body["type"] == "read":
+              reply(m, value=seen or None)
+          elif len(seen) < 2:
+              seen.append(body["element"])
+              reply(m)
+      serve(handle)
+      """
+    #expect(try judge(script, .gSet)?.kind.name == "stopped-answering")
+  }
+
+  @Test func `a wrong total is traced to a stale read`() throws {
+    // Each node writes its own sum to its own key, so nothing is ever lost.
+    let script = """
+      own, waiting = 0, []
+      def call(**body):
+          send("seq-kv", msg_id=1, **body)
+          for line in sys.stdin:
+              m = json.loads(line)
+              if m["src"] == "seq-kv":
+                  return m["body"].get("value", 0)
+              waiting.append(m)
+      def handle(m, body):
+          global own
+          if body["type"] == "read":
+              reply(m, value=sum(call(type="read", key=node) for node in nodes))
+          else:
+              own += body["delta"]
+              call(type="write", key=me, value=own)
+              reply(m)
+          if waiting:
+              m = waiting.pop(0)
+              handle(m, m["body"])
+      serve(handle)
+      """
+    let failure = try #require(try judge(script, .gCounter, nodes: 5, rate: 30))
+    #expect(failure.kind.name == "wrong-total")
+    #expect(failure.explanation.contains("seq-kv") && !failure.explanation.contains("merged"))
+  }
+
+  @Test func `the live check finds a write that a long outage lost`() throws {
+    let script = """
+      data = {}
+      def handle(m, body):
+          if body["type"] == "write":
+              data[body["key"]] = body["value"]
+              reply(m)
+          elif body["key"] in data:
+              reply(m, value=data[body["key"]])
+          else:
+              reply(m, type="error", code=20)
+      serve(handle)
+      """
+    var cluster = ScriptedCluster(script, .linKV)
+    try cluster.run("op c1 write 0 100")
+    try cluster.run("crash n0")
+    for value in 1...20 {
+      try cluster.run("op c1 write 0 \(value)", for: .seconds(2))
+      try cluster.run("op c1 cas 0 \(value) 0", for: .seconds(2))
+    }
+    try cluster.run("restart n0")
+    #expect(try liveCheck(of: cluster).headline == nil)
+    try cluster.run("op c1 read 0")
+    #expect(try liveCheck(of: cluster).notice?.isUrgent == true)
+  }
+
+  @Test func `the live check says when it has stopped`() throws {
+    var cluster = ScriptedCluster(ScriptedCluster.gossip, .broadcast)
+    try cluster.run("op c1 broadcast 1")
+    #expect(try liveCheck(of: cluster).notice == nil)
+    try cluster.run("op c1 broadcast 1")
+    #expect(try liveCheck(of: cluster).notice?.isUrgent == false)
+  }
+
+  private func liveCheck(of cluster: ScriptedCluster) throws -> LiveCheck {
+    LiveCheck(of: try #require(cluster.world as? Simulation<ProgramSystem>))
+  }
+
+  @Test func `a latency just over a second isn't rounded to one`() {
+    #expect(LatencyHistogram([.milliseconds(1_004)]).percentile(50) == .milliseconds(1_004))
+  }
+}
