@@ -1,0 +1,22 @@
+import Engine
+import Figures
+
+extension ByzantineGenerals: Playable {
+  static let playground = Playground(
+    slowdown: 4,
+    workload: [.timer("begin")],
+    experiments: [
+      Experiment(
+        "Leave only three generals",
+        watch: "With one traitor among three, ann can't tell who is lying.",
+        needsNewRun: true, steps: ["set generals 3", "set traitor bob", "set to_ann retreat"]),
+      Experiment(
+        "Make the commander the traitor",
+        watch: "The lieutenants get different orders, but still agree by majority.",
+        steps: ["set traitor commander", "set to_ann attack", "set to_bob retreat", "set to_cal attack"]),
+      Experiment(
+        "Add a second traitor",
+        watch: "Four generals can't tolerate two traitors, so ann and cal disagree.",
+        steps: ["set traitor both", "set to_ann attack", "set to_cal retreat"]),
+    ])
+}

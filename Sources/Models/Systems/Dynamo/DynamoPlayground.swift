@@ -1,0 +1,32 @@
+import Engine
+import Figures
+
+extension Dynamo: Playable {
+  static let playground = Playground(
+    slowdown: 10,
+    workload: [
+      .requests(
+        every: .milliseconds(200),
+        [
+          "mia add cart book", "tom read cart", "tom add cart hat", "mia remove cart book",
+          "tom remove cart hat",
+        ])
+    ],
+    experiments: [
+      Experiment(
+        "Partition the ring",
+        watch: "Both sides accept a write, with hints for replicas they can't reach.",
+        needsNewRun: true,
+        steps: [
+          "set workload off", "partition A B mia | C D E tom", "op mia add cart pen", "op tom add cart mug",
+        ]),
+      Experiment(
+        "Crash a replica",
+        watch: "With W = 3, another node stands in for C, and keeps a hint for it.",
+        steps: ["set w 3", "crash C"]),
+      Experiment(
+        "Partition without hinted handoff",
+        watch: "The side that lacks a quorum of home replicas can't write.",
+        steps: ["set handoff off", "partition A B mia | C D E tom"]),
+    ])
+}

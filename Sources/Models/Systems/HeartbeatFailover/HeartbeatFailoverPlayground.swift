@@ -1,0 +1,22 @@
+import Engine
+import Figures
+
+extension HeartbeatFailover: Playable {
+  static let playground = Playground(
+    slowdown: 4,
+    workload: [.requests(every: .milliseconds(400), ["west write cart book$n", "west read cart"])],
+    experiments: [
+      Experiment(
+        "Cut the primary off",
+        watch: "A backup takes over while {primary} carries on: that's split brain.",
+        steps: ["set rule alone", "isolate {primary}", "wait 900ms", "op east write cart lamp"]),
+      Experiment(
+        "Crash the primary",
+        watch: "The heartbeats from {primary} stop, and a backup takes over.",
+        steps: ["crash {primary}"]),
+      Experiment(
+        "Cut the primary off, with majority rule",
+        watch: "{primary} can't acknowledge writes alone, so only one side accepts them.",
+        steps: ["set rule majority", "isolate {primary}", "wait 900ms", "op east write cart lamp"]),
+    ])
+}

@@ -1,0 +1,31 @@
+import Engine
+import Figures
+
+extension LeaseLock: Playable {
+  static let playground = Playground(
+    slowdown: 1,
+    setup: ["set edit 500ms", "set save 100ms"],
+    workload: [.requests(every: .milliseconds(1500), ["worker1 add a$n", "worker2 add b$n"])],
+    experiments: [
+      Experiment(
+        "Pause the lease holder, without fencing",
+        watch: "worker1 wakes up after its lease expired, and overwrites worker2's edit.",
+        needsNewRun: true,
+        steps: [
+          "set fencing off", "set workload off", "op worker1 add nuts", "wait 600ms", "freeze worker1 for 4s",
+          "op worker2 add aspirin",
+        ]),
+      Experiment(
+        "Pause the lease holder, with fencing",
+        watch: "Storage rejects worker1's late write, because its token is stale.",
+        needsNewRun: true,
+        steps: [
+          "set fencing all", "set workload off", "op worker1 add nuts", "wait 600ms", "freeze worker1 for 4s",
+          "op worker2 add aspirin",
+        ]),
+      Experiment(
+        "Crash the lock service",
+        watch: "No one can get a lease, so all writes stop.",
+        steps: ["crash lock"]),
+    ])
+}

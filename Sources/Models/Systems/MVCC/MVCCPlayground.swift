@@ -1,0 +1,36 @@
+import Engine
+import Figures
+
+extension MVCC: Playable {
+  static let playground = Playground(
+    slowdown: 4,
+    workload: [
+      .requests(
+        every: .milliseconds(400),
+        (turns(1, 2, 1, 2, 1, 2) + ["retry t2", "finish t2", "reset"]).map { "app \($0)" })
+    ],
+    experiments: [
+      experiment(
+        "Cause write skew", watch: "Each doctor sees two on call, so both leave. Nothing aborts.", .onCall,
+        .repeatableRead, turns(1, 2, 1, 2, 1, 2)),
+      experiment(
+        "Lose an update", watch: "t2 waits for t1's lock, and then overwrites t1's deposit.", .deposits,
+        .readCommitted, turns(1, 2, 1, 2, 1, 2)),
+      experiment(
+        "Cause a deadlock",
+        watch: "Each transfer needs the row that the other has locked, so one is aborted.",
+        .transfers, .readCommitted, turns(1, 2, 1, 2, 1)),
+    ])
+
+  private static func turns(_ sessions: Int...) -> [String] { sessions.map { "next t\($0)" } }
+
+  private static func experiment(
+    _ title: String, watch: String, _ application: Application, _ level: MVCCDatabase.Level, _ turns: [String]
+  ) -> Experiment {
+    let setup = [
+      "set workload off", "set application \(application.rawValue)", "set isolation \(level.rawValue)",
+    ]
+    return Experiment(
+      title, watch: watch, steps: setup + ["op app reset"] + turns.flatMap { ["wait 300ms", "op app \($0)"] })
+  }
+}

@@ -1,0 +1,22 @@
+import Engine
+import Figures
+
+extension ScatterGather: Playable {
+  static let playground = Playground(
+    slowdown: 20,
+    workload: [.requests(every: .milliseconds(120), ["user search slow server", "user search lost order"])],
+    experiments: [
+      Experiment(
+        "Stop hedging",
+        watch: "One slow shard out of twenty now holds up the whole search.",
+        steps: ["set hedge 1s"]),
+      Experiment(
+        "Crash an index server",
+        watch: "Hedged requests get n7's shard from another replica.",
+        steps: ["crash n7"]),
+      Experiment(
+        "Crash a server with no replica",
+        watch: "The root waits for its deadline, and then returns partial results.",
+        steps: ["set replicas 1", "crash n7"]),
+    ])
+}
