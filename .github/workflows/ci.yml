@@ -33,4 +33,4 @@ jobs:
       - uses: actions/checkout@v4
       - run: sudo apt-get update && sudo apt-get install -y libncurses-dev
       - run: python3 -m venv "$RUNNER_TEMP/zig" && "$RUNNER_TEMP/zig/bin/pip" install ziglang
-      - run: Tests/darwin-headers "$RUNNER_TEMP/zig/bin/python" -m ziglang
+      - run: Tests/Scripts/darwin-headers "$RUNNER_TEMP/zig/bin/python" -m ziglang

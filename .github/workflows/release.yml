@@ -34,16 +34,16 @@ jobs:
     container:
       # A binary can need a C library as new as the one it was built with, so build on our oldest Debian.
       image: swift:6.3-bookworm
-      # Tests/package mounts an overlay.
+      # Tests/Scripts/package mounts an overlay.
       options: --privileged
     timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
       # The checkout belongs to the runner's user, and the container runs as root.
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: Tests/install-missing libncurses-dev dpkg-dev
+      - run: Tests/Scripts/install-missing libncurses-dev dpkg-dev
       - run: .github/package packages
-      - run: Tests/package packages
+      - run: Tests/Scripts/package packages
       - uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.architecture }}

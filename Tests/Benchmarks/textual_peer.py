@@ -4,7 +4,7 @@ It shows five nodes as cards, their links, and thirty labeled messages that move
 ten times a second, and the other panels five times. Frames are drawn back to back at first, then at thirty per
 second. At the end it prints cpu_ms_per_frame=N and live_cpu_ms_per_frame=N.
 
-Usage: netsplit-bench screen --peer "python Sources/netsplit-bench/textual_peer.py"
+Usage: netsplit-bench screen --peer "python Tests/Benchmarks/textual_peer.py"
 """
 
 import math

@@ -39,10 +39,10 @@ struct NewSystem: ParsableCommand {
 struct SystemScaffold {
   static let template = Catalog.template
   private static let templateTypeName = "TokenRing"
-  private static let templateSourcePath = "Sources/Systems/SystemDesign/TokenRing.swift"
-  private static let templateTestsPath = "Tests/SystemsTests/SystemDesign/TokenRingTests.swift"
-  private static let factsFolder = "Tests/AppTests/Truth/Facts"
-  private static let relativeCatalogPath = "Sources/Systems/Catalog.swift"
+  private static let templateSourcePath = "Sources/Models/Systems/TokenRing/TokenRing.swift"
+  private static let templateTestsPath = "Tests/Models/SystemsTests/TokenRingTests.swift"
+  private static let factsFolder = "Tests/Interface/AppTests/Truth/Facts"
+  private static let relativeCatalogPath = "Sources/Models/Systems/Catalog.swift"
   /// The chapter for contributed systems. New lesson files aren't numbered, so that authors don't have to
   /// coordinate.
   private static let chapter = (number: 12, folder: "lessons/12-system-design")
@@ -94,8 +94,8 @@ struct SystemScaffold {
     try requireUnusedName()
     let lesson = LessonTemplate(id: name, system: Self.template, chapter: Self.chapter.number)
     let files = [
-      (path: inCheckout("Sources/Systems/\(typeName).swift"), text: source),
-      (path: inCheckout("Tests/SystemsTests/\(typeName)Tests.swift"), text: tests),
+      (path: inCheckout("Sources/Models/Systems/\(typeName).swift"), text: source),
+      (path: inCheckout("Tests/Models/SystemsTests/\(typeName)Tests.swift"), text: tests),
       (path: inCheckout("\(Self.factsFolder)/\(typeName)Facts.swift"), text: facts),
       (path: inCheckout(lessonPath), text: lesson.text),
     ]
@@ -151,7 +151,7 @@ struct SystemScaffold {
       let names = ((try? FileManager.default.subpathsOfDirectory(atPath: inCheckout(folder))) ?? []).sorted()
       for path in names.map({ "\(folder)/\($0)" }) where path.hasSuffix(".swift") {
         let text = try read(path)
-        let isInScope = ["Sources/Engine/", "Sources/Systems/"].contains(where: path.hasPrefix)
+        let isInScope = ["Sources/Simulator/Engine/", "Sources/Models/Systems/"].contains(where: path.hasPrefix)
         guard isInScope || text.contains("import Systems\n"), text.contains(type) else { continue }
         for line in text.split(separator: "\n") {
           let code = line[..<(line.firstRange(of: "//")?.lowerBound ?? line.endIndex)]

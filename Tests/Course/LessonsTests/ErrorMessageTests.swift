@@ -12,7 +12,7 @@ import Testing
 private let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
   .deletingLastPathComponent()
 
-/// Every error message of the lesson parser and checker is either in `Tests/Golden/lesson-errors.txt`, next
+/// Every error message of the lesson parser and checker is either in `Tests/Fixtures/Golden/lesson-errors.txt`, next
 /// to an input that causes it, or expected by another test.
 @Suite struct ErrorMessageTests {
   /// Edits that each break the valid lesson, as pairs of old and new text.
@@ -130,10 +130,10 @@ private let root = URL(filePath: #filePath).deletingLastPathComponent().deleting
 
   @Test(.long) func `every error message is covered by a test`() throws {
     let golden = try GoldenFile("lesson-errors.txt").read()
-    let testLiterals = try Self.literals(in: "Tests/LessonsTests").joined(separator: "\n")
+    let testLiterals = try Self.literals(in: "Tests/Course/LessonsTests").joined(separator: "\n")
     let expectations = golden + testLiterals
     var uncovered: [String] = []
-    let folders = ["Sources/Lessons", "Sources/Conditions"]
+    let folders = ["Sources/Course/Lessons", "Sources/Simulator/Conditions"]
     for message in try folders.flatMap({ try Self.literals(in: $0, onlyDiagnostics: true) }) {
       let fragments = message.split(separator: "\u{0}").map(String.init)
       guard message.count >= 12, !Self.unreachableMessages.contains(where: message.contains) else { continue }

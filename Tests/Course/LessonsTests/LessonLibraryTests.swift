@@ -169,7 +169,7 @@ import Testing
       #expect(try LessonFile.read(entry.path, systems: .netsplit, panels: PanelInfo.lessonNames) == lesson)
     }
     try folder.write("here/lessons/a.lesson.md", header("here"))
-    try folder.write("here/Sources/LessonTexts/Texts.swift", "")
+    try folder.write("here/Sources/Course/Embedding/LessonTexts/Texts.swift", "")
     #expect(
       LessonLibrary(places, systems: .netsplit, panels: PanelInfo.lessonNames).entries.compactMap(
         \.header?.id)

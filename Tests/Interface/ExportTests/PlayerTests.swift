@@ -4,7 +4,7 @@ import Testing
 
 @testable import Export
 
-/// `Tests/Browser` checks what a browser makes of the page and the SVG.
+/// `Tests/Scripts/Browser` checks what a browser makes of the page and the SVG.
 @Suite struct PlayerTests {
   private static let hostileText = "</script><!--]]>\"'&\u{1B}[2J\u{9B}\u{202E}\u{FFFF}"
 

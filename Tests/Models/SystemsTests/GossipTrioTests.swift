@@ -5,7 +5,7 @@ import Testing
 
 /// Tests messaging, Lamport clocks and the happens-before relation. Source: Lamport 1978.
 @Suite struct GossipTrioTests {
-  /// A short version of Tests/Golden/runs/gossip-trio.script, with loss, duplication, a partition, a crash
+  /// A short version of Tests/Fixtures/Golden/runs/gossip-trio.script, with loss, duplication, a partition, a crash
   /// and clock drift.
   static let faultScript = """
     link all uniform 100ms 600ms loss 5% dup 10% reorder 10%

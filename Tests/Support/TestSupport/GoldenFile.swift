@@ -1,6 +1,6 @@
 import Platform
 
-/// A file in `Tests/Golden` that holds a test's expected output.
+/// A file in `Tests/Fixtures/Golden` that holds a test's expected output.
 ///
 /// Run the tests with `UPDATE_GOLDEN=1` to rewrite the files, then review the diff.
 package struct GoldenFile {
@@ -16,7 +16,7 @@ package struct GoldenFile {
   private let path: String
   private var url: URL { Self.folder.appending(path: path) }
 
-  /// - Parameter path: The file's path relative to `Tests/Golden`.
+  /// - Parameter path: The file's path relative to `Tests/Fixtures/Golden`.
   package init(_ path: String) {
     self.path = path
   }
@@ -36,7 +36,7 @@ package struct GoldenFile {
     }
     let expected = try? read()
     guard output != expected else { return }
-    let summary = "Tests/Golden/\(path) doesn't match. To update it, run with UPDATE_GOLDEN=1."
+    let summary = "Tests/Fixtures/Golden/\(path) doesn't match. To update it, run with UPDATE_GOLDEN=1."
     let lines = [summary] + Self.firstChanges(from: expected ?? "", to: output) + [hint]
     throw Mismatch(description: lines.joined(separator: "\n"))
   }

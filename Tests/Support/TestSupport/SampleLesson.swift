@@ -1,6 +1,6 @@
 import Platform
 
-/// A short lesson in `Tests/SampleLessons`.
+/// A short lesson in `Tests/Fixtures/SampleLessons`.
 ///
 /// A test of how lessons work uses one of these, so that rewriting the course can't break it.
 package enum SampleLesson: String, CaseIterable, Sendable {
@@ -23,7 +23,7 @@ package enum SampleLesson: String, CaseIterable, Sendable {
   }
 }
 
-/// The small course in `Tests/SampleCourse`, for tests that need more than a `SampleLesson`.
+/// The small course in `Tests/Fixtures/SampleCourse`, for tests that need more than a `SampleLesson`.
 ///
 /// It has frozen copies of three whole lessons, and the first steps of lessons that have an
 /// unusual kind of exercise. They don't follow changes to the real course.

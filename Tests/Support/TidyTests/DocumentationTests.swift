@@ -8,7 +8,7 @@ import Testing
     ("README.md", "."),
     ("lessons/README.md", "lessons"),
     ("Sources/README.md", "Sources"),
-    ("Sources/netsplit-bench/README.md", "Sources/netsplit-bench"),
+    ("Tests/Benchmarks/README.md", "Tests/Benchmarks/netsplit-bench"),
     (".github/CONTRIBUTING.md", "Sources"),
   ]
 

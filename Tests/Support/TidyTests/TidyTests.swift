@@ -145,8 +145,8 @@ import Testing
 
   /// The only files in the deterministic modules that may use the file system or Foundation's JSON.
   private static let filesWithDiskAccess: Set = [
-    "Sources/Lessons/Course/LessonLibrary.swift", "Sources/Lessons/Course/LessonOrder.swift",
-    "Sources/Lessons/Learner/VersionedJSON.swift", "Sources/Sessions/Files/TextFile.swift",
+    "Sources/Course/Lessons/Course/LessonLibrary.swift", "Sources/Course/Lessons/Course/LessonOrder.swift",
+    "Sources/Course/Lessons/Learner/VersionedJSON.swift", "Sources/Simulator/Sessions/Files/TextFile.swift",
   ]
 
   @Test(arguments: deterministicModules) func `deterministic modules import Platform only for file access`(
@@ -160,12 +160,12 @@ import Testing
 
   @Test func `the program needs only the essentials of Foundation`() throws {
     let files = try SourceTree.files(in: "Sources").filter { $0.lines.contains("import Foundation") }
-    #expect(files.map(\.path) == ["Sources/lesson-embedder/main.swift"])
+    #expect(files.map(\.path) == ["Sources/Course/Embedding/lesson-embedder/main.swift"])
   }
 
   @Test func `nothing reaches into a panel, and nothing reads the status back`() throws {
     let reaching = #/\wPanel\.self[^,]|as[?!] \w+Panel\b|(?:status|verdict)\.(?:has|contains)/#
-    for file in try SourceTree.files(in: "Sources/App") + SourceTree.files(in: "Sources/Views") {
+    for file in try SourceTree.files(in: "Sources/Interface/App") + SourceTree.files(in: "Sources/Interface/Panels") {
       for (index, line) in file.code.enumerated() where line.contains(reaching) {
         Issue.record("\(file.path):\(index + 1): \(line)")
       }
@@ -177,7 +177,7 @@ import Testing
       String(lesson.path.split(separator: "/")[1]).filter(\.isLetter)
     }
     let allowedFolders = Set(chapters + ["shared"])
-    for root in ["Sources/Systems", "Tests/SystemsTests"] {
+    for root in ["Sources/Models/Systems", "Tests/Models/SystemsTests"] {
       for file in try SourceTree.files(in: root) {
         let folders = file.path.split(separator: "/").dropFirst(2).dropLast()
         // `netsplit new system` puts its files at the top level.
@@ -203,7 +203,7 @@ import Testing
     let erased = #/\b[pP]ayload\b|\.inspection\b|\.global\(|\.timers\b|\.note\(let\b/#
     let comparedName = #/\.(?:kind|name) [=!]= "|switch .*name\.kind|contains\(.*\.kind\)/#
     // An incident's file refers to metrics by name, as a lesson's does.
-    for file in try Self.modelFiles() where !file.path.hasPrefix("Sources/Incidents/") {
+    for file in try Self.modelFiles() where !file.path.hasPrefix("Sources/Course/Incidents/") {
       let isDiagram = file.path.hasSuffix("Diagram.swift")
       for (index, line) in file.code.enumerated() {
         let matchesText = isDiagram && line.contains("case \"")
@@ -219,7 +219,7 @@ import Testing
   }
 
   @Test func `every panel is in the catalog and has a folder of its own`() throws {
-    let files = try SourceTree.files(in: "Sources/Views")
+    let files = try SourceTree.files(in: "Sources/Interface/Panels")
     let catalog = try #require(files.first { $0.path.hasSuffix("/PanelCatalog.swift") })
     let declaration = #/struct (\w+): Panel \{/#
     var folders: Set<[Substring]> = []
@@ -267,7 +267,7 @@ import Testing
   }
 
   @Test func `every command with a name or a key is listed in a topic`() throws {
-    let files = try SourceTree.files(in: "Sources/App/Commands/Topics")
+    let files = try SourceTree.files(in: "Sources/Interface/App/Commands/Topics")
     let declaration = #/(?:struct|enum) (\w+):/#
     var definitions: Set<Substring> = []
     for file in files {

@@ -43,8 +43,8 @@ import Testing
     let root = URL(fileURLWithPath: Program.lessonsFolder).deletingLastPathComponent()
     let folder = URL(fileURLWithPath: program.folder).appending(path: "checkout")
     for path in [
-      "Sources/Systems", "Sources/Engine", "Tests/SystemsTests/SystemDesign/TokenRingTests.swift",
-      "Tests/AppTests/Truth/Facts/TokenRingFacts.swift",
+      "Sources/Models/Systems", "Sources/Simulator/Engine", "Tests/Models/SystemsTests/TokenRingTests.swift",
+      "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift",
     ] {
       let copy = folder.appending(path: path)
       try FileManager.default.createDirectory(
@@ -66,16 +66,16 @@ import Testing
     func text(_ path: String) throws -> String {
       try String(contentsOfFile: "\(folder)/\(path)", encoding: .utf8)
     }
-    let catalog = try text("Sources/Systems/Catalog.swift")
+    let catalog = try text("Sources/Models/Systems/Catalog.swift")
     let creation = try program.run("new", "system", name, "--in", folder)
     #expect(
       creation.exitCode == 0 && creation.output.contains("swift run netsplit play \(name)"),
       "\(creation.errors)")
 
     for (path, templatePath) in [
-      ("Sources/Systems/\(type).swift", "Sources/Systems/SystemDesign/TokenRing.swift"),
-      ("Tests/SystemsTests/\(type)Tests.swift", "Tests/SystemsTests/SystemDesign/TokenRingTests.swift"),
-      ("Tests/AppTests/Truth/Facts/\(type)Facts.swift", "Tests/AppTests/Truth/Facts/TokenRingFacts.swift"),
+      ("Sources/Models/Systems/\(type).swift", "Sources/Models/Systems/TokenRing/TokenRing.swift"),
+      ("Tests/Models/SystemsTests/\(type)Tests.swift", "Tests/Models/SystemsTests/TokenRingTests.swift"),
+      ("Tests/Interface/AppTests/Truth/Facts/\(type)Facts.swift", "Tests/Interface/AppTests/Truth/Facts/TokenRingFacts.swift"),
     ] {
       let generatedText = try text(path)
       let templateLines = try text(templatePath).split(separator: "\n")
@@ -87,7 +87,7 @@ import Testing
       }
     }
     let entry = "    SystemEntry(\(type).self),\n"
-    #expect(try text("Sources/Systems/Catalog.swift").replacing(entry, with: "") == catalog)
+    #expect(try text("Sources/Models/Systems/Catalog.swift").replacing(entry, with: "") == catalog)
 
     // The new system isn't compiled into this executable, so point its lesson at the template instead.
     let lesson = try text("lessons/12-system-design/\(name).lesson.md")
@@ -112,9 +112,9 @@ import Testing
       "\(outsideCheckout.errors)")
     // If one file already exists, none of the others are written.
     try "mine".write(
-      toFile: "\(folder)/Tests/SystemsTests/LampTests.swift", atomically: true, encoding: .utf8)
+      toFile: "\(folder)/Tests/Models/SystemsTests/LampTests.swift", atomically: true, encoding: .utf8)
     let conflict = try program.run("new", "system", "lamp", "--in", folder)
     #expect(conflict.exitCode == 66 && conflict.errors.contains("already exists"), "\(conflict.errors)")
-    #expect(!FileManager.default.fileExists(atPath: "\(folder)/Sources/Systems/Lamp.swift"))
+    #expect(!FileManager.default.fileExists(atPath: "\(folder)/Sources/Models/Systems/Lamp.swift"))
   }
 }

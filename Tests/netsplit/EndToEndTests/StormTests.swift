@@ -3,8 +3,8 @@ import Sampling
 import TestSupport
 import Testing
 
-/// Runs one trial of each part of the `Tests/storm` stress test.
-@Suite(.enabled(if: isLinux, "Tests/storm needs /proc and GNU coreutils"))
+/// Runs one trial of each part of the `Tests/Scripts/storm` stress test.
+@Suite(.enabled(if: isLinux, "Tests/Scripts/storm needs /proc and GNU coreutils"))
 struct StormTests {
   @Test(.long, arguments: ["kills", "keys", "drills", "files", "plans", "pairs"])
   func `netsplit survives a stress test`(_ part: String) throws {

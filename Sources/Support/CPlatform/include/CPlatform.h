@@ -1,5 +1,5 @@
 // The system calls that differ between Linux and Darwin, or that Swift can't make directly. They're written
-// in C so that Tests/darwin-headers can check the Darwin branches without a Mac. The Platform module wraps
+// in C so that Tests/Scripts/darwin-headers can check the Darwin branches without a Mac. The Platform module wraps
 // and documents most of them. Unless noted, a function that fails returns -1 and sets errno.
 #pragma once
 #include <stdbool.h>

@@ -128,7 +128,7 @@ import Testing
   /// Code that animates by a message's progress has to go through `Motion`, or it would ignore the setting.
   @Test func `only Motion animates messages`() throws {
     var readers: Set<String> = []
-    for folder in ["Sources/App", "Sources/Views", "Sources/Curses", "Sources/TUI"] {
+    for folder in ["Sources/Interface/App", "Sources/Interface/Panels", "Sources/Interface/Curses", "Sources/Interface/TUI"] {
       let files = try #require(
         FileManager.default.enumerator(
           at: projectRoot.appending(path: folder), includingPropertiesForKeys: nil))

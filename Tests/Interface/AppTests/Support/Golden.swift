@@ -5,7 +5,7 @@ import Testing
 @testable import App
 @testable import Panels
 
-/// Compares screens with the golden files in `Tests/Golden/screens`.
+/// Compares screens with the golden files in `Tests/Fixtures/Golden/screens`.
 enum Golden {
   /// Records a mismatch as an issue instead of throwing it, so that a test reports all of its screens.
   static func check(

@@ -31,7 +31,7 @@ final class LearnerShell {
 
   deinit { try? FileManager.default.removeItem(at: folder) }
 
-  /// Returns the shell command that starts a program in `Tests/Nodes`.
+  /// Returns the shell command that starts a program in `Tests/Fixtures/Nodes`.
   static func python(_ file: String) -> String { "python3 -B '\(nodes)/\(file)'" }
 
   /// Returns the shell command that starts one of the classes in `mistakes.py`.
@@ -57,7 +57,7 @@ final class LearnerShell {
     return result.output
   }
 
-  /// Returns a program in `Tests/Nodes`, for a test that runs it without going through the command line.
+  /// Returns a program in `Tests/Fixtures/Nodes`, for a test that runs it without going through the command line.
   func program(_ file: String) throws -> NodeProgram {
     let path = "\(Self.nodes)/\(file)"
     let command: [String]

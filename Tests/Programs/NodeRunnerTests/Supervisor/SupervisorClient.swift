@@ -24,7 +24,7 @@ final class SupervisorClient {
 
   static let pythonPath = "/usr/bin/python3"
 
-  /// Returns the path of a file in `Tests/Nodes/Supervisor`.
+  /// Returns the path of a file in `Tests/Fixtures/Nodes/Supervisor`.
   static func file(_ name: String) -> String {
     URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../Nodes/Supervisor/\(name)")
       .standardized.path(percentEncoded: false)

@@ -64,7 +64,7 @@ extension Disturbance {
     scripts += links(of: opening).map { disturbance(["cut \($0)"], repair: ["heal"]) }
     scripts += opening.world.playground.experiments.indices.map { disturbance(["experiment \($0 + 1)"]) }
     let extremes = extremeSettings(of: opening.world)
-    // The shop has well over a hundred, which take minutes. Tests/sweep tries them all.
+    // The shop has well over a hundred, which take minutes. Tests/Scripts/sweep tries them all.
     let step = isSweep || extremes.count <= 60 ? 1 : 6
     return scripts + stride(from: 0, to: extremes.count, by: step).map { disturbance([extremes[$0]]) }
   }
