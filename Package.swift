@@ -171,13 +171,13 @@ let testTargets = [
   library("Tests/Support/TestSupport", uses: ["Platform", "TUI"]),
   library("Tests/Support/Sampling", uses: []),
   executable("Tests/Support/terminal-probe", uses: ["Curses", "Platform", "TUI", "TestSupport"]),
-  tests("Tests/Support/TidyTests", uses: []),
+  tests("Tests/Support/TidyTests", uses: ["TestSupport"]),
   tests("Tests/Simulator/EngineTests", uses: ["Engine", "Sampling", "Sessions", "Systems"]),
   tests("Tests/Simulator/CheckersTests", uses: ["Checkers", "Engine", "Sampling"]),
   tests("Tests/Simulator/SessionsTests", uses: ["Checkers", "Engine", "Sampling", "Sessions", "Systems"]),
   tests(
     "Tests/Simulator/ModelCheckingTests",
-    uses: ["Engine", "Lessons", "ModelChecking", "Sampling", "Sessions", "Systems"]),
+    uses: ["Engine", "Lessons", "ModelChecking", "Sampling", "Sessions", "Systems", "TestSupport"]),
   tests(
     "Tests/Models/SystemsTests",
     uses: ["Checkers", "Engine", "OnlineShop", "Sampling", "Sessions", "Systems", "TestSupport", "Workloads"]),
@@ -194,7 +194,8 @@ let testTargets = [
   tests(
     "Tests/Course/IncidentsTests",
     uses: ["Engine", "Incidents", "Lessons", "OnlineShop", "Sampling", "TestSupport"]),
-  tests("Tests/Course/InterviewsTests", uses: ["Engine", "Interviews", "Lessons", "Sampling"]),
+  tests(
+    "Tests/Course/InterviewsTests", uses: ["Engine", "Interviews", "Lessons", "Sampling", "TestSupport"]),
   tests("Tests/Interface/TUITests", uses: ["TUI"]),
   tests("Tests/Interface/CursesTests", uses: ["Curses", "TUI", "TestSupport", "terminal-probe"]),
   tests(

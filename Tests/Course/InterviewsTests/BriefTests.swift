@@ -2,13 +2,14 @@ import Engine
 import Interviews
 import Lessons
 import Sampling
+import TestSupport
 import Testing
 
 let briefIDs = ["url-shortener", "news-feed", "ticket-sales", "payments-ledger"]
 
 func brief(_ id: String) throws -> Brief {
-  let root = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
-  return try Brief(parsing: LessonLibrary.text(at: "/\(root)/lessons/interviews/\(id)\(Brief.suffix)"))
+  let root = projectRoot.path
+  return try Brief(parsing: LessonLibrary.text(at: "\(root)/lessons/interviews/\(id)\(Brief.suffix)"))
 }
 
 extension Brief {

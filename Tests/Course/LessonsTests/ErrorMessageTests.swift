@@ -9,8 +9,7 @@ import Testing
 @testable import Conditions
 @testable import Lessons
 
-private let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-  .deletingLastPathComponent()
+private let root = projectRoot
 
 /// Every error message of the lesson parser and checker is either in `Tests/Fixtures/Golden/lesson-errors.txt`, next
 /// to an input that causes it, or expected by another test.

@@ -2,6 +2,7 @@ import Foundation
 import Lessons
 import Panels
 import Systems
+import TestSupport
 import Testing
 
 @Suite struct FastTrackTests {
@@ -10,8 +11,7 @@ import Testing
   }
 
   @Test func `the fast track lists the installed lessons in course order`() {
-    let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .deletingLastPathComponent()
+    let root = projectRoot
     let shelf = LessonLibrary(
       LessonSearchPaths(
         folder: root.appending(path: "lessons").path, environment: [:], workingFolder: "/nowhere"),

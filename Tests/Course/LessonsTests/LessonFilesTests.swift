@@ -10,8 +10,7 @@ import TestSupport
 import Testing
 
 /// The repository's `lessons` folder, located relative to this file.
-let lessonFolder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-  .deletingLastPathComponent().appending(path: "lessons")
+let lessonFolder = projectRoot.appending(path: "lessons")
 
 /// Reads a course lesson, given its path within `lessons` and without the extension.
 func lessonText(_ path: String) throws -> String {

@@ -7,7 +7,7 @@ from harness import SCRATCH, BrowserTest, netsplit
 from selenium.webdriver.common.by import By
 from selenium.webdriver.common.keys import Keys
 
-COURSE = Path(__file__).resolve().parents[1] / "SampleCourse"
+COURSE = Path(__file__).resolve().parents[2] / "Fixtures/SampleCourse"
 SITE = SCRATCH / "site"
 LESSON = SITE / "lessons" / "split-brain.html"
 

@@ -1,6 +1,7 @@
 import Engine
 import Sessions
 import Systems
+import TestSupport
 import Testing
 
 @testable import Lessons
@@ -38,7 +39,7 @@ func solve(_ problem: SearchProblem) -> (counterexample: ModelChecking.Counterex
   return (nil, search.stateCount)
 }
 
-let root = "/" + #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
+let root = projectRoot.path
 
 /// Loads one of the course's lessons or challenges.
 func lesson(_ id: String) throws -> Lesson {

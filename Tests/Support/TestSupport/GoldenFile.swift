@@ -9,8 +9,7 @@ package struct GoldenFile {
     package let description: String
   }
 
-  package static let folder = URL(filePath: #filePath).deletingLastPathComponent()
-    .deletingLastPathComponent().appending(path: "Golden")
+  package static let folder = projectRoot.appending(path: "Tests/Fixtures/Golden")
   private static let isUpdating = ProcessInfo.processInfo.environment["UPDATE_GOLDEN"] == "1"
 
   private let path: String

@@ -1,4 +1,5 @@
 import Foundation
+import TestSupport
 import Testing
 
 /// Keeps the documentation and `netsplit help` in sync with the code.
@@ -8,7 +9,7 @@ import Testing
     ("README.md", "."),
     ("lessons/README.md", "lessons"),
     ("Sources/README.md", "Sources"),
-    ("Tests/Benchmarks/README.md", "Tests/Benchmarks/netsplit-bench"),
+    ("Tests/Benchmarks/README.md", "Tests/Benchmarks"),
     (".github/CONTRIBUTING.md", "Sources"),
   ]
 
@@ -19,11 +20,11 @@ import Testing
 
   @Test(arguments: documents)
   func `every path that a document mentions exists`(_ document: String, base: String) throws {
-    let folder = SourceTree.root.appending(path: base)
+    let folder = projectRoot.appending(path: base)
     let paths = try Self.paths(in: SourceTree.text(document))
     #expect(paths.count >= 2)
     for path in paths {
-      let candidates = [SourceTree.root, folder].map { $0.appending(path: path).path() }
+      let candidates = [projectRoot, folder].map { $0.appending(path: path).path() }
       #expect(candidates.contains(where: FileManager.default.fileExists), "\(document) mentions \(path)")
     }
   }

@@ -1,4 +1,6 @@
 import Foundation
+import TestSupport
+import Testing
 
 /// The path and contents of one file in the project.
 struct SourceFile {
@@ -31,24 +33,26 @@ struct SourceFile {
   }
 }
 
-/// Reads the project's files. The root is located relative to this source file.
+/// Reads the project's files.
 enum SourceTree {
-  static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent()
-
   static func text(_ path: String) throws -> String {
-    try String(contentsOf: root.appending(path: path), encoding: .utf8)
+    try String(contentsOf: projectRoot.appending(path: path), encoding: .utf8)
   }
 
   /// Returns the files under `folder` whose names end with `suffix`, sorted by path.
   static func files(in folder: String, suffix: String = ".swift") throws -> [SourceFile] {
-    let names = try FileManager.default.subpathsOfDirectory(atPath: root.appending(path: folder).path())
+    let names = try FileManager.default.subpathsOfDirectory(atPath: projectRoot.appending(path: folder).path())
     return try names.filter { $0.hasSuffix(suffix) }.sorted().map { name in
       let path = "\(folder)/\(name)"
       let text = try text(path)
       let lines = text.split(separator: "\n", omittingEmptySubsequences: false).map(String.init)
       return SourceFile(path: path, text: text, lines: lines.last == "" ? lines.dropLast() : lines)
     }
+  }
+
+  /// Returns the Swift files of a module, wherever the manifest puts it.
+  static func files(ofModule name: String) throws -> [SourceFile] {
+    try files(in: #require(try ManifestTarget.all().first { $0.name == name }, "no module \(name)").path)
   }
 
   /// Returns every Swift file in `Sources` and `Tests`.
@@ -60,56 +64,16 @@ struct ManifestTarget {
   let name: String
   let path: String
   let isExecutable: Bool
-  var dependencies: [String]
+  let dependencies: [String]
 
   /// Parses the manifest's targets, in order.
   static func all() throws -> [ManifestTarget] {
-    let manifest = try SourceTree.text("Package.swift")
-    let constructors = [".target(", ".testTarget(", ".executableTarget(", ".plugin("]
-    guard let targetList = manifest.range(of: "targets: [") else { return [] }
-    var targets: [ManifestTarget] = []
-    var rest = manifest[targetList.upperBound...]
-    while let start = constructors.compactMap({ rest.range(of: $0) }).min(by: {
-      $0.lowerBound < $1.lowerBound
-    }) {
-      let body = argumentList(rest[start.upperBound...])
-      let kind = rest[start]
-      rest = rest[body.endIndex...]
-      guard let name = quoted(after: "name: ", in: body) else { continue }
-      let folder = kind == ".testTarget(" ? "Tests" : "Sources"
-      targets.append(
-        ManifestTarget(
-          name: name, path: quoted(after: "path: ", in: body) ?? "\(folder)/\(name)",
-          isExecutable: kind == ".executableTarget(", dependencies: dependencies(of: body)))
+    let call = #/(\w+)\(\s*"((?:Sources|Tests)/[^"]+)"(?:,\s*uses: \[([^\]]*)\])?/#
+    return try SourceTree.text("Package.swift").matches(of: call).map { match in
+      ManifestTarget(
+        name: URL(filePath: String(match.2)).lastPathComponent, path: String(match.2),
+        isExecutable: match.1 == "executable",
+        dependencies: (match.3 ?? "").matches(of: #/"([^"]+)"/#).map { String($0.1) })
     }
-    return targets
-  }
-
-  /// Returns the text before the first unmatched closing parenthesis.
-  private static func argumentList(_ text: Substring) -> Substring {
-    var depth = 1
-    for index in text.indices {
-      if text[index] == "(" { depth += 1 }
-      if text[index] == ")" { depth -= 1 }
-      if depth == 0 { return text[..<index] }
-    }
-    return text
-  }
-
-  /// Returns the contents of the first string literal after `label`.
-  private static func quoted(after label: String, in text: Substring) -> String? {
-    guard let start = text.range(of: label) else { return nil }
-    let parts = text[start.upperBound...].split(separator: "\"", omittingEmptySubsequences: false)
-    return parts.count > 1 ? String(parts[1]) : nil
-  }
-
-  private static func dependencies(of body: Substring) -> [String] {
-    guard let start = body.range(of: "dependencies: [") else { return [] }
-    var list = body[start.upperBound...]
-    if let end = list.firstIndex(of: "]") { list = list[..<end] }
-    // In `.product(name:package:)`, only the name is a module.
-    let entries = list.replacing(#/, package: "[^"]*"/#, with: "")
-    return entries.split(separator: "\"", omittingEmptySubsequences: false).enumerated()
-      .filter { $0.offset % 2 == 1 }.map { String($0.element) }
   }
 }

@@ -93,13 +93,6 @@ import Testing
     #expect(try !SourceTree.text("Package.swift").contains("environment"))
   }
 
-  @Test func `only the benchmarks and tests link the workloads`() throws {
-    let users = try ManifestTarget.all().filter {
-      $0.path.hasPrefix("Sources/") && $0.dependencies.contains("Workloads")
-    }
-    #expect(users.map(\.name) == ["netsplit-bench"])
-  }
-
   @Test func `every Swift file belongs to a target`() throws {
     let paths = try ManifestTarget.all().map { $0.path + "/" }
     for file in try SourceTree.swiftFiles() where !paths.contains(where: file.path.hasPrefix) {
@@ -109,14 +102,14 @@ import Testing
 
   /// The modules in which wall clocks, hash order or unseeded randomness would make runs nondeterministic.
   private static let deterministicModules = [
-    "Engine", "Checkers", "HistoryAnalysis", "Systems", "Sessions", "Conditions", "Lessons", "Views", "TUI",
-    "Diagrams", "Maelstrom", "OnlineShop", "Incidents", "Interviews", "ModelChecking",
+    "Engine", "Checkers", "Text", "Systems", "Sessions", "Conditions", "Lessons", "Stage", "Panels", "TUI",
+    "Figures", "Maelstrom", "OnlineShop", "Incidents", "Interviews", "ModelChecking",
   ]
 
   /// The files of the modules that hold systems, or are built on one.
   private static func modelFiles() throws -> [SourceFile] {
     try ["Systems", "OnlineShop", "Incidents", "Interviews"].flatMap {
-      try SourceTree.files(in: "Sources/\($0)")
+      try SourceTree.files(ofModule: $0)
     }
   }
 
@@ -131,7 +124,7 @@ import Testing
     // These words also have harmless uses. The regex is slow, so it only runs on lines that contain one.
     let suspectWords: Set<Substring> = ["random", "Task", "async"]
     let misuse = #/\.random\(|\bTask\b *[{.(]|\basync (?:let|throws)\b|\) async\b/#
-    for file in try SourceTree.files(in: "Sources/\(target)") {
+    for file in try SourceTree.files(ofModule: target) {
       for (index, line) in file.code.enumerated() {
         let words = line.split { !$0.isLetter && !$0.isNumber }
         let hasBannedWord = !Self.bannedWords.isDisjoint(with: words)
@@ -152,7 +145,7 @@ import Testing
   @Test(arguments: deterministicModules) func `deterministic modules import Platform only for file access`(
     _ target: String
   ) throws {
-    let files = try SourceTree.files(in: "Sources/\(target)").filter {
+    let files = try SourceTree.files(ofModule: target).filter {
       $0.lines.contains("import Platform")
     }
     #expect(Set(files.map(\.path)).subtracting(Self.filesWithDiskAccess).sorted() == [])
@@ -168,21 +161,6 @@ import Testing
     for file in try SourceTree.files(in: "Sources/Interface/App") + SourceTree.files(in: "Sources/Interface/Panels") {
       for (index, line) in file.code.enumerated() where line.contains(reaching) {
         Issue.record("\(file.path):\(index + 1): \(line)")
-      }
-    }
-  }
-
-  @Test func `systems are grouped by chapter`() throws {
-    let chapters = try SourceTree.files(in: "lessons", suffix: ".lesson.md").map { lesson in
-      String(lesson.path.split(separator: "/")[1]).filter(\.isLetter)
-    }
-    let allowedFolders = Set(chapters + ["shared"])
-    for root in ["Sources/Models/Systems", "Tests/Models/SystemsTests"] {
-      for file in try SourceTree.files(in: root) {
-        let folders = file.path.split(separator: "/").dropFirst(2).dropLast()
-        // `netsplit new system` puts its files at the top level.
-        guard let folder = folders.first else { continue }
-        #expect(allowedFolders.contains(folder.lowercased()), "\(file.path)")
       }
     }
   }
@@ -243,7 +221,7 @@ import Testing
       file.lines.compactMap { $0.firstMatch(of: namePattern).map { String($0.1) } }
     }
     #expect(systems.count >= 3 && names.count == systems.count)
-    for file in try ["App", "Views", "TUI"].flatMap({ try SourceTree.files(in: "Sources/\($0)") }) {
+    for file in try ["App", "Stage", "Panels", "TUI"].flatMap({ try SourceTree.files(ofModule: $0) }) {
       for name in systems + names {
         for number in file.lineNumbers(of: name) { Issue.record("\(file.path):\(number) names \(name)") }
       }

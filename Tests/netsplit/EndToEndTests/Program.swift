@@ -34,8 +34,7 @@ final class Program {
 
   /// The path of the project's `lessons` folder.
   static let lessonsFolder =
-    URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-    .deletingLastPathComponent().appending(path: "lessons").path
+    projectRoot.appending(path: "lessons").path
 
   /// Returns the path of one of the real course's lessons.
   static func lessonPath(_ id: String) -> String { SampleCourse.path(of: id, in: lessonsFolder) }

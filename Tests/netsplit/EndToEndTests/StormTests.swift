@@ -8,8 +8,7 @@ import Testing
 struct StormTests {
   @Test(.long, arguments: ["kills", "keys", "drills", "files", "plans", "pairs"])
   func `netsplit survives a stress test`(_ part: String) throws {
-    let script = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-      .appending(path: "storm").path
+    let script = projectRoot.appending(path: "Tests/Scripts/storm").path
     let storm = try ProcessRun(
       ["/usr/bin/env", "bash", script, "1", part],
       environment: ["NETSPLIT": BuiltProgram.path("netsplit"), "PATH": "/usr/bin:/bin"], seconds: 600)

@@ -2,6 +2,7 @@ import Foundation
 import Lessons
 import Sessions
 import TUI
+import TestSupport
 
 @testable import App
 @testable import Panels

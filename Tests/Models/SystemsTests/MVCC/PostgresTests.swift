@@ -100,7 +100,7 @@ import Testing
   func `the recap's recipe for write skew works as written`(_ level: String, count: String, errors: [String])
     throws
   {
-    let course = GoldenFile.folder.appending(path: "../../lessons").standardized.path
+    let course = projectRoot.appending(path: "lessons").path
     let lesson = SampleCourse.path(of: "isolation-levels", in: course)
     let recipe = try String(contentsOfFile: lesson, encoding: .utf8).split(separator: "\n")
       .filter { $0.hasPrefix("A> ") || $0.hasPrefix("B> ") }

@@ -22,7 +22,7 @@ final class LearnerShell {
   }
 
   /// The folder with the reference solutions and the mistakes.
-  static let nodes = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../Nodes")
+  static let nodes = projectRoot.appending(path: "Tests/Fixtures/Nodes")
     .standardized.path(percentEncoded: false)
 
   let folder = URL.temporaryDirectory.appending(path: "netsplit-nodes-\(UUID().uuidString)")

@@ -26,7 +26,7 @@ final class SupervisorClient {
 
   /// Returns the path of a file in `Tests/Fixtures/Nodes/Supervisor`.
   static func file(_ name: String) -> String {
-    URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../Nodes/Supervisor/\(name)")
+    projectRoot.appending(path: "Tests/Fixtures/Nodes/Supervisor/\(name)")
       .standardized.path(percentEncoded: false)
   }
 
